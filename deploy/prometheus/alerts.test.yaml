@@ -510,6 +510,56 @@ tests:
       - eval_time: 30m
         alertname: RollcallRequestsRefused
 
+  - name: RollcallPrincipalFills fires
+    interval: 1m
+    input_series:
+      - series: rollcall_principal_use{job="rollcall", instance="n1", principal="pay", limit="instances"}
+        values: '95x60'
+      - series: rollcall_principal_limit{job="rollcall", instance="n1", principal="pay", limit="instances"}
+        values: '100x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallPrincipalFills
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, principal: pay, limit: instances }
+            exp_annotations:
+              summary: pay uses more than 90 % of its limit instances.
+              description: Ask its team to remove what it does not need, or raise the limit in the access file.
+
+  - name: RollcallPrincipalFills is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_principal_use{job="rollcall", instance="n1", principal="pay", limit="instances"}
+        values: '85x60'
+      - series: rollcall_principal_limit{job="rollcall", instance="n1", principal="pay", limit="instances"}
+        values: '100x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallPrincipalFills
+
+  - name: RollcallPrincipalLimited fires
+    interval: 1m
+    input_series:
+      - series: rollcall_principal_refusals_total{job="rollcall", instance="n1", principal="pay", limit="instances"}
+        values: '0+2x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallPrincipalLimited
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, principal: pay, limit: instances }
+            exp_annotations:
+              summary: The limit instances keeps refusing pay.
+              description: The log names the address of the client. Stop a program that runs in a loop, or raise the limit in the access file.
+
+  - name: RollcallPrincipalLimited is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_principal_refusals_total{job="rollcall", instance="n1", principal="pay", limit="instances"}
+        values: '0x27 500x30'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallPrincipalLimited
+
   - name: RollcallPeersRefused fires
     interval: 1m
     input_series:

@@ -179,6 +179,22 @@ groups:
           summary: '{{ $labels.job }} keeps refusing requests.'
           description: A client has a wrong token or lacks a right. The audit log names its address and its principal.
 
+      - alert: RollcallPrincipalFills
+        expr: max by (job, principal, limit) (rollcall_principal_use{limit!="writesPerSecond"} / rollcall_principal_limit) > 0.9
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.principal }} uses more than 90 % of its limit {{ $labels.limit }}.'
+          description: Ask its team to remove what it does not need, or raise the limit in the access file.
+
+      - alert: RollcallPrincipalLimited
+        expr: sum by (job, principal, limit) (rate(rollcall_principal_refusals_total[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The limit {{ $labels.limit }} keeps refusing {{ $labels.principal }}.
+          description: The log names the address of the client. Stop a program that runs in a loop, or raise the limit in the access file.
+
       - alert: RollcallPeersRefused
         expr: sum by (job, instance, reason) (rate(rollcall_peer_refusals_total[5m])) > 0
         for: 10m

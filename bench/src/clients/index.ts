@@ -32,6 +32,7 @@ import { callScenarios } from './calls.ts'
 import { consumerScenarios } from './consumers.ts'
 import { ask, compare, median, underWrk } from './contest.ts'
 import { issuerScenarios } from './issuers.ts'
+import { limitScenarios } from './limits.ts'
 import { INSTANCE, jsonCall, registration, sendEach, startNode, TTL_MS } from './node.ts'
 import { securedScenarios } from './secured.ts'
 import { filled, requestOf, TOKEN } from './requests.ts'
@@ -48,6 +49,7 @@ export const clientScenarios: readonly Scenario[] = [
   ...securedScenarios,
   ...issuerScenarios,
   ...consumerScenarios,
+  ...limitScenarios,
   { name: 'put', about: 'durable puts through the SDK, and through a client of etcd', run: put },
   { name: 'keep-alive', about: 'one keep-alive of a lease in each request', run: keepAlive },
   { name: 'lapse', about: '100,000 instances lapse at once', run: lapse },

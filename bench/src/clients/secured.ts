@@ -16,7 +16,7 @@ import { compare, startBare, underWrk, type Contest } from './contest.ts'
 import { filled, requestOf, SERVICES, TOKEN, type Request } from './requests.ts'
 
 /** Each service has its own principal. Its token is as long as that of `root`. */
-const TEAM_TOKEN = `${TOKEN.slice(0, -3)}{service}`
+export const TEAM_TOKEN = `${TOKEN.slice(0, -3)}{service}`
 export const POLICY = [
   { area: 'services', prefix: 'orders-{service}', env: 'default', may: 'write' },
   { area: 'services', prefix: 'orders-{service}-internal', may: 'none' },
@@ -83,7 +83,8 @@ async function tls(bench: Bench): Promise<Row[]> {
   return await compare(bench, ...contests)
 }
 
-function ofTeams(request: Request): Request {
+/** Gives a request the token of the principal of its service. */
+export function ofTeams(request: Request): Request {
   const headers = request.headers.map(
     ([name, value]) => [name, value.replace(TOKEN, TEAM_TOKEN)] as const,
   )

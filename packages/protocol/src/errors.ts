@@ -50,6 +50,7 @@ export const ERROR_CODES = [
   'precondition_failed',
   'schema_violation',
   'too_many_watchers',
+  'rate_limited',
   'not_ready',
   'shutting_down',
   'unavailable',

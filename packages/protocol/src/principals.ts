@@ -46,6 +46,7 @@ export const PrincipalView = Type.Object({
   claims: Type.Array(Type.Record(Type.String(), Type.String()), {
     description: 'Each has `issuer` and the claims. Dots join the path of a nested claim.',
   }),
+  limits: Identity.properties.limits,
 })
 export type PrincipalView = Static<typeof PrincipalView>
 

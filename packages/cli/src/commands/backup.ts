@@ -9,15 +9,13 @@ import type { BackupDownload } from '@rollcall/client'
 import { RegistryError, invalidArgument, STALE_BACKUP } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { unlessInterrupted } from '../unless-interrupted.ts'
+import { byteText } from '../byte-text.ts'
 import { connect, withClientOptions, type ClientFlags, type Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { WholeFile } from '../whole-file.ts'
 
 const PRINT_EVERY_MS = 2_000
 const OUTPUT = '-'
-
-const STEP = 1_024
-const UNITS = ['KiB', 'MiB', 'GiB', 'TiB']
 
 export function addBackup(program: Command, context: CommandContext): void {
   const command = program
@@ -90,16 +88,4 @@ async function save(path: string, connection: Connection, saving: Saving): Promi
 
 function interrupted(result: string): RegistryError {
   return new RegistryError('unavailable', `The backup was interrupted; ${result}.`)
-}
-
-/** Shows a number of bytes for people: `512 B`, `1.5 MiB`. */
-function byteText(bytes: number): string {
-  if (bytes < STEP) return `${bytes} B`
-  let size = bytes / STEP
-  let at = 0
-  while (size >= STEP && at < UNITS.length - 1) {
-    size /= STEP
-    at += 1
-  }
-  return `${size.toFixed(1)} ${UNITS[at]}`
 }

@@ -1,5 +1,5 @@
 import { createAuthority } from '@rollcall/runtime/testing'
-import { accessText } from '@rollcall/server/testing'
+import { accessText, withLimits } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { openRegistry } from '../testing/registry.ts'
 
@@ -24,6 +24,25 @@ test('prints the principal and its rules, and the address of a refused client', 
   expect(await whoami()).toMatchObject({
     code: 1,
     err: [expect.stringMatching(/needs a token.* sees this client at 127\.0\.0\.1\.$/)],
+  })
+})
+
+test('prints the limits with their use', async () => {
+  const rules = [{ area: 'keys', prefix: '', may: 'write' }] as const
+  const limits = { pay: { instances: 5, keyBytes: '1KiB' } }
+  await using registry = await openRegistry({
+    access: withLimits(accessText({ pay: rules }), limits),
+  })
+  const run = (...words: string[]) => registry.run([...words, '--token', 'pay'])
+  await run('kv', 'put', 'a', 'bc')
+  expect((await run('whoami')).out.slice(-3).map((line) => line.split(/ {2,}/))).toEqual([
+    ['LIMIT', 'USED', 'MAX', 'PRINCIPAL'],
+    ['instances', '0', '5', 'pay'],
+    ['keyBytes', '3 B', '1.0 KiB', 'pay'],
+  ])
+  expect(await run('kv', 'put', 'b', 'x'.repeat(1_024))).toMatchObject({
+    code: 1,
+    err: [expect.stringContaining('"pay" over its limit "keyBytes: 1024"')],
   })
 })
 

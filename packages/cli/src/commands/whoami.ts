@@ -11,7 +11,9 @@ import {
   shownName,
   type AccessRule,
   type Identity,
+  type LimitUse,
 } from '@rollcall/protocol'
+import { byteText } from '../byte-text.ts'
 import {
   connect,
   registrySettings,
@@ -23,6 +25,7 @@ import { isRegistryError } from '../errors.ts'
 import { jsonLine, tableLines } from '../output.ts'
 
 const HEADINGS = ['AREA', 'PREFIX', 'ENV', 'MAY', 'POLICY']
+const OF_LIMITS = ['LIMIT', 'USED', 'MAX', 'PRINCIPAL']
 const UNKNOWN_CERTIFICATE =
   "The node does not identify this client by its certificate. That must be valid, from an authority in the node's --tls-client-ca, and have a name that is in the access file."
 
@@ -43,8 +46,11 @@ export function addWhoami(program: Command, context: CommandContext): void {
     if (connection.json) return io.out(jsonLine(identity))
     if (identity.subject !== undefined) io.out(subjectSentence(identity))
     io.out(sentence(identity))
-    if (identity.allRights || identity.rules.length === 0) return
-    for (const line of tableLines(HEADINGS, identity.rules.map(rowOf), io)) io.out(line)
+    if (!identity.allRights && identity.rules.length > 0)
+      for (const line of tableLines(HEADINGS, identity.rules.map(rowOf), io)) io.out(line)
+    if (!identity.limits) return
+    io.out('')
+    for (const line of tableLines(OF_LIMITS, identity.limits.map(limitRowOf), io)) io.out(line)
   })
 }
 
@@ -63,6 +69,11 @@ function sentence(identity: Identity): string {
 function rowOf({ area, prefix, env, may, policy }: AccessRule): string[] {
   if (area !== 'services') return [area, prefix || '(all)', '-', may, policy]
   return [area, shownName(prefix) || '(all)', shownName(env ?? '(all)'), may, policy]
+}
+
+function limitRowOf({ limit, used, max, principal }: LimitUse): string[] {
+  const text = limit === 'keyBytes' ? byteText : String
+  return [limit, used === undefined ? '(counting)' : text(used), text(max), principal]
 }
 
 /** The address shows why a network of the access file does not match. */

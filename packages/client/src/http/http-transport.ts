@@ -8,11 +8,11 @@
  * @module
  */
 
-import { HEADERS, RegistryError, invalidArgument } from '@rollcall/protocol'
+import { HEADERS, RegistryError, hasCode, invalidArgument } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { BYTES_TYPE, answerOf, unexpectedResponse, type Answer } from './answers.ts'
 import { askAgain } from './lost-answers.ts'
-import { isRegistryError, mayBeDone, worthAnotherServer } from './problems.ts'
+import { isRegistryError, mayBeDone, retryAfterMs, worthAnotherServer } from './problems.ts'
 import type { HttpRequest, HttpResponse, Sender } from './sender.ts'
 import { Servers, type Server } from './servers.ts'
 import { adviceIn, noServer, unreachable, type Failure } from './unanswered.ts'
@@ -98,21 +98,28 @@ export class HttpTransport {
   /**
    * Like `call`, for a write with an idempotency key. If a server may have applied the write
    * without a response, only that server gets it again, within the timeout. Throws
-   * `outcome_unknown` if it does not answer.
+   * `outcome_unknown` if it does not answer. After `rate_limited` it waits as the server says, and
+   * tries again within the timeout.
    */
-  callOnce(call: Call): Promise<Answer> {
+  async callOnce(call: Call): Promise<Answer> {
     const { clock, random, timeoutMs } = this.#options
     const untilMs = clock.monotonicMs() + timeoutMs
-    const ask = (server: Server) => this.#exchange(server, call)
-    return this.#inTurn(call, ask, async (server, lost) => {
-      const stop = new LinkedSignal(this.closing, call.signal)
-      try {
-        const options = { clock, random, untilMs, signal: stop.signal }
-        return await askAgain(() => ask(server), lost, options)
-      } finally {
-        stop.release()
-      }
-    })
+    const stop = new LinkedSignal(this.closing, call.signal)
+    const { signal } = stop
+    const ask = (server: Server): Promise<Answer> =>
+      this.#exchange(server, call).catch(async (error: unknown) => {
+        const waitMs = hasCode(error, 'rate_limited') && retryAfterMs(error)
+        if (!waitMs || clock.monotonicMs() + waitMs >= untilMs) throw error
+        await clock.sleep(waitMs, signal)
+        return ask(server)
+      })
+    try {
+      return await this.#inTurn(call, ask, (server, lost) =>
+        askAgain(() => ask(server), lost, { clock, random, untilMs, signal }),
+      )
+    } finally {
+      stop.release()
+    }
   }
 
   /**

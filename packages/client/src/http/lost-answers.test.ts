@@ -178,3 +178,31 @@ test('sends a failed read to the next server', async () => {
   expect(await client.kv.list()).toMatchObject({ revision: 1 })
   expect(keysOf(second)).toEqual([undefined])
 })
+
+const limited: Script = (_, response) => {
+  problem(response, 429, { code: 'rate_limited', details: { retryAfterMs: 2_000 } })
+}
+
+test('waits as long as a rate limit says, at the same server and within the timeout', async () => {
+  await using first = await StandIn.open(inTurn(limited, done, limited))
+  await using second = await StandIn.open(done)
+  const { clock, client } = setUp(first.url, second.url)
+  await using _ = client
+  const startMs = clock.monotonicMs()
+  expect(await settled(clock, client.kv.put('a', 'x'))).toEqual(put)
+  expect(clock.monotonicMs() - startMs).toBeGreaterThanOrEqual(2_000)
+
+  await expect(settled(clock, client.kv.put('a', 'x'))).rejects.toMatchObject({
+    code: 'rate_limited',
+  })
+  expect(second.seen).toHaveLength(0)
+})
+
+test('a rate limit does not tell whether a lost write was applied', async () => {
+  await using far = await StandIn.open(inTurn(cut, limited))
+  const { clock, client } = setUp(far.url)
+  await using _ = client
+  await expect(settled(clock, client.kv.put('a', 'x'))).rejects.toMatchObject({
+    code: 'outcome_unknown',
+  })
+})

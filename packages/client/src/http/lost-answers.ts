@@ -9,7 +9,7 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import { Backoff, reasonOf, type Clock, type Random } from '@rollcall/runtime'
-import { worthAnotherServer } from './problems.ts'
+import { retryAfterMs, worthAnotherServer } from './problems.ts'
 
 const FIRST_MS = 50
 const MAX_MS = 1_000
@@ -41,7 +41,8 @@ export async function askAgain<T>(
     try {
       return await ask()
     } catch (error) {
-      if (signal.aborted || !worthAnotherServer(error)) throw error
+      // A limit refuses a repetition before the node looks at its key.
+      if (signal.aborted || !(worthAnotherServer(error) || retryAfterMs(error))) throw error
       cause = error
     }
   }

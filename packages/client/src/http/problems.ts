@@ -4,7 +4,13 @@
  * @module
  */
 
-import { ERROR_CODES, RegistryError, type ErrorCode, type ErrorDetails } from '@rollcall/protocol'
+import {
+  ERROR_CODES,
+  hasCode,
+  RegistryError,
+  type ErrorCode,
+  type ErrorDetails,
+} from '@rollcall/protocol'
 
 /** An error response. */
 export interface Refusal {
@@ -58,7 +64,12 @@ function isDone({ code, details }: RegistryError): boolean {
 
 /** Returns whether a retry may succeed. Otherwise the content or the permission is the problem. */
 export function worthAnotherTime(error: unknown): boolean {
-  return worthAnotherServer(error) || (isRegistryError(error) && error.code === 'internal')
+  return worthAnotherServer(error) || hasCode(error, 'internal') || hasCode(error, 'rate_limited')
+}
+
+/** Returns the `Retry-After` of an error about a limit of the principal, and 0 for other errors. */
+export function retryAfterMs(error: unknown): number {
+  return (isRegistryError(error) && Number(error.details['retryAfterMs'])) || 0
 }
 
 /** Returns whether a failed request may have been applied. */

@@ -9,7 +9,7 @@ import { HEADERS, RegistryError, hasCode } from '@rollcall/protocol'
 import { Backoff, LinkedSignal, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { readEvents } from './event-stream.ts'
 import type { HttpTransport, OpenStream } from './http-transport.ts'
-import { worthAnotherTime } from './problems.ts'
+import { retryAfterMs, worthAnotherTime } from './problems.ts'
 
 export interface WatchOptions {
   readonly transport: HttpTransport
@@ -69,6 +69,7 @@ export async function* follow<Event>(
   try {
     for (;;) {
       const own = new LinkedSignal(stop.signal, transport.renamed)
+      let leastMs = 0
       try {
         for await (const event of connection(options, feed, own.signal)) {
           backoff.reset()
@@ -78,13 +79,14 @@ export async function* follow<Event>(
         if (stop.signal.aborted) return
         if (own.signal.aborted) continue
         if (!isWorthRetrying(error, feed)) throw error
+        leastMs = retryAfterMs(error)
         const reason = error instanceof Error ? error.message : String(error)
         log.warn({ reason }, 'lost the connection of a watch, reconnecting')
       } finally {
         own.release()
       }
       if (feed.disconnected) yield feed.disconnected
-      if (!(await clock.sleep(backoff.nextMs(), stop.signal))) return
+      if (!(await clock.sleep(leastMs + backoff.nextMs(), stop.signal))) return
     }
   } finally {
     stop.release()

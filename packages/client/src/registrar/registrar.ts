@@ -30,7 +30,7 @@ import { Bell } from './bell.ts'
 import type { RollcallClient } from '../client.ts'
 import { eachOf } from '../http/each-of.ts'
 import type { InstanceAt } from '../http/paths.ts'
-import { errorOf, worthAnotherServer, worthAnotherTime } from '../http/problems.ts'
+import { errorOf, retryAfterMs, worthAnotherServer, worthAnotherTime } from '../http/problems.ts'
 import {
   cancelledByOther,
   factsOf,
@@ -307,7 +307,9 @@ export class Registrar implements Actor {
 
   /** Returns whether to continue with other entries, or `again` to repeat this one at once. */
   #registerFailed(entry: Entry, sent: Registration, error: RegistryError): boolean | 'again' {
-    if (worthAnotherTime(error)) return this.#retry(error, entry)
+    // Another instance may have taken the place of one that has lapsed.
+    const lacksRoom = entry.confirmed && error.details['what'] === 'instances'
+    if (lacksRoom || worthAnotherTime(error)) return this.#retry(error, entry)
     if (error.code === 'superseded') {
       if (this.#state.raiseSession(entry, error, this.#random())) return 'again'
       if (entry.confirmed && error.details['session'] === entry.session) {
@@ -363,7 +365,7 @@ export class Registrar implements Actor {
       this.#unavailableSinceMs ??= nowMs
       return false
     }
-    if (entry) this.#state.postpone(entry, nowMs + RETRY_MAX_MS)
+    if (entry) this.#state.postpone(entry, nowMs + (retryAfterMs(error) || RETRY_MAX_MS))
     else this.#renewAtMs = nowMs + RETRY_MAX_MS
     this.#failureLog.warn(factsOf(error), 'a request to the registry failed, retrying')
     return true

@@ -288,6 +288,17 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
     expect(first.seen).toHaveLength(1)
   })
 
+  test('waits as long as the limit of its principal says', async () => {
+    await using far = await StandIn.open((_, response) => {
+      problem(response, 429, { code: 'too_many_watchers', details: { retryAfterMs: 5_000 } })
+    })
+    await using s = setUp([far.url])
+    const startMs = s.clock.monotonicMs()
+
+    await s.until('the second try', () => far.seen.length >= 2, 500)
+    expect(s.clock.monotonicMs() - startMs).toBeGreaterThanOrEqual(5_000)
+  })
+
   test('ignores unknown events', async () => {
     await using far = await StandIn.open(
       sends({ event: 'from-the-future', id: 'f', data: {} }, snapshot('1')),

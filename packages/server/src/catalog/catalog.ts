@@ -13,6 +13,7 @@ import { Holders } from './holders/holders.ts'
 import { Holds } from './concurrency/holds.ts'
 import { IdempotentWrites } from './idempotency/idempotency.ts'
 import { FAMILY } from './key-schema.ts'
+import { KeySizes } from './kv/key-sizes.ts'
 import { Kv } from './kv/kv.ts'
 import { KeyedLeases } from './leases/keyed-leases.ts'
 import { NativeLeases } from './leases/native-leases.ts'
@@ -79,6 +80,7 @@ export interface CatalogStatus {
 export class Catalog implements Actor {
   readonly kv: Kv
   readonly kvHistory: KvHistory
+  readonly keySizes: KeySizes
   readonly marked: MarkedKeys
   readonly sessions: Sessions
   readonly holders: Holders
@@ -113,6 +115,7 @@ export class Catalog implements Actor {
     this.#history = new History(core, ({ kv }) => kv)
     this.kv = new Kv(core, idempotent, this.#history)
     this.kvHistory = new KvHistory(core, this.#history)
+    this.keySizes = new KeySizes(core)
     const horizon = new Horizon(core)
     this.#sweeper = new Sweeper(core, this.#history)
     this.marked = new MarkedKeys(core, this.#history, horizon)

@@ -17,6 +17,7 @@ import fastify, {
 import type { Operations } from '../operations/index.ts'
 import {
   CALLERS,
+  isOverLimit,
   type Caller,
   type AdmitBrowser,
   type Authorize,
@@ -47,7 +48,7 @@ import {
   PROBLEM_TYPE,
   problemOf,
   refusal,
-  RETRY_AFTER_S,
+  retryHeader,
 } from '../http/problem.ts'
 import { raftdRoutes } from './raftd/index.ts'
 import type { Readiness } from '../http/readiness.ts'
@@ -249,6 +250,7 @@ function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void
   app.addHook('onError', async (request, _reply, error) => {
     logFailure(log, request, error)
     if (audit) auditRefusal(audit, { request, caller: request.operations.caller, error })
+    if (isOverLimit(error)) await request.operations.ownLimits.delayRefusal()
   })
   app.setErrorHandler((error, request, reply) => {
     answerError(options, { error, request, reply })
@@ -281,8 +283,7 @@ function answerError({ node }: AppOptions, { error, request, reply }: Failure): 
     return
   }
   const problem = problemOf(failure)
-  const retryAfterS = RETRY_AFTER_S[problem.code]
-  if (retryAfterS !== undefined) void reply.header('retry-after', retryAfterS)
+  void reply.headers(retryHeader(failure))
   // Otherwise, refused watchers would use up the connections that heartbeats need.
   if (problem.code === 'too_many_watchers') void reply.header('connection', 'close')
   if (problem.code === 'unauthenticated') void reply.header('www-authenticate', CHALLENGE)

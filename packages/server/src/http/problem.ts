@@ -51,6 +51,7 @@ export const STATUS_OF: Readonly<Record<ErrorCode, number>> = {
   unsupported_media_type: 415,
   schema_violation: 422,
   too_many_watchers: 429,
+  rate_limited: 429,
   headers_too_large: 431,
   internal: 500,
   not_ready: 503,
@@ -65,12 +66,20 @@ export const STATUS_OF: Readonly<Record<ErrorCode, number>> = {
 /** Seconds after which the client may retry, for the codes where a retry helps. */
 export const RETRY_AFTER_S: Partial<Record<ErrorCode, number>> = {
   too_many_watchers: 5,
+  rate_limited: 1,
   not_ready: 1,
   shutting_down: 1,
   unavailable: 1,
   quorum_lost: 1,
   engine_full: 60,
   generation_changed: 1,
+}
+
+/** Returns the header `Retry-After` if a retry helps. An error may know a better time than its code. */
+export function retryHeader({ code, details }: RegistryError): { 'retry-after'?: number } {
+  const { retryAfterMs } = details
+  const seconds = typeof retryAfterMs === 'number' ? retryAfterMs / 1_000 : RETRY_AFTER_S[code]
+  return seconds === undefined ? {} : { 'retry-after': seconds }
 }
 
 export const PROBLEM_TYPE = 'application/problem+json'

@@ -21,6 +21,7 @@ const LOGGED: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'superseded',
   'limit_exceeded',
   'too_many_watchers',
+  'rate_limited',
   'invalid_argument',
   'invalid_json',
   'unsupported_media_type',

@@ -6,6 +6,11 @@
 
 import { RegistryError } from '@rollcall/protocol'
 
+/** The operations of a request, as far as they count its watchers. */
+interface Watching {
+  readonly ownLimits: { watch(count: number): () => void }
+}
+
 export class Waiters {
   readonly #max: number
   readonly #enders = new Set<() => void>()
@@ -23,19 +28,22 @@ export class Waiters {
   }
 
   /**
-   * Adds one until the returned function is called; for the limit it counts `weight` times. Calls
-   * `end` when the node stops. Throws `too_many_watchers` or `shutting_down`.
+   * Adds one until the returned function is called; for the limits of the node and of its principal
+   * it counts `weight` times. Calls `end` when the node stops. Throws `too_many_watchers` or `shutting_down`.
    */
-  enter(end: () => void, weight: number = 1): () => void {
+  enter({ ownLimits }: Watching, end: () => void, weight: number = 1): () => void {
     if (this.#draining) throw shuttingDown()
     if (this.#load >= this.#max) {
       const message = `This node already serves ${this.#max} watchers and long polls; use another node or retry later.`
       throw new RegistryError('too_many_watchers', message, { details: { limit: this.#max } })
     }
-    if (!this.#enders.has(end)) this.#load += weight
+    const leave = ownLimits.watch(weight)
+    this.#load += weight
     this.#enders.add(end)
     return () => {
-      if (this.#enders.delete(end)) this.#load -= weight
+      if (!this.#enders.delete(end)) return
+      this.#load -= weight
+      leave()
     }
   }
 

@@ -29,7 +29,6 @@ import { LapseLog } from './liveness/lapse-log.ts'
 import { Memory } from './loading/memory.ts'
 import { checkRoom } from './table/room.ts'
 import { merge } from './record/merge.ts'
-import { shownForeign } from './names/name-index.ts'
 import { NO_PEERS, type Neighbours, type OtherZones } from './neighbours.ts'
 import type { WriteContext, ZoneWrite } from './writes/write-context.ts'
 import { PlaneTime } from './plane-time.ts'
@@ -352,15 +351,11 @@ export class PlaneCore {
     return this.ageLeftMs(entry) <= QUIET_MS
   }
 
-  /** Changes an entry, and updates the counts and the aliases of its service. */
+  /** Changes an entry, and updates the counts. */
   recount(entry: Entry, change: () => void): void {
     const { service } = entry
     const shownBefore = service.shownCount
-    const foreignBefore = shownForeign(entry)
-    service.count(entry, -1)
-    change()
-    service.count(entry, 1)
-    this.table.names.follow(entry, foreignBefore)
+    this.table.recount(entry, change)
     this.shownServices += Number(service.shownCount > 0) - Number(shownBefore > 0)
   }
 

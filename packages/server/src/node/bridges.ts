@@ -22,6 +22,8 @@ import {
   PersistentInstances,
   type SentinelDirectory,
   type SentinelTraffic,
+  type Limits,
+  type LimitsOptions,
   type QuestionTransport,
 } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
@@ -31,6 +33,7 @@ import type { ClusterView } from '../operations/cluster-view.ts'
 import type { CallRule } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { followCallRule } from './calls.ts'
+import { createLimits } from './limits.ts'
 import { openFilesMax } from './open-files.ts'
 import { createResolver } from './resolver.ts'
 import { createSentinel, type SentinelParts } from './sentinel.ts'
@@ -44,6 +47,7 @@ export interface BridgesOptions {
    */
   readonly isHearing: () => boolean
   readonly cluster: ClusterView
+  readonly access: LimitsOptions['access']
   readonly questions: QuestionTransport
   readonly metrics: Metrics
   readonly clock: Clock
@@ -60,6 +64,7 @@ export interface Bridges {
   readonly callers: CallingNodes
   readonly sentinelTraffic: SentinelTraffic
   readonly persistent: PersistentInstances
+  readonly limits: Limits
   readonly localIds: LocalIds
   readonly consulNodes: ConsulNodes
   readonly locations: Locations
@@ -112,6 +117,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     locations: new Locations({ ...parts, resolve: resolver.resolve }),
     consumers,
     overdue: new OverdueHeartbeats({ ...parts, shares }),
+    limits: createLimits(parts),
     localIds,
     consulNodes,
     shares,

@@ -328,7 +328,7 @@ export class RegistryNode implements Actor {
   ): Bridges {
     const isHearing = () => this.#readiness.isReady && !cluster.isIsolated
     const others = { cluster: cluster.view, questions: cluster.questions, isHearing }
-    const bridges = createBridges({ ...this.#options, ...parts, ...others })
+    const bridges = createBridges({ ...this.#options, ...parts, ...others, access: this.#access })
     gaugeBridges(parts.metrics, bridges, parts.catalog)
     return bridges
   }

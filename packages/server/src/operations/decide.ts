@@ -5,7 +5,9 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
+import type { Account } from '../bridges/index.ts'
 import { describeNeed, type Caller, type Need } from '../security/index.ts'
+import { charged } from './charge.ts'
 import type { Planes } from './planes.ts'
 import type { Rule, Scope, Touched } from './rules.ts'
 
@@ -19,15 +21,27 @@ export interface Call extends Attempt {
   readonly planes: Planes
   readonly rule: Rule<readonly unknown[]>
   readonly method: (...args: readonly unknown[]) => unknown
+  /** Of the principals whose limits the call may concern. Undefined if there are none. */
+  readonly accounts: readonly Account[] | undefined
 }
 
-/** Makes the call if the caller has every right that it needs. */
+/** Makes the call if the caller has every right that it needs, and room for it in its limits. */
 export function decide(call: Call, args: readonly unknown[]): unknown {
-  const { rule, method } = call
+  const { planes, caller, rule, accounts } = call
   const touched = rule.touches(...args)
   if (isList(touched)) for (const one of touched) demand(call, needOf(rule, one))
   else demand(call, needOf(rule, touched))
-  return rule.limited ? rule.limited(scopeOf(call), ...args) : method(...args)
+  if (!accounts || !rule.costs) return make(call, args)
+  const needs = (isList(touched) ? touched : [touched]).map((one) => needOf(rule, one))
+  const cost = rule.costs(planes, ...args)
+  return charged(planes, { caller, accounts, cost, needs }, () => make(call, args))
+}
+
+function make(call: Call, args: readonly unknown[]): unknown {
+  const { caller, rule, method } = call
+  return rule.limited && !caller.rights.isAll
+    ? rule.limited(scopeOf(call), ...args)
+    : method(...args)
 }
 
 export function demand({ caller }: Attempt, need: Need): void {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { CALLERS } from '../security/index.ts'
 import { setUpApp } from '../testing/index.ts'
+import { REMOVAL } from './costs.ts'
 import { TABLE } from './table.ts'
 
 const REF = { env: 'default', service: 'web', id: 'a' }
@@ -61,4 +62,15 @@ test('only facts about the node are open to everybody', () => {
   expect([...new Set(open)].join(' ')).toBe(
     'place revision gap gapToPeers token deliveredToken readNow readable isShared onRestart rootName offered node planOf countsOf health hasOthers identity own absence isSecretRequired',
   )
+})
+
+test('no row that ends something costs a write', () => {
+  const endings = rowsOf(TABLE).filter(([path]) =>
+    /^(?:cancel|delete|destroy|leave|remove|revoke)/.test(path.at(-1) ?? ''),
+  )
+  const costly = endings.filter(([, rule]) => {
+    const { costs = () => REMOVAL } = rule as { costs?: () => unknown }
+    return costs() !== REMOVAL
+  })
+  expect([endings.length > 15, costly]).toEqual([true, []])
 })

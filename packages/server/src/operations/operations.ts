@@ -5,7 +5,7 @@
  */
 
 import { CatalogWriter, Registrar, tiesFor, type WantedTies } from '../bridges/index.ts'
-import type { LookUps, ReadingProtocol } from '../bridges/index.ts'
+import type { LookUps, OwnLimits, ReadingProtocol } from '../bridges/index.ts'
 import type { Caller, Rights } from '../security/index.ts'
 import { decide, demand } from './decide.ts'
 import type { Planes } from './planes.ts'
@@ -28,6 +28,7 @@ export type Operations = Offered<Planes, typeof TABLE> &
     readonly tiesFor: (wanted: WantedTies) => string[]
     /** Notes the caller as a consumer of what it reads. `claim` is the value of `HEADERS.consumer`. */
     readonly lookUps: (protocol: ReadingProtocol, claim?: string) => LookUps
+    readonly ownLimits: OwnLimits
   }
 
 type Part = Readonly<Record<string, unknown>>
@@ -51,6 +52,7 @@ export function createOperations(planes: Planes): (caller: Caller) => Operations
       (protocol, claim) =>
         planes.consumers.lookUpsOf({ caller, protocol, claim }),
   )
+  define(Offered, 'ownLimits', (caller) => planes.limits.of(caller))
   defineLocalIds(Offered, planes)
   return (caller) => new Offered(caller) as Operations
 }
@@ -125,7 +127,7 @@ interface Row {
   readonly method: Method
 }
 
-/** A call with all rights and without a line in the audit log is the method of the plane itself. */
+/** A call with all rights, no limits and no line in the audit log is the method of the plane itself. */
 function methodOf(planes: Planes, row: Row): (caller: Caller) => Method {
   const { operation, rule, method } = row
   const { audit } = planes
@@ -133,12 +135,14 @@ function methodOf(planes: Planes, row: Row): (caller: Caller) => Method {
   const signs: number | undefined = rule.signs
   return (caller) => {
     const { isAll } = caller.rights
-    if (isAll && !describe && signs === undefined) return method
+    const accounts = rule.costs && planes.limits.accountsOf(caller)
+    const isFree = isAll && !accounts
+    if (isFree && !describe && signs === undefined) return method
     return (...given) => {
       const args =
         signs === undefined ? given : signed(given, signs, signatureFor(caller, row, audit))
-      const call = { planes, audit, caller, operation, rule, method, describe }
-      return recorded(call, args, () => (isAll ? method(...args) : decide(call, args)))
+      const call = { planes, audit, caller, operation, rule, method, describe, accounts }
+      return recorded(call, args, () => (isFree ? method(...args) : decide(call, args)))
     }
   }
 }

@@ -10,6 +10,7 @@ import type {
   Consumers,
   GroupCoordinator,
   MachineReports,
+  Limits,
   LocalIds,
   Locations,
   OverdueHeartbeats,
@@ -33,6 +34,7 @@ export interface Planes {
     'register' | 'validate' | 'report' | 'bodyOf' | 'replaceForeign'
   >
   readonly machineReports: Pick<MachineReports, 'report' | 'renew' | 'envs'>
+  readonly limits: Limits
   readonly localIds: LocalIds
   readonly locations: Locations
   readonly consumers: Omit<Consumers, 'run'>

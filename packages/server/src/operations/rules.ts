@@ -6,6 +6,7 @@
 
 import type { Area } from '@rollcall/protocol'
 import type { AuditSubject, Caller, Need } from '../security/index.ts'
+import { ONE_WRITE, REMOVAL, type Cost } from './costs.ts'
 import type { Planes } from './planes.ts'
 
 /** A name, or a need whose area and level are those of the rule unless it has its own. */
@@ -50,6 +51,11 @@ interface Details<Args extends readonly unknown[], Result> {
   readonly audit?: Describe<Args, Awaited<Result>>
   /** The argument that gets the principal and the address of the caller, which the plane stores. */
   readonly signs?: Signable<Args>
+  /**
+   * What the call takes from the limits of a principal. Default: one write for a write outside the
+   * area `operator`, and nothing for other calls.
+   */
+  readonly costs?: (planes: Planes, ...args: Args) => Cost
 }
 
 export interface Rule<Args extends readonly unknown[], Result = unknown> extends Details<
@@ -111,16 +117,27 @@ type Declare = <Args extends readonly unknown[], Result>(
   details?: NoInfer<Details<Args, Result> | Details<Args, Result>['limited']>,
 ) => Rule<Args, Result>
 
-/** Returns the ways to declare an operation of an area. */
-export function area(name: Area): Readonly<Record<'reads' | 'writes' | 'renews', Declare>> {
+type Ways = Readonly<Record<'reads' | 'writes' | 'removes' | 'renews', Declare>>
+
+/** Returns the ways to declare an operation of an area. `removes` is a write that no limit refuses. */
+export function area(name: Area): Ways {
   const declare =
-    (may: Need['may'], isRenewal = false): Declare =>
+    (
+      may: Need['may'],
+      { isRenewal = false, cost }: { isRenewal?: boolean; cost?: Cost },
+    ): Declare =>
     (touches, details) => ({
       area: name,
       may,
       isRenewal,
       touches,
+      ...(cost && name !== 'operator' && { costs: () => cost }),
       ...(typeof details === 'function' ? { limited: details } : details),
     })
-  return { reads: declare('read'), writes: declare('write'), renews: declare('write', true) }
+  return {
+    reads: declare('read', {}),
+    writes: declare('write', { cost: ONE_WRITE }),
+    removes: declare('write', { cost: REMOVAL }),
+    renews: declare('write', { isRenewal: true }),
+  }
 }

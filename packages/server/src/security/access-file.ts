@@ -11,6 +11,7 @@ import { AccessList, ANONYMOUS, type Principal } from './access-list.ts'
 import { BUILT_IN_POLICIES, CALLERS } from './caller.ts'
 import { readClaimRules, readIssuers, type Issuer } from './issuer-entries.ts'
 import { parseNetwork } from './networks.ts'
+import { readLimits } from './principal-limits.ts'
 import { Policy, Rights } from './rights.ts'
 import { readTokens } from './static-tokens.ts'
 
@@ -167,6 +168,7 @@ class AccessReader {
       'networks',
       'claims',
       'policies',
+      'limits',
     ])
     const read = (key: keyof typeof CREDENTIALS) =>
       yaml.list(fields[key]).flatMap((one) => this.#credential(name, key, one) ?? [])
@@ -179,6 +181,7 @@ class AccessReader {
       networks: read('networks'),
       claims: readClaimRules(yaml, fields.claims, this.issuers),
       policies: this.#policiesIn(fields.policies),
+      limits: readLimits(yaml, fields.limits),
     }
   }
 

@@ -8,6 +8,7 @@ import { CALLERS } from './caller.ts'
 import { ClaimIndex, type ClaimRule } from './claims.ts'
 import type { Issuer } from './issuer-entries.ts'
 import { Networks } from './networks.ts'
+import type { PrincipalLimits } from './principal-limits.ts'
 import { digestOf, type Rights } from './rights.ts'
 import { digestFormOf, type StaticToken } from './static-tokens.ts'
 
@@ -20,6 +21,7 @@ export interface Principal {
   readonly networks: readonly string[]
   readonly claims: readonly ClaimRule[]
   readonly rights: Rights
+  readonly limits?: PrincipalLimits | undefined
 }
 
 export interface OwnedToken extends StaticToken {

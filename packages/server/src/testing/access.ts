@@ -28,6 +28,14 @@ export function accessText(
   })
 }
 
+/** Gives principals of `accessText` their limits. */
+export function withLimits(text: string, limits: Readonly<Record<string, object>>): string {
+  const file = JSON.parse(text) as { principals: Record<string, object> }
+  for (const [name, own] of Object.entries(limits))
+    file.principals[name] = { ...file.principals[name], limits: own }
+  return JSON.stringify(file)
+}
+
 /** The part of a call that makes it one of a principal of `accessText`. */
 export function as(principal: string): { readonly headers: Readonly<Record<string, string>> } {
   return { headers: { authorization: `Bearer ${principal}` } }

@@ -27,6 +27,7 @@ import { Sightings } from '../bridges/machines/sightings.ts'
 import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/body-parsers.ts'
+import { createLimits } from '../node/limits.ts'
 import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
 import { Readiness } from '../http/readiness.ts'
 import { Waiters } from '../http/waiters.ts'
@@ -212,6 +213,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     consumers: new Consumers({ instances: plane, shares, cluster, clock, usesMax: 100_000 }),
     overdue: new OverdueHeartbeats({ instances: plane, shares, clock }),
     localIds,
+    limits: createLimits({ instances: plane, catalog: served, access: accessFile, clock, metrics }),
     coordinator,
     cluster,
     health: () => healthOf(cluster),

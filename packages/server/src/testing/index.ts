@@ -4,7 +4,7 @@
  * @module
  */
 
-export { accessText, as } from './access.ts'
+export { accessText, as, withLimits } from './access.ts'
 export { operationsOf, type Operation } from './api-operations.ts'
 export { setUpApp, type Answer, type AppHarness, type AppSetUp, type Call } from './app-harness.ts'
 export { grantShards } from './grant-shards.ts'

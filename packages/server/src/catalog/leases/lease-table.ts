@@ -10,6 +10,8 @@ type LeasePlace = Pick<LeaseMeta, 'name' | 'id'>
 /** Leases by id and sorted by name, then id, with the keys inside raftd leases. */
 export class LeaseTable implements Reducer {
   readonly family = FAMILY.lease
+  /** Gets each difference in `innerBytes` of the leases that have their record. */
+  onResize: ((meta: LeaseMeta, bytes: number) => void) | undefined
   readonly #metas = new Map<number, LeaseMeta>()
   readonly #order = new OrderedMap<LeasePlace, LeaseMeta>(undefined, compareLeases)
   readonly #inner = new Map<number, Map<string, KeyValue>>()
@@ -28,6 +30,7 @@ export class LeaseTable implements Reducer {
     const key = parseLeaseKey(entry.key)
     if (key?.kind === 'meta') this.#putMeta(readMeta(key.id, entry))
     else if (key) {
+      this.#resize(key, entry)
       const keys = this.#inner.get(key.id)
       if (keys) keys.set(key.key, entry)
       else this.#inner.set(key.id, new Map([[key.key, entry]]))
@@ -37,10 +40,9 @@ export class LeaseTable implements Reducer {
   delete(stored: string): void {
     const key = parseLeaseKey(stored)
     if (key?.kind === 'meta') {
-      const meta = this.#metas.get(key.id)
-      if (meta) this.#order.delete(meta)
-      this.#metas.delete(key.id)
+      this.#deleteMeta(key.id)
     } else if (key) {
+      this.#resize(key)
       const keys = this.#inner.get(key.id)
       keys?.delete(key.key)
       if (keys?.size === 0) this.#inner.delete(key.id)
@@ -63,11 +65,31 @@ export class LeaseTable implements Reducer {
     return this.#inner.get(id) ?? NO_KEYS
   }
 
+  /** The bytes of the keys inside a raftd lease, with their values. */
+  innerBytes(id: number): number {
+    let bytes = 0
+    for (const [key, entry] of this.inner(id)) bytes += sizeOf(key, entry)
+    return bytes
+  }
+
   #putMeta(meta: LeaseMeta): void {
-    const before = this.#metas.get(meta.id)
-    if (before) this.#order.delete(before)
+    this.#deleteMeta(meta.id)
     this.#metas.set(meta.id, meta)
     this.#order.set(meta, meta)
+    this.onResize?.(meta, this.innerBytes(meta.id))
+  }
+
+  #deleteMeta(id: number): void {
+    const meta = this.#metas.get(id)
+    if (!meta) return
+    this.#order.delete(meta)
+    this.#metas.delete(id)
+    this.onResize?.(meta, -this.innerBytes(id))
+  }
+
+  #resize({ id, key }: { readonly id: number; readonly key: string }, after?: KeyValue): void {
+    const meta = this.#metas.get(id)
+    if (meta) this.onResize?.(meta, sizeOf(key, after) - sizeOf(key, this.inner(id).get(key)))
   }
 
   #isShown({ id, kind, state }: LeaseMeta): boolean {
@@ -77,6 +99,11 @@ export class LeaseTable implements Reducer {
 
 const NO_KEYS: ReadonlyMap<string, KeyValue> = new Map()
 
-function compareLeases(left: LeasePlace, right: LeasePlace): number {
+function sizeOf(key: string, entry: KeyValue | undefined): number {
+  return entry ? Buffer.byteLength(key) + entry.value.length : 0
+}
+
+/** The order of `named`. */
+export function compareLeases(left: LeasePlace, right: LeasePlace): number {
   return compareKeys(left.name, right.name) || left.id - right.id
 }

@@ -1,7 +1,7 @@
 import { compareText } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import { FAMILY, userKey } from '../key-schema.ts'
+import { FAMILY, KV_PREFIX, userKey } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import { ShardedMap } from '../collections/sharded-map.ts'
 import { packValue, unpackValue, type PackedValue } from './packed-value.ts'
@@ -25,9 +25,16 @@ export function presentHeld(held: HeldKey): KeyValue {
   return { key: userKey(key), value: unpackValue(value), createRevision, modRevision, lease }
 }
 
+/** The bytes of a key and its value, as users see them. */
+export function sizeOfHeld({ key, value }: HeldKey): number {
+  return Buffer.byteLength(key) - KV_PREFIX.length + value.length
+}
+
 /** The users' keys, by name, sorted, and by lease. The names have their family in front. */
 export class KvTable implements Reducer {
   readonly family = FAMILY.kv
+  /** Gets each difference in `sizeOfHeld`. */
+  onResize: ((stored: string, bytes: number) => void) | undefined
   readonly #entries = new ShardedMap<HeldKey>()
   /**
    * True while all keys have the same order as text and as bytes. The built-in comparison is three
@@ -60,6 +67,7 @@ export class KvTable implements Reducer {
     const held = { key, value, createRevision, modRevision, lease }
     this.#entries.set(key, held)
     this.#order.set(key, held)
+    this.onResize?.(key, sizeOfHeld(held) - (before ? sizeOfHeld(before) : 0))
     if (lease === 0) return
     const keys = this.#ofLease.get(lease)
     if (keys) keys.add(key)
@@ -71,6 +79,7 @@ export class KvTable implements Reducer {
     if (!before) return
     this.#unlink(before)
     this.#gone.push(before.key)
+    this.onResize?.(key, -sizeOfHeld(before))
   }
 
   settle(): void {

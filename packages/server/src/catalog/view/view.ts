@@ -23,6 +23,8 @@ export class View {
   readonly times = new RevisionTimes()
   /** Called after each step. It must be cheap. */
   onStep: (() => void) | undefined
+  /** Called for each new view, also for the first. */
+  onReplace: (() => void) | undefined
   readonly #waiters: RevisionWaiters
   readonly #clock: Pick<Clock, 'wallMs'>
   readonly #restarts = new Set<{ readonly listener: (reason: RestartReason) => void }>()
@@ -74,6 +76,7 @@ export class View {
     this.namespaceFeed.restart(revision)
     if (reason) for (const { listener } of Array.from(this.#restarts)) listener(reason)
     this.keyFeed.restart()
+    this.onReplace?.()
     this.#waiters.reach(revision)
     this.onStep?.()
   }

@@ -1,6 +1,6 @@
 /**
  * The error codes of this protocol. They are in the body; the HTTP status is 200 unless the caller
- * lacks a right.
+ * lacks a right, or is at a limit.
  *
  * @module
  */
@@ -55,6 +55,7 @@ export const CODE_OF: Readonly<Record<ErrorCode, number>> = {
   lease_lost: 404,
   compacted: 404,
   too_many_watchers: SERVER_ERROR,
+  rate_limited: SERVER_ERROR,
   not_ready: SERVER_ERROR,
   shutting_down: SERVER_ERROR,
   unavailable: SERVER_ERROR,

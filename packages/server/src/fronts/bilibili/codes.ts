@@ -1,6 +1,6 @@
 /**
  * The error codes of this protocol. They are in the body; the HTTP status is 200 unless the caller
- * lacks a right.
+ * lacks a right, or is at a limit.
  *
  * @module
  */
@@ -70,4 +70,5 @@ export const CODE_OF: Readonly<Record<ErrorCode, number>> = {
   generation_changed: -503,
   outcome_unknown: -504,
   limit_exceeded: -509,
+  rate_limited: -509,
 }

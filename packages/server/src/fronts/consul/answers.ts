@@ -12,7 +12,8 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyReply } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
-import { INTERNAL, RETRY_AFTER_S } from '../../http/problem.ts'
+import { INTERNAL, retryHeader } from '../../http/problem.ts'
+import { isOverLimit } from '../../security/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
 
@@ -58,8 +59,7 @@ export function isConsulUrl(url: string): boolean {
 /** Sends an error. Undefined stands for a bug. */
 export function sendFailure(reply: FastifyReply, failure: RegistryError = INTERNAL): FastifyReply {
   const { status, headers, body } = tooLarge(failure, reply.request.url) ?? answerTo(failure)
-  const retryAfterS = RETRY_AFTER_S[failure.code]
-  if (retryAfterS !== undefined) void reply.header('retry-after', retryAfterS)
+  void reply.headers(retryHeader(failure))
   // Otherwise, refused queries would use up the connections that checks need.
   if (failure.code === 'too_many_watchers') void reply.header('connection', 'close')
   return reply.removeHeader('www-authenticate').code(status).headers(headers).send(body)
@@ -68,9 +68,11 @@ export function sendFailure(reply: FastifyReply, failure: RegistryError = INTERN
 /**
  * Refuses a size as Consul does in its routes of keys. OpenTofu splits its state after "too large".
  * Vault looks for "Value exceeds" after a put, and for "is too large" after a transaction.
+ * Smaller parts do not help a principal at its limit.
  */
-function tooLarge({ code, message, details }: RegistryError, url: string): PlainAnswer | undefined {
-  if (!SIZE_CODES.has(code) || !KEY_ROUTES.test(url)) return undefined
+function tooLarge(failure: RegistryError, url: string): PlainAnswer | undefined {
+  const { code, message, details } = failure
+  if (!SIZE_CODES.has(code) || !KEY_ROUTES.test(url) || isOverLimit(failure)) return undefined
   const isValue = VALUE_LIMITS.has(details['what'])
   const start = isValue ? 'Value exceeds its limit, so the request' : 'The request or its answer'
   return textAnswer(413, `${start} is too large. ${message}`)

@@ -6,7 +6,7 @@
 
 import { withShownNames, type RegistryError } from '@rollcall/protocol'
 import type { FastifyReply } from 'fastify'
-import { INTERNAL, RETRY_AFTER_S, STATUS_OF } from '../../http/problem.ts'
+import { INTERNAL, retryHeader, STATUS_OF } from '../../http/problem.ts'
 
 const BEARER_HINT = /send the header "Authorization: Bearer <token>"/
 const BASIC_HINT = 'send the token as the password in http://user:TOKEN@HOST:PORT/eureka/'
@@ -19,11 +19,10 @@ export function isEurekaUrl(url: string): boolean {
 
 export function sendEurekaError(
   reply: FastifyReply,
-  { code, message }: RegistryError = INTERNAL,
+  failure: RegistryError = INTERNAL,
 ): FastifyReply {
-  const retryAfterS = RETRY_AFTER_S[code]
-  void reply.code(STATUS_OF[code])
-  if (retryAfterS !== undefined) void reply.header('retry-after', retryAfterS)
+  const { code, message } = failure
+  void reply.code(STATUS_OF[code]).headers(retryHeader(failure))
   // Some clients send their password only after this challenge.
   if (code === 'unauthenticated') void reply.header('www-authenticate', 'Basic realm="rollcall"')
   if (code === 'instance_not_found' || expectsDocument(reply)) return reply.send()

@@ -6,7 +6,7 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
-import { INTERNAL, RETRY_AFTER_S } from '../../http/problem.ts'
+import { INTERNAL, retryHeader } from '../../http/problem.ts'
 import type { Failed } from '../shared/answer-failures.ts'
 import { bytesOf, streamOf } from '../shared/long-text.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
@@ -52,8 +52,7 @@ export function sendDone(reply: FastifyReply, made?: { readonly id: string }): F
 
 /** Answers a failure. */
 export function fail(reply: FastifyReply, { failure = INTERNAL, request }: Failed): FastifyReply {
-  const retryAfterS = RETRY_AFTER_S[failure.code]
-  if (retryAfterS !== undefined) void reply.header('retry-after', retryAfterS)
+  void reply.headers(retryHeader(failure))
   const message = messageOf(failure, request.operations.catalog.namespaces)
   return send(reply, { status: PLAIN_STATUS_OF[failure.code], data: null, message })
 }

@@ -46,7 +46,10 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
 
   route(app, 'GET /cluster', ({ operations }) => presentCluster(operations, { version, startedAt }))
 
-  route(app, 'GET /whoami', ({ operations }) => presentCaller(operations.caller))
+  route(app, 'GET /whoami', ({ operations: { caller, ownLimits } }) => {
+    const limits = ownLimits.use()
+    return { ...presentCaller(caller), ...(limits.length > 0 && { limits }) }
+  })
 
   route(app, 'GET /doctor', ({ operations }) => operations.diagnose())
 

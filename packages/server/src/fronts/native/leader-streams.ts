@@ -34,7 +34,7 @@ export class LeaderStreams {
   open(name: string, request: FastifyRequest, reply: FastifyReply): void {
     const { node, clock, waiters } = this.#options
     const { raw } = reply
-    const leave = waiters.enter(() => {
+    const leave = waiters.enter(request.operations, () => {
       raw.end(BYE)
     })
     openEventStream(reply, { [HEADERS.node]: node })

@@ -15,6 +15,10 @@ export const principalRoutes: FastifyPluginAsync<{
 }> = async (app, { limits }) => {
   route(app, 'GET /principals', async ({ operations, query }) => {
     const { last, ...page } = await operations.principals.list(pageOf(query, LIST, limits.pageMax))
-    return { ...page, next: nextOf(last, LIST) }
+    const principals = page.principals.map((principal) => {
+      const use = operations.limits.useOf(principal.name)
+      return use.length > 0 ? { ...principal, limits: use } : principal
+    })
+    return { ...page, principals, next: nextOf(last, LIST) }
   })
 }

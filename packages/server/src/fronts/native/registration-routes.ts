@@ -61,7 +61,9 @@ export const registrationRoutes: FastifyPluginAsync<{ readonly log: Logger }> = 
       }
     }
     await Promise.all(defining)
-    return { refused: results.filter(({ problem }) => problem).length, results }
+    const refused = results.filter(({ problem }) => problem).length
+    if (refused > 0) await operations.ownLimits.delayRefusal()
+    return { refused, results }
   })
 }
 

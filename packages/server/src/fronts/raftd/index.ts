@@ -13,7 +13,7 @@
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
-import { INTERNAL, RETRY_AFTER_S } from '../../http/problem.ts'
+import { INTERNAL, retryHeader } from '../../http/problem.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { refusalOf } from './codes.ts'
 import { takeForms } from '../shared/form-fields.ts'
@@ -46,8 +46,7 @@ export const raftdRoutes: FastifyPluginAsync<RaftdOptions> = async (app, options
 
 function fail(reply: FastifyReply, { failure = INTERNAL }: Failed): FastifyReply {
   const { status, body } = refusalOf(failure)
-  const retryAfterS = RETRY_AFTER_S[failure.code]
-  if (retryAfterS !== undefined) void reply.header('retry-after', retryAfterS)
+  void reply.headers(retryHeader(failure))
   void reply.code(status)
   return body === undefined ? reply.send() : sendJson(reply, body)
 }

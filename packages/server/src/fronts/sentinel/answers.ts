@@ -1,6 +1,6 @@
 /**
  * The answers of this protocol: `{success, code, msg, data}`. The HTTP status is 200 unless the
- * caller lacks a right.
+ * caller lacks a right, or is at a limit.
  *
  * @module
  */

@@ -7,8 +7,9 @@
 import { withShownNames, type RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { expectedFailure } from '../../http/foreign-errors.ts'
-import { CHALLENGE, STATUS_OF } from '../../http/problem.ts'
+import { CHALLENGE, retryHeader, STATUS_OF } from '../../http/problem.ts'
 import type { Readiness } from '../../http/readiness.ts'
+import { isOverLimit } from '../../security/index.ts'
 
 /** A request that failed. */
 export interface Failed {
@@ -16,8 +17,8 @@ export interface Failed {
   /** Undefined for a bug. */
   readonly failure: RegistryError | undefined
   /**
-   * Defined if the caller lacks a right. A protocol that otherwise always answers with 200 must send
-   * this status, since clients that ignore the body would take the answer for a success.
+   * Defined if the caller lacks a right, or is at a limit. A protocol that otherwise always answers
+   * with 200 must send this status, since clients that ignore the body would take it for a success.
    */
   readonly refusal: { readonly status: number; readonly message: string } | undefined
 }
@@ -43,12 +44,13 @@ export function answerFailures(
   api.setErrorHandler((error, request, reply) => {
     const failure = expectedFailure(error, request)
     if (failure?.code === 'unauthenticated') void reply.header('www-authenticate', CHALLENGE)
+    if (failure && isOverLimit(failure)) void reply.headers(retryHeader(failure))
     return answer(reply, { request, failure, refusal: failure && refusalIn(failure) })
   })
 }
 
 /** A reserved name is `forbidden` too, but for every principal. */
 function refusalIn({ code, message, details }: RegistryError): Failed['refusal'] {
-  const isRefused = code === 'unauthenticated' || (code === 'forbidden' && 'principal' in details)
+  const isRefused = code === 'unauthenticated' || 'principal' in details
   return isRefused ? { status: STATUS_OF[code], message: withShownNames(message) } : undefined
 }

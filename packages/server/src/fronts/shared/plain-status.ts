@@ -18,4 +18,5 @@ export const PLAIN_STATUS_OF: Readonly<Record<ErrorCode, number>> = {
   compacted: 500,
   outcome_unknown: 500,
   too_many_watchers: 503,
+  rate_limited: 503,
 }

@@ -76,9 +76,13 @@ export class PollWaits {
       this.#count += 1
       try {
         ends.push(
-          waiters.enter(() => {
-            fail(shuttingDown())
-          }, watchers),
+          waiters.enter(
+            reply.request.operations,
+            () => {
+              fail(shuttingDown())
+            },
+            watchers,
+          ),
         )
         ends.push(listen(tell))
         ends.push(clock.after(waitMs, finish), whenGone(reply.request.raw, reply.raw, finish))

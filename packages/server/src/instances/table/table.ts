@@ -7,7 +7,7 @@
 import { compareText, countOfFirst } from '@rollcall/runtime'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
 import { type Entry, ServiceTable } from './entry.ts'
-import { NameIndex } from '../names/name-index.ts'
+import { NameIndex, shownForeign } from '../names/name-index.ts'
 
 interface Placed {
   readonly text: string
@@ -16,6 +16,8 @@ interface Placed {
 
 export class Table {
   readonly names = new NameIndex()
+  /** Called after `ownCount` of a service has changed. */
+  onOwnCount: ((service: ServiceTable, difference: number) => void) | undefined
   /** By env, then by name. Two look-ups are cheaper than building a joined key. */
   readonly #envs = new Map<string, Map<string, ServiceTable>>()
   /** A cache for lists, which is never changed in place. Undefined before the first list. */
@@ -59,6 +61,18 @@ export class Table {
     if (this.#env(service.env).size === 0) this.#envs.delete(service.env)
     this.names.count(service, -1)
     if (this.#sorted && !this.#moved.delete(service)) this.#moved.set(service, false)
+  }
+
+  /** Changes an entry, and updates the counts and the aliases of its service. */
+  recount(entry: Entry, change: () => void): void {
+    const { service } = entry
+    const ownBefore = service.ownCount
+    const foreignBefore = shownForeign(entry)
+    service.count(entry, -1)
+    change()
+    service.count(entry, 1)
+    this.names.follow(entry, foreignBefore)
+    if (service.ownCount !== ownBefore) this.onOwnCount?.(service, service.ownCount - ownBefore)
   }
 
   /** The services with a name in all envs. */

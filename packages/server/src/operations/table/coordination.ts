@@ -7,6 +7,7 @@
 import { EVERY_APP, SENTINEL_ENV } from '../../bridges/index.ts'
 import type { Catalog, GroupEntry, Groups, Queues, ShardSource } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
+import { ofCandidacy } from '../costs.ts'
 import {
   area,
   itself,
@@ -19,7 +20,7 @@ import {
 } from '../rules.ts'
 import { usable } from './lease-rights.ts'
 
-const { reads, renews, writes } = area('coordination')
+const { reads, removes, renews, writes } = area('coordination')
 
 const named = ({ name }: { readonly name: string }): Touched => name
 const group = (place: { readonly group: string }): Touched => place.group
@@ -38,8 +39,9 @@ const queues = (use: 'leaders' | 'locks') =>
       limited: (scope, request) =>
         scope.planes.catalog[use].enter({ ...request, among: usable(scope) }),
       audit: queued,
+      costs: ({ catalog }, { name, candidate }) => ofCandidacy(catalog[use].queue(name), candidate),
     }),
-    leave: writes(named, { audit: queued }),
+    leave: removes(named, { audit: queued }),
     first: reads(itself),
     queue: reads(itself),
     subscribe: reads(itself),
@@ -58,7 +60,7 @@ const groups = {
     checkSource(spec.source)
     return groupsOf(scope).put(name, spec, { ...options, checkSource })
   }),
-  delete: writes(itself),
+  delete: removes(itself),
   saveCheckpoint: renews(group),
   get: reads(itself, readableGroup),
   drainsOf: reads(itself),
@@ -75,7 +77,7 @@ const groups = {
       audit: worker,
     }),
     edit: writes(group, { audit: worker }),
-    leave: writes(group, { audit: worker }),
+    leave: removes(group, { audit: worker }),
     assignmentAfter: reads(group, (scope, membership, generation) => {
       readableGroup(scope, membership.group)
       return groupsOf(scope).members.assignmentAfter(membership, generation)
@@ -92,6 +94,8 @@ export const queuesAndGroups = {
       limited: (scope, request) =>
         scope.planes.catalog.locks.enterIfFree({ ...request, among: usable(scope) }),
       audit: queued,
+      costs: ({ catalog }, { name, candidate }) =>
+        ofCandidacy(catalog.locks.queue(name), candidate),
     }),
     held: reads(itself),
   },

@@ -6,6 +6,7 @@
 
 import type { Catalog, Txn, TxnOperation } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
+import { ofPut, ofTxn } from '../costs.ts'
 import {
   all,
   area,
@@ -35,6 +36,7 @@ export const keysAndLeases = {
       return (answer ? ran : [...then, ...otherwise]).flatMap(subjectOf)
     },
     signs: 1,
+    costs: ofTxn,
   }),
   kv: {
     onRestart: OPEN,
@@ -42,9 +44,10 @@ export const keysAndLeases = {
       limited: (scope, ...[key, value, options]) =>
         scope.planes.catalog.kv.put(key, value, { ...options, among: usable(scope) }),
       signs: 2,
+      costs: ofPut,
     }),
-    delete: keys.writes(itself, { signs: 1 }),
-    deletePrefix: keys.writes(below, { signs: 1 }),
+    delete: keys.removes(itself, { signs: 1 }),
+    deletePrefix: keys.removes(below, { signs: 1 }),
     get: keys.reads(itself),
     peek: keys.reads(itself),
     list: keys.reads(

@@ -6,6 +6,7 @@
 
 import type { KeyedLeases, NativeLeases } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
+import { ofLeaseEntry } from '../costs.ts'
 import {
   area,
   some,
@@ -18,7 +19,7 @@ import {
 import { readableKeys } from './key-views.ts'
 import { demandLeases, isPublished, managed, usable } from './lease-rights.ts'
 
-const { reads, writes, renews } = area('keys')
+const { reads, writes, removes, renews } = area('keys')
 
 const byLease = (): readonly Touched[] => []
 const nativeOf = ({ planes }: Scope): NativeLeases => planes.catalog.leases
@@ -42,7 +43,7 @@ export const leases = {
     demandLeases(scope, 'write')
     return nativeOf(scope).keepAlive(ids, { among: usable(scope) })
   }),
-  revoke: writes(byLease, {
+  revoke: removes(byLease, {
     limited: (scope, id) => nativeOf(scope).revoke(id, { among: managed(scope, 'write') }),
     audit: revoked,
   }),
@@ -66,9 +67,10 @@ export const keyedLeases = {
     limited: (scope, id, entry) => keyedOf(scope).keepAlive(id, entry, { among: usable(scope) }),
     // The heartbeat of raftd's clients also sets their key.
     audit: ([id, { key }], hasWritten) => (hasWritten ? [{ name: key, id: String(id) }] : []),
+    costs: ofLeaseEntry,
   }),
   refreshAll: renews(some, (scope, id) => keyedOf(scope).refreshAll(id, { among: usable(scope) })),
-  revoke: writes(byLease, {
+  revoke: removes(byLease, {
     limited: (scope, id) => keyedOf(scope).revoke(id, { among: managed(scope, 'write') }),
     audit: revoked,
   }),

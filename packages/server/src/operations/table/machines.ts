@@ -7,6 +7,7 @@
 import { MACHINE_SERVICE } from '@rollcall/protocol'
 import type { MachineReports } from '../../bridges/index.ts'
 import type { Claiming, Machines, Viewer } from '../../catalog/index.ts'
+import { ofMachine, ofReport } from '../costs.ts'
 import { area, some, type Rules, type Scope, type Touched } from '../rules.ts'
 
 const { reads, writes, renews } = area('namespaces')
@@ -26,6 +27,7 @@ export const machines = {
     },
     // Agents repeat this call.
     audit: ([name], placed) => (placed?.created === false ? [] : [{ name }]),
+    costs: ofMachine,
   }),
   placements: reads(some, async (scope, hostnames) => {
     const placements = await machinesOf(scope).placements(hostnames)
@@ -64,6 +66,7 @@ export const machineReports = {
       ]
     },
     signs: 1,
+    costs: ofReport,
   }),
   renew: renews(inSomeEnv, (scope, hostname) => {
     scope.demand(reportsOf(scope))

@@ -15,6 +15,7 @@ import type {
   Transfer,
 } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
+import { ofCount } from '../costs.ts'
 import {
   area,
   below,
@@ -31,7 +32,7 @@ import {
 import { claiming, machines } from './machines.ts'
 import { changesView, isShown, readablePart, treeView, viewOf } from './namespace-views.ts'
 
-const { reads, writes } = area('namespaces')
+const { reads, removes, writes } = area('namespaces')
 const operator = area('operator')
 
 const inNs = ({ ns }: { readonly ns?: string | undefined } = {}): Touched => ns ?? some()
@@ -55,7 +56,7 @@ const namespaces = {
       { name, to: written?.namespace.path, ...(kind && { action: KIND_WORDS[kind] }) },
     ],
   }),
-  delete: writes(below),
+  delete: removes(below),
   get: reads(someBelow, (scope, path) => readablePart(scope, treeOf(scope).get(path))),
   find: reads(some, (scope, path) => viewOf(scope, treeOf(scope).find(path))),
   byId: reads(some, (scope, id) => viewOf(scope, treeOf(scope).byId(id))),
@@ -91,13 +92,14 @@ const resources = {
     limited: (scope, ...[place, list, options]) =>
       rowsIn(scope).replace(place, list, claiming(scope, options)),
     audit: ([{ ns, type }]) => [{ name: ns, type }],
+    costs: (_, _place, list) => ofCount(list.length),
   }),
   merge: writes(inNs, {
     limited: (scope, ...[target, patch, options]) =>
       rowsIn(scope).merge(amongReadable(scope, target), patch, claiming(scope, options)),
     audit: rowsOf,
   }),
-  delete: writes(inNs, {
+  delete: removes(inNs, {
     limited: (scope, target, options) =>
       rowsIn(scope).delete(amongReadable(scope, target), options),
     audit: rowsOf,
@@ -106,6 +108,7 @@ const resources = {
     limited: (scope, ...[type, operations, options]) =>
       rowsIn(scope).batch(type, operations, claiming(scope, options)),
     audit: ([type, operations]) => operations.map((one) => ({ type, ...subjectOf(one) })),
+    costs: (_, _type, operations) => ofCount(operations.filter((one) => !('delete' in one)).length),
   }),
   // A missing right is the problem of one operation, which then reveals nothing else.
   check: reads(some, (scope, type, operations) =>
@@ -119,10 +122,12 @@ const resources = {
   copy: writes(({ from, to }) => [{ name: from, may: 'read' }, to], {
     limited: (scope, transfer, options) => rowsIn(scope).copy(transfer, claiming(scope, options)),
     audit: transferred,
+    costs: (_, { ids }) => ofCount(ids.length),
   }),
   move: writes(({ from, to }) => [from, to], {
     limited: (scope, transfer, options) => rowsIn(scope).move(transfer, claiming(scope, options)),
     audit: transferred,
+    costs: (_, { ids }) => ofCount(ids.length),
   }),
   list: reads(
     ({ ns }) => someBelow(ns),

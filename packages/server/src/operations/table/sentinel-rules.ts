@@ -9,7 +9,7 @@ import type { SentinelRuleSets } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
 import { area, itself, type First, type Rules, type Touched } from '../rules.ts'
 
-const { reads, renews, writes } = area('sentinel')
+const { reads, removes, renews, writes } = area('sentinel')
 
 const app = (place: { readonly app: string }): Touched => place.app
 
@@ -27,7 +27,7 @@ export const sentinelRules = {
   get: reads(itself),
   history: reads(app),
   put: writes(app, { audit: ruleSet, signs: 2 }),
-  remove: writes(app, { audit: ruleSet, signs: 1 }),
+  remove: removes(app, { audit: ruleSet, signs: 1 }),
   rollback: writes(app, { audit: ruleSet, signs: 1 }),
 } satisfies Rules<SentinelRuleSets>
 

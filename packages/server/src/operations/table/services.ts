@@ -24,6 +24,7 @@ import {
   type ServiceKey,
 } from '../../instances/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
+import { ofDefinition, ofDryRun, ofPatch, ofRegistration, ofSentinelBeat } from '../costs.ts'
 import {
   area,
   FACT,
@@ -97,13 +98,14 @@ export const instances = {
     },
     audit: registered,
     signs: 0,
+    costs: ofRegistration,
   }),
   renew: services.renews(service),
   renewMany: services.renews((items) => (items.length > 0 ? items.map(service) : some())),
-  set: services.writes(patchedServices, { audit: patched, signs: 2 }),
-  setAnywhere: services.writes(patchedServices, { audit: patched, signs: 2 }),
-  cancel: services.writes(service, { audit: instance, signs: 2 }),
-  cancelAnywhere: services.writes(service, { audit: instance, signs: 2 }),
+  set: services.writes(patchedServices, { audit: patched, signs: 2, costs: ofPatch }),
+  setAnywhere: services.writes(patchedServices, { audit: patched, signs: 2, costs: ofPatch }),
+  cancel: services.removes(service, { audit: instance, signs: 2 }),
+  cancelAnywhere: services.removes(service, { audit: instance, signs: 2 }),
   protect: services.writes(service, {
     audit: ([{ service: name, env }, action]) => [{ name, env, action }],
   }),
@@ -167,7 +169,11 @@ export const overdue = {
 } satisfies Rules<OverdueHeartbeats>
 
 export const persistent = {
-  register: services.writes(({ ref }) => service(ref), { audit: registered, signs: 0 }),
+  register: services.writes(({ ref }) => service(ref), {
+    audit: registered,
+    signs: 0,
+    costs: ofDefinition,
+  }),
   report: services.renews(service, {
     audit: ([ref, { key, status }], outcome) =>
       outcome === undefined || outcome === 'changed'
@@ -175,7 +181,7 @@ export const persistent = {
         : [],
     signs: 1,
   }),
-  validate: services.renews(({ ref }) => service(ref)),
+  validate: services.renews(({ ref }) => service(ref), { costs: ofDryRun }),
   bodyOf: services.renews(service),
   replaceForeign: services.renews(service),
 } satisfies Rules<PersistentInstances>
@@ -185,8 +191,9 @@ export const sentinel = {
     audit: ([{ app: name, ip, port }], hasAppeared) =>
       hasAppeared === false ? [] : [{ name, env: SENTINEL_ENV, id: `${ip}:${port}` }],
     signs: 2,
+    costs: ofSentinelBeat,
   }),
-  remove: services.writes(app, {
+  remove: services.removes(app, {
     audit: ([name, { ip, port }], isRemoved) =>
       isRemoved === false ? [] : [{ name, env: SENTINEL_ENV, id: `${ip}:${port}` }],
     signs: 2,

@@ -5,12 +5,13 @@
  */
 
 import { isWriteStep, type KeyStep, type MarkedKeys, type Sessions } from '../../catalog/index.ts'
+import { ofPut, ofSteps } from '../costs.ts'
 import { area, itself, someBelow } from '../rules.ts'
 import type { Rules, Scope, Touched } from '../rules.ts'
 import { readableKeys } from './key-views.ts'
 import { demandLeases, managed, usable } from './lease-rights.ts'
 
-const { reads, writes, renews } = area('keys')
+const { reads, writes, removes, renews } = area('keys')
 
 const bySession = (): readonly Touched[] => []
 const markedOf = ({ planes }: Scope): MarkedKeys => planes.catalog.marked
@@ -31,7 +32,7 @@ export const marked = {
   watchedFor: reads(someBelow, (scope, prefix) =>
     markedOf(scope).watchedFor(prefix, readable(scope)),
   ),
-  put: writes(itself, { signs: 2 }),
+  put: writes(itself, { signs: 2, costs: (planes, key, { value }) => ofPut(planes, key, value) }),
   apply: writes(
     (steps) => (steps.length > 0 ? steps.map(needOf) : { name: '', below: 'some', may: 'read' }),
     {
@@ -42,6 +43,7 @@ export const marked = {
           ? []
           : steps.filter(isWriteStep).map(({ key, kind }) => ({ name: key, action: kind })),
       signs: 1,
+      costs: ofSteps,
     },
   ),
 } satisfies Rules<MarkedKeys>
@@ -59,7 +61,7 @@ export const sessions = {
     demandLeases(scope, 'write')
     return sessionsOf(scope).renew(id, { among: usable(scope) })
   }),
-  destroy: writes(bySession, {
+  destroy: removes(bySession, {
     limited: (scope, id) => sessionsOf(scope).destroy(id, { among: managed(scope, 'write') }),
     audit: ([id], hasEnded) => (hasEnded === false ? [] : [{ id }]),
   }),

@@ -6,7 +6,7 @@
 
 import { RESYNC_REASONS } from '@rollcall/protocol'
 import { httpObserver } from './http-observer.ts'
-import { counter, gauge, splitCounter } from './kinds.ts'
+import { byLimit, counter, gauge, splitCounter } from './kinds.ts'
 
 export const FRONT_METRICS = {
   http: httpObserver,
@@ -41,6 +41,21 @@ export const FRONT_METRICS = {
     name: 'rollcall_access_refusals_total',
     unit: 'requests',
     help: 'Requests that were refused because of their credentials, their rights, or the site of their page.',
+  }),
+  principalLimits: byLimit('gauge', {
+    name: 'rollcall_principal_limit',
+    unit: 'that of the limit',
+    help: 'Each limit of a principal in the access file: instances, keyBytes, writesPerSecond or watchers.',
+  }),
+  principalUse: byLimit('gauge', {
+    name: 'rollcall_principal_use',
+    unit: 'that of the limit',
+    help: 'How much of a limit is in use. Writes of the last whole second and watchers are those of this node. Absent while the node counts.',
+  }),
+  principalRefusals: byLimit('counter', {
+    name: 'rollcall_principal_refusals_total',
+    unit: 'calls',
+    help: 'Writes and watchers that a limit of a principal has refused.',
   }),
   dnsQueries: splitCounter({
     name: 'rollcall_dns_queries_total',

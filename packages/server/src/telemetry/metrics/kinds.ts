@@ -99,6 +99,18 @@ export function labelledGauge(
   }
 }
 
+/** A metric with a value for each limit of each principal. `read` is called at each scrape. */
+export function byLimit(
+  type: 'gauge' | 'counter',
+  description: Description,
+): Metric<{ collect(read: () => readonly Sample[]): void }> {
+  return (publish) => {
+    let read = (): readonly Sample[] => []
+    publish({ ...description, type, labels: ['principal', 'limit'] }, () => read())
+    return { collect: (next) => void (read = next) }
+  }
+}
+
 export function histogram(
   description: Description & { readonly buckets: readonly number[] },
 ): Metric<Pick<Histogram, 'observe'>> {

@@ -40,7 +40,7 @@ export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (
     config: { answers: ['text/event-stream'] },
     handle: (request, reply) => {
       const { raw } = reply
-      const leave = waiters.enter(() => raw.end(BYE))
+      const leave = waiters.enter(request.operations, () => raw.end(BYE))
       openEventStream(reply, { [HEADERS.node]: node })
       raw.write(PREAMBLE)
       const { operations } = request

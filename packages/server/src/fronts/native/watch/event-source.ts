@@ -25,7 +25,7 @@ export interface EventSourceOptions extends StreamSource {
 }
 
 export interface Exchange {
-  readonly request: Pick<FastifyRequest, 'raw'>
+  readonly request: Pick<FastifyRequest, 'raw' | 'operations'>
   readonly reply: FastifyReply
 }
 
@@ -71,7 +71,7 @@ function untilReady(options: EventSourceOptions, exchange: Exchange): Promise<bo
         raw.write(COMMENT)
         cancelComment = commentLater()
       })
-    const leave = waiters.enter(() => {
+    const leave = waiters.enter(exchange.request.operations, () => {
       raw.end(BYE)
       settle(false)
     })

@@ -158,7 +158,7 @@ function begin(options: WatchOptions, hub: WatchHub, watched: Watched & Exchange
   const { request, reply, services, ofCatalog, point } = watched
   // Check the token before the stream opens, while the request can still be rejected.
   if (point.token !== undefined) for (const { key } of services) instances.resume(key, point.token)
-  const leave = waiters.enter(() => {
+  const leave = waiters.enter(request.operations, () => {
     stream.end(BYE)
   })
   const stream = new WatchStream({

@@ -1,0 +1,85 @@
+/**
+ * What this node has noted about one principal with limits. It outlives reloads of the access file.
+ *
+ * @module
+ */
+
+import type { LimitName } from '@rollcall/protocol'
+import { overLimit } from '../../security/index.ts'
+import type { Excess, PrincipalLimits, Rights } from '../../security/index.ts'
+import { Bucket } from './bucket.ts'
+
+/** The limits on what is stored. */
+export type SizeName = Extract<LimitName, 'instances' | 'keyBytes'>
+
+/** Further refusals are delayed, so that a client without a backoff cannot keep the node busy. */
+const REFUSALS_PER_SECOND = 100
+const DELAY_MAX_MS = 1_000
+/** Below the timeout of the SDK, so that the next batch of an import gets through. */
+const DEBT_MAX_MS = 5_000
+
+export class Account {
+  readonly principal: string
+  rights: Rights
+  limits: PrincipalLimits = {}
+  /** The growth of the calls that are under way. */
+  readonly reserved: Record<SizeName, number> = { instances: 0, keyBytes: 0 }
+  readonly refusals: Record<LimitName, number> = {
+    instances: 0,
+    keyBytes: 0,
+    writesPerSecond: 0,
+    watchers: 0,
+  }
+  readonly #refused = new Bucket(REFUSALS_PER_SECOND, DELAY_MAX_MS)
+  #writes: Bucket | undefined
+  /** The writes of a second of the clock, and those of the second before it. */
+  #recent = { second: 0, writes: 0, before: 0 }
+
+  constructor(principal: string, rights: Rights) {
+    this.principal = principal
+    this.rights = rights
+  }
+
+  update(rights: Rights, limits: PrincipalLimits): void {
+    const { writesPerSecond: rate } = limits
+    if (rate !== this.limits.writesPerSecond)
+      this.#writes = rate === undefined ? undefined : new Bucket(rate, DEBT_MAX_MS)
+    this.rights = rights
+    this.limits = limits
+  }
+
+  /** Throws `rate_limited` unless the principal may write now. */
+  checkRate(nowMs: number): void {
+    const waitMs = this.#writes?.waitMs(nowMs) ?? 0
+    if (waitMs === 0) return
+    this.refuse({ what: 'writesPerSecond', retryAfterMs: Math.ceil(waitMs / 1_000) * 1_000 }, nowMs)
+  }
+
+  noteWrites(count: number, nowMs: number): void {
+    this.#writes?.take(count, nowMs)
+    this.#recentAt(nowMs).writes += count
+  }
+
+  writesOfLastSecond(nowMs: number): number {
+    return this.#recentAt(nowMs).before
+  }
+
+  refuse(excess: Omit<Excess, 'principal' | 'limit'>, nowMs: number): never {
+    this.refusals[excess.what] += 1
+    this.#refused.take(1, nowMs)
+    throw overLimit({ principal: this.principal, limit: this.limits[excess.what] ?? 0, ...excess })
+  }
+
+  /** How long to hold back the answer to a refused request. */
+  delayMs(nowMs: number): number {
+    return Math.min(this.#refused.waitMs(nowMs), DELAY_MAX_MS)
+  }
+
+  #recentAt(nowMs: number): { writes: number; readonly before: number } {
+    const second = Math.floor(nowMs / 1_000)
+    const last = this.#recent
+    if (second !== last.second)
+      this.#recent = { second, writes: 0, before: second === last.second + 1 ? last.writes : 0 }
+    return this.#recent
+  }
+}

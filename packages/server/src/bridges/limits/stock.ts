@@ -1,0 +1,73 @@
+/**
+ * How much a plane holds under the names that each principal may write. It walks the plane once, in
+ * slices, and then follows its changes.
+ *
+ * @module
+ */
+
+import type { Area } from '@rollcall/protocol'
+import { Slices, type Clock } from '@rollcall/runtime'
+import type { Rights } from '../../security/index.ts'
+import { Tally } from './tally.ts'
+
+interface Measured {
+  /** Reports all amounts step by step, and then their changes. Yields the work of each step. */
+  census(add: Tally['add']): Iterable<number>
+  endCensus(): void
+}
+
+export class Stock {
+  readonly #area: Area
+  readonly #source: Measured
+  readonly #clock: Clock
+  /** By their digests. */
+  #rights = new Map<string, Rights>()
+  #tally: Tally
+  #isComplete = true
+
+  constructor(area: Area, source: Measured, clock: Clock) {
+    this.#area = area
+    this.#source = source
+    this.#clock = clock
+    this.#tally = new Tally(area)
+  }
+
+  /** While this is false, `of` returns the part that has been counted. */
+  get isComplete(): boolean {
+    return this.#isComplete
+  }
+
+  of(rights: Rights): number {
+    return this.#tally.of(rights)
+  }
+
+  /** Counts for these rights from now on. A new token or another limit causes no new count. */
+  follow(all: readonly Rights[]): void {
+    const known = this.#rights
+    this.#rights = new Map(all.map((rights) => [rights.digest, rights]))
+    const isSame = known.size === this.#rights.size && all.every(({ digest }) => known.has(digest))
+    if (!isSame) this.recount()
+  }
+
+  /** A small registry is counted before this returns. */
+  recount(): void {
+    this.#source.endCensus()
+    this.#tally = new Tally(this.#area)
+    this.#isComplete = this.#rights.size === 0
+    if (!this.#isComplete) void this.#count(this.#tally)
+  }
+
+  async #count(tally: Tally): Promise<void> {
+    const slices = new Slices(this.#clock)
+    for (const work of this.#steps(tally)) {
+      if (slices.isOver(work)) await slices.pause()
+      if (tally !== this.#tally) return
+    }
+    this.#isComplete = true
+  }
+
+  *#steps(tally: Tally): Generator<number, void> {
+    for (const rights of this.#rights.values()) yield tally.include(rights)
+    yield* this.#source.census(tally.add.bind(tally))
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Sums amounts by name, for each set of rights that may write the name.
+ *
+ * The prefixes of all rules divide the names into cells: a name belongs to its longest prefix. Each
+ * set of rights may write all names of a cell or none. So an amount costs one search for its cell,
+ * however many principals there are.
+ *
+ * @module
+ */
+
+import type { Area } from '@rollcall/protocol'
+import type { Rights } from '../../security/index.ts'
+
+interface Sum {
+  readonly rights: Rights
+  value: number
+}
+
+interface Cell {
+  readonly prefix: string
+  /** Of the rights with a rule that allows writes for exactly this prefix. */
+  readonly writers: Sum[]
+  /** The sums that its names belong to, by env. Undefined stands for the envs that no rule names. */
+  readonly sums: Map<string | undefined, readonly Sum[]>
+}
+
+export class Tally {
+  readonly #area: Area
+  /** By the digest of their rights. */
+  readonly #sums = new Map<string, Sum>()
+  readonly #cells = new Map<string, Cell>()
+  readonly #envs = new Set<string | undefined>()
+  /** Of the prefixes, the longest first. */
+  readonly #lengths: number[] = []
+
+  constructor(area: Area) {
+    this.#area = area
+  }
+
+  /** Adds a sum for these rights, and returns the number of rules read. Call it before `add`. */
+  include(rights: Rights): number {
+    if (this.#sums.has(rights.digest)) return 1
+    const sum = { rights, value: 0 }
+    this.#sums.set(rights.digest, sum)
+    const { rules } = rights
+    for (const { area, prefix, env, may } of rules) {
+      if (area !== this.#area) continue
+      const { writers } = this.#cellAt(prefix)
+      if (may === 'write') writers.push(sum)
+      this.#envs.add(env)
+    }
+    return rules.length
+  }
+
+  of(rights: Rights): number {
+    return this.#sums.get(rights.digest)?.value ?? 0
+  }
+
+  add(name: string, amount: number, env?: string): void {
+    const cell = amount === 0 ? undefined : this.#cellOf(name)
+    if (!cell) return
+    const named = this.#envs.has(env) ? env : undefined
+    for (const sum of cell.sums.get(named) ?? this.#findSums(cell, named)) sum.value += amount
+  }
+
+  #cellAt(prefix: string): Cell {
+    const cell: Cell = this.#cells.get(prefix) ?? { prefix, writers: [], sums: new Map() }
+    this.#cells.set(prefix, cell)
+    if (!this.#lengths.includes(prefix.length)) {
+      this.#lengths.push(prefix.length)
+      this.#lengths.sort((left, right) => right - left)
+    }
+    return cell
+  }
+
+  #cellOf(name: string): Cell | undefined {
+    for (const length of this.#lengths) {
+      const cell = length <= name.length && this.#cells.get(name.slice(0, length))
+      if (cell) return cell
+    }
+    return undefined
+  }
+
+  #findSums(cell: Cell, env: string | undefined): readonly Sum[] {
+    const { prefix: name } = cell
+    const writers = this.#lengths.flatMap((at) => this.#cells.get(name.slice(0, at))?.writers ?? [])
+    // The decision for a write also compares other spellings, which do not follow the cells.
+    const need = { area: this.#area, may: 'read', name, env } as const
+    const sums = [...new Set(writers)].filter(
+      ({ rights }) => rights.decide(need).rule?.may === 'write',
+    )
+    cell.sums.set(env, sums)
+    return sums
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * The bytes that users store under each name: of a key with its value, or of all keys inside a raftd
+ * lease with that name.
+ *
+ * @module
+ */
+
+import type { CatalogCore } from '../catalog-core.ts'
+import { compareKeys } from '../engine/key-order.ts'
+import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
+import type { LeaseMeta } from '../leases/lease-meta.ts'
+import { compareLeases, type LeaseTable } from '../leases/lease-table.ts'
+import { sizeOfHeld, type KvTable } from '../view/kv-table.ts'
+import type { ViewTables } from '../view/tables.ts'
+
+type Add = (name: string, bytes: number) => void
+
+const KEYS_PER_STEP = 256
+
+/** The size of a key that has this value. */
+export function sizeOfKey(key: string, value: Uint8Array): number {
+  return Buffer.byteLength(key) + value.length
+}
+
+export class KeySizes {
+  readonly #core: CatalogCore
+
+  constructor(core: CatalogCore) {
+    this.#core = core
+  }
+
+  get isLoaded(): boolean {
+    return this.#core.view.isBuilt
+  }
+
+  /** Returns 0 for a missing key. */
+  of(key: string): number {
+    const held = this.#tables?.kv.get(kvKey(key))
+    return held ? sizeOfHeld(held) : 0
+  }
+
+  /** Returns the name of a raftd lease, if it lacks this key so far. */
+  leaseWithout(id: number, key: string): string | undefined {
+    const leases = this.#tables?.leases
+    return leases?.inner(id).has(key) === false ? leases.get(id)?.name : undefined
+  }
+
+  /** Sets the function that is called for each new view, which `census` has to walk anew. */
+  onReplace(listener: () => void): void {
+    this.#core.view.onReplace = listener
+  }
+
+  /**
+   * Reports each size once, step by step, and every later change of it. The catalog may change
+   * between two steps. Each step yields its work. It ends the reports of an earlier census.
+   */
+  *census(add: Add): Generator<number, void> {
+    const tables = this.#tables
+    if (!tables) return
+    this.endCensus()
+    yield* censusOfKeys(tables.kv, add)
+    yield* censusOfLeases(tables.leases, add)
+  }
+
+  endCensus(): void {
+    const tables = this.#tables
+    if (tables) tables.kv.onResize = tables.leases.onResize = undefined
+  }
+
+  get #tables(): ViewTables | undefined {
+    const { view } = this.#core
+    return view.isBuilt ? view.tables : undefined
+  }
+}
+
+function* censusOfKeys(kv: KvTable, add: Add): Generator<number, void> {
+  let next: string | undefined = KV_PREFIX
+  kv.onResize = (stored, bytes) => {
+    if (next === undefined || compareKeys(stored, next) < 0) add(userKey(stored), bytes)
+  }
+  while (next !== undefined) {
+    const keys = kv.from(next)
+    let count = 0
+    next = undefined
+    for (const held of keys) {
+      if (count === KEYS_PER_STEP) {
+        next = held.key
+        break
+      }
+      add(userKey(held.key), sizeOfHeld(held))
+      count += 1
+    }
+    yield count
+  }
+}
+
+function* censusOfLeases(leases: LeaseTable, add: Add): Generator<number, void> {
+  let last: LeaseMeta | undefined
+  let isOver = false
+  leases.onResize = (meta, bytes) => {
+    if (isOver || (last && compareLeases(meta, last) <= 0)) add(meta.name, bytes)
+  }
+  for (;;) {
+    const { value: meta } = leases.named('', last).next()
+    if (!meta) break
+    last = meta
+    add(meta.name, leases.innerBytes(meta.id))
+    yield 1
+  }
+  isOver = true
+}

@@ -1,0 +1,55 @@
+/**
+ * Counts the visible instances of this zone by service, and follows the counts.
+ *
+ * @module
+ */
+
+import { DISCOVERY_SERVICE } from '@rollcall/protocol'
+import type { PlaneCore } from '../plane-core.ts'
+import type { InstanceRef } from '../record/instance-key.ts'
+import { isLive } from '../record/record.ts'
+import type { ServiceTable } from '../table/entry.ts'
+import { find } from '../table/find.ts'
+
+type Add = (service: string, count: number, env: string) => void
+
+export class InstanceCounts {
+  readonly #core: PlaneCore
+
+  constructor(core: PlaneCore) {
+    this.#core = core
+  }
+
+  /** Whether an instance of this zone is registered. Throws `ambiguous_zone`. */
+  has(ref: InstanceRef): boolean {
+    const entry = find(this.#core, ref)
+    return entry !== undefined && isLive(entry.record)
+  }
+
+  /**
+   * Reports the count of each service once, step by step, and every later change of it. The plane
+   * may change between two steps. It ends the reports of an earlier census.
+   */
+  *census(add: Add): Generator<number, void> {
+    const report = ({ name, env }: ServiceTable, count: number): void => {
+      if (name !== DISCOVERY_SERVICE) add(name, count, env)
+    }
+    const seen = new Set<ServiceTable>()
+    // The walk may miss a new service, so a change does not wait for it.
+    const see = (service: ServiceTable, difference: number): void => {
+      report(service, seen.has(service) ? difference : service.ownCount)
+      seen.add(service)
+    }
+    this.#core.table.onOwnCount = see
+    for (const service of this.#core.table.services()) {
+      see(service, 0)
+      yield 1
+    }
+    this.#core.table.onOwnCount = report
+    seen.clear()
+  }
+
+  endCensus(): void {
+    this.#core.table.onOwnCount = undefined
+  }
+}

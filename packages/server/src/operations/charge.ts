@@ -1,0 +1,81 @@
+/**
+ * The one place that decides whether a call fits into the limits of its principals.
+ *
+ * @module
+ */
+
+import type { Account } from '../bridges/index.ts'
+import type { Caller, Need } from '../security/index.ts'
+import { FREE, REMOVAL, type Cost } from './costs.ts'
+import type { Planes } from './planes.ts'
+
+export interface Charge {
+  readonly caller: Caller
+  readonly accounts: readonly Account[]
+  readonly cost: Cost
+  /** The rights that the call has needed. */
+  readonly needs: readonly Need[]
+}
+
+/** What a call adds for one principal. */
+interface Share {
+  readonly account: Account
+  readonly instances: number
+  readonly keyBytes: number
+}
+
+/**
+ * Each request has its own caller, and may make several calls. Once it has written, the rate does
+ * not stop it halfway. Once it has removed something, no limit does.
+ */
+const begun = new WeakMap<Caller, 'writing' | 'removing'>()
+
+/** Makes the call if it fits. Its growth stays reserved until the plane counts it. */
+export function charged({ limits }: Planes, charge: Charge, run: () => unknown): unknown {
+  const { caller, cost } = charge
+  if (cost === REMOVAL) begun.set(caller, 'removing')
+  const stage = cost === FREE ? undefined : begun.get(caller)
+  if (cost === FREE || stage === 'removing') return run()
+  const shares = sharesOf(charge)
+  const nowMs = limits.nowMs()
+  for (const { account, instances, keyBytes } of shares) {
+    limits.checkRoom(account, 'instances', instances)
+    limits.checkRoom(account, 'keyBytes', keyBytes)
+    if (!stage) account.checkRate(nowMs)
+  }
+  begun.set(caller, 'writing')
+  for (const { account } of shares) account.noteWrites(cost.writes, nowMs)
+  const result = run()
+  if (result instanceof Promise) {
+    const release = (): void => {
+      reserve(shares, -1)
+    }
+    reserve(shares, 1)
+    result.then(release, release)
+  }
+  return result
+}
+
+/** Of several principals, a call concerns those that may write one of its names. */
+function sharesOf({ caller, accounts, cost, needs }: Charge): Share[] {
+  const isOnly = (caller.principals?.length ?? 1) === 1
+  const written = needs.filter(({ may }) => may === 'write')
+  return accounts.flatMap((account) => {
+    const owns = (need: Need): boolean => isOnly || account.rights.allows(need)
+    if (written.length > 0 && !written.some(owns)) return []
+    const growths = (cost.keyBytes ?? []).map((branch) => {
+      let sum = 0
+      for (const [name, bytes] of branch)
+        if (owns({ area: 'keys', may: 'write', name })) sum += bytes
+      return sum
+    })
+    return [{ account, instances: cost.addsInstance ? 1 : 0, keyBytes: Math.max(0, ...growths) }]
+  })
+}
+
+function reserve(shares: readonly Share[], sign: 1 | -1): void {
+  for (const { account, instances, keyBytes } of shares) {
+    account.reserved.instances += sign * instances
+    account.reserved.keyBytes += sign * keyBytes
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * What a call takes from the limits of its principal. A write costs one write, unless its row names
+ * a function of this file.
+ *
+ * @module
+ */
+
+import { hasCode, MACHINE_SERVICE } from '@rollcall/protocol'
+import { SENTINEL_ENV, sentinelIdOf, type Heartbeat, type Report } from '../bridges/index.ts'
+import { sizeOfKey } from '../catalog/index.ts'
+import type { KeyedLeaseEntry, KeyStep, Txn, TxnOperation } from '../catalog/index.ts'
+import type { InstanceRef, Patch } from '../instances/index.ts'
+import type { Planes } from './planes.ts'
+
+export interface Cost {
+  readonly writes: number
+  readonly addsInstance?: boolean
+  /** For each branch that may run, the bytes that each key gains or loses. */
+  readonly keyBytes?: readonly ReadonlyMap<string, number>[]
+}
+
+/** Heartbeats, and repetitions of what exists. No limit refuses them. */
+export const FREE: Cost = { writes: 0 }
+/** As `FREE`, and so is the rest of the request, which tidies up after the removal. */
+export const REMOVAL: Cost = { writes: 0 }
+export const ONE_WRITE: Cost = { writes: 1 }
+const NEW_INSTANCE: Cost = { writes: 1, addsInstance: true }
+
+/** A value of undefined deletes the key. */
+type KeyWrite = readonly [key: string, value: Uint8Array | undefined]
+
+type OfInstance = { readonly ref: InstanceRef }
+
+export function ofRegistration({ limits }: Planes, { ref }: OfInstance): Cost {
+  return limits.instances.has(ref) ? FREE : NEW_INSTANCE
+}
+
+export function ofDefinition(planes: Planes, request: OfInstance): Cost {
+  const { catalog, instances } = planes
+  const isDefined = catalog.definitions.get(instances.resolve(request.ref)) !== undefined
+  return isDefined ? FREE : ofRegistration(planes, request)
+}
+
+/** A dry run is refused as its write would be. */
+export function ofDryRun(planes: Planes, request: OfInstance): Cost {
+  const cost = ofDefinition(planes, request)
+  return cost === FREE ? FREE : { ...cost, writes: 0 }
+}
+
+export function ofSentinelBeat(planes: Planes, heartbeat: Heartbeat): Cost {
+  const { zone } = planes.instances.place
+  const ref = { env: SENTINEL_ENV, zone, service: heartbeat.app, id: sentinelIdOf(heartbeat) }
+  return ofRegistration(planes, { ref })
+}
+
+/** A report under a new hostname replaces the instance of the old one. */
+export function ofReport(planes: Planes, { oldHostname, newHostname }: Report): Cost {
+  const { env } = planes.instances.place
+  const isKnown = (id: string): boolean => {
+    try {
+      return planes.limits.instances.has({ env, service: MACHINE_SERVICE, id })
+    } catch (error) {
+      if (hasCode(error, 'ambiguous_zone')) return true
+      throw error
+    }
+  }
+  if (isKnown(newHostname)) return FREE
+  return isKnown(oldHostname) ? ONE_WRITE : NEW_INSTANCE
+}
+
+/** Agents repeat the registration of their machine. */
+export function ofMachine({ catalog }: Planes, hostname: string): Cost {
+  return catalog.machines.find(hostname).length > 0 ? FREE : ONE_WRITE
+}
+
+/** A drain and its end are steps of a shutdown, and of a cancel with Eureka or Consul. */
+export function ofPatch(_planes: Planes, _ref: InstanceRef, { statusOverride }: Patch): Cost {
+  return statusOverride === undefined ? ONE_WRITE : FREE
+}
+
+/** A candidate that waits sends its request again and again, and would lose its place. */
+export function ofCandidacy(
+  queue: readonly { readonly candidate: string }[],
+  candidate: string,
+): Cost {
+  return queue.some((one) => one.candidate === candidate) ? FREE : ONE_WRITE
+}
+
+export function ofPut(planes: Planes, key: string, value: Uint8Array): Cost {
+  return ofKeys(planes, [[key, value]])
+}
+
+/** The branch is not known yet, so the costlier one counts. */
+export function ofTxn(planes: Planes, txn: Txn): Cost {
+  const [then, otherwise] = [txn.then.flatMap(writeOf), txn.otherwise.flatMap(writeOf)]
+  const [one, other] = [ofKeys(planes, then), ofKeys(planes, otherwise)]
+  const writes = Math.max(one.writes, other.writes)
+  return writes === 0
+    ? FREE
+    : { writes, keyBytes: [one, other].flatMap(({ keyBytes = [] }) => keyBytes) }
+}
+
+/** A release has a value too, but is never refused. */
+export function ofSteps(planes: Planes, steps: readonly KeyStep[]): Cost {
+  const writes = steps.flatMap((step): KeyWrite[] => {
+    if (step.kind === 'delete') return [[step.key, undefined]]
+    const isWrite = step.kind === 'put' || (step.kind === 'acquire' && !isHeld(planes, step))
+    return isWrite ? [[step.key, step.value]] : []
+  })
+  return ofKeys(planes, writes)
+}
+
+/** The heartbeat of raftd's clients also sets their key. Only a new key is growth. */
+export function ofLeaseEntry({ catalog }: Planes, id: number, entry: KeyedLeaseEntry): Cost {
+  const name = catalog.keySizes.leaseWithout(id, entry.key)
+  if (name === undefined) return FREE
+  return { writes: 1, keyBytes: [new Map([[name, sizeOfKey(entry.key, entry.value)]])] }
+}
+
+export function ofCount(writes: number): Cost {
+  return writes === 0 ? FREE : { writes }
+}
+
+function ofKeys({ catalog: { keySizes } }: Planes, all: readonly KeyWrite[]): Cost {
+  const keyBytes = new Map<string, number>()
+  let writes = 0
+  for (const [key, value] of all) {
+    keyBytes.set(key, (value ? sizeOfKey(key, value) : 0) - keySizes.of(key))
+    if (value) writes += 1
+  }
+  return writes === 0 ? FREE : { writes, keyBytes: [keyBytes] }
+}
+
+/** Whether an acquire only repeats that of the holder. */
+function isHeld(
+  { catalog }: Planes,
+  {
+    key,
+    session,
+    value,
+  }: Extract<KeyStep, { readonly value: Uint8Array; readonly session: string }>,
+): boolean {
+  const found = catalog.marked.get(key)
+  return found?.holder === session && Buffer.compare(found.value, value) === 0
+}
+
+function writeOf(operation: TxnOperation): KeyWrite[] {
+  if ('put' in operation) return [[operation.put.key, operation.put.value]]
+  return 'delete' in operation ? [[operation.delete.key, undefined]] : []
+}

@@ -1,0 +1,90 @@
+/**
+ * The `limits` of a principal in the access file, and the errors for a call beyond them.
+ *
+ * @module
+ */
+
+import { LIMIT_NAMES, RegistryError, type ErrorCode, type LimitName } from '@rollcall/protocol'
+import type { Item, YamlReader } from '@rollcall/protocol/yaml'
+
+export type PrincipalLimits = { readonly [Name in LimitName]?: number }
+
+export interface Excess {
+  readonly principal: string
+  readonly what: LimitName
+  readonly limit: number
+  /** For a size: the use with this call. */
+  readonly actual?: number
+  /** Where waiting helps. Whole seconds, as in `Retry-After`. */
+  readonly retryAfterMs?: number
+}
+
+interface Kind {
+  readonly parse: (text: string) => number | undefined
+  readonly form: string
+  readonly code: ErrorCode
+  readonly remedy: string
+}
+
+const UNITS: Readonly<Record<string, number>> = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 }
+
+const KINDS: Readonly<Record<LimitName, Kind>> = {
+  instances: {
+    parse: countIn,
+    form: 'a whole number',
+    code: 'limit_exceeded',
+    remedy: 'cancel instances of the services that it may write',
+  },
+  keyBytes: {
+    parse: bytesIn,
+    form: 'a whole number of bytes, KiB, MiB or GiB, such as 100MiB',
+    code: 'limit_exceeded',
+    remedy: 'delete keys that it may write',
+  },
+  writesPerSecond: {
+    parse: (text) => (countIn(text) === 0 ? undefined : countIn(text)),
+    form: 'a whole number above 0',
+    code: 'rate_limited',
+    remedy: 'retry later',
+  },
+  watchers: {
+    parse: countIn,
+    form: 'a whole number',
+    code: 'too_many_watchers',
+    remedy: 'end other watches and long polls',
+  },
+}
+
+/** Returns undefined for a principal without limits. */
+export function readLimits(yaml: YamlReader, item: Item): PrincipalLimits | undefined {
+  const fields = yaml.fields(item, '"limits"', LIMIT_NAMES)
+  const entries = LIMIT_NAMES.filter((name) => !fields[name].isMissing).map((name) => {
+    const { parse, form } = KINDS[name]
+    return [name, yaml.text(fields[name], parse, `"${name}" must be ${form}`) ?? 0] as const
+  })
+  return entries.length > 0 ? Object.fromEntries(entries) : undefined
+}
+
+/** The message has no figure that varies, so that the log counts its repetitions. */
+export function overLimit(excess: Excess): RegistryError {
+  const { principal, what, limit } = excess
+  const { code, remedy } = KINDS[what]
+  const message = `This request would take the principal "${principal}" over its limit "${what}: ${limit}"; ${remedy}, or ask an operator to raise the limit in the access file.`
+  return new RegistryError(code, message, { details: { ...excess } })
+}
+
+/** Tells the errors of `overLimit` from those about the limits of a node. */
+export function isOverLimit(error: unknown): boolean {
+  if (!(error instanceof RegistryError)) return false
+  return 'principal' in error.details && 'limit' in error.details
+}
+
+function countIn(text: string): number | undefined {
+  return /^\d{1,15}$/.test(text) ? Number(text) : undefined
+}
+
+function bytesIn(text: string): number | undefined {
+  const [, digits, unit = ''] = /^(\d+) ?([KMG]iB)?$/.exec(text) ?? []
+  const bytes = Number(digits) * (UNITS[unit] ?? 1)
+  return Number.isSafeInteger(bytes) ? bytes : undefined
+}
