@@ -35,8 +35,11 @@ interface Entry extends Verified {
 
 /** About 30,000 usual tokens, which take three times as much memory with their claims. */
 const CHARACTERS_MAX = 32 * 1_024 * 1_024
-/** The end of the signature finds an entry, since the hash of a whole token takes too long. */
-const KEY_LENGTH = 24
+/**
+ * The end of the signature finds an entry, since the hash of a whole token takes too long. V8 makes
+ * a longer part a slice, which a map compares more slowly.
+ */
+const KEY_LENGTH = 12
 const JWT = /^[\w-]+\.[\w-]+\.[\w-]*$/
 
 /** Thrown for a token that may be valid. A caller that can wait verifies it, and asks again. */
