@@ -9,7 +9,7 @@ export { hashToken, type AccessList, type OwnedToken, type Principal } from './a
 export { dateWords, idOfToken, stateOfToken, type StaticToken } from './static-tokens.ts'
 export { TokenUses, type TokenNote } from './token-uses.ts'
 export { bearerOf, isPrintable, namesIn, type Bearer } from './bearer.ts'
-export { claimRuleText, type Claims } from './claims.ts'
+export { claimRuleText } from './claims.ts'
 export { isProtectedUrl, type Issuer, type SignIn } from './issuer-entries.ts'
 export { IssuedTokens, Unverified, type Verified } from './issued-tokens.ts'
 export { describeNeed } from './describe-need.ts'
