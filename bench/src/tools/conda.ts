@@ -24,6 +24,7 @@ const PROGRAMS = {
   vault: { version: '2.0.1', asks: 'version' },
   tofu: { version: '1.11.5', asks: 'version', packageName: 'opentofu' },
   postgres: { version: '18.6', asks: '--version', packageName: 'postgresql' },
+  'kube-apiserver': { version: '1.34.3', asks: '--version', packageName: 'kubernetes-server' },
 } satisfies Record<string, Source>
 
 export type ProgramName = keyof typeof PROGRAMS
@@ -39,7 +40,7 @@ export interface Program {
  * installed from conda-forge into `.cache/conda`. Rejects with advice if that fails.
  */
 export async function findProgram(name: ProgramName): Promise<Program> {
-  const variable = `ROLLCALL_BENCH_${name.toUpperCase()}`
+  const variable = `ROLLCALL_BENCH_${name.toUpperCase().replaceAll('-', '_')}`
   const named = process.env[variable]
   const prefix = join(CACHE, 'conda', name)
   const own = join(prefix, 'bin', name)

@@ -12,6 +12,8 @@ import { isError, LinkedSignal, reasonOf, tryJson, type Clock } from '@rollcall/
 import { isProtectedUrl, type SignIn } from '../../security/index.ts'
 import { keySetOf, type KeySet } from './key-set.ts'
 
+/** Kubernetes refuses a request for its keys that accepts only JSON. */
+const ACCEPT = 'application/json, application/jwk-set+json'
 export type Metadata = NonNullable<SignIn['metadata']>
 
 export interface Asking {
@@ -64,7 +66,7 @@ async function getJson(address: string, { clock, signal }: Asking): Promise<unkn
 
 async function getText(url: URL, signal: AbortSignal): Promise<string> {
   const get = url.protocol === 'https:' ? getSecure : getPlain
-  const request = get(url, { signal, agent: false, headers: { accept: 'application/json' } })
+  const request = get(url, { signal, agent: false, headers: { accept: ACCEPT } })
   // After the head, the body reports each failure too.
   request.on('error', () => {})
   try {
