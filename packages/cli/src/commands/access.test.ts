@@ -127,6 +127,8 @@ test('a token gets a name and a date, and is listed with its last use', async ()
   for (const id of ['n2', 'n3']) registry.t.cluster.removeMember(id)
   expect((await list()).text).toMatch(/2130-06-30 +not since 2023-/)
   expect((await list(ci['token'])).err.join()).toContain('area: operator')
+  const { text: identity } = await registry.run(['whoami', '--token', `${ci['token']}`])
+  expect(identity).toContain('The token expires at 2130-06-30T00:00:00Z.')
   registry.t.clock.bendWall(Date.parse('2130-06-30') - registry.t.clock.wallMs())
   expect((await list(ci['token'])).err.join()).toContain('The token "ci" of "pay" expired')
   expect(await list(ops['token'], '--principal', 'pay')).toMatchObject({

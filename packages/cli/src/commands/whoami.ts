@@ -22,7 +22,7 @@ import {
 } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { isRegistryError } from '../errors.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { jsonLine, tableLines, timeText } from '../output.ts'
 
 const HEADINGS = ['AREA', 'PREFIX', 'ENV', 'MAY', 'POLICY']
 const OF_LIMITS = ['LIMIT', 'USED', 'MAX', 'PRINCIPAL']
@@ -45,6 +45,8 @@ export function addWhoami(program: Command, context: CommandContext): void {
     const { io } = context
     if (connection.json) return io.out(jsonLine(identity))
     if (identity.subject !== undefined) io.out(subjectSentence(identity))
+    else if (identity.expiresAt !== undefined)
+      io.out(`The token expires at ${timeText(identity.expiresAt)}.`)
     io.out(sentence(identity))
     if (!identity.allRights && identity.rules.length > 0)
       for (const line of tableLines(HEADINGS, identity.rules.map(rowOf), io)) io.out(line)

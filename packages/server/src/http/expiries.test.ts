@@ -1,8 +1,7 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { hashToken } from '../security/index.ts'
-import { as, setUpApp } from '../testing/index.ts'
-import { memoryAudit } from '../testing/memory-audit.ts'
+import { as, memoryAudit, setUpApp, TestIssuer } from '../testing/index.ts'
 import { Expiries } from './expiries.ts'
 
 const V1 = '/registry/v1'
@@ -69,9 +68,22 @@ test('the fast path refuses an expired token, and the audit log names it', async
   await t.expire()
   expect(await read()).toMatch(/^401.*expired on 2030-01-01/)
   expect(t.auditLog.lines).toMatchObject([
-    { principal: 'pay', result: 'ok' },
-    { principal: 'pay', result: 'unauthenticated' },
+    { principal: 'pay', token: 'ci', result: 'ok' },
+    { principal: 'pay', token: 'ci', result: 'unauthenticated' },
   ])
+})
+
+test('a watch ends with the token of an issuer', async () => {
+  await using issuer = await TestIssuer.start()
+  await using t = await setUp()
+  t.accessFile?.write(`issuers: { company: { url: '${issuer.url}', audience: rollcall } }
+principals: { pay: { claims: { issuer: company, sub: alice }, policies: reader } }`)
+  const token = await issuer.sign({ sub: 'alice', exp: END_MS / 1_000 })
+  const watch = await t.get(`${V1}/watch?service=web`, token)
+  expect((await t.get(`${V1}/services/web`, token)).status).toBe(200)
+  await t.expire()
+  expect(await watch.text()).toContain('event: snapshot')
+  expect((await t.get(`${V1}/services/web`, token)).status).toBe(401)
 })
 
 test.each([

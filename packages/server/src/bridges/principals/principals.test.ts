@@ -99,3 +99,24 @@ test('a change of the file keeps the uses, and a new token is unused from then o
     { name: 'web', tokens: [{ unusedSince: clock.wallMs() }] },
   ])
 })
+
+test('shows the rules of a principal, and all that identifies it', async () => {
+  const a = setUp().add('a')
+  a.file.write(`issuers: { k8s: { url: 'https://127.0.0.1', audience: rollcall } }
+principals:
+  pay:
+    claims: { issuer: k8s, kubernetes.io: { namespace: pay } }
+    certificate: pay.example.org
+    networks: 10.1.0.0/16
+    policies: agent`)
+  expect((await a.list()).principals).toEqual([
+    {
+      name: 'pay',
+      rules: [{ policy: 'agent', area: 'services', prefix: '', may: 'write' }],
+      tokens: [],
+      certificates: ['pay.example.org'],
+      networks: ['10.1.0.0/16'],
+      claims: [{ issuer: 'k8s', 'kubernetes.io.namespace': 'pay' }],
+    },
+  ])
+})

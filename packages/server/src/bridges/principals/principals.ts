@@ -166,7 +166,10 @@ function viewOf(principal: Principal, tokens: TokenView[]): PrincipalView {
     tokens,
     certificates: [...certificates],
     networks: [...networks],
-    claims: [],
+    claims: principal.claims.map(({ issuer, claims }) => ({
+      issuer,
+      ...Object.fromEntries(claims.map(([path, value]) => [path.join('.'), value])),
+    })),
   }
 }
 
