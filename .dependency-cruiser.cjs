@@ -9,6 +9,7 @@ const planeIndex = (plane) => `^packages/server/src/${plane}/index\\.ts$`
 // The port, and what every engine needs of it.
 const enginePort = '^packages/server/src/catalog/(engine\\.ts|engine/)'
 const browserClient = '^packages/client/(src|dist)/browser/index\\.'
+const signIn = '^packages/client/(src|dist)/sign-in/index\\.'
 const telemetry = server('telemetry')
 const telemetryIndex = `${telemetry}index\\.ts$`
 const bridges = server('bridges')
@@ -82,7 +83,12 @@ const rows = [
   ]),
   mayImport('client', pkg('client'), [pkg('protocol'), pkg('runtime')]),
   mayImport('inventory', pkg('inventory'), [browserClient, pkg('protocol')]),
-  mayImport('dashboard', pkg('dashboard'), [browserClient, pkg('inventory'), pkg('protocol')]),
+  mayImport('dashboard', pkg('dashboard'), [
+    browserClient,
+    signIn,
+    pkg('inventory'),
+    pkg('protocol'),
+  ]),
   mayImport('agent', pkg('agent'), [pkg('checks'), pkg('client'), pkg('protocol'), pkg('runtime')]),
   mayImport('cli', pkg('cli'), [
     pkg('agent'),

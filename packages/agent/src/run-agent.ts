@@ -33,7 +33,7 @@ import { machineSurveyor } from './surveyor.ts'
 export interface AgentOptions extends TlsOptions {
   /** Registry nodes, such as `http://127.0.0.1:7070`; at least one. */
   readonly servers: readonly string[]
-  readonly token?: string | undefined
+  readonly token?: string | (() => Promise<string> | string) | undefined
   /** The path of a file with the token, which the agent follows. */
   readonly tokenFile?: string | undefined
   /** By default, the env and zone of the registry node. */

@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import type { RollcallClient, TlsOptions } from '@rollcall/client'
+import type { ClientOptions, RollcallClient, TlsOptions } from '@rollcall/client'
 import { invalidArgument, serverUrl, storedName } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { Context, Environment } from './context.ts'
@@ -97,6 +97,16 @@ export function registrySettings(flags: RegistryFlags, env: Environment): Regist
   }
 }
 
+/** Like `registrySettings`. A command without credentials gets the token of `rollcall login`. */
+export async function settingsWithLogin(
+  flags: RegistryFlags,
+  env: Environment,
+): Promise<Omit<RegistrySettings, 'token'> & { readonly token: ClientOptions['token'] }> {
+  const settings = registrySettings(flags, env)
+  const { loginToken } = await import('./login/login-token.ts')
+  return { ...settings, token: settings.token ?? loginToken(settings, env) }
+}
+
 /** Of two options, or of two variables, the token takes precedence over the file. */
 function tokenSettings(
   flags: RegistryFlags,
@@ -121,7 +131,7 @@ export function tlsSettings(flags: RegistryFlags, env: Environment): TlsOptions 
  * because `rollcall server` does not use it and would start later.
  */
 export async function connect(flags: ClientFlags, { io, env }: Context): Promise<Connection> {
-  const { servers, ...who } = registrySettings(flags, env)
+  const { servers, ...who } = await settingsWithLogin(flags, env)
   const json = flags.json ?? wantsJson(env)
   const log = lineLog(io, { json })
   const timeoutMs = timeoutOf(flags, env)

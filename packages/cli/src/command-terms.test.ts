@@ -5,7 +5,7 @@ import { lineLog } from './line-log.ts'
 import { openRegistry } from './testing/registry.ts'
 import { run } from './testing/run.ts'
 
-const SET_TOKEN = 'set --token or ROLLCALL_TOKEN'
+const SET_TOKEN = 'set --token or ROLLCALL_TOKEN, or run "rollcall login"'
 
 test('a refusal names what the user of a command can type', async () => {
   await using registry = await openRegistry()

@@ -6,7 +6,7 @@
  * @module
  */
 
-const SET_TOKEN = 'set --token or ROLLCALL_TOKEN'
+const SET_TOKEN = 'set --token or ROLLCALL_TOKEN, or run "rollcall login"'
 const LIST_MEMBERS = '"rollcall members" lists'
 
 /** No command shows the state of a restore. */

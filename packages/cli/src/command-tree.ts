@@ -28,6 +28,7 @@ import { addLease } from './commands/lease.ts'
 import { addLock } from './commands/lock.ts'
 import { addLocks } from './commands/locks.ts'
 import { addLodastack } from './commands/lodastack.ts'
+import { addLogin } from './commands/login.ts'
 import { addMembers } from './commands/members.ts'
 import { addMirror } from './commands/mirror.ts'
 import { addNs } from './commands/ns.ts'
@@ -75,7 +76,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
   'Namespaces and resources': [addNs, addResource, addSearch, addLodastack],
   'Alibaba Sentinel': [addSentinel],
   'Operate a cluster': [addMembers, addDoctor, addBackup, addRestore],
-  Access: [addWhoami, addAccess, addCert, addAudit],
+  Access: [addLogin, addWhoami, addAccess, addCert, addAudit],
   Help: [addCompletion, addHelp],
 }
 

@@ -20,8 +20,11 @@ import type { Sender } from './http/sender.ts'
 export const DEFAULT_TIMEOUT_MS = 10_000
 
 export interface CommonOptions {
-  /** Sent as `Authorization: Bearer`; required if the server has a token. */
-  readonly token?: string
+  /**
+   * Sent as `Authorization: Bearer`; required if the server has a token. A function is called for
+   * each request, and its error is that of the request.
+   */
+  readonly token?: string | (() => string | Promise<string>)
   /** The default env of all calls. Absent: that of the node. */
   readonly env?: string
   /**

@@ -5,7 +5,13 @@
  */
 
 import { setMaxListeners } from 'node:events'
-import { serverUrl, type AuditLine, type AuditQuery, type OverdueList } from '@rollcall/protocol'
+import {
+  serverUrl,
+  type AuditLine,
+  type AuditQuery,
+  type OverdueList,
+  type SignInIssuer,
+} from '@rollcall/protocol'
 import { silentLog, systemClock, type Logger } from '@rollcall/runtime'
 import { Backups } from './backups/backups.ts'
 import { partsOf, type CommonOptions, type Platform } from './client-parts.ts'
@@ -87,7 +93,10 @@ export class RollcallClient extends CommonClient {
       options.token ?? (tokenFile === undefined ? undefined : followTokenFile(tokenFile, log))
     const createSender: Platform['createSender'] = (given) =>
       new UndiciSender({ ...given, tls: options })
-    const parts = partsOf({ ...options, token }, { servers, clock: systemClock, createSender })
+    const parts = {
+      ...partsOf({ ...options, token }, { servers, clock: systemClock, createSender }),
+      hasTokenFile: token !== options.token,
+    }
     warnAboutPlain(servers, options, parts.log)
     // Each pending request adds a listener, and there may be many.
     setMaxListeners(0, parts.transport.closing)
@@ -151,6 +160,11 @@ export class RollcallClient extends CommonClient {
   async overdue(service: string, where: { env?: string } = {}): Promise<OverdueList> {
     const request = { params: { service }, query: { env: where.env ?? this.#env } }
     return (await new Calls(this.#parts).send('GET /services/{service}/overdue', request)).body
+  }
+
+  /** Lists the issuers at which people can sign in. Needs no token. */
+  async signInIssuers(): Promise<SignInIssuer[]> {
+    return (await new Calls(this.#parts).send('GET /sign-in', {})).body.issuers
   }
 
   /** Reads the newest lines of the audit log of the node that answers, oldest first. */

@@ -1,8 +1,13 @@
 import { createRoot } from 'react-dom/client'
 import { followNode } from './live/roll.ts'
+import { finishSignIn } from './live/sign-in.ts'
 import { App } from './shell/app.tsx'
 import { listenToKeys } from './shell/keyboard.tsx'
 
-followNode()
-listenToKeys()
-createRoot(document.querySelector('#root') as Element).render(<App />)
+// Not a top-level `await`: the scripts that load on demand import this one, and would wait for it.
+void finishSignIn().then((reloads) => {
+  if (reloads) return
+  followNode()
+  listenToKeys()
+  createRoot(document.querySelector('#root') as Element).render(<App />)
+})

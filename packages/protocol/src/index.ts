@@ -8,6 +8,7 @@ export { AREAS, LEVELS, type AccessRule, type Area, type Level } from './access.
 export { AgentRuleList } from './agent-rule-list.ts'
 export { Policy, Rights, type Decision, type Need } from './rights.ts'
 export { LIMIT_NAMES, LimitUse, type LimitName } from './principal-limits.ts'
+export type { SignInIssuer } from './sign-in.ts'
 export { Identity } from './whoami.ts'
 export { API_BASE, BACKUP_TYPE, CONSUMER_MAX_LENGTH, HEADERS, NO_CONSUMER } from './headers.ts'
 export { Consumer, ConsumerSummary, Coverage, KeyWatchers, Neighbour } from './consumers.ts'

@@ -8,8 +8,9 @@ import axe from 'axe-core'
 import type { BrowserContext, Page } from 'playwright-core'
 import { expect, onTestFinished } from 'vitest'
 
-/** Opens a tab for one test, which fails for an exception, a violated policy, or a request to another origin. */
-export async function openTab(context: BrowserContext, url: string): Promise<Page> {
+/** Opens a tab for one test, which fails for an exception, a violated policy, or a request to an origin other than its own and that of `issuer`. */
+export async function openTab(context: BrowserContext, url: string, issuer = url): Promise<Page> {
+  const origins = [url, issuer].map((one) => new URL(one).origin)
   const tab = await context.newPage()
   const problems: string[] = []
   tab.setDefaultTimeout(100_000)
@@ -20,8 +21,7 @@ export async function openTab(context: BrowserContext, url: string): Promise<Pag
   )
   tab.on(
     'request',
-    (request) =>
-      new URL(request.url()).origin === new URL(url).origin || problems.push(request.url()),
+    (request) => origins.includes(new URL(request.url()).origin) || problems.push(request.url()),
   )
   onTestFinished(async () => {
     await tab.close()

@@ -8,8 +8,8 @@ import type { Command } from 'commander'
 import { Reloads } from '@rollcall/runtime'
 import {
   isOn,
-  registrySettings,
   setIn,
+  settingsWithLogin,
   withRegistryOptions,
   type RegistryFlags,
 } from '../client-options.ts'
@@ -52,7 +52,7 @@ export function addAgent(program: Command, context: CommandContext): void {
     const { dryRunAgent, runAgent } = await import('@rollcall/agent')
     const run = flags.dryRun ? dryRunAgent : runAgent
     await run({
-      ...registrySettings(flags, env),
+      ...(await settingsWithLogin(flags, env)),
       hostname,
       withArguments: flags.publishArguments ?? isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),
       config: flags.config ?? setIn(env, 'ROLLCALL_AGENT_CONFIG'),

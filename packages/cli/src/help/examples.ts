@@ -179,6 +179,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall restore catalog.ndjson --ns shop/db --dry-run',
   ],
 
+  login: ['rollcall login', 'rollcall login --device'],
+  logout: ['rollcall logout'],
   whoami: ['rollcall whoami'],
   'access token': [
     'rollcall access token payments',

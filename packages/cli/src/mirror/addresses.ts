@@ -19,7 +19,10 @@ const CREDENTIALS_MAX_BYTES = 4_096
 
 export type System = 'eureka' | 'consul'
 
-export interface Address extends Pick<EndpointOptions, 'servers' | 'secrets' | 'tlsAdvice'> {
+export interface Address extends Pick<
+  EndpointOptions,
+  'servers' | 'secrets' | 'token' | 'tlsAdvice'
+> {
   readonly tls: TlsOptions
   readonly serverCheck?: ServerCheck
 }

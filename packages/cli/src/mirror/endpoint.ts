@@ -30,6 +30,8 @@ export interface EndpointOptions {
   readonly servers: readonly Server[]
   /** Texts that a server might repeat in an error. */
   readonly secrets: readonly string[]
+  /** Called for each request; replaces the header `Authorization`. */
+  readonly token?: (() => Promise<string>) | undefined
   /** Follows an error of TLS. */
   readonly tlsAdvice: string
   readonly sender: Sender
@@ -126,6 +128,7 @@ export class Endpoint {
 
   async #ask({ url, headers }: Server, { method, path, body }: Call): Promise<Answer> {
     const { sender, signal, clock, timeoutMs } = this.#options
+    const token = await this.#options.token?.()
     const { origin } = new URL(url)
     using linked = new LinkedSignal(signal)
     linked.limit(clock, timeoutMs, () => new Error('no answer in time'))
@@ -135,6 +138,7 @@ export class Endpoint {
       path: url.slice(origin.length) + path,
       headers: {
         ...headers,
+        ...(token !== undefined && { authorization: `Bearer ${token}` }),
         accept: 'application/json',
         'accept-encoding': 'gzip',
         [HEADERS.consumer]: NO_CONSUMER,

@@ -11,6 +11,7 @@ import { systemClock as clock } from '@rollcall/runtime'
 import { registrySettings, timeoutOf, wantsJson, type ClientFlags } from '../client-options.ts'
 import type { Context } from '../context.ts'
 import { lineLog } from '../line-log.ts'
+import { loginToken } from '../login/login-token.ts'
 import {
   otherAddress,
   rollcallAddress,
@@ -54,7 +55,8 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
   const timeoutMs = timeoutOf(flags, env) ?? TIMEOUT_MS
   const renewMs = Math.min(ttlMs / 3, system === 'eureka' ? EUREKA_RENEW_MS : Infinity)
   const log = lineLog(io, { json })
-  const own = rollcallAddress(system, registrySettings(flags, env), log)
+  const settings = registrySettings(flags, env)
+  const own = { ...rollcallAddress(system, settings, log), token: loginToken(settings, env) }
   const other = await otherAddress(command, flags, env)
   if (other.servers.some(({ url }) => own.servers.some((server) => server.url === url))) {
     throw invalidArgument('The URL is that of Rollcall. Give the URL of the other registry.')

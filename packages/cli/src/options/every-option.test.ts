@@ -41,6 +41,8 @@ const LATER: readonly RegExp[] = [
   // It needs a terminal: `backup.test.ts`.
   /^restore --yes$/,
   /^doctor --(ignore|data|config)$/,
+  // `tests/src/sign-in.test.ts`.
+  /^login --(issuer|device|port)$/,
   // `mirror.test.ts` and `planner.test.ts`.
   /^mirror --(interval|keep)$/,
 ]
@@ -177,7 +179,8 @@ const commands = runnableCommands()
   .filter(({ options }) => options.some(({ long }) => long === '--server'))
   .map((command): [string, Command] => [commandPath(command), command])
 
-test.each(commands.filter(([path]) => path !== 'mirror'))(
+// `logout` sends no request to the registry.
+test.each(commands.filter(([path]) => path !== 'mirror' && path !== 'logout'))(
   'no option of "%s" is silently ignored',
   async (path, command) => {
     const example = firstExample(command)

@@ -24,7 +24,7 @@ export interface HttpTransportOptions {
   readonly sender: Sender
   readonly servers: readonly string[]
   /** A function is asked for each request. */
-  readonly token: string | (() => string) | undefined
+  readonly token: string | (() => string | Promise<string>) | undefined
   readonly timeoutMs: number
   readonly clock: Clock
   readonly random: Random
@@ -237,7 +237,7 @@ export class HttpTransport {
 
   async #send(server: Server, call: Call, limits: LinkedSignal): Promise<HttpResponse> {
     const { token: given, sender } = this.#options
-    const token = typeof given === 'function' ? given() : given
+    const token = typeof given === 'function' ? await limits.race(Promise.resolve(given())) : given
     const { signal } = limits
     if (signal.aborted) throw reasonOf(signal)
     const body = bodyOf(call)

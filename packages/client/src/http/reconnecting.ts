@@ -16,6 +16,8 @@ export interface WatchOptions {
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
+  /** True if the token is read from a file, whose next token may come late. */
+  readonly hasTokenFile?: boolean
 }
 
 /** The state of one watch: what to request, and where to resume. No I/O. */
@@ -56,7 +58,7 @@ const RECONNECT_MAX_MS = 15_000
 /**
  * Yields events until `until` aborts or the client is closed. Reconnects after a failure and
  * resumes after the last event. Throws only errors that a retry cannot fix, such as an invalid
- * query or token.
+ * query or token. A watch that has worked waits for the next token in a token file.
  */
 export async function* follow<Event>(
   options: WatchOptions,
@@ -66,6 +68,7 @@ export async function* follow<Event>(
   const { transport, clock, random, log } = options
   const stop = new LinkedSignal(until, transport.closing)
   const backoff = new Backoff({ firstMs: RECONNECT_FIRST_MS, maxMs: RECONNECT_MAX_MS, random })
+  let awaitsToken = false
   try {
     for (;;) {
       const own = new LinkedSignal(stop.signal, transport.renamed)
@@ -73,12 +76,14 @@ export async function* follow<Event>(
       try {
         for await (const event of connection(options, feed, own.signal)) {
           backoff.reset()
+          awaitsToken = options.hasTokenFile === true
           if (event !== undefined) yield event
         }
       } catch (error) {
         if (stop.signal.aborted) return
         if (own.signal.aborted) continue
-        if (!isWorthRetrying(error, feed)) throw error
+        const isLate = awaitsToken && hasCode(error, 'unauthenticated')
+        if (!isLate && !isWorthRetrying(error, feed)) throw error
         leastMs = retryAfterMs(error)
         const reason = error instanceof Error ? error.message : String(error)
         log.warn({ reason }, 'lost the connection of a watch, reconnecting')

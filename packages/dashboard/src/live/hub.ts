@@ -22,12 +22,17 @@ export type HubEvent =
     }
   | { readonly kind: 'refused'; readonly needsToken: boolean; readonly message: string }
 
+/** A message cannot carry a function. */
+export interface Access extends ClientOptions {
+  readonly token?: string
+}
+
 const streams = new Map<string | undefined, SharedStream>()
 
 /** Serves a tab. It sends its access to join, and null to leave. */
 export function serve(port: MessagePort): void {
   let joined: SharedStream | undefined
-  port.addEventListener('message', ({ data: access }: MessageEvent<ClientOptions | null>) => {
+  port.addEventListener('message', ({ data: access }: MessageEvent<Access | null>) => {
     joined?.leave(port)
     joined = access ? (streams.get(access.token) ?? new SharedStream(access)) : undefined
     joined?.join(port)
@@ -54,7 +59,7 @@ class SharedStream {
   /** The last status, or the loss of the connection. */
   #condition: HubEvent | undefined
 
-  constructor(access: ClientOptions) {
+  constructor(access: Access) {
     streams.set(access.token, this)
     this.#stop.signal.addEventListener('abort', () => streams.delete(access.token))
     this.#follow(access).catch((error: unknown) => {
@@ -78,7 +83,7 @@ class SharedStream {
     if (this.#ports.size === 0) this.#stop.abort()
   }
 
-  async #follow(access: ClientOptions): Promise<void> {
+  async #follow(access: Access): Promise<void> {
     for await (const event of new RollcallClient(access).overview({ signal: this.#stop.signal })) {
       if (event.kind === 'services') {
         const { services, more } = event.data

@@ -5,12 +5,13 @@
  */
 
 import type { CatalogPart, KeyChange, NodeStatus, ServiceRoll } from '@rollcall/protocol'
-import { keyOf, merge, serve, type HubEvent } from './hub.ts'
+import { keyOf, merge, serve, type Access, type HubEvent } from './hub.ts'
 import { readIdentity, useMay } from './identity.ts'
-import { ACCESS } from './connection.ts'
+import { CREDENTIALS, currentToken, NODE } from './connection.ts'
 import { Store } from './store.ts'
 
 const KEY_CHANGES_MAX = 1_000
+const CHECK_LOGIN_EVERY_MS = 1_000
 
 /** The services by `keyOf`. Undefined before the first list. */
 export const roll = new Store<ReadonlyMap<string, ServiceRoll> | undefined>(undefined)
@@ -18,6 +19,8 @@ export const status = new Store<NodeStatus | undefined>(undefined)
 export const trouble = new Store<
   Extract<HubEvent, { kind: 'refused' | 'disconnected' }> | undefined
 >(undefined)
+/** Why the token of a login has ended without a new one. */
+export const loginFailure = new Store<Error | undefined>(undefined)
 /** Counts connections, since anything may have changed in between. */
 export const connections = new Store(0)
 /** Newest first. */
@@ -48,20 +51,44 @@ export function useRollOf(key: Pick<ServiceRoll, 'env' | 'service'>): ServiceRol
 
 export function followNode(): void {
   const port = openHub()
+  const join = joinWithToken(port)
   let taken = Promise.resolve()
   port.addEventListener('message', ({ data }: MessageEvent<string>) => {
     const event = JSON.parse(data) as HubEvent
     // The node ends the stream when the rights change, so they are read for each connection.
     const isStart = event.kind === 'refused' || (event.kind === 'services' && event.isAll)
-    if (isStart) taken = taken.then(readIdentity)
-    taken = taken.then(() => take(event))
+    taken = taken.then(async () => {
+      // In a tab that has slept, the stream is refused before the token is renewed.
+      if (event.kind === 'refused' && (await join())) return
+      if (isStart) await readIdentity()
+      take(event)
+    })
   })
   port.start()
-  port.postMessage(ACCESS)
+  void join()
+  if (CREDENTIALS === 'login') setInterval(() => void join(), CHECK_LOGIN_EVERY_MS)
   addEventListener('pagehide', () => port.postMessage(null))
   addEventListener('pageshow', ({ persisted }) => {
     if (persisted) location.reload()
   })
+}
+
+/** Returns a function that joins the stream of the current token, and tells whether that is a new one. */
+function joinWithToken(port: MessagePort): () => Promise<boolean> {
+  let joined: Access | undefined
+  return async () => {
+    try {
+      const token = await currentToken()
+      if (loginFailure.value) loginFailure.set(undefined)
+      if (joined && joined.token === token) return false
+      joined = { ...NODE, ...(token !== undefined && { token }) }
+      port.postMessage(joined)
+      return true
+    } catch (error) {
+      if (loginFailure.value !== error) loginFailure.set(error as Error)
+      return false
+    }
+  }
 }
 
 function openHub(): MessagePort {

@@ -18,7 +18,7 @@ import {
   type SentinelRules,
   type SentinelRulesHistory,
 } from '@rollcall/protocol'
-import { ACCESS, SERVER } from './connection.ts'
+import { currentToken, SERVER } from './connection.ts'
 
 export type ListedApp = SentinelAppList['apps'][number]
 export type RulesAt = Pick<SentinelRules, 'app' | 'kind'>
@@ -95,12 +95,13 @@ function queryOf(query: Query): string {
 
 /** Throws `RegistryError`, as the SDK does. */
 async function send<Answer>(method: string, path: string, body?: object): Promise<Answer> {
+  const token = await currentToken()
   const response = await fetch(`${SERVER}${API_BASE}/sentinel/apps${path}`, {
     method,
     cache: 'no-store',
     signal: AbortSignal.timeout(TIMEOUT_MS),
     headers: {
-      ...(ACCESS.token !== undefined && { authorization: `Bearer ${ACCESS.token}` }),
+      ...(token !== undefined && { authorization: `Bearer ${token}` }),
       ...(body && { 'content-type': 'application/json' }),
     },
     body: body ? JSON.stringify(body) : null,

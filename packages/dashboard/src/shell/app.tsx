@@ -30,7 +30,7 @@ import { route, to, type PageName, type Params } from '../parts/route.ts'
 import { State } from '../parts/squares.tsx'
 import { count, number } from '../parts/text.tsx'
 import { openSearch } from './search.tsx'
-import { Account, isSigningIn, SignIn } from './sign-in.tsx'
+import { Account, SignIn, useSignIn } from './sign-in.tsx'
 
 /** Loaded on demand, with its parsers. After an upgrade of the node, the file has another name. */
 const LazyImport = lazy(() =>
@@ -92,8 +92,8 @@ export function App(): ReactNode {
   const problem = trouble.use()
   const env = status.useOnly((node) => node?.env ?? 'default')
   const hasAnswered = roll.useOnly((all) => all !== undefined) || problem !== undefined
-  const needsToken = problem?.kind === 'refused' && problem.needsToken
-  if (isSigningIn.use() || needsToken) return <SignIn isNeeded={needsToken} />
+  const signIn = useSignIn()
+  if (signIn) return <SignIn {...signIn} />
   const [Named, entry] = Object.hasOwn(PAGES, page) ? PAGES[page as PageName] : [UnknownPage]
   // The page of a machine also lists services.
   const isOffered =

@@ -1,72 +1,121 @@
-import { useState, type ReactNode } from 'react'
+import type { SignInIssuer } from '@rollcall/protocol'
+import { useEffect, useState, type ReactNode } from 'react'
 import { identity } from '../live/identity.ts'
-import { ACCESS, setToken } from '../live/connection.ts'
+import { CREDENTIALS, setCredentials } from '../live/connection.ts'
+import { loginFailure, trouble } from '../live/roll.ts'
+import { beginSignIn, readIssuers, signInFailure, signOut } from '../live/sign-in.ts'
 import { Store } from '../live/store.ts'
 import { focus } from '../parts/focus.ts'
 import { Failure } from '../parts/page.tsx'
 
-/** True while a user who needs no token enters one. */
-export const isSigningIn = new Store(false)
+interface SignInProps {
+  readonly isNeeded: boolean
+  /** Why the person has to sign in again. */
+  readonly reason: string | undefined
+}
 
-/** Shows the principal. A node without a token or an access file has none to choose from. */
+/** True while a user who needs no token signs in. */
+const isSigningIn = new Store(false)
+
+/** Shows who is signed in. A node without a token or an access file has no principal to choose from. */
 export function Account(): ReactNode {
   const { principal, by = 'nothing', allRights = true } = identity.use() ?? {}
-  const hasToken = ACCESS.token !== undefined
+  const { subject, user = subject, principals = [principal] } = identity.use() ?? {}
+  const how = by === 'nothing' ? 'not signed in' : `by ${by}`
   const isOpen = by === 'nothing' && allRights
   return (
     <>
       {!isOpen && (
         <span className="account">
-          <b>{principal}</b> <small>{by === 'nothing' ? 'not signed in' : `by ${by}`}</small>
+          <b>{user ?? principal}</b> <small>{user ? `as ${principals.join(', ')}` : how}</small>
         </span>
       )}
-      {hasToken && <button onClick={() => setToken()}>Sign out</button>}
-      {!hasToken && !isOpen && <button onClick={() => isSigningIn.set(true)}>Sign in</button>}
+      {CREDENTIALS && <button onClick={() => void signOut()}>Sign out</button>}
+      {!CREDENTIALS && !isOpen && <button onClick={() => isSigningIn.set(true)}>Sign in</button>}
     </>
   )
 }
 
-/** Asks for a token. The field has no name, so no form can put it into an address. */
-export function SignIn({ isNeeded }: { readonly isNeeded: boolean }): ReactNode {
-  const [token, setTyped] = useState('')
+/** Undefined unless the sign-in replaces the pages. */
+export function useSignIn(): SignInProps | undefined {
+  const [problem, known, isAsked] = [trouble.use(), identity.use(), isSigningIn.use()]
+  const [failed, ended] = [signInFailure.use(), loginFailure.use()]
+  // A person whom no principal matches has no identity.
+  const refusal = problem?.kind === 'refused' && (problem.needsToken || !known) && problem.message
+  const reason = [
+    failed?.message,
+    ended && `Your login has ended. ${ended.message}`,
+    CREDENTIALS === 'login' && refusal,
+    CREDENTIALS === 'token' && refusal && 'The node has refused this token.',
+  ].find((text) => typeof text === 'string')
+  const isNeeded = problem?.kind === 'refused' && problem.needsToken
+  return isNeeded || isAsked || reason ? { isNeeded, reason } : undefined
+}
+
+export function SignIn({ isNeeded, reason }: SignInProps): ReactNode {
+  const [issuers, setIssuers] = useState<readonly SignInIssuer[]>()
+  useEffect(() => {
+    readIssuers().then(setIssuers, () => setIssuers([]))
+  }, [])
+  if (!issuers) return undefined
+  const hasIssuers = issuers.length > 0
+  const lead = isNeeded ? 'This node needs a token.' : 'Enter your token.'
   return (
     <main className="sign-in">
       <h1 className="brand">
         <img src="icon.svg" alt="" width={24} height={24} />
         Rollcall
       </h1>
-      <form
-        onSubmit={(event) => {
-          event.preventDefault()
-          setToken(token)
-        }}
-      >
-        <p>
-          {isNeeded ? 'This node needs a token.' : 'Enter your token.'} The browser keeps it until
-          you close this tab.
-        </p>
-        {ACCESS.token !== undefined && (
-          <Failure error={{ message: 'The node has refused this token.' }} />
-        )}
-        <label>
-          Token
-          <input
-            type="password"
-            ref={focus}
-            required
-            pattern="[!-~]+"
-            title="A token has only letters, digits and punctuation of ASCII, and no spaces."
-            value={token}
-            onChange={({ target }) => setTyped(target.value.trim())}
-          />
-        </label>
-        <button className="primary">Sign in</button>
-        {(!isNeeded || ACCESS.token !== undefined) && (
-          <button type="button" onClick={() => setToken()}>
-            Continue without a token
-          </button>
-        )}
-      </form>
+      <p>
+        {hasIssuers
+          ? 'You stay signed in until you close this tab.'
+          : `${lead} The browser keeps it until you close this tab.`}
+      </p>
+      <Failure error={reason === undefined ? undefined : { message: reason }} />
+      {issuers.map((issuer, at) => (
+        <button
+          key={issuer.name}
+          className="primary issuer"
+          ref={at === 0 ? focus : undefined}
+          onClick={() => void beginSignIn(issuer)}
+        >
+          Sign in with {issuer.name}
+        </button>
+      ))}
+      <TokenForm isOnlyWay={!hasIssuers} canSkip={!isNeeded || CREDENTIALS !== undefined} />
     </main>
+  )
+}
+
+/** The field has no name, so no form can put it into an address. */
+function TokenForm(props: { readonly isOnlyWay: boolean; readonly canSkip: boolean }): ReactNode {
+  const { isOnlyWay, canSkip } = props
+  const [token, setTyped] = useState('')
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault()
+        setCredentials(token)
+      }}
+    >
+      <label>
+        {isOnlyWay ? 'Token' : 'Or paste a token'}
+        <input
+          type="password"
+          ref={isOnlyWay ? focus : undefined}
+          required
+          pattern="[!-~]+"
+          title="A token has only letters, digits and punctuation of ASCII, and no spaces."
+          value={token}
+          onChange={({ target }) => setTyped(target.value.trim())}
+        />
+      </label>
+      <button className={isOnlyWay ? 'primary' : undefined}>Sign in</button>{' '}
+      {canSkip && (
+        <button type="button" onClick={() => void signOut()}>
+          {CREDENTIALS === 'login' ? 'Sign out' : 'Continue without a token'}
+        </button>
+      )}
+    </form>
   )
 }

@@ -6,6 +6,7 @@ import { Diagnosis } from '../diagnosis.ts'
 import { Name } from '../instance.ts'
 import { LIMITS } from '../limits.ts'
 import { PrincipalPage } from '../principals.ts'
+import { SignInIssuers } from '../sign-in.ts'
 import { Identity } from '../whoami.ts'
 import { PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
@@ -23,6 +24,14 @@ export const CLUSTER_ROUTES = {
     summary: 'The cluster, as this node sees it',
     needs: 'read operator',
     answers: { 200: Cluster },
+  },
+  'GET /sign-in': {
+    id: 'listSignInIssuers',
+    summary: 'The issuers at which people can sign in',
+    description:
+      'Needs no token, and ignores a wrong one. It lists the issuers of the access file that have a `client`.',
+    needs: 'nothing',
+    answers: { 200: SignInIssuers },
   },
   'GET /whoami': {
     id: 'whoami',

@@ -81,7 +81,7 @@ describe('a token', () => {
       'GET /nothing/here',
       'TRACE /metrics',
       `GET /registry/v1/services?access_token=${TOKEN}&token=${TOKEN}`,
-    ].filter((line) => !/\/(healthz|readyz)$/.test(line))
+    ].filter((line) => !/\/(healthz|readyz|sign-in)$/.test(line))
     const shown = [{}, { authorization: `Bearer ${TOKEN}x` }, { authorization: TOKEN }] as Record<
       string,
       string

@@ -203,7 +203,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   await app.register(nativeRoutes, options)
   await app.register(watchRoutes, options)
   await app.register(overviewRoutes, options)
-  await app.register(uiRoutes)
+  await app.register(uiRoutes, options)
   for (const name of options.fronts ?? FOREIGN_FRONTS) {
     const routes: FastifyPluginAsync<typeof options> = ROUTES_OF[name]
     await app.register(routes, options)

@@ -9,7 +9,7 @@ const BEARER = { authorization: `Bearer ${TOKEN}` }
 const PAGE = 'https://page.example'
 /** Paths that no route answers: reserved for files, unknown, and not encoded correctly. */
 const NOWHERE = ['GET /', 'GET /ui/app.js', 'POST /nothing/here', 'GET /key/%zz']
-const FILES = /^(GET|HEAD) \/($|ui\b)/
+const FILES = /^(GET|HEAD) \/($|ui\b|registry\/v1\/sign-in$)/
 const HEALTH = /^(\w+ \/(healthz|readyz)|OPTIONS \/)$/
 const EUREKA = / \/eureka\//
 const CONSUL = / \/v1\//

@@ -1,6 +1,6 @@
 /**
  * Finds out who is calling: by the token, else by the client certificate, else by the network. Only
- * the health routes, the files of the dashboard and lodastack's sign-in are open to everybody. Two
+ * the health routes, the files of the dashboard and two routes for signing in are open to all. Two
  * routes of Consul admit a caller without a token, who has no rights there.
  *
  * @module
@@ -21,6 +21,8 @@ const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz'])
 const FILES = /^\/($|ui$|ui\/)/
 /** The sign-in of lodastack has the token in its form, and checks it there. */
 const SIGN_IN = '/api/v1/user/signin'
+/** Tells a person without a token where to get one. */
+const ISSUERS = '/registry/v1/sign-in'
 /** The health indicator of Spring Cloud Consul calls these without its token. */
 const CONSUL_PROBES: ReadonlySet<string> = new Set(['/v1/status/leader', '/v1/catalog/services'])
 
@@ -171,7 +173,7 @@ function afterScheme(header = ''): string {
 function isOpen({ method, path }: Credentials): boolean {
   if (HEALTH_PATHS.has(path) || (method === 'OPTIONS' && path === '/')) return true
   if (method === 'POST' && path === SIGN_IN) return true
-  return (method === 'GET' || method === 'HEAD') && FILES.test(path)
+  return (method === 'GET' || method === 'HEAD') && (path === ISSUERS || FILES.test(path))
 }
 
 function isConsulProbe({ method, path }: Credentials): boolean {

@@ -16,6 +16,8 @@ export interface Issuer {
   readonly audiences: readonly string[]
   /** The id with which the dashboard and the commands sign in. */
   readonly client: string | undefined
+  /** The scopes with which they sign in, in place of their defaults. */
+  readonly scope?: string
   /** The path of a JWKS file. Without it, the keys come by discovery. */
   readonly keys: string | undefined
 }
@@ -54,10 +56,13 @@ export function readIssuers(yaml: YamlReader, item: Item): Issuer[] {
 function readIssuer(yaml: YamlReader, name: string, item: Item): Issuer {
   if (!isName(name))
     yaml.report(item, 'the name of an issuer must be 1 to 128 of A-Z a-z 0-9 . _ - : /')
-  const fields = yaml.fields(item, 'an issuer', ['url', 'audience', 'client', 'keys'])
+  const fields = yaml.fields(item, 'an issuer', ['url', 'audience', 'client', 'scope', 'keys'])
   const optional = (field: Item, problem: string) =>
     field.isMissing ? undefined : yaml.text(field, plain, problem)
   const client = optional(fields.client, '"client" must be the id of a client of the issuer')
+  const scope = optional(fields.scope, '"scope" must be scopes with spaces between them')
+  if (scope !== undefined && client === undefined)
+    yaml.report(fields.scope, '"scope" has no effect without "client"')
   const keys = optional(fields.keys, '"keys" must be the path of a JWKS file')
   const url = yaml.text(fields.url, plain, '"url" must be the claim "iss" of the tokens') ?? ''
   const isCalled = fields.keys.isMissing === true || client !== undefined
@@ -67,7 +72,7 @@ function readIssuer(yaml: YamlReader, name: string, item: Item): Issuer {
   const audiences = (listed.length > 0 ? listed : [fields.audience]).flatMap(
     (one) => yaml.text(one, plain, '"audience" must be the claim "aud" of the tokens') ?? [],
   )
-  return { name, url, audiences, client, keys }
+  return { name, url, audiences, client, keys, ...(scope !== undefined && { scope }) }
 }
 
 export function readClaimRules(

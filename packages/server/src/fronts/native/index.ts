@@ -24,8 +24,9 @@ import { mustCheck } from './preconditions.ts'
 import { prometheusRoutes, type PrometheusOptions } from './prometheus/index.ts'
 import { registrationRoutes } from './registration-routes.ts'
 import { serviceRoutes } from './service-routes.ts'
+import { signInRoutes, type SignInOptions } from './sign-in-routes.ts'
 
-export interface NativeOptions extends PrometheusOptions {
+export interface NativeOptions extends PrometheusOptions, SignInOptions {
   readonly node: string
   readonly version: string
   readonly bodies: ServiceBodies
@@ -53,6 +54,7 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
         done()
       })
       await api.register(clusterRoutes, options)
+      await api.register(signInRoutes, options)
       await api.register(async (ready) => {
         ready.addHook('onRequest', (_request, _reply, done) => {
           readiness.check()

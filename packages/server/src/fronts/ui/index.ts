@@ -9,6 +9,8 @@ import { readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
 import { unlessMissing } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
+import type { SignIn } from '../../security/index.ts'
+import { contentPolicy } from './content-policy.ts'
 
 /** The bundle contains them beside this module. */
 const FILES = new URL('ui/', import.meta.url)
@@ -24,14 +26,16 @@ const TYPES: Readonly<Record<string, string>> = {
   '.woff2': 'font/woff2',
 }
 const SAFETY = {
-  'content-security-policy':
-    "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'self'",
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'same-origin',
 }
 const schema = { hide: true }
 
-export const uiRoutes: FastifyPluginAsync = async (app) => {
+interface UiOptions {
+  readonly issuers?: { readonly signIns: readonly SignIn[] } | undefined
+}
+
+export const uiRoutes: FastifyPluginAsync<UiOptions> = async (app, { issuers }) => {
   app.get('/', { schema }, ({ headers }, reply) => {
     if (headers.accept?.includes('text/html')) void reply.redirect('ui/')
     else reply.callNotFound()
@@ -49,7 +53,10 @@ export const uiRoutes: FastifyPluginAsync = async (app) => {
     }
     // The names of assets contain a hash of their content.
     const cache = path.startsWith('assets/') ? 'public, max-age=31536000, immutable' : 'no-cache'
-    void reply.type(type).headers({ ...SAFETY, 'cache-control': cache })
+    const policy = contentPolicy(path === 'index.html' ? (issuers?.signIns ?? []) : [])
+    void reply
+      .type(type)
+      .headers({ ...SAFETY, 'content-security-policy': policy, 'cache-control': cache })
     // Only text is compressed.
     return type.startsWith('text/') ? content.toString() : content
   })

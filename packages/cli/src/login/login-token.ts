@@ -1,0 +1,57 @@
+/**
+ * The token of `rollcall login`, for all other commands.
+ *
+ * @module
+ */
+
+import { CurrentLogin, openProvider, type Login } from '@rollcall/client/sign-in'
+import { hasCode, RegistryError } from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
+import type { Environment } from '../context.ts'
+import { LoginFile } from './login-file.ts'
+
+interface Settings {
+  readonly servers: readonly string[]
+  readonly token: string | undefined
+  readonly tokenFile: string | undefined
+  readonly clientCert?: string | Uint8Array | undefined
+}
+
+/** Undefined if there is no login for the servers, or the command has other credentials. */
+export function loginToken(
+  settings: Settings,
+  env: Environment,
+): (() => Promise<string>) | undefined {
+  if (hasCredentials(settings)) return undefined
+  const file = LoginFile.of(env)
+  const first = file?.find(settings.servers)
+  if (!file || !first) return undefined
+  const login = new CurrentLogin(first, {
+    renew: () => file.locked(() => renew(file, settings.servers)),
+    wallMs: () => systemClock.wallMs(),
+  })
+  return () => login.token()
+}
+
+/** A certificate counts, since a node would prefer the token of the login to it. */
+export function hasCredentials({ token, tokenFile, clientCert }: Settings): boolean {
+  return (token ?? tokenFile ?? clientCert) !== undefined
+}
+
+async function renew(file: LoginFile, servers: readonly string[]): Promise<Login> {
+  const stored = file.find(servers)
+  // Another command has renewed it, or the user has signed in again.
+  if (stored && systemClock.wallMs() < stored.renewAtMs) return stored
+  if (stored?.refreshToken === undefined) throw ended('')
+  const provider = await openProvider(stored.issuer)
+  const next = await provider.renew(stored.refreshToken).catch((error: unknown) => {
+    throw hasCode(error, 'unauthenticated') ? ended(` ${error.message}`) : error
+  })
+  await file.replace(stored.servers, next)
+  return next
+}
+
+function ended(reason: string): RegistryError {
+  const message = `Your login has ended.${reason} Run "rollcall login", or "rollcall logout" to go on without one.`
+  return new RegistryError('unauthenticated', message)
+}

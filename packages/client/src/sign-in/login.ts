@@ -1,0 +1,74 @@
+/**
+ * The result of signing in, as plain data that a file or a tab can keep.
+ *
+ * @module
+ */
+
+import { RegistryError, type SignInIssuer } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
+
+export interface Login {
+  readonly issuer: SignInIssuer
+  /** The JWT for the nodes. */
+  readonly token: string
+  readonly refreshToken?: string | undefined
+  /** Both times are on the clock of this machine, which may differ from that of the issuer. */
+  readonly renewAtMs: number
+  readonly endsAtMs: number
+}
+
+/** The answer of a token endpoint. */
+interface Tokens {
+  readonly access_token: string
+  readonly id_token?: string
+  readonly refresh_token?: string
+}
+
+interface Claims {
+  readonly aud?: unknown
+  readonly iat?: unknown
+  readonly exp?: unknown
+}
+
+const RENEW_AFTER_RATIO = 0.7
+/** `iat` is rounded down to a second, and a request takes time. */
+const END_EARLY_MS = 2_000
+
+/**
+ * Takes the access token if it is a JWT for the audience of the nodes, and otherwise the ID token.
+ * Throws `unauthenticated` if neither is.
+ */
+export function loginOf(issuer: SignInIssuer, tokens: Tokens, nowMs: number): Login {
+  for (const token of [tokens.access_token, tokens.id_token ?? '']) {
+    const { aud, iat, exp } = claimsOf(token)
+    const isForNodes = issuer.audiences.some((audience) => [aud].flat().includes(audience))
+    if (!isForNodes || typeof exp !== 'number') continue
+    const lifetimeMs = exp * 1_000 - (typeof iat === 'number' ? iat * 1_000 : nowMs)
+    const endsAtMs = nowMs + lifetimeMs - END_EARLY_MS
+    const renewAtMs = Math.min(nowMs + lifetimeMs * RENEW_AFTER_RATIO, endsAtMs)
+    return { issuer, token, refreshToken: tokens.refresh_token, renewAtMs, endsAtMs }
+  }
+  const { name, audiences, client } = issuer
+  throw new RegistryError(
+    'unauthenticated',
+    `The issuer "${name}" sent no JWT for the audience "${audiences[0]}". Add that audience to the tokens of the client "${client}".`,
+  )
+}
+
+/** Checks what was read from a file or a tab. */
+export function isLogin(value: unknown): value is Login {
+  const { issuer, token, renewAtMs, endsAtMs } = (value ?? {}) as Partial<Login>
+  return (
+    [token, issuer?.url, issuer?.client].every((text) => typeof text === 'string') &&
+    [renewAtMs, endsAtMs].every(Number.isFinite)
+  )
+}
+
+/** Checks no signature: the node does. A token that is no JWT has no claims. */
+function claimsOf(token: string): Claims {
+  const [, payload = ''] = /^[\w-]+\.([\w-]+)\.[\w-]+$/.exec(token) ?? []
+  if (payload.length % 4 === 1) return {}
+  const text = atob(payload.replaceAll('-', '+').replaceAll('_', '/'))
+  const bytes = Uint8Array.from(text, (character) => character.charCodeAt(0))
+  return tryJson(new TextDecoder().decode(bytes)) ?? {}
+}
