@@ -50,7 +50,8 @@ export const ONLY_LONG: readonly string[] = [
   ...filesIn(
     'tests/src',
     `access agent-rules catalog-cli catalog-limits catalog-raftd catalog-watch cluster-admission
-     consul-nodes dashboard-access dashboard-consul dashboard-consumers dashboard-editing
+     consul-nodes dashboard-access dashboard-audit
+     dashboard-consul dashboard-consumers dashboard-editing
      doctor foreign groups locks lodastack
      lodastack-nodes log persistent raftd-command register-program reload resource-journey
      sdk-examples sentinel sentinel-fetchers timeline tutorial warm-start zones`,

@@ -6,7 +6,9 @@
 
 import {
   HEADERS,
+  type AuditPage,
   type Cluster,
+  type ClusterAuditQuery,
   type Diagnosis,
   type Explanation,
   type FoundInstances,
@@ -292,6 +294,11 @@ export class CommonClient implements AsyncDisposable {
   /** Reads the state of the cluster, as the node that answers sees it. */
   async cluster(): Promise<Cluster> {
     return (await this.#calls.send('GET /cluster', {})).body
+  }
+
+  /** Reads one page of the audit logs of all nodes, newest first. */
+  async clusterAudit(query: ClusterAuditQuery = {}): Promise<AuditPage> {
+    return (await this.#calls.send('GET /cluster/audit', { query })).body
   }
 
   /** Lets the node that answers check itself and its cluster for risks. */

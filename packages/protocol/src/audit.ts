@@ -48,3 +48,37 @@ export interface AuditQuery {
   /** Default: 100. */
   readonly limit?: number | undefined
 }
+
+/** The areas in which one name has lines of its own. */
+export const AUDIT_AREAS = ['services', 'keys', 'namespaces'] as const
+
+export type AuditArea = (typeof AUDIT_AREAS)[number]
+
+/** A line must match all that is given. */
+export interface AuditFilter extends Omit<AuditQuery, 'limit'> {
+  /** A part of `principal`, `subject`, `user` or `token`, in any letter case. */
+  readonly person?: string | undefined
+  /** Makes `name` the whole name of one service, key or namespace. */
+  readonly area?: AuditArea | undefined
+  readonly env?: string | undefined
+  /** Epoch milliseconds. Both ends are included. */
+  readonly since?: number | undefined
+  readonly until?: number | undefined
+}
+
+export interface ClusterAuditQuery extends AuditFilter {
+  /** Default: 100. */
+  readonly limit?: number | undefined
+  readonly cursor?: string | undefined
+}
+
+export const AuditPage = Type.Object({
+  lines: Type.Array(AuditLine, { description: 'Newest first.' }),
+  next: Type.Union([Type.String(), Type.Null()], { description: 'The cursor of the older lines.' }),
+  nodes: Type.Array(
+    Type.Object({ id: Type.String(), failure: text('Why its lines are missing.') }),
+    { description: 'Later pages omit the nodes that have no more lines.' },
+  ),
+  complete: Type.Boolean({ description: 'Whether no node has a `failure`.' }),
+})
+export type AuditPage = Static<typeof AuditPage>

@@ -33,6 +33,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
   explain: '',
   dashboard: '',
   audit: '',
+  'audit of the cluster': '',
   backup: '',
   'Sentinel machines': '',
   // These have no address of an instance.

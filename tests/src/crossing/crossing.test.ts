@@ -91,7 +91,7 @@ function withoutIds(text: string): string {
 function isIn(text: string, out: string, { name, host, port }: Shape): boolean {
   const { shows } = WAYS_OUT[out] ?? {}
   // A machine has lines under its hostname.
-  if (out === 'audit' && name === MACHINE_SERVICE) return text.includes(`"name":"${host}"`)
+  if (out.startsWith('audit') && name === MACHINE_SERVICE) return text.includes(`"name":"${host}"`)
   if (shows === 'service') return [name, storedName(name)].some((one) => text.includes(`"${one}"`))
   return withoutIds(text).includes(host) && (shows === 'host' || text.includes(String(port ?? '')))
 }

@@ -141,6 +141,10 @@ export const WAYS_OUT: Readonly<Record<string, WayOut>> = {
     'service',
     read(() => `GET ${NATIVE}/audit`),
   ),
+  'audit of the cluster': nativeOfAll(
+    'service',
+    read(() => `GET ${NATIVE}/cluster/audit`),
+  ),
   backup: nativeOfAll('host', ({ client }) =>
     Promise.resolve(async () => {
       const lines = (await client(`GET ${NATIVE}/backup`)).text.trim().split('\n')

@@ -1,67 +1,61 @@
 /**
- * `rollcall audit`: prints recent lines of the audit logs of nodes.
+ * `rollcall audit`: prints recent lines of the audit logs of all nodes.
  *
  * @module
  */
 
 import type { Command } from 'commander'
-import {
-  AUDIT_LINES_MAX,
-  invalidArgument,
-  shownName,
-  storedName,
-  withShownNames,
-  type AuditLine,
-} from '@rollcall/protocol'
-import {
-  connect,
-  printerOf,
-  registrySettings,
-  withClientOptions,
-  type ClientFlags,
-} from '../client-options.ts'
+import { AUDIT_LINES_MAX, invalidArgument, shownName, withShownNames } from '@rollcall/protocol'
+import type { AuditLine } from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
+import { printerOf, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { tableLines, timeText } from '../output.ts'
+import { parseTime } from '../times.ts'
+import { readAuditLines } from './audit-lines.ts'
 
 interface Flags extends ClientFlags {
+  readonly person?: string
   readonly principal?: string
   readonly name?: string
+  readonly since?: string
+  readonly until?: string
   readonly limit?: number
 }
 
 const DEFAULT_LIMIT = 100
 const HEADINGS = ['TIME', 'NODE', 'PRINCIPAL', 'ADDRESS', 'OPERATION', 'NAME', 'DETAILS', 'RESULT']
-const DETAILS = ['env', 'type', 'id', 'to', 'action', 'needs', 'origin', 'via'] as const
+const DETAILS = [
+  ...(['user', 'subject', 'token'] as const),
+  ...(['env', 'type', 'id', 'to', 'action', 'needs', 'origin', 'via'] as const),
+]
 
 const HELP = `
-Each node logs the requests that it received. Name all nodes in --server to see all requests.`
+A node joins the logs of its cluster. For several zones, name a node of each in --server.`
 
 export function addAudit(program: Command, context: CommandContext): void {
   const command = program
     .command('audit')
-    .description('list recent changes and refusals on the nodes of --server, oldest first')
+    .description('list recent changes and refusals on all nodes, oldest first')
+    .option('--person <TEXT>', 'only lines with TEXT in the principal, user, subject or token name')
     .option('--principal <NAME>', 'only lines of this principal')
     .option('--name <TEXT>', 'only services, keys and other names that start with TEXT')
+    .option('--since <TIME>', 'only lines from this time on, such as 14:03 or 2h (ago)')
+    .option('--until <TIME>', 'only lines up to this time')
     .option('--limit <N>', `number of lines (default: ${DEFAULT_LIMIT})`, parseLimit)
     .addHelpText('after', HELP)
   withClientOptions(command).action(async (flags: Flags) => {
-    const { principal, name, limit = DEFAULT_LIMIT } = flags
-    const ofNodes = await Promise.all(
-      registrySettings(flags, context.env).servers.map(async (server) => {
-        await using connection = await connect({ ...flags, server }, context)
-        // Services have escaped names, and keys do not.
-        const names = new Set([name, name && storedName(name)])
-        const { client } = connection
-        return await Promise.all(
-          [...names].map((one) => client.audit({ principal, name: one, limit })),
-        )
-      }),
-    )
-    const lines = ofNodes
-      .flat(2)
-      .sort((left, right) => Date.parse(left.time) - Date.parse(right.time))
-      .slice(-limit)
+    const { person, principal, name, limit = DEFAULT_LIMIT } = flags
+    const [since, until] = (['since', 'until'] as const).map((end) => {
+      const text = flags[end]
+      return text === undefined
+        ? undefined
+        : Math.max(0, parseTime(text, `--${end}`, systemClock.wallMs()))
+    })
+    const wanted = { person, principal, name, since, until, limit }
+    const { lines, missing } = await readAuditLines(wanted, flags, context)
     printerOf(flags, context)({ lines }, () => tableLines(HEADINGS, lines.map(rowOf), context.io))
+    for (const reason of missing) context.warn(`Lines may be missing. ${reason}`)
   })
 }
 

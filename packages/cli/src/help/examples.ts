@@ -171,7 +171,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'members transfer': ['rollcall members transfer node02'],
   'members recover': ['rollcall members recover --force'],
   doctor: ['rollcall doctor', 'rollcall doctor --server http://10.0.0.5:7070,http://10.0.0.6:7070'],
-  audit: ['rollcall audit', 'rollcall audit --principal payments --name config/ --limit 20'],
+  audit: [
+    'rollcall audit',
+    'rollcall audit --person alice --since 2h',
+    'rollcall audit --principal payments --name config/ --limit 20',
+  ],
   backup: ['rollcall backup catalog.ndjson', 'rollcall backup | gzip > catalog.ndjson.gz'],
   restore: [
     'rollcall restore catalog.ndjson',

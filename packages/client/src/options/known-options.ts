@@ -38,6 +38,9 @@ export const COMMON_CALLS: Table<CommonClient> = {
   timeline: [_, only('env', 'at', 'since')],
   consumers: [_, only('env', 'limit')],
   dependencies: [_, only('env')],
+  clusterAudit: [
+    only('person', 'principal', 'name', 'area', 'env', 'since', 'until', 'limit', 'cursor'),
+  ],
   protect: [_, _, only('env')],
   txn: [only('compares', 'then', 'otherwise'), WRITE],
   search: [only(...SEARCH, ...PAGE)],

@@ -28,6 +28,9 @@ export type PageName =
   | 'application'
   | 'cluster'
   | 'backup'
+  | 'audit'
+  | 'principals'
+  | 'principal'
 
 export type Params = Readonly<
   Partial<
@@ -44,7 +47,13 @@ export type Params = Readonly<
       | 'tab'
       | 'resource'
       | 'mode'
-      | 'state',
+      | 'state'
+      | 'person'
+      | 'principal'
+      | 'area'
+      | 'since'
+      | 'until'
+      | 'cursor',
       string
     >
   >

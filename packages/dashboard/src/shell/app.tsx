@@ -8,6 +8,9 @@ import type { Area } from '@rollcall/protocol'
 import { Fragment, lazy, Suspense, useState, type ReactNode } from 'react'
 import { readingSome, useMay } from '../live/identity.ts'
 import { roll, status, trouble, useTotal } from '../live/roll.ts'
+import { AuditPage } from '../pages/access/audit.tsx'
+import { PrincipalPage } from '../pages/access/principal.tsx'
+import { PrincipalsPage } from '../pages/access/principals.tsx'
 import { BackupPage } from '../pages/cluster/backup.tsx'
 import { ClusterPage } from '../pages/cluster/cluster.tsx'
 import { GroupPage, GroupsPage } from '../pages/coordination/groups.tsx'
@@ -62,6 +65,9 @@ const PAGES: Readonly<Record<PageName, readonly [(params: Params) => ReactNode, 
   application: [ApplicationPage, 'sentinel'],
   cluster: [ClusterPage, 'cluster'],
   backup: [BackupPage, 'backup'],
+  audit: [AuditPage, 'audit'],
+  principals: [PrincipalsPage, 'principals'],
+  principal: [PrincipalPage, 'principals'],
 }
 
 type Entry = readonly [page: PageName, text: string, heading: string, areas: readonly Area[]]
@@ -78,6 +84,8 @@ const ENTRIES: readonly Entry[] = [
   ['groups', 'Worker groups', 'Coordination', ['coordination']],
   ['cluster', 'Cluster', 'Registry', ['operator']],
   ['backup', 'Backup', 'Registry', ['operator']],
+  ['principals', 'Principals', 'Registry', ['operator']],
+  ['audit', 'Audit log', 'Registry', ['operator']],
 ]
 
 function useEntries(): readonly Entry[] {
@@ -206,10 +214,12 @@ function UnknownPage(): ReactNode {
 }
 
 function ForbiddenPage(): ReactNode {
+  const [, entry] = PAGES[route.use().page as PageName]
+  const areas = ENTRIES.find(([page]) => page === entry)?.[3] ?? []
   return (
     <Page
       title="No access"
-      lead="You may not read this page. Sign in with another token, or ask an operator for a rule in the access file."
+      lead={`You may not read this page. Sign in with another token, or ask an operator for a rule in the access file that lets you read the area ${areas.join(' or ')}.`}
     />
   )
 }

@@ -1,13 +1,12 @@
 import { Type } from 'typebox'
-import { AUDIT_LINES_MAX, AuditAnswer } from '../audit.ts'
 import { CatalogAdmission, Cluster, ClusterLeader } from '../cluster.ts'
 import { MemberList, MemberRemoval, NewLeader } from '../cluster.ts'
 import { Diagnosis } from '../diagnosis.ts'
 import { Name } from '../instance.ts'
-import { LIMITS } from '../limits.ts'
 import { PrincipalPage } from '../principals.ts'
 import { SignInIssuers } from '../sign-in.ts'
 import { Identity } from '../whoami.ts'
+import { AUDIT_ROUTES } from './audit.ts'
 import { PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
 
@@ -56,29 +55,7 @@ export const CLUSTER_ROUTES = {
     needs: 'read operator',
     answers: { 200: Diagnosis },
   },
-  'GET /audit': {
-    id: 'readAuditLog',
-    summary: 'Recent changes and refusals on this node',
-    description: 'A node without an audit log in a file returns `precondition_failed`.',
-    needs: 'read operator',
-    query: {
-      principal: Type.Optional(
-        Type.String({ minLength: 1, maxLength: 128, description: 'Only lines of this principal.' }),
-      ),
-      name: Type.Optional(
-        Type.String({
-          maxLength: LIMITS.kvKeyMaxBytes,
-          description: 'Only lines whose `name` or `to` starts with this text.',
-        }),
-      ),
-      limit: Type.Optional(
-        Type.Integer({ minimum: 1, maximum: AUDIT_LINES_MAX, description: 'Default 100 lines.' }),
-      ),
-    },
-    answers: { 200: AuditAnswer },
-    errors: ['precondition_failed'],
-    example: { query: 'name=config/&limit=20' },
-  },
+  ...AUDIT_ROUTES,
   'GET /cluster/members': {
     id: 'listNodes',
     summary: 'The members of the cluster, as this node sees them',

@@ -4,6 +4,7 @@
  * @module
  */
 
+export { ClusterAudit } from './audit/cluster-audit.ts'
 export { GroupCoordinator, type ShardCounts } from './groups/coordinator.ts'
 export { MachinePresence } from './machines/presence.ts'
 export {

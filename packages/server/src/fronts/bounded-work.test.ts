@@ -62,7 +62,7 @@ const LONGEST: readonly Read[] = [
 
 /** Their examples name one item that this registry lacks, or a part that the test app lacks. */
 const FAILING: readonly RegExp[] = [
-  /v1\/(services\/(none|web\/instances)|kv\/config|leases\/|sessions\/|audit|resources\/.*databases)/,
+  /v1\/(services\/(none|web\/instances)|kv\/config|leases\/|sessions\/|(cluster\/)?audit|resources\/.*databases)/,
   /v1\/(agent\/(health\/)?service\/|(perm|event)\/(group|user)\?)/,
   /\/eureka.*\/h\/?$|\/lease\/timetolive|\/join/,
   /v1\/(locks|elections|groups)\//,

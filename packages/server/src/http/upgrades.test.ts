@@ -99,6 +99,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
         clock,
       }),
       principals: { list: () => expect.unreachable() },
+      clusterAudit: { read: () => expect.unreachable() },
       overdue: { of: () => expect.unreachable(), all: () => expect.unreachable() },
       persistent: {
         register: () => expect.unreachable(),

@@ -6,6 +6,7 @@
 
 import { resolve } from 'node:path'
 import { together, untilAborted, type Actor } from '@rollcall/runtime'
+import { ClusterAudit } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { backupEveryMs, type Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
@@ -29,7 +30,10 @@ export interface SafekeepingParts extends AuditParts, Pick<TokenParts, 'shares' 
 /** Stop it after the port has closed, so that the last requests are in the audit log. */
 export interface Safekeeping extends Actor {
   /** What the server of the node needs. */
-  readonly forApp: Omit<Tokens, 'actors'> & { readonly audit: Audit }
+  readonly forApp: Omit<Tokens, 'actors'> & {
+    readonly audit: Audit
+    readonly clusterAudit: ClusterAudit
+  }
   /** Call it when the node is ready. */
   beginBackups(): void
   readonly probes: readonly Probe[]
@@ -44,10 +48,11 @@ export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeep
   const hasPrincipals = config.access !== undefined
   const audit = new Audit({ log, refusals: metrics.accessRefusals, hasPrincipals })
   if (parts.access) auditAccessFile(parts.access, audit)
+  const clusterAudit = new ClusterAudit({ ...parts, node: config.id, audit })
   const { actors, ...tokens } = await openTokens(parts)
   return {
     ...together({ run: untilAborted }, ...actors, ...[log, backups].flatMap((part) => part ?? [])),
-    forApp: { audit, ...tokens },
+    forApp: { audit, clusterAudit, ...tokens },
     beginBackups: () => backups?.begin(),
     // Apart, since the folder of the backups may be on a network disk that hangs.
     probes: [

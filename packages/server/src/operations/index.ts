@@ -10,6 +10,7 @@ export { createOperations, oncePerRights, type Operations } from './operations.t
 export { healthOf } from './cluster-view.ts'
 export { toOperate, toReadSome, toWrite, toWriteSome } from './needs.ts'
 export type { Planes } from './planes.ts'
+export { areaOfOperation } from './table.ts'
 
 // The parts of the operations.
 export type Instances = Operations['instances']

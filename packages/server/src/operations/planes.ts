@@ -7,6 +7,7 @@
 import type { Diagnosis } from '@rollcall/protocol'
 import type {
   AppMachines,
+  ClusterAudit,
   Consumers,
   GroupCoordinator,
   MachineReports,
@@ -52,4 +53,5 @@ export interface Planes {
   readonly principals: Pick<Principals, 'list'>
   readonly audit: Audit
   readonly metrics: Pick<NodeMetrics, 'text'>
+  readonly clusterAudit: Pick<ClusterAudit, 'read'>
 }

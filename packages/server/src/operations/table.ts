@@ -6,6 +6,7 @@
  * @module
  */
 
+import type { Area } from '@rollcall/protocol'
 import type { Planes } from './planes.ts'
 import { all, area, FACT, itself, OPEN, type Rules } from './rules.ts'
 import { consumers } from './table/consumers.ts'
@@ -67,8 +68,16 @@ export const TABLE = {
     recover: operator.writes(all),
   },
   audit: { recent: operator.reads(all) },
+  clusterAudit: { read: operator.reads(all) },
   principals: { list: operator.reads(all) },
   limits: { useOf: operator.reads(all) },
   diagnose: operator.reads(all),
   metrics: { text: area('metrics').reads(all) },
 } satisfies Rules<Planes>
+
+/** Returns the area of a row, such as `catalog.kv.put`; undefined if the table has no such row. */
+export function areaOfOperation(operation: string): Area | undefined {
+  type Branch = Readonly<Record<string, unknown>> | undefined
+  const row = operation.split('.').reduce<Branch>((above, name) => above?.[name] as Branch, TABLE)
+  return row?.['area'] as Area | undefined
+}

@@ -5,7 +5,8 @@
  * @module
  */
 
-import { RegistryError, type AuditLine, type AuditQuery } from '@rollcall/protocol'
+import { RegistryError, type AuditFilter, type AuditLine } from '@rollcall/protocol'
+import type { AuditQuery } from '@rollcall/protocol'
 import type { Caller } from './caller.ts'
 
 type Field = Exclude<keyof AuditLine, 'time' | 'node' | 'principal' | 'by' | 'operation' | 'result'>
@@ -23,10 +24,27 @@ export interface AuditEvent extends AuditAttempt {
   readonly result: string
 }
 
+/** Where a line is in the files of a node. A rotation may move or delete the line. */
+export type AuditPlace = readonly [timeMs: number, inode: number, start: number, end: number]
+
+export interface AuditSearch extends AuditFilter {
+  /** A second form of `name`, as which services are stored. */
+  readonly escapedName?: string | undefined
+  /** The first line to look at. If it is no longer there, the search begins at its time. */
+  readonly from?: AuditPlace | undefined
+  readonly limit: number
+}
+
+export interface FoundLine {
+  readonly line: AuditLine
+  readonly place: AuditPlace
+}
+
 export interface AuditWriter {
   /** Never throws, and never waits. */
   write(event: AuditEvent): void
-  recent(query: AuditQuery): Promise<AuditLine[]>
+  /** Returns the matching lines, the last written first. */
+  search(search: AuditSearch): Promise<FoundLine[]>
 }
 
 export interface AuditOptions {
@@ -35,6 +53,8 @@ export interface AuditOptions {
   /** Whether the node has an access file. Without it, the name of a principal tells nothing. */
   readonly hasPrincipals: boolean
 }
+
+export const AUDIT_DEFAULT_LIMIT = 100
 
 /** A write with one of these results has changed something, or may have. */
 const CHANGING: ReadonlySet<string> = new Set(['ok', 'outcome_unknown', 'internal'])
@@ -94,10 +114,15 @@ export class Audit {
     this.record({ ...attempt, result: error.code })
   }
 
+  /** Returns the newest lines of this node, oldest first. Rejects like `search`. */
+  async recent({ limit = AUDIT_DEFAULT_LIMIT, ...filter }: AuditQuery): Promise<AuditLine[]> {
+    return (await this.search({ ...filter, limit })).map(({ line }) => line).reverse()
+  }
+
   /** Rejects with `precondition_failed` unless the log is in a file. */
-  async recent(query: AuditQuery): Promise<AuditLine[]> {
+  async search(search: AuditSearch): Promise<FoundLine[]> {
     const { log } = this.#options
-    if (log) return await log.recent(query)
+    if (log) return await log.search(search)
     const message = 'This node has no audit log; start it with --access or with --audit-log FILE.'
     throw new RegistryError('precondition_failed', message)
   }

@@ -42,6 +42,7 @@ export {
   type AuditSubject,
   type AuditWriter,
 } from './audit.ts'
+export { AUDIT_DEFAULT_LIMIT, type AuditPlace, type AuditSearch, type FoundLine } from './audit.ts'
 export {
   CallRule,
   directAddress,

@@ -10,6 +10,7 @@ import { silentLog, start, type Logger } from '@rollcall/runtime'
 import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/testing'
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
 import {
+  ClusterAudit,
   ConsulNodes,
   Consumers,
   GroupCoordinator,
@@ -212,6 +213,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     locations: new Locations({ instances: plane, clock, log, resolve: setUp.resolve }),
     consumers: new Consumers({ instances: plane, shares, cluster, clock, usesMax: 100_000 }),
     overdue: new OverdueHeartbeats({ instances: plane, shares, clock }),
+    clusterAudit: new ClusterAudit({ node: plane.place.node, audit, shares, cluster, clock }),
     localIds,
     limits: createLimits({ instances: plane, catalog: served, access: accessFile, clock, metrics }),
     coordinator,

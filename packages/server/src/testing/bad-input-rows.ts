@@ -338,6 +338,7 @@ export const ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${BASE}/services/{service}/timeline`]: TIMELINE_ROWS,
   [`GET ${BASE}/watch`]: WATCH_ROWS,
   [`GET ${BASE}/prometheus/targets`]: [bad('port 0', `GET ${BASE}/prometheus/targets?port=0`)],
+  [`GET ${BASE}/cluster/audit`]: [bad('a wrong cursor', `GET ${BASE}/cluster/audit?cursor=x`)],
   [`GET ${BASE}/audit`]: [bad('no lines', `GET ${BASE}/audit?limit=0`)],
   [`GET ${BASE}/instances`]: [bad('no text', `GET ${BASE}/instances?q=`)],
   [`DELETE ${BASE}/cluster/zones/{zone}`]: [

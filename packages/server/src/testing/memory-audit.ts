@@ -8,6 +8,9 @@ export function memoryAudit(): AuditWriter & { readonly lines: AuditLine[] } {
   return {
     lines,
     write: (event) => lines.push(JSON.parse(startOf(0, 'n1') + fieldsOf(event)) as AuditLine),
-    recent: () => Promise.resolve(lines),
+    search: () =>
+      Promise.resolve(
+        lines.map((line, at) => ({ line, place: [0, 0, at, at] as const })).reverse(),
+      ),
   }
 }

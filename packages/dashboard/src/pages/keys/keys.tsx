@@ -15,6 +15,7 @@ import { useList, useRead } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
 import { foldersAbove, SEPARATOR, textOf } from '../../model/key-text.ts'
 import { Action } from '../../parts/action.tsx'
+import { AuditLink } from '../../parts/audit-link.tsx'
 import { Card, Filter, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
@@ -147,7 +148,12 @@ export function KeyPage({ name = '' }: Params): ReactNode {
       above={<Above name={name} />}
       lead={read && <Lead {...read} holder={holder} isText={text !== undefined} />}
       error={error}
-      actions={read && <Actions {...read} holder={holder} isText={text !== undefined} />}
+      actions={
+        <>
+          {read && <Actions {...read} holder={holder} isText={text !== undefined} />}
+          <AuditLink area="keys" name={name} />
+        </>
+      }
       aside={
         <>
           <Watchers name={name} />

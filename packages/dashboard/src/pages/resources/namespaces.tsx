@@ -12,6 +12,7 @@ import { api } from '../../live/connection.ts'
 import { useFiltered, useList, useRead } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
 import { countsOf, everyBelow, leavesOf, templatesOf } from '../../model/tree.ts'
+import { AuditLink } from '../../parts/audit-link.tsx'
 import { Choice, Facts, Filter, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { count, number } from '../../parts/text.tsx'
@@ -54,6 +55,7 @@ export function NamespacesPage({ ns = '', q, mode = 'contains', ...params }: Par
               types={[...new Set([type ?? [], countsOf(tree).map(([name]) => name)].flat())]}
             />
             <NamespaceActions tree={tree} />
+            <AuditLink area="namespaces" name={ns} />
           </>
         )
       }

@@ -20,6 +20,7 @@ import {
 } from '../../model/health.ts'
 import { withOriginalNames } from '../../model/names.ts'
 import { byRank } from '../../model/order.ts'
+import { AuditLink } from '../../parts/audit-link.tsx'
 import { Badges, overdueText, Status } from '../../parts/instance.tsx'
 import { Card, Filter, Page } from '../../parts/page.tsx'
 import { to, toInstance, type Params } from '../../parts/route.ts'
@@ -79,6 +80,7 @@ export function ServicePage({ env = '', service = '', q = '', tab }: Params): Re
           {!service.startsWith(RESERVED_PREFIX) && (
             <RegisterPersistent env={env} service={service} />
           )}
+          <AuditLink area="services" name={service} env={env} />
         </>
       }
       aside={

@@ -53,6 +53,8 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
 
   route(app, 'GET /doctor', ({ operations }) => operations.diagnose())
 
+  route(app, 'GET /cluster/audit', ({ operations, query }) => operations.clusterAudit.read(query))
+
   route(app, 'GET /audit', async ({ operations, query }) => ({
     lines: await operations.audit.recent(query),
   }))

@@ -11,8 +11,9 @@
 
 import { mkdir, open, rename, rm, stat, type FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { invalidArgument, RegistryError, type AuditLine, type AuditQuery } from '@rollcall/protocol'
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { isSystemError, Serial, unlessMissing } from '@rollcall/runtime'
+import type { AuditSearch, FoundLine } from '../../security/index.ts'
 import type { AuditSink } from './audit-log.ts'
 import { fairShareOf } from './fair-share.ts'
 import { isLineOfChange } from './line.ts'
@@ -76,7 +77,7 @@ export class AuditFiles implements AuditSink {
     return bytesWritten
   }
 
-  async recent(query: AuditQuery): Promise<AuditLine[]> {
+  async search(search: AuditSearch): Promise<FoundLine[]> {
     const files: FileHandle[] = []
     try {
       await this.#serial.run(async () => {
@@ -85,7 +86,7 @@ export class AuditFiles implements AuditSink {
           if (file) files.push(file)
         }
       })
-      return await newestLines(files, query)
+      return await newestLines(files, search)
     } catch (error) {
       if (!isSystemError(error)) throw error
       const message = `Cannot read the audit log (${error.message}); check its disk and permissions.`

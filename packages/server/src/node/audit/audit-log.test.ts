@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { start } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import type { AuditEvent } from '../../security/index.ts'
+import type { AuditEvent, AuditSearch } from '../../security/index.ts'
 import { recordingLog } from '../../testing/recording-log.ts'
 import { AuditFiles } from './audit-files.ts'
 import { AuditLog, type AuditLogOptions } from './audit-log.ts'
@@ -12,6 +12,10 @@ import { BacklogFile } from './backlog-file.ts'
 import { auditRisks } from './index.ts'
 
 const MAX_BYTES = 65_536
+
+async function recent(audit: AuditLog, search: AuditSearch) {
+  return (await audit.search(search)).map(({ line }) => line).reverse()
+}
 
 async function setUp(options: Partial<AuditLogOptions> = {}, content = '') {
   const folder = await mkdtemp(join(tmpdir(), 'rollcall-audit-'))
@@ -32,7 +36,7 @@ async function setUp(options: Partial<AuditLogOptions> = {}, content = '') {
   }
   const audit = await boot(options)
   const names = async (query = {}) =>
-    (await audit.recent({ limit: 10_000, ...query })).map(({ name }) => name)
+    (await recent(audit, { limit: 10_000, ...query })).map(({ name }) => name)
   return { folder, path, audit, logged, dropped, names, clock, data, boot }
 }
 
@@ -61,10 +65,10 @@ test('counts repeated refusals, and those beyond the limit of a principal', asyn
   await using _running = start(audit)
   for (let at = 0; at < 1_000; at += 1) audit.write(event(`k${at % 200}`, 'forbidden'))
   audit.write(event('other', 'forbidden', 'shop'))
-  expect(await audit.recent({ limit: 1_000 })).toHaveLength(101)
+  expect(await recent(audit, { limit: 1_000 })).toHaveLength(101)
   clock.stall(60_000)
   await clock.advance(200)
-  const counts = (await audit.recent({ limit: 101 })).map((one) => [one.operation, one.repeated])
+  const counts = (await recent(audit, { limit: 101 })).map((one) => [one.operation, one.repeated])
   expect(counts).toEqual([
     ...Array.from({ length: 100 }, () => ['catalog.kv.put', 4]),
     ['various', 500],
@@ -147,7 +151,7 @@ test('completes a line of which a pipe has taken only a part', async () => {
     text += bytes.toString('utf8', 0, 7)
     return Promise.resolve(Math.min(7, bytes.length))
   }
-  const sink = { name: 'pipe', pieceLength: 1, write, recent: () => expect.unreachable() }
+  const sink = { name: 'pipe', pieceLength: 1, write, search: () => expect.unreachable() }
   const { audit } = await setUp({ sink })
   for (const name of 'ab') audit.write(event(name))
   await audit.flush()
@@ -168,7 +172,7 @@ function fullAfter(bytes: number) {
   const results = [bytes]
   const write = () =>
     results.length > 0 ? Promise.resolve(results.pop() ?? 0) : Promise.reject(full)
-  return { name: 'full', pieceLength: 1_000, write, recent: () => expect.unreachable() }
+  return { name: 'full', pieceLength: 1_000, write, search: () => expect.unreachable() }
 }
 
 test('the next start writes the lines that a stop could not, also one that was begun', async () => {
@@ -178,7 +182,7 @@ test('the next start writes the lines that a stop could not, also one that was b
   expect(audit.unwritten).toBe(3)
   const next = await boot()
   next.write(event('e'))
-  expect((await next.recent({ limit: 9 })).map(({ name }) => name).join('')).toBe('bcde')
+  expect((await recent(next, { limit: 9 })).map(({ name }) => name).join('')).toBe('bcde')
   expect([dropped.count, auditRisks(next), await readdir(data)]).toEqual([0, [], []])
 })
 
@@ -188,7 +192,7 @@ test('the next start counts the lines that a crash has lost, and reports them fo
   await audit.flush()
   expect(auditRisks(audit)).toEqual([expect.stringContaining('(ENOSPC). 3 lines wait')])
   const next = await boot()
-  expect(await next.recent({ limit: 9 })).toMatchObject([{ operation: 'audit.lost', repeated: 3 }])
+  expect(await recent(next, { limit: 9 })).toMatchObject([{ operation: 'audit.lost', repeated: 3 }])
   expect([dropped.count, auditRisks(next)]).toEqual([3, [expect.stringContaining('lacks 3 lines')]])
   expect(auditRisks(await boot())).toEqual([])
   clock.stall(3_600_000)

@@ -5,7 +5,6 @@
  * @module
  */
 
-import type { AuditLine, AuditQuery } from '@rollcall/protocol'
 import {
   isSystemError,
   pause,
@@ -15,6 +14,7 @@ import {
   type Logger,
 } from '@rollcall/runtime'
 import { CALLERS, isChange, type AuditEvent, type AuditWriter } from '../../security/index.ts'
+import type { AuditSearch, FoundLine } from '../../security/index.ts'
 import type { Counter } from '../../telemetry/index.ts'
 import type { BacklogFile } from './backlog-file.ts'
 import { fieldsOf, startOf } from './line.ts'
@@ -27,7 +27,7 @@ export interface AuditSink {
   readonly pieceLength: number
   /** Returns how many of the bytes it has written. */
   write(bytes: Buffer): Promise<number>
-  recent(query: AuditQuery): Promise<AuditLine[]>
+  search(search: AuditSearch): Promise<FoundLine[]>
 }
 
 export interface AuditLogOptions {
@@ -112,9 +112,9 @@ export class AuditLog implements Actor, AuditWriter {
     if (isChange(event.result) || this.#repeats.isNew(event)) this.#add(event)
   }
 
-  async recent(query: AuditQuery): Promise<AuditLine[]> {
+  async search(search: AuditSearch): Promise<FoundLine[]> {
     await this.flush()
-    return await this.#options.sink.recent(query)
+    return await this.#options.sink.search(search)
   }
 
   /** Writes until `signal` aborts, and then the last lines. */

@@ -42,7 +42,12 @@ export function fieldsOf(event: AuditEvent): string {
 
 /** Returns the text before `fieldsOf`. */
 export function startOf(wallMs: number, node: string): string {
-  return `{"time":"${new Date(wallMs).toISOString()}","node":${JSON.stringify(node)},`
+  return `${timeFieldOf(wallMs)},"node":${JSON.stringify(node)},`
+}
+
+/** Returns the start of a line up to the end of its time. Such texts sort by their times. */
+export function timeFieldOf(wallMs: number): string {
+  return `{"time":"${new Date(wallMs).toISOString()}"`
 }
 
 export function isLineOfChange(line: string): boolean {

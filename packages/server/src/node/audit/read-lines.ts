@@ -5,13 +5,26 @@
  */
 
 import type { FileHandle } from 'node:fs/promises'
-import type { AuditLine, AuditQuery } from '@rollcall/protocol'
-import { parseLine } from './line.ts'
+import type { AuditPlace, AuditSearch, FoundLine } from '../../security/index.ts'
+import { LineFilter } from './line-filter.ts'
+import { parseLine, timeFieldOf } from './line.ts'
 
 /** More than the longest line. */
 const READ_BYTES = 262_144
 const NEWLINE = 0x0a
-const DEFAULT_LIMIT = 100
+
+interface OpenFile {
+  readonly file: FileHandle
+  readonly inode: number
+  /** The search reads the bytes before this offset. */
+  readonly end: number
+}
+
+/** Whole lines, and their offset in the file. The next read overwrites the bytes. */
+interface Piece {
+  readonly bytes: Buffer
+  readonly at: number
+}
 
 /** Yields the complete lines of a file, oldest first. */
 export async function* linesOf(file: FileHandle): AsyncIterable<string[]> {
@@ -25,37 +38,70 @@ export async function* linesOf(file: FileHandle): AsyncIterable<string[]> {
   }
 }
 
-/** `files`: the newest first. Returns the last matching lines, oldest first. */
+/** `handles`: the newest file first. Returns the matching lines, the last written first. */
 export async function newestLines(
-  files: readonly FileHandle[],
-  query: AuditQuery,
-): Promise<AuditLine[]> {
-  const { limit = DEFAULT_LIMIT } = query
-  const found: AuditLine[] = []
-  for (const file of files) {
-    for await (const text of backwards(file)) {
-      for (const line of text.split('\n').reverse()) {
-        const parsed = parseLine(line)
-        if (parsed && matches(parsed, query) && found.push(parsed) === limit) return found.reverse()
+  handles: readonly FileHandle[],
+  search: AuditSearch,
+): Promise<FoundLine[]> {
+  const { from, until, limit } = search
+  const files = await Promise.all(handles.map(describe))
+  const rest = from && (await filesFrom(files, from))
+  const filter = new LineFilter(
+    from && !rest ? { ...search, until: Math.min(from[0], until ?? from[0]) } : search,
+  )
+  const found: FoundLine[] = []
+  for (const file of rest ?? files) {
+    for await (const piece of backwards(file)) {
+      for (const one of matchesIn(piece, file.inode, filter)) {
+        if (found.push(one) === limit) return found
       }
     }
   }
-  return found.reverse()
+  return found
 }
 
-function matches(line: AuditLine, { principal, name }: AuditQuery): boolean {
-  if (principal !== undefined && line.principal !== principal) return false
-  return name === undefined || [line.name, line.to].some((text) => text?.startsWith(name))
+async function describe(file: FileHandle): Promise<OpenFile> {
+  const { ino, size } = await file.stat()
+  return { file, inode: ino, end: size }
 }
 
-/** Yields pieces that begin with a line, the last piece first. */
-async function* backwards(file: FileHandle): AsyncIterable<string> {
+/** Returns the part of the log that ends with the line at a place; undefined if the line has gone. */
+async function filesFrom(
+  files: readonly OpenFile[],
+  [timeMs, inode, start, end]: AuditPlace,
+): Promise<OpenFile[] | undefined> {
+  const at = files.findIndex((one) => one.inode === inode && end <= one.end)
+  const first = files[at]
+  if (!first) return undefined
+  // The system gives the inode of a deleted file to a new one.
+  const expected = Buffer.from(timeFieldOf(timeMs))
+  const { buffer } = await first.file.read(Buffer.alloc(expected.length), { position: start })
+  return buffer.equals(expected) ? [{ ...first, end }, ...files.slice(at + 1)] : undefined
+}
+
+function* matchesIn({ bytes, at }: Piece, inode: number, filter: LineFilter): Iterable<FoundLine> {
+  // With one character for each byte, the offsets in the text are those in the file.
+  const text = bytes.toString('latin1')
+  if (!filter.mayBeIn(text)) return
+  for (let end = text.length; end > 0;) {
+    const start = text.lastIndexOf('\n', end - 1) + 1
+    if (filter.mayBe(text.slice(start, end))) {
+      const line = parseLine(bytes.toString('utf8', start, end))
+      if (line && filter.matches(line))
+        yield { line, place: [Date.parse(line.time), inode, at + start, at + end] }
+    }
+    end = start - 1
+  }
+}
+
+/** Yields the last piece first. */
+async function* backwards({ file, end: size }: OpenFile): AsyncIterable<Piece> {
   const buffer = Buffer.allocUnsafe(READ_BYTES)
-  for (let end = (await file.stat()).size; end > 0;) {
+  for (let end = size; end > 0;) {
     const at = Math.max(0, end - READ_BYTES)
     const { bytesRead } = await file.read(buffer, 0, end - at, at)
     const first = at === 0 ? 0 : Math.max(0, buffer.subarray(0, bytesRead).indexOf(NEWLINE))
-    yield buffer.toString('utf8', first, bytesRead)
+    yield { bytes: buffer.subarray(first, bytesRead), at: at + first }
     end = first < end - at ? at + first : at
   }
 }

@@ -22,7 +22,7 @@ export const stdoutSink: AuditSink = {
         else reject(error)
       })
     }),
-  recent() {
+  search() {
     const message =
       'This node writes its audit log to standard output; read the lines where that output is collected.'
     return Promise.reject(new RegistryError('precondition_failed', message))

@@ -1,0 +1,65 @@
+/**
+ * The filters of the audit log, as they are in the address, in the form and in the request.
+ *
+ * @module
+ */
+
+import { AUDIT_AREAS, originalName, type AuditLine } from '@rollcall/protocol'
+import type { ClusterAuditQuery } from '@rollcall/protocol'
+
+type Filter = 'person' | 'principal' | 'name' | 'area' | 'env' | 'since' | 'until' | 'cursor'
+
+/** Times are in ISO 8601, so that a link means the same lines in every time zone. */
+export type AuditParams = Readonly<Partial<Record<Filter, string>>>
+
+const DETAILS = ['env', 'type', 'id', 'to', 'action', 'origin', 'via'] as const
+
+/** Throws an error for people if a time is invalid. */
+export function queryOf(params: AuditParams): ClusterAuditQuery {
+  const [since, until] = [timeOf(params.since), timeOf(params.until)]
+  if (since !== undefined && until !== undefined && since > until)
+    throw new Error('“From” is after “To”; change one of them.')
+  return {
+    person: params.person || undefined,
+    principal: params.principal || undefined,
+    name: params.name || undefined,
+    area: AUDIT_AREAS.find((area) => area === params.area),
+    env: params.env || undefined,
+    since,
+    // People see seconds, and mean the whole of the last one.
+    until: until !== undefined && until % 1_000 === 0 ? until + 999 : until,
+    cursor: params.cursor || undefined,
+  }
+}
+
+function timeOf(text: string | undefined): number | undefined {
+  if (!text) return undefined
+  const atMs = /^\d{4}-/.test(text) ? Date.parse(text) : Number.NaN
+  if (!Number.isNaN(atMs)) return Math.max(0, atMs)
+  throw new Error('A time in the address is invalid; choose it again, and search.')
+}
+
+/** Returns `2026-01-31T14:03:09` in the time zone of the browser; empty for an invalid time. */
+export function localTime(time: string | number): string {
+  const at = new Date(time)
+  const shifted = new Date(at.getTime() - at.getTimezoneOffset() * 60_000)
+  return Number.isNaN(shifted.getTime()) ? '' : shifted.toISOString().slice(0, 19)
+}
+
+/** The reverse of `localTime`. */
+export function universalTime(local: string): string {
+  return local && new Date(local).toISOString().replace('.000', '')
+}
+
+/** Only the names of services and instances are escaped, and their lines have an env. */
+export function shownIn({ env }: AuditLine, text: string): string {
+  return env === undefined ? text : originalName(text)
+}
+
+export function detailsOf(line: AuditLine): (readonly [field: string, text: string])[] {
+  return DETAILS.flatMap((field) => {
+    const text = line[field]
+    const isSamePath = field === 'to' && text === line.name
+    return text === undefined || isSamePath ? [] : [[field, shownIn(line, text)] as const]
+  })
+}

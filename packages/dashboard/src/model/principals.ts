@@ -1,0 +1,56 @@
+/**
+ * What the pages say about principals.
+ *
+ * @module
+ */
+
+import type { LimitUse, PrincipalView } from '@rollcall/protocol'
+import type { Texts } from './filter.ts'
+
+/** What an operator may have to act on. The filter finds each by its words. */
+export const CONCERNS = [
+  'expired token',
+  'expiring token',
+  'unused token',
+  'limit reached',
+] as const
+
+export type Concern = (typeof CONCERNS)[number]
+
+export function concernsOf({ tokens, limits = [] }: PrincipalView): Concern[] {
+  const has: Readonly<Record<Concern, boolean>> = {
+    'expired token': tokens.some(({ state }) => state === 'expired'),
+    'expiring token': tokens.some(({ state }) => state === 'expiring'),
+    'unused token': tokens.some(({ unusedSince }) => unusedSince !== undefined),
+    'limit reached': limits.some(isReached),
+  }
+  return CONCERNS.filter((concern) => has[concern])
+}
+
+export function isReached({ used, max }: LimitUse): boolean {
+  return used !== undefined && used >= max
+}
+
+export function policiesOf({ rules }: PrincipalView): string[] {
+  return [...new Set(rules.map(({ policy }) => policy))]
+}
+
+/** `issuer: company, groups: payments` */
+export function claimText(claim: Readonly<Record<string, string>>): string {
+  return Object.entries(claim)
+    .map(([name, value]) => `${name}: ${value}`)
+    .join(', ')
+}
+
+export function textsOfPrincipal(principal: PrincipalView): Texts {
+  const { name, rules, tokens, certificates, networks, claims } = principal
+  return [
+    name,
+    ...rules.flatMap(({ policy, area, prefix, env }) => [policy, area, prefix, env]),
+    ...tokens.flatMap((token) => [token.name, token.id]),
+    ...certificates,
+    ...networks,
+    ...claims.map(claimText),
+    ...concernsOf(principal),
+  ]
+}

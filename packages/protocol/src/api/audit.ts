@@ -1,0 +1,64 @@
+import { Type } from 'typebox'
+import { AUDIT_AREAS, AUDIT_LINES_MAX, AuditAnswer, AuditPage } from '../audit.ts'
+import { Name } from '../instance.ts'
+import { LIMITS, PAGE_MAX } from '../limits.ts'
+import type { Routes } from './route.ts'
+
+/** The end of the year 9999, after which ISO 8601 needs more digits. */
+const TIME_MAX_MS = 253_402_300_799_999
+
+const text = (maxLength: number, description: string) =>
+  Type.Optional(Type.String({ minLength: 1, maxLength, description }))
+const time = (description: string) =>
+  Type.Optional(Type.Integer({ minimum: 0, maximum: TIME_MAX_MS, description }))
+const limit = (maximum: number) =>
+  Type.Optional(Type.Integer({ minimum: 1, maximum, description: 'Default 100 lines.' }))
+
+const principal = text(128, 'Only lines of this principal.')
+const name = Type.Optional(
+  Type.String({
+    maxLength: LIMITS.kvKeyMaxBytes,
+    description: 'Only lines whose `name` or `to` starts with this text.',
+  }),
+)
+
+export const AUDIT_ROUTES = {
+  'GET /cluster/audit': {
+    id: 'searchAuditLogs',
+    summary: 'Changes and refusals on all nodes of the cluster',
+    description:
+      'The node asks all others, and names those whose lines are missing. If no node has an audit log in a file, it returns `precondition_failed`.',
+    needs: 'read operator',
+    query: {
+      person: text(
+        512,
+        'Only lines with this text in `principal`, `subject`, `user` or `token`, in any letter case.',
+      ),
+      principal,
+      name,
+      area: Type.Optional(
+        Type.Enum([...AUDIT_AREAS], {
+          description: 'Only lines of this area. `name` is then a whole name.',
+        }),
+      ),
+      env: Type.Optional(Type.String({ ...Name, description: 'Only lines with this env.' })),
+      since: time('Only lines from this time on, in epoch milliseconds.'),
+      until: time('Only lines up to this time, in epoch milliseconds.'),
+      limit: limit(PAGE_MAX),
+      cursor: text(8_192, 'The `next` of the previous page, which had the same filters.'),
+    },
+    answers: { 200: AuditPage },
+    errors: ['precondition_failed'],
+    example: { query: 'person=alice&name=config/&limit=20' },
+  },
+  'GET /audit': {
+    id: 'readAuditLog',
+    summary: 'Recent changes and refusals on this node',
+    description: 'A node without an audit log in a file returns `precondition_failed`.',
+    needs: 'read operator',
+    query: { principal, name, limit: limit(AUDIT_LINES_MAX) },
+    answers: { 200: AuditAnswer },
+    errors: ['precondition_failed'],
+    example: { query: 'name=config/&limit=20' },
+  },
+} satisfies Routes
