@@ -31,7 +31,10 @@ export const ONLY_LONG: readonly string[] = [
   'packages/cli/src/options/every-option.test.ts',
   'packages/server/src/fronts/bounded-work.test.ts',
   'packages/server/src/fronts/empty-bodies.test.ts',
+  'packages/server/src/fronts/machine-rights.test.ts',
   // Faults and operations in real time.
+  'packages/cli/src/commands/group-scale.test.ts',
+  'packages/server/src/http/stalled-handshakes.test.ts',
   'tests/src/routine/',
   ...filesIn(
     'packages/server/src/engines/etcd',
@@ -50,11 +53,10 @@ export const ONLY_LONG: readonly string[] = [
   ...filesIn(
     'tests/src',
     `access agent-rules catalog-cli catalog-limits catalog-raftd catalog-watch cluster-admission
-     consul-nodes dashboard-access dashboard-audit
-     dashboard-consul dashboard-consumers dashboard-editing
-     doctor foreign groups locks lodastack
-     lodastack-nodes log persistent raftd-command register-program reload resource-journey
-     sdk-examples sentinel sentinel-fetchers timeline tutorial warm-start zones`,
+     consul-nodes dashboard-access dashboard-audit dashboard-consul dashboard-consumers
+     dashboard-editing dashboard-fields doctor foreign groups locks lodastack lodastack-nodes log
+     mirror persistent raftd-command register-program reload resource-journey sdk-examples sentinel
+     sentinel-fetchers timeline tutorial warm-start zones`,
   ),
 ]
 

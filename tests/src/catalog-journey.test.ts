@@ -254,26 +254,29 @@ inLongRun(test.concurrent)(
   },
 )
 
-test.concurrent('a lease and its keys survive a kill and get a new full ttl', async () => {
-  await using first = await setUp()
-  const { data } = first.server
-  const lease = done(await first.client.grant(TTL_MS, 'job/one')).answer
-  await attach(first.client, lease.id, lease.name)
-  await first.server.kill9()
+inLongRun(test.concurrent)(
+  'a lease and its keys survive a kill and get a new full ttl',
+  async () => {
+    await using first = await setUp()
+    const { data } = first.server
+    const lease = done(await first.client.grant(TTL_MS, 'job/one')).answer
+    await attach(first.client, lease.id, lease.name)
+    await first.server.kill9()
 
-  const startedMs = systemClock.monotonicMs()
-  await using second = await setUp({ data })
-  expect((await second.client.list('job/')).map(({ key }) => key)).toEqual(keysOf(lease))
-  let seen: readonly string[] = []
-  const isGone = async () => {
-    seen = (await second.client.list('job/')).map(({ key }) => key)
-    return seen.length < keysOf(lease).length || undefined
-  }
-  await until('a key has ended', isGone)
-  const goneMs = systemClock.monotonicMs()
-  expect(seen).toEqual([])
-  expect(goneMs - startedMs).toBeGreaterThan(TTL_MS)
-})
+    const startedMs = systemClock.monotonicMs()
+    await using second = await setUp({ data })
+    expect((await second.client.list('job/')).map(({ key }) => key)).toEqual(keysOf(lease))
+    let seen: readonly string[] = []
+    const isGone = async () => {
+      seen = (await second.client.list('job/')).map(({ key }) => key)
+      return seen.length < keysOf(lease).length || undefined
+    }
+    await until('a key has ended', isGone)
+    const goneMs = systemClock.monotonicMs()
+    expect(seen).toEqual([])
+    expect(goneMs - startedMs).toBeGreaterThan(TTL_MS)
+  },
+)
 
 function putOf(key: string) {
   return { put: { key, valueBase64: base64('x') } }

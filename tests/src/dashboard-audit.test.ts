@@ -72,6 +72,12 @@ async function shows(tab: Page, ...parts: string[]): Promise<void> {
   await expect.poll(() => rowsOf(tab), { timeout: 30_000 }).toEqual(rows)
 }
 
+async function search(tab: Page, fields: Readonly<Record<string, string>>): Promise<void> {
+  for (const [name, text] of Object.entries(fields))
+    await tab.getByRole('search').getByLabel(name, { exact: true }).fill(text)
+  await tab.keyboard.press('Enter')
+}
+
 async function setUp() {
   const [issuer, folder] = [await TestIssuer.start(), await temporaryFolder()]
   const file = join(folder.path, 'access.yaml')
@@ -98,7 +104,7 @@ async function setUp() {
   return { second, a, b, alice }
 }
 
-test('the audit log shows the line of another node, as text', async () => {
+test('the audit log joins the nodes, filters by its address, and names a missing node', async () => {
   const t = await setUp()
   const { a, b } = t
   for (let at = 0; at < 101; at += 1) await put(at % 2 ? a : b, `bulk/${at}`, 'ops')
@@ -111,6 +117,44 @@ test('the audit log shows the line of another node, as text', async () => {
 
   const tab = await signedIn(`${a}/ui/#audit`, 'ops')
   await sees(tab, MARKUP)
+  expect(await flawsOf(tab, 'audit')).toEqual([])
+  await search(tab, { Person: 'ALICE' })
+  await shows(tab, 'on a alice@example.org as payments', 'on b alice@example.org')
+  expect(new URL(tab.url()).hash).toBe('#audit?person=ALICE')
+  await tab.keyboard.press('ArrowDown')
+  expect(await tab.locator(':focus').innerText()).toBe('alice@example.org')
+  await search(tab, { Person: 'deploy-bot', Name: '<' })
+  await shows(tab, `${MARKUP} forbidden needs keys:write`)
+
+  await search(tab, { Person: '', Name: 'bulk/' })
+  await tab.getByRole('link', { name: 'Older lines' }).first().click()
+  await tab.reload()
+  await shows(tab, 'bulk/0 ')
+  await search(tab, { To: '2020-01-01T05:30' })
+  await sees(tab, 'No line matches')
+  expect(decodeURIComponent(tab.url())).toMatch(/#audit\?name=bulk\/&until=2020-01-01T00:00:00Z$/)
+
+  for (const [page, ...rows] of [
+    ['service?service=pay-api', 'instances.register pay-api env'],
+    ['key?name=pay/limit', 'alice@example.org', 'by token deploy-bot'],
+    ['namespaces?ns=shop', 'catalog.namespaces.create shop'],
+  ]) {
+    await tab.goto(`${a}/ui/#${page}`)
+    await tab.locator('main').getByRole('link', { name: 'Audit log' }).click()
+    await shows(tab, ...rows)
+  }
+
+  expect(await tab.getByLabel('Match').inputValue()).toBe('namespaces')
+  await t.second.stop()
+  await press(tab, 'Search')
+  await sees(tab, /Lines may be missing\. The node b /)
+
+  const team = await signedIn(`${a}/ui/#key?name=pay/limit`, 'team-1')
+  await sees(team, 'team-1 by token')
+  await sees(team, 'at revision')
+  expect(await team.getByRole('link', { name: /Audit log|Principals/ }).count()).toBe(0)
+  await team.goto(`${a}/ui/#audit`)
+  await sees(team, 'lets you read the area operator')
 })
 
 test('finds one of 1,000 principals by keyboard, with its rules, tokens, claims and limits', async () => {

@@ -179,7 +179,7 @@ inLongRun(test)('a shard is shown at both workers while it moves', async () => {
   await shards('first', '.shard[title]').nth(9).waitFor()
 })
 
-test('a failing shard is shown with its last error', async () => {
+inLongRun(test)('a failing shard is shown with its last error', async () => {
   const tab = await open('group?name=metric-fetchers')
   const at = { group: 'metric-fetchers', member: 'second' }
   const { members } = await client.groups.get(at.group)
@@ -321,45 +321,48 @@ test('an edit of a key keeps its lease and its line ends, and never overwrites a
   ])
 })
 
-test('a limit survives a conflict, reaches the machines and is rolled back; a first rule adopts', async () => {
-  const [at, resource] = [{ app: 'checkout', kind: 'flow' } as const, 'GET /cart']
-  const onMachines = (kind: string) => sentinel.machines.map(({ rules }) => rules.get(kind))
-  const tab = await open()
-  await press(tab, 'Find a service, instance, machine or key /')
-  await tab
-    .getByLabel('Find', { exact: true })
-    .last()
-    .fill(sentinel.machines[0]?.id ?? '')
-  await tab.getByRole('link', { name: 'Sentinel machine of checkout' }).click()
-  await tab.getByRole('link', { name: 'Calls' }).click()
-  const card = tab.locator('.card', { hasText: resource })
-  await card.getByRole('img', { name: /highest values: \d\d passed, 0 blocked/ }).waitFor()
-  await card.getByRole('button', { name: 'Limit this resource' }).click()
-  await tab.getByLabel('Limit', { exact: true }).fill('5')
-  const theirs = { resource: 'theirs', count: 1, id: 7 }
-  await client.sentinel.putRules(at, [theirs])
-  await press(tab, 'Save')
-  await sees(tab, 'nothing was saved')
-  expect(await tab.locator('dialog ins').innerText()).toBe('theirs: At most 1 call a second')
-  await press(tab, 'Save')
-  const rules = [theirs, { resource, count: 5 }]
-  await expect.poll(() => onMachines('flow'), POLL).toMatchObject([rules, rules])
+inLongRun(test)(
+  'a limit survives a conflict, reaches the machines and is rolled back; a first rule adopts',
+  async () => {
+    const [at, resource] = [{ app: 'checkout', kind: 'flow' } as const, 'GET /cart']
+    const onMachines = (kind: string) => sentinel.machines.map(({ rules }) => rules.get(kind))
+    const tab = await open()
+    await press(tab, 'Find a service, instance, machine or key /')
+    await tab
+      .getByLabel('Find', { exact: true })
+      .last()
+      .fill(sentinel.machines[0]?.id ?? '')
+    await tab.getByRole('link', { name: 'Sentinel machine of checkout' }).click()
+    await tab.getByRole('link', { name: 'Calls' }).click()
+    const card = tab.locator('.card', { hasText: resource })
+    await card.getByRole('img', { name: /highest values: \d\d passed, 0 blocked/ }).waitFor()
+    await card.getByRole('button', { name: 'Limit this resource' }).click()
+    await tab.getByLabel('Limit', { exact: true }).fill('5')
+    const theirs = { resource: 'theirs', count: 1, id: 7 }
+    await client.sentinel.putRules(at, [theirs])
+    await press(tab, 'Save')
+    await sees(tab, 'nothing was saved')
+    expect(await tab.locator('dialog ins').innerText()).toBe('theirs: At most 1 call a second')
+    await press(tab, 'Save')
+    const rules = [theirs, { resource, count: 5 }]
+    await expect.poll(() => onMachines('flow'), POLL).toMatchObject([rules, rules])
 
-  await tab.getByRole('link', { name: 'Rules' }).click()
-  await tab.getByRole('button', { name: 'History' }).first().click()
-  await tab.locator('dialog summary').nth(1).click()
-  await press(tab, 'Roll back to this version')
-  await press(tab, 'Roll back')
-  await expect.poll(async () => (await client.sentinel.rules(at)).rules, POLL).toEqual([theirs])
+    await tab.getByRole('link', { name: 'Rules' }).click()
+    await tab.getByRole('button', { name: 'History' }).first().click()
+    await tab.locator('dialog summary').nth(1).click()
+    await press(tab, 'Roll back to this version')
+    await press(tab, 'Roll back')
+    await expect.poll(async () => (await client.sentinel.rules(at)).rules, POLL).toEqual([theirs])
 
-  await press(tab, 'Add system rule')
-  await tab.getByLabel('Incoming calls per second').fill('900')
-  await press(tab, 'Adopt theirs first')
-  await sees(tab, 'CPU usage (%): at most 90')
-  await press(tab, 'Save')
-  const both = [{ highestCpuUsage: 0.9 }, { qps: 900 }]
-  await expect.poll(() => onMachines('system'), POLL).toMatchObject([both, both])
-})
+    await press(tab, 'Add system rule')
+    await tab.getByLabel('Incoming calls per second').fill('900')
+    await press(tab, 'Adopt theirs first')
+    await sees(tab, 'CPU usage (%): at most 90')
+    await press(tab, 'Save')
+    const both = [{ highestCpuUsage: 0.9 }, { qps: 900 }]
+    await expect.poll(() => onMachines('system'), POLL).toMatchObject([both, both])
+  },
+)
 
 test('an operator moves a subtree, and finds, edits and deletes a resource in it', async () => {
   const tab = await open('namespaces?ns=shop')

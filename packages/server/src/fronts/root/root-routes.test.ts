@@ -10,6 +10,7 @@ const LOOKS: ReadonlySet<string> = new Set([
   'GET /registry/v1/cluster/members',
   'GET /registry/v1/cluster/leader',
   'GET /registry/v1/audit',
+  'GET /registry/v1/cluster/audit',
 ])
 
 test('the process is alive and ready', async () => {
