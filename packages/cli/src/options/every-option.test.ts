@@ -127,7 +127,8 @@ async function effectsOf(words: readonly string[]) {
     return refusal(403, 'forbidden')
   })
   const paths = words.map(pathOf)
-  const running = begin(paths, { env: { ROLLCALL_SERVER: registry.url }, input: '{}' })
+  const env = { ROLLCALL_SERVER: registry.url, XDG_CONFIG_HOME: folder }
+  const running = begin(paths, { env, input: '{}' })
   await Promise.race([refused, running.code])
   running.stop()
   running.signal('SIGTERM')

@@ -8,7 +8,7 @@ import { AREAS, type Area, type Level } from '@rollcall/protocol'
 import { Policy, Rights } from './rights.ts'
 
 /** The person or program to which an issuer has given a token. */
-export interface Subject {
+interface Subject {
   /** `SUB@ISSUER`. No principal and no issuer has an `@` in its name. */
   readonly id: string
   /** The claim `email`, or else `preferred_username`. */
