@@ -7,6 +7,7 @@ const LOOKS: ReadonlySet<string> = new Set([
   'GET /registry/v1/cluster',
   'GET /registry/v1/doctor',
   'GET /registry/v1/whoami',
+  'GET /registry/v1/sign-in',
   'GET /registry/v1/cluster/members',
   'GET /registry/v1/cluster/leader',
   'GET /registry/v1/audit',
