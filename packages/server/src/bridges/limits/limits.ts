@@ -6,7 +6,7 @@
  */
 
 import { LIMIT_NAMES, type LimitName, type LimitUse } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { pause, type Clock } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import { InstanceCounts, type InstancePlane } from '../../instances/index.ts'
 import { principalsOf, type AccessList, type Caller } from '../../security/index.ts'
@@ -119,10 +119,7 @@ export class Limits {
     const nowMs = this.nowMs()
     const accounts = this.accountsOf(caller) ?? []
     const delayMs = Math.max(0, ...accounts.map((one) => one.delayMs(nowMs)))
-    if (delayMs === 0) return
-    await new Promise<void>((resolve) => {
-      this.#options.clock.after(delayMs, resolve)
-    })
+    if (delayMs > 0) await pause(this.#options.clock, delayMs)
   }
 
   #countWatchers(caller: Caller, difference: number): void {
