@@ -45,6 +45,15 @@ test('only the page on upgrading speaks of earlier releases', () => {
   expect(guides.filter(namesRelease)).toEqual(['docs/operate/upgrading.md'])
 })
 
+test('the changelog has no entry twice', () => {
+  const starts =
+    read('CHANGELOG.md')
+      .split('\n## ')[1]
+      ?.match(/^- .{40}/gm) ?? []
+  expect(starts.length).toBeGreaterThan(0)
+  expect(starts.filter((start, at) => starts.indexOf(start) !== at)).toEqual([])
+})
+
 test('each page that has moved leads to places that exist, and hides no page', () => {
   const old = oldPages()
   const places = old.flatMap(({ successor, anchors }) => [
