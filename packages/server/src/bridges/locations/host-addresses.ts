@@ -58,7 +58,8 @@ export class HostAddresses {
   readonly #resolve: Resolve | undefined
   readonly #clock: Clock
   readonly #log: Logger
-  readonly #entries = new LRUCache<string, Entry>({ max: NAMES_MAX })
+  /** With `max`, the library would allocate all places at once. */
+  readonly #entries = new LRUCache<string, Entry>({ maxSize: NAMES_MAX, sizeCalculation: () => 1 })
   #lookups = 0
 
   constructor({ resolve, clock, log }: HostAddressesOptions) {
