@@ -71,40 +71,43 @@ test('a long poll for an unknown service returns as soon as the service appears'
   await watch.next('the change', ({ event }) => event === 'change')
 })
 
-test('the command line registers, renews beyond the ttl, watches, and cancels when interrupted', async () => {
-  await using server = await startServer()
-  const env = { ROLLCALL_SERVER: server.url }
-  await using watch = startCli(['watch', 'shop', '--json'], env)
-  await watch.line('a snapshot', (line) => line.includes('"snapshot"') || undefined)
-  const register = (id: string, ...more: string[]) =>
-    startCli(
-      ['register', 'shop', id, '--ttl', '9s', '--address', 'http://127.0.0.1:8080', ...more],
-      env,
+inLongRun(test)(
+  'the command line registers, renews beyond the ttl, watches, and cancels when interrupted',
+  async () => {
+    await using server = await startServer()
+    const env = { ROLLCALL_SERVER: server.url }
+    await using watch = startCli(['watch', 'shop', '--json'], env)
+    await watch.line('a snapshot', (line) => line.includes('"snapshot"') || undefined)
+    const register = (id: string, ...more: string[]) =>
+      startCli(
+        ['register', 'shop', id, '--ttl', '9s', '--address', 'http://127.0.0.1:8080', ...more],
+        env,
+      )
+    await using till = register('till-1')
+    await using doomed = register('till-2', '--json')
+    await till.line('its sentence', (line) => /^Registered shop till-1 in /.exec(line)?.[0])
+    await doomed.line('the instance', (line) =>
+      (JSON.parse(line) as Instance).id === 'till-2' ? true : undefined,
     )
-  await using till = register('till-1')
-  await using doomed = register('till-2', '--json')
-  await till.line('its sentence', (line) => /^Registered shop till-1 in /.exec(line)?.[0])
-  await doomed.line('the instance', (line) =>
-    (JSON.parse(line) as Instance).id === 'till-2' ? true : undefined,
-  )
-  await expectEverythingShown(env)
-  await doomed.kill9()
+    await expectEverythingShown(env)
+    await doomed.kill9()
 
-  const url = instanceUrl(server.url, 'shop', 'till-1')
-  await until('till-1 has been renewed past its ttl', async () => {
-    const { registeredAt, lastRenewedAt = 0 } = await callJson<Instance>(url)
-    return lastRenewedAt - registeredAt > TTL_MS || undefined
-  })
-  const removal = (id: string, reason: string) => (line: string) =>
-    removals(line).some((one) => one.id === id && one.reason === reason) || undefined
-  await watch.line('till-2 evicted', removal('till-2', 'evicted'))
-  await expectEviction(env)
+    const url = instanceUrl(server.url, 'shop', 'till-1')
+    await until('till-1 has been renewed past its ttl', async () => {
+      const { registeredAt, lastRenewedAt = 0 } = await callJson<Instance>(url)
+      return lastRenewedAt - registeredAt > TTL_MS || undefined
+    })
+    const removal = (id: string, reason: string) => (line: string) =>
+      removals(line).some((one) => one.id === id && one.reason === reason) || undefined
+    await watch.line('till-2 evicted', removal('till-2', 'evicted'))
+    await expectEviction(env)
 
-  expect((await till.stop('SIGINT')).code).toBe(0)
-  await watch.line('till-1 cancelled', removal('till-1', 'cancelled'))
-  expect((await watch.stop('SIGINT')).code).toBe(0)
-  expect(watch.stderr).toEqual([])
-})
+    expect((await till.stop('SIGINT')).code).toBe(0)
+    await watch.line('till-1 cancelled', removal('till-1', 'cancelled'))
+    expect((await watch.stop('SIGINT')).code).toBe(0)
+    expect(watch.stderr).toEqual([])
+  },
+)
 
 inLongRun(test)(
   'the exit code distinguishes success, failure, wrong usage and not found',
@@ -183,7 +186,7 @@ async function expectEviction(env: Record<string, string>): Promise<void> {
   expect(evicted.history.map(({ event }) => event)).toEqual(['registered', 'evicted'])
   const { code, stdout } = await runCli(['explain', 'shop', 'till-2'], env)
   expect(code).toBe(0)
-  expect(stdout).toMatch(/^evicted: .*sent no renewal within the ttl of 9000 ms/)
+  expect(stdout).toMatch(/^evicted: .*sent no renewal within the ttl of 9 s/)
 }
 
 function removals(line: string): readonly { id: string; reason: string }[] {

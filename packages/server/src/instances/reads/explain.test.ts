@@ -80,7 +80,7 @@ const rows: readonly Row[] = [
       it.register()
       it.run(92_000)
     },
-    says: /was evicted at 20\d\d-.*the ttl of 90000 ms \(last renewal 20\d\d-/,
+    says: /was evicted at 20\d\d-.*the ttl of 90 s \(last renewal 20\d\d-/,
     isShown: false,
   },
   {

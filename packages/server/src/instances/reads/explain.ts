@@ -319,7 +319,7 @@ function subject({ service, id }: ExplainQuery): string {
 }
 
 function ttlText({ content }: InstanceRecord): string {
-  return content ? `the ttl of ${content.ttlMs} ms` : 'its ttl'
+  return content ? `the ttl of ${content.ttlMs / 1_000} s` : 'its ttl'
 }
 
 /** A restart empties the history, so fall back to the principal in the record. */
