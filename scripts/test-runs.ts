@@ -28,24 +28,30 @@ export const ONLY_LONG: readonly string[] = [
   // Pressure.
   ...filesIn('tests/src', 'catalog-pressure cluster-join open-files pressure uploads'),
   // The same question to each route or option.
-  'packages/cli/src/options/every-option.test.ts',
-  'packages/server/src/fronts/bounded-work.test.ts',
-  'packages/server/src/fronts/empty-bodies.test.ts',
-  'packages/server/src/fronts/machine-rights.test.ts',
+  ...filesIn('packages/cli/src', 'help/examples options/every-option'),
+  ...filesIn(
+    'packages/server/src/fronts',
+    `bad-input bounded-work empty-bodies frequent-calls machine-rights machine-rights.property
+     route-rights`,
+  ),
+  'tests/src/crossing/neighbours.test.ts',
   // Faults and operations in real time.
-  'packages/cli/src/commands/group-scale.test.ts',
-  'packages/server/src/http/stalled-handshakes.test.ts',
+  ...filesIn('packages/cli/src/commands', 'group-scale leader lease-run'),
+  'packages/client/src/http/lost-answers.test.ts',
+  ...filesIn('packages/server/src/engines/lmdb', 'disk-full folder restore-crash'),
+  ...filesIn('packages/server/src/http', 'members/tunnel stalled-handshakes'),
+  'packages/server/test/cluster/directed.test.ts',
   'tests/src/routine/',
   ...filesIn(
     'packages/server/src/engines/etcd',
-    `late-copies.etcd lost-answers.etcd members.etcd tunnel.etcd member/maintenance.etcd
-     member/member-in-cluster.etcd member/own-member.etcd member/recover-catalog.etcd
-     member/version-check.etcd`,
+    `late-copies.etcd lost-answers.etcd member-probes members.etcd tunnel.etcd
+     member/maintenance.etcd member/member-in-cluster.etcd member/move-catalog.etcd
+     member/own-member.etcd member/recover-catalog.etcd member/version-check.etcd`,
   ),
   ...filesIn(
     'tests/src',
-    `catalog-crash catalog-faults catalog-restore cluster-home-loss cluster-operate
-     cluster-partition cluster-restart etcd-nodes etcd-restore faults lost-backups lost-catalog
+    `catalog-crash catalog-faults catalog-restore cluster-acceptance cluster-home-loss
+     cluster-operate cluster-partition cluster-restart etcd-nodes etcd-restore faults lost-backups lost-catalog
      members-apart members-founding members-joining members-moving members-recover members-rollout
      one-owner robustness secret-rotation`,
   ),
@@ -56,7 +62,7 @@ export const ONLY_LONG: readonly string[] = [
      consul-nodes dashboard-access dashboard-audit dashboard-consul dashboard-consumers
      dashboard-editing dashboard-fields doctor foreign groups locks lodastack lodastack-nodes log
      mirror persistent raftd-command register-program reload resource-journey sdk-examples sentinel
-     sentinel-fetchers timeline tutorial warm-start zones`,
+     sentinel-fetchers sign-in timeline tutorial warm-start zones`,
   ),
 ]
 

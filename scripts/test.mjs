@@ -18,7 +18,7 @@ import { reportOf, selectThemes, themesOf } from './themes.mjs'
 
 // Stops a hanging theme, so that the summary is printed. The long run on two cores takes less than
 // half of this; the rest is for slow machines.
-const BUDGET_MS = 35 * 60_000
+const BUDGET_MS = 70 * 60_000
 const STOP_WITHIN_MS = 10_000
 const RUN = process.argv[2] === '--long' ? 'long' : 'short'
 

@@ -1,3 +1,4 @@
+import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import { soon, type AppHarness } from '../testing/index.ts'
 import { openWatch } from '../testing/watch-reader.ts'
@@ -29,7 +30,7 @@ function slowDown({ clock }: AppHarness) {
   return () => soon('the work pauses', () => pause.mock.calls.some(([ms]) => ms === 0))
 }
 
-test('an answer has the same bytes in one slice and in many', async () => {
+inLongRun(test)('an answer has the same bytes in one slice and in many', async () => {
   await using quick = await setUp()
   await using slow = await setUp()
   const paused = slowDown(slow.t)

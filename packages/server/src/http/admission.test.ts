@@ -66,7 +66,7 @@ function collectWarnings() {
   return { warnings, log: { ...silentLog, warn: (fields: LogFields) => warnings.push(fields) } }
 }
 
-test('requires the token on every route of every protocol', async () => {
+inLongRun(test)('requires the token on every route of every protocol', async () => {
   await using t = await setUpWire({ token: TOKEN })
   for (const start of [
     '/registry/v1',

@@ -30,7 +30,10 @@ function mustHold(outcome: Outcome): void {
   if (outcome.violations.length > 0) throw new Error(describeFailure(outcome))
 }
 
-const SHORT = SCENARIOS.filter(({ isLong }) => isLong !== true)
+/** Chaos mixes all faults. Of the scenarios with one fault, neighbours are alike. */
+const SHORT = SCENARIOS.filter(
+  ({ name, isLong }, at) => isLong !== true && (name.startsWith('chaos') || at % 3 === 0),
+)
 
 for (const scenario of byRun<readonly Scenario[]>(SHORT, SCENARIOS)) {
   test(`a cluster keeps its promises through ${scenario.name}`, async () => {
@@ -51,9 +54,7 @@ test('exceptions are rare, and the runs had events', () => {
     'overrides',
     'client left',
   ]
-  // Most events come from chaos, which has few seeds in the short run.
-  const least = byRun(1, totals.runs)
-  expect(rare.filter((name) => (totals.counts[name] ?? 0) < least)).toEqual([])
+  expect(rare.filter((name) => (totals.counts[name] ?? 0) < totals.runs)).toEqual([])
 })
 
 test('the same seed gives the same run', async () => {

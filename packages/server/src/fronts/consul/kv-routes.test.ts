@@ -1,3 +1,4 @@
+import { inLongRun } from '@rollcall/runtime/testing'
 import { hostname } from 'node:os'
 import { gzipSync } from 'node:zlib'
 import { inLine, Slices } from '@rollcall/runtime'
@@ -141,7 +142,7 @@ test.each([
   },
 )
 
-test('a write that ends many waits answers a limited number in each turn', async () => {
+inLongRun(test)('a write that ends many waits answers a limited number in each turn', async () => {
   await using t = await setUpApp()
   await put(t, 'a/x')
   const path = `GET /v1/kv/a/?recurse&index=${indexOf(await t.ask('GET /v1/kv/a/?recurse'))}`
@@ -159,7 +160,7 @@ test('a write that ends many waits answers a limited number in each turn', async
   for (const answer of await Promise.all(answers)) expect(answer.text).toContain('"bmV3"')
 })
 
-test('a long list is encoded in slices, and shows the state at its start', async () => {
+inLongRun(test)('a long list is encoded in slices, and shows the state at its start', async () => {
   await using t = await setUpApp()
   const { kv, marked, sessions } = t.catalog.catalog
   const value = Buffer.alloc(500, 'v')

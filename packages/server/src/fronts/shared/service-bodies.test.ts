@@ -1,3 +1,4 @@
+import { byRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { CALLERS } from '../../security/index.ts'
 import { setUpApp, setUpPlane } from '../../testing/index.ts'
@@ -40,10 +41,14 @@ test('the answers of all fronts count towards one limit', () => {
   expect(read('a')).not.toBe(first)
 })
 
-test.each([
-  ['many short filters', 70_000, 0],
-  ['long filters', 1_000, 40_000],
-])('%s cannot exhaust the memory, since the cache drops old entries', (_, count, length) => {
+const LONG_FILTERS = ['long filters', 1_000, 40_000] as const
+
+test.each(
+  byRun<(readonly [string, number, number])[]>(
+    [LONG_FILTERS],
+    [['many short filters', 70_000, 0], LONG_FILTERS],
+  ),
+)('%s cannot exhaust the memory, since the cache drops old entries', (_, count, length) => {
   const { read } = setUp()
   const first = read('first')
   const padding = 'x'.repeat(length)
