@@ -25,6 +25,17 @@ export async function freePort(): Promise<number> {
   throw new Error(`None of the ${PORTS.count} ports from ${PORTS.first} is free.`)
 }
 
+/** Returns two such ports, 1000 apart, as the clients of Nacos expect them. */
+export async function freeNacosPorts(): Promise<{ readonly http: number; readonly grpc: number }> {
+  for (;;) {
+    const http = await freePort()
+    const grpc = http + 1_000
+    if (grpc < PORTS.first + PORTS.count && (await reservePort(grpc))) return { http, grpc }
+    // The last thousand ports have no partner, and each attempt keeps its port.
+    if (grpc >= PORTS.first + PORTS.count) next += 1_000
+  }
+}
+
 /** The UDP port of the same number is the lock: all processes see it, and it ends with its owner. */
 export async function reservePort(port: number): Promise<boolean> {
   const lock = createSocket('udp4').bind(port, '127.0.0.1').unref()

@@ -47,7 +47,7 @@ const origins = fc
 
 function valueOf(field: ConfigField): fc.Arbitrary<string | number | boolean> {
   const { key, kind, schema, secret } = field
-  if (key === 'http' || key === 'dns') return http
+  if (key === 'http' || key === 'dns' || key === 'nacosGrpc') return http
   if (key === 'dnsDomain') return fc.stringMatching(/^[a-z]{1,9}(,[a-z]{1,9}\.org)?$/)
   if (key === 'dnsResolver') return fc.ipV4().map((address) => `${address},[::1]:5353`)
   if (key === 'peers' || key === 'join') return peers

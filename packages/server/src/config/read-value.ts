@@ -20,6 +20,7 @@ export type ConfigValue = string | number | boolean | readonly string[]
 const ADDRESSES: Readonly<Record<string, (text: string) => unknown>> = {
   http: parseListenAddress,
   dns: parseListenAddress,
+  nacosGrpc: parseListenAddress,
   advertise: parsePeerAddress,
   raft: parsePeerAddress,
 }

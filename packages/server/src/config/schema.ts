@@ -11,6 +11,7 @@ import { ACCESS_FIELDS } from './access-schema.ts'
 import { AUDIT_FIELDS } from './audit-schema.ts'
 import { BACKUP_FIELDS } from './backup-schema.ts'
 import { DNS_FIELDS } from './dns-schema.ts'
+import { NACOS_FIELDS } from './nacos-schema.ts'
 import { CALL_FIELDS } from './call-schema.ts'
 import { ETCD_FIELDS } from './etcd-schema.ts'
 import { notes, path, type OptionNotes } from './field-notes.ts'
@@ -207,6 +208,7 @@ export const ConfigSchema = Type.Object(
     ...AUDIT_FIELDS,
     ...BACKUP_FIELDS,
     ...DNS_FIELDS,
+    ...NACOS_FIELDS,
     machines: MachinesSchema,
     sentinel: SentinelSchema,
     limits: LimitsSchema,

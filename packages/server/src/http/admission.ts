@@ -15,20 +15,18 @@ import {
   Unverified,
   type AdmitBrowser,
   type Audit,
-  type Authorize,
   type Caller,
 } from '../security/index.ts'
-import { auditRefusal } from './audit-refusal.ts'
+import { auditRefusal, senderOf } from './audit-refusal.ts'
 import { credentialsOf } from './credentials.ts'
-import { OpenRequests, type OpenRequestsOptions } from './open-requests.ts'
+import { expire } from './expiries.ts'
+import { OpenCallers, type OpenCallersOptions } from './open-callers.ts'
 import { isNode } from './node-connections.ts'
 import { logRefusal } from './refusal-log.ts'
+import { whenGone } from './when-gone.ts'
 
-export interface AdmissionOptions extends OpenRequestsOptions {
+export interface AdmissionOptions extends OpenCallersOptions {
   readonly admitBrowser: AdmitBrowser
-  /** Reports when `authorize` may have other answers. */
-  readonly accessFile?: { onChange(listener: () => void): void } | undefined
-  readonly issuers?: { onChange(listener: () => void): void } | undefined
   readonly audit?: Audit | undefined
   readonly log: Logger
   /** Sends the error. It bypasses the error handlers of routes, since most protocols have no form for it. */
@@ -52,16 +50,14 @@ export type Admit = (
 /** Creates the check, which must run before everything else that handles a request. */
 export function createAdmission(options: AdmissionOptions): Admit {
   const { admitBrowser, authorize, accessFile, audit, log, refuse } = options
-  const open = new OpenRequests(options)
-  for (const source of [accessFile, options.issuers]) {
-    source?.onChange(() => {
-      open.review()
-    })
-  }
+  const open = new OpenCallers(options)
   const reject = (error: unknown, request: FastifyRequest, reply: FastifyReply): undefined => {
     if (!(error instanceof RegistryError)) throw error
     logRefusal(log, request.raw, error)
-    if (audit) auditRefusal(audit, { request, caller: senderOf(request, authorize, error), error })
+    if (audit) {
+      const credentials = credentialsOf(request, request.routeOptions.url ?? '', request.raw.socket)
+      auditRefusal(audit, { request, caller: senderOf(credentials, authorize, error), error })
+    }
     refuse(error, request, reply)
     return undefined
   }
@@ -80,7 +76,12 @@ export function createAdmission(options: AdmissionOptions): Admit {
       if (isNode(raw)) return { ...CALLERS.node, address: raw.socket.remoteAddress }
       const credentials = credentialsOf(request, routeOptions.url ?? requested, raw.socket)
       const caller = authorize(credentials)
-      if (accessFile) open.add({ request: raw, response: reply.raw, credentials, caller })
+      // A closed connection would never report its end.
+      if (accessFile && !raw.socket.destroyed) {
+        const onChange = (): void => void raw.socket.destroy()
+        const onExpiry = (): void => expire(reply.raw)
+        whenGone(raw, reply.raw, open.add({ credentials, caller, onChange, onExpiry }))
+      }
       return caller
     } catch (error) {
       if (!(error instanceof Unverified)) return reject(error, request, reply)
@@ -96,29 +97,6 @@ export function createAdmission(options: AdmissionOptions): Admit {
     if (admitted instanceof Promise)
       admitted.then((caller) => caller && proceed(undefined, caller)).catch(proceed)
     else if (admitted) proceed(undefined, admitted)
-  }
-}
-
-/** Identifies the sender of a refused request as far as possible. A refused page may have a principal. */
-function senderOf(request: FastifyRequest, authorize: Authorize, refusal: RegistryError): Caller {
-  const credentials = credentialsOf(request, request.routeOptions.url ?? '', request.raw.socket)
-  try {
-    return authorize(credentials)
-  } catch (error) {
-    if (!(error instanceof RegistryError)) throw error
-    const by = credentials.authorizationHeader === undefined ? 'nothing' : 'token'
-    // An expired token still names its principal, or its subject.
-    const details = { ...error.details, ...refusal.details } as Partial<Record<string, string>>
-    const { address, principal, token, subject: id, user } = details
-    const { anonymous } = CALLERS
-    return {
-      ...anonymous,
-      principal: principal ?? anonymous.principal,
-      by,
-      address,
-      tokenName: token,
-      subject: id === undefined ? undefined : { id, user, signature: '' },
-    }
   }
 }
 

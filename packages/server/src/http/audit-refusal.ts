@@ -4,8 +4,10 @@
  * @module
  */
 
+import { RegistryError } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
-import { attributionOf, isRefusal, type Audit, type Caller } from '../security/index.ts'
+import { attributionOf, CALLERS, isRefusal } from '../security/index.ts'
+import type { Audit, Authorize, Caller, Credentials } from '../security/index.ts'
 
 /** The rest may contain values or a token. */
 const END_OF_PATH = /[?#;]/
@@ -29,4 +31,30 @@ export function auditRefusal(audit: Audit, { request, caller, error }: RefusedRe
 /** The first three segments of an unknown path. A later one may be a token, as in `/v1/acl/info/TOKEN`. */
 export function startOfPath(url: string): string {
   return START.exec(url)?.[0] ?? ''
+}
+
+/** Identifies the sender of a refused request as far as possible. A refused page may have a principal. */
+export function senderOf(
+  credentials: Credentials,
+  authorize: Authorize,
+  refusal: RegistryError,
+): Caller {
+  try {
+    return authorize(credentials)
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+    const by = credentials.authorizationHeader === undefined ? 'nothing' : 'token'
+    // An expired token still names its principal, or its subject.
+    const details = { ...error.details, ...refusal.details } as Partial<Record<string, string>>
+    const { address, principal, token, subject: id, user } = details
+    const { anonymous } = CALLERS
+    return {
+      ...anonymous,
+      principal: principal ?? anonymous.principal,
+      by,
+      address,
+      tokenName: token,
+      subject: id === undefined ? undefined : { id, user, signature: '' },
+    }
+  }
 }

@@ -20,6 +20,8 @@ export interface ClientTls {
 export interface ClientConnectionsOptions {
   readonly files: ClientTls['files']
   readonly handshakeWithinMs: number
+  /** The names of the protocols that the handshake offers (ALPN). */
+  readonly protocols?: string[]
   readonly clock: ExpiryClock
   readonly log: Logger
 }
@@ -72,10 +74,10 @@ export class ClientConnections {
   }
 
   #createServer(files: TlsFiles): Server {
-    const { handshakeWithinMs: handshakeTimeout, log } = this.#options
+    const { handshakeWithinMs: handshakeTimeout, protocols: ALPNProtocols, log } = this.#options
     const requestCert = files.authorities.length > 0
     const options = { ...files.context, requestCert, rejectUnauthorized: false, handshakeTimeout }
-    const server = createServer(options, (socket) => {
+    const server = createServer({ ...options, ALPNProtocols }, (socket) => {
       this.#admit(socket, files)
     })
     return server.on('tlsClientError', (error: Error & { readonly reason?: string }, socket) => {

@@ -12,7 +12,7 @@ import type { FastifyInstance } from 'fastify'
  * Connections that wait to be accepted. Beyond that, the operating system of the client retries after
  * a second. The kernel may impose a lower limit (`net.core.somaxconn`).
  */
-const BACKLOG = 4_096
+export const BACKLOG = 4_096
 
 export interface ListenAt {
   readonly host: string

@@ -24,7 +24,7 @@ export type Serve = Readonly<Record<'node' | 'client', (socket: Socket) => void>
 
 /** The type of the first record of a TLS connection; no HTTP request starts with this byte. */
 const HANDSHAKE = 0x16
-const HANDSHAKE_WITHIN_MS = 15_000
+export const HANDSHAKE_WITHIN_MS = 15_000
 /** The type, the version, and two bytes for the length of the content. */
 const RECORD_HEAD_BYTES = 5
 const RECORD_MAX_BYTES = RECORD_HEAD_BYTES + 16_384

@@ -50,7 +50,7 @@ function listenersOf({ config, catalog, cluster }: CallParts): CallSettings['reg
     ...config.peers,
     ...config.join,
     ...config.etcd.map((url) => url.replace(/^https?:\/\//, '')),
-    ...[config.raft, config.dns].filter((address) => address !== undefined),
+    ...[config.raft, config.dns, config.nacosGrpc].filter((address) => address !== undefined),
   ]
   const listeners = addresses.map((text) => ({
     host: hostOf(text),

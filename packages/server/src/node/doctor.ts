@@ -20,6 +20,7 @@ import {
   accessRisks,
   addressRisks,
   differentAccessRisks,
+  grpcPortRisks,
   plainTextRisks,
 } from './checks/access.ts'
 import { catalogRisks, etcdRisks, quotaRisks, sessionRisks } from './checks/catalog.ts'
@@ -102,7 +103,7 @@ export async function findOwn(options: DoctorOptions): Promise<Findings> {
       ...(options.issuers?.risks ?? []),
     ],
     tls: plainTextRisks(config),
-    address: addressRisks(config),
+    address: [...addressRisks(config), ...grpcPortRisks(config)],
     ...((certificates.length > 0 || tls) && {
       certificates: [
         ...certificateRisks(certificates, clock.wallMs()),

@@ -22,7 +22,7 @@
  *
  * Stop, within `stopDelay` and ten seconds:
  * 1. Fail the probes, so that load balancers choose other nodes. Serve on for `stopDelay`.
- * 2. Refuse requests, and end long polls and watch streams.
+ * 2. Ask the clients of Nacos to move. Then refuse requests, and end long polls and watch streams.
  * 3. Tell the peers, and close the port after the open requests.
  * 4. Complete the warm-start files, since nothing changes the table any more.
  * 5. Stop the catalog plane, close its engine, and release the data folder.
@@ -50,6 +50,7 @@ import { DataFolder } from './data-folder.ts'
 import { gaugeDisk } from './disk-gauges.ts'
 import { Issuers } from './issuers/issuers.ts'
 import { openDns } from './dns.ts'
+import { openNacos } from './nacos.ts'
 import { logRisks, openDoctor } from './doctor.ts'
 import { createApp, type AppOptions } from '../fronts/app.ts'
 import { TrafficPlans } from '../fronts/bilibili/index.ts'
@@ -57,7 +58,7 @@ import { followTrafficPlans } from './traffic-plan-file.ts'
 import { listen, unlisten } from '../http/listener.ts'
 import { Readiness } from '../http/readiness.ts'
 import { Waiters } from '../http/waiters.ts'
-import { InstancePlane, WarmStart } from '../instances/index.ts'
+import { InstancePlane, type WarmStart } from '../instances/index.ts'
 import { NodeCatalog, type NodeCatalogOptions } from './catalog.ts'
 import { certificateSource } from './certificate.ts'
 import { NodeCluster } from './cluster.ts'
@@ -69,6 +70,7 @@ import { openTlsFiles } from './tls-files.ts'
 import { gaugeInstances } from './gauges.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
 import { openSafekeeping } from './safekeeping.ts'
+import { createWarmStart } from './warm-start.ts'
 import { delayedStop } from './stop-delay.ts'
 import { assertSafeToListen } from '../security/index.ts'
 import { createMetrics, type Metrics } from '../telemetry/index.ts'
@@ -90,8 +92,6 @@ export interface NodeOptions {
 
 /** Open requests are aborted after this time. */
 const CLOSE_WITHIN_MS = 3_000
-/** Limit of the last write of the table, if the journal has failed. */
-const WRITE_WITHIN_MS = 5_500
 
 export class RegistryNode implements Actor {
   readonly #options: NodeOptions
@@ -102,6 +102,7 @@ export class RegistryNode implements Actor {
   #members: MemberCatalog | undefined
   #access: AccessFile | undefined
   #tls: NodeFiles['tls']
+  #nacos: Awaited<ReturnType<typeof openNacos>>
 
   /** Throws `invalid_argument` when the configuration is not safe for its address. */
   constructor(options: NodeOptions) {
@@ -180,7 +181,7 @@ export class RegistryNode implements Actor {
     // The command waits for this to change an option of V8: see `cli/bin/v8-options.js`.
     channel('rollcall.listening').publish({ url })
     cluster.listensAt(url)
-    const warmStart = this.#createWarmStart({ folder: folder.path, instances, metrics })
+    const warmStart = createWarmStart({ ...this.#options, folder: folder.path, instances, metrics })
     await warmStart.read(signal)
     const planPath = join(folder.path, 'scheduler.json')
     const planFile = await followTrafficPlans(trafficPlans, planPath, this.#options)
@@ -266,6 +267,7 @@ export class RegistryNode implements Actor {
 
   async #leave(app: FastifyInstance, cluster: NodeCluster): Promise<void> {
     const { clock, log } = this.#options
+    await this.#nacos?.sendAway()
     this.#readiness.block('node', 'shutting down')
     this.#waiters.drain()
     await cluster.leave()
@@ -285,24 +287,6 @@ export class RegistryNode implements Actor {
       clock,
       random,
       log,
-    })
-  }
-
-  #createWarmStart({ folder, instances, metrics }: WarmStartParts): WarmStart {
-    const { config, clock, random, log } = this.#options
-    const { timelineKeepMs, timelineMaxBytes } = config.limits
-    return new WarmStart({
-      folder,
-      plane: instances,
-      timelineLimits: { keepMs: timelineKeepMs, maxBytes: timelineMaxBytes },
-      clock,
-      random,
-      log,
-      stopWithinMs: WRITE_WITHIN_MS,
-      onWrite: (outcome, bytes) => {
-        metrics.warmStartWrites[outcome].inc()
-        if (outcome === 'written') metrics.warmStartBytes.set(bytes)
-      },
     })
   }
 
@@ -333,7 +317,7 @@ export class RegistryNode implements Actor {
     return bridges
   }
 
-  /** DNS has the same operations, and closes with the server. */
+  /** DNS and the gRPC of Nacos have the same operations, and close with the server. */
   async #createApp(
     parts: Omit<Planes, 'health' | 'metrics'> &
       Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers'> &
@@ -347,7 +331,7 @@ export class RegistryNode implements Actor {
       config: this.#options.configReload,
     })
     const operationsOf = createOperations({ ...parts, health: () => healthOf(parts.cluster) })
-    const app = await createApp({
+    const options: AppOptions = {
       node: config.id,
       version: serverVersion(),
       ...admissionOf(config, this.#access, { ...parts, clock }),
@@ -364,10 +348,17 @@ export class RegistryNode implements Actor {
       peers,
       operationsOf,
       sinceStallMs: () => instances.sinceStallMs(),
-    })
+    }
+    const app = await createApp(options)
     const shared = { access: this.#access, readiness: this.#readiness, operationsOf, metrics }
-    const dns = await openDns({ ...this.#options, ...shared })
-    if (dns) app.addHook('onClose', async () => dns[Symbol.asyncDispose]())
+    try {
+      const dns = await openDns({ ...this.#options, ...shared })
+      if (dns) app.addHook('onClose', async () => dns[Symbol.asyncDispose]())
+      this.#nacos = await openNacos(app, { ...this.#options, ...options })
+    } catch (error) {
+      await app.close()
+      throw error
+    }
     return app
   }
 }
@@ -384,12 +375,6 @@ interface ClusterParts {
   readonly plane: InstancePlane
   readonly metrics: Metrics
   readonly members: MemberCatalog | undefined
-}
-
-interface WarmStartParts {
-  readonly folder: string
-  readonly instances: InstancePlane
-  readonly metrics: Metrics
 }
 
 function atEnd(act: () => Promise<void>): AsyncDisposable {

@@ -7,7 +7,7 @@
 import { isLoopback } from '@rollcall/protocol'
 import { isDeepStrictEqual } from 'node:util'
 import { FIELDS, type Config, type LoadedConfig } from '../config/index.ts'
-import { hostOf, usesTls } from '../security/index.ts'
+import { hostOf, reachableHostOf, usesTls } from '../security/index.ts'
 
 /** Returns why an option has no effect, or undefined if it has one. */
 type Rule = (config: Config) => string | undefined
@@ -54,7 +54,7 @@ const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
     if (!insecure || isMemberOpen || isDnsOpen) return undefined
     if (token !== undefined) return 'the node has a token, which clients still need'
     if (config.access !== undefined) return 'the access file still decides what clients may do'
-    return isLoopback(http.host)
+    return reachableHostOf(config) === undefined
       ? `other machines cannot reach ${http.host}; set --http`
       : undefined
   },

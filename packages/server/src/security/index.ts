@@ -31,7 +31,13 @@ export {
 } from './tls.ts'
 export { digestOf } from './rights.ts'
 export { parseTlsFiles, type TlsFiles } from './tls-files.ts'
-export { assertSafeToListen, hostOf, mayAdmitPeers, usesTls } from './listen-rule.ts'
+export {
+  assertSafeToListen,
+  hostOf,
+  mayAdmitPeers,
+  reachableHostOf,
+  usesTls,
+} from './listen-rule.ts'
 export {
   attributionOf,
   Audit,

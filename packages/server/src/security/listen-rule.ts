@@ -13,6 +13,8 @@ export interface ListenChoice {
   readonly http: { readonly host: string; readonly port: number }
   /** The address for DNS. */
   readonly dns?: string | undefined
+  /** The address for the gRPC clients of Nacos. */
+  readonly nacosGrpc?: string | undefined
   readonly token?: string | undefined
   /** The path of the access file. */
   readonly access?: string | undefined
@@ -54,8 +56,9 @@ export function assertSafeToListen(choice: ListenChoice): void {
     const message = `Refusing to start with ${isMissing(choice.token) ? '--access' : '--token'} and ${option} but without --cluster-secret: nodes do not accept the token from each other. Set the same --cluster-secret on every node.`
     throw invalidArgument(message, details)
   }
-  if (!isLoopback(http.host) && !insecure && !isGuarded(choice)) {
-    const message = `Refusing to listen on ${http.host}, which other machines can reach: set a secret with --token, name the clients with --access, or allow everyone with --insecure.`
+  const host = reachableHostOf(choice)
+  if (host !== undefined && !insecure && !isGuarded(choice)) {
+    const message = `Refusing to listen on ${host}, which other machines can reach: set a secret with --token, name the clients with --access, or allow everyone with --insecure.`
     throw invalidArgument(message, details)
   }
   assertSafeDns(choice)
@@ -65,6 +68,15 @@ export function assertSafeToListen(choice: ListenChoice): void {
     const message = `Refusing to run a member of etcd on ${raft}, which other machines can reach: set a secret with --cluster-secret, or allow everyone with --insecure.`
     throw invalidArgument(message, details)
   }
+}
+
+/** Returns a host at which other machines can send requests, by HTTP or gRPC. */
+export function reachableHostOf({
+  http,
+  nacosGrpc,
+}: Pick<ListenChoice, 'http' | 'nacosGrpc'>): string | undefined {
+  const hosts = nacosGrpc === undefined ? [http.host] : [http.host, hostOf(nacosGrpc)]
+  return hosts.find((host) => !isLoopback(host))
 }
 
 function assertSafeDns({ dns, access, insecure }: ListenChoice): void {

@@ -95,6 +95,7 @@ export type Json = Readonly<Record<string, unknown>>
 
 export interface AppHarness extends PlaneHarness, AsyncDisposable {
   readonly app: FastifyInstance
+  readonly options: AppOptions
   readonly operationsOf: AppOptions['operationsOf']
   /** Every route of every protocol as a line for `ask`: `GET /registry/v1/kv/x`. */
   readonly routes: readonly string[]
@@ -265,6 +266,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   return harnessOf({
     ...harness,
     app,
+    options,
     operationsOf,
     accessFile,
     routes,
@@ -284,6 +286,7 @@ type Parts = PlaneHarness &
   Pick<
     AppHarness,
     | 'app'
+    | 'options'
     | 'operationsOf'
     | 'accessFile'
     | 'routes'

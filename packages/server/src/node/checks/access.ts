@@ -5,14 +5,19 @@
  */
 
 import { isLoopback, RegistryError } from '@rollcall/protocol'
-import type { Config } from '../../config/index.ts'
+import { parseListenAddress, type Config } from '../../config/index.ts'
+import { reachableHostOf } from '../../security/index.ts'
 import { readAccessFile, type AccessFile, type PublishedAccess } from '../access.ts'
 import { tokenRisks } from './tokens.ts'
 import { issuerRisksOf } from '../issuers/without-node.ts'
 
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
-type Access = Pick<Config, 'http' | 'token' | 'access' | 'clusterSecret' | 'oldClusterSecret'>
+/** Clients of Nacos add this to the port that they are given. */
+const GRPC_PORT_OFFSET = 1_000
+
+type Listening = Pick<Config, 'http' | 'nacosGrpc'>
+type Access = Listening & Pick<Config, 'token' | 'access' | 'clusterSecret' | 'oldClusterSecret'>
 
 const OLD_SECRET =
   'The node still accepts the old cluster secret; when all nodes have the new one, restart them one after the other without --old-cluster-secret.'
@@ -21,12 +26,14 @@ export function accessRisks(config: Access): string[] {
   return [...exposureRisks(config), ...(config.oldClusterSecret === undefined ? [] : [OLD_SECRET])]
 }
 
-function exposureRisks({ http, token, access, clusterSecret }: Access): string[] {
-  if (isLoopback(http.host) || (token ?? access) !== undefined) return []
+function exposureRisks(config: Access): string[] {
+  const { http, token, access, clusterSecret } = config
+  const host = reachableHostOf(config)
+  if (host === undefined || (token ?? access) !== undefined) return []
   const risks = [
-    `The node listens on ${http.host} without a token, so every client that reaches it can change the registry; start it with --token or --access.`,
+    `The node listens on ${host} without a token, so every client that reaches it can change the registry; start it with --token or --access.`,
   ]
-  if (clusterSecret === undefined) {
+  if (clusterSecret === undefined && !isLoopback(http.host)) {
     risks.push(
       `The node listens on ${http.host} without a cluster secret, so every process that reaches it can join the cluster; set --cluster-secret on all nodes.`,
     )
@@ -87,18 +94,18 @@ function nameOf(
   return twin ? `the rights of ${twin.sha256}` : `other rights (${digest}, not a sha256sum)`
 }
 
-export function plainTextRisks({
-  http,
-  tlsCert,
-  tlsAllowPlain,
-}: Pick<Config, 'http' | 'tlsCert' | 'tlsAllowPlain'>): string[] {
-  if (isLoopback(http.host) || (tlsCert !== undefined && !tlsAllowPlain)) return []
+export function plainTextRisks(
+  config: Listening & Pick<Config, 'tlsCert' | 'tlsAllowPlain'>,
+): string[] {
+  const { tlsCert, tlsAllowPlain } = config
+  const host = reachableHostOf(config)
+  if (host === undefined || (tlsCert !== undefined && !tlsAllowPlain)) return []
   const [fault, remedy] =
     tlsCert === undefined
       ? ['without TLS', 'set --tls-cert and --tls-key']
       : ['also without TLS', 'when all clients use https, restart it without --tls-allow-plain']
   return [
-    `The node listens on ${http.host} ${fault}, so tokens and values cross the network in clear text; ${remedy}.`,
+    `The node listens on ${host} ${fault}, so tokens and values cross the network in clear text; ${remedy}.`,
   ]
 }
 
@@ -106,5 +113,13 @@ export function addressRisks({ http, advertise }: Pick<Config, 'http' | 'adverti
   if (advertise !== undefined || !ALL_INTERFACES.has(http.host)) return []
   return [
     `The node listens on all interfaces, and other nodes cannot reach it at ${http.host}; set its address with --advertise.`,
+  ]
+}
+
+export function grpcPortRisks({ http, nacosGrpc }: Listening): string[] {
+  const port = nacosGrpc === undefined ? undefined : parseListenAddress(nacosGrpc)?.port
+  if (port === undefined || port === http.port + GRPC_PORT_OFFSET) return []
+  return [
+    `Clients of Nacos look for gRPC ${GRPC_PORT_OFFSET} above the HTTP port, at ${http.port + GRPC_PORT_OFFSET}, and the node has it at ${port}; change --nacos-grpc, unless a proxy maps the ports.`,
   ]
 }

@@ -57,6 +57,25 @@ export const FRONT_METRICS = {
     unit: 'calls',
     help: 'Writes and watchers that a limit of a principal has refused.',
   }),
+  nacosConnections: gauge({
+    name: 'rollcall_nacos_connections',
+    unit: 'connections',
+    help: 'Open gRPC connections of Nacos clients.',
+  }),
+  nacosCloses: splitCounter({
+    name: 'rollcall_nacos_closes_total',
+    unit: 'connections',
+    help: 'Closed gRPC connections. client: closed or died; fault: broke the protocol or a limit; reset: the node sent it away.',
+    label: 'cause',
+    values: ['client', 'silent', 'fault', 'reset'],
+  }),
+  nacosPushes: splitCounter({
+    name: 'rollcall_nacos_pushes_total',
+    unit: 'pushes',
+    help: 'Pushes to Nacos clients. repeated: the client has not acknowledged the last one in time.',
+    label: 'kind',
+    values: ['sent', 'repeated'],
+  }),
   dnsQueries: splitCounter({
     name: 'rollcall_dns_queries_total',
     unit: 'queries',

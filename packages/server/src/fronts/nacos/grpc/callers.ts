@@ -1,0 +1,86 @@
+/**
+ * Finds the caller of each request by the token in its payload. What a caller has registered or
+ * subscribed to outlasts the request, so the connection is reset when the token ends or its rights
+ * change. The client then repeats its calls, which are judged anew.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import type { Later } from '@rollcall/runtime'
+import { senderOf } from '../../../http/audit-refusal.ts'
+import { certificateNamesOf } from '../../../http/client-connections.ts'
+import { OpenCallers, type OpenCallersOptions } from '../../../http/open-callers.ts'
+import type { Operations } from '../../../operations/index.ts'
+import { Unverified, type Caller, type Credentials } from '../../../security/index.ts'
+import type { GrpcPartOptions, GrpcRequest } from './calls.ts'
+import { CALL_PATH } from './channel.ts'
+import type { ClientConnection } from './connection.ts'
+
+export type CallersOptions = OpenCallersOptions & Pick<GrpcPartOptions, 'operationsOf'>
+
+/** A real client has one. */
+const TOKENS_PER_CONNECTION_MAX = 8
+
+export class Callers {
+  readonly #options: CallersOptions
+  readonly #open: OpenCallers
+  /** The values of `authorizationHeader` that each connection has had. */
+  readonly #followed = new WeakMap<ClientConnection, readonly (string | undefined)[]>()
+
+  constructor(options: CallersOptions) {
+    this.#options = options
+    this.#open = new OpenCallers(options)
+  }
+
+  /** Only a new token of an issuer has to wait. Throws or rejects with a refusal. */
+  admit(connection: ClientConnection, headers: GrpcRequest['headers']): Later<Operations> {
+    const { authorize, operationsOf, accessFile } = this.#options
+    const credentials = credentialsOf(connection, headers)
+    try {
+      const caller = authorize(credentials)
+      if (accessFile) this.#follow(connection, credentials, caller)
+      return operationsOf(caller)
+    } catch (error) {
+      if (!(error instanceof Unverified)) throw error
+      return error.verify().then(() => this.admit(connection, headers))
+    }
+  }
+
+  /** Identifies the sender of a request that `admit` has refused, as far as possible. */
+  senderOf(
+    connection: ClientConnection,
+    headers: GrpcRequest['headers'],
+    refusal: RegistryError,
+  ): Caller {
+    return senderOf(credentialsOf(connection, headers), this.#options.authorize, refusal)
+  }
+
+  #follow(connection: ClientConnection, credentials: Credentials, caller: Caller): void {
+    const followed = this.#followed.get(connection) ?? []
+    if (followed.includes(credentials.authorizationHeader)) return
+    if (followed.length === TOKENS_PER_CONNECTION_MAX) throw tooManyTokens()
+    this.#followed.set(connection, [...followed, credentials.authorizationHeader])
+    const reset = (): void => connection.reset()
+    connection.onClose(this.#open.add({ credentials, caller, onChange: reset, onExpiry: reset }))
+  }
+}
+
+/** A client sends what the login has returned as `accessToken`, and that is its password. */
+function credentialsOf(
+  { socket, address }: ClientConnection,
+  headers: GrpcRequest['headers'],
+): Credentials {
+  const token = headers['accesstoken'] || headers['password']
+  return {
+    path: CALL_PATH,
+    authorizationHeader: token ? `Bearer ${token}` : headers['authorization'],
+    certificateNames: certificateNamesOf(socket),
+    address,
+  }
+}
+
+function tooManyTokens(): RegistryError {
+  const message = `A connection may use at most ${TOKENS_PER_CONNECTION_MAX} tokens; open another one.`
+  return new RegistryError('limit_exceeded', message)
+}

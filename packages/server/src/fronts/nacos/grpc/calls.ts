@@ -1,0 +1,77 @@
+/**
+ * How naming and configuration offer their calls on gRPC, and what they get for each.
+ *
+ * @module
+ */
+
+import type { Clock, Later, Logger, Random } from '@rollcall/runtime'
+import type { Waiters } from '../../../http/waiters.ts'
+import type { Operations } from '../../../operations/index.ts'
+import type { Caller } from '../../../security/index.ts'
+import type { Metrics } from '../../../telemetry/index.ts'
+import type { Message, Push } from './messages.ts'
+
+export type Fields = Readonly<Record<string, unknown>>
+
+export interface GrpcRequest {
+  /** A JSON object that nothing has checked. Clients send `null` for many fields. */
+  readonly body: Fields
+  /** Those inside the payload, by lower-case name. */
+  readonly headers: Readonly<Record<string, string>>
+  /** Of the token of this request. */
+  readonly operations: Operations
+  readonly connection: Connection
+}
+
+export interface GrpcCall {
+  /** The type of the answer, also of a failed one. */
+  readonly answer: string
+  /** The fields without which Python's client cannot read a failed answer. */
+  readonly whenFailed?: Fields
+  /** Returns the fields of the answer, or all of it. Throws a `RegistryError` for a failure. */
+  handle(request: GrpcRequest): Later<Fields | Message>
+}
+
+export interface GrpcPart {
+  /** By the type of the request. */
+  readonly calls: Readonly<Record<string, GrpcCall>>
+  /** Called after the last connection of a stopping listener has closed. */
+  close?(): void
+}
+
+export interface GrpcPartOptions {
+  readonly operationsOf: (caller: Caller) => Operations
+  readonly limits: { readonly catalogBodyMaxBytes: number; readonly connectionsMax: number }
+  readonly waiters: Waiters
+  readonly metrics: Metrics
+  readonly clock: Clock
+  readonly random: Random
+  readonly log: Logger
+}
+
+/**
+ * `lost`: the client has closed the connection, died, fallen silent or broken a limit. `reset`: this
+ * node has sent the client away, which says nothing about its health.
+ */
+export type ConnectionEnd = 'lost' | 'reset'
+
+/** The TCP connection of a client that has set up its stream. */
+export interface Connection {
+  /** Unique in the cluster, also over restarts. */
+  readonly id: string
+  readonly address: string | undefined
+  /** Wall time. */
+  readonly openedAtMs: number
+  /** What the client has said about itself, such as `module` and `AppName`. */
+  readonly labels: Readonly<Record<string, string>>
+  readonly clientVersion: string
+  readonly isOpen: boolean
+  /** Repeats the push until the client acknowledges it, or a newer one of its subject replaces it. */
+  push(subject: string, push: Push): void
+  /** Stops sending the pushes of a subject. */
+  forget(subject: string): void
+  /** Asks whether the client is still there. Resolves true at its next message, or false at the close. */
+  answers(): Promise<boolean>
+  /** Calls back once, and at once if the connection is closed already. */
+  onClose(listener: (end: ConnectionEnd) => void): void
+}

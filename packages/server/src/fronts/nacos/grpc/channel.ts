@@ -1,0 +1,46 @@
+/**
+ * The interface between gRPC and the protocol of Nacos. A channel is one TCP connection, with any
+ * number of unary calls and at most one stream.
+ *
+ * @module
+ */
+
+import type { Later } from '@rollcall/runtime'
+
+export const CALL_PATH = '/Request/request'
+export const STREAM_PATH = '/BiRequestStream/requestBiStream'
+
+/** The codes of gRPC that the listener sends. */
+export const CODES = { exhausted: 8, unimplemented: 12, internal: 13, unavailable: 14 } as const
+
+/** Ends a call or the stream without an answer of Nacos. */
+export class Status {
+  readonly code: (typeof CODES)[keyof typeof CODES]
+  readonly message: string
+
+  constructor(code: Status['code'], message: string) {
+    this.code = code
+    this.message = message
+  }
+}
+
+/** Gets messages without their prefix. Their bytes are valid only during the call. */
+export interface Receiver {
+  /** Returns the answer with its prefix. Never throws or rejects. */
+  call(message: Buffer): Later<Buffer | Status>
+  /** A message on the stream. */
+  receive(message: Buffer): void
+  /** The channel is no longer congested. */
+  drained(): void
+  /** The client has ended its stream, or has broken the rule that `fault` names. */
+  ended(fault?: string): void
+}
+
+export interface Channel {
+  /** Whether a message on the stream would have to wait for the client. */
+  readonly isCongested: boolean
+  /** Sends a message, with its prefix, on the stream. */
+  send(message: Buffer): void
+  /** Ends the stream, and closes the connection without waiting for the client. */
+  close(status: Status): void
+}

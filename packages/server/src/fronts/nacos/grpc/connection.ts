@@ -1,0 +1,230 @@
+/**
+ * One connection of a client, from its first byte to its end: the set-up, its pushes, its silence,
+ * and the request to move to another node.
+ *
+ * @module
+ */
+
+import type { Socket } from 'node:net'
+import { RegistryError } from '@rollcall/protocol'
+import { tryJson, type Clock, type Later, type Logger } from '@rollcall/runtime'
+import type { Metrics } from '../../../telemetry/index.ts'
+import type { Connection, ConnectionEnd, Fields } from './calls.ts'
+import { CODES, Status, type Channel, type Receiver } from './channel.ts'
+import { encodePush, type Push } from './messages.ts'
+import { Outbox } from './outbox.ts'
+import { decodePayload } from './payload.ts'
+
+/** What all connections of a listener share. */
+export interface ConnectionOptions {
+  readonly openChannel: (socket: Socket, receiver: Receiver) => Channel
+  readonly answer: (connection: ClientConnection, message: Buffer) => Later<Buffer | Status>
+  readonly nextId: () => string
+  /** Whether load balancers may cut connections, since the probes of the node fail. */
+  readonly isLeaving: () => boolean
+  readonly metrics: Pick<Metrics, 'nacosPushes' | 'nacosCloses'>
+  readonly clock: Pick<Clock, 'after' | 'wallMs'>
+  readonly log: Logger
+}
+
+/** The listener calls `tick` at this interval. A node that was paused counts the pause as one tick. */
+export const TICK_MS = 1_000
+const SET_UP_WITHIN_TICKS = 15
+/** Clients check their connection after five to ten seconds without a call. */
+const DETECT_AFTER_TICKS = 20
+const SILENT_MAX_TICKS = 30
+/** A client keeps its connection until it has a new one. Without another node, it would try forever. */
+const MOVE_WITHIN_MS = 1_000
+const LABELS_MAX = 32
+const LABEL_MAX_LENGTH = 200
+const NO_LABELS: Connection['labels'] = Object.freeze({})
+
+const SETUP_ACK = encodePush('SetupAckRequest', {
+  abilityTable: {
+    supportPersistentInstanceByGrpc: true,
+    fuzzyWatch: false,
+    lock: false,
+    mcp: false,
+    agent: false,
+  },
+})
+const DETECTION = encodePush('ClientDetectionRequest', {})
+const RESET = encodePush('ConnectResetRequest', {})
+/** Python's client connects again only if its stream ends with an error. */
+const CLOSED = new Status(CODES.unavailable, 'The node has closed the connection; connect again.')
+
+type Cause = keyof Metrics['nacosCloses']
+
+export class ClientConnection implements Connection, Receiver {
+  readonly id: string
+  readonly address: string | undefined
+  readonly openedAtMs: number
+  readonly socket: Socket
+  labels = NO_LABELS
+  clientVersion = ''
+  isSetUp = false
+  /** Whether this node has asked the client to connect anew. */
+  isReset = false
+  readonly #options: ConnectionOptions
+  readonly #channel: Channel
+  readonly #listeners: ((end: ConnectionEnd) => void)[] = []
+  #outbox: Outbox | undefined
+  #silentTicks = 0
+  /** These wait for the next message. */
+  #asking: ((isThere: boolean) => void)[] | undefined
+  #end: ConnectionEnd | undefined
+
+  constructor(socket: Socket, options: ConnectionOptions) {
+    this.id = options.nextId()
+    this.address = socket.remoteAddress
+    this.openedAtMs = options.clock.wallMs()
+    this.socket = socket
+    this.#options = options
+    const lose = (): void => this.#close('client')
+    socket.on('end', lose).on('error', lose)
+    // Neither of the two comes first if the node closes it, as for a certificate that has expired.
+    socket.on('close', () => this.#close('reset'))
+    this.#channel = options.openChannel(socket, this)
+  }
+
+  get isOpen(): boolean {
+    return this.#end === undefined
+  }
+
+  push(subject: string, push: Push): void {
+    if (this.isReset || !this.isOpen) return
+    this.#outbox ??= new Outbox(this.#channel, this.#options.metrics.nacosPushes)
+    this.#outbox.add(subject, push)
+  }
+
+  forget(subject: string): void {
+    this.#outbox?.forget(subject)
+  }
+
+  answers(): Promise<boolean> {
+    if (!this.isOpen) return Promise.resolve(false)
+    if (!this.#asking) this.#channel.send(DETECTION.bytes)
+    return new Promise((resolve) => (this.#asking ??= []).push(resolve))
+  }
+
+  onClose(listener: (end: ConnectionEnd) => void): void {
+    if (this.#end) listener(this.#end)
+    else this.#listeners.push(listener)
+  }
+
+  /** Asks the client to connect anew, and closes the connection soon. It gets no further push. */
+  reset(): void {
+    if (this.isReset || !this.isOpen) return
+    this.isReset = true
+    this.#outbox = undefined
+    if (!this.isSetUp) return this.#close('reset')
+    this.onClose(this.#options.clock.after(MOVE_WITHIN_MS, () => this.#close('reset')))
+    this.#channel.send(RESET.bytes)
+  }
+
+  /** Closes the connection of a client that is not to blame. */
+  cutOff(): void {
+    this.#close('reset')
+  }
+
+  tick(detectsSilence: boolean): void {
+    this.#outbox?.tick()
+    if (!detectsSilence) return
+    this.#silentTicks += 1
+    if (this.#silentTicks > (this.isSetUp ? SILENT_MAX_TICKS : SET_UP_WITHIN_TICKS)) {
+      if (this.isSetUp) this.#warn(`the client has been silent for ${SILENT_MAX_TICKS} s`)
+      this.#close('silent')
+    } else if (this.#silentTicks === DETECT_AFTER_TICKS) this.#channel.send(DETECTION.bytes)
+  }
+
+  call(message: Buffer): Later<Buffer | Status> {
+    this.#hear()
+    return this.#options.answer(this, message)
+  }
+
+  receive(message: Buffer): void {
+    try {
+      const { type, json } = decodePayload(message)
+      const body = fieldsOf(json)
+      if (type === 'ConnectionSetupRequest') this.#setUp(body)
+      else if (type !== 'ErrorResponse' && body['resultCode'] !== 500) this.#acknowledge(body)
+      this.#hear()
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      this.ended(error.message)
+    }
+  }
+
+  drained(): void {
+    this.#outbox?.flush()
+  }
+
+  ended(fault?: string): void {
+    if (fault !== undefined && this.isOpen) this.#warn(fault)
+    this.#close(fault === undefined ? 'client' : 'fault')
+  }
+
+  /** Calls do not extend the time for the set-up. */
+  #hear(): void {
+    if (this.isSetUp) this.#silentTicks = 0
+    if (this.#asking) this.#tellAsking(true)
+  }
+
+  #tellAsking(isThere: boolean): void {
+    for (const resolve of this.#asking ?? []) resolve(isThere)
+    this.#asking = undefined
+  }
+
+  #setUp({ labels, clientVersion }: Fields): void {
+    if (this.isSetUp) return
+    this.isSetUp = true
+    this.labels = labelsOf(labels)
+    this.clientVersion = typeof clientVersion === 'string' ? cleaned(clientVersion) : ''
+    this.#channel.send(SETUP_ACK.bytes)
+  }
+
+  #acknowledge({ requestId }: Fields): void {
+    if (typeof requestId === 'string') this.#outbox?.acknowledge(requestId)
+  }
+
+  #warn(reason: string): void {
+    const facts = { reason, from: this.address, client: this.clientVersion || undefined }
+    this.#options.log.warn(facts, 'closed a connection of a Nacos client')
+  }
+
+  #close(given: Cause): void {
+    if (!this.isOpen) return
+    const cause = this.isReset || this.#options.isLeaving() ? 'reset' : given
+    const end = cause === 'reset' ? 'reset' : 'lost'
+    this.#end = end
+    this.#outbox = undefined
+    this.#options.metrics.nacosCloses[cause].inc()
+    this.#channel.close(CLOSED)
+    this.#tellAsking(false)
+    for (const listener of this.#listeners.splice(0)) listener(end)
+  }
+}
+
+/** Parses the body of a message. Throws `invalid_json`. */
+export function fieldsOf(json: Buffer): Fields {
+  const body = tryJson(json.toString())
+  if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Fields
+  throw new RegistryError('invalid_json', 'The body of the message is not a JSON object.')
+}
+
+function labelsOf(sent: unknown): Connection['labels'] {
+  if (typeof sent !== 'object' || sent === null) return NO_LABELS
+  const labels: [string, string][] = []
+  for (const name in sent) {
+    const value = (sent as Fields)[name]
+    if (typeof value === 'string' && labels.push([cleaned(name), cleaned(value)]) === LABELS_MAX)
+      break
+  }
+  return Object.fromEntries(labels)
+}
+
+/** Returns a short copy for a log line. A slice would keep all of a long text in memory. */
+function cleaned(text: string): string {
+  const short = text.slice(0, LABEL_MAX_LENGTH).replaceAll(/\p{C}/gu, '')
+  return text.length > LABEL_MAX_LENGTH ? Buffer.from(short).toString() : short
+}

@@ -1,0 +1,173 @@
+/**
+ * Answers the unary calls: finds the call and its caller, and reports its outcome as a request on
+ * HTTP would be, in the metrics, the log and the audit log.
+ *
+ * @module
+ */
+
+import { TLSSocket } from 'node:tls'
+import { RegistryError } from '@rollcall/protocol'
+import { andThen, type Later } from '@rollcall/runtime'
+import type { ClientTls } from '../../../http/client-connections.ts'
+import { INTERNAL, STATUS_OF } from '../../../http/problem.ts'
+import type { Readiness } from '../../../http/readiness.ts'
+import { logRefusal } from '../../../http/refusal-log.ts'
+import type { Operations } from '../../../operations/index.ts'
+import { attributionOf, isOverLimit, isRefusal, type Audit } from '../../../security/index.ts'
+import { Callers, type CallersOptions } from './callers.ts'
+import type { Fields, GrpcCall, GrpcPart, GrpcPartOptions } from './calls.ts'
+import { CODES, Status } from './channel.ts'
+import { fieldsOf, type ClientConnection } from './connection.ts'
+import { encodeFailure, NOT_SET_UP_ANSWER, refuseType, switchNode } from './failures.ts'
+import { encodeAnswer, Message } from './messages.ts'
+import { decodePayload, type Payload } from './payload.ts'
+
+export interface DispatcherOptions extends GrpcPartOptions, Omit<CallersOptions, 'clock'> {
+  readonly readiness: Readiness
+  readonly tls?: ClientTls | undefined
+  readonly audit?: Audit | undefined
+}
+
+interface Served {
+  readonly call: GrpcCall
+  readonly route: string
+  readonly succeeded: (durationMs: number) => void
+}
+
+/** A request on its way to an answer. */
+interface Exchange {
+  readonly connection: ClientConnection
+  readonly served: Served
+  readonly headers: Payload['headers']
+  readonly startMs: number
+  operations: Operations | undefined
+}
+
+/** For the checks of a connection. With a failed answer of Nacos, most clients would stay. */
+const GO_ELSEWHERE = new Status(
+  CODES.unavailable,
+  'This node is not ready, or has no stream on this connection; connect again.',
+)
+const SWITCH_NODE = switchNode('This node is not ready; use another node.')
+const HEALTHY = encodeAnswer('HealthCheckResponse', {}).bytes
+const PLAIN = new RegistryError(
+  'invalid_argument',
+  'This node accepts only TLS; turn it on in the Nacos client, or start the node with --tls-allow-plain.',
+)
+
+export class Dispatcher {
+  readonly #options: DispatcherOptions
+  readonly #callers: Callers
+  readonly #served = new Map<string, Served>()
+  /** The connections with a token that is being verified. Their later calls wait, to keep the order. */
+  readonly #admitting = new WeakMap<ClientConnection, Promise<unknown>>()
+
+  constructor(options: DispatcherOptions, parts: readonly GrpcPart[]) {
+    this.#options = options
+    this.#callers = new Callers(options)
+    for (const [type, call] of parts.flatMap(({ calls }) => Object.entries(calls))) {
+      const route = `grpc:${type}`
+      const succeeded = options.metrics.http.observer({ method: 'POST', route, status: 200 })
+      this.#served.set(type, { call, route, succeeded })
+    }
+  }
+
+  answer(connection: ClientConnection, message: Buffer): Later<Buffer | Status> {
+    const { tls, readiness, clock } = this.#options
+    if (tls?.allowsPlain === false && !(connection.socket instanceof TLSSocket)) {
+      this.#logRefusal(connection, PLAIN)
+      return new Status(CODES.unavailable, PLAIN.message)
+    }
+    const payload = this.#decode(connection, message)
+    if (Buffer.isBuffer(payload)) return payload
+    const { type, headers, json } = payload
+    if (type === 'ServerCheckRequest') return readiness.isReady ? welcome(connection) : GO_ELSEWHERE
+    if (!readiness.isReady) connection.reset()
+    if (type === 'HealthCheckRequest')
+      return connection.isSetUp && !connection.isReset ? HEALTHY : GO_ELSEWHERE
+    if (!connection.isSetUp) return NOT_SET_UP_ANSWER
+    if (!readiness.isReady) return SWITCH_NODE
+    const served = this.#served.get(type)
+    if (!served) return this.#refuseType(type)
+    const startMs = clock.monotonicMs()
+    const exchange = { connection, served, headers, startMs, operations: undefined }
+    try {
+      const answer = this.#run(exchange, json)
+      if (!(answer instanceof Promise)) return this.#succeed(exchange, answer)
+      const fail = (error: unknown): Later<Buffer> => this.#fail(exchange, error)
+      return answer.then((later) => this.#succeed(exchange, later)).catch(fail)
+    } catch (error) {
+      return this.#fail(exchange, error)
+    }
+  }
+
+  /** Returns the answer if the message is no payload. */
+  #decode(connection: ClientConnection, message: Buffer): Payload | Buffer {
+    try {
+      return decodePayload(message)
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      this.#logRefusal(connection, error)
+      return encodeFailure({ answer: 'ErrorResponse' }, error)
+    }
+  }
+
+  #run(exchange: Exchange, json: Buffer): Later<Fields | Message> {
+    const { connection, headers } = exchange
+    const admit = (): Later<Operations> => this.#callers.admit(connection, headers)
+    const earlier = this.#admitting.get(connection)
+    const admitted = earlier ? earlier.then(admit, admit) : admit()
+    if (admitted instanceof Promise) this.#queueBehind(connection, admitted)
+    return andThen(admitted, (operations) => {
+      exchange.operations = operations
+      return exchange.served.call.handle({ body: fieldsOf(json), headers, operations, connection })
+    })
+  }
+
+  #queueBehind(connection: ClientConnection, admitted: Promise<unknown>): void {
+    const done = (): void => {
+      if (this.#admitting.get(connection) === admitted) this.#admitting.delete(connection)
+    }
+    this.#admitting.set(connection, admitted)
+    admitted.then(done, done)
+  }
+
+  #succeed({ served, startMs }: Exchange, answer: Fields | Message): Buffer {
+    const { bytes } = answer instanceof Message ? answer : encodeAnswer(served.call.answer, answer)
+    served.succeeded(this.#options.clock.monotonicMs() - startMs)
+    return bytes
+  }
+
+  #fail(exchange: Exchange, error: unknown): Later<Buffer> {
+    const { connection, served, headers, operations, startMs } = exchange
+    const { audit, metrics, clock, log } = this.#options
+    const { route } = served
+    const failure = error instanceof RegistryError ? error : INTERNAL
+    if (failure === error) this.#logRefusal(connection, failure)
+    else log.error({ err: error, route }, 'a request failed; this is a bug')
+    if (audit && isRefusal(error)) {
+      const caller = operations?.caller ?? this.#callers.senderOf(connection, headers, error)
+      audit.refused(error, { ...attributionOf(caller), operation: `POST ${route}` })
+    }
+    const durationMs = clock.monotonicMs() - startMs
+    metrics.http.observe({ method: 'POST', route, status: STATUS_OF[failure.code], durationMs })
+    const answer = encodeFailure(served.call, failure)
+    if (!operations || !isOverLimit(error)) return answer
+    return operations.ownLimits.delayRefusal().then(() => answer)
+  }
+
+  #refuseType(type: string): Buffer {
+    const request = { method: 'POST', route: undefined, status: 404, durationMs: undefined }
+    this.#options.metrics.http.observe(request)
+    return refuseType(type)
+  }
+
+  #logRefusal({ socket, clientVersion }: ClientConnection, error: RegistryError): void {
+    logRefusal(this.#options.log, { socket, headers: { 'user-agent': clientVersion } }, error)
+  }
+}
+
+function welcome({ id }: ClientConnection): Buffer {
+  const fields = { connectionId: id, supportAbilityNegotiation: true }
+  return encodeAnswer('ServerCheckResponse', fields).bytes
+}

@@ -1,0 +1,148 @@
+/**
+ * The gRPC port of the Nacos front. `DESIGN.md` describes its layers.
+ *
+ * @module
+ */
+
+import { once } from 'node:events'
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net'
+import { inSlices, withoutRepeats } from '@rollcall/runtime'
+import { ClientConnections } from '../../../http/client-connections.ts'
+import { BACKLOG, listenFailure, type ListenAt } from '../../../http/listener.ts'
+import { HANDSHAKE_WITHIN_MS, startsTls } from '../../../http/tls-connections.ts'
+import type { GrpcPart, GrpcPartOptions } from './calls.ts'
+import { ClientConnection, TICK_MS, type ConnectionOptions } from './connection.ts'
+import { Dispatcher, type DispatcherOptions } from './dispatcher.ts'
+import { NodeChannel } from './node-channel.ts'
+import { createParts } from './parts.ts'
+
+export interface NacosGrpcOptions extends DispatcherOptions {
+  /** The id of this node. */
+  readonly node: string
+  /** Gets the number of open sockets after each change. */
+  readonly onCount?: (count: number) => void
+  /** Default: those of naming and configuration. */
+  readonly createParts?: ((options: GrpcPartOptions) => GrpcPart[]) | undefined
+  /** Default: true. A fake clock outruns the answers of real sockets. */
+  readonly detectsSilence?: boolean
+}
+
+/** Of `limits.connectionsMax`. The rest is left for the HTTP port. */
+const CONNECTIONS_SHARE = 0.75
+
+export class NacosGrpc implements AsyncDisposable {
+  readonly #options: NacosGrpcOptions
+  readonly #server: Server
+  readonly #parts: readonly GrpcPart[]
+  readonly #shared: ConnectionOptions
+  readonly #secure: ClientConnections | undefined
+  /** Also those that are still in their TLS handshake. */
+  readonly #sockets = new Set<Socket>()
+  readonly #connections = new Set<ClientConnection>()
+  #cancelTick: (() => void) | undefined
+  #closed: Promise<unknown> | undefined
+
+  constructor(given: NacosGrpcOptions) {
+    const options = { ...given, log: withoutRepeats(given.log, given.clock) }
+    const { node, tls, limits, metrics, clock, log } = options
+    this.#options = options
+    this.#parts = (options.createParts ?? createParts)(options)
+    const dispatcher = new Dispatcher(options, this.#parts)
+    let count = 0
+    this.#shared = {
+      openChannel: (socket, receiver) =>
+        new NodeChannel(socket, receiver, limits.catalogBodyMaxBytes),
+      answer: (connection, message) => dispatcher.answer(connection, message),
+      isLeaving: () => options.readiness.probeReasons().length > 0,
+      nextId: () => `${clock.wallMs()}_${node}_${(count += 1)}`,
+      metrics,
+      clock,
+      log,
+    }
+    const handshake = { handshakeWithinMs: HANDSHAKE_WITHIN_MS, protocols: ['h2'], clock, log }
+    this.#secure =
+      tls && new ClientConnections({ ...tls, ...handshake }, (socket) => this.#serve(socket))
+    this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket))
+    this.#server.maxConnections = Math.ceil(limits.connectionsMax * CONNECTIONS_SHARE)
+    this.#server.on('drop', (dropped) => {
+      const reason = `The node already has ${this.#sockets.size} connections of Nacos clients; raise limits.connectionsMax.`
+      log.warn({ reason, from: dropped?.remoteAddress }, 'refused a connection')
+    })
+    metrics.nacosConnections.collect(() => this.#connections.size)
+  }
+
+  /** Returns the port. Rejects with `unavailable` if the address cannot be used. */
+  async listen(at: ListenAt): Promise<number> {
+    await once(this.#server.listen({ ...at, backlog: BACKLOG }), 'listening').catch(
+      (error: unknown) => {
+        throw listenFailure(error, at, '--nacos-grpc')
+      },
+    )
+    this.#server.on('error', ({ message: reason }) => {
+      this.#options.log.warn({ reason }, 'refused a connection')
+    })
+    return (this.#server.address() as AddressInfo).port
+  }
+
+  /** Closes the port, and asks the clients to move. Serves them until they have, for up to a second. */
+  async sendAway(): Promise<void> {
+    this.#closePort()
+    const ends = [...this.#connections].map(
+      (connection) => new Promise((resolve) => connection.onClose(resolve)),
+    )
+    for (const connection of this.#connections) connection.reset()
+    await Promise.all(ends)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#closePort()
+    for (const connection of this.#connections) connection.cutOff()
+    for (const socket of this.#sockets) socket.destroy()
+    this.#cancelTick?.()
+    await this.#closed
+    for (const part of this.#parts) part.close?.()
+  }
+
+  #closePort(): void {
+    this.#closed ??= new Promise((resolve) => this.#server.close(resolve))
+  }
+
+  #accept(socket: Socket): void {
+    const { onCount, clock } = this.#options
+    const secure = this.#secure
+    onCount?.(this.#sockets.add(socket).size)
+    socket.on('close', () => {
+      this.#sockets.delete(socket)
+      onCount?.(this.#sockets.size)
+    })
+    if (!secure) return this.#serve(socket)
+    const destroy = (): void => void socket.destroy()
+    const cancel = clock.after(HANDSHAKE_WITHIN_MS, destroy)
+    socket.on('error', destroy).once('close', cancel)
+    socket.once('data', (first: Buffer) => {
+      cancel()
+      socket.off('close', cancel).pause().unshift(first)
+      if (startsTls(first)) secure.accept(socket)
+      else this.#serve(socket)
+    })
+  }
+
+  #serve(socket: Socket): void {
+    if (this.#closed) return void socket.destroy()
+    const connection = new ClientConnection(socket, this.#shared)
+    this.#connections.add(connection)
+    connection.onClose(() => this.#connections.delete(connection))
+    if (!this.#cancelTick) this.#tickSoon()
+  }
+
+  /** One timer serves all connections, and ends with the last. */
+  #tickSoon(): void {
+    const { clock, detectsSilence = true } = this.#options
+    const tick = async (): Promise<void> => {
+      await inSlices(clock, this.#connections, (connection) => connection.tick(detectsSilence))
+      this.#cancelTick = undefined
+      if (this.#connections.size > 0) this.#tickSoon()
+    }
+    this.#cancelTick = clock.after(TICK_MS, () => void tick(), 'background')
+  }
+}

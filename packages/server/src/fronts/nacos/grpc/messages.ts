@@ -1,0 +1,59 @@
+/**
+ * Answers and pushes in their form on the wire, which any number of connections can share.
+ *
+ * @module
+ */
+
+import type { Fields } from './calls.ts'
+import { encodePayload } from './payload.ts'
+
+/** An object, or the JSON between its braces, whole or in pieces. */
+type Content = Fields | string | readonly (string | Buffer)[]
+
+/** Python's client reads `errorCode` and needs a text in `message`; the others read the rest. */
+const SUCCESS = { resultCode: 200, errorCode: 0, success: true, message: '' }
+const SUCCESS_START = JSON.stringify(SUCCESS).slice(0, -1)
+
+export class Message {
+  readonly bytes: Buffer
+
+  constructor(bytes: Buffer) {
+    this.bytes = bytes
+  }
+}
+
+export class Push extends Message {
+  /** The client repeats it in its acknowledgement. */
+  readonly id: string
+
+  constructor(bytes: Buffer, id: string) {
+    super(bytes)
+    this.id = id
+  }
+}
+
+/** Encodes a successful answer, unless the fields of an object say otherwise. */
+export function encodeAnswer(type: string, content: Content): Message {
+  const json = isFields(content)
+    ? [JSON.stringify(Object.assign({}, SUCCESS, content))]
+    : objectOf(SUCCESS_START, content)
+  return new Message(encodePayload(type, json))
+}
+
+let pushCount = 0
+
+/** Encodes a push with an id of its own, which all its receivers share. */
+export function encodePush(type: string, content: Content): Push {
+  const id = String((pushCount += 1))
+  const inside = isFields(content) ? JSON.stringify(content).slice(1, -1) : content
+  return new Push(encodePayload(type, objectOf(`{"requestId":"${id}"`, inside)), id)
+}
+
+function objectOf(start: string, inside: Exclude<Content, Fields>): (string | Buffer)[] {
+  if (inside.length === 0) return [`${start}}`]
+  return typeof inside === 'string' ? [`${start},${inside}}`] : [`${start},`, ...inside, '}']
+}
+
+function isFields(content: Content): content is Fields {
+  return typeof content === 'object' && !Array.isArray(content)
+}

@@ -1,0 +1,100 @@
+/**
+ * The pushes of one connection. It holds at most one for each subject, so its size does not depend
+ * on the number of changes or on the speed of the client.
+ *
+ * @module
+ */
+
+import type { Channel } from './channel.ts'
+import type { Push } from './messages.ts'
+
+/** The wait for an acknowledgement doubles with each repetition. */
+const FIRST_WAIT_TICKS = 3
+const LONGEST_WAIT_TICKS = 24
+
+interface Entry {
+  readonly subject: string
+  newest: Push
+  /** The push that awaits its acknowledgement. */
+  sent: Push | undefined
+  waitTicks: number
+  leftTicks: number
+}
+
+export interface OutboxMetrics {
+  readonly sent: { inc(): void }
+  readonly repeated: { inc(): void }
+}
+
+export class Outbox {
+  readonly #channel: Pick<Channel, 'isCongested' | 'send'>
+  readonly #metrics: OutboxMetrics
+  readonly #bySubject = new Map<string, Entry>()
+  /** By the id of `sent`. */
+  readonly #byId = new Map<string, Entry>()
+  /** These wait for the channel, and take turns. */
+  readonly #due = new Set<Entry>()
+
+  constructor(channel: Pick<Channel, 'isCongested' | 'send'>, metrics: OutboxMetrics) {
+    this.#channel = channel
+    this.#metrics = metrics
+  }
+
+  add(subject: string, newest: Push): void {
+    const known = this.#bySubject.get(subject)
+    if (known) {
+      known.newest = newest
+      return
+    }
+    const entry = { subject, newest, sent: undefined, waitTicks: FIRST_WAIT_TICKS, leftTicks: 0 }
+    this.#bySubject.set(subject, entry)
+    this.#send(entry)
+  }
+
+  forget(subject: string): void {
+    const entry = this.#bySubject.get(subject)
+    if (!entry) return
+    this.#bySubject.delete(subject)
+    this.#due.delete(entry)
+    if (entry.sent) this.#byId.delete(entry.sent.id)
+  }
+
+  acknowledge(id: string): void {
+    const entry = this.#byId.get(id)
+    if (!entry) return
+    this.forget(entry.subject)
+    if (entry.newest !== entry.sent) this.add(entry.subject, entry.newest)
+  }
+
+  /** Sends what has waited for the channel. */
+  flush(): void {
+    for (const entry of this.#due) {
+      if (this.#channel.isCongested) return
+      this.#due.delete(entry)
+      this.#send(entry)
+    }
+  }
+
+  /** Repeats the pushes whose wait has ended. */
+  tick(): void {
+    for (const entry of this.#bySubject.values()) {
+      if (this.#due.has(entry) || (entry.leftTicks -= 1) > 0) continue
+      entry.waitTicks = Math.min(entry.waitTicks * 2, LONGEST_WAIT_TICKS)
+      this.#send(entry)
+    }
+  }
+
+  #send(entry: Entry): void {
+    if (this.#channel.isCongested) {
+      this.#due.add(entry)
+      return
+    }
+    const { sent, newest } = entry
+    if (sent) this.#byId.delete(sent.id)
+    this.#metrics[sent ? 'repeated' : 'sent'].inc()
+    entry.sent = newest
+    entry.leftTicks = entry.waitTicks
+    this.#byId.set(newest.id, entry)
+    this.#channel.send(newest.bytes)
+  }
+}

@@ -1,0 +1,15 @@
+/**
+ * The parts that offer calls on gRPC.
+ *
+ * @module
+ */
+
+import type { GrpcPart, GrpcPartOptions } from './calls.ts'
+
+type CreatePart = (options: GrpcPartOptions) => GrpcPart
+
+const PARTS: readonly CreatePart[] = []
+
+export function createParts(options: GrpcPartOptions): GrpcPart[] {
+  return PARTS.map((create) => create(options))
+}
