@@ -22,7 +22,8 @@ export const Consumer = Type.Object({
   address: Type.Optional(Type.String({ description: 'An IP address.' })),
   principal: Type.String(),
   protocol: Type.String({
-    description: '`native`, `prometheus`, `bilibili`, `article`, `eureka`, `consul` or `dns`.',
+    description:
+      '`native`, `prometheus`, `bilibili`, `article`, `eureka`, `consul`, `nacos` or `dns`.',
   }),
   services: Type.Array(ServiceName, {
     description: 'Up to 20 services to which it belongs, of those that the reader may read.',

@@ -118,6 +118,7 @@ export const PROTOCOLS = [
   'article',
   'eureka',
   'consul',
+  'nacos',
   'lodastack',
   'sentinel',
 ] as const

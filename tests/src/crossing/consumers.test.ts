@@ -27,6 +27,9 @@ const EXPECTED: Readonly<Record<string, string>> = {
   'Consul health': 'consul',
   'Consul blocking health': 'consul watching',
   'Consul catalog': 'consul',
+  'Nacos list': 'nacos',
+  'Nacos list of v3': 'nacos',
+  'Nacos targets': 'all by prometheus',
   'DNS address': 'dns',
   'DNS SRV': 'dns',
   // These are for people.
@@ -40,6 +43,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
   'native list': '',
   'Prometheus machines': '',
   'Consul blocking services': '',
+  'Nacos services': '',
   'Consul nodes': '',
   'Consul checks': '',
   'lodastack agents': '',

@@ -15,7 +15,7 @@ interface Cell {
 
 const ROOT = new URL('../../../', import.meta.url)
 const MANUAL = readFileSync(new URL('docs/reference/protocols.md', ROOT), 'utf8')
-const EXACT = ['native', 'bilibili', 'article', 'sentinel']
+const EXACT = ['native', 'bilibili', 'article', 'nacos', 'sentinel']
 
 const frontOf = (out: string) => WAYS_OUT[out]?.front ?? ''
 const isByName = (out: string) => WAYS_OUT[out]?.isByName === true
@@ -29,14 +29,18 @@ const GAPS: Record<string, (cell: Cell) => boolean> = {
     (shape === 'other capitals' && into === 'Eureka' && out.endsWith('vip')),
   'No port': ({ into, shape, out }) =>
     shape === 'no port' &&
-    (['DNS SRV', 'Prometheus'].includes(out) ||
+    (['DNS SRV', 'Prometheus', 'Nacos targets'].includes(out) ||
+      (frontOf(out) === 'nacos' && isByName(out) && !into.startsWith('Nacos')) ||
       (frontOf(out) === 'eureka' && into !== 'Eureka') ||
       ['bilibili', 'article'].includes(frontOf(out))),
   'One env': ({ into, out }) =>
-    into === 'Sentinel' && (['eureka', 'consul'].includes(frontOf(out)) || out === 'bilibili all'),
+    into === 'Sentinel' &&
+    (['eureka', 'consul'].includes(frontOf(out)) ||
+      ['bilibili all', 'Nacos targets'].includes(out)),
   Machines: ({ into, out }) =>
     into === 'lodastack'
-      ? ['eureka', 'consul'].includes(frontOf(out)) || out === 'Prometheus with a port'
+      ? ['eureka', 'consul'].includes(frontOf(out)) ||
+        ['Prometheus with a port', 'Nacos services'].includes(out)
       : ['lodastack agents', 'Prometheus machines'].includes(out),
   "Sentinel's lists": ({ into, out }) => into !== 'Sentinel' && frontOf(out) === 'sentinel',
   Backups: ({ into, out }) => out === 'backup' && WAYS_IN[into]?.isInCatalog !== true,

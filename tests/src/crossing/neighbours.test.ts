@@ -32,7 +32,17 @@ const RULES = {
   ],
   anonymous: [rule('services', '', 'read')],
 }
-const OF_HR = ['hr-native', 'hr-eureka', 'hr-alias', 'hr-agent', 'hr-catalog', 'hr-unused']
+const OF_HR = [
+  'hr-native',
+  'hr-eureka',
+  'hr-alias',
+  'hr-agent',
+  'hr-catalog',
+  'hr-nacos',
+  'hr-unused',
+]
+/** The node may not check an address other than that of the caller. */
+const FAR = { host: '10.0.0.6' }
 const TTL = { CheckID: 'alive', TTL: '1h', Status: 'passing' }
 
 /** Returns the id of the session of hr. */
@@ -41,6 +51,7 @@ async function fill(hr: Client): Promise<string> {
   await WAYS_IN['persistent']?.register(hr, { ...shape, name: 'hr-native' })
   await WAYS_IN['Eureka']?.register(hr, { ...shape, name: 'hr-eureka', alias: 'hr-alias' })
   await WAYS_IN["Consul's catalog"]?.register(hr, { ...shape, name: 'hr-catalog' })
+  await WAYS_IN['Nacos, persistent']?.register(hr, { ...shape, ...FAR, name: 'hr-nacos' })
   await WAYS_IN['Sentinel']?.register(hr, { ...shape, name: 'hr-sentinel' })
   const body = { ID: 'a', Name: 'hr-agent', Port: 80, Tags: ['pay'], Check: TTL }
   await hr('PUT /v1/agent/service/register', { body })
@@ -54,6 +65,7 @@ async function viewOf({ dns }: CrossingNode, hr: Client, session: string) {
   const lines = OF_HR.flatMap((name) => [
     `GET /registry/v1/prometheus/targets?service=${name}`,
     `GET /discovery/fetch?env=default&appid=${name}&status=3`,
+    `GET /nacos/v3/client/ns/instance/list?serviceName=${name}`,
     ...['apps', 'vips', 'svips'].map((list) => `GET /eureka/${list}/${name}`),
     ...['health/service', 'health/checks', 'catalog/service'].map(
       (list) => `GET /v1/${list}/${name}`,
@@ -118,6 +130,11 @@ function callsWith(session: string): fc.Arbitrary<Call> {
     ],
     ({ name, id }) => [`DELETE /eureka/apps/${name}/${id}`],
     ({ name, id }) => [`PUT /eureka/apps/${name}/${id}/status?value=DOWN`],
+    ...['PUT', 'DELETE'].flatMap((method) =>
+      [MACHINE, FAR.host].map((ip) => ({ name }: { name: string }): Call => [
+        `${method} /nacos/v1/ns/instance?serviceName=${name}&ip=${ip}&port=80&enabled=false`,
+      ]),
+    ),
     ({ name }) => ['POST /api/cancel', { env: 'default', appid: name, hostname: 'a' }],
     ({ name }) => [`GET /app/${name}/machine/remove.json?ip=${MACHINE}&port=80`],
     ({ id, check }) => [

@@ -64,6 +64,14 @@ function native(more: object): WayIn['register'] {
     })
 }
 
+function nacos(more: object): WayIn['register'] {
+  return (client, { name: serviceName, host: ip, port = 0 }) =>
+    client('POST /nacos/v1/ns/instance', {
+      body: form({ serviceName, ip, port, ...more }),
+      headers: FORM,
+    })
+}
+
 export const WAYS_IN: Readonly<Record<string, WayIn>> = {
   native: { front: 'native', protocol: 'native', lacks: ['an alias'], register: native({}) },
   persistent: {
@@ -152,6 +160,15 @@ export const WAYS_IN: Readonly<Record<string, WayIn>> = {
       client('PUT /v1/catalog/register', {
         body: { Node: 'db', Address, Service: { Service, Port } },
       }),
+  },
+  Nacos: { front: 'nacos', protocol: 'nacos', lacks: ['an alias'], register: nacos({}) },
+  'Nacos, persistent': {
+    front: 'nacos',
+    protocol: 'nacos',
+    // The node would look the name up, to decide whether it may check the instance.
+    lacks: ['an alias', 'a host name'],
+    isInCatalog: true,
+    register: nacos({ ephemeral: 'false' }),
   },
   Sentinel: {
     front: 'sentinel',

@@ -97,10 +97,12 @@ const way =
 const [native, nativeOfAll] = [way('native', true), way('native', false)]
 const [eureka, eurekaOfAll] = [way('eureka', true), way('eureka', false)]
 const [consul, consulOfAll] = [way('consul', true), way('consul', false)]
+const [nacos, nacosOfAll] = [way('nacos', true), way('nacos', false)]
 const bilibili = way('bilibili', true)
 
 const service = ({ name, env }: Asking): string => `service=${storedName(name)}&env=${env}`
 const app = ({ name, env }: Asking): string => `env=${env}&appid=${inUrl(name)}&status=1`
+const inNacos = ({ name, env }: Asking): string => `namespaceId=${env}&serviceName=${inUrl(name)}`
 const ofService: Line = ({ name, env }) => `GET ${NATIVE}/services/${storedName(name)}?env=${env}`
 
 export const WAYS_OUT: Readonly<Record<string, WayOut>> = {
@@ -222,6 +224,22 @@ export const WAYS_OUT: Readonly<Record<string, WayOut>> = {
   'Consul checks': consulOfAll(
     'service',
     read(() => 'GET /v1/health/state/any'),
+  ),
+  'Nacos list': nacos(
+    'place',
+    read((asking) => `GET /nacos/v1/ns/instance/list?${inNacos(asking)}&healthyOnly=true`),
+  ),
+  'Nacos list of v3': nacos(
+    'place',
+    read((asking) => `GET /nacos/v3/client/ns/instance/list?${inNacos(asking)}`),
+  ),
+  'Nacos services': nacosOfAll(
+    'service',
+    read(({ env }) => `GET /nacos/v1/ns/service/list?namespaceId=${env}`),
+  ),
+  'Nacos targets': nacosOfAll(
+    'place',
+    read(() => 'GET /nacos/prometheus'),
   ),
   'DNS address': way('dns', true)('host', dns('A', 'AAAA')),
   'DNS SRV': way('dns', true)('place', dns('SRV')),

@@ -40,6 +40,7 @@ import { compress, gunzipBodies, gzipAnswers } from './shared/gzip.ts'
 import { createHttpServer } from '../http/http-server.ts'
 import { lodastackRoutes } from './lodastack/index.ts'
 import { refuseOtherMethods } from './shared/methods.ts'
+import { isNacosUrl, nacosRoutes, sendNacosError } from './nacos/index.ts'
 import { nativeRoutes } from './native/index.ts'
 import type { PeerAcceptor } from '../http/upgrades.ts'
 import {
@@ -92,6 +93,7 @@ const ROUTES_OF = {
   bilibili: bilibiliRoutes,
   eureka: eurekaRoutes,
   consul: consulRoutes,
+  nacos: nacosRoutes,
   article: articleRoutes,
   raftd: raftdRoutes,
   lodastack: lodastackRoutes,
@@ -165,7 +167,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     bodyLimit: limits.bodyMaxBytes,
     routerOptions: { maxParamLength: PARAM_MAX_LENGTH },
     // Scripts append a path to an address that ends in a slash. Consul and Eureka accept that.
-    rewriteUrl: ({ url = '' }) => url.replace(/^\/(?=\/(?:v1|eureka)\/)/, ''),
+    rewriteUrl: ({ url = '' }) => url.replace(/^\/(?=\/(?:v1|eureka|nacos)\/)/, ''),
     forceCloseConnections: 'idle',
     // Requests that arrive during the shutdown get the usual answers; readiness explains rejections.
     return503OnClosing: false,
@@ -205,8 +207,8 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   await app.register(overviewRoutes, options)
   await app.register(uiRoutes, options)
   for (const name of options.fronts ?? FOREIGN_FRONTS) {
-    const routes: FastifyPluginAsync<typeof options> = ROUTES_OF[name]
-    await app.register(routes, options)
+    const routes: FastifyPluginAsync<typeof options & { admit: Admit }> = ROUTES_OF[name]
+    await app.register(routes, { ...options, admit })
   }
   answerOtherMethods()
   return app
@@ -219,6 +221,7 @@ function unused(): never {
 function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void {
   const { log, metrics, node, audit } = options
   app.decorateRequest('operations')
+  app.decorateRequest('hasAwaitedForm', false)
   app.addHook('onRequest', (_request, reply, done) => {
     void reply.header(HEADERS.node, node)
     done()
@@ -280,6 +283,10 @@ function answerError({ node }: AppOptions, { error, request, reply }: Failure): 
   }
   if (isConsulUrl(request.url)) {
     void sendConsulFailure(reply, failure)
+    return
+  }
+  if (isNacosUrl(request.url)) {
+    void sendNacosError(reply, failure)
     return
   }
   const problem = problemOf(failure)

@@ -66,6 +66,7 @@ const FAILING: readonly RegExp[] = [
   /v1\/(agent\/(health\/)?service\/|(perm|event)\/(group|user)\?)/,
   /\/eureka.*\/h\/?$|\/lease\/timetolive|\/join/,
   /v1\/(locks|elections|groups)\//,
+  /\/nacos\/v\d\/ns\/instance\?/,
 ]
 
 /**

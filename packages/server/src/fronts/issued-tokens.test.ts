@@ -52,6 +52,10 @@ test('every protocol that carries a token takes a new JWT, and refuses a wrong o
       '/eureka/apps/PAY-API',
       { headers: { authorization: `Basic ${btoa(`x:${token}`)}` } },
     ],
+    nacos: (token) => [
+      '/nacos/v1/auth/users/login?username=any',
+      { method: 'POST', headers: form, body: `password=${token}` },
+    ],
     lodastack: (authtoken) => ['/api/v1/user/signout', { headers: { authtoken } }],
     form: (token) => [
       '/api/v1/user/signin',

@@ -200,13 +200,13 @@ async function refusalFaults(t: Walker, kind: Kind, { sent, call }: Step): Promi
     t.grant(granted, level)
     const before = stateOf(t)
     const { status, text, challenge } = await t.send(sent, call)
-    const isConsul = name.includes(' /v1/')
-    const isChallenged = kind === 'anonymous' && !isConsul
+    const knowsNo401 = / \/(?:v1|nacos)\//.test(name)
+    const isChallenged = kind === 'anonymous' && !knowsNo401
     const isRefused = isChallenged ? status === 401 && challenge !== undefined : status === 403
     // Without any right, an anonymous caller is asked for a token before the route.
     const namesRight =
       text.replaceAll('\\"', '"').includes(`principal "${kind}" may not `) ||
-      (kind === 'anonymous' && (level === 'none' || isConsul))
+      (kind === 'anonymous' && (level === 'none' || knowsNo401))
     const who = `${sent.line} with ${level} in [${granted.join()}]`
     if (!isRefused || !namesRight) faults.push(`${who}: ${status} ${text.slice(0, 200)}`)
     if (stateOf(t) !== before) faults.push(`${who} has changed the node`)
@@ -280,6 +280,9 @@ test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(
         'POST /api/renew',
         'PUT /v1/agent/service/register',
         'PUT /v1/agent/check/pass/{id}',
+        'POST /nacos/v1/ns/instance',
+        'PUT /nacos/v1/ns/instance/beat',
+        'GET /nacos/v1/ns/instance/list',
       ]),
     )
   },
@@ -309,6 +312,10 @@ test('the network of Sentinel clients reaches only their machines and the nodes'
     '/app/shop/machines.json',
     '/discovery/fetch/all',
     '/discovery/nodes',
+    '/nacos/prometheus',
+    '/nacos/v1/ns/operator/metrics',
+    '/nacos/v1/ns/operator/servers',
+    '/nacos/v2/ns/operator/metrics',
     '/registry/machine',
     // The search, and requests in bulk without an item.
     '/registry/v1/heartbeats',

@@ -13,7 +13,9 @@ const FILES = /^(GET|HEAD) \/($|ui\b|registry\/v1\/sign-in$)/
 const HEALTH = /^(\w+ \/(healthz|readyz)|OPTIONS \/)$/
 const EUREKA = / \/eureka\//
 const CONSUL = / \/v1\//
-const CONSUL_PROBES = /^GET \/v1\/(status\/leader|catalog\/services)$/
+const NACOS = / \/nacos\//
+const PROBES =
+  /^GET \/v1\/(status\/leader|catalog\/services)$| \/nacos\/.*\/(?:liveness|readiness)$/
 const A = '/registry/v1/services/web/instances/a'
 
 /** Requests of a page of another site, and of a page with DNS rebinding. */
@@ -82,11 +84,11 @@ inLongRun(test)('requires the token on every route of every protocol', async () 
   const before = stateOf(t)
   const lines = t.routes.filter((line) => !HEALTH.test(line) && !FILES.test(line))
   for (const { line, status, headers } of await t.send(lines)) {
-    const ofConsul = [CONSUL_PROBES.test(line) ? 200 : 403, undefined]
+    const without401 = [PROBES.test(line) ? 200 : 403, undefined]
     expect([line, status, headers['www-authenticate']]).toEqual([
       line,
-      ...(CONSUL.test(line)
-        ? ofConsul
+      ...(CONSUL.test(line) || NACOS.test(line)
+        ? without401
         : [401, `${EUREKA.test(line) ? 'Basic' : 'Bearer'} realm="rollcall"`]),
     ])
   }
@@ -105,7 +107,7 @@ for (const [page, headers] of Object.entries(FOREIGN_PAGES)) {
         expect(answer.headers['access-control-allow-origin']).toBeUndefined()
         const words = CONSUL.test(line) ? 'Permission denied' : '"code":"forbidden"'
         if (line.startsWith('HEAD ')) continue
-        expect(text).toMatch(EUREKA.test(line) ? /page|host/i : words)
+        expect(text).toMatch(EUREKA.test(line) || NACOS.test(line) ? /page|host/i : words)
       }
       expect(stateOf(t)).toBe(before)
     },

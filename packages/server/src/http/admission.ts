@@ -18,7 +18,7 @@ import {
   type Caller,
 } from '../security/index.ts'
 import { auditRefusal, senderOf } from './audit-refusal.ts'
-import { credentialsOf } from './credentials.ts'
+import { awaitsForm, credentialsOf } from './credentials.ts'
 import { expire } from './expiries.ts'
 import { OpenCallers, type OpenCallersOptions } from './open-callers.ts'
 import { isNode } from './node-connections.ts'
@@ -40,6 +40,9 @@ const PREFLIGHT_MAX_AGE_S = 600
 /**
  * Answers a request that is not allowed, and calls `proceed` for every other. Only a new token of an
  * issuer has to wait for that. `bug` is an exception after the wait.
+ *
+ * A request whose token may be in its form proceeds without rights, and with `hasAwaitedForm`. Its
+ * front must admit it again when the body is parsed.
  */
 export type Admit = (
   request: FastifyRequest,
@@ -74,6 +77,10 @@ export function createAdmission(options: AdmissionOptions): Admit {
       }
       // The certificate of a node proves the cluster secret, which allows more than the token.
       if (isNode(raw)) return { ...CALLERS.node, address: raw.socket.remoteAddress }
+      if (!request.hasAwaitedForm && awaitsForm(request, routeOptions.url ?? '')) {
+        request.hasAwaitedForm = true
+        return { ...CALLERS.anonymous, address: raw.socket.remoteAddress }
+      }
       const credentials = credentialsOf(request, routeOptions.url ?? requested, raw.socket)
       const caller = authorize(credentials)
       // A closed connection would never report its end.
@@ -131,4 +138,11 @@ function answerPreflight({ headers }: FastifyRequest, reply: FastifyReply): void
     'access-control-max-age': PREFLIGHT_MAX_AGE_S,
   })
   void reply.send()
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** See `Admit`. */
+    hasAwaitedForm: boolean
+  }
 }

@@ -8,11 +8,14 @@ import type { IncomingHttpHeaders } from 'node:http'
 import type { Socket } from 'node:net'
 import type { Credentials } from '../security/index.ts'
 import { certificateNamesOf } from './client-connections.ts'
+import { formField, queryOf } from './form-field.ts'
 
-interface Head {
+export interface Head {
   readonly method: string
   readonly url: string
   readonly headers: IncomingHttpHeaders
+  /** Text, once a form has arrived. */
+  readonly body?: unknown
 }
 
 const BASIC = /^Basic +(\S+) *$/i
@@ -31,11 +34,30 @@ export function credentialsOf(request: Head, path: string, socket: Socket): Cred
   }
 }
 
+/** Whether the caller is known only when the body has arrived. */
+export function awaitsForm(request: Head, path: string): boolean {
+  const { method, headers } = request
+  if (!hasTokenInForm(path) || method === 'GET' || method === 'HEAD') return false
+  return headers.authorization === undefined && nacosTokenInHead(request) === undefined
+}
+
+/** Whether the clients of a route may send their token in a form. */
+export function hasTokenInForm(path: string): boolean {
+  return path.startsWith('/nacos/')
+}
+
 /** Returns the token that the clients of another protocol send in their own way, only on its routes. */
-function foreignToken(path: string, { url, headers }: Head): string | undefined {
+function foreignToken(path: string, request: Head): string | undefined {
+  const { url, headers, body } = request
   const { authorization } = headers
   if (path.startsWith('/eureka/')) return passwordOf(authorization)
-  if (path.startsWith('/v1/')) return tokenInQuery(url) ?? headers['x-consul-token']?.toString()
+  if (path.startsWith('/v1/')) {
+    return tokenIn(queryOf(url), 'token') ?? headers['x-consul-token']?.toString()
+  }
+  if (hasTokenInForm(path)) {
+    const isLeft = authorization === undefined && typeof body === 'string'
+    return nacosTokenInHead(request) ?? (isLeft ? nacosTokenIn(body) : undefined)
+  }
   const isLodastack = authorization === undefined && path.startsWith('/api/v1/')
   return isLodastack ? headers['authtoken']?.toString() : undefined
 }
@@ -46,9 +68,16 @@ function passwordOf(authorization: string | undefined): string | undefined {
   return pair.includes(':') ? pair.slice(pair.indexOf(':') + 1) : undefined
 }
 
+function nacosTokenInHead({ url, headers }: Head): string | undefined {
+  const token = nacosTokenIn(queryOf(url)) ?? (headers['accesstoken'] || headers['password'])
+  return token?.toString() || undefined
+}
+
+function nacosTokenIn(form: string): string | undefined {
+  return tokenIn(form, 'accessToken') ?? tokenIn(form, 'password')
+}
+
 /** No token has a space, so a plus sign is one that the client has not encoded. */
-function tokenInQuery(url: string): string | undefined {
-  if (!url.includes('token=')) return undefined
-  const token = new URLSearchParams(url.slice(url.indexOf('?') + 1)).get('token')
-  return token ? token.replaceAll(' ', '+') : undefined
+function tokenIn(form: string, name: string): string | undefined {
+  return formField(form, name)?.replaceAll(' ', '+') || undefined
 }

@@ -12,7 +12,7 @@ import { invariant, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { isFromBrowser, type Authorize, type Caller } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
-import { credentialsOf } from './credentials.ts'
+import { credentialsOf, hasTokenInForm, type Head } from './credentials.ts'
 import { KEEP_ALIVE_MS, type Respond, type Wire } from './fast-connection.ts'
 import { FastRoute, type Compile, type Fields } from './fast-route.ts'
 import type { PlainAnswer, PlainRequest } from './frequent-calls.ts'
@@ -103,7 +103,8 @@ export class FastPath {
     return (bytes) => {
       const { clock, readiness } = this.#options
       const startMs = clock.monotonicMs()
-      const operations = readiness.isReady && this.#operationsOf(head, route, socket)
+      const operations =
+        readiness.isReady && this.#operationsOf(withForm(head, route, bytes), route, socket)
       const parsed = operations && route.bodyOf(bytes, headers)
       if (!parsed) return undefined
       const { body } = parsed
@@ -134,7 +135,7 @@ export class FastPath {
 
   /** Identifies the caller of each request anew, since a proxy sends many over one connection. */
   #operationsOf(
-    head: PlainHead,
+    head: Head,
     route: FastRoute,
     socket: Socket,
   ): PlainRequest['operations'] | undefined {
@@ -195,6 +196,11 @@ export class FastPath {
     }
     return this.#date
   }
+}
+
+function withForm(head: PlainHead, route: FastRoute, bytes: Buffer | undefined): Head {
+  if (!bytes || !hasTokenInForm(route.url)) return head
+  return { method: head.method, url: head.url, headers: head.headers, body: bytes.toString() }
 }
 
 /** Whether no header needs the hooks of the framework. */

@@ -26,6 +26,7 @@ import { remember, withReason } from './reads/history.ts'
 import { Homes } from './table/homes.ts'
 import { HybridClock } from './record/hybrid-clock.ts'
 import { LapseLog } from './liveness/lapse-log.ts'
+import { LeadingClock } from './leading-clock.ts'
 import { Memory } from './loading/memory.ts'
 import { checkRoom } from './table/room.ts'
 import { merge } from './record/merge.ts'
@@ -71,6 +72,7 @@ export class PlaneCore {
   readonly table = new Table()
   readonly time: PlaneTime
   readonly stamps: HybridClock
+  readonly leading: LeadingClock
   readonly wheel: TimingWheel<Entry>
   readonly feed: ChangeFeed
   readonly protection: Protection
@@ -114,6 +116,7 @@ export class PlaneCore {
     this.time = new PlaneTime(clock, onStall)
     this.completeness = new Completeness(this.time.nowMs())
     this.stamps = new HybridClock(node, clock)
+    this.leading = new LeadingClock(clock)
     this.feedOrigin = this.stamps.origin
     this.wheel = new TimingWheel(this.time.nowMs())
     this.feed = new ChangeFeed({ clock, ringSize: limits.changeRingSize })

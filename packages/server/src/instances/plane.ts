@@ -34,7 +34,7 @@ import {
   registerSelf,
   type RegisterRequest,
 } from './writes/register.ts'
-import { renew, renewLive, renewMany, type Expected } from './writes/renew.ts'
+import { renew, renewLive, renewMany, type BatchRenewal, type Expected } from './writes/renew.ts'
 import { resume, tokenOf, type Resumption } from './changes/resume.ts'
 import { rollOf, type Roll } from './reads/roll.ts'
 import { protect, set } from './writes/set.ts'
@@ -49,14 +49,6 @@ export interface Registered {
   /** True when the registration began a new life. */
   readonly created: boolean
   readonly instance: ShownInstance
-}
-
-/** The results of a batch of renewals, by their index in the request. */
-export interface BatchRenewal {
-  readonly missing: readonly number[]
-  readonly superseded: readonly number[]
-  /** The node id of the home of each renewed instance. */
-  readonly homes: ReadonlyMap<number, string>
 }
 
 export class InstancePlane implements Actor {
@@ -119,6 +111,11 @@ export class InstancePlane implements Actor {
   /** Milliseconds since the end of the last stall of this process; infinite if there was none. */
   sinceStallMs(): number {
     return this.#core.time.sinceStallMs()
+  }
+
+  /** See `LeadingClock`. */
+  get leadingMs(): number {
+    return this.#core.leading.nowMs()
   }
 
   /** Connects the plane to the other nodes. Must be called before the plane is used. */

@@ -103,6 +103,12 @@ const WAYS: Readonly<Record<string, Way>> = {
     cancel: (id) => [`DELETE /eureka/apps/PAY/${id}`],
     later: 429,
   },
+  Nacos: {
+    register: (ip) => [`POST /nacos/v1/ns/instance?serviceName=pay&port=80&ip=${ip}`],
+    renew: (ip) => [`PUT /nacos/v1/ns/instance/beat?serviceName=pay&port=80&ip=${ip}`],
+    cancel: (ip) => [`DELETE /nacos/v1/ns/instance?serviceName=pay&port=80&ip=${ip}`],
+    later: 429,
+  },
   "Consul's agent": {
     register: (ID) => ['PUT /v1/agent/service/register', { ID, Name: 'pay', Check: { TTL: '1m' } }],
     renew: (id) => [`PUT /v1/agent/check/pass/service:${id}`],

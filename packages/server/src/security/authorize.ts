@@ -15,8 +15,15 @@ import { clientAddress, forwardedMachine, networksOf } from './networks.ts'
 import { dateWords } from './static-tokens.ts'
 import type { TokenUses } from './token-uses.ts'
 
+/** The paths at which gateways ask Nacos whether it is alive and ready. */
+export const NACOS_PROBES: readonly string[] = [
+  'v1/console/health',
+  'v2/console/health',
+  'v3/console/health',
+  'v3/admin/core/state',
+].flatMap((at) => [`/nacos/${at}/liveness`, `/nacos/${at}/readiness`])
 /** Routes that need no token, since they only show whether the node is alive and ready. */
-const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz'])
+const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz', ...NACOS_PROBES])
 /** Static files without data of the registry. The sign-in page has to load without a token. */
 const FILES = /^\/($|ui$|ui\/)/
 /** The sign-in of lodastack has the token in its form, and checks it there. */

@@ -7,6 +7,7 @@
 
 import type { Area } from '@rollcall/protocol'
 import { ROUTES } from '@rollcall/protocol/api'
+import { NACOS_PROBES } from '../security/index.ts'
 import { fileOf } from './backup-files.ts'
 import type { SoundCall } from './bad-common-rows.ts'
 import { SOUND } from './sound-calls.ts'
@@ -46,6 +47,9 @@ export const OPEN_ROUTES: readonly string[] = [
   'GET /api/v1/user/signout',
   'GET /v1/status/leader',
   'GET /v1/catalog/services',
+  ...NACOS_PROBES.map((path) => `GET ${path}`),
+  // They show only the token that they were given.
+  ...['v1/auth', 'v1/auth/users', 'v3/auth/user'].map((at) => `POST /nacos/${at}/login`),
 ]
 
 const LEASES = { instead: ['coordination', 'operator'] } as const
@@ -182,6 +186,26 @@ const CONSUL_AGENT = [
     },
   }),
   services.writes('PUT /v1/catalog/deregister', { body: ON_NODE }),
+]
+
+const AT_WEB = 'serviceName=web&ip=10.0.0.1&port=81'
+const NACOS_NAMING = [
+  ...['/nacos/v1/ns', '/nacos/v2/ns'].flatMap((at) => [
+    services.writes(`POST,PUT,PATCH ${at}/instance?${AT_WEB}&weight=2`),
+    services.writes(`PUT ${at}/instance/beat?${AT_WEB}`),
+    ...['instance', 'instance/list', 'service/list', 'operator/metrics'].map((path) =>
+      services.reads(`GET ${at}/${path}?${AT_WEB}`),
+    ),
+    services.writes(`POST ${at}/instance?${AT_WEB}&ephemeral=false&healthy=false`),
+    services.writes(`PUT ${at}/health/instance?${AT_WEB}&healthy=true`),
+    services.writes(`DELETE ${at}/instance?${AT_WEB}`),
+  ]),
+  services.writes(`POST,DELETE /nacos/v3/client/ns/instance?${AT_WEB}`),
+  services.reads(`GET /nacos/v3/client/ns/instance/list?${AT_WEB}`),
+  services.reads('GET /nacos/v1/ns/operator/servers'),
+  ...['', '/namespaceId/{env}', '/namespaceId/{env}/service/{service}'].map((path) =>
+    services.reads(`GET /nacos/prometheus${path}`, { path: { env: 'public', service: 'web' } }),
+  ),
 ]
 
 const ANY = 'GET,POST,PUT,PATCH,DELETE'
@@ -355,6 +379,7 @@ const RESTORES = ['restore', 'db/restore'].map((path) =>
 export const OTHER_CALLS: readonly RouteCall[] = [
   ...CONSUL_KEYS.flat(),
   ...CONSUL_AGENT.flat(),
+  ...NACOS_NAMING.flat(),
   ...[BILIBILI, EUREKA, CONSUL_READS, ARTICLE, SENTINEL, RAFTD, LODASTACK, LASTING, RESTORES].flat(
     2,
   ),

@@ -13,7 +13,8 @@ import type { ForeignFront } from '../fronts/app.ts'
 const PATHS: Readonly<Record<ForeignFront, RegExp>> = {
   bilibili: /\/discovery\//,
   eureka: /\/eureka\b/,
-  consul: /(?<!registry|api)\/v1\/|consul/i,
+  consul: /(?<!registry|api|nacos)\/v1\/|consul/i,
+  nacos: /\/nacos\b/,
   article: /\/api\/(?!v1)/,
   raftd: /(?<!v1)\/(?:key|lease|join|status)\b/,
   lodastack: /\/api\/v1\b/,

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { checkPorts, RegistryError } from '@rollcall/protocol'
+import { checkPorts, hasCode, RegistryError } from '@rollcall/protocol'
 import type { Actor } from '@rollcall/runtime'
 import { WriteQueue, type Catalog, type Definition } from '../../catalog/index.ts'
 import {
@@ -43,6 +43,8 @@ export interface PersistentRequest extends Registering {
    * a change that adds no called check.
    */
   readonly keepsOrigin?: boolean | undefined
+  /** Omits the checks if the nodes may not call them, for a protocol whose clients do not ask for any. */
+  readonly areChecksOptional?: boolean | undefined
 }
 
 export class PersistentInstances implements Actor {
@@ -174,12 +176,17 @@ export class PersistentInstances implements Actor {
     return { created: outcome === 'created', isRenewal: outcome === 'same', instance }
   }
 
-  #define(key: InstanceKey, { body, from, keepsOrigin }: PersistentRequest): Promise<Definition> {
+  async #define(key: InstanceKey, request: PersistentRequest): Promise<Definition> {
+    const { body, from, keepsOrigin, areChecksOptional } = request
     const rule = this.#options.rule()
     const before = keepsOrigin === true ? this.#options.definitions.get(key) : undefined
     const origin = before?.definition.origin ?? rule.originOf(from)
     const addressesOf = (name: string) => this.#options.addressesOf(name).catch(() => [])
-    return define(body, { rule, origin, addressesOf })
+    const context = { rule, origin, addressesOf }
+    return define(body, context).catch((error: unknown) => {
+      if (areChecksOptional !== true || !hasCode(error, 'forbidden')) throw error
+      return define({ ...body, checks: [] }, context)
+    })
   }
 
   /** A new definition would drop a patch that the keeper has not stored yet. */

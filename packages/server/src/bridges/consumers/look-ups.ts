@@ -23,6 +23,7 @@ const KIND_OF = {
   prometheus: 'exact',
   bilibili: 'exact',
   article: 'exact',
+  nacos: 'exact',
   eureka: 'anyCase',
   consul: 'anyCase',
   dns: 'anySpelling',

@@ -11,6 +11,7 @@ import {
   type HostAndPort,
   type ShownInstance,
 } from '../../operations/index.ts'
+import { isSecureScheme } from '../shared/secure-schemes.ts'
 import { PORT, SECURE_PORT, storedFields, TEXTS, type Fields, type Pairs } from './fields.ts'
 import { LEASE_S, RENEWAL_S } from './registration.ts'
 import { SHOWN, type Status } from './statuses.ts'
@@ -43,7 +44,6 @@ export interface Row {
 
 const CENTER_CLASS = 'com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo'
 const AMAZON_CLASS = 'com.netflix.appinfo.AmazonInfo'
-const SECURE = /^(?:https|wss|grpcs)$/i
 const NO_PAIRS = { '@class': 'java.util.Collections$EmptyMap' }
 /** Java's parsers reject half of a character in a key. */
 const UNUSABLE_KEY = /^(?:@class)?$|\p{Surrogate}/u
@@ -91,7 +91,7 @@ export function present(row: Row, renewedAtMs?: number): object {
 /** Spring finds a service by `vipAddress`, and uses the secure port if that is enabled. */
 function fieldsFor({ ownId, service, record }: Row, target: HostAndPort): Fields {
   const { scheme, host, port } = target
-  const isSecure = SECURE.test(scheme)
+  const isSecure = isSecureScheme(scheme)
   const durationInSecs = Math.ceil(record.content.ttlMs / 1_000)
   return {
     instanceId: ownId,

@@ -124,6 +124,7 @@ export class Inbox {
     if (!link) return
     link.direct = new Set(message.direct)
     link.clockOffsetMs = message.wallMs - core.options.clock.wallMs()
+    core.leading.hear(message.wallMs)
     if (message.records.length === 0 && link.outbox.size === 0) this.#compare(link, message)
   }
 

@@ -26,6 +26,14 @@ export type Renewal =
   | { readonly outcome: 'missing' }
   | { readonly outcome: 'superseded'; readonly entry: Entry }
 
+/** The results of a batch of renewals, by their index in the request. */
+export interface BatchRenewal {
+  readonly missing: readonly number[]
+  readonly superseded: readonly number[]
+  /** The node id of the home of each renewed instance. */
+  readonly homes: ReadonlyMap<number, string>
+}
+
 const MISSING: Renewal = { outcome: 'missing' }
 
 /** Extends the deadline, or returns why it did not. Throws `ambiguous_zone`. */

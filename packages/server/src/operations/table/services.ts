@@ -87,6 +87,7 @@ const names = {
 export const instances = {
   place: FACT,
   revision: FACT,
+  leadingMs: FACT,
   gap: FACT,
   gapToPeers: FACT,
   token: OPEN,

@@ -1,0 +1,62 @@
+/**
+ * Errors in the forms of Nacos' HTTP API: a line of text in v1, and a result with a code in v2 and v3.
+ *
+ * @module
+ */
+
+import { withShownNames, type ErrorCode, type RegistryError } from '@rollcall/protocol'
+import type { FastifyReply } from 'fastify'
+import { INTERNAL, retryHeader, STATUS_OF } from '../../http/problem.ts'
+import { TEXT_HEADERS } from './answers.ts'
+import { isNotOffered } from './refusals.ts'
+
+interface Kind {
+  readonly code: number
+  readonly message: string
+}
+
+export const INSTANCE_NOT_FOUND: Kind = { code: 21_003, message: 'instance not found' }
+const DENIED: Kind = { code: 10_001, message: 'access denied' }
+const INVALID: Kind = { code: 20_002, message: 'parameter validate error' }
+const SERVER_ERROR: Kind = { code: 30_000, message: 'server error' }
+const KIND_OF_CODE: Partial<Record<ErrorCode, Kind>> = { instance_not_found: INSTANCE_NOT_FOUND }
+const KIND_OF_STATUS: Readonly<Record<number, Kind>> = {
+  403: DENIED,
+  404: { code: 20_004, message: 'resource not found' },
+  409: { code: 20_005, message: 'resource conflict' },
+  429: SERVER_ERROR,
+}
+
+const WITH_RESULTS = /^\/nacos\/v[23]\//
+const HINTS: readonly (readonly [string, string])[] = [
+  [
+    'send the header "Authorization: Bearer <token>"',
+    'set any username, and the token as password',
+  ],
+  ['The token in the header "Authorization"', 'The password'],
+]
+
+/** Whether a URL belongs to this protocol. */
+export function isNacosUrl(url: string): boolean {
+  return url.startsWith('/nacos/')
+}
+
+export function sendNacosError(
+  reply: FastifyReply,
+  failure: RegistryError = INTERNAL,
+): FastifyReply {
+  const status = statusOf(failure)
+  const data = HINTS.reduce((text, hint) => text.replace(...hint), withShownNames(failure.message))
+  void reply.code(status).headers(retryHeader(failure)).removeHeader('www-authenticate')
+  if (!WITH_RESULTS.test(reply.request.url)) {
+    return reply.headers(TEXT_HEADERS).header('x-content-type-options', 'nosniff').send(data)
+  }
+  const usual = status < 500 ? INVALID : SERVER_ERROR
+  return reply.send({ ...(KIND_OF_CODE[failure.code] ?? KIND_OF_STATUS[status] ?? usual), data })
+}
+
+/** Clients log in again after 403, and know no 401. */
+function statusOf(failure: RegistryError): number {
+  if (isNotOffered(failure)) return 501
+  return failure.code === 'unauthenticated' ? 403 : STATUS_OF[failure.code]
+}

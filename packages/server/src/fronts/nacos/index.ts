@@ -1,0 +1,71 @@
+/**
+ * The HTTP API of Nacos' clients, below `/nacos`. `grpc/` has the listener for the other half of the
+ * protocol, and `docs/reference/nacos.md` the differences from the original.
+ *
+ *      request ─▶ parameters ─┬─▶ naming/write-routes ─▶ writes, instance ─▶ the instance plane
+ *                             ├─▶ naming/read-routes ─▶ lists ◀── host ◀───────┘
+ *                             └─▶ config/ ⇄ the keys of the catalog
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
+import type { Admit } from '../../http/admission.ts'
+import type { Readiness } from '../../http/readiness.ts'
+import type { Operations } from '../../operations/index.ts'
+import type { Caller } from '../../security/index.ts'
+import { answerFailures } from '../shared/answer-failures.ts'
+import type { ServiceBodies } from '../shared/service-bodies.ts'
+import { sendNacosError } from './errors.ts'
+import { addPrometheusRoutes } from './naming/prometheus-routes.ts'
+import { addReadRoutes } from './naming/read-routes.ts'
+import { addWriteRoutes } from './naming/write-routes.ts'
+import { refusalAt } from './refusals.ts'
+import { addProbeRoutes, addServerRoutes } from './server-routes.ts'
+
+export { isNacosUrl, sendNacosError } from './errors.ts'
+
+export interface NacosOptions {
+  readonly operationsOf: (caller: Caller) => Operations
+  readonly admit: Admit
+  readonly bodies: ServiceBodies
+  readonly readiness: Readiness
+  readonly clock: Clock
+}
+
+export const nacosRoutes: FastifyPluginAsync<NacosOptions> = async (app, options) => {
+  addProbeRoutes(app, options.readiness)
+  const addRoutes = async (api: FastifyInstance): Promise<void> => {
+    takeForms(api, options)
+    answerFailures(api, {
+      ...options,
+      answer: (reply, { failure }) => sendNacosError(reply, failure),
+    })
+    addServerRoutes(api)
+    addWriteRoutes(api, options.clock)
+    addReadRoutes(api, options)
+    addPrometheusRoutes(api, options.clock)
+    api.setNotFoundHandler(({ url }) => {
+      throw refusalAt(url)
+    })
+  }
+  await app.register(addRoutes, { prefix: '/nacos' })
+}
+
+/** Every body is a form, which may have the token. */
+function takeForms(api: FastifyInstance, { admit, operationsOf }: NacosOptions): void {
+  api.removeAllContentTypeParsers()
+  api.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
+    done(null, bytes.toString())
+  })
+  api.addHook('preValidation', (request, reply, done) => {
+    if (!request.hasAwaitedForm) done()
+    else {
+      admit(request, reply, (bug, caller) => {
+        if (caller) request.operations = operationsOf(caller)
+        done(bug)
+      })
+    }
+  })
+}

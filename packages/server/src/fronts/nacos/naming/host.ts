@@ -1,0 +1,106 @@
+/**
+ * An instance of any protocol as Nacos' clients see it. It is equal on all nodes, since clients compare
+ * the fields to find changes.
+ *
+ * @module
+ */
+
+import { CHECKS_METADATA_KEY, originalName } from '@rollcall/protocol'
+import {
+  effectiveStatus,
+  foreignFields,
+  hostAndPortOf,
+  protocolOf,
+  type Instances,
+  type ServiceKey,
+  type ShownInstance,
+} from '../../../operations/index.ts'
+import { isSecureScheme } from '../../shared/secure-schemes.ts'
+import { groupAndNameOf, isShortened, storedAs, withGroup, type NacosService } from '../names.ts'
+import { DEFAULT_CLUSTER, inBrackets, usualId, type Kept } from './instance.ts'
+import { beatsOf, exactWeight, UPDATED_KEY, WEIGHT_KEY, type Metadata } from './metadata.ts'
+
+export interface Host {
+  readonly instanceId: string
+  readonly ip: string
+  readonly port: number
+  readonly weight: number
+  readonly healthy: boolean
+  readonly enabled: boolean
+  readonly ephemeral: boolean
+  readonly clusterName: string
+  readonly serviceName: string
+  readonly metadata: Metadata
+  readonly instanceHeartBeatInterval: number
+  readonly instanceHeartBeatTimeOut: number
+  readonly ipDeleteTimeout: number
+}
+
+/** Returns the addresses of an instance of another protocol that the caller can reach. */
+export type Offer = (instance: ShownInstance) => readonly string[]
+
+const OWN_KEYS = [WEIGHT_KEY, UPDATED_KEY, CHECKS_METADATA_KEY]
+
+/** Returns undefined for an instance of another protocol that has no port to call. */
+export function hostOf(
+  service: NacosService,
+  instance: ShownInstance,
+  offer: Offer,
+): Host | undefined {
+  const { content } = instance.record
+  const isOwn = protocolOf(content) === 'nacos'
+  const place = hostAndPortOf(isOwn ? content.addresses : offer(instance))
+  if (!place && !isOwn) return undefined
+  const kept = keptOf(content.foreign)
+  // Spring puts the address into a URL as it is.
+  const ip = isOwn ? (kept.ip ?? content.hostname) : inBrackets(place?.host ?? '')
+  const spot = { ip, port: place?.port ?? 0, cluster: kept.cluster ?? DEFAULT_CLUSTER }
+  const status = effectiveStatus(instance.record)
+  const enabled = status !== 'out_of_service'
+  const isWell = content.status === 'up' || content.status === 'out_of_service'
+  const metadata = withoutOwnKeys(content.metadata)
+  const { intervalMs, ttlMs } = beatsOf(metadata)
+  return {
+    instanceId: kept.instanceId ?? usualId(service, spot),
+    ip,
+    port: spot.port,
+    weight: exactWeight(content.weight, content.metadata),
+    healthy: enabled ? status === 'up' : isWell && kept.healthy !== false,
+    enabled,
+    ephemeral: content.persistence === null,
+    clusterName: spot.cluster,
+    serviceName: withGroup(service),
+    metadata:
+      !isOwn && isSecureScheme(place?.scheme ?? '') ? { ...metadata, secure: 'true' } : metadata,
+    instanceHeartBeatInterval: intervalMs,
+    instanceHeartBeatTimeOut: ttlMs,
+    ipDeleteTimeout: ttlMs,
+  }
+}
+
+/** Returns the group and name of a stored service; undefined if no client of Nacos can ask for it. */
+export function serviceAt(instances: Instances, key: ServiceKey): NacosService | undefined {
+  let original = originalName(key.service)
+  if (isShortened(key.service)) {
+    const [first] = instances.snapshot(key).instances
+    const { service } = keptOf(first?.record.content.foreign ?? '')
+    if (service !== undefined && storedAs(service) === key.service) original = service
+  }
+  const named = groupAndNameOf(original)
+  return named && { key: { env: key.env, service: key.service }, ...named }
+}
+
+function keptOf(foreign: string): Kept {
+  const fields = foreignFields('nacos', foreign) ?? {}
+  const kept: Kept = fields['healthy'] === false ? { healthy: false } : {}
+  for (const name of ['cluster', 'instanceId', 'ip', 'service'] as const) {
+    const value = fields[name]
+    if (typeof value === 'string') kept[name] = value
+  }
+  return kept
+}
+
+function withoutOwnKeys(metadata: Metadata): Metadata {
+  if (!OWN_KEYS.some((key) => key in metadata)) return metadata
+  return Object.fromEntries(Object.entries(metadata).filter(([key]) => !OWN_KEYS.includes(key)))
+}

@@ -1,0 +1,163 @@
+/**
+ * The instances of a service in the forms of HTTP and gRPC, encoded once per change.
+ *
+ * A client drops a list whose `lastRefTime` is not later than that of its copy. As in Nacos, that is the
+ * time of the answer. It comes from the leading clock of the cluster, so it does not fall when the client
+ * moves to another node, and each change adds at least 1.
+ *
+ * @module
+ */
+
+import { isLoopback } from '@rollcall/protocol'
+import { andThen, type Clock, type Later, type Steps } from '@rollcall/runtime'
+import { LRUCache } from 'lru-cache'
+import { hostAndPortOf, type Operations, type ServiceSnapshot } from '../../../operations/index.ts'
+import { LongText } from '../../shared/long-text.ts'
+import { ServiceBodies, type Encoded } from '../../shared/service-bodies.ts'
+import { withGroup, type NacosService } from '../names.ts'
+import { textIn } from '../values.ts'
+import { hostOf, type Offer } from './host.ts'
+
+export interface ListQuery {
+  readonly service: NacosService
+  /** Separated by commas; empty for all. See `clustersIn`. */
+  readonly clusters: string
+  readonly healthyOnly: boolean
+  /** `grpc` is the field `serviceInfo`; the others are whole answers. */
+  readonly form: 'grpc' | 'v1' | 'v2' | 'v3'
+}
+
+/** Callers who get the same bytes get the same object. */
+export interface NacosList {
+  readonly json: Buffer
+  readonly revision: number
+  readonly lastRefTime: number
+  /** Whether the service has loopback addresses, so that callers at other addresses may get other lists. */
+  readonly isPerCaller: boolean
+}
+
+/** A list up to its `lastRefTime`. */
+interface Body extends Encoded {
+  readonly revision: number
+  readonly isPerCaller: boolean
+}
+
+const CLUSTERS_MAX_LENGTH = 1_024
+const CACHE_MAX_BYTES = 32 * 1_024 * 1_024
+const ENTRY_BYTES = 1_024
+/** How often clients ask again. Those of HTTP get no pushes. */
+const CACHE_MS = { grpc: 10_000, http: 3_000 }
+/** How long an unchanged list of HTTP keeps its time. A client that drops it gets a later one at its next poll. */
+const KEPT_MS = 1_000
+const RESULT = '{"code":0,"message":"success","data":'
+
+/** Throws `invalid_argument`. */
+export function clustersIn(sent: unknown): string {
+  return textIn('clusters', sent, CLUSTERS_MAX_LENGTH)
+}
+
+export class NacosLists {
+  readonly #bodies: ServiceBodies
+  /** The last list of each query. Its answer may also exist compressed, and as bytes for the wire. */
+  readonly #last = new LRUCache<string, NacosList>({
+    maxSize: CACHE_MAX_BYTES,
+    sizeCalculation: ({ json }, id) => ENTRY_BYTES + 2 * (id.length + json.length),
+  })
+  readonly #ids = new WeakMap<ListQuery, string>()
+
+  constructor(clock: Clock, bodies: ServiceBodies = new ServiceBodies(clock)) {
+    this.#bodies = bodies
+  }
+
+  /** Returns the current list. Throws `forbidden`, `unauthenticated`, `invalid_argument`. */
+  get(operations: Operations, query: ListQuery): Later<NacosList> {
+    const id = this.#idOf(query)
+    return andThen(this.#current(operations, query, { id, offer: allAddresses }), (list) => {
+      if (!list.isPerCaller) return list
+      const own = { id: `${id} ${operations.caller.address}`, offer: offerTo(operations) }
+      return this.#current(operations, query, own)
+    })
+  }
+
+  #idOf(query: ListQuery): string {
+    let id = this.#ids.get(query)
+    if (id === undefined) {
+      const { service, clusters, healthyOnly, form } = query
+      const parts = [service.key.env, withGroup(service), clustersIn(clusters), healthyOnly]
+      this.#ids.set(query, (id = `nacos ${form} ${JSON.stringify(parts)}`))
+    }
+    return id
+  }
+
+  #current(
+    { instances }: Operations,
+    query: ListQuery,
+    { id, offer }: { readonly id: string; readonly offer: Offer },
+  ): Later<NacosList> {
+    const { key } = query.service
+    const keptMs = query.form === 'grpc' ? 0 : KEPT_MS
+    const lastOf = (revision: number): NacosList | undefined => {
+      const last = this.#last.get(id)
+      const isFresh = last && instances.leadingMs - last.lastRefTime <= keptMs
+      return isFresh && last.revision === revision ? last : undefined
+    }
+    const known = lastOf(instances.revisionOf(key) ?? 0)
+    if (known) return known
+    const form = { id, encode: (snapshot: ServiceSnapshot) => encode(snapshot, query, offer) }
+    return andThen(this.#bodies.inForm(instances, key, form), (body) => {
+      const { revision, isPerCaller } = body
+      const shared = lastOf(revision)
+      if (shared) return shared
+      const lastRefTime = Math.max(instances.leadingMs, (this.#last.get(id)?.lastRefTime ?? 0) + 1)
+      const json = Buffer.concat([body.json, Buffer.from(endOf(query, lastRefTime))])
+      const list = { json, revision, lastRefTime, isPerCaller }
+      this.#last.set(id, list)
+      return list
+    })
+  }
+}
+
+/** Offers the addresses that the caller can reach. */
+export function offerTo({ locations, caller }: Operations): Offer {
+  return ({ id, record }) => locations.offered({ id, facts: record.content }, caller.address)
+}
+
+const allAddresses: Offer = ({ record }) => record.content.addresses
+
+function* encode(snapshot: ServiceSnapshot, query: ListQuery, offer: Offer): Steps<Body> {
+  const { service, clusters, healthyOnly } = query
+  const wanted = clusters === '' ? undefined : new Set(clusters.split(','))
+  const text = new LongText().add(startOf(query, snapshot))
+  let isPerCaller = false
+  const noting: Offer = (instance) => {
+    isPerCaller ||= isLoopback(hostAndPortOf(allAddresses(instance))?.host ?? '')
+    return offer(instance)
+  }
+  for (const instance of snapshot.instances) {
+    const host = hostOf(service, instance, noting)
+    const isListed = host?.enabled === true && (host.healthy || !healthyOnly)
+    if (isListed && wanted?.has(host.clusterName) !== false) text.addItem(JSON.stringify(host))
+    yield 1
+  }
+  // Only a whole list can be compressed.
+  return { json: text.bytes(), gzipped: () => undefined, revision: snapshot.revision, isPerCaller }
+}
+
+function startOf({ service, clusters, form }: ListQuery, snapshot: ServiceSnapshot): string {
+  if (form === 'v3') return `${RESULT}[`
+  const fields = JSON.stringify({
+    name: form === 'grpc' ? service.name : withGroup(service),
+    groupName: service.group,
+    clusters,
+    cacheMillis: form === 'grpc' ? CACHE_MS.grpc : CACHE_MS.http,
+    checksum: '',
+    allIPs: false,
+    reachProtectionThreshold: snapshot.protected !== null,
+    valid: true,
+  })
+  return `${form === 'v2' ? RESULT : ''}${fields.slice(0, -1)},"hosts":[`
+}
+
+function endOf({ form }: ListQuery, lastRefTime: number): string {
+  return form === 'v3' ? ']}' : `],"lastRefTime":${lastRefTime}}${form === 'v2' ? '}' : ''}`
+}

@@ -1,0 +1,85 @@
+/**
+ * The metadata and the weight of an instance, and the keys that have a meaning.
+ *
+ * @module
+ */
+
+import { LIMITS } from '@rollcall/protocol'
+import { fault, isAbsent, numberIn, objectIn } from '../values.ts'
+
+export type Metadata = Readonly<Record<string, string>>
+
+/** Has a weight with a fraction. It is metadata, since a patch can change that together with the weight. */
+export const WEIGHT_KEY = 'rollcall.weight'
+/** Marks an override that an update through Nacos' API has set. */
+export const UPDATED_KEY = 'rollcall.enabled'
+
+export interface Beats {
+  readonly intervalMs: number
+  readonly ttlMs: number
+}
+
+const USUAL_BEATS: Beats = { intervalMs: 5_000, ttlMs: 15_000 }
+const INTERVAL_KEY = 'preserved.heart.beat.interval'
+const TIMEOUT_KEY = 'preserved.heart.beat.timeout'
+const DELETE_KEY = 'preserved.ip.delete.timeout'
+const WEIGHT_MAX = 10_000
+const NONE: Metadata = Object.freeze({})
+
+/** Takes an object, JSON of one, or `a=1,b=2`. Throws `invalid_argument`. */
+export function metadataIn(value: unknown): Metadata {
+  if (isAbsent(value) || value === 'null') return NONE
+  const isList = typeof value === 'string' && !value.trimStart().startsWith('{')
+  const pairs = isList
+    ? Object.fromEntries(value.split(',').map(pairIn))
+    : objectIn('metadata', value)
+  if (Object.hasOwn(pairs, '__proto__')) throw fault('metadata', 'must not have the key __proto__')
+  if (Object.values(pairs).every((one) => typeof one === 'string')) return pairs as Metadata
+  const texts: Record<string, string> = {}
+  for (const [key, one] of Object.entries(pairs)) {
+    if (one === null) continue
+    if (typeof one === 'object') throw fault('metadata', 'must have texts as values')
+    texts[key] = typeof one === 'string' ? one : JSON.stringify(one)
+  }
+  return texts
+}
+
+/** Throws `invalid_argument`. */
+export function weightIn(value: unknown): number | undefined {
+  const weight = numberIn('weight', value)
+  if (weight === undefined || (weight >= 0 && weight <= WEIGHT_MAX)) return weight
+  throw fault('weight', `must be from 0 to ${WEIGHT_MAX}`)
+}
+
+/** Returns the weight for the other protocols. Only 0 takes an instance out of the traffic. */
+export function wholeWeight(weight: number): number {
+  return weight === 0 ? 0 : Math.max(1, Math.round(weight))
+}
+
+/** Returns the weight with its fraction, unless an operator has set another one since. */
+export function exactWeight(weight: number, metadata: Metadata): number {
+  const exact = Number(metadata[WEIGHT_KEY] ?? weight)
+  return exact > 0 && wholeWeight(exact) === weight ? exact : weight
+}
+
+/** An instance ends when Nacos would stop calling it healthy. */
+export function beatsOf(metadata: Metadata): Beats {
+  if ((metadata[INTERVAL_KEY] ?? metadata[TIMEOUT_KEY] ?? metadata[DELETE_KEY]) === undefined) {
+    return USUAL_BEATS
+  }
+  const intervalMs = timeIn(metadata[INTERVAL_KEY]) ?? USUAL_BEATS.intervalMs
+  const timeoutMs = timeIn(metadata[TIMEOUT_KEY]) ?? USUAL_BEATS.ttlMs
+  const wantedMs = Math.min(timeoutMs, timeIn(metadata[DELETE_KEY]) ?? timeoutMs)
+  const ttlMs = Math.min(Math.max(wantedMs, 2 * intervalMs, LIMITS.ttlMinMs), LIMITS.ttlMaxMs)
+  return { intervalMs: Math.min(intervalMs, ttlMs / 2), ttlMs }
+}
+
+function timeIn(text: string = ''): number | undefined {
+  return /^[1-9]\d{0,11}$/.test(text) ? Number(text) : undefined
+}
+
+function pairIn(text: string): [string, string] {
+  const at = text.indexOf('=')
+  if (at < 1) throw fault('metadata', 'must be a JSON object, or pairs like a=1,b=2')
+  return [text.slice(0, at), text.slice(at + 1)]
+}

@@ -1,0 +1,72 @@
+/**
+ * The paths at which Nacos offers its instances to the HTTP service discovery of Prometheus.
+ *
+ * @module
+ */
+
+import { RESERVED_PREFIX } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { FastifyInstance } from 'fastify'
+import { SENTINEL_ENV, type Operations, type ServiceKey } from '../../../operations/index.ts'
+import { JSON_TYPE } from '../../shared/json-type.ts'
+import { listOf, streamOf } from '../../shared/long-text.ts'
+import { lookUpsOf } from '../../shared/look-ups.ts'
+import { envOf, serviceIn } from '../names.ts'
+import { hostOf, serviceAt, type Host } from './host.ts'
+import { bare, inBrackets } from './instance.ts'
+import { offerTo } from './lists.ts'
+import { mustHaveStarted } from './read-routes.ts'
+
+type Params = { readonly namespace?: string; readonly service?: string }
+
+const PATHS = ['', '/namespaceId/:namespace', '/namespaceId/:namespace/service/:service']
+
+export function addPrometheusRoutes(api: FastifyInstance, clock: Clock): void {
+  for (const path of PATHS) {
+    api.get<{ Params: Params }>(
+      `/prometheus${path}`,
+      { schema: { hide: true } },
+      (request, reply) => {
+        const { operations, params } = request
+        const { namespace, service: name } = params
+        const { instances } = operations
+        const env = namespace === undefined ? undefined : envOf(namespace, instances.place.env)
+        const lookUps = lookUpsOf(request, 'prometheus')
+        if (name === undefined) lookUps.all(env)
+        else lookUps.service(serviceIn(instances.place.env, { namespace, serviceName: name }).key)
+        mustHaveStarted(operations)
+        // Before the stream, so that a refusal can still be the answer.
+        const hosts = hostsOf(operations, instances.list({ env }), name)
+        return reply.type(JSON_TYPE).send(streamOf(clock, listOf(hosts, targetOf)))
+      },
+    )
+  }
+}
+
+/** As in Nacos, a name means the services of all groups. Yields undefined for all that it skips. */
+function* hostsOf(
+  operations: Operations,
+  services: Iterable<ServiceKey>,
+  name: string | undefined,
+): Iterable<Host | undefined> {
+  const { instances } = operations
+  const offer = offerTo(operations)
+  for (const key of services) {
+    yield undefined
+    if (key.env === SENTINEL_ENV || key.service.startsWith(RESERVED_PREFIX)) continue
+    const service = serviceAt(instances, key)
+    if (!service || service.name !== (name ?? service.name)) continue
+    for (const one of instances.snapshot(key).instances) yield hostOf(service, one, offer)
+  }
+}
+
+/** One invalid label makes Prometheus reject the whole list, and those with `__` control the scrape. */
+function targetOf(host: Host | undefined): string {
+  if (!host || host.port === 0) return ''
+  const labels: Record<string, string> = { __meta_clusterName: host.clusterName }
+  for (const [key, value] of Object.entries(host.metadata)) {
+    const label = key.replaceAll(/\W/g, '_')
+    if (/^(?!__)[A-Za-z_]/.test(label)) labels[label] = value
+  }
+  return JSON.stringify({ targets: [`${inBrackets(bare(host.ip))}:${host.port}`], labels })
+}

@@ -1,0 +1,43 @@
+/**
+ * The parts of Nacos that Rollcall does not have.
+ *
+ * @module
+ */
+
+import type { RegistryError } from '@rollcall/protocol'
+import { refusal } from '../../http/problem.ts'
+
+const SENTENCES = {
+  console:
+    "Rollcall does not have the API of Nacos' console and administration. Use the dashboard at /ui/, or the rollcall command.",
+  gray: 'Rollcall has no gray releases of configurations. Publish for all clients, or use another namespace.',
+  fuzzy: 'Rollcall has no fuzzy watches. Subscribe to each service or configuration by its name.',
+  locks:
+    'Rollcall does not have the locks of Nacos. Use its own, for example with "rollcall lock".',
+  ai: 'Rollcall has no AI registry. Register an MCP server or an agent as an ordinary service.',
+} as const
+
+type Part = keyof typeof SENTENCES
+
+/** The first match counts. */
+const PATHS: readonly (readonly [RegExp, Part])[] = [
+  [/^\/nacos\/v\d[^?]*\/(?:ai|mcp|a2a)\b/, 'ai'],
+  [/^\/nacos\/v\d[^?]*\/(?:beta|gray)\b/, 'gray'],
+  [/^\/nacos\/v\d[^?]*\/locks?\b/, 'locks'],
+  [/^\/nacos\/(?:$|\?|index\.html|v\d\/(?:admin|auth|console|core|cmdb|cs|ns)\/)/, 'console'],
+]
+
+export function notOffered(part: Part): RegistryError {
+  return refusal('route_not_found', SENTENCES[part], { notOffered: part })
+}
+
+export function isNotOffered({ details }: RegistryError): boolean {
+  return 'notOffered' in details
+}
+
+/** Returns the error for a URL without a route. */
+export function refusalAt(url: string): RegistryError {
+  const [, part] = PATHS.find(([path]) => path.test(url)) ?? []
+  const message = 'Nacos has no such path. Give a client only the host and the port of a node.'
+  return part ? notOffered(part) : refusal('route_not_found', message)
+}

@@ -1,0 +1,72 @@
+/**
+ * Login, and the calls that ask for the state of the server.
+ *
+ * @module
+ */
+
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { credentialsOf } from '../../http/credentials.ts'
+import { sendPlain } from '../../http/frequent-calls.ts'
+import { refusal } from '../../http/problem.ts'
+import type { Readiness } from '../../http/readiness.ts'
+import { toOperate, toReadSome } from '../../operations/index.ts'
+import { NACOS_PROBES } from '../../security/index.ts'
+import { serversOf } from '../shared/servers.ts'
+import { resultAnswer, textAnswer } from './answers.ts'
+
+const schema = { hide: true }
+
+const LOGINS = ['/v1/auth/login', '/v1/auth/users/login', '/v3/auth/user/login']
+/** As in Nacos. A client logs in again shortly before, and gets the same token. */
+const TOKEN_TTL_S = 18_000
+const UP = { status: 'UP' }
+
+/** They need no token, and answer while the node is not ready. */
+export function addProbeRoutes(app: FastifyInstance, readiness: Readiness): void {
+  for (const path of NACOS_PROBES) {
+    const answer = path.includes('/v1/') ? textAnswer('OK') : resultAnswer('ok')
+    app.get(path, { schema }, (_request, reply) => {
+      if (path.endsWith('/readiness')) readiness.checkProbe()
+      return sendPlain(reply, answer)
+    })
+  }
+}
+
+export function addServerRoutes(api: FastifyInstance): void {
+  for (const path of LOGINS) api.post(path, { schema }, logIn)
+  api.get('/v1/ns/operator/metrics', { schema }, (request) => stateOf(request))
+  api.get('/v2/ns/operator/metrics', { schema }, (request, reply) =>
+    sendPlain(reply, resultAnswer(stateOf(request))),
+  )
+  api.get('/v1/ns/operator/servers', { schema }, ({ operations }) => ({
+    servers: serversOf(operations).map(({ host: ip, port }) => {
+      const address = `${ip.includes(':') ? `[${ip}]` : ip}:${port}`
+      return { ip, port, address, state: 'UP', servePort: port, key: address, alive: true }
+    }),
+  }))
+}
+
+/**
+ * The password has been checked as the token of this request. It is also the access token, so a login
+ * leaves no state, holds on every node, and ends when the token does.
+ */
+function logIn(request: FastifyRequest): object {
+  const { principal, by, rights } = request.operations.caller
+  const { authorizationHeader } = credentialsOf(request, '/nacos/', request.socket)
+  const token = authorizationHeader?.replace(/^Bearer +/i, '')
+  // A node that allows everything takes any token.
+  if (token === undefined && !(by === 'nothing' && rights.isAll)) {
+    throw refusal('unauthenticated', 'The password is missing; send a token as password.')
+  }
+  return {
+    accessToken: token ?? principal,
+    tokenTtl: TOKEN_TTL_S,
+    globalAdmin: rights.allows(toOperate('write')),
+    username: principal,
+  }
+}
+
+function stateOf({ operations }: FastifyRequest): object {
+  operations.demand('nacos.metrics', [toReadSome('services')])
+  return UP
+}

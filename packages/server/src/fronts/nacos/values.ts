@@ -1,0 +1,62 @@
+/**
+ * Checks the values of requests. They are texts in HTTP and JSON values in gRPC, and clients send
+ * `null` or an empty text for an absent one. Each function throws `invalid_argument`.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol'
+
+const FLAGS: ReadonlyMap<unknown, boolean> = new Map<unknown, boolean>([
+  ...[true, 'true', '1', 'yes', 'on'].map((value) => [value, true] as const),
+  ...[false, 'false', '0', 'no', 'off'].map((value) => [value, false] as const),
+])
+
+export function isAbsent(value: unknown): boolean {
+  return value === undefined || value === null || value === ''
+}
+
+/** Returns an empty text for an absent value. */
+export function textIn(field: string, value: unknown, maxLength: number): string {
+  if (isAbsent(value)) return ''
+  if (typeof value !== 'string') throw fault(field, 'must be a text')
+  if (value.length > maxLength) throw fault(field, `must have at most ${maxLength} characters`)
+  // Decoders turn invalid bytes into this character, so different names would become one.
+  if (value.includes('\uFFFD')) throw fault(field, 'is not valid UTF-8')
+  return value
+}
+
+export function flagIn(field: string, value: unknown): boolean | undefined {
+  if (isAbsent(value)) return undefined
+  // Python writes `True`.
+  const flag = FLAGS.get(typeof value === 'string' ? value.toLowerCase() : value)
+  if (flag === undefined) throw fault(field, 'must be true or false')
+  return flag
+}
+
+export function numberIn(field: string, value: unknown): number | undefined {
+  if (isAbsent(value)) return undefined
+  const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value
+  if (typeof number !== 'number' || !Number.isFinite(number)) throw fault(field, 'must be a number')
+  return number
+}
+
+/** Takes an object, or JSON of one. */
+export function objectIn(field: string, value: unknown): Readonly<Record<string, unknown>> {
+  const object = typeof value === 'string' ? parsed(value) : value
+  const isObject = typeof object === 'object' && object !== null && !Array.isArray(object)
+  if (!isObject) throw fault(field, 'must be a JSON object')
+  return object as Record<string, unknown>
+}
+
+export function fault(field: string, why: string): Error {
+  return invalidArgument(`${field} ${why}.`, { field })
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
