@@ -46,7 +46,7 @@ test('only the page on upgrading speaks of earlier releases', () => {
 })
 
 test('the changelog has no entry twice', () => {
-  const starts =
+  const starts: string[] =
     read('CHANGELOG.md')
       .split('\n## ')[1]
       ?.match(/^- .{40}/gm) ?? []
