@@ -61,8 +61,8 @@ export const ONLY_LONG: readonly string[] = [
     `access agent-rules catalog-cli catalog-limits catalog-raftd catalog-watch cluster-admission
      consul-nodes dashboard-access dashboard-audit dashboard-consul dashboard-consumers
      dashboard-editing dashboard-fields doctor foreign groups locks lodastack lodastack-nodes log
-     mirror persistent raftd-command register-program reload resource-journey sdk-examples sentinel
-     sentinel-fetchers sign-in timeline tutorial warm-start zones`,
+     mirror nacos-config-client persistent raftd-command register-program reload resource-journey sdk-examples
+     sentinel sentinel-fetchers sign-in timeline tutorial warm-start zones`,
   ),
 ]
 

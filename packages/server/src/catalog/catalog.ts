@@ -14,6 +14,7 @@ import { Holds } from './concurrency/holds.ts'
 import { IdempotentWrites } from './idempotency/idempotency.ts'
 import { FAMILY } from './key-schema.ts'
 import { KeySizes } from './kv/key-sizes.ts'
+import { KeyTexts } from './kv/key-texts.ts'
 import { Kv } from './kv/kv.ts'
 import { KeyedLeases } from './leases/keyed-leases.ts'
 import { NativeLeases } from './leases/native-leases.ts'
@@ -82,6 +83,7 @@ export class Catalog implements Actor {
   readonly kvHistory: KvHistory
   readonly keySizes: KeySizes
   readonly marked: MarkedKeys
+  readonly keyTexts: KeyTexts
   readonly sessions: Sessions
   readonly holders: Holders
   readonly leases: NativeLeases
@@ -119,6 +121,7 @@ export class Catalog implements Actor {
     const horizon = new Horizon(core)
     this.#sweeper = new Sweeper(core, this.#history)
     this.marked = new MarkedKeys(core, this.#history, horizon)
+    this.keyTexts = new KeyTexts(core, this.marked)
     this.sessions = new Sessions(core, this.#sweeper, horizon)
     this.holders = new Holders(core)
     this.groups = new Groups(core, idempotent)

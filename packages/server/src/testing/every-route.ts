@@ -208,6 +208,17 @@ const NACOS_NAMING = [
   ),
 ]
 
+const AT_CONFIG = 'dataId=a&group=g&content=1'
+const NACOS_CONFIG = [
+  ...['/nacos/v1/cs/configs', '/nacos/v2/cs/config'].flatMap((at) => [
+    keys.writes(`POST ${at}?${AT_CONFIG}`),
+    keys.reads(`GET ${at}?${AT_CONFIG}`),
+    keys.writes(`DELETE ${at}?${AT_CONFIG}`),
+  ]),
+  keys.reads(`GET /nacos/v3/client/cs/config?${AT_CONFIG}`),
+  keys.reads('POST /nacos/v1/cs/configs/listener?Listening-Configs=a%02g%02%01'),
+]
+
 const ANY = 'GET,POST,PUT,PATCH,DELETE'
 const MACHINE = 'app=shop&ip=10.0.0.1&port=8719'
 const SENTINEL = [
@@ -379,6 +390,7 @@ const RESTORES = ['restore', 'db/restore'].map((path) =>
 export const OTHER_CALLS: readonly RouteCall[] = [
   ...CONSUL_KEYS.flat(),
   ...CONSUL_AGENT.flat(),
+  ...NACOS_CONFIG.flat(),
   ...NACOS_NAMING.flat(),
   ...[BILIBILI, EUREKA, CONSUL_READS, ARTICLE, SENTINEL, RAFTD, LODASTACK, LASTING, RESTORES].flat(
     2,

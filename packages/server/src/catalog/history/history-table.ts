@@ -1,10 +1,12 @@
 import type { KeyValue } from '../engine.ts'
-import { FAMILY, parseHistoryKey, SENTINEL_RULES_PREFIX } from '../key-schema.ts'
-import { HISTORY_LIMITS, SENTINEL_RULE_LIMITS } from '../limits.ts'
+import { FAMILY, kvKey, parseHistoryKey, SENTINEL_RULES_PREFIX } from '../key-schema.ts'
+import { DEFAULT_HISTORY, HISTORY_LIMITS, SENTINEL_RULE_LIMITS } from '../limits.ts'
 import { packValue } from '../view/packed-value.ts'
 import type { Reducer } from '../view/reducer.ts'
 import { decodeRule, decodeVersion, revisionOf } from './history-record.ts'
 import type { StoredVersion } from './versions.ts'
+
+const DEFAULT_PREFIX = kvKey(DEFAULT_HISTORY.prefix)
 
 /**
  * The rules of the history, and the versions of each subject. A subject is a stored key of another
@@ -29,7 +31,14 @@ export class HistoryTable implements Reducer {
     for (const prefix of this.rules.keys()) {
       if (prefix.length > longest.length && subject.startsWith(prefix)) longest = prefix
     }
-    return this.rules.get(longest) ?? 0
+    const byDefault = subject.startsWith(DEFAULT_PREFIX) ? DEFAULT_HISTORY.versions : 0
+    return this.rules.get(longest) ?? byDefault
+  }
+
+  /** Whether a key with this prefix may have a history. */
+  mayKeepBelow(prefix: string): boolean {
+    const meets = (rule: string): boolean => rule.startsWith(prefix) || prefix.startsWith(rule)
+    return meets(DEFAULT_PREFIX) || [...this.rules.keys()].some(meets)
   }
 
   subjects(): Iterable<string> {

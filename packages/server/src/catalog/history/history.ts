@@ -35,13 +35,7 @@ export class History {
 
   /** As `CatalogCore.commit`, with a version for each subject that the commit changes. */
   commit(commit: Commit, signed: Signed): Promise<CommitResult> {
-    const { view } = this.#core
-    const hasRules = view.isBuilt && view.tables.history.rules.size > 0
-    return hasRules ? this.commitKept(commit, signed) : this.#core.commit(commit)
-  }
-
-  /** The same for a family that has a history without a rule. Throws before the first view exists. */
-  commitKept(commit: Commit, signed: Signed): Promise<CommitResult> {
+    if (!this.#core.view.isBuilt) return this.#core.commit(commit)
     const edits = editsOf(commit, this.#known)
     return edits.length === 0 ? this.#core.commit(commit) : this.#record(commit, edits, signed)
   }

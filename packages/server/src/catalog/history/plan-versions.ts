@@ -147,8 +147,7 @@ function copyOf(subject: string, { table, subjects }: Known): Operation | undefi
 
 /** Returns the subjects with a history and without a lease that a delete by prefix removes. */
 function lastingBelow(prefix: string, { table, subjects }: Known): HeldKey[] {
-  const meets = (rule: string): boolean => rule.startsWith(prefix) || prefix.startsWith(rule)
-  if (![...table.rules.keys()].some(meets)) return []
+  if (!table.mayKeepBelow(prefix)) return []
   const below: HeldKey[] = []
   for (const held of subjects.from(prefix)) {
     if (!held.key.startsWith(prefix)) break

@@ -169,7 +169,7 @@ export class SentinelRuleSets {
         ? { kind: 'put', key, value: this.#encode(place, rules) }
         : { kind: 'delete', key }
       const commit = { compares: [compare], then: [write, ...receipt] }
-      const { revision, succeeded } = await this.#history.commitKept(commit, { principal, bearer })
+      const { revision, succeeded } = await this.#history.commit(commit, { principal, bearer })
       if (!succeeded) return new Lost(revision)
       const isBehind = !(await core.waitForView(revision))
       return { revision, isBehind, stored: rules && { revision, rules }, hasChanged: true }

@@ -17,6 +17,7 @@ import type { Operations } from '../../operations/index.ts'
 import type { Caller } from '../../security/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
+import { addConfigRoutes, type ConfigOptions } from './config/routes.ts'
 import { sendNacosError } from './errors.ts'
 import { addPrometheusRoutes } from './naming/prometheus-routes.ts'
 import { addReadRoutes } from './naming/read-routes.ts'
@@ -26,7 +27,7 @@ import { addProbeRoutes, addServerRoutes } from './server-routes.ts'
 
 export { isNacosUrl, sendNacosError } from './errors.ts'
 
-export interface NacosOptions {
+export interface NacosOptions extends ConfigOptions {
   readonly operationsOf: (caller: Caller) => Operations
   readonly admit: Admit
   readonly bodies: ServiceBodies
@@ -46,6 +47,7 @@ export const nacosRoutes: FastifyPluginAsync<NacosOptions> = async (app, options
     addWriteRoutes(api, options.clock)
     addReadRoutes(api, options)
     addPrometheusRoutes(api, options.clock)
+    addConfigRoutes(api, options)
     api.setNotFoundHandler(({ url }) => {
       throw refusalAt(url)
     })

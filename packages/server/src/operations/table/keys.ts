@@ -71,6 +71,17 @@ export const keysAndLeases = {
         ?.flatMap((changes) => changesView(scope, changes) ?? []),
     ),
   },
+  keyTexts: {
+    confirm: OPEN,
+    get: keys.reads(itself),
+    stateOf: keys.reads(itself),
+    put: keys.writes(itself, {
+      audit: ([name], result) =>
+        result === 'unchanged' || result === 'conflict' ? [] : [{ name }],
+      signs: 2,
+      costs: ofPut,
+    }),
+  },
   kvHistory: {
     of: keys.reads(itself),
     retention: operator.reads(all),

@@ -4,11 +4,12 @@
  * @module
  */
 
+import { configCalls } from '../config/calls.ts'
 import type { GrpcPart, GrpcPartOptions } from './calls.ts'
 
 type CreatePart = (options: GrpcPartOptions) => GrpcPart
 
-const PARTS: readonly CreatePart[] = []
+const PARTS: readonly CreatePart[] = [configCalls]
 
 export function createParts(options: GrpcPartOptions): GrpcPart[] {
   return PARTS.map((create) => create(options))

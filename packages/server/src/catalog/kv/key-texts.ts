@@ -1,0 +1,140 @@
+/**
+ * Keys as text, for clients that name a version by the MD5 of its content and not by its revision.
+ *
+ * @module
+ */
+
+import { isUtf8 } from 'node:buffer'
+import { createHash } from 'node:crypto'
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { Later } from '@rollcall/runtime'
+import type { CatalogCore } from '../catalog-core.ts'
+import type { Signed } from '../history/history.ts'
+import { kvKey } from '../key-schema.ts'
+import type { MarkedKeys } from '../sessions/marked-keys.ts'
+import type { HeldKey } from '../view/kv-table.ts'
+import type { PackedValue } from '../view/packed-value.ts'
+
+/** Clients give up on a read after 3 s. */
+const CONFIRM_WAIT_MS = 2_000
+
+/** A value in the view. All readers get the same object until the key is written. */
+export interface KeyText {
+  /** Of `bytes()`, in hexadecimal. */
+  readonly md5: string
+  readonly flags: string
+  readonly modRevision: number
+  /** The value as UTF-8, with U+FFFD in place of invalid bytes. Do not change it. */
+  bytes(): Buffer
+}
+
+/**
+ * How the copy of a client relates to a key. `unknown`: the copy is no version that this node has.
+ * It may be newer than the view, or the client may hash other bytes.
+ */
+export type CopyState = 'same' | 'older' | 'unknown'
+
+export interface TextPut extends Signed {
+  /** Default: the key keeps its flags. */
+  readonly flags?: string | undefined
+  /** The MD5 that the key must have if it exists. */
+  readonly ifMd5?: string | undefined
+}
+
+export type TextWritten = 'written' | 'unchanged' | 'conflict'
+
+export class KeyTexts {
+  readonly #core: CatalogCore
+  readonly #marked: MarkedKeys
+  readonly #texts = new WeakMap<HeldKey, KeyText>()
+  readonly #md5OfVersions = new WeakMap<object, string>()
+
+  constructor(core: CatalogCore, marked: MarkedKeys) {
+    this.#core = core
+    this.#marked = marked
+  }
+
+  /**
+   * Waits until the view has every write that any node has answered. Returns false if the engine
+   * does not confirm that in time; the view can still be read. Fails with `unavailable` without a view.
+   */
+  confirm(): Later<boolean> {
+    const point = this.#core.readNow()
+    if (!point) return this.#core.readable({}).then(() => false)
+    if (!this.#core.isShared) return true
+    const waitMs = CONFIRM_WAIT_MS - (point.staleMs ?? 0)
+    return waitMs > 0 && this.#confirmWithin(waitMs)
+  }
+
+  get(key: string): KeyText | undefined {
+    const { kv, marks } = this.#core.tables
+    const held = kv.get(kvKey(key))
+    if (!held) return undefined
+    let text = this.#texts.get(held)
+    if (!text) {
+      const { value, modRevision } = held
+      const flags = marks.flagsOf(key, held) ?? '0'
+      text = { md5: md5Of(value), flags, modRevision, bytes: () => utf8Of(value) }
+      this.#texts.set(held, text)
+    }
+    return text
+  }
+
+  /** `md5` is empty for a client without a copy. Some clients also send that for an empty value. */
+  stateOf(key: string, md5: string): CopyState {
+    const { kv, history } = this.#core.tables
+    const stored = kvKey(key)
+    if (md5 === '') return kv.get(stored)?.value.length ? 'older' : 'same'
+    if (md5 === this.get(key)?.md5) return 'same'
+    for (const version of history.of(stored).reverse()) {
+      if (version.value === undefined) continue
+      const known = this.#md5OfVersions.get(version) ?? md5Of(version.value)
+      this.#md5OfVersions.set(version, known)
+      if (known === md5) return 'older'
+    }
+    return 'unknown'
+  }
+
+  /** Writes nothing if the key has this value and these flags. */
+  async put(key: string, value: Uint8Array, options: TextPut = {}): Promise<TextWritten> {
+    const { ifMd5, principal, bearer } = options
+    const isConditional = ifMd5 !== undefined
+    if (isConditional) await this.#core.readable({ consistency: 'linearizable' })
+    const found = this.get(key)
+    if (isConditional && found && found.md5 !== ifMd5) return 'conflict'
+    const flags = options.flags ?? found?.flags ?? '0'
+    const condition = isConditional && { ifRevision: found?.modRevision ?? 0 }
+    const step = { kind: 'put', key, value, flags, ...condition } as const
+    const { failures, hasWritten } = await this.#marked.apply([step], { principal, bearer })
+    if (failures.length > 0) return 'conflict'
+    return hasWritten ? 'written' : 'unchanged'
+  }
+
+  async #confirmWithin(waitMs: number): Promise<boolean> {
+    let cancel = (): void => {}
+    const late = new Promise<undefined>((resolve) => {
+      cancel = this.#core.options.clock.after(waitMs, () => resolve(undefined))
+    })
+    try {
+      const point = await Promise.race([this.#core.readable({ consistency: 'linearizable' }), late])
+      return point !== undefined
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      return false
+    } finally {
+      cancel()
+    }
+  }
+}
+
+function utf8Of(value: PackedValue): Buffer {
+  const bytes =
+    typeof value === 'string'
+      ? Buffer.from(value, 'latin1')
+      : Buffer.from(value.buffer, value.byteOffset, value.length)
+  return isUtf8(bytes) ? bytes : Buffer.from(bytes.toString())
+}
+
+function md5Of(value: PackedValue): string {
+  return createHash('md5').update(utf8Of(value)).digest('hex')
+}

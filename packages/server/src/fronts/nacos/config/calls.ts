@@ -1,0 +1,98 @@
+/**
+ * The calls of gRPC for configuration.
+ *
+ * @module
+ */
+
+import { hasCode, invalidArgument } from '@rollcall/protocol'
+import { andThen, stepwise, type Later } from '@rollcall/runtime'
+import { oncePerRights } from '../../../operations/index.ts'
+import type { Connection, Fields, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
+import { encodeAnswer } from '../grpc/messages.ts'
+import { ConfigAnswers, MISSING_TEXT, nameIn, Publisher, removeConfig, textIn } from './configs.ts'
+import { copiesOf, watchersFor, type SentCopy } from './copies.ts'
+import { Listeners } from './listeners.ts'
+import { Notices } from './notices.ts'
+
+const QUERY_ANSWER = 'ConfigQueryResponse'
+const FAILED = { resultCode: 500, success: false }
+const MISSING = { ...FAILED, errorCode: 300, message: MISSING_TEXT }
+
+export function configCalls(options: GrpcPartOptions): GrpcPart {
+  const answers = new ConfigAnswers((fields) => encodeAnswer(QUERY_ANSWER, { ...fields }))
+  const publisher = new Publisher(options.log)
+  return {
+    calls: {
+      ConfigQueryRequest: {
+        answer: QUERY_ANSWER,
+        handle: ({ operations, body }) =>
+          andThen(answers.get(operations, body), (found) => found ?? MISSING),
+      },
+      ConfigPublishRequest: {
+        answer: 'ConfigPublishResponse',
+        handle: async ({ operations, body }) => {
+          const sent = { ...fieldsIn(body['additionMap'] ?? {}), ...body }
+          try {
+            await publisher.publish(operations, sent)
+            return {}
+          } catch (error) {
+            if (!hasCode(error, 'revision_conflict')) throw error
+            return { ...FAILED, errorCode: 500, message: (error as Error).message }
+          }
+        },
+      },
+      ConfigRemoveRequest: {
+        answer: 'ConfigRemoveResponse',
+        handle: async ({ operations, body }) => {
+          await removeConfig(operations, body)
+          return {}
+        },
+      },
+      ConfigBatchListenRequest: {
+        answer: 'ConfigChangeBatchListenResponse',
+        handle: batchListen(options),
+      },
+    },
+  }
+}
+
+function batchListen({ clock, waiters }: GrpcPartOptions): (request: GrpcRequest) => Later<Fields> {
+  const noticesOf = oncePerRights(({ catalog }) => new Notices(catalog, clock))
+  const known = new WeakMap<Connection, Listeners>()
+  const open = (connection: Connection): Listeners => {
+    const listeners = new Listeners(waiters)
+    known.set(connection, listeners)
+    connection.onClose(() => listeners.close())
+    return listeners
+  }
+  return (request) => {
+    const { operations, body, connection } = request
+    const sent = sentCopiesIn(body['configListenContexts'] ?? [])
+    if (body['listen'] === false || sent.length === 0) {
+      known.get(connection)?.remove(sent.map(({ name }) => name))
+      return { changedConfigs: [] }
+    }
+    return andThen(stepwise(clock, copiesOf(operations, sent)), ({ copies, isConfirmed }) => {
+      if (!connection.isOpen) return { changedConfigs: [] }
+      const listeners = known.get(connection) ?? open(connection)
+      listeners.add(request, copies, noticesOf(operations))
+      const { keyTexts } = operations.catalog
+      const changed = copies.filter(({ key, md5 }) => {
+        const state = keyTexts.stateOf(key, md5)
+        return state === 'older' || (isConfirmed && state === 'unknown')
+      })
+      return { changedConfigs: changed.map(({ name }) => name) }
+    })
+  }
+}
+
+function sentCopiesIn(contexts: unknown): SentCopy[] {
+  if (!Array.isArray(contexts)) throw invalidArgument('configListenContexts must be a list.')
+  watchersFor(contexts.length)
+  return contexts.map(fieldsIn).map((sent) => ({ name: nameIn(sent), md5: textIn(sent, 'md5') }))
+}
+
+function fieldsIn(value: unknown): Fields {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Fields
+  throw invalidArgument('additionMap and each of configListenContexts must be an object.')
+}

@@ -1,0 +1,139 @@
+/**
+ * Reads, publishes and removes a configuration, for HTTP and gRPC.
+ *
+ * @module
+ */
+
+import { hasCode, invalidArgument, RegistryError } from '@rollcall/protocol'
+import { nacosFlagsOf, nacosKey, nacosTypeOf, type NacosConfigType } from '@rollcall/protocol'
+import { andThen, type Later, type Logger } from '@rollcall/runtime'
+import type { KeyText, Operations } from '../../../operations/index.ts'
+import { areSeparate } from '../../shared/separate-catalogs.ts'
+import { notOffered } from '../refusals.ts'
+
+/** The fields of a request. Clients send `null` for a missing one. */
+export type Sent = Readonly<Record<string, unknown>>
+
+/** A configuration as a client spells it. The client finds its copy only by this spelling. */
+export interface ConfigName {
+  readonly tenant: string
+  readonly group: string
+  readonly dataId: string
+}
+
+/** The answer to a query, on gRPC and in version 3 of the HTTP API. */
+export interface ConfigFields {
+  readonly content: string
+  readonly md5: string
+  readonly contentType: NacosConfigType
+  readonly lastModified: number
+  readonly encryptedDataKey: ''
+  readonly beta: false
+}
+
+/** Nacos' own words, which scripts compare. */
+export const MISSING_TEXT = 'config data not exist'
+
+const GRAY_FIELDS = ['tag', 'betaIps', 'grayName']
+
+export function textIn(sent: Sent, field: string): string {
+  const value = sent[field] ?? ''
+  if (typeof value === 'string') return value
+  throw invalidArgument(`The ${field} of a configuration must be text.`, { field })
+}
+
+export function nameIn(sent: Sent): ConfigName {
+  const [tenant, group] = [textIn(sent, 'tenant'), textIn(sent, 'group')]
+  return { tenant, group, dataId: textIn(sent, 'dataId') }
+}
+
+export function keyOf({ instances }: Operations, { tenant, group, dataId }: ConfigName): string {
+  return nacosKey({ namespace: tenant, group, dataId }, instances.place.env)
+}
+
+/** Answers queries in one form, which it encodes once for each change of a configuration. */
+export class ConfigAnswers<Answer> {
+  readonly #encoded = new WeakMap<KeyText, Answer>()
+  readonly #encode: (fields: ConfigFields) => Answer
+
+  constructor(encode: (fields: ConfigFields) => Answer) {
+    this.#encode = encode
+  }
+
+  /** Returns undefined only if the configuration is missing, since clients then delete their copy. */
+  get(operations: Operations, sent: Sent): Later<Answer | undefined> {
+    const key = keyIn(operations, sent)
+    const { keyTexts, kvHistory } = operations.catalog
+    return andThen(keyTexts.confirm(), () => {
+      const text = keyTexts.get(key)
+      if (!text) return undefined
+      const answer =
+        this.#encoded.get(text) ??
+        this.#encode({
+          content: text.bytes().toString(),
+          md5: text.md5,
+          contentType: nacosTypeOf(key, text.flags),
+          lastModified: kvHistory.of(key).changed?.atMs ?? 0,
+          encryptedDataKey: '',
+          beta: false,
+        })
+      this.#encoded.set(text, answer)
+      return answer
+    })
+  }
+}
+
+export class Publisher {
+  readonly #log: Logger
+  #hasWarned = false
+
+  constructor(log: Logger) {
+    this.#log = log
+  }
+
+  /** As in Nacos, it creates a missing configuration whatever `casMd5` says. Rejects with `revision_conflict`. */
+  async publish(operations: Operations, sent: Sent): Promise<void> {
+    const key = keyIn(operations, sent)
+    const result = await operations.catalog.keyTexts.put(key, contentIn(sent), {
+      flags: nacosFlagsOf(key, textIn(sent, 'type')),
+      ifMd5: textIn(sent, 'casMd5') || undefined,
+    })
+    if (result === 'conflict') {
+      const message = `"${key}" has changed, so its MD5 is not the given casMd5; read it again.`
+      throw new RegistryError('revision_conflict', message, { details: { key } })
+    }
+    // Dubbo publishes while it starts, so this is no refusal.
+    if (this.#hasWarned || !areSeparate(operations)) return
+    this.#hasWarned = true
+    this.#log.warn(
+      { key },
+      'a configuration of Nacos is stored only on this node; start the nodes with --raft and --join to share it',
+    )
+  }
+}
+
+/** Removing a missing configuration succeeds. */
+export async function removeConfig(operations: Operations, sent: Sent): Promise<void> {
+  try {
+    await operations.catalog.kv.delete(keyIn(operations, sent))
+  } catch (error) {
+    if (!hasCode(error, 'key_not_found')) throw error
+  }
+}
+
+/** Refuses a request for a gray release, which would otherwise reach all clients. */
+function keyIn(operations: Operations, sent: Sent): string {
+  if (GRAY_FIELDS.some((field) => textIn(sent, field) !== '')) throw notOffered('gray')
+  return keyOf(operations, nameIn(sent))
+}
+
+function contentIn(sent: Sent): Buffer {
+  if (textIn(sent, 'encryptedDataKey') !== '') {
+    const message =
+      'Rollcall does not store the encryptedDataKey of a configuration, so no client could decrypt it. Publish it under a dataId without "cipher-", and limit who may read its key.'
+    throw invalidArgument(message, { field: 'encryptedDataKey' })
+  }
+  const content = textIn(sent, 'content')
+  if (content !== '') return Buffer.from(content)
+  throw invalidArgument('The content of a configuration is missing.', { field: 'content' })
+}

@@ -1,0 +1,87 @@
+/**
+ * The configurations that a listener holds, for long polls and for gRPC.
+ *
+ * @module
+ */
+
+import { hasCode, HEADERS, invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { awaited, type Steps } from '@rollcall/runtime'
+import type { LookUps, Operations } from '../../../operations/index.ts'
+import { keyOf, type ConfigName } from './configs.ts'
+
+export interface SentCopy {
+  readonly name: ConfigName
+  /** Empty if the client has no content. */
+  readonly md5: string
+}
+
+export interface Copy extends SentCopy {
+  readonly key: string
+}
+
+export interface Copies {
+  readonly copies: readonly Copy[]
+  /** Whether the view has every answered write. Otherwise a client may be ahead of it. */
+  readonly isConfirmed: boolean
+}
+
+/** Of one connection or long poll. Clients open another one after 3,000. */
+const LISTENERS_MAX = 5_000
+/** So many listeners count as one watcher for the limits of the node and of a principal. */
+const LISTENERS_PER_WATCHER = 10
+/** A copy may need the MD5 of a large value. */
+const STEPS_PER_COPY = 32
+
+/** Returns the number of watchers that some listeners count as. Throws `limit_exceeded`. */
+export function watchersFor(listeners: number): number {
+  if (listeners <= LISTENERS_MAX) return Math.ceil(listeners / LISTENERS_PER_WATCHER)
+  throw limitExceeded('listeners of one connection or long poll', LISTENERS_MAX, listeners)
+}
+
+/**
+ * Omits the configurations with an invalid name, and those that the caller may not read: a client
+ * sends all its listeners at once, and one must not stop the others. Throws if none is left.
+ * Afterwards, `stateOf` is cheap for each copy.
+ */
+export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): Steps<Copies> {
+  const { keyTexts } = operations.catalog
+  const { rights } = operations.caller
+  const isConfirmed = yield* awaited(keyTexts.confirm())
+  const copies: Copy[] = []
+  for (const { name, md5 } of sent) {
+    const key = validKeyOf(operations, name)
+    if (key !== undefined && rights.allows({ area: 'keys', may: 'read', name: key })) {
+      keyTexts.stateOf(key, md5)
+      copies.push({ name, md5, key })
+    }
+    yield STEPS_PER_COPY
+  }
+  if (copies.length > 0) return { copies, isConfirmed }
+  // This throws the reason why the first one was omitted.
+  if (sent[0]) keyTexts.get(keyOf(operations, sent[0].name))
+  throw invalidArgument('The request names no configuration to listen to.')
+}
+
+/** Notes a listener as a consumer: under the name of its application, in the env of its namespace. */
+export function listenerLookUps(
+  operations: Operations,
+  headers: Readonly<Record<string, unknown>>,
+  { app, tenant }: { readonly app: unknown; readonly tenant: string },
+): LookUps {
+  const claim = headers[HEADERS.consumer]
+  if (typeof claim === 'string') return operations.lookUps('nacos', claim)
+  // Clients send `unknown` if they were not given a name.
+  if (typeof app !== 'string' || app === '' || app === 'unknown') return operations.lookUps('nacos')
+  const names = tenant === '' || tenant === 'public' ? [app] : [app, tenant]
+  const encoded = names.map((name) => encodeURIComponent(Buffer.from(name).toString()))
+  return operations.lookUps('nacos', encoded.join('@'))
+}
+
+function validKeyOf(operations: Operations, name: ConfigName): string | undefined {
+  try {
+    return keyOf(operations, name)
+  } catch (error) {
+    if (hasCode(error, 'invalid_argument')) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * The long poll of version 1: a client sends the MD5 of each configuration that it holds, and gets
+ * the names of those that differ.
+ *
+ * @module
+ */
+
+import { unescape } from 'node:querystring'
+import { invalidArgument } from '@rollcall/protocol'
+import { stepwise, type Clock } from '@rollcall/runtime'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { waitOnPurpose } from '../../../http/request-order.ts'
+import type { Catalog } from '../../../operations/index.ts'
+import type { PollWaits } from '../../shared/poll-waits.ts'
+import { Parameters } from '../parameters.ts'
+import { copiesOf, listenerLookUps, watchersFor, type Copy, type SentCopy } from './copies.ts'
+
+export interface PollOptions {
+  readonly clock: Clock
+  readonly limits: { readonly waitMaxMs: number }
+  readonly waits: PollWaits
+}
+
+const FIELD = 'Listening-Configs'
+const WORD = '\u0002'
+const LINE = '\u0001'
+/** The answer must arrive before the client gives up. */
+const EARLY_MS = 500
+/**
+ * A client that hashes other bytes than UTF-8 never gets the right MD5, and polls again at once. So
+ * an MD5 of no known version is reported only after this time.
+ */
+const UNKNOWN_WAIT_MS = 1_000
+
+/** Returns the body of the answer. Throws `invalid_argument`, `limit_exceeded` or `too_many_watchers`. */
+export async function pollConfigs(
+  reply: FastifyReply,
+  { clock, limits, waits }: PollOptions,
+): Promise<string> {
+  const { operations, headers } = reply.request
+  const { catalog } = operations
+  const sent = sentCopiesIn(new Parameters(reply.request).required(FIELD))
+  const { copies, isConfirmed } = await stepwise(clock, copiesOf(operations, sent))
+  const consumer = { app: headers['client-appname'], tenant: copies[0]?.name.tenant ?? '' }
+  const keys = copies.map(({ key }) => key)
+  using _ = listenerLookUps(operations, headers, consumer).watch({ keys })
+  const states = copies.map(({ key, md5 }) => catalog.keyTexts.stateOf(key, md5))
+  const changed = copies.filter(
+    (_copy, at) => states[at] === 'older' || (isConfirmed && states[at] === 'unknown'),
+  )
+  if (states.includes('older')) return namesText(changed)
+  const longestMs = changed.length > 0 ? UNKNOWN_WAIT_MS : limits.waitMaxMs
+  const waitMs = Math.min(waitMsOf(headers), longestMs)
+  waitOnPurpose(reply.raw)
+  const news = await waits.wait<ReadonlySet<Copy>>(
+    reply,
+    { waitMs, watchers: watchersFor(copies.length) },
+    (tell) => listen(catalog, copies, tell),
+  )
+  return namesText([...new Set([...changed, ...(news ?? [])])])
+}
+
+/** Tells a set that also gets the later changes, until the wait ends. */
+function listen(
+  { kv, keyTexts }: Catalog,
+  copies: readonly Copy[],
+  tell: (changed: ReadonlySet<Copy>) => void,
+): () => void {
+  const changed = new Set<Copy>()
+  const ends = copies.map((copy) =>
+    kv.subscribe(copy.key, ({ puts, deletes }) => {
+      const isOwn = deletes.includes(copy.key) || puts.some(({ key }) => key === copy.key)
+      if (isOwn && copy.md5 !== (keyTexts.get(copy.key)?.md5 ?? '')) tell(changed.add(copy))
+    }),
+  )
+  // After a restore, the client polls again at once, and that poll compares all its copies.
+  ends.push(kv.onRestart(() => tell(changed)))
+  return () => {
+    for (const end of ends) end()
+  }
+}
+
+/** Each line has dataId, group, MD5 and optionally the tenant. Nacos also takes them encoded twice. */
+function sentCopiesIn(field: string): SentCopy[] {
+  const text = field.includes(WORD) ? field : unescape(field)
+  const lines = text.split(LINE).filter((line) => line.trim() !== '')
+  watchersFor(lines.length)
+  return lines.map((line) => {
+    const [dataId = '', group = '', md5, tenant = '', more] = line.split(WORD, 5)
+    if (md5 !== undefined && more === undefined) return { name: { tenant, group, dataId }, md5 }
+    const message = `${FIELD} must have dataId%02group%02md5%01 or dataId%02group%02md5%02tenant%01 for each configuration.`
+    throw invalidArgument(message, { field: FIELD })
+  })
+}
+
+/** A client that has just added a listener asks for an answer at once. */
+function waitMsOf(headers: FastifyRequest['headers']): number {
+  if (headers['long-pulling-timeout-no-hangup'] === 'true') return 0
+  const timeoutMs = Number(headers['long-pulling-timeout'])
+  return timeoutMs > 0 ? Math.floor(Math.max(timeoutMs - EARLY_MS, timeoutMs / 2)) : 0
+}
+
+function namesText(copies: readonly Copy[]): string {
+  const lines = copies.map(({ name: { dataId, group, tenant } }) =>
+    [dataId, group, ...(tenant === '' ? [] : [tenant])].join(WORD),
+  )
+  return encodeURIComponent(lines.map((line) => line + LINE).join(''))
+}

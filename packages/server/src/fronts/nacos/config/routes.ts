@@ -1,0 +1,103 @@
+/**
+ * The routes of HTTP for configuration, in all three versions of the API.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol'
+import { andThen, type Later, type Logger } from '@rollcall/runtime'
+import type { FastifyInstance } from 'fastify'
+import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
+import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import { jsonAnswer } from '../../shared/json-type.ts'
+import { resultAnswer, TEXT_HEADERS, textAnswer } from '../answers.ts'
+import { Parameters } from '../parameters.ts'
+import { notOffered } from '../refusals.ts'
+import { ConfigAnswers, MISSING_TEXT, Publisher, removeConfig } from './configs.ts'
+import type { ConfigFields, Sent } from './configs.ts'
+import { pollConfigs, type PollOptions } from './long-poll.ts'
+
+export interface ConfigOptions extends PollOptions {
+  readonly limits: PollOptions['limits'] & { readonly catalogBodyMaxBytes: number }
+  readonly log: Logger
+}
+
+const schema = { hide: true }
+const [V1, V2, V3] = ['/v1/cs/configs', '/v2/cs/config', '/v3/client/cs/config']
+
+const FIELDS = ['dataId', 'content', 'type', 'tag', 'grayName', 'encryptedDataKey']
+/** With these parameters, the path of version 1 belongs to the console. */
+const OF_CONSOLE = ['search', 'show', 'export', 'exportV2', 'import', 'clone', 'delType']
+
+const NOT_FOUND = { code: 20_004, message: 'resource not found', data: MISSING_TEXT }
+
+/** For each path, the answers for a configuration and for a missing one. */
+const READS: readonly (readonly [string, (fields: ConfigFields) => PlainAnswer, PlainAnswer])[] = [
+  [V1, rawAnswer, { ...textAnswer(MISSING_TEXT), status: 404 }],
+  [V2, ({ content }) => resultAnswer(content), { ...jsonAnswer(NOT_FOUND), status: 404 }],
+  [
+    V3,
+    (fields) => resultAnswer({ resultCode: 200, errorCode: 0, success: true, ...fields }),
+    jsonAnswer(NOT_FOUND),
+  ],
+]
+
+export function addConfigRoutes(api: FastifyInstance, options: ConfigOptions): void {
+  for (const [url, encode, missing] of READS) {
+    const answers = new ConfigAnswers(encode)
+    const handle = (request: PlainRequest): Later<PlainAnswer> =>
+      andThen(answers.get(request.operations, sentIn(request)), (found) => found ?? missing)
+    declareFrequent(api, { method: 'GET', url, schema, handle })
+  }
+  const publisher = new Publisher(options.log)
+  const withForm = { schema, bodyLimit: options.limits.catalogBodyMaxBytes }
+  for (const url of [V1, V2]) {
+    const done = url === V1 ? jsonAnswer(true) : resultAnswer(true)
+    api.post(url, withForm, async (request, reply) => {
+      await publisher.publish(request.operations, sentIn(request))
+      return sendPlain(reply, done)
+    })
+    api.delete(url, { schema }, async (request, reply) => {
+      await removeConfig(request.operations, sentIn(request))
+      return sendPlain(reply, done)
+    })
+  }
+  api.post(`${V1}/listener`, withForm, async (_request, reply) =>
+    sendPlain(reply, textAnswer(await pollConfigs(reply, options))),
+  )
+}
+
+/** Returns the parameters of any version under the names that gRPC has for them. */
+function sentIn(request: PlainRequest): Sent {
+  const { url, body, headers } = request
+  const parameters = new Parameters(request)
+  if (OF_CONSOLE.some((name) => parameters.get(name) !== undefined)) throw notOffered('console')
+  if (parameters.flag('beta') === true) throw notOffered('gray')
+  const fields = Object.fromEntries(FIELDS.map((name) => [name, parameters.text(name)]))
+  // Decoding puts this character in place of invalid bytes.
+  const isReplaced = fields['content']?.includes('\uFFFD') === true
+  if (isReplaced && ![url, body].some((text) => /%EF%BF%BD/i.test(String(text)))) {
+    const message = 'The content is not valid UTF-8; set the encoding of the client to UTF-8.'
+    throw invalidArgument(message, { field: 'content' })
+  }
+  return {
+    ...fields,
+    tenant: parameters.text('tenant') || parameters.text('namespaceId'),
+    group: parameters.text('group') || parameters.text('groupName'),
+    betaIps: headers['betaips'] ?? parameters.get('betaIps'),
+    casMd5: headers['casmd5'] ?? parameters.get('casMd5'),
+  }
+}
+
+function rawAnswer({ content, md5, contentType, lastModified }: ConfigFields): PlainAnswer {
+  const headers = {
+    ...TEXT_HEADERS,
+    'content-md5': md5,
+    'config-type': contentType,
+    'last-modified': new Date(lastModified).toUTCString(),
+    'cache-control': 'no-store',
+    // A browser must not run a configuration as a page.
+    'x-content-type-options': 'nosniff',
+  }
+  return { status: 200, headers, body: Buffer.from(content) }
+}
