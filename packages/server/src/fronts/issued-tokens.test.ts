@@ -71,7 +71,7 @@ test('every protocol that carries a token takes a new JWT, and refuses a wrong o
       await answer.arrayBuffer()
       statuses.push(answer.ok || answer.status)
     }
-    const refusal = ['header', 'query'].includes(way) ? 403 : 401
+    const refusal = ['header', 'query', 'nacos'].includes(way) ? 403 : 401
     expect([way, ...statuses]).toEqual([way, true, true, refusal])
   }
   expect((await s.t.api('GET /whoami', as('a.b.c'))).body['principal']).toBe('pay')
