@@ -1,29 +1,137 @@
+import { createAuthority } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { setUpApp } from '../../../testing/index.ts'
-import { setUpNacosGrpc } from '../../../testing/nacos-harness.ts'
-import type { ConnectionEnd, GrpcPart } from './calls.ts'
+import { parseTlsFiles } from '../../../security/index.ts'
+import { accessText, memoryAudit, NacosClient, setUpApp, soon } from '../../../testing/index.ts'
+import { setUpNacosGrpc, TestIssuer, type AppSetUp } from '../../../testing/index.ts'
+import type { Connection, ConnectionEnd, GrpcPart } from './calls.ts'
 import { encodePush } from './messages.ts'
 
-test('answers a call, pushes, and tells that a stop is no death of the client', async () => {
+const READ = [{ area: 'services', prefix: 'pay', may: 'read' }] as const
+
+async function setUp(given: AppSetUp = {}) {
   const ends: ConnectionEnd[] = []
-  const part: GrpcPart = {
-    calls: {
-      EchoRequest: {
-        answer: 'EchoResponse',
-        handle({ body, connection }) {
-          connection.onClose((end) => ends.push(end))
-          connection.push('echo', encodePush('NewsRequest', body))
-          return body
-        },
+  const seen: Connection[] = []
+  const calls: GrpcPart['calls'] = {
+    EchoRequest: {
+      answer: 'EchoResponse',
+      handle({ body, connection, operations }) {
+        if (typeof body['service'] === 'string')
+          operations.instances.snapshot({ env: 'default', service: body['service'] })
+        if (!seen.includes(connection)) connection.onClose((end) => ends.push(end))
+        seen.push(connection)
+        return { ...body, principal: operations.caller.principal }
       },
     },
   }
-  await using harness = await setUpApp()
-  await using grpc = await setUpNacosGrpc(harness, { createParts: () => [part] })
-  const client = await grpc.connect()
+  const t = await setUpApp(given)
+  const grpc = await setUpNacosGrpc(t, { createParts: () => [{ calls }], detectsSilence: true })
+  return {
+    t,
+    grpc,
+    ends,
+    seen,
+    async join(options: Parameters<typeof grpc.connect>[0] = {}) {
+      const client = await grpc.connect(options)
+      await client.ask('EchoRequest')
+      return client
+    },
+    async [Symbol.asyncDispose]() {
+      await grpc[Symbol.asyncDispose]()
+      await t[Symbol.asyncDispose]()
+    },
+  }
+}
 
-  expect(await client.ask('EchoRequest', { text: 'é' })).toMatchObject({ text: 'é', errorCode: 0 })
-  expect((await client.nextPush('NewsRequest')).body).toMatchObject({ text: 'é' })
-  await grpc.stop()
-  expect(ends).toEqual(['reset'])
+test('answers calls of any size, and refuses bad ones in the way that clients know', async () => {
+  await using s = await setUp()
+  const client = await s.grpc.connect()
+  const text = 'é'.repeat(300_000)
+  expect(await client.ask('EchoRequest', { text })).toMatchObject({ text, errorCode: 0 })
+  expect(await client.call('LockOperationRequest')).toMatchObject({
+    type: 'LockOperationResponse',
+    body: { errorCode: 302, message: expect.stringContaining('locks') as string },
+  })
+  expect((await client.call('QueryMcpServerRequest')).body['message']).toContain('AI registry')
+  expect((await client.send(Buffer.from([0, 0, 0, 0, 2, 0x12, 9]))).body['errorCode']).toBe(400)
+  await expect(client.send(Buffer.alloc(5), '/other')).rejects.toThrow('gRPC 12')
+
+  await using early = new NacosClient({ port: s.grpc.port })
+  expect((await early.call('EchoRequest')).body['errorCode']).toBe(301)
+  await expect(early.call('HealthCheckRequest')).rejects.toThrow('gRPC 14')
+  await expect(early.call('EchoRequest', { text: 'x'.repeat(3 << 20) })).rejects.toThrow(/./)
+  await client.ask('HealthCheckRequest')
+})
+
+test('holds one push of a subject until it is acknowledged, and repeats the newest', async () => {
+  await using s = await setUp()
+  const client = await s.join({ acknowledges: false })
+  const push = (n: number) => s.seen[0]?.push('web', encodePush('NewsRequest', { n }))
+  for (const n of [1, 2, 3]) push(n)
+  client.acknowledge(await client.nextPush('NewsRequest'))
+  await client.nextPush('NewsRequest')
+  push(4)
+  await s.t.clock.advance(3_000)
+  client.acknowledge(await client.nextPush('NewsRequest'))
+  await client.ask('HealthCheckRequest')
+  await client.ask('HealthCheckRequest')
+  await s.t.clock.advance(10_000)
+  await client.ask('HealthCheckRequest')
+  expect(client.pushes.map(({ body }) => body['n'])).toEqual([1, 3, 4])
+})
+
+test('a dead or silent client is lost, and one that the node sends away is not', async () => {
+  await using s = await setUp()
+  ;(await s.join()).destroy()
+  await soon('the death is seen', () => s.ends.length === 1)
+  await s.join({ acknowledges: false })
+  await s.t.clock.advance(29_000)
+  expect(s.ends).toEqual(['lost'])
+  await s.t.clock.advance(3_000)
+  const client = await s.join()
+  await s.grpc.stop()
+  await client.nextPush('ConnectResetRequest')
+  expect(s.ends).toEqual(['lost', 'lost', 'reset'])
+})
+
+test('a node that is not ready turns clients away', async () => {
+  await using s = await setUp()
+  const client = await s.join({ acknowledges: false })
+  s.t.readiness.block('test', 'loading')
+  await expect(s.grpc.connect()).rejects.toThrow('gRPC 14')
+  expect((await client.call('EchoRequest')).body['errorCode']).toBe(301)
+  await s.t.clock.advance(1_000)
+  expect(s.ends).toEqual(['reset'])
+})
+
+test('takes tokens and JWTs, audits refusals, and resets a caller whose rights change', async () => {
+  await using idp = await TestIssuer.start()
+  const auditLog = memoryAudit()
+  await using s = await setUp({ access: accessText({ pay: READ, shop: READ }, idp), auditLog })
+  const pay = await s.join({ token: 'pay' })
+  const shop = await s.join({ token: await idp.sign({ sub: 'u', groups: ['shop'] }) })
+  const refused = { type: 'EchoResponse', body: { resultCode: 500, errorCode: 403 } }
+  expect(await pay.call('EchoRequest', { service: 'other' })).toMatchObject(refused)
+  expect(await pay.call('EchoRequest', {}, { accessToken: 'wrong' })).toMatchObject(refused)
+  expect(auditLog.lines.map(({ result }) => result)).toEqual(['forbidden', 'unauthenticated'])
+
+  s.t.accessFile?.write(accessText({ shop: READ }, idp))
+  await pay.closed
+  await soon('the close is seen', () => s.ends.length === 1)
+  expect(s.ends).toEqual(['reset'])
+  expect(await shop.ask('EchoRequest')).toMatchObject({ principal: 'shop' })
+})
+
+test('knows a client by its certificate, and refuses one without TLS', async () => {
+  const authority = await createAuthority('Test')
+  const { cert, key } = await authority.server()
+  const file = (text: string) => ({ option: '', path: '', text })
+  const current = parseTlsFiles({ cert: file(cert), key: file(key), clientCa: file(authority.ca) })
+  await using s = await setUp({
+    access: 'principals: { pay: { certificate: pay.example.org, policies: [reader] } }',
+    tls: { files: { current, onChange() {} }, allowsPlain: false },
+  })
+  const own = await authority.client('pay', { names: ['pay.example.org'] })
+  const client = await s.grpc.connect({ tls: { ca: authority.ca, cert: own.cert, key: own.key } })
+  expect(await client.ask('EchoRequest')).toMatchObject({ principal: 'pay' })
+  await expect(s.grpc.connect()).rejects.toThrow('accepts only TLS')
 })
