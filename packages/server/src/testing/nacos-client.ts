@@ -115,7 +115,7 @@ export class NacosClient implements AsyncDisposable {
       let answer: NacosMessage | undefined
       readMessages(stream, (message) => (answer = message))
       stream.on('response', note).on('trailers', note)
-      stream.on('error', (error) => (status += ` (${error.message})`))
+      stream.on('error', (error: Error) => (status += ` (${error.message})`))
       stream.on('close', () => (answer ? resolve(answer) : reject(new Error(status))))
       stream.end(bytes)
     })
@@ -185,7 +185,7 @@ export class NacosClient implements AsyncDisposable {
 }
 
 /** Returns a message with its prefix. A text is taken as the JSON of the body. */
-export function encodeRequest(type: string, body: Json | string, headers: Texts = {}): Buffer {
+function encodeRequest(type: string, body: Json | string, headers: Texts = {}): Buffer {
   const entries = Object.entries(headers).map(([name, value]) =>
     field(7, field(1, name), field(2, value)),
   )

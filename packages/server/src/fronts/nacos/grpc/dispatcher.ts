@@ -125,11 +125,11 @@ export class Dispatcher {
   }
 
   #queueBehind(connection: ClientConnection, admitted: Promise<unknown>): void {
-    const done = (): void => {
+    const release = (): void => {
       if (this.#admitting.get(connection) === admitted) this.#admitting.delete(connection)
     }
     this.#admitting.set(connection, admitted)
-    admitted.then(done, done)
+    admitted.then(release, release)
   }
 
   #succeed({ served, startMs }: Exchange, answer: Fields | Message): Buffer {

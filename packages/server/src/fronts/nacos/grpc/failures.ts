@@ -10,6 +10,7 @@
 
 import type { RegistryError } from '@rollcall/protocol'
 import { STATUS_OF } from '../../../http/problem.ts'
+import { notOffered } from '../refusals.ts'
 import type { Fields, GrpcCall } from './calls.ts'
 import { encodeAnswer } from './messages.ts'
 
@@ -18,10 +19,10 @@ const [NOT_SET_UP, UNKNOWN_TYPE] = [301, 302]
 const CODE_OF_STATUS: Readonly<Record<number, number>> = { 401: 403, 403: 403, 429: 503 }
 
 /** The types of the answers to requests that Rollcall does not serve, and what these belong to. */
-const NOT_OFFERED: Readonly<Record<string, readonly [answer: string, what: string]>> = {
-  NamingFuzzyWatchRequest: ['NamingFuzzyWatchResponse', 'fuzzy watches'],
-  ConfigFuzzyWatchRequest: ['ConfigFuzzyWatchResponse', 'fuzzy watches'],
-  LockOperationRequest: ['LockOperationResponse', 'the locks of Nacos'],
+const NOT_OFFERED: Readonly<Record<string, readonly [answer: string, part: 'fuzzy' | 'locks']>> = {
+  NamingFuzzyWatchRequest: ['NamingFuzzyWatchResponse', 'fuzzy'],
+  ConfigFuzzyWatchRequest: ['ConfigFuzzyWatchResponse', 'fuzzy'],
+  LockOperationRequest: ['LockOperationResponse', 'locks'],
 }
 const OF_AI = /Mcp|Agent|Prompt|Skill/
 const TYPE = /^\w{1,64}$/
@@ -46,14 +47,12 @@ export function encodeFailure(
 
 /** The answer to a type of request that no part offers. */
 export function refuseType(type: string): Buffer {
-  const ofAi = OF_AI.test(type) ? 'the AI registry of Nacos' : undefined
+  const ofAi = OF_AI.test(type) ? 'ai' : undefined
   const known = Object.hasOwn(NOT_OFFERED, type) ? NOT_OFFERED[type] : undefined
-  const [answer = 'ErrorResponse', what = ofAi] = known ?? []
+  const [answer = 'ErrorResponse', part = ofAi] = known ?? []
   const name = TYPE.test(type) ? type : 'this type of request'
-  return failure(answer, {
-    errorCode: UNKNOWN_TYPE,
-    message: `Rollcall does not offer ${what ?? name}.`,
-  })
+  const message = part ? notOffered(part).message : `Rollcall does not offer ${name}.`
+  return failure(answer, { errorCode: UNKNOWN_TYPE, message })
 }
 
 function failure(type: string, fields: Fields): Buffer {

@@ -13,7 +13,7 @@ import { HANDSHAKE_WITHIN_MS, startsTls } from '../../../http/tls-connections.ts
 import type { GrpcPart, GrpcPartOptions } from './calls.ts'
 import { ClientConnection, TICK_MS, type ConnectionOptions } from './connection.ts'
 import { Dispatcher, type DispatcherOptions } from './dispatcher.ts'
-import { NodeChannel } from './node-channel.ts'
+import { Http2Channel } from './http2/http2-channel.ts'
 import { createParts } from './parts.ts'
 
 export interface NacosGrpcOptions extends DispatcherOptions {
@@ -51,7 +51,7 @@ export class NacosGrpc implements AsyncDisposable {
     let count = 0
     this.#shared = {
       openChannel: (socket, receiver) =>
-        new NodeChannel(socket, receiver, limits.catalogBodyMaxBytes),
+        new Http2Channel(socket, receiver, { messageMaxBytes: limits.catalogBodyMaxBytes, clock }),
       answer: (connection, message) => dispatcher.answer(connection, message),
       isLeaving: () => options.readiness.probeReasons().length > 0,
       nextId: () => `${clock.wallMs()}_${node}_${(count += 1)}`,
