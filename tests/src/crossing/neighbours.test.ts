@@ -194,7 +194,7 @@ test('no calls of another principal change what the clients of hr get for its se
       const session = await fill(hr)
       await node.pass(6_000)
       const before = await viewOf(node, hr, session)
-      expect(before).toMatchObject({ 'PUT /v1/agent/check/pass/alive': '200 ', vips: 8 })
+      expect(before).toMatchObject({ 'PUT /v1/agent/check/pass/alive': '200 ', vips: 10 })
       for (const { principal, from, act } of steps) {
         const client = node.client(principal, from)
         if ('way' in act) await WAYS_IN[act.way]?.register(client, act)
