@@ -41,12 +41,17 @@ export function isNacosUrl(url: string): boolean {
   return url.startsWith('/nacos/')
 }
 
+/** Returns the message of an error in the terms of Nacos' clients. */
+export function sentenceOf({ message }: RegistryError): string {
+  return HINTS.reduce((text, hint) => text.replace(...hint), withShownNames(message))
+}
+
 export function sendNacosError(
   reply: FastifyReply,
   failure: RegistryError = INTERNAL,
 ): FastifyReply {
   const status = statusOf(failure)
-  const data = HINTS.reduce((text, hint) => text.replace(...hint), withShownNames(failure.message))
+  const data = sentenceOf(failure)
   void reply.code(status).headers(retryHeader(failure)).removeHeader('www-authenticate')
   if (!WITH_RESULTS.test(reply.request.url)) {
     return reply.headers(TEXT_HEADERS).header('x-content-type-options', 'nosniff').send(data)

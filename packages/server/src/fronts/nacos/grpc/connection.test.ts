@@ -114,6 +114,11 @@ test('takes tokens and JWTs, audits refusals, and resets a caller whose rights c
   expect(await pay.call('EchoRequest', {}, { accessToken: 'wrong' })).toMatchObject(refused)
   expect(auditLog.lines.map(({ result }) => result)).toEqual(['forbidden', 'unauthenticated'])
 
+  const accessToken = await idp.sign({ sub: 'u', groups: ['shop'], aud: 'other' })
+  expect(await pay.call('EchoRequest', {}, { accessToken })).toMatchObject(refused)
+  const { body } = await pay.call('EchoRequest', {}, { accessToken: '' })
+  expect(body['message']).toContain('the token as password')
+
   s.t.accessFile?.write(accessText({ shop: READ }, idp))
   await pay.closed
   await soon('the close is seen', () => s.ends.length === 1)

@@ -213,7 +213,7 @@ export function fieldsOf(json: Buffer): Fields {
 }
 
 function labelsOf(sent: unknown): Connection['labels'] {
-  if (typeof sent !== 'object' || sent === null) return NO_LABELS
+  if (typeof sent !== 'object' || sent === null || Array.isArray(sent)) return NO_LABELS
   const labels: [string, string][] = []
   for (const name in sent) {
     const value = (sent as Fields)[name]

@@ -10,6 +10,7 @@
 
 import type { RegistryError } from '@rollcall/protocol'
 import { STATUS_OF } from '../../../http/problem.ts'
+import { sentenceOf } from '../errors.ts'
 import { notOffered } from '../refusals.ts'
 import type { Fields, GrpcCall } from './calls.ts'
 import { encodeAnswer } from './messages.ts'
@@ -38,11 +39,11 @@ export function switchNode(message: string): Buffer {
 
 export function encodeFailure(
   { answer, whenFailed }: Omit<GrpcCall, 'handle'>,
-  { code, message }: RegistryError,
+  error: RegistryError,
 ): Buffer {
-  const status = STATUS_OF[code]
+  const status = STATUS_OF[error.code]
   const errorCode = CODE_OF_STATUS[status] ?? (status < 500 ? 400 : 500)
-  return failure(answer, { ...whenFailed, errorCode, message })
+  return failure(answer, { ...whenFailed, errorCode, message: sentenceOf(error) })
 }
 
 /** The answer to a type of request that no part offers. */
