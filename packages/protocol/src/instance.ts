@@ -178,6 +178,12 @@ export const Instance = Type.Object(
     persistent: Type.Optional(
       Type.Boolean({ description: 'True if it stays without renewals; otherwise absent.' }),
     ),
+    connected: Type.Optional(
+      Type.Boolean({
+        description:
+          'True if it lives as long as a connection of its client to `home`; otherwise absent.',
+      }),
+    ),
     protocol: Type.Optional(
       Type.String({
         description: `The protocol that registered it, if known: ${PROTOCOLS.join(', ')}.`,

@@ -73,3 +73,4 @@ export {
   type Registration,
 } from './local-ids/registration.ts'
 export { hasEarlierRelease } from './releases.ts'
+export { ConnectedInstances, type ConnectedRequest } from './connected/connected-instances.ts'

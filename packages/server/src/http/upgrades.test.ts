@@ -12,7 +12,7 @@ import { threeMembers } from '../testing/three-members.ts'
 import { PEER_VERSION, type PeerListener } from '../instances/index.ts'
 import { createMetrics } from '../telemetry/index.ts'
 import { Audit, createAuthorize, createBrowserRule, issueCertificate } from '../security/index.ts'
-import { Consumers, Limits, LocalIds, Locations } from '../bridges/index.ts'
+import { ConnectedInstances, Consumers, Limits, LocalIds, Locations } from '../bridges/index.ts'
 import { createOperations } from '../operations/index.ts'
 import { createApp } from '../fronts/app.ts'
 import { createPeerTransport } from './peers/index.ts'
@@ -88,6 +88,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
         metrics: () => expect.unreachable(),
       },
       sentinelMachines: { show: () => expect.unreachable(), held: () => expect.unreachable() },
+      connected: new ConnectedInstances({ instances: plane, clock }),
       localIds: new LocalIds({ instances: plane, clock }),
       limits: new Limits({ instances: plane, catalog: catalog.catalog, access: undefined, clock }),
       locations: new Locations({ instances: plane, clock }),

@@ -9,6 +9,7 @@ import { Prober, systemLookup } from '@rollcall/checks'
 import { together, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import {
   CallingNodes,
+  ConnectedInstances,
   ConsulNodes,
   Consumers,
   GroupCoordinator,
@@ -64,6 +65,7 @@ export interface Bridges {
   readonly callers: CallingNodes
   readonly sentinelTraffic: SentinelTraffic
   readonly persistent: PersistentInstances
+  readonly connected: ConnectedInstances
   readonly limits: Limits
   readonly localIds: LocalIds
   readonly consulNodes: ConsulNodes
@@ -104,6 +106,7 @@ export function createBridges(options: BridgesOptions): Bridges {
   const { sightings } = machines
   const consulNodes = new ConsulNodes({ ...parts, persistent, localIds, sightings, nodes: callers })
   const consumers = new Consumers({ ...parts, shares, usesMax: config.limits.consumersMax })
+  const connected = new ConnectedInstances(parts)
   const actors = [machines, calls.all, coordinator, persistent, consulNodes, resolver, consumers]
   return {
     presence: machines,
@@ -114,6 +117,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     coordinator,
     callers,
     persistent,
+    connected,
     locations: new Locations({ ...parts, resolve: resolver.resolve }),
     consumers,
     overdue: new OverdueHeartbeats({ ...parts, shares }),
@@ -121,7 +125,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     localIds,
     consulNodes,
     shares,
-    all: together(...actors),
+    all: together(...actors, connected),
   }
 }
 

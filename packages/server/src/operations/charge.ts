@@ -69,7 +69,7 @@ function sharesOf({ caller, accounts, cost, needs }: Charge): Share[] {
         if (owns({ area: 'keys', may: 'write', name })) sum += bytes
       return sum
     })
-    return [{ account, instances: cost.addsInstance ? 1 : 0, keyBytes: Math.max(0, ...growths) }]
+    return [{ account, instances: cost.instances ?? 0, keyBytes: Math.max(0, ...growths) }]
   })
 }
 

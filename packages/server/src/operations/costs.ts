@@ -6,7 +6,8 @@
  */
 
 import { hasCode, MACHINE_SERVICE } from '@rollcall/protocol'
-import { SENTINEL_ENV, sentinelIdOf, type Heartbeat, type Report } from '../bridges/index.ts'
+import { SENTINEL_ENV, sentinelIdOf } from '../bridges/index.ts'
+import type { ConnectedRequest, Heartbeat, Report } from '../bridges/index.ts'
 import { sizeOfKey } from '../catalog/index.ts'
 import type { KeyedLeaseEntry, KeyStep, Txn, TxnOperation } from '../catalog/index.ts'
 import type { InstanceRef, Patch } from '../instances/index.ts'
@@ -14,7 +15,8 @@ import type { Planes } from './planes.ts'
 
 export interface Cost {
   readonly writes: number
-  readonly addsInstance?: boolean
+  /** The instances that it adds, less those that it removes. */
+  readonly instances?: number
   /** For each branch that may run, the bytes that each key gains or loses. */
   readonly keyBytes?: readonly ReadonlyMap<string, number>[]
 }
@@ -24,7 +26,7 @@ export const FREE: Cost = { writes: 0 }
 /** As `FREE`, and so is the rest of the request, which tidies up after the removal. */
 export const REMOVAL: Cost = { writes: 0 }
 export const ONE_WRITE: Cost = { writes: 1 }
-const NEW_INSTANCE: Cost = { writes: 1, addsInstance: true }
+const NEW_INSTANCE: Cost = { writes: 1, instances: 1 }
 
 /** A value of undefined deletes the key. */
 type KeyWrite = readonly [key: string, value: Uint8Array | undefined]
@@ -33,6 +35,15 @@ type OfInstance = { readonly ref: InstanceRef }
 
 export function ofRegistration({ limits }: Planes, { ref }: OfInstance): Cost {
   return limits.instances.has(ref) ? FREE : NEW_INSTANCE
+}
+
+/** It replaces the instances that the connection has in the service. */
+export function ofConnected({ limits, connected }: Planes, request: ConnectedRequest): Cost {
+  const { env, service } = request
+  const ids = new Set(request.instances.map(({ id }) => id))
+  const added = [...ids].filter((id) => !limits.instances.has({ env, service, id })).length
+  const removed = connected.heldBy(request).filter(({ id }) => !ids.has(id)).length
+  return added === 0 ? FREE : { writes: added, instances: Math.max(0, added - removed) }
 }
 
 export function ofDefinition(planes: Planes, request: OfInstance): Cost {

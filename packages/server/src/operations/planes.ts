@@ -8,6 +8,7 @@ import type { Diagnosis } from '@rollcall/protocol'
 import type {
   AppMachines,
   ClusterAudit,
+  ConnectedInstances,
   Consumers,
   GroupCoordinator,
   MachineReports,
@@ -34,6 +35,7 @@ export interface Planes {
     PersistentInstances,
     'register' | 'validate' | 'report' | 'bodyOf' | 'replaceForeign'
   >
+  readonly connected: Omit<ConnectedInstances, 'run'>
   readonly machineReports: Pick<MachineReports, 'report' | 'renew' | 'envs'>
   readonly limits: Limits
   readonly localIds: LocalIds

@@ -9,6 +9,7 @@
 import type { Area } from '@rollcall/protocol'
 import type { Planes } from './planes.ts'
 import { all, area, FACT, itself, OPEN, type Rules } from './rules.ts'
+import { connected } from './table/connected.ts'
 import { consumers } from './table/consumers.ts'
 import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
@@ -23,6 +24,7 @@ const operator = area('operator')
 export const TABLE = {
   instances,
   persistent,
+  connected,
   sentinel,
   sentinelTraffic,
   sentinelMachines,

@@ -11,6 +11,7 @@ import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/t
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
 import {
   ClusterAudit,
+  ConnectedInstances,
   ConsulNodes,
   Consumers,
   GroupCoordinator,
@@ -211,6 +212,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
       clock,
     }).machines,
     persistent,
+    connected: new ConnectedInstances({ instances: plane, clock }),
     locations: new Locations({ instances: plane, clock, log, resolve: setUp.resolve }),
     consumers: new Consumers({ instances: plane, shares, cluster, clock, usesMax: 100_000 }),
     overdue: new OverdueHeartbeats({ instances: plane, shares, clock }),

@@ -171,7 +171,9 @@ function Details({ instance }: { readonly instance: ShownInstance }): ReactNode 
           ),
           Heartbeats: instance.persistent
             ? `none: it is persistent, and kept by ${tracker} until it is cancelled`
-            : `received by ${tracker}; it expires after ${span(ttlMs)} without one`,
+            : instance.connected
+              ? `none: it lives until its connection to ${tracker} closes`
+              : `received by ${tracker}; it expires after ${span(ttlMs)} without one`,
         }}
       />
       {checkStates.length > 0 && (

@@ -40,6 +40,7 @@ export function presentInstance(shown: ShownInstance): Instance {
     ...(reason !== '' && { statusReason: reason }),
     ...(override !== undefined && { statusOverride: override }),
     ...(content.persistence && { persistent: true }),
+    ...(content.connection !== 0 && { connected: true }),
     ...(protocol !== undefined && { protocol }),
     ...(aliases.length > 0 && { aliases: [...aliases] }),
     ...(content.persistence?.checks && { checkStates: checksOf(content.persistence) }),

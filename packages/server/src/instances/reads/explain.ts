@@ -14,13 +14,14 @@ import type {
 } from '@rollcall/protocol'
 import { gapOf, type Gap } from './completeness.ts'
 import type { Entry, ShownInstance } from '../table/entry.ts'
-import { byPrincipal, principalText, reasonText, type History } from './history.ts'
+import { byPrincipal, cancelText, principalText, reasonText, type History } from './history.ts'
 import { lastRenewedWallMs } from '../liveness/lapse.ts'
 import { whyHidden } from '../liveness/orphans.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import {
   effectiveStatus,
   isLive,
+  isReleased,
   POLICY_ID,
   statusOverride,
   type InstanceRecord,
@@ -76,6 +77,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
       ? heartbeats.sentences(entry) +
         originText(query, entry) +
         persistenceText(entry.record) +
+        connectionText(entry) +
         warningsText(entry) +
         othersText(core, query, entry)
       : ''
@@ -112,6 +114,10 @@ function verdictOf(core: PlaneCore, entry: Entry, overdue: OverdueInstance | und
     return { ...finding, because: 'is still listed as up, but its heartbeats are overdue.' }
   }
   const when = new Date(record.life?.tombAtMs ?? 0).toISOString()
+  if (record.life && isReleased(record.life)) {
+    const because = `was cancelled at ${when}, ${cancelText(record.life, '')}. It returns when its client registers it again.`
+    return { verdict: 'cancelled', because }
+  }
   if (record.life?.cancelled === true) {
     const because = `was cancelled at ${when} (${cancelDetail(entry)}). Its client must register it again.`
     return { verdict: 'cancelled', because }
@@ -207,6 +213,14 @@ function persistenceText({ life, content: { persistence, status } }: LiveRecord)
     nobody: 'but its checks call loopback, and no node runs on its machine, so its status is old',
   }
   return ` It is persistent, ${texts[persistence.checker]}.`
+}
+
+function connectionText({ record: { life, content }, home }: ShownInstance & Entry): string {
+  if (content.connection === 0) return ''
+  const node = `node "${life.home.node}"`
+  return home?.standing === 'lost'
+    ? ` It lived with a connection to ${node}, which is lost or has restarted. It stays for its ttl, so that its client can connect again.`
+    : ` It lives with a connection of its client to ${node}, and is cancelled when that connection closes.`
 }
 
 /** The verdict of a service is that of its best instance, so also mention those that are not up. */

@@ -7,7 +7,7 @@
 import { signerOf } from '@rollcall/protocol'
 import type { HistoryEventName } from '@rollcall/protocol'
 import { HISTORY_MAX } from '../constants.ts'
-import type { InstanceRecord, Life, Override } from '../record/record.ts'
+import { isReleased, type InstanceRecord, type Life, type Override } from '../record/record.ts'
 
 export interface HistoryEvent {
   /** Epoch milliseconds. */
@@ -37,8 +37,17 @@ export function byPrincipal(signature: string): string {
   return `by ${principalText(signature)}`
 }
 
+/** Describes a cancel that another node has accepted at `place`, or that of a connection. */
+export function cancelText(life: Life, place: string): string {
+  if (!isReleased(life)) return withPrincipal(place, life)
+  const connection = `its connection to node "${life.home.node}"`
+  return life.principal === undefined
+    ? `because ${connection} closed`
+    : `by its client, on ${connection}`
+}
+
 /** Adds the principal of a cancel or of an override to a detail. */
-export function withPrincipal(detail: string, { principal }: Life | Override): string {
+function withPrincipal(detail: string, { principal }: Life | Override): string {
   return principal === undefined ? detail : `${detail} ${byPrincipal(principal)}`.trimStart()
 }
 

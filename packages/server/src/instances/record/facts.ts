@@ -72,6 +72,11 @@ export const FACTS = {
   /** The fields of another protocol that no fact models, as the name of the protocol and JSON. */
   foreign: text('characters of other fields', LIMITS.foreignMaxLength),
   registrant: fact<string>({ absent: '', isValid: isText, isEqual: isSameRegistrant }),
+  /**
+   * Not 0 for an instance that lives with a connection: a checksum of the weight and the metadata
+   * that its client has sent, which a patch does not change.
+   */
+  connection: fact<number>({ absent: 0, isValid: Number.isSafeInteger }),
 }
 
 export type Facts = {
@@ -104,6 +109,7 @@ export function completeFacts(request: FactsRequest, defaultTtlMs: number): Fact
     persistence: complete(FACTS.persistence, request.persistence),
     foreign: complete(FACTS.foreign, request.foreign),
     registrant: complete(FACTS.registrant, request.registrant),
+    connection: complete(FACTS.connection, request.connection),
   }
 }
 

@@ -16,7 +16,10 @@ export interface Life {
   readonly lifetime: Stamp
   readonly cancelled: boolean
   readonly lifeVersion: Stamp
-  /** Applies to `lifeVersion` only, so that any later version wins over the eviction. */
+  /**
+   * Applies to `lifeVersion` only, so that any later version wins over the eviction. For its meaning
+   * in a cancel, see `isReleased`.
+   */
   readonly evicted: boolean
   /** The node that holds the deadline. */
   readonly home: Origin
@@ -89,6 +92,7 @@ export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Co
     persistence: facts.persistence,
     foreign: facts.foreign,
     registrant: facts.registrant,
+    connection: facts.connection,
     lifetime: version.lifetime,
     contentVersion: version.contentVersion,
     clientVersion: version.clientVersion,
@@ -139,6 +143,15 @@ export function withVersion(
 export function isLive(record: InstanceRecord): record is LiveRecord {
   const { life } = record
   return life !== null && !life.cancelled && !life.evicted && record.content !== null
+}
+
+/**
+ * True when the connection of an instance has cancelled it, and no operator. Such a cancel has both
+ * flags, which earlier releases keep and read as a plain cancel. It has a principal if the client
+ * asked for it, and none if the connection closed.
+ */
+export function isReleased({ cancelled, evicted }: Life): boolean {
+  return cancelled && evicted
 }
 
 /** The status for clients: the override, or else the status of the client. */

@@ -53,6 +53,7 @@ const unpatched = plain({
   statusReason: text,
   foreign: fc.string(),
   registrant: fc.string(),
+  connection: fc.nat(),
   persistence: fc.option(plain({ revision: fc.nat(), checker: fc.constant('home' as const) })),
 })
 /** Without -0, which JSON writes as 0. */

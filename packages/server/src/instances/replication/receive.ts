@@ -8,7 +8,7 @@ import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS, UNKNOWN } from '../constants.ts'
 import { claim, watchDeadline } from '../liveness/deadline.ts'
 import type { Entry } from '../table/entry.ts'
-import { overrideNote, withPrincipal } from '../reads/history.ts'
+import { cancelText, overrideNote } from '../reads/history.ts'
 import { stampsOf } from '../loading/load.ts'
 import { merge } from '../record/merge.ts'
 import { applyStanding, hide } from '../liveness/orphans.ts'
@@ -136,7 +136,8 @@ function applyMerged(
   const usesHideTime = isBooting || (lifeChanged && !isFresh(entry, nowMs))
   const hideTime = usesHideTime ? hideTimeOf(core, merged, shipped) : undefined
   if (lifeChanged) entry.hideAtMs = UNKNOWN
-  if (merged.life?.evicted === true && isLive(before)) core.protection.lostElsewhere(entry, nowMs)
+  const isEvicted = merged.life?.evicted === true && !merged.life.cancelled
+  if (isEvicted && isLive(before)) core.protection.lostElsewhere(entry, nowMs)
   if (isNewChange && !isLive(before) && isLive(merged)) entry.appearedAtMs = nowMs
   if (wasOwn && lifeChanged) core.protection.recover(entry)
   // Before the record changes. Otherwise watchers would see the instance for a moment.
@@ -214,7 +215,7 @@ function noteOf(
   if (life && life !== before.life) {
     const detail = `at node "${life.lifeVersion.by.node}"`
     if (life.cancelled)
-      return { event: 'cancelled', detail: withPrincipal(detail, life), reason: 'cancelled' }
+      return { event: 'cancelled', detail: cancelText(life, detail), reason: 'cancelled' }
     if (life.evicted) return { event: 'evicted', detail, reason: 'evicted' }
     if (!isLive(before)) return { event: 'registered', detail }
     if (life.lifetime.at !== before.life.lifetime.at) return { event: 'replaced', detail }

@@ -14,12 +14,13 @@ interface Counted {
 }
 
 /** Throws `limit_exceeded` if the entry is not live, and no further instance fits. */
-export function checkRoom({ liveCount, options }: Counted, found: Entry | undefined): void {
-  const { instancesMax } = options.limits
-  if (liveCount < instancesMax || (found && isLive(found.record))) return
-  throw settingExceeded('limits.instancesMax', {
-    what: 'instances',
-    limit: instancesMax,
-    actual: liveCount + 1,
-  })
+export function checkRoom(counted: Counted, found: Entry | undefined): void {
+  if (!found || !isLive(found.record)) checkCount(counted, counted.liveCount + 1)
+}
+
+/** Throws `limit_exceeded` for more instances than a node may have. */
+export function checkCount({ options }: Counted, actual: number): void {
+  const limit = options.limits.instancesMax
+  if (actual > limit)
+    throw settingExceeded('limits.instancesMax', { what: 'instances', limit, actual })
 }

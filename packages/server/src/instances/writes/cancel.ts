@@ -81,12 +81,20 @@ interface Ending extends WriteContext {
   readonly detail: string
 }
 
-function end(
+function end(core: PlaneCore, entry: Entry, ending: Ending): void {
+  const tomb = signed(tombstoneOf(core, ending.life, ending.lifetime), ending.principal)
+  writeTombstone(core, entry, { ...ending, tomb })
+}
+
+interface Cancelling extends Pick<Ending, 'nowMs' | 'local' | 'detail'> {
+  readonly tomb: Life
+}
+
+export function writeTombstone(
   core: PlaneCore,
   entry: Entry,
-  { life, lifetime, nowMs, local, principal, detail }: Ending,
+  { tomb, nowMs, local, detail }: Cancelling,
 ): void {
-  const tomb = signed(tombstoneOf(core, life, lifetime), principal)
   core.write(entry, { life: tomb, local }, { event: 'cancelled', detail, reason: 'cancelled' })
   core.neighbours.forget(entry)
   entry.hidden = false

@@ -235,7 +235,7 @@ function keepAlive(core: PlaneCore, entry: Entry, nowMs: number): void {
   watchDeadline(core, entry)
 }
 
-function persistentExists({ service, env, id }: InstanceRef): RegistryError {
+export function persistentExists({ service, env, id }: InstanceRef): RegistryError {
   const message = `Instance "${id}" of "${service}" is persistent. Register it as persistent, cancel it first, or choose another id.`
   return new RegistryError('already_exists', message, { details: { service, env, id } })
 }

@@ -6,7 +6,7 @@
  */
 
 import { shownStatus, type Guest, type HomeZone, type Place } from '../table/entry.ts'
-import { overrideNote, withPrincipal } from '../reads/history.ts'
+import { cancelText, overrideNote } from '../reads/history.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { isSameToClients } from '../record/likeness.ts'
 import { statusOverride, type InstanceRecord } from '../record/record.ts'
@@ -77,7 +77,7 @@ function changeNote(
 function removalNote({ record: { life }, homeZone }: Guest, as: string): ChangeNote {
   const detail = `in zone "${homeZone.zone}"`
   if (life?.cancelled)
-    return { event: 'cancelled', detail: withPrincipal(detail, life), reason: 'cancelled' }
+    return { event: 'cancelled', detail: cancelText(life, detail), reason: 'cancelled' }
   if (life?.evicted) return { event: 'evicted', detail, reason: 'evicted' }
   const why = as === 'replaced' ? 'its client has registered at another site' : whyAbsent(homeZone)
   return { event: 'hidden', detail: why, reason: 'hidden' }

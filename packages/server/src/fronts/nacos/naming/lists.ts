@@ -30,6 +30,8 @@ export interface ListQuery {
 /** Callers who get the same bytes get the same object. */
 export interface NacosList {
   readonly json: Buffer
+  /** `json` without its time. */
+  readonly content: Buffer
   readonly revision: number
   readonly lastRefTime: number
   /** Whether the service has loopback addresses, so that callers at other addresses may get other lists. */
@@ -110,7 +112,7 @@ export class NacosLists {
       if (shared) return shared
       const lastRefTime = Math.max(instances.leadingMs, (this.#last.get(id)?.lastRefTime ?? 0) + 1)
       const json = Buffer.concat([body.json, Buffer.from(endOf(query, lastRefTime))])
-      const list = { json, revision, lastRefTime, isPerCaller }
+      const list = { json, content: body.json, revision, lastRefTime, isPerCaller }
       this.#last.set(id, list)
       return list
     })

@@ -1,0 +1,245 @@
+import { start } from '@rollcall/runtime'
+import { expect, test, vi } from 'vitest'
+import { setUpPlane, type PlaneSetUp } from '../../testing/plane-harness.ts'
+import { ConnectedInstances } from './connected-instances.ts'
+import { TestConnection, WEB } from './testing/connection.ts'
+
+const HOUR_MS = 3_600_000
+
+function setUp(options?: PlaneSetUp) {
+  const it = setUpPlane(options)
+  const connected = new ConnectedInstances({ instances: it.plane, clock: it.clock })
+  const lists: string[][] = []
+  it.plane.subscribeAll(() => lists.push(it.ids()))
+  return {
+    ...it,
+    connected,
+    /** The ids after each visible change. */
+    lists,
+    connect: () => new TestConnection(connected),
+    explain: () => it.plane.explain({ ...WEB, id: 'a' }).sentence.replaceAll(/20\S+Z/g, 'TIME'),
+    /** Lets connections answer. */
+    settle: () => it.clock.advance(0),
+  }
+}
+
+const idsUpTo = (count: number) => Array.from({ length: count }, (_, at) => `i${at}`)
+
+test('an instance lives without heartbeats, and ends when its connection closes', async () => {
+  const it = setUp()
+  const connection = it.connect().register(['a'])
+  it.run(3 * HOUR_MS)
+  expect(it.lists).toEqual([['a']])
+  expect(it.explain()).toContain(
+    'It lives with a connection of its client to node "n1", and is cancelled when that connection closes.',
+  )
+  connection.close()
+  expect(it.ids()).toEqual([])
+  expect(it.explain()).toBe(
+    'Instance "a" of "web" was cancelled at TIME, because its connection to node "n1" closed. It returns when its client registers it again.',
+  )
+  it.run(1_000)
+  const { sentences } = await it.plane.lookBack({ ...WEB, at: it.clock.wallMs() })
+  expect(sentences).toContain(
+    '1 of them was cancelled because its connection to node "n1" closed: a.',
+  )
+})
+
+test('explain tells a deregistration from a close', () => {
+  const it = setUp()
+  it.connect().register(['a']).cancel()
+  expect(it.explain()).toContain('at TIME, by its client, on its connection to node "n1".')
+})
+
+test('protection holds no instance whose connection has closed', () => {
+  const it = setUp()
+  const connections = idsUpTo(40).map((id) => it.connect().register([id]))
+  it.run(120_000)
+  for (const connection of connections.slice(0, 20)) connection.close()
+  for (const connection of connections.slice(20)) connection.close('reset')
+  expect(it.ids()).toHaveLength(20)
+  it.run(30_000)
+  expect(it.plane.stats()).toMatchObject({ shown: 0, held: 0 })
+})
+
+test('a registration replaces those of its connection in the same service', () => {
+  const it = setUp()
+  const connection = it.connect().register(['a', 'b']).register(['x'], {}, 'db')
+  connection.register(['b', 'c', 'c'])
+  expect([it.ids(), it.ids({ service: 'db' })]).toEqual([['b', 'c'], ['x']])
+  expect(it.events({ id: 'b' })).toEqual(['registered'])
+  connection.close()
+  expect(it.plane.stats().shown).toBe(0)
+})
+
+test('a batch that is refused changes nothing', () => {
+  const it = setUp({ limits: { instancesMax: 3 } })
+  const connection = it.connect().register(['a'])
+  const instances = [
+    { id: 'b', facts: { addresses: [] } },
+    { id: 'c', facts: { addresses: ['http://10.0.0.1:99999'] } },
+  ]
+  expect(() => it.connected.register({ ...WEB, connection, instances })).toThrow('port 99999')
+  expect(() => connection.register(['a', 'b', 'c', 'd'])).toThrow('limits.instancesMax')
+  expect(() => connection.register(idsUpTo(1_001))).toThrow('registrations in one request')
+  expect(() => connection.register(['b'], {}, 'infra.discovery')).toThrow('reserved')
+  expect(it.lists).toEqual([['a']])
+})
+
+test('connections that repeat one instance count against the limit of the node', () => {
+  const it = setUp({ limits: { instancesMax: 2 } })
+  it.connect().register(['a'])
+  it.connect().register(['a']).register(['a'])
+  expect(() => it.connect().register(['a'])).toThrow('limits.instancesMax')
+})
+
+test('the close of an old connection leaves what a new one has registered', () => {
+  const it = setUp()
+  const old = it.connect().register(['a'])
+  const next = it.connect().register(['a'])
+  old.close()
+  it.run(60_000)
+  expect(it.lists).not.toContainEqual([])
+  next.close()
+  expect(it.ids()).toEqual([])
+})
+
+test.each(['close', 'cancel'] as const)(
+  'after a %s, another connection with the same instance takes it over without a gap',
+  async (end) => {
+    const it = setUp()
+    const first = it.connect().register(['a'], { version: '1' })
+    it.connect().register(['a'], { version: '2' })[end]()
+    await it.settle()
+    it.run(60_000)
+    expect(it.lists).not.toContainEqual([])
+    expect(it.shown()?.record.content.version).toBe('1')
+    first.close()
+    expect(it.ids()).toEqual([])
+  },
+)
+
+test('a half-open connection delays the end by a second, and does not revive the instance', async () => {
+  const it = setUp()
+  it.connect().register(['a']).isHalfOpen = true
+  it.connect().register(['a']).close()
+  await it.clock.advance(1_000)
+  expect(it.ids()).toEqual([])
+  it.run(10_000)
+  await it.settle()
+  expect(it.ids()).toEqual([])
+})
+
+test('a cancel of an operator holds until a client registers again', async () => {
+  const it = setUp({ limits: { tombstonesMax: 1 } })
+  it.connect().register(['a'])
+  const connection = it.connect().register(['a'])
+  it.plane.cancel(it.ref())
+  await it.settle()
+  // Pushes out the tombstone.
+  it.connect().register(['b']).close()
+  it.run(10_000)
+  await it.settle()
+  expect(it.ids()).toEqual([])
+  connection.register(['a'])
+  it.run(60_000)
+  expect(it.ids()).toEqual(['a'])
+})
+
+test('an instance that is missing for any other reason is registered again', async () => {
+  const it = setUp()
+  it.connect().register(['a'], { version: '1' })
+  const entry = it.entry()
+  if (entry) it.plane.core.drop(entry)
+  expect(it.ids()).toEqual([])
+  await it.settle()
+  expect(it.shown()?.record.content.version).toBe('1')
+})
+
+test('a drain holds through a registration, a close and a new connection', () => {
+  const it = setUp()
+  const connection = it.connect().register(['a'])
+  it.plane.set(it.ref(), { statusOverride: 'out_of_service' })
+  connection.register(['a'], { version: '2' }).close()
+  it.connect().register(['a'])
+  expect(it.shown()?.record.override?.value).toBe('out_of_service')
+})
+
+test('a patch holds through a reconnect, until the client sends other values', () => {
+  const it = setUp()
+  const facts = { weight: 5, metadata: { from: 'client' } }
+  it.connect().register(['a'], facts).close('reset')
+  it.plane.set(it.ref(), { weight: 1, metadata: { by: 'operator' } })
+  const next = it.connect().register(['a'], facts)
+  const patched = { weight: 1, metadata: { from: 'client', by: 'operator' } }
+  expect(it.shown()?.record.content).toMatchObject(patched)
+  next.register(['a'], { weight: 7 })
+  expect(it.shown()?.record.content).toMatchObject({ weight: 7, metadata: {} })
+})
+
+test('a client that the node has sent away has 25 s to register again', () => {
+  const it = setUp()
+  it.connect().register(['a', 'b']).close('reset')
+  it.run(24_000)
+  it.connect().register(['a'])
+  expect(it.ids()).toEqual(['a', 'b'])
+  it.run(6_000)
+  expect(it.ids()).toEqual(['a'])
+})
+
+test('a close after a long stall gives the client time to register elsewhere', () => {
+  const it = setUp()
+  const [early, late] = [it.connect().register(['a']), it.connect().register(['b'])]
+  it.stall(60_000)
+  early.close()
+  it.run(20_000)
+  late.close()
+  expect(it.ids()).toEqual(['a'])
+  it.run(15_000)
+  expect(it.ids()).toEqual([])
+})
+
+test('a node that stops cancels nothing', async () => {
+  const it = setUp()
+  const connection = it.connect().register(['a'])
+  await start(it.connected)[Symbol.asyncDispose]()
+  connection.close()
+  expect(it.ids()).toEqual(['a'])
+})
+
+test('without instances there is no timer', () => {
+  const it = setUp()
+  it.connect().register(['a']).close()
+  it.run(5_000)
+  const after = vi.spyOn(it.clock, 'after')
+  it.run(60_000)
+  expect(after).not.toHaveBeenCalled()
+})
+
+test('a sweep and a close work in slices', () => {
+  const it = setUpPlane()
+  const turns: (() => void)[] = []
+  let workedMs = 0
+  // Each reading takes a whole slice.
+  const clock = {
+    wallMs: () => it.clock.wallMs(),
+    sleep: () => expect.unreachable(),
+    monotonicMs: () => (workedMs += 10),
+    after: (ms: number, act: () => void) =>
+      ms > 0 ? it.clock.after(ms, act) : (turns.push(act), () => {}),
+  }
+  const connection = new TestConnection(new ConnectedInstances({ instances: it.plane, clock }))
+  const renewed = () => idsUpTo(640).filter((id) => it.entry({ id })?.renewalGapMs !== 0).length
+  const finish = () => {
+    while (turns.length > 0) turns.shift()?.()
+  }
+  connection.register(idsUpTo(640))
+  it.run(5_000)
+  expect(renewed()).toBe(64)
+  finish()
+  expect(renewed()).toBe(640)
+  connection.close()
+  expect(it.ids()).toHaveLength(640 - 64)
+  finish()
+  expect(it.ids()).toEqual([])
+})

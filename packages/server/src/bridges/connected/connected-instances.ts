@@ -1,0 +1,144 @@
+/**
+ * Instances that live as long as a connection of their client. `SPEC.md` has the rules.
+ *
+ * @module
+ */
+
+import { LIMITS, limitExceeded } from '@rollcall/protocol'
+import { untilAborted, type Actor, type Clock } from '@rollcall/runtime'
+import { ConnectedRecords, instanceKeyText, serviceKeyText } from '../../instances/index.ts'
+import type {
+  FactsRequest,
+  InstanceKey,
+  InstancePlane,
+  InstanceRef,
+  Registering,
+  ServiceKey,
+  Tenancy,
+  WriteContext,
+} from '../../instances/index.ts'
+import { CALLERS } from '../../security/index.ts'
+import { CONNECTED_TTL_MS, Keeper, type ClientConnection, type Hold } from './keeper.ts'
+
+export interface ConnectedOptions {
+  readonly instances: InstancePlane
+  readonly clock: Clock
+}
+
+/** One service on one connection. */
+export interface ConnectedService extends ServiceKey, WriteContext {
+  readonly connection: ClientConnection
+}
+
+export interface ConnectedRequest extends ConnectedService, Registering {
+  /** Of instances with the same id, the last one counts. */
+  readonly instances: readonly { readonly id: string; readonly facts: FactsRequest }[]
+}
+
+/** What a request has changed. */
+export interface ConnectedChanges {
+  readonly registered: readonly InstanceKey[]
+  readonly cancelled: readonly InstanceKey[]
+}
+
+export class ConnectedInstances implements Actor {
+  readonly #records: ConnectedRecords
+  readonly #keeper: Keeper
+  /** The holds of each open connection, by service. */
+  readonly #holds = new Map<ClientConnection, Map<string, readonly Hold[]>>()
+
+  constructor({ instances, clock }: ConnectedOptions) {
+    this.#records = new ConnectedRecords(instances.core)
+    this.#keeper = new Keeper({ instances, records: this.#records, clock })
+  }
+
+  /** After `signal` aborts, nothing is renewed or cancelled any more. */
+  async run(signal: AbortSignal): Promise<void> {
+    await untilAborted(signal)
+    this.#keeper.stop()
+  }
+
+  /**
+   * Replaces the instances that a connection has in a service, all or none. Throws as
+   * `instances.register` does.
+   */
+  register(request: ConnectedRequest): ConnectedChanges {
+    const { connection } = request
+    const wanted = this.#prepare(request)
+    const before = this.#holdsOf(request)
+    this.#records.checkRoom(wanted.values(), this.#keeper.size - before.length + wanted.size)
+    const earlier = new Map(before.map((hold) => [hold.name, hold]))
+    const holds: Hold[] = []
+    const registered: InstanceKey[] = []
+    for (const [name, { key, facts }] of wanted) {
+      const known = earlier.get(name)
+      earlier.delete(name)
+      const hold: Hold = { key, facts, lifetime: known?.lifetime, name, connection }
+      if (this.#records.write(hold) !== 'renewed') registered.push(key)
+      this.#keeper.add(hold, known)
+      holds.push(hold)
+    }
+    const cancelled = this.#release(earlier.values(), request)
+    this.#store(request, holds)
+    return { registered, cancelled }
+  }
+
+  /** Cancels the instances that a connection has in a service, and returns their keys. */
+  cancel(request: ConnectedService): readonly InstanceKey[] {
+    const cancelled = this.#release(this.#holdsOf(request), request)
+    this.#store(request, [])
+    return cancelled
+  }
+
+  /** The instances of a service that are registered by this connection, and by no later one. */
+  heldBy(request: ConnectedService): readonly InstanceRef[] {
+    return this.#holdsOf(request).flatMap((hold) => (this.#isOwn(hold) ? hold.key : []))
+  }
+
+  #prepare(request: ConnectedRequest): Map<string, Tenancy> {
+    const { env, service, instances, protocol, principal, address } = request
+    if (instances.length > LIMITS.registrationsMax)
+      throw limitExceeded('registrations in one request', LIMITS.registrationsMax, instances.length)
+    const wanted = new Map<string, Tenancy>()
+    for (const { id, facts: given } of instances) {
+      const facts = { ...given, ttlMs: CONNECTED_TTL_MS }
+      const ref = { env, service, id }
+      const tenancy = this.#records.prepare({ ref, facts, protocol, principal, address })
+      wanted.set(instanceKeyText(tenancy.key), tenancy)
+    }
+    return wanted
+  }
+
+  #release(holds: Iterable<Hold>, { principal }: WriteContext): InstanceKey[] {
+    const cancelled: InstanceKey[] = []
+    for (const hold of holds) {
+      if (this.#isOwn(hold)) cancelled.push(hold.key)
+      this.#keeper.release(hold, principal ?? CALLERS.anyone.principal)
+    }
+    return cancelled
+  }
+
+  #isOwn(hold: Hold): boolean {
+    return this.#records.stateOf(hold) === 'own'
+  }
+
+  #holdsOf(request: ConnectedService): readonly Hold[] {
+    return this.#holds.get(request.connection)?.get(serviceKeyText(request)) ?? []
+  }
+
+  #store(request: ConnectedService, holds: readonly Hold[]): void {
+    const { connection } = request
+    const known = this.#holds.get(connection)
+    if (holds.length === 0) known?.delete(serviceKeyText(request))
+    else if (known) known.set(serviceKeyText(request), holds)
+    else this.#follow(connection, new Map([[serviceKeyText(request), holds]]))
+  }
+
+  #follow(connection: ClientConnection, services: Map<string, readonly Hold[]>): void {
+    this.#holds.set(connection, services)
+    connection.onClose((end) => {
+      this.#holds.delete(connection)
+      this.#keeper.closed([...services.values()].flat(), end)
+    })
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * The calls of naming on gRPC.
+ *
+ * @module
+ */
+
+import { andThen, type Clock, type Later } from '@rollcall/runtime'
+import { lookUpsOf } from '../../shared/look-ups.ts'
+import type { Fields, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
+import { encodeAnswer, type Message } from '../grpc/messages.ts'
+import { serviceIn } from '../names.ts'
+import { flagIn } from '../values.ts'
+import { changeBatch, changeInstance, changePersistent } from './instance-calls.ts'
+import { clustersIn, NacosLists, type ListQuery, type NacosList } from './lists.ts'
+import { mustHaveStarted } from './read-routes.ts'
+import { serviceNames } from './service-list.ts'
+import { Subscriptions } from './subscriptions.ts'
+
+const QUERY_ANSWER = 'QueryServiceResponse'
+const SUBSCRIBE_ANSWER = 'SubscribeServiceResponse'
+
+export function namingCalls({ clock, waiters }: GrpcPartOptions): GrpcPart {
+  const lists = new NacosLists(clock)
+  const subscriptions = new Subscriptions({ lists, clock, waiters })
+  const [queryAnswer, subscribeAnswer] = [encoderOf(QUERY_ANSWER), encoderOf(SUBSCRIBE_ANSWER)]
+
+  function query(request: GrpcRequest): Later<Message> {
+    const { body, operations } = request
+    // Python calls it `healthOnly`.
+    const healthyOnly = flagIn('healthyOnly', body['healthyOnly'] ?? body['healthOnly']) ?? false
+    const asked = queryOf(request, body['cluster'], healthyOnly)
+    lookUpsOf(request, 'nacos').service(asked.service.key)
+    mustHaveStarted(operations)
+    return andThen(lists.get(operations, asked), queryAnswer)
+  }
+
+  function subscribe(request: GrpcRequest): Later<Message> {
+    const { body, operations, connection } = request
+    const asked = queryOf(request, body['clusters'], false)
+    if (flagIn('subscribe', body['subscribe']) === true) {
+      // Some clients never repeat a subscription, so it stays even if the answer is a refusal.
+      subscriptions.add(request, asked)
+      mustHaveStarted(operations)
+    } else subscriptions.remove(connection, asked)
+    return andThen(lists.get(operations, asked), subscribeAnswer)
+  }
+
+  return {
+    calls: {
+      InstanceRequest: { answer: 'InstanceResponse', handle: changeInstance },
+      BatchInstanceRequest: { answer: 'BatchInstanceResponse', handle: changeBatch },
+      PersistentInstanceRequest: { answer: 'InstanceResponse', handle: changePersistent },
+      ServiceQueryRequest: { answer: QUERY_ANSWER, handle: query },
+      SubscribeServiceRequest: { answer: SUBSCRIBE_ANSWER, handle: subscribe },
+      ServiceListRequest: {
+        answer: 'ServiceListResponse',
+        whenFailed: { count: 0, serviceNames: [] },
+        handle: (request) => listServices(request, clock),
+      },
+    },
+  }
+}
+
+function queryOf(
+  { body, operations }: GrpcRequest,
+  clusters: unknown,
+  healthyOnly: boolean,
+): ListQuery {
+  const service = serviceIn(operations.instances.place.env, body)
+  return { service, clusters: clustersIn(clusters), healthyOnly, form: 'grpc' }
+}
+
+/** Gateways remove the routes of services that are missing from the list. */
+function listServices({ body, operations }: GrpcRequest, clock: Clock): Later<Fields> {
+  mustHaveStarted(operations)
+  const page = serviceNames(operations, clock, body)
+  return andThen(page, ({ count, names }) => ({ count, serviceNames: names }))
+}
+
+function encoderOf(type: string): (list: NacosList) => Message {
+  const known = new WeakMap<NacosList, Message>()
+  return (list) => {
+    let message = known.get(list)
+    if (!message) known.set(list, (message = encodeAnswer(type, ['"serviceInfo":', list.json])))
+    return message
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * Registers and deregisters instances on gRPC. A connection has one instance or one batch of each
+ * service, so a registration replaces the earlier one, and a deregistration ends whatever is there.
+ *
+ * @module
+ */
+
+import { andThen, type Later } from '@rollcall/runtime'
+import type { InstanceRef, Operations } from '../../../operations/index.ts'
+import type { Fields, GrpcRequest } from '../grpc/calls.ts'
+import { serviceIn, type NacosService } from '../names.ts'
+import { fault, flagIn, objectIn } from '../values.ts'
+import { factsOf, instanceIn, refOf, spotIn, type NacosInstance } from './instance.ts'
+import { deregister, endUpdate, registerPersistent } from './writes.ts'
+
+const REGISTER = 'registerInstance'
+const DEREGISTER = 'deregisterInstance'
+const BATCH = 'batchRegisterInstance'
+
+export function changeInstance(request: GrpcRequest): Later<Fields> {
+  const { body } = request
+  const sent = objectIn('instance', body['instance'])
+  if (flagIn('ephemeral', sent['ephemeral']) === false) return changePersistent(request)
+  const type = typeIn(body, [REGISTER, DEREGISTER])
+  const done = type === REGISTER ? replace(request, [instanceIn(sent)]) : cancel(request)
+  return andThen(done, () => ({ type }))
+}
+
+/** Clients deregister from a batch with a shorter one, which may be empty. */
+export function changeBatch(request: GrpcRequest): Later<Fields> {
+  const type = typeIn(request.body, [BATCH])
+  const sent = request.body['instances']
+  if (!Array.isArray(sent)) throw fault('instances', 'must be a list')
+  const instances = sent.map(instanceIn)
+  if (instances.some(({ ephemeral }) => !ephemeral))
+    throw fault('instances', 'must all be ephemeral; register each persistent one by itself')
+  const done = instances.length > 0 ? replace(request, instances) : cancel(request)
+  return andThen(done, () => ({ type }))
+}
+
+export async function changePersistent(request: GrpcRequest): Promise<Fields> {
+  const { body, operations, connection } = request
+  const type = typeIn(body, [REGISTER, DEREGISTER])
+  const sender = { operations, from: connection.address }
+  const [service, sent] = [serviceOf(request), objectIn('instance', body['instance'])]
+  if (type === REGISTER) await registerPersistent(sender, service, instanceIn(sent))
+  else await deregister(operations, service, spotIn(sent))
+  return { type }
+}
+
+function replace(request: GrpcRequest, sent: readonly NacosInstance[]): Later<unknown> {
+  const { operations, connection } = request
+  const service = serviceOf(request)
+  const { env, service: name } = service.key
+  const instances = sent.map((one) => ({
+    id: refOf(service, one).id,
+    facts: factsOf(service, one),
+  }))
+  const { cancelled } = operations.connected.register({
+    env,
+    service: name,
+    connection,
+    instances,
+    protocol: 'nacos',
+  })
+  return untilShipped(operations, cancelled)
+}
+
+function cancel(request: GrpcRequest): Later<unknown> {
+  const { operations, connection } = request
+  const held = { ...serviceOf(request).key, connection }
+  for (const ref of operations.connected.heldBy(held)) endUpdate(operations, ref)
+  return untilShipped(operations, operations.connected.cancel(held))
+}
+
+/** The process may end after the answer, so another node must know of the cancel by then. */
+function untilShipped({ instances }: Operations, refs: readonly InstanceRef[]): Later<unknown> {
+  return refs.length > 0 && Promise.all(refs.map((ref) => instances.shipped(ref)))
+}
+
+function serviceOf({ body, operations }: GrpcRequest): NacosService {
+  return serviceIn(operations.instances.place.env, body)
+}
+
+function typeIn(body: Fields, types: readonly string[]): string {
+  const type = types.find((one) => one === body['type'])
+  if (type === undefined) throw fault('type', `must be ${types.join(' or ')}`)
+  return type
+}

@@ -1,0 +1,154 @@
+/**
+ * Sends subscribers their list. A subscriber is only marked as due, and gets the list that is current
+ * when its turn comes, so changes never queue up. The connection repeats a push until it is acknowledged.
+ *
+ * @module
+ */
+
+import { Slices, type Clock } from '@rollcall/runtime'
+import type { Operations } from '../../../operations/index.ts'
+import type { Connection } from '../grpc/calls.ts'
+import { encodePush, type Push } from '../grpc/messages.ts'
+import type { ListQuery, NacosList, NacosLists } from './lists.ts'
+
+export interface PushesOptions {
+  readonly lists: NacosLists
+  readonly clock: Clock
+}
+
+/** One list, with its subscribers. */
+export interface Topic {
+  readonly id: string
+  readonly query: ListQuery
+  readonly subscribers: Set<Subscriber>
+}
+
+export interface Subscriber {
+  readonly topic: Topic
+  readonly connection: Connection
+  readonly operations: Operations
+  /** The content of its last push. A provider that reconnects changes the service, but not the list. */
+  sent: Buffer | undefined
+}
+
+/**
+ * After a reconnect, the Java client ignores the list in the answer to its subscription. At other times,
+ * it may overwrite an earlier push with that list. So a push follows when the answer has surely arrived.
+ */
+const GREET_AFTER_MS = 500
+/** The interval of the timer for greetings, and for pushes that wait until the node is complete. */
+const LOOK_EVERY_MS = 100
+/** A push writes to a socket. */
+const STEPS_PER_PUSH = 8
+
+export class Pushes {
+  readonly #options: PushesOptions
+  /** In the order of their turns. */
+  readonly #due = new Map<Topic, Set<Subscriber>>()
+  /** The monotonic time of each greeting, the earliest first. */
+  readonly #greetings = new Map<Subscriber, number>()
+  readonly #encoded = new WeakMap<NacosList, Push>()
+  /** One for all topics, since many may change in the same turn of the event loop. */
+  readonly #slices: Slices
+  #isSending = false
+  #hasTimer = false
+
+  constructor(options: PushesOptions) {
+    this.#options = options
+    this.#slices = new Slices(options.clock)
+  }
+
+  changed(topic: Topic): void {
+    const due = this.#dueOf(topic)
+    for (const subscriber of topic.subscribers) due.add(subscriber)
+    void this.#send()
+  }
+
+  /** Sends a new subscriber its list, even if that does not change. */
+  greet(subscriber: Subscriber): void {
+    this.#greetings.delete(subscriber)
+    this.#greetings.set(subscriber, this.#options.clock.monotonicMs() + GREET_AFTER_MS)
+    this.#lookLater()
+  }
+
+  forget(subscriber: Subscriber): void {
+    const { topic, connection } = subscriber
+    const due = this.#due.get(topic)
+    if (due?.delete(subscriber) && due.size === 0) this.#due.delete(topic)
+    this.#greetings.delete(subscriber)
+    connection.forget(topic.id)
+  }
+
+  #dueOf(topic: Topic): Set<Subscriber> {
+    const due = this.#due.get(topic) ?? new Set()
+    this.#due.set(topic, due)
+    return due
+  }
+
+  #lookLater(): void {
+    if (this.#hasTimer) return
+    const { clock } = this.#options
+    const look = (): void => {
+      const nowMs = clock.monotonicMs()
+      for (const [subscriber, atMs] of this.#greetings) {
+        if (atMs > nowMs) break
+        this.#greetings.delete(subscriber)
+        subscriber.sent = undefined
+        this.#dueOf(subscriber.topic).add(subscriber)
+      }
+      this.#hasTimer = false
+      if (this.#greetings.size > 0) this.#lookLater()
+      void this.#send()
+    }
+    this.#hasTimer = true
+    clock.after(LOOK_EVERY_MS, look, 'background')
+  }
+
+  /** Gives each topic one slice at a time, so that a large one does not delay the others. */
+  async #send(): Promise<void> {
+    if (this.#isSending) return
+    this.#isSending = true
+    for (const [topic, due] of this.#due) {
+      const [first] = due
+      if (first?.operations.instances.gapToPeers === 'starting') {
+        this.#lookLater()
+        break
+      }
+      // A change while a long list is encoded makes all subscribers due again, in a new set.
+      this.#due.delete(topic)
+      if (!(await this.#sendSome(due))) continue
+      for (const subscriber of this.#due.get(topic) ?? []) due.add(subscriber)
+      this.#due.set(topic, due)
+      await this.#slices.pause()
+    }
+    this.#isSending = false
+  }
+
+  /** Returns true when the slice is over. */
+  async #sendSome(due: Set<Subscriber>): Promise<boolean> {
+    let list: NacosList | undefined
+    for (const subscriber of due) {
+      const { topic, operations } = subscriber
+      due.delete(subscriber)
+      if (!list || list.isPerCaller) {
+        const current = this.#options.lists.get(operations, topic.query)
+        list = current instanceof Promise ? await current : current
+      }
+      if (topic.subscribers.has(subscriber)) this.#push(subscriber, list)
+      if (this.#slices.isOver(STEPS_PER_PUSH)) return true
+    }
+    return false
+  }
+
+  #push(subscriber: Subscriber, list: NacosList): void {
+    const isNews = subscriber.sent?.equals(list.content) !== true
+    subscriber.sent = list.content
+    if (!isNews) return
+    let push = this.#encoded.get(list)
+    if (!push) {
+      push = encodePush('NotifySubscriberRequest', ['"serviceInfo":', list.json])
+      this.#encoded.set(list, push)
+    }
+    subscriber.connection.push(subscriber.topic.id, push)
+  }
+}

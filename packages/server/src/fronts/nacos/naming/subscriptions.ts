@@ -1,0 +1,129 @@
+/**
+ * Which connection has subscribed to which list.
+ *
+ * The listener resets a connection whose token ends or whose rights change, so the right to read is
+ * checked only when a subscription begins.
+ *
+ * @module
+ */
+
+import { limitExceeded, LIMITS } from '@rollcall/protocol'
+import type { Waiters } from '../../../http/waiters.ts'
+import { serviceKeyText, type Operations } from '../../../operations/index.ts'
+import { lookUpsOf } from '../../shared/look-ups.ts'
+import type { Connection, GrpcRequest } from '../grpc/calls.ts'
+import type { ListQuery } from './lists.ts'
+import { Pushes, type PushesOptions, type Subscriber, type Topic } from './pushes.ts'
+
+export interface SubscriptionsOptions extends PushesOptions {
+  readonly waiters: Pick<Waiters, 'enter'>
+}
+
+interface Subscription extends Subscriber {
+  readonly topic: FollowedTopic
+  /** Ends the entry in the list of consumers. */
+  readonly use: Disposable
+}
+
+interface FollowedTopic extends Topic {
+  readonly unsubscribe: () => void
+}
+
+interface OfConnection {
+  readonly byTopic: Map<string, Subscription>
+  /** Each function ends one watcher. As a native watch does, a watcher covers many services. */
+  readonly watchers: (() => void)[]
+}
+
+const SUBSCRIPTIONS_MAX = 10_000
+
+export class Subscriptions {
+  readonly #waiters: SubscriptionsOptions['waiters']
+  readonly #pushes: Pushes
+  readonly #topics = new Map<string, FollowedTopic>()
+  readonly #connections = new Map<Connection, OfConnection>()
+
+  constructor(options: SubscriptionsOptions) {
+    this.#waiters = options.waiters
+    this.#pushes = new Pushes(options)
+  }
+
+  /** Idempotent. Throws `forbidden`, `unauthenticated`, `too_many_watchers`, `limit_exceeded`. */
+  add(request: GrpcRequest, query: ListQuery): void {
+    const { connection, operations } = request
+    const { key } = query.service
+    // Checks the right, since the topic may exist already.
+    operations.instances.revisionOf(key)
+    if (!connection.isOpen) return
+    const own = this.#connections.get(connection) ?? this.#follow(connection)
+    const id = idOf(query)
+    let subscription = own.byTopic.get(id)
+    if (!subscription) {
+      this.#makeRoom(own, operations)
+      const topic = this.#topics.get(id) ?? this.#open(query, operations)
+      const use = lookUpsOf(request, 'nacos').watch({ services: [key] })
+      subscription = { connection, operations, topic, use, sent: undefined }
+      own.byTopic.set(id, subscription)
+      topic.subscribers.add(subscription)
+    }
+    this.#pushes.greet(subscription)
+  }
+
+  remove(connection: Connection, query: ListQuery): void {
+    const own = this.#connections.get(connection)
+    const subscription = own?.byTopic.get(idOf(query))
+    if (own && subscription) this.#end(own, subscription)
+  }
+
+  #follow(connection: Connection): OfConnection {
+    const own: OfConnection = { byTopic: new Map(), watchers: [] }
+    this.#connections.set(connection, own)
+    connection.onClose(() => {
+      this.#connections.delete(connection)
+      for (const subscription of own.byTopic.values()) this.#end(own, subscription)
+    })
+    return own
+  }
+
+  #makeRoom({ byTopic: { size }, watchers }: OfConnection, operations: Operations): void {
+    if (size === SUBSCRIPTIONS_MAX)
+      throw limitExceeded('subscriptions of one connection', SUBSCRIPTIONS_MAX, size + 1)
+    // When the node stops, the listener ends the connection.
+    if (watchersFor(size + 1) > watchers.length)
+      watchers.push(this.#waiters.enter(operations, () => {}))
+  }
+
+  #open(query: ListQuery, { instances }: Operations): FollowedTopic {
+    const topic: FollowedTopic = {
+      id: idOf(query),
+      query,
+      subscribers: new Set(),
+      unsubscribe: instances.subscribe(query.service.key, () => {
+        this.#pushes.changed(topic)
+      }),
+    }
+    this.#topics.set(topic.id, topic)
+    return topic
+  }
+
+  #end({ byTopic, watchers }: OfConnection, subscription: Subscription): void {
+    const { topic, use } = subscription
+    byTopic.delete(topic.id)
+    topic.subscribers.delete(subscription)
+    this.#pushes.forget(subscription)
+    use[Symbol.dispose]()
+    if (watchersFor(byTopic.size) < watchers.length) watchers.pop()?.()
+    if (topic.subscribers.size > 0) return
+    topic.unsubscribe()
+    this.#topics.delete(topic.id)
+  }
+}
+
+/** A key has only one spelling in Nacos. */
+function idOf({ service, clusters }: ListQuery): string {
+  return `list ${serviceKeyText(service.key)} ${clusters}`
+}
+
+function watchersFor(subscriptions: number): number {
+  return Math.ceil(subscriptions / LIMITS.watchServicesMax)
+}

@@ -1,0 +1,150 @@
+/**
+ * What the plane offers to the node that has the connection of an instance, and takes the place of
+ * its client.
+ *
+ * Each connection registers with a lifetime of its own. So the end of an old connection cannot
+ * cancel what a newer one has registered, in whatever order the nodes hear of the two.
+ *
+ * @module
+ */
+
+import { crc32 } from 'node:zlib'
+import { checkPorts } from '@rollcall/protocol'
+import { claim } from '../liveness/deadline.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import { cancelText } from '../reads/history.ts'
+import { completeFacts, type Facts } from '../record/facts.ts'
+import type { InstanceKey } from '../record/instance-key.ts'
+import { isLive, isReleased, signed } from '../record/record.ts'
+import { registrantText } from '../record/registrant.ts'
+import { compareStamps, type Origin, type Stamp } from '../record/stamp.ts'
+import type { Entry } from '../table/entry.ts'
+import { find, keyOf } from '../table/find.ts'
+import { checkCount } from '../table/room.ts'
+import { tombstoneOf, writeTombstone } from './cancel.ts'
+import { applyRegistration, checkNewName, persistentExists } from './register.ts'
+import type { RegisterOutcome, RegisterRequest } from './register.ts'
+import { extend } from './renew.ts'
+
+/** An instance as one connection has registered it. */
+export interface Tenancy {
+  readonly key: InstanceKey
+  readonly facts: Facts
+  /** Undefined before the first write. */
+  lifetime: Stamp | undefined
+}
+
+/**
+ * `taken`: another client has registered the instance since. `missing`: no client has it, or the node
+ * of that client is lost. `cancelled`: by an operator.
+ */
+type TenancyState = 'own' | 'taken' | 'missing' | 'cancelled'
+
+export class ConnectedRecords {
+  readonly #core: PlaneCore
+
+  constructor(core: PlaneCore) {
+    this.#core = core
+  }
+
+  /** Changes after a long stall. */
+  get incarnation(): Origin {
+    this.#core.time.nowMs()
+    return this.#core.stamps.origin
+  }
+
+  /** Checks a registration, and changes nothing. Throws as `register` does, except for lack of room. */
+  prepare(request: RegisterRequest): Tenancy {
+    const core = this.#core
+    const { ref } = request
+    checkNewName(ref)
+    const given = completeFacts(request.facts, core.options.limits.defaultTtlMs)
+    checkPorts(given.addresses)
+    const found = find(core, ref)
+    if (found?.record.content?.persistence && isLive(found.record)) throw persistentExists(ref)
+    const facts = { ...given, registrant: registrantText(request), connection: checksumOf(given) }
+    return { key: keyOf(core, ref, found), facts, lifetime: undefined }
+  }
+
+  /** Throws `limit_exceeded` unless all of these fit, and the node may keep `count` tenancies. */
+  checkRoom(tenancies: Iterable<Tenancy>, count: number): void {
+    const core = this.#core
+    let { liveCount } = core
+    for (const { key } of tenancies) {
+      const entry = core.table.find(key)
+      if (!entry || !isLive(entry.record)) liveCount += 1
+    }
+    if (liveCount > core.liveCount) checkCount(core, liveCount)
+    checkCount(core, count)
+  }
+
+  /** Registers the instance, and sets the lifetime of the tenancy. Throws `limit_exceeded`. */
+  write(tenancy: Tenancy): RegisterOutcome {
+    const core = this.#core
+    const nowMs = core.time.nowMs()
+    const entry = core.takeForLife(tenancy.key, core.table.find(tenancy.key))
+    const newer = isLive(entry.record) && !isOwn(entry, tenancy)
+    const lifetime = newer ? core.stamps.next(entry.record.life?.lifetime) : undefined
+    const facts = withPatch(tenancy.facts, entry)
+    const outcome = applyRegistration(core, { entry, facts, lifetime, newer, nowMs })
+    tenancy.lifetime = entry.record.life?.lifetime
+    core.options.metrics.registrations[outcome].inc()
+    return outcome
+  }
+
+  stateOf(tenancy: Tenancy): TenancyState {
+    return stateOf(this.#core.table.find(tenancy.key), tenancy)
+  }
+
+  /** Renews the instance if it is `own`, with this node as its home. */
+  renew(tenancy: Tenancy): TenancyState {
+    const core = this.#core
+    const nowMs = core.time.nowMs()
+    const entry = core.table.find(tenancy.key)
+    const state = stateOf(entry, tenancy)
+    if (!entry || state !== 'own') return state
+    if (core.isHome(entry)) extend(core, entry, nowMs)
+    else {
+      core.renewed(entry, nowMs)
+      claim(core, entry)
+    }
+    return state
+  }
+
+  /** Cancels the instance if it is `own`. Without a principal, the connection has closed. */
+  release(tenancy: Tenancy, principal: string | undefined): void {
+    const core = this.#core
+    const nowMs = core.time.nowMs()
+    const entry = core.table.find(tenancy.key)
+    if (!entry || !isLive(entry.record) || !isOwn(entry, tenancy)) return
+    const { life } = entry.record
+    const ended = { ...tombstoneOf(core, life, life.lifetime), evicted: true }
+    const tomb = signed({ ...ended, home: core.stamps.origin }, principal)
+    writeTombstone(core, entry, { tomb, nowMs, detail: cancelText(tomb, '') })
+  }
+}
+
+function stateOf(entry: Entry | undefined, tenancy: Tenancy): TenancyState {
+  if (!entry?.record.life) return 'missing'
+  const { record, home } = entry
+  if (!isLive(record))
+    return entry.record.life.cancelled && !isReleased(entry.record.life) ? 'cancelled' : 'missing'
+  if (isOwn(entry, tenancy)) return 'own'
+  return home?.standing === 'lost' && !record.content.persistence ? 'missing' : 'taken'
+}
+
+function isOwn({ record: { life, content } }: Entry, { lifetime }: Tenancy): boolean {
+  if (!life || !lifetime || content?.persistence) return false
+  return compareStamps(life.lifetime, lifetime) === 0
+}
+
+/** A client repeats its registration on each new connection, which must not undo a patch. */
+function withPatch(facts: Facts, { record }: Entry): Facts {
+  if (!isLive(record) || record.content.connection !== facts.connection) return facts
+  return { ...facts, weight: record.content.weight, metadata: record.content.metadata }
+}
+
+/** Never 0, and small enough for V8 to store it without a box. */
+function checksumOf({ weight, metadata }: Facts): number {
+  return (crc32(JSON.stringify([weight, metadata])) >>> 3) + 1
+}
