@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Fields } from './calls.ts'
 import { encodePayload } from './payload.ts'
 
+type Fields = Readonly<Record<string, unknown>>
 /** An object, or the JSON between its braces, whole or in pieces. */
 type Content = Fields | string | readonly (string | Buffer)[]
 
