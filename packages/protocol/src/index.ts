@@ -281,5 +281,5 @@ export {
 } from './sentinel-fields.ts'
 export { readSentinelRules } from './sentinel-rules.ts'
 export { signatureOf, signerOf, signerText } from './signer.ts'
-export { NACOS_PREFIX, nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos-config.ts'
-export type { NacosConfigName, NacosConfigType } from './nacos-config.ts'
+export { nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos-config.ts'
+export type { NacosConfigType } from './nacos-config.ts'

@@ -7,7 +7,7 @@
 
 import { invalidArgument } from './errors.ts'
 
-export const NACOS_PREFIX = 'nacos/'
+const NACOS_PREFIX = 'nacos/'
 /** The name of the default namespace in keys. */
 const NACOS_PUBLIC = 'public'
 

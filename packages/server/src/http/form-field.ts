@@ -18,7 +18,7 @@ export function queryOf(url: string): string {
 }
 
 /** Returns the first value of a field, as it was sent. */
-export function encodedField(form: string, name: string): string | undefined {
+function encodedField(form: string, name: string): string | undefined {
   for (let at = form.indexOf(name); at >= 0; at = form.indexOf(name, at + 1)) {
     const equalsAt = at + name.length
     if (form.charCodeAt(equalsAt) !== EQUALS) continue
