@@ -53,7 +53,7 @@ export const ONLY_LONG: readonly string[] = [
     `catalog-crash catalog-faults catalog-restore cluster-acceptance cluster-home-loss
      cluster-operate cluster-partition cluster-restart etcd-nodes etcd-restore faults lost-backups lost-catalog
      members-apart members-founding members-joining members-moving members-recover members-rollout
-     one-owner robustness secret-rotation`,
+     nacos-connections one-owner robustness secret-rotation`,
   ),
   // Real processes for what unit tests and the simulator show in one process.
   ...filesIn(
