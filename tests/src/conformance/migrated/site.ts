@@ -5,14 +5,14 @@
  * @module
  */
 
-import { appendFile, writeFile } from 'node:fs/promises'
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import type { Cluster, Instance } from '@rollcall/protocol'
 import { FROM_SOURCE, until, type Child } from '@rollcall/runtime/testing'
 import { buildJava } from '../../../../bench/src/tools/maven.ts'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
-import { Machine, rollcall } from '../machine.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
+import { Lan } from '../lan.ts'
+import { rollcall } from '../machine.ts'
 import { Switch } from '../switch.ts'
 
 export const NODES = ['r1', 'r2', 'r3'] as const
@@ -41,47 +41,12 @@ policies:
     - { area: keys, prefix: '', may: write }
 `
 
-export class Site implements AsyncDisposable {
-  readonly #network: Switch
-  readonly #folder: TemporaryFolder
-  readonly #machines = new Map<Host, Machine>()
-
-  private constructor(network: Switch, folder: TemporaryFolder) {
-    this.#network = network
-    this.#folder = folder
-  }
-
+export class Site extends Lan<Host> {
   static async open(): Promise<Site> {
     const site = new Site(await Switch.open(), await temporaryFolder())
-    const hosts = await site.file('hosts', '127.0.0.1 localhost\n')
-    for (const host of HOSTS) {
-      const machine = await Machine.open(site.#network, host, hosts)
-      site.#machines.set(host, machine)
-      const alias = /^r\d/.test(host) ? ' registry' : ''
-      await appendFile(hosts, `${machine.address} ${host}${alias}\n`)
-    }
+    await site.openMachines(HOSTS)
     await site.file('access.yaml', accessFor(TOKENLESS.map((host) => site.on(host).address)))
     return site
-  }
-
-  /** The output of all that was started. */
-  get log(): string {
-    return [...this.#machines.values()].map(({ log }) => `${log}\n`).join('')
-  }
-
-  on(host: Host): Machine {
-    const machine = this.#machines.get(host)
-    if (!machine) throw new Error(`There is no machine ${host}.`)
-    return machine
-  }
-
-  path(name: string): string {
-    return join(this.#folder.path, name)
-  }
-
-  async file(name: string, text: string): Promise<string> {
-    await writeFile(this.path(name), text)
-    return this.path(name)
   }
 
   /** Waits until it listens. The nodes have no `--call-networks`. */
@@ -142,11 +107,6 @@ export class Site implements AsyncDisposable {
     const path = `services/${service}/instances/${id}`
     const seen = [await this.#read<Instance>(path, 'r2'), await this.#read<Instance>(path, 'r3')]
     return Math.max(...seen.map(({ lastRenewedAt = 0 }) => lastRenewedAt))
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    for (const each of [...this.#machines.values(), this.#network, this.#folder])
-      await each[Symbol.asyncDispose]()
   }
 
   async #read<Answer>(path: string, node = 'r3'): Promise<Answer> {

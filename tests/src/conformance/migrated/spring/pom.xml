@@ -1,4 +1,4 @@
-<!-- The profile `eureka` or `consul` chooses the registry, and `spring-5` the newer Spring Cloud. -->
+<!-- The profile `eureka`, `consul` or `nacos` chooses the registry, and `spring-5` the newer Spring Cloud. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>rollcall</groupId>
@@ -69,6 +69,38 @@
         <dependency>
           <groupId>org.springframework.cloud</groupId>
           <artifactId>spring-cloud-starter-consul-config</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>nacos</id>
+      <properties>
+        <alibaba>2025.0.0.0</alibaba>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>com.alibaba.cloud</groupId>
+          <artifactId>spring-cloud-starter-alibaba-nacos-discovery</artifactId>
+          <version>${alibaba}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.alibaba.cloud</groupId>
+          <artifactId>spring-cloud-starter-alibaba-nacos-config</artifactId>
+          <version>${alibaba}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.alibaba.cloud</groupId>
+          <artifactId>spring-cloud-starter-alibaba-sentinel</artifactId>
+          <version>${alibaba}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.alibaba.csp</groupId>
+          <artifactId>sentinel-datasource-nacos</artifactId>
+          <version>1.8.9</version>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-loadbalancer</artifactId>
         </dependency>
       </dependencies>
     </profile>
