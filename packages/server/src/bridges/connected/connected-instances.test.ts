@@ -104,6 +104,23 @@ test('the close of an old connection leaves what a new one has registered', () =
   expect(it.ids()).toEqual([])
 })
 
+test('a client that moves twice keeps its instance, unless it dies or has settled', () => {
+  const it = setUp()
+  const move = (id: string) => {
+    it.connect().register([id]).close('reset')
+    return it.connect().register([id])
+  }
+  it.connect().register(['new']).close('left')
+  move('dead').close('lost')
+  const settled = move('settled')
+  move('moving').close('left')
+  it.run(5_000)
+  expect(it.ids()).toEqual(['settled', 'moving'])
+  it.run(25_000)
+  settled.close('left')
+  expect(it.ids()).toEqual([])
+})
+
 test.each(['close', 'cancel'] as const)(
   'after a %s, another connection with the same instance takes it over without a gap',
   async (end) => {

@@ -44,10 +44,12 @@ export interface ConnectedChanges {
 export class ConnectedInstances implements Actor {
   readonly #records: ConnectedRecords
   readonly #keeper: Keeper
+  readonly #clock: Clock
   /** The holds of each open connection, by service. */
   readonly #holds = new Map<ClientConnection, Map<string, readonly Hold[]>>()
 
   constructor({ instances, clock }: ConnectedOptions) {
+    this.#clock = clock
     this.#records = new ConnectedRecords(instances.core)
     this.#keeper = new Keeper({ instances, records: this.#records, clock })
   }
@@ -74,7 +76,10 @@ export class ConnectedInstances implements Actor {
       const known = earlier.get(name)
       earlier.delete(name)
       const hold: Hold = { key, facts, lifetime: known?.lifetime, name, connection }
-      if (this.#records.write(hold) !== 'renewed') registered.push(key)
+      const outcome = this.#records.write(hold)
+      if (outcome !== 'renewed') registered.push(key)
+      if (known) hold.movedAtMs = known.movedAtMs
+      else if (outcome !== 'created') hold.movedAtMs = this.#clock.monotonicMs()
       this.#keeper.add(hold, known)
       holds.push(hold)
     }

@@ -10,12 +10,17 @@ import { inLine, Slices, type Clock } from '@rollcall/runtime'
 import { instanceKeyText } from '../../instances/index.ts'
 import type { ConnectedRecords, InstancePlane, Tenancy } from '../../instances/index.ts'
 
+/**
+ * `left`: the client has closed the connection in order. `lost`: it has died, fallen silent or broken
+ * a limit. `reset`: this node has sent it away, which says nothing about its health.
+ */
+export type ConnectionEnd = 'left' | 'lost' | 'reset'
+
 /** What the front of a connection offers. */
 export interface ClientConnection {
   /** Asks for a sign of life. Resolves true when one arrives, and false at the close. */
   answers(): Promise<boolean>
-  /** Calls `listener` at the close. `reset`: the node has sent the client away. */
-  onClose(listener: (end: 'lost' | 'reset') => void): void
+  onClose(listener: (end: ConnectionEnd) => void): void
 }
 
 /** An instance that a connection has registered. Several connections may hold the same one. */
@@ -23,6 +28,8 @@ export interface Hold extends Tenancy {
   /** The text of its key. */
   readonly name: string
   readonly connection: ClientConnection
+  /** When its client came from another connection with this instance, in monotonic time. */
+  movedAtMs?: number | undefined
   /** Once its connection has closed: when it ends, in monotonic time. */
   endsAtMs?: number
   /** True while it waits for `connection.answers`. */
@@ -42,6 +49,11 @@ const SWEEP_EVERY_MS = 5_000
 const MOVE_MS = CONNECTED_TTL_MS - SWEEP_EVERY_MS
 /** For this time after a long stall, a close may mean that the client has given up on this node. */
 const AFTER_STALL_MS = 15_000
+/**
+ * A client may notice one failure twice, and so move twice. For this time after a move, an orderly
+ * close may mean that it has opened yet another connection, and is about to register there.
+ */
+const AFTER_MOVE_MS = 30_000
 /** How long a cancel waits for another connection with the same instance to answer. */
 const HAND_OVER_MS = 1_000
 /** A sweep queues so many holds at a time, so that the end of a connection does not wait for it. */
@@ -98,11 +110,13 @@ export class Keeper {
     void Promise.all(offers).then(end)
   }
 
-  closed(holds: readonly Hold[], end: 'lost' | 'reset'): void {
+  closed(holds: readonly Hold[], end: ConnectionEnd): void {
     const nowMs = this.#options.clock.monotonicMs()
     this.#noteStall()
-    const isMoving = end === 'reset' || nowMs - this.#stalledAtMs < AFTER_STALL_MS
+    const isDrivenAway = end === 'reset' || nowMs - this.#stalledAtMs < AFTER_STALL_MS
     for (const hold of holds) {
+      const hasJustMoved = hold.movedAtMs !== undefined && nowMs - hold.movedAtMs < AFTER_MOVE_MS
+      const isMoving = isDrivenAway || (end === 'left' && hasJustMoved)
       hold.endsAtMs = isMoving ? nowMs + MOVE_MS : nowMs
       if (!isMoving) this.#queue.add(hold)
     }

@@ -1,6 +1,6 @@
 import type { FactsRequest } from '../../../instances/index.ts'
 import type { ConnectedInstances } from '../connected-instances.ts'
-import type { ClientConnection } from '../keeper.ts'
+import type { ClientConnection, ConnectionEnd } from '../keeper.ts'
 
 export const WEB = { env: 'default', service: 'web' }
 
@@ -9,7 +9,7 @@ export class TestConnection implements ClientConnection {
   /** True: the client is gone, but the node does not know it yet. */
   isHalfOpen = false
   readonly #connected: ConnectedInstances
-  readonly #listeners: ((end: 'lost' | 'reset') => void)[] = []
+  readonly #listeners: ((end: ConnectionEnd) => void)[] = []
 
   constructor(connected: ConnectedInstances) {
     this.#connected = connected
@@ -28,7 +28,7 @@ export class TestConnection implements ClientConnection {
     this.#connected.cancel({ ...WEB, connection: this })
   }
 
-  close(end: 'lost' | 'reset' = 'lost'): void {
+  close(end: ConnectionEnd = 'lost'): void {
     this.isHalfOpen = true
     for (const listener of this.#listeners.splice(0)) listener(end)
   }
@@ -40,7 +40,7 @@ export class TestConnection implements ClientConnection {
     })
   }
 
-  onClose(listener: (end: 'lost' | 'reset') => void): void {
+  onClose(listener: (end: ConnectionEnd) => void): void {
     this.#listeners.push(listener)
   }
 }

@@ -50,10 +50,10 @@ export interface GrpcPartOptions {
 }
 
 /**
- * `lost`: the client has closed the connection, died, fallen silent or broken a limit. `reset`: this
- * node has sent the client away, which says nothing about its health.
+ * `left`: the client has ended its stream. `lost`: it has died, fallen silent or broken a limit.
+ * `reset`: this node has sent the client away, which says nothing about its health.
  */
-export type ConnectionEnd = 'lost' | 'reset'
+export type ConnectionEnd = 'left' | 'lost' | 'reset'
 
 /** The TCP connection of a client that has set up its stream. */
 export interface Connection {

@@ -79,6 +79,13 @@ test('holds one push of a subject until it is acknowledged, and repeats the newe
   expect(client.pushes.map(({ body }) => body['n'])).toEqual([1, 3, 4])
 })
 
+test('a client that ends its stream has left', async () => {
+  await using s = await setUp()
+  await (await s.join()).close()
+  await soon('the close is seen', () => s.ends.length === 1)
+  expect(s.ends).toEqual(['left'])
+})
+
 test('a dead or silent client is lost, and one that the node sends away is not', async () => {
   await using s = await setUp()
   ;(await s.join()).destroy()

@@ -161,7 +161,8 @@ export class ClientConnection implements Connection, Receiver {
 
   ended(fault?: string): void {
     if (fault !== undefined && this.isOpen) this.#warn(fault)
-    this.#close(fault === undefined ? 'client' : 'fault')
+    if (fault === undefined) this.#close('client', 'left')
+    else this.#close('fault')
   }
 
   /** Calls do not extend the time for the set-up. */
@@ -192,10 +193,10 @@ export class ClientConnection implements Connection, Receiver {
     this.#options.log.warn(facts, 'closed a connection of a Nacos client')
   }
 
-  #close(given: Cause): void {
+  #close(given: Cause, byClient: ConnectionEnd = 'lost'): void {
     if (!this.isOpen) return
     const cause = this.isReset || this.#options.isLeaving() ? 'reset' : given
-    const end = cause === 'reset' ? 'reset' : 'lost'
+    const end = cause === 'reset' ? 'reset' : byClient
     this.#end = end
     this.#outbox = undefined
     this.#options.metrics.nacosCloses[cause].inc()
