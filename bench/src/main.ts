@@ -22,6 +22,7 @@ import { isSelected, type Bench, type Row, type Scenario } from './suite/scenari
 import { parseOptions, USAGE, type Options } from './options.ts'
 import { consulScenarios } from './peers/consul.ts'
 import { eurekaScenarios } from './peers/eureka.ts'
+import { nacosScenarios } from './peers/nacos.ts'
 import { resourceScenarios } from './resources/index.ts'
 import { sentinelScenarios } from './sentinel/index.ts'
 import { millionStallScenarios, stallScenarios } from './stalls/index.ts'
@@ -49,6 +50,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   dns: dnsScenarios,
   eureka: eurekaScenarios,
   consul: consulScenarios,
+  nacos: nacosScenarios,
 }
 
 exitClean()

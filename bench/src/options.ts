@@ -18,12 +18,12 @@ export interface Options extends Omit<Bench, 'tools' | 'note'> {
 export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
 
   SUITE            clients, stalls, stalls-million, instances, catalog, checks, sentinel, groups,
-                   resources, import, dashboard, dns, eureka, consul: one node; cluster: three;
-                   zones: 2 to 10 zones; agent: its CPU time
+                   resources, import, dashboard, dns, eureka, consul, nacos: one node;
+                   cluster: three; zones: 2 to 10 zones; agent: its CPU time
   --only NAME,…    run these scenarios only; "read" also selects "read-sdk"
   --rounds N       how often the sides of a comparison take turns (3)
-  --seconds N      the length of a turn in the suites clients, dns, eureka and consul (1)
-  --command PATH   in clients, stalls, eureka and consul, measure the rollcall.js of another checkout
+  --seconds N      the length of a turn in the suites clients, dns, eureka, consul and nacos (1)
+  --command PATH   in clients, stalls and beside peers, measure the rollcall.js of another checkout
   --baseline PATH  in the suite clients, compare the barest request with that rollcall.js
   --quick          short and small, to see that it works
   --no-build       measure what was compiled last

@@ -2,8 +2,8 @@
  * Requests as real clients send them. The names, values and order of the headers were captured from
  * the SDK, axios 1.23, Go 1.26 and nginx 1.22, which forwarded axios with the usual proxy headers.
  *
- * A request is a template: `{service}`, `{id}`, `{ip}` and `{trace}` change with each use. They have a
- * fixed width, so that its length does not.
+ * A request is a template: `{service}`, `{id}`, `{ip}`, `{port}` and `{trace}` change with each use.
+ * They have a fixed width, so that its length does not.
  *
  * @module
  */
@@ -85,6 +85,7 @@ export function filled(template: string, n: number): string {
   return template
     .replaceAll('{service}', String(n % SERVICES).padStart(3, '0'))
     .replaceAll('{ip}', () => `10.1.${100 + (Math.floor(n / 100) % 100)}.${100 + (n % 100)}`)
+    .replaceAll('{port}', String(10_000 + (Math.floor(n / 10_000) % 50_000)))
     .replaceAll(/\{(id|trace)\}/g, String(n).padStart(10, '0'))
 }
 
@@ -101,7 +102,7 @@ export function luaOf(request: Request, { first, count }: Ids): string {
   const { method, path, headers, body, tokens = [] } = request
   const lines = [`${method} ${path} HTTP/1.1`, ...headers.map((header) => header.join(': '))]
   const parts = `${lines.join('\r\n')}\r\n\r\n${body?.text ?? ''}`.split(
-    /\{(service|id|ip|trace|token)\}/,
+    /\{(service|id|ip|port|trace|token)\}/,
   )
   return `
 local parts = { ${parts.map((part) => JSON.stringify(part)).join(', ')} }
@@ -118,6 +119,7 @@ function request()
   values.service = string.format("%03d", n % ${SERVICES})
   values.id = string.format("%010d", n)
   if values.ip then values.ip = string.format("10.1.%d.%d", 100 + math.floor(n / 100) % 100, 100 + n % 100) end
+  if values.port then values.port = tostring(10000 + math.floor(n / 10000) % 50000) end
   values.token = tokens[1 + n % ${SERVICES}]
   values.trace = string.format("%010x", trace + sent)
   for at = 2, #parts, 2 do parts[at] = values[names[at]] end

@@ -1,5 +1,5 @@
 /**
- * The steps that the suites `eureka` and `consul` share. Both servers get the same requests.
+ * The steps that the suites `eureka`, `consul` and `nacos` share. Both servers get the same requests.
  *
  * @module
  */

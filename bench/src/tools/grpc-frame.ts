@@ -1,6 +1,6 @@
 /**
- * The measured messages of etcd's v3 API as bytes: a gRPC frame around a protobuf message. The field
- * numbers are those of the API.
+ * Messages as bytes: a gRPC frame around a protobuf message. The field numbers of the measured calls
+ * are those of etcd's v3 API.
  *
  * @module
  */

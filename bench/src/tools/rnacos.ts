@@ -1,0 +1,66 @@
+/**
+ * r-nacos, a server of Nacos' protocol in Rust, as a single node on loopback.
+ *
+ * @module
+ */
+
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+import { Child, freePort, until, type Core } from '@rollcall/runtime/testing'
+import { Leftovers } from './leftovers.ts'
+import { temporaryFolder } from './temporary-folder.ts'
+
+const PROGRAM = process.env['ROLLCALL_BENCH_RNACOS'] ?? 'rnacos'
+const READY_WITHIN_MS = 60_000
+/** Longer than any run. */
+const TTL_SECONDS = 3_600
+
+/** A running r-nacos. Disposing of it kills the process and removes its data. */
+export interface Rnacos extends AsyncDisposable {
+  readonly url: string
+  readonly grpcPort: number
+  readonly pid: number
+  /** With the version. */
+  readonly name: string
+}
+
+/** Waits until it answers. Rejects with advice if the program is missing. */
+export async function startRnacos(core: Core): Promise<Rnacos> {
+  const { stdout } = await promisify(execFile)(PROGRAM, ['--version']).catch((cause: unknown) => {
+    throw new Error(
+      'r-nacos is not on the PATH. Install the crate rnacos, or name the program in ROLLCALL_BENCH_RNACOS.',
+      { cause },
+    )
+  })
+  await using started = new Leftovers()
+  const folder = started.use(await temporaryFolder())
+  const [httpPort, grpcPort] = [await freePort(), await freePort()]
+  const env = {
+    RNACOS_SDK_HOST: '127.0.0.1',
+    RNACOS_CONSOLE_HOST: '127.0.0.1',
+    RNACOS_HTTP_PORT: String(httpPort),
+    RNACOS_GRPC_PORT: String(grpcPort),
+    RNACOS_HTTP_CONSOLE_PORT: String(await freePort()),
+    RNACOS_DATA_DIR: folder.path,
+    RNACOS_NAMING_HEALTH_TIMEOUT_SECOND: String(TTL_SECONDS),
+    RNACOS_NAMING_INSTANCE_TIMEOUT_SECOND: String(2 * TTL_SECONDS),
+    // The default level logs each request.
+    RUST_LOG: 'error',
+  }
+  const child = started.use(new Child({ program: PROGRAM, args: [], cwd: folder.path, env, core }))
+  const url = `http://127.0.0.1:${httpPort}`
+  const answers = async (): Promise<true | undefined> =>
+    child.hasEnded ||
+    (await fetch(`${url}/nacos/v1/ns/operator/metrics`).catch(() => undefined))?.ok ||
+    undefined
+  await until('r-nacos answers', answers, { withinMs: READY_WITHIN_MS })
+  if (child.hasEnded) throw new Error(`r-nacos has ended:\n${child.output}`)
+  const leftovers = started.move()
+  return {
+    url,
+    grpcPort,
+    pid: child.pid,
+    name: `r-nacos ${stdout.trim().split(' ').at(-1)}`,
+    [Symbol.asyncDispose]: () => leftovers[Symbol.asyncDispose](),
+  }
+}
