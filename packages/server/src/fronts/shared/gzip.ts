@@ -16,7 +16,7 @@ import { hasNoBody } from './body-parsers.ts'
 import { JSON_TYPE } from './json-type.ts'
 
 /** Smaller answers fit into a packet or two without compression. */
-const GZIP_MIN_BYTES = 1_024
+export const GZIP_MIN_BYTES = 1_024
 /** Compressing more would take longer than half a slice. */
 export const GZIP_NOW_MAX_BYTES = 512 * 1_024
 /** Prefers speed over size: bodies change often, and compression delays other requests. */

@@ -22,6 +22,7 @@ export interface Piece {
 
 export const GZIP_HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff])
 const FINAL_BLOCK = [3, 0]
+const FINAL_PLAIN_BLOCK = 1
 const UNFINISHED = { finishFlush: constants.Z_SYNC_FLUSH }
 /** Shorter pieces are written together, since each write is a call of the system. */
 const CHUNK_MIN_BYTES = 16_384
@@ -30,7 +31,7 @@ const POLYNOMIAL = 0xed_b8_83_20
 const ONE = 0x80_00_00_00
 const ONE_BYTE = ONE >>> 8
 
-export function pieceOf(text: string, isGzip: boolean, level: number = 6): Piece {
+export function pieceOf(text: string | Buffer, isGzip: boolean, level: number = 6): Piece {
   const plain = Buffer.from(text)
   const { length } = plain
   let shift = ONE
@@ -116,6 +117,15 @@ export function gzipTrailer(pieces: readonly Piece[]): Buffer {
   const length = pieces.reduce((sum, piece) => sum + piece.length, 0)
   trailer.writeUInt32LE(length >>> 0, trailer.writeUInt32LE(crcOf(pieces), FINAL_BLOCK.length))
   return trailer
+}
+
+/** Returns the gzip stream of a compressed piece and a short end, which stays plain. It needs no compressor. */
+export function gzipWithEnd({ bytes, length, crc }: Piece, end: Buffer): Buffer {
+  const block = Buffer.of(FINAL_PLAIN_BLOCK, 0, 0, 0, 0)
+  block.writeUInt16LE(~end.length & 0xff_ff, block.writeUInt16LE(end.length, 1))
+  const trailer = Buffer.allocUnsafe(8)
+  trailer.writeUInt32LE(length + end.length, trailer.writeUInt32LE(crc32(end, crc)))
+  return Buffer.concat([GZIP_HEADER, bytes, block, end, trailer])
 }
 
 /** Multiplies two polynomials modulo that of CRC-32. */

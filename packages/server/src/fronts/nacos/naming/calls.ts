@@ -36,7 +36,7 @@ export function namingCalls({ clock, waiters }: GrpcPartOptions): GrpcPart {
 
   function subscribe(request: GrpcRequest): Later<Message> {
     const { body, operations, connection } = request
-    const asked = queryOf(request, body['clusters'], false)
+    const asked = { ...queryOf(request, body['clusters'], false), isSubscribed: true }
     if (flagIn('subscribe', body['subscribe']) === true) {
       // Some clients never repeat a subscription, so it stays even if the answer is a refusal.
       subscriptions.add(request, asked)

@@ -8,6 +8,7 @@
 import { andThen, type Later } from '@rollcall/runtime'
 import type { InstanceRef, Operations } from '../../../operations/index.ts'
 import type { Fields, GrpcRequest } from '../grpc/calls.ts'
+import { encodeAnswer, type Message } from '../grpc/messages.ts'
 import { serviceIn, type NacosService } from '../names.ts'
 import { fault, flagIn, objectIn } from '../values.ts'
 import { factsOf, instanceIn, refOf, spotIn, type NacosInstance } from './instance.ts'
@@ -16,14 +17,15 @@ import { deregister, endUpdate, registerPersistent } from './writes.ts'
 const REGISTER = 'registerInstance'
 const DEREGISTER = 'deregisterInstance'
 const BATCH = 'batchRegisterInstance'
+const REGISTERED = encodeAnswer('InstanceResponse', { type: REGISTER })
 
-export function changeInstance(request: GrpcRequest): Later<Fields> {
+export function changeInstance(request: GrpcRequest): Later<Fields | Message> {
   const { body } = request
   const sent = objectIn('instance', body['instance'])
   if (flagIn('ephemeral', sent['ephemeral']) === false) return changePersistent(request)
   const type = typeIn(body, [REGISTER, DEREGISTER])
-  const done = type === REGISTER ? replace(request, [instanceIn(sent)]) : cancel(request)
-  return andThen(done, () => ({ type }))
+  if (type === REGISTER) return andThen(replace(request, [instanceIn(sent)]), () => REGISTERED)
+  return andThen(cancel(request), () => ({ type }))
 }
 
 /** Clients deregister from a batch with a shorter one, which may be empty. */

@@ -25,6 +25,8 @@ export interface ListQuery {
   readonly healthyOnly: boolean
   /** `grpc` is the field `serviceInfo`; the others are whole answers. */
   readonly form: 'grpc' | 'v1' | 'v2' | 'v3'
+  /** A subscriber does not ask again, so its lists always have the present time. */
+  readonly isSubscribed?: boolean
 }
 
 /** Callers who get the same bytes get the same object. */
@@ -49,7 +51,7 @@ const CACHE_MAX_BYTES = 32 * 1_024 * 1_024
 const ENTRY_BYTES = 1_024
 /** How often clients ask again. Those of HTTP get no pushes. */
 const CACHE_MS = { grpc: 10_000, http: 3_000 }
-/** How long an unchanged list of HTTP keeps its time. A client that drops it gets a later one at its next poll. */
+/** How long an unchanged list keeps its time for queries. A client that drops it gets a later one at its next poll. */
 const KEPT_MS = 1_000
 const RESULT = '{"code":0,"message":"success","data":'
 
@@ -97,7 +99,7 @@ export class NacosLists {
     { id, offer }: { readonly id: string; readonly offer: Offer },
   ): Later<NacosList> {
     const { key } = query.service
-    const keptMs = query.form === 'grpc' ? 0 : KEPT_MS
+    const keptMs = query.isSubscribed === true ? 0 : KEPT_MS
     const lastOf = (revision: number): NacosList | undefined => {
       const last = this.#last.get(id)
       const isFresh = last && instances.leadingMs - last.lastRefTime <= keptMs

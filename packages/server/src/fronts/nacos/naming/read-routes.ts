@@ -11,9 +11,16 @@ import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
 import { Memo } from '../../../http/memo.ts'
 import { refusal } from '../../../http/problem.ts'
 import type { Operations } from '../../../operations/index.ts'
-import { acceptsGzip, compress, compressLong } from '../../shared/gzip.ts'
+import {
+  acceptsGzip,
+  compressLong,
+  GZIP_HEADERS,
+  GZIP_MIN_BYTES,
+  GZIP_NOW_MAX_BYTES,
+} from '../../shared/gzip.ts'
 import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
 import { lookUpsOf } from '../../shared/look-ups.ts'
+import { gzipWithEnd, pieceOf, type Piece } from '../../shared/pieces.ts'
 import type { ServiceBodies } from '../../shared/service-bodies.ts'
 import { resultAnswer, shared } from '../answers.ts'
 import { Parameters } from '../parameters.ts'
@@ -37,7 +44,9 @@ const LISTS = [
 ] as const
 const QUERIES_MAX = 2_048
 const REMEMBERED_URL_MAX_LENGTH = 1_024
+const GZIP_LEVEL = 3
 const V2_PAGE_SIZE = 20
+const COMPRESSED_HEADERS = { ...JSON_HEADERS, ...GZIP_HEADERS }
 
 export function addReadRoutes(api: FastifyInstance, options: ReadOptions): void {
   const { clock } = options
@@ -80,8 +89,10 @@ class ListAnswers {
   readonly #lists: NacosLists
   /** By URL, which a client repeats. */
   readonly #queries = new Memo<ListQuery>(QUERIES_MAX)
-  readonly #plain = new WeakMap<NacosList, PlainAnswer>()
+  readonly #plain = new WeakMap<NacosList, Later<PlainAnswer>>()
   readonly #compressed = new WeakMap<NacosList, Later<PlainAnswer>>()
+  /** By `content`. The time of a list changes every second, so only the text before it is compressed. */
+  readonly #pieces = new WeakMap<Buffer, Piece>()
 
   constructor({ clock, bodies }: ReadOptions) {
     this.#lists = new NacosLists(clock, bodies)
@@ -107,17 +118,27 @@ class ListAnswers {
   }
 
   #answerOf(list: NacosList, request: PlainRequest): Later<PlainAnswer> {
-    const isCompressed = acceptsGzip(request)
-    const known = (isCompressed ? this.#compressed : this.#plain).get(list)
-    if (known) return known
-    const plain = shared({ status: 200, headers: JSON_HEADERS, body: list.json })
-    this.#plain.set(list, plain)
-    if (!isCompressed) return plain
-    const answer = andThen(compressLong(plain, request.headers), (long) =>
-      shared(compress(long, request.headers)),
-    )
-    this.#compressed.set(list, answer)
+    const isCompressed = list.json.length >= GZIP_MIN_BYTES && acceptsGzip(request)
+    const answers = isCompressed ? this.#compressed : this.#plain
+    let answer = answers.get(list)
+    if (!answer) {
+      const plain = { status: 200, headers: JSON_HEADERS, body: list.json }
+      answer = andThen(isCompressed ? this.#compress(list, plain, request) : plain, shared)
+      answers.set(list, answer)
+    }
     return answer
+  }
+
+  #compress(
+    { json, content }: NacosList,
+    plain: PlainAnswer,
+    { headers }: PlainRequest,
+  ): Later<PlainAnswer> {
+    if (json.length > GZIP_NOW_MAX_BYTES) return compressLong(plain, headers)
+    let piece = this.#pieces.get(content)
+    if (!piece) this.#pieces.set(content, (piece = pieceOf(content, true, GZIP_LEVEL)))
+    const body = gzipWithEnd(piece, json.subarray(content.length))
+    return { status: 200, headers: COMPRESSED_HEADERS, body }
   }
 }
 

@@ -168,7 +168,13 @@ async function listsOf(serviceName: string) {
   const t = await shared()
   const lists = new NacosLists(t.clock)
   const service = serviceIn('default', { serviceName })
-  const query: ListQuery = { service, clusters: '', healthyOnly: false, form: 'grpc' }
+  const query: ListQuery = {
+    service,
+    clusters: '',
+    healthyOnly: false,
+    form: 'grpc',
+    isSubscribed: true,
+  }
   return async (address?: string) => lists.get(t.operationsOf({ ...CALLERS.root, address }), query)
 }
 
