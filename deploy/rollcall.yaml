@@ -5,6 +5,9 @@ http: 0.0.0.0:7070
 raft: 0.0.0.0:7071
 data: /var/lib/rollcall
 
+# For the clients of Nacos 2 and later. They add 1000 to the port that they are given.
+# nacosGrpc: 0.0.0.0:8070
+
 # The node reads these files again when they change.
 access: /etc/rollcall/access.yaml
 tlsCert: /etc/rollcall/tls.crt

@@ -22,7 +22,7 @@ RUN npm install --global --ignore-scripts --no-audit --no-fund --cache /tmp/npm 
 
 # A number, so that Kubernetes can check that it is not root.
 USER 10001:10001
-EXPOSE 7070 7071
+EXPOSE 7070 7071 8070
 
 # tini passes SIGTERM only to the node, which stops its etcd last. It also reaps the shell that
 # each ended etcd leaves behind.

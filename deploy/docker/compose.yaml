@@ -30,23 +30,24 @@ x-node: &node
     timeout: 5s
     start_period: 2m
 
+# The second port of a node is for nacosGrpc. Keep it 1000 above the first.
 services:
   node1:
     <<: *node
     hostname: node1
-    ports: ['127.0.0.1:8001:7070']
+    ports: ['127.0.0.1:8001:7070', '127.0.0.1:9001:8070']
     volumes:
       ['./config:/etc/rollcall:ro', 'data1:/var/lib/rollcall', 'backups1:/var/backups/rollcall']
   node2:
     <<: *node
     hostname: node2
-    ports: ['127.0.0.1:8002:7070']
+    ports: ['127.0.0.1:8002:7070', '127.0.0.1:9002:8070']
     volumes:
       ['./config:/etc/rollcall:ro', 'data2:/var/lib/rollcall', 'backups2:/var/backups/rollcall']
   node3:
     <<: *node
     hostname: node3
-    ports: ['127.0.0.1:8003:7070']
+    ports: ['127.0.0.1:8003:7070', '127.0.0.1:9003:8070']
     volumes:
       ['./config:/etc/rollcall:ro', 'data3:/var/lib/rollcall', 'backups3:/var/backups/rollcall']
 

@@ -11,6 +11,8 @@ spec:
   selector: { app.kubernetes.io/name: rollcall }
   ports:
     - { name: https, port: 7070, targetPort: https }
+    # For nacosGrpc. Keep it 1000 above the first, also in a node port or a load balancer.
+    - { name: nacos-grpc, port: 8070, targetPort: nacos-grpc }
 ---
 # Gives each node a name that survives a change of its IP address.
 apiVersion: v1
@@ -26,6 +28,7 @@ spec:
   ports:
     - { name: https, port: 7070, targetPort: https }
     - { name: raft, port: 7071, targetPort: raft }
+    - { name: nacos-grpc, port: 8070, targetPort: nacos-grpc }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -87,6 +90,7 @@ spec:
           ports:
             - { name: https, containerPort: 7070 }
             - { name: raft, containerPort: 7071 }
+            - { name: nacos-grpc, containerPort: 8070 }
           startupProbe:
             httpGet: { path: /healthz, port: https, scheme: HTTPS }
             periodSeconds: 2

@@ -37,6 +37,20 @@ test.each(Object.entries(DEPLOYMENTS))(
   },
 )
 
+test('every way to a node has the port for Nacos 1000 above that of HTTP', () => {
+  const portsIn = (file: string, pattern: RegExp) =>
+    [...deployed(file).matchAll(pattern)].map(([, port]) => Number(port))
+  for (const [file, http, grpc] of [
+    ['rollcall.yaml', /^http: .*:(\d+)/gm, /^# nacosGrpc: .*:(\d+)/gm],
+    ['docker/Dockerfile', /EXPOSE (\d+)/g, /EXPOSE .* (\d+)/g],
+    ['docker/compose.yaml', /:(\d+):7070'/g, /:(\d+):8070'/g],
+    ['kubernetes/rollcall.yaml', /name: https, \w+: (\d+)/g, /name: nacos-grpc, \w+: (\d+)/g],
+  ] as const) {
+    expect(portsIn(file, http)).not.toEqual([])
+    expect(portsIn(file, grpc)).toEqual(portsIn(file, http).map((port) => port + 1_000))
+  }
+})
+
 test('each deployment waits for the delay of a stop, and for the stop itself', () => {
   const seconds = (file: string, setting: string) =>
     Number(new RegExp(`${setting}(?:=|: )(\\d+)`).exec(deployed(file))?.[1])

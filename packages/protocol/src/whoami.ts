@@ -35,6 +35,7 @@ export const Identity = Type.Object({
   address: Type.Union([Type.String(), Type.Null()], {
     description: 'The IP address of the client, as the node sees it.',
   }),
+  env: Type.Optional(Type.String({ description: 'The default env of requests to this node.' })),
   allRights: Type.Boolean({ description: 'Whether every call is allowed.' }),
   rules: Type.Array(Rule),
   limits: Type.Optional(Type.Array(LimitUse, { description: 'Absent without limits.' })),

@@ -88,6 +88,25 @@ test('gives each node of a trial a whole configuration in the folder', async () 
 })
 
 test.each([
+  ['a:8848,b:8848', 'config/rollcall.yaml', '0.0.0.0:9848'],
+  ['127.0.0.1:8001,[::1]:8002', 'node2.yaml', '[::1]:9002'],
+])('prepares the port of Nacos for %s, and leaves it off', async (nodes, name, address) => {
+  await rollcall(`init --nodes ${nodes}`)
+  const portIn = (text: string) =>
+    server.loadConfig({
+      flags: { config: 'file.yaml' },
+      env: name.includes('/')
+        ? { ROLLCALL_JOIN: nodes, ROLLCALL_CLUSTER_SECRET: 's'.repeat(32) }
+        : {},
+      readFile: () => text,
+      hostname: 'a',
+    }).config.nacosGrpc
+
+  expect(portIn(read(name))).toBeUndefined()
+  expect(portIn(read(name).replace('# nacosGrpc', 'nacosGrpc'))).toBe(address)
+})
+
+test.each([
   ['--nodes a,a', 'Two nodes would use a:7070'],
   ['--nodes a:1,b:2', 'the same port'],
   ['--nodes a,localhost', 'the same port'],

@@ -21,7 +21,7 @@ import { wholeNumber } from '../numbers.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
 import { present } from '../present.ts'
 import { localTime } from '../times.ts'
-import { base64Of } from '../value-text.ts'
+import { base64Of, printValue } from '../value-text.ts'
 
 interface HistoryFlags extends ClientFlags, FreshnessFlags {
   readonly revision?: number
@@ -69,7 +69,7 @@ function addHistory(kv: Command, context: CommandContext): void {
     }
     const { value, ...version } = await client.kv.version(key, flags.revision, freshnessOf(flags))
     if (json) io.out(jsonLine({ ...version, valueBase64: value && base64Of(value) }))
-    else if (value) await io.bytes(value)
+    else if (value) await printValue(value, io)
     else
       throw missing(`Revision ${version.revision} of "${key}" has no value: ${stateOf(version)}.`)
   })

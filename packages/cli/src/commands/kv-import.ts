@@ -1,5 +1,5 @@
 /**
- * `rollcall kv import`: sets the keys of a file in the format of `consul kv export`.
+ * `rollcall kv import`: sets the keys of a file of `consul kv export`, or of an export of Nacos.
  *
  * @module
  */
@@ -14,6 +14,7 @@ import { warnOfHeldKeys } from '../held-keys.ts'
 import { readInputFile } from '../input-file.ts'
 import { commonFolder, demandNoProblems, parseKeyFile, type FileKey } from '../key-file.ts'
 import { noteOfLostValues } from '../lost-values.ts'
+import type { NacosExport } from '../nacos-export/index.ts'
 import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
 import { keyCount } from './kv-export.ts'
@@ -21,7 +22,14 @@ import { keyCount } from './kv-export.ts'
 interface Flags extends ClientFlags {
   readonly file?: string
   readonly prefix?: string
+  readonly namespace?: string
   readonly dryRun?: true
+}
+
+interface Input {
+  readonly bytes: Uint8Array
+  /** Starts a sentence. */
+  readonly name: string
 }
 
 interface Write extends FileKey {
@@ -42,30 +50,36 @@ The input is what "kv export" or "consul kv export" writes. Values are base64:
 
   [{"key": "config/web/limit", "flags": 0, "value": "MTAw"}]
 
+It may also be the zip archive that Nacos exports. Its configurations become the keys
+nacos/NAMESPACE/GROUP/DATA_ID.
+
 The whole file is checked first. Only keys that differ are written, and none is deleted, so you can
 repeat the command. A key keeps its flags if its entry has no "flags".`
 
 export function addKvImport(kv: Command, context: CommandContext): void {
   const command = kv
     .command('import')
-    .description('set the keys of a file from "kv export" or "consul kv export"')
+    .description('set the keys of a file from "kv export", "consul kv export" or Nacos')
     .option('--file <FILE>', 'read this file instead of standard input')
     .option('--prefix <PREFIX>', 'put all keys into this folder')
+    .option('--namespace <ID>', 'the namespace of an export of Nacos (default: public)')
     .option('--dry-run', 'list the keys that would be written, and write nothing')
     .addHelpText('after', HELP)
   withClientOptions(command).action((flags: Flags) => runImport(flags, context))
 }
 
 async function runImport(flags: Flags, context: CommandContext): Promise<void> {
-  const { file, prefix = '', dryRun = false } = flags
+  const { file, dryRun = false } = flags
   const isInput = file === undefined || file === '-'
   const name = isInput ? 'The input' : `The file "${file}"`
   const bytes = await (isInput
     ? context.readInput(INPUT_MAX_BYTES)
     : readInputFile(file, INPUT_MAX_BYTES))
-  const folder = prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`
-  const keys = parseKeyFile(bytes, name, folder)
   await using connection = await connect(flags, context)
+  const input = { bytes, name }
+  const archive = isZip(bytes) ? await readArchive(input, flags, connection.client) : undefined
+  const keys = archive?.keys ?? readKeyFile(input, flags)
+  for (const warning of archive?.warnings ?? []) context.warn(warning)
   const writes = await differences(connection.client, keys, name)
   const puts = writes.flatMap(({ key, isNew }) => (isNew ? [] : { key, does: 'put' as const }))
   await warnOfHeldKeys(connection.client, puts, context)
@@ -81,7 +95,14 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
   const unchanged = keys.length - writes.length
   const { out } = context.io
   if (connection.json) {
-    out(jsonLine({ created, changed, unchanged, ...present({ revision }) }))
+    out(
+      jsonLine({
+        created,
+        changed,
+        unchanged,
+        ...present({ skipped: archive?.skipped, revision }),
+      }),
+    )
     return
   }
   for (const { key, isNew } of dryRun ? writes : []) {
@@ -92,6 +113,30 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
     `${create} ${keyCount(created.length)} and ${change} ${changed.length}; ${unchanged} unchanged.`,
   )
   note()
+}
+
+function isZip(bytes: Uint8Array): boolean {
+  return String.fromCharCode(...bytes.subarray(0, 2)) === 'PK'
+}
+
+function readKeyFile({ bytes, name }: Input, { prefix = '', namespace }: Flags): FileKey[] {
+  if (namespace !== undefined) {
+    throw invalidArgument(`${name} is no zip archive, and --namespace is for an export of Nacos.`)
+  }
+  return parseKeyFile(bytes, name, prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`)
+}
+
+async function readArchive(
+  { bytes, name }: Input,
+  { prefix, namespace = '' }: Flags,
+  client: Client,
+): Promise<NacosExport> {
+  if (prefix !== undefined) {
+    throw invalidArgument("Nacos' clients would not find keys below --prefix. Use --namespace.")
+  }
+  const { env = '' } = namespace === '' ? {} : await client.whoami()
+  const { readNacosExport } = await import('../nacos-export/index.ts')
+  return readNacosExport(bytes, { name, namespace, env })
 }
 
 async function differences(

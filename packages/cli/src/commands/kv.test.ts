@@ -23,6 +23,14 @@ test('puts a value from an argument unchanged', async () => {
   expect(JSON.parse(text)).toMatchObject({ key: 'a', valueBase64: 'dGV4dA==' })
 })
 
+test('ends the last line of a value only in a terminal', async () => {
+  await using r = await openRegistry()
+  for (const [value, shown] of Object.entries({ a: 'a\n', 'a\n': 'a\n', '': '' })) {
+    await r.run(['kv', 'put', 'a', value])
+    expect((await r.run(['kv', 'get', 'a'], { isTerminal: true })).bytes.toString()).toBe(shown)
+  }
+})
+
 test('reports that other nodes of the cluster do not have a written key', async () => {
   await using r = await openRegistry({ nodes: 3 })
   const message =

@@ -15,7 +15,7 @@ import { noteOfLostValues } from '../lost-values.ts'
 import { leaseId, wholeNumber } from '../numbers.ts'
 import { jsonLine, tableLines, withUsed } from '../output.ts'
 import { present } from '../present.ts'
-import { base64Of } from '../value-text.ts'
+import { base64Of, printValue } from '../value-text.ts'
 import { addKvHistory } from './kv-history.ts'
 import { addKvWatchers } from './consumers.ts'
 import { addKvExport } from './kv-export.ts'
@@ -66,7 +66,7 @@ function addGet(kv: Command, context: CommandContext): void {
       if (connection.json) context.io.out(jsonLine(jsonOf({ ...entry, ...held })))
       else {
         if (held) context.io.err(heldSentence(held))
-        await context.io.bytes(entry.value)
+        await printValue(entry.value, context.io)
       }
     },
   )

@@ -1,5 +1,5 @@
 /**
- * `rollcall mirror`: copies instances between Rollcall and Eureka or Consul, until interrupted.
+ * `rollcall mirror`: copies instances between Rollcall and Eureka, Consul or Nacos, until interrupted.
  *
  * @module
  */
@@ -27,20 +27,23 @@ interface Flags extends MirrorFlags {
 export function addMirror(program: Command, context: CommandContext): void {
   const command = program
     .command('mirror')
-    .description('copy instances between Rollcall and Eureka or Consul, until interrupted')
+    .description('copy instances between Rollcall and Eureka, Consul or Nacos, until interrupted')
     // The error of `choices` would repeat a URL in this place, with its password.
-    .argument('<system>', 'eureka or consul')
-    .argument('<url>', "one agent of Consul, or Eureka's servers, separated by commas")
+    .argument('<system>', 'eureka, consul or nacos')
+    .argument(
+      '<url>',
+      'one agent of Consul, or the servers of Eureka or Nacos, separated by commas',
+    )
   withClientOptions(withMirrorOptions(command)).action(
     async (system: string, urls: string, flags: Flags) => {
-      if (system !== 'eureka' && system !== 'consul') {
-        throw invalidArgument('The first argument must be eureka or consul.')
+      if (system !== 'eureka' && system !== 'consul' && system !== 'nacos') {
+        throw invalidArgument('The first argument must be eureka, consul or nacos.')
       }
       if (flags.name !== undefined && !/^[\w-]{1,32}$/.test(flags.name)) {
         throw invalidArgument('--name must have 1 to 32 letters, digits, "_" or "-".')
       }
       const times = timesOf(flags)
-      warnAboutUnused(flags, context)
+      warnAboutUnused(system, flags, context)
       using lifetime = context.openLifetime()
       const { runMirror } = await import('../mirror/index.ts')
       const mirror = { system, urls, flags, times, signal: lifetime.signal } as const
@@ -56,6 +59,8 @@ function withMirrorOptions(command: Command): Command {
   return command
     .option('--service <NAME,…>', 'only these services, in any case; * matches any text', names)
     .option('--except <NAME,…>', 'skip these services', names)
+    .option('--namespace <ID,…>', 'these namespaces of Nacos (default: public)', names)
+    .option('--group <NAME,…>', "only these groups of Nacos; needs only its clients' API", names)
     .addOption(only.choices(['to-rollcall', 'from-rollcall']))
     .option('--dry-run', 'print the changes that are due now; write nothing')
     .option('--remove', 'remove all copies and exit; stop the mirrors first')
@@ -65,7 +70,7 @@ function withMirrorOptions(command: Command): Command {
     .addOption(duration('--keep', 'how long a restarted side may lack an instance (default: 5m)'))
     .option(
       '--credentials <FILE>',
-      "contains USER:PASSWORD of Eureka, or Consul's token (env: CONSUL_HTTP_TOKEN_FILE, or the token in CONSUL_HTTP_TOKEN)",
+      "contains USER:PASSWORD of Eureka or Nacos, or Consul's token (env: CONSUL_HTTP_TOKEN_FILE, or the token in CONSUL_HTTP_TOKEN)",
     )
     .option(
       '--other-ca <FILE>',
@@ -77,7 +82,7 @@ function withMirrorOptions(command: Command): Command {
 
 function names(text: string, before: readonly string[] = []): readonly string[] {
   const given = text.split(',').map((name) => name.trim())
-  if (given.includes('')) throw invalidArgument('A list of services contains an empty name.')
+  if (given.includes('')) throw invalidArgument('A list contains an empty name.')
   return [...before, ...given]
 }
 
@@ -89,9 +94,14 @@ function timesOf({ interval, ttl = TTL_MS, keep = KEEP_MS }: Flags): MirrorComma
   return { intervalMs: interval ?? INTERVAL_MS, ttlMs: ttl, keepMs: keep }
 }
 
-function warnAboutUnused(flags: Flags, { env, warn }: CommandContext): void {
+function warnAboutUnused(system: string, flags: Flags, { env, warn }: CommandContext): void {
   if (setIn(env, 'ROLLCALL_ENV') !== undefined) {
-    warn('ROLLCALL_ENV has no effect on "mirror": Eureka and Consul use the env of the node.')
+    warn(
+      'ROLLCALL_ENV has no effect on "mirror": it uses the env of the node, or the --namespace of Nacos.',
+    )
+  }
+  for (const name of system === 'nacos' ? [] : (['namespace', 'group'] as const)) {
+    if (flags[name] !== undefined) warn(`--${name} has no effect with ${system}.`)
   }
   const once = flags.dryRun ? '--dry-run' : flags.remove && '--remove'
   for (const name of ['interval', 'ttl', 'keep'] as const) {

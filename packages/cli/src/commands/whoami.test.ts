@@ -17,6 +17,7 @@ test('prints the principal and its rules, and the address of a refused client', 
     principal: 'pay',
     by: 'token',
     address: '127.0.0.1',
+    env: expect.any(String) as string,
     allRights: false,
     rules: [{ ...RULE, policy: 'of-pay' }],
   })

@@ -54,6 +54,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall mirror eureka http://10.0.0.9:8761/eureka --dry-run',
     'rollcall mirror consul http://127.0.0.1:8500 --service orders,billing',
     'rollcall mirror consul http://127.0.0.1:8500 --remove',
+    'rollcall mirror nacos http://10.0.0.9:8848 --namespace public,dev',
   ],
 
   lock: ['rollcall lock reindex -- ./reindex.sh', 'rollcall lock deploy --wait 0s -- ./deploy.sh'],
@@ -93,6 +94,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'kv import': [
     'rollcall kv import --file keys.json',
     'rollcall kv import --file keys.json --prefix staging --dry-run',
+    'rollcall kv import --file nacos_config_export.zip --namespace dev',
   ],
   txn: ['rollcall txn --file txn.json'],
   'lease grant': ['rollcall lease grant --ttl 30s --name import'],

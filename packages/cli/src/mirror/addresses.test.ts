@@ -11,7 +11,7 @@ test('follows the token file, and keeps the present token out of messages', () =
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const tokenFile = join(folder, 'token')
   writeFileSync(tokenFile, 'one')
-  const address = rollcallAddress('consul', registrySettings({ tokenFile }, {}), silentLog)
+  const address = rollcallAddress(registrySettings({ tokenFile }, {}), silentLog, 'consul')
   writeFileSync(tokenFile, 'two')
   expect(address.servers[0]?.headers['authorization']).toBe('Bearer two')
   expect(address.secrets).toEqual(['two'])

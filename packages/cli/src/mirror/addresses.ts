@@ -14,10 +14,14 @@ import type { Environment } from '../context.ts'
 import { readInputFile } from '../input-file.ts'
 import { authoritiesIn, serverCheckIn, withScheme } from './consul-variables.ts'
 import type { EndpointOptions, Server } from './endpoint.ts'
+import type { Account } from './nacos-login.ts'
 
 const CREDENTIALS_MAX_BYTES = 4_096
 
-export type System = 'eureka' | 'consul'
+export type System = 'eureka' | 'consul' | 'nacos'
+
+/** The usual path of each API, which is also that of Rollcall's front. */
+const PATHS: Readonly<Record<System, string>> = { eureka: '/eureka', consul: '', nacos: '/nacos' }
 
 export interface Address extends Pick<
   EndpointOptions,
@@ -25,6 +29,8 @@ export interface Address extends Pick<
 > {
   readonly tls: TlsOptions
   readonly serverCheck?: ServerCheck
+  /** For the login of Nacos. */
+  readonly account?: Account | undefined
 }
 
 export interface OtherFlags {
@@ -34,7 +40,8 @@ export interface OtherFlags {
   readonly otherKey?: string
 }
 
-export function rollcallAddress(system: System, settings: RegistrySettings, log: Logger): Address {
+/** Without a system, it is the address of the native API. */
+export function rollcallAddress(settings: RegistrySettings, log: Logger, system?: System): Address {
   const { token = '', tokenFile } = settings
   if (settings.servers.length === 0) throw invalidArgument('--server names no node.')
   const secrets = token === '' ? [] : [checkedToken(token)]
@@ -48,7 +55,7 @@ export function rollcallAddress(system: System, settings: RegistrySettings, log:
   const servers = settings.servers.map((text) => {
     const base = baseOf(urlOf(text, '--server'))
     return {
-      url: system === 'eureka' ? `${base}/eureka` : base,
+      url: system ? base + PATHS[system] : base,
       get headers() {
         return headersNow()
       },
@@ -66,29 +73,32 @@ export async function otherAddress(
 ): Promise<Address> {
   const variables = system === 'consul' ? env : {}
   const ofConsul = (name: string) => setIn(variables, name)
-  const texts = (system === 'consul' ? withScheme(urls, env) : urls).split(/,\s*(?=https?:\/\/)/)
-  const parsed = texts.map((text) => urlOf(text, 'The URL'))
+  const parsed = itemsOf(system, urls, env).map((text) => urlOf(text, 'The URL'))
   if (system === 'consul' && parsed.length > 1) {
     throw invalidArgument('Give the URL of one agent of Consul: copies belong to that agent.')
   }
   const file = flags.credentials ?? ofConsul('CONSUL_HTTP_TOKEN_FILE')
   const given = file === undefined ? ofConsul('CONSUL_HTTP_TOKEN') : await credentialsIn(file)
-  if (system === 'eureka' && given?.includes(':') === false) {
+  if (system !== 'consul' && given?.includes(':') === false) {
     throw invalidArgument('The file of --credentials must contain USER:PASSWORD.')
   }
   const consulLogin = ofConsul('CONSUL_HTTP_AUTH')?.replace(/^[^:]*$/, '$&:')
   const secrets: string[] = []
-  const servers = parsed.map((url): Server => {
-    const login = (system === 'eureka' ? given : undefined) ?? loginIn(url) ?? consulLogin
-    const basic = login && Buffer.from(login).toString('base64')
+  const logins = parsed.map(
+    (url) => (system === 'consul' ? undefined : given) ?? loginIn(url) ?? consulLogin,
+  )
+  const account = system === 'nacos' ? accountOf(logins) : undefined
+  if (account) secrets.push(new URLSearchParams({ p: account.password }).toString().slice(2))
+  const servers = parsed.map((url, at): Server => {
+    const login = logins[at]
+    const basic = login && !account ? Buffer.from(login).toString('base64') : undefined
     const token = system === 'consul' && given !== undefined ? checkedToken(given) : undefined
     secrets.push(...[basic, login?.replace(/^.*?:/, ''), token].flatMap((one) => one || []))
     const headers = {
       ...(basic && { authorization: `Basic ${basic}` }),
       ...(token && { 'x-consul-token': token }),
     }
-    const path = system === 'eureka' && url.pathname === '/' ? '/eureka' : ''
-    return { url: baseOf(url) + path, headers }
+    return { url: baseOf(url) + (url.pathname === '/' ? PATHS[system] : ''), headers }
   })
   const tls = {
     ca: flags.otherCa ?? (await authoritiesIn(variables)),
@@ -97,7 +107,25 @@ export async function otherAddress(
   }
   const name = system === 'consul' ? ' CONSUL_TLS_SERVER_NAME,' : ''
   const tlsAdvice = `Check the scheme,${name} --other-ca, --other-cert and --other-key.`
-  return { servers, secrets, tls, serverCheck: serverCheckIn(variables), tlsAdvice }
+  return { servers, secrets, tls, serverCheck: serverCheckIn(variables), tlsAdvice, account }
+}
+
+/** The clients of Nacos take a list of `HOST:PORT`. */
+function itemsOf(system: System, urls: string, env: Environment): string[] {
+  if (system === 'nacos' && !/[@/]/.test(urls)) {
+    return urls.split(',').map((one) => `http://${one.trim()}`)
+  }
+  return (system === 'consul' ? withScheme(urls, env) : urls).split(/,\s*(?=https?:\/\/)/)
+}
+
+/** The servers of one cluster of Nacos share their users and tokens. */
+function accountOf(logins: readonly (string | undefined)[]): Account | undefined {
+  const [login, other] = new Set(logins.flatMap((one) => one ?? []))
+  if (login === undefined) return undefined
+  const at = login.indexOf(':')
+  const account = { username: login.slice(0, at), password: login.slice(at + 1) }
+  if (other === undefined && account.password !== '') return account
+  throw invalidArgument('Give one USER:PASSWORD for all servers of Nacos.')
 }
 
 /** An `@` in the path is the rest of a password that contains a slash. */

@@ -7,11 +7,11 @@
  */
 
 import { eachOf } from '@rollcall/client/http'
-import { API_BASE, DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { ConsulCatalog, entryOf, READS_AT_ONCE, SERVICES_PATH } from './consul-catalog.ts'
 import { isRateLimit, notUnderstood, segmentOf, type Answer, type Endpoint } from './endpoint.ts'
 import type { KeyRule } from './metadata-keys.ts'
-import { objectOf, textOf, type Entry, type Question, type Reading, type Side } from './side.ts'
+import { readNodes } from './rollcall-nodes.ts'
+import { objectOf, type Entry, type Question, type Reading, type Side } from './side.ts'
 
 const CONSUL_KEYS: KeyRule = { invalid: /[^\w-]|(?<=^consul)-/gu, maxLength: 128 }
 /** Consul 1.7 answers 500 where later releases answer 404. */
@@ -92,7 +92,8 @@ export class ConsulSide implements Side {
       if (listed.has(name) ? empty.has(name) : await this.#isDenied(service)) hidden.add(name)
       return true
     })
-    const starts = this.#isRollcall ? await this.#readStarts() : ''
+    // The index of a node grows over a restart, even if it has lost its disk.
+    const starts = this.#isRollcall ? (await readNodes(this.#endpoint)).starts : ''
     if (index < this.#index || starts !== this.#starts) this.#epoch += 1
     this.#index = index
     this.#starts = starts
@@ -116,16 +117,6 @@ export class ConsulSide implements Side {
     const checks = await this.#endpoint.get('/v1/health/state/critical')
     const nodes = await this.#endpoint.get('/v1/catalog/nodes')
     return JSON.stringify([index, indexOf(checks), indexOf(nodes), nodes.text.length, names])
-  }
-
-  /** A node may restart between two readings, and its index grows even if it has lost its disk. */
-  async #readStarts(): Promise<string> {
-    const { json } = await this.#endpoint.get(`${API_BASE}/services/${DISCOVERY_SERVICE}`)
-    const nodes = [objectOf(json)['instances']].flat()
-    return nodes
-      .map((node) => textOf(objectOf(node)['registeredAt']))
-      .sort()
-      .join()
   }
 
   /** Lists omit what a token may not read, but this call refuses it. */

@@ -1,6 +1,7 @@
 /**
  * Which instances are copied, and what their copies look like. A copy has an id of its own, so no
- * write of the mirror can reach a real registration. Its fingerprint prevents loops:
+ * write of the mirror can reach a real registration. In Nacos, which stores no id, the mirror
+ * leaves the addresses of real registrations alone. The fingerprint of a copy prevents loops:
  *
  *      rollcall-mirror: from-eureka 3f9c01d2e4b7     in Rollcall
  *      rollcall-mirror: to-eureka 90ab44c1f0e2       in the other registry
@@ -24,8 +25,9 @@ export interface Route {
   readonly name: string
   readonly isToRollcall: boolean
   readonly wants: (service: string) => boolean
-  /** That of the target. */
+  /** Those of the target. */
   readonly keyRule: KeyRule
+  readonly hasOnlyAddresses?: boolean | undefined
 }
 
 export interface Copy extends Entry {
@@ -55,7 +57,18 @@ export function listedOf({ writable }: Reading, route: Route): ReadonlyMap<strin
   // The id counts too, since a real client may have taken over the metadata of a copy.
   const isOwn = (entry: Entry) =>
     labelIn(entry) === labelOf(route) && /-mirror-[0-9a-f]{12}$/.test(entry.id)
-  return byId(writable.filter((one) => isOwn(one) && route.wants(one.service)).map(withState))
+  const wanted = writable.filter((one) => route.wants(one.service))
+  if (!route.hasOnlyAddresses) return byId(wanted.filter(isOwn).map(withState))
+  const labelled = wanted.filter((one) => labelIn(one) === labelOf(route))
+  return byId(labelled.map((one) => withState({ ...one, id: copyIdOf(one, route) })))
+}
+
+/** Returns the ids of the copies whose place another instance has. A write would change that instance. */
+export function displacedIn({ writable }: Reading, route: Route): ReadonlySet<string> {
+  if (!route.hasOnlyAddresses) return new Set()
+  const ids = new Set(writable.map((one) => copyIdOf(one, route)))
+  for (const one of writable) if (labelIn(one) === labelOf(route)) ids.delete(copyIdOf(one, route))
+  return ids
 }
 
 /** The fingerprint covers only the original. An older mirror may have given the keys other names. */
@@ -70,7 +83,11 @@ export function serviceFilter(
 ): Route['wants'] {
   const included = anyOf(only ?? ['*'])
   const excluded = anyOf([...except, 'consul', `${RESERVED_PREFIX}*`])
-  return (service) => included.test(service) && !excluded.test(service)
+  return (service) => {
+    // A service of Nacos matches with and without its group.
+    const names = [service, service.replace(/^.*?@@/s, '')]
+    return names.some((one) => included.test(one)) && !names.some((one) => excluded.test(one))
+  }
 }
 
 function anyOf(patterns: readonly string[]): RegExp {

@@ -7,7 +7,7 @@
 import { eachOf } from '@rollcall/client/http'
 import type { Clock } from '@rollcall/runtime'
 import { isRegistryError } from '../errors.ts'
-import { listedOf, wantedOf, type Route } from './copies.ts'
+import { displacedIn, listedOf, wantedOf, type Copy, type Route } from './copies.ts'
 import { Planner, type Outcome, type PlannerOptions, type Step } from './planner.ts'
 import type { Failure, Report } from './report.ts'
 import type { Reading, Side } from './side.ts'
@@ -35,7 +35,9 @@ export class Direction {
   readonly target: NamedSide
   readonly planner: Planner
   readonly #options: DirectionOptions
-  #isTargetRead = false
+  /** The copies in the last reading of the target; undefined if it has failed. */
+  #listed: ReadonlyMap<string, Copy> | undefined
+  #displaced: ReadonlySet<string> = new Set()
 
   constructor(options: DirectionOptions) {
     this.source = options.source
@@ -47,25 +49,22 @@ export class Direction {
   plan(readings: Readings): Step[] {
     const { route, clock } = this.#options
     const source = readings.get(this.source)
-    const target = readings.get(this.target)
-    this.#isTargetRead = target !== undefined
-    return this.planner.plan({
-      wanted: source && wantedOf(source, route),
-      listed: target && listedOf(target, route),
-      nowMs: clock.monotonicMs(),
-    })
+    this.#note(readings.get(this.target))
+    const listed = this.#listed
+    const wanted = source && wantedOf(source, route)
+    const steps = this.planner.plan({ wanted, listed, nowMs: clock.monotonicMs() })
+    // Without a list, the mirror cannot know who has an address now.
+    if (route.hasOnlyAddresses && !listed) return steps.filter(({ action }) => action === 'renew')
+    return steps.filter(({ action, copy }) => action === 'remove' || !this.#displaced.has(copy.id))
   }
 
   /** Plans the removal of all copies. `unlisted` adds those that a lagging list may still lack. */
   planRemoval(readings: Readings, { unlisted }: { unlisted: boolean }): Step[] {
     const { route } = this.#options
     const source = unlisted ? readings.get(this.source) : undefined
-    const target = readings.get(this.target)
-    if (!target) return []
-    const copies = new Map([
-      ...(source ? wantedOf(source, route).copies : []),
-      ...listedOf(target, route),
-    ])
+    this.#note(readings.get(this.target))
+    if (!this.#listed) return []
+    const copies = new Map([...(source ? wantedOf(source, route).copies : []), ...this.#listed])
     return [...copies.values()].map((copy) => ({ action: 'remove', copy }))
   }
 
@@ -85,7 +84,7 @@ export class Direction {
         if (!isRegistryError(error)) throw error
         if (error.code === 'unavailable') {
           failure ??= { step, reason: error.message }
-          if (this.#isTargetRead) this.planner.record(step, 'failed', clock.monotonicMs())
+          if (this.#listed) this.planner.record(step, 'failed', clock.monotonicMs())
         } else if (this.planner.record(step, 'refused', clock.monotonicMs())) {
           report.refusal(step, name, error.message)
         }
@@ -96,12 +95,19 @@ export class Direction {
     return left === 0
   }
 
+  #note(target: Reading | undefined): void {
+    const { route } = this.#options
+    this.#listed = target && listedOf(target, route)
+    if (target) this.#displaced = displacedIn(target, route)
+  }
+
   async #carryOut({ action, copy }: Step): Promise<Outcome> {
     const { side } = this.target
-    if (action === 'renew' || action === 'remove') {
-      return (await side[action](copy)) ? 'done' : 'unknown'
-    }
-    await side.put(copy, { isNew: action === 'add' })
+    const known = { isNew: action === 'add', listed: this.#listed?.get(copy.id) }
+    if (this.#displaced.has(copy.id)) return 'unknown'
+    if (action === 'renew') return (await side.renew(copy)) ? 'done' : 'unknown'
+    if (action === 'remove') return (await side.remove(copy, known)) ? 'done' : 'unknown'
+    await side.put(copy, known)
     return 'done'
   }
 }

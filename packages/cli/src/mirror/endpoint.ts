@@ -31,7 +31,7 @@ export interface EndpointOptions {
   /** Texts that a server might repeat in an error. */
   readonly secrets: readonly string[]
   /** Called for each request; replaces the header `Authorization`. */
-  readonly token?: (() => Promise<string>) | undefined
+  readonly token?: (() => Promise<string> | string | undefined) | undefined
   /** Follows an error of TLS. */
   readonly tlsAdvice: string
   readonly sender: Sender
@@ -50,6 +50,7 @@ export interface Answer {
 interface Call {
   readonly method: HttpRequest['method']
   readonly path: string
+  /** Sent as JSON, unless it is a form. */
   readonly body?: object | undefined
 }
 
@@ -85,6 +86,11 @@ export class Endpoint {
   /** Throws `invalid_argument` unless the answer is a success. */
   check(answer: Answer): void {
     if (answer.status >= 300) throw invalidArgument(this.#failureOf(answer))
+  }
+
+  /** Returns the error for an answer after which the side cannot be used. */
+  unavailable(answer: Answer, advice?: string): RegistryError {
+    return new RegistryError('unavailable', withAdvice(this.#failureOf(answer), advice))
   }
 
   async #call(call: Call, isFinal: (answer: Answer) => boolean): Promise<Answer> {
@@ -130,6 +136,7 @@ export class Endpoint {
     const { sender, signal, clock, timeoutMs } = this.#options
     const token = await this.#options.token?.()
     const { origin } = new URL(url)
+    const content = body && contentOf(body)
     using linked = new LinkedSignal(signal)
     linked.limit(clock, timeoutMs, () => new Error('no answer in time'))
     const response = await sender.send({
@@ -142,9 +149,9 @@ export class Endpoint {
         accept: 'application/json',
         'accept-encoding': 'gzip',
         [HEADERS.consumer]: NO_CONSUMER,
-        ...(body && { 'content-type': 'application/json' }),
+        ...(content && { 'content-type': content.type }),
       },
-      body: body ? JSON.stringify(body) : null,
+      body: content?.text ?? null,
       signal: linked.signal,
       isStreamed: false,
     })
@@ -153,7 +160,10 @@ export class Endpoint {
     const isPacked = header('content-encoding') === 'gzip' && sent.length > 0
     const limit = { maxOutputLength: ANSWER_MAX_BYTES }
     const text = new TextDecoder().decode(isPacked ? await promisify(gunzip)(sent, limit) : sent)
-    return { url, status: response.status, text, header }
+    // A server may repeat the token in an error.
+    const isSecret = token !== undefined && response.status >= 300
+    const shown = isSecret ? text.replaceAll(token, '***') : text
+    return { url, status: response.status, text: shown, header }
   }
 
   #failureOf({ url, status, text }: Answer): string {
@@ -176,8 +186,24 @@ function isUnavailable({ status, header }: Answer): boolean {
 }
 
 /** The error for a page of another program, which must not count as an empty registry. */
-export function notUnderstood({ url }: Answer): RegistryError {
-  return new RegistryError('unavailable', `${url} did not answer in the protocol. Check the URL.`)
+export function notUnderstood({ url }: Answer, advice?: string): RegistryError {
+  const sentence = `${url} did not answer in the protocol. Check the URL.`
+  return new RegistryError('unavailable', withAdvice(sentence, advice))
+}
+
+/** Whether the server lacks the route, as an earlier release may. */
+export function isAbsent({ status }: Answer): boolean {
+  return status === 404 || status === 501
+}
+
+function withAdvice(sentence: string, advice: string | undefined): string {
+  return advice === undefined ? sentence : `${sentence} ${advice}`
+}
+
+function contentOf(body: object): { readonly type: string; readonly text: string } {
+  return body instanceof URLSearchParams
+    ? { type: 'application/x-www-form-urlencoded; charset=UTF-8', text: body.toString() }
+    : { type: 'application/json', text: JSON.stringify(body) }
 }
 
 /** Encodes a name for a path. `encodeURIComponent` would throw for half a surrogate pair. */

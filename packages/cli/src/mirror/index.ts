@@ -7,7 +7,7 @@
 
 import { UndiciSender, type Sender } from '@rollcall/client/http'
 import { invalidArgument } from '@rollcall/protocol'
-import { systemClock as clock } from '@rollcall/runtime'
+import { LinkedSignal, systemClock as clock } from '@rollcall/runtime'
 import { registrySettings, timeoutOf, wantsJson, type ClientFlags } from '../client-options.ts'
 import type { Context } from '../context.ts'
 import { lineLog } from '../line-log.ts'
@@ -19,20 +19,28 @@ import {
   type OtherFlags,
   type System,
 } from './addresses.ts'
-import { ConsulSide } from './consul-side.ts'
 import { serviceFilter } from './copies.ts'
 import { Endpoint } from './endpoint.ts'
-import { EurekaSide } from './eureka-side.ts'
 import { Mirror, type MirrorOptions } from './mirror.ts'
 import { Report } from './report.ts'
+import { sidesOf } from './sides.ts'
 
-/** Eureka expects one renewal in this time. Its self-preservation counts them. */
-const EUREKA_RENEW_MS = 30_000
+/**
+ * Eureka expects one renewal in 30 s, and its self-preservation counts them. Some servers of Nacos'
+ * protocol ignore the ttl of an instance, and wait for 15 s.
+ */
+const RENEW_MAX_MS: Readonly<Record<System, number>> = {
+  eureka: 30_000,
+  consul: Infinity,
+  nacos: 10_000,
+}
 const TIMEOUT_MS = 10_000
 
 export interface MirrorFlags extends ClientFlags, OtherFlags {
   readonly service?: readonly string[]
   readonly except?: readonly string[]
+  readonly namespace?: readonly string[]
+  readonly group?: readonly string[]
   readonly only?: MirrorOptions['only']
   readonly name?: string
   readonly dryRun?: true
@@ -49,28 +57,27 @@ export interface MirrorCommand {
 
 /** Returns false if a dry run or a removal is not complete. */
 export async function runMirror(command: MirrorCommand, { io, env }: Context): Promise<boolean> {
-  const { system, flags, signal } = command
+  const { system, flags } = command
+  using running = new LinkedSignal(command.signal)
+  const { signal } = running
   const { intervalMs, ttlMs, keepMs } = command.times
   const json = flags.json ?? wantsJson(env)
   const timeoutMs = timeoutOf(flags, env) ?? TIMEOUT_MS
-  const renewMs = Math.min(ttlMs / 3, system === 'eureka' ? EUREKA_RENEW_MS : Infinity)
+  const renewMs = Math.min(ttlMs / 3, RENEW_MAX_MS[system])
   const log = lineLog(io, { json })
   const settings = registrySettings(flags, env)
-  const own = { ...rollcallAddress(system, settings, log), token: loginToken(settings, env) }
+  const token = loginToken(settings, env)
+  const own = { ...rollcallAddress(settings, log, system), token }
   const other = await otherAddress(command, flags, env)
   if (other.servers.some(({ url }) => own.servers.some((server) => server.url === url))) {
     throw invalidArgument('The URL is that of Rollcall. Give the URL of the other registry.')
   }
   const senders: Sender[] = []
-  const sideAt = (address: Address) => {
+  const connect = (address: Address) => {
     const { tls, serverCheck } = address
     const sender = new UndiciSender({ tls, serverCheck, timeoutMs, clock, log })
     senders.push(sender)
-    const endpoint = new Endpoint({ ...address, sender, timeoutMs, clock, signal })
-    const options = { ttlMs, renewMs, isRollcall: address === own }
-    return system === 'eureka'
-      ? new EurekaSide(endpoint, options)
-      : new ConsulSide(endpoint, options)
+    return new Endpoint({ ...address, sender, timeoutMs, clock, signal })
   }
   try {
     const report = new Report(io, { json })
@@ -79,27 +86,28 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
         "CONSUL_HTTP_SSL_VERIFY is false: the mirror does not check Consul's certificate.",
       )
     }
-    const mirror = new Mirror({
-      rollcall: { name: 'Rollcall', side: sideAt(own) },
-      other: { name: system === 'eureka' ? 'Eureka' : 'Consul', side: sideAt(other) },
-      name: flags.name ?? system,
-      wants: serviceFilter(flags.service, flags.except ?? []),
-      only: flags.only,
-      renewMs,
-      keepMs,
-      clock,
-      report,
-    })
-    if (flags.dryRun) return await mirror.dryRun({ isRemoval: flags.remove === true })
-    if (flags.remove) return await mirror.remove()
+    const wants = serviceFilter(flags.service, flags.except ?? [])
+    const native = () => connect({ ...rollcallAddress(settings, log), token })
+    const shared = { wants, renewMs, clock }
+    const pairs = await sidesOf(system, { ...flags, ...shared, ttlMs, own, other, connect, native })
+    const options = { ...shared, name: flags.name ?? system, only: flags.only, keepMs, report }
+    const mirrors = pairs.map((pair) => new Mirror({ ...pair, ...options }))
+    const inAll = async (work: (mirror: Mirror) => Promise<boolean>) =>
+      (await Promise.all(mirrors.map(work))).every(Boolean)
+    if (flags.dryRun) return await inAll((one) => one.dryRun({ isRemoval: flags.remove === true }))
+    if (flags.remove) return await inAll((one) => one.remove())
     const [first, second] = [other, own].map(({ servers }) => servers.map(({ url }) => url).join())
-    report.note(`Mirroring ${first} and ${second}. Ctrl-C stops.`)
-    await mirror.run({ intervalMs, signal })
+    const part =
+      system === 'nacos' ? `the namespace ${flags.namespace?.join() ?? 'public'} of ` : ''
+    report.note(`Mirroring ${part}${first} and ${second}. Ctrl-C stops.`)
+    await Promise.all(mirrors.map((one) => one.run({ intervalMs, signal })))
     return true
   } catch (error) {
     if (signal.aborted && error === signal.reason) return false
     throw error
   } finally {
+    // If the mirror of one namespace has failed, the others must end too.
+    running.abort()
     await Promise.all(senders.map((sender) => sender.close()))
   }
 }

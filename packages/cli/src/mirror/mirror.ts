@@ -37,7 +37,8 @@ export class Mirror {
       .filter((isToRollcall) => only === undefined || isToRollcall === (only === 'to-rollcall'))
       .map((isToRollcall) => {
         const [source, target] = isToRollcall ? [other, rollcall] : [rollcall, other]
-        const route = { name, wants, isToRollcall, keyRule: target.side.keyRule }
+        const { keyRule, hasOnlyAddresses } = target.side
+        const route = { name, wants, isToRollcall, keyRule, hasOnlyAddresses }
         return new Direction({ ...options, source, target, route })
       })
   }

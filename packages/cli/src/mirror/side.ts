@@ -14,7 +14,7 @@ export const FINGERPRINT_KEY = 'rollcall-mirror'
 export interface Identity {
   readonly service: string
   readonly id: string
-  /** Tells instances of Consul with one id apart; empty for Eureka. */
+  /** Tells instances with one id apart; empty for Eureka. */
   readonly place: string
 }
 
@@ -53,17 +53,26 @@ export interface Question {
   readonly isLate: () => boolean
 }
 
+/** What the mirror knows of a copy before a write. */
+export interface Known {
+  readonly isNew: boolean
+  /** The copy in the last reading of the side. */
+  readonly listed?: Entry | undefined
+}
+
 /** Calls throw `unavailable` if the side cannot work now, and `invalid_argument` if it refuses. */
 export interface Side {
   /** The keys of metadata that a copy may have here. */
   readonly keyRule: KeyRule
+  /** The side knows an instance only by its address, so it cannot store the id of a copy. */
+  readonly hasOnlyAddresses?: boolean
   read(question: Question): Promise<Reading>
   /** Creates or replaces a copy. */
-  put(copy: Entry, what: { readonly isNew: boolean }): Promise<void>
+  put(copy: Entry, known: Known): Promise<void>
   /** Returns false if the side does not know the copy. */
   renew(copy: Entry): Promise<boolean>
   /** Returns false if the side says that it does not know the copy. */
-  remove(copy: Entry): Promise<boolean>
+  remove(copy: Entry, known: Known): Promise<boolean>
 }
 
 /** Returns the fields of a JSON object, and none for any other value. */

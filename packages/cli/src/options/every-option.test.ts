@@ -45,6 +45,8 @@ const LATER: readonly RegExp[] = [
   /^login --(issuer|device|port)$/,
   // `mirror.test.ts` and `planner.test.ts`.
   /^mirror --(interval|keep)$/,
+  // `mirror-nacos.test.ts`.
+  /^mirror --(namespace|group)$/,
 ]
 
 const PRELUDE: readonly (readonly [RegExp, Answer])[] = [

@@ -19,7 +19,7 @@ const OF_INSTANCES = 'agent register cancel drain undrain instances watch explai
 /** They use `--env` only for the service whose instances are the shards of a group. */
 const OF_SOURCES = ['work', 'group put', 'group set']
 
-const OF_MIRRORS = 'Eureka and Consul use the env and the zone of the node'
+const OF_MIRRORS = 'it uses the env and the zone of the node, or the --namespace of Nacos'
 
 const PLACE_OPTIONS: Readonly<Record<string, PlaceOption>> = {
   env: {

@@ -7,7 +7,13 @@
 import { isIP } from 'node:net'
 import { join } from 'node:path'
 import { shellWord } from '@rollcall/protocol'
-import { addressOf, raftAddressOf, type NodeList } from './node-list.ts'
+import {
+  addressOf,
+  nacosAddressOf,
+  raftAddressOf,
+  type NodeList,
+  type NodePlace,
+} from './node-list.ts'
 
 export interface ClusterPlan extends NodeList {
   /** An absolute path. */
@@ -24,6 +30,8 @@ interface Token {
   readonly token: string
   readonly hash: string
 }
+
+type Settings = Readonly<Record<string, string | undefined>>
 
 export type Files = Readonly<Record<string, string>>
 
@@ -57,10 +65,8 @@ export function clusterFiles(plan: ClusterPlan): Files {
 function machineNodes(plan: ClusterPlan): Files {
   const { nodes, clusterSecret } = plan
   const host = nodes.some((node) => isIP(node.host) === 6) ? '::' : '0.0.0.0'
-  const everywhere = { ...nodes[0], host }
-  const settings = { http: addressOf(everywhere), raft: raftAddressOf(everywhere) }
   return {
-    'config/rollcall.yaml': configuration(plan, settings),
+    'config/rollcall.yaml': configuration(plan, addressesOf({ ...nodes[0], host })),
     'rollcall.env': `ROLLCALL_JOIN=${nodes.map(addressOf).join(',')}\nROLLCALL_CLUSTER_SECRET=${clusterSecret}\n`,
   }
 }
@@ -71,8 +77,7 @@ function trialNodes(plan: ClusterPlan): Files {
   const files = nodes.map((node, at): [string, string] => {
     const id = `node${at + 1}`
     const text = configuration(plan, {
-      http: addressOf(node),
-      raft: raftAddressOf(node),
+      ...addressesOf(node),
       data: join(folder, id, 'data'),
       backupDir: join(folder, id, 'backups'),
     })
@@ -86,14 +91,22 @@ function trialNodes(plan: ClusterPlan): Files {
   return Object.fromEntries(files)
 }
 
-/** The shipped configuration, with other values for some of its settings. */
-function configuration(plan: ClusterPlan, settings: Readonly<Record<string, string>>): string {
-  const text = plan.shipped('rollcall.yaml').replaceAll(/^(\w+): .*$/gm, (line, name: string) => {
-    const value = settings[name]
-    return value === undefined
-      ? line
-      : `${name}: ${/^[\w/.:-]+$/.test(value) ? value : JSON.stringify(value)}`
-  })
+function addressesOf(node: NodePlace): Settings {
+  return { http: addressOf(node), raft: raftAddressOf(node), nacosGrpc: nacosAddressOf(node) }
+}
+
+/** The shipped configuration, with other values for some of its settings. A comment stays one. */
+function configuration(plan: ClusterPlan, settings: Settings): string {
+  const setting = /^(?:# )?(\w+): (.*)$/gm
+  const text = plan
+    .shipped('rollcall.yaml')
+    .replaceAll(setting, (line, name: string, old: string) => {
+      const value = settings[name]
+      if (value === undefined) return line
+      return (
+        line.slice(0, -old.length) + (/^[\w/.:-]+$/.test(value) ? value : JSON.stringify(value))
+      )
+    })
   return plan.hasOwnAuthority ? text.replace(/^# (?=tlsClientCa:)/m, '') : text
 }
 

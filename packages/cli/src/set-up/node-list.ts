@@ -24,6 +24,8 @@ const PORT_MAX = 65_535
 const NODES_MAX = 9
 /** Nodes on one machine often have consecutive ports. */
 const TRIAL_RAFT_STEP = 100
+/** The clients of Nacos add this to the port that they are given. */
+const NACOS_GRPC_STEP = 1_000
 const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
 const NODE = /^(?:\[(?<ipv6>[^\]]+)\]|(?<name>[^:]+))(?::(?<port>\d{1,5}))?$/
 
@@ -70,6 +72,12 @@ export function addressOf({ host, port }: Pick<NodePlace, 'host' | 'port'>): str
 
 export function raftAddressOf({ host, raftPort }: NodePlace): string {
   return addressOf({ host, port: raftPort })
+}
+
+/** Returns undefined if the port of the node is too high. */
+export function nacosAddressOf({ host, port }: NodePlace): string | undefined {
+  const above = port + NACOS_GRPC_STEP
+  return above > PORT_MAX ? undefined : addressOf({ host, port: above })
 }
 
 function parseNode(text: string): Pick<NodePlace, 'host' | 'port'> {

@@ -90,7 +90,7 @@ export class StandIn implements AsyncDisposable {
 }
 
 function bodyOf(bytes: Buffer, headers: IncomingHttpHeaders): unknown {
-  if (/octet-stream|ndjson/.test(headers['content-type'] ?? '')) return bytes
+  if (/octet-stream|ndjson|urlencoded/.test(headers['content-type'] ?? '')) return bytes
   return bytes.length === 0 ? undefined : JSON.parse(bytes.toString())
 }
 

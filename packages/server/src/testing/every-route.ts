@@ -203,6 +203,7 @@ const NACOS_NAMING = [
   services.writes(`POST,DELETE /nacos/v3/client/ns/instance?${AT_WEB}`),
   services.reads(`GET /nacos/v3/client/ns/instance/list?${AT_WEB}`),
   services.reads('GET /nacos/v1/ns/operator/servers'),
+  services.reads('GET /nacos/v3/admin/ns/service/list?withInstances=true'),
   ...['', '/namespaceId/{env}', '/namespaceId/{env}/service/{service}'].map((path) =>
     services.reads(`GET /nacos/prometheus${path}`, { path: { env: 'public', service: 'web' } }),
   ),

@@ -19,6 +19,7 @@ import { answerFailures } from '../shared/answer-failures.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
 import { addConfigRoutes, type ConfigOptions } from './config/routes.ts'
 import { sendNacosError } from './errors.ts'
+import { addAdminList } from './naming/admin-list.ts'
 import { addPrometheusRoutes } from './naming/prometheus-routes.ts'
 import { addReadRoutes } from './naming/read-routes.ts'
 import { addWriteRoutes } from './naming/write-routes.ts'
@@ -46,6 +47,7 @@ export const nacosRoutes: FastifyPluginAsync<NacosOptions> = async (app, options
     addServerRoutes(api)
     addWriteRoutes(api, options.clock)
     addReadRoutes(api, options)
+    addAdminList(api, options.clock)
     addPrometheusRoutes(api, options.clock)
     addConfigRoutes(api, options)
     api.setNotFoundHandler(({ url }) => {

@@ -46,9 +46,10 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
 
   route(app, 'GET /cluster', ({ operations }) => presentCluster(operations, { version, startedAt }))
 
-  route(app, 'GET /whoami', ({ operations: { caller, ownLimits } }) => {
+  route(app, 'GET /whoami', ({ operations: { caller, ownLimits, instances } }) => {
     const limits = ownLimits.use()
-    return { ...presentCaller(caller), ...(limits.length > 0 && { limits }) }
+    const { env } = instances.place
+    return { ...presentCaller(caller), env, ...(limits.length > 0 && { limits }) }
   })
 
   route(app, 'GET /doctor', ({ operations }) => operations.diagnose())

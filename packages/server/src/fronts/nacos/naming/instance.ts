@@ -22,6 +22,8 @@ export interface Spot {
   readonly ip: string
   readonly port: number
   readonly cluster: string
+  /** The id of a copy of `rollcall mirror`, which must not share one with a real registration. */
+  readonly copyId?: string
 }
 
 export interface NacosInstance extends Spot {
@@ -102,7 +104,7 @@ export function refOf({ key: { env, service } }: NacosService, spot: Spot): Inst
   }
   const address = `${bare(spot.ip)}:${spot.port}`
   const id = spot.cluster === DEFAULT_CLUSTER ? address : `${address}/${spot.cluster}`
-  return { env, service, id: storedAs(id) }
+  return { env, service, id: storedAs(spot.copyId ?? id) }
 }
 
 /** The ttl is that for a client which sends heartbeats. */

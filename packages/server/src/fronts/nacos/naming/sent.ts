@@ -18,11 +18,16 @@ export function sentService({ instances }: Operations, sent: Parameters): NacosS
 }
 
 export function sentSpot(sent: Parameters): Spot {
-  return spotIn({ ip: sent.get('ip'), port: sent.get('port'), clusterName: sentCluster(sent) })
+  const spot = spotIn({
+    ip: sent.get('ip'),
+    port: sent.get('port'),
+    clusterName: sentCluster(sent),
+  })
+  return withCopyId(spot, sent)
 }
 
 export function sentInstance(sent: Parameters): NacosInstance {
-  return instanceIn({
+  const instance = instanceIn({
     ip: sent.get('ip'),
     port: sent.get('port'),
     clusterName: sentCluster(sent),
@@ -32,6 +37,7 @@ export function sentInstance(sent: Parameters): NacosInstance {
     ephemeral: sent.get('ephemeral'),
     metadata: sent.get('metadata'),
   })
+  return withCopyId(instance, sent)
 }
 
 export function sentCluster(sent: Parameters): string | undefined {
@@ -40,4 +46,9 @@ export function sentCluster(sent: Parameters): string | undefined {
 
 export function sentEnabled(sent: Parameters): boolean | undefined {
   return sent.flag('enabled') ?? sent.flag('enable')
+}
+
+function withCopyId<T extends Spot>(spot: T, sent: Parameters): T {
+  const copyId = sent.get('copyId')
+  return copyId ? { ...spot, copyId } : spot
 }

@@ -130,8 +130,13 @@ function renew({ instances }: Operations, service: NacosService, spot: Spot): nu
     throw error
   }
   const content = instanceAt(instances, ref)?.record.content
-  // As in Nacos, a heartbeat makes an instance healthy.
-  if (content?.status === 'down' && !content.persistence && protocolOf(content) === 'nacos') {
+  // As in Nacos, a heartbeat makes an instance healthy. A copy has the health of its original.
+  if (
+    !spot.copyId &&
+    content?.status === 'down' &&
+    !content.persistence &&
+    protocolOf(content) === 'nacos'
+  ) {
     instances.register({ ref, facts: { ...content, status: 'up' }, protocol: 'nacos' })
   }
   return beatsOf(content?.metadata ?? {}).intervalMs

@@ -1,0 +1,142 @@
+/**
+ * The instances of one namespace of Nacos. Only the lists for operators have all groups and the
+ * disabled instances. Each is read as one page, since Nacos keeps no order between pages.
+ *
+ * @module
+ */
+
+import { eachOf } from '@rollcall/client/http'
+import { tryJson } from '@rollcall/runtime'
+import { isAbsent, notUnderstood, type Answer, type Endpoint } from './endpoint.ts'
+import { metadataOf, objectOf, textOf, type Entry } from './side.ts'
+
+export const DEFAULT_GROUP = 'DEFAULT_GROUP'
+export const GROUP_SEPARATOR = '@@'
+const ONE_PAGE = { pageNo: '1', pageSize: '1000000' }
+const READS_AT_ONCE = 8
+/** They time the heartbeats of one registration, and a copy has its own. */
+const TIMES = /^preserved\.(?:heart\.beat\.(?:interval|timeout)|ip\.delete\.timeout)$/
+const WITHOUT_LIST = "With --group, the mirror needs only the API of Nacos' clients."
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** Its id is its address. The status is `healthy`, `unhealthy` or `disabled`. */
+export interface Host extends Entry {
+  /** Only Rollcall sends it. */
+  readonly ownId: string
+}
+
+export interface Catalog {
+  /** The server that has answered. */
+  readonly url: string
+  readonly version: 'v1' | 'v3'
+  readonly hosts: readonly Host[]
+  readonly unreadable?: ReadonlyMap<string, string>
+}
+
+export interface CatalogPlace {
+  readonly endpoint: Endpoint
+  readonly namespace: string
+}
+
+/** Reads the list for operators of Nacos 3, which Rollcall has too. */
+export async function readAdminList(place: CatalogPlace): Promise<Catalog> {
+  const answer = await askForAll(place, '/v3/admin/ns/service/list')
+  if (answer.status !== 200) throw place.endpoint.unavailable(answer)
+  return adminListIn(answer)
+}
+
+/** Nacos 1 and 2 have the list of the console instead. Nacos 3 turns that off by default. */
+export async function readAnyList(place: CatalogPlace, known?: Catalog): Promise<Catalog> {
+  const { endpoint } = place
+  if (known?.version !== 'v1') {
+    const answer = await askForAll(place, '/v3/admin/ns/service/list')
+    if (answer.status === 200) return adminListIn(answer)
+    if (!isAbsent(answer)) throw endpoint.unavailable(answer, WITHOUT_LIST)
+  }
+  const answer = await askForAll(place, '/v1/ns/catalog/services')
+  if (answer.status !== 200) throw endpoint.unavailable(answer, WITHOUT_LIST)
+  const services = tryJson(answer.text)
+  if (!Array.isArray(services)) throw notUnderstood(answer, WITHOUT_LIST)
+  return { url: answer.url, version: 'v1', hosts: services.flatMap(hostsOf) }
+}
+
+/** Reads what a client can: one service at a time, without its disabled instances. */
+export async function readClientLists(
+  { endpoint, namespace: namespaceId }: CatalogPlace,
+  { groups, wants }: { groups: readonly string[]; wants: (service: string) => boolean },
+): Promise<Catalog> {
+  const services: { readonly groupName: string; readonly name: string }[] = []
+  let url = ''
+  for (const groupName of groups) {
+    const query = new URLSearchParams({ namespaceId, groupName, ...ONE_PAGE })
+    const answer = await endpoint.get(`/v1/ns/service/list?${query.toString()}`)
+    const { doms } = objectOf(answer.json)
+    if (!Array.isArray(doms)) throw notUnderstood(answer)
+    for (const name of doms) services.push({ groupName, name: textOf(name) })
+    url = answer.url
+  }
+  const hosts: Host[] = []
+  const unreadable = new Map<string, string>()
+  await eachOf(services, READS_AT_ONCE, async ({ groupName, name }) => {
+    const service = serviceOf(groupName, name)
+    if (!wants(service)) return true
+    const serviceName = groupName + GROUP_SEPARATOR + name
+    const query = new URLSearchParams({ namespaceId, groupName, serviceName })
+    const answer = await endpoint.send('GET', `/v1/ns/instance/list?${query.toString()}`)
+    const listed = objectOf(tryJson(answer.text))['hosts']
+    if (Array.isArray(listed)) for (const one of listed) hosts.push(hostOf(service, objectOf(one)))
+    else unreadable.set(service, endpoint.unavailable(answer).message)
+    return true
+  })
+  return { url, version: 'v1', hosts, unreadable }
+}
+
+/** Splits the name that an entry has. */
+export function partsOf(service: string): { readonly group: string; readonly name: string } {
+  const at = service.indexOf(GROUP_SEPARATOR)
+  if (at === -1) return { group: DEFAULT_GROUP, name: service }
+  return { group: service.slice(0, at), name: service.slice(at + GROUP_SEPARATOR.length) }
+}
+
+function serviceOf(group: string, name: string): string {
+  const isPlain = group === DEFAULT_GROUP && !name.includes(GROUP_SEPARATOR)
+  return isPlain ? name : group + GROUP_SEPARATOR + name
+}
+
+function askForAll({ endpoint, namespace }: CatalogPlace, path: string): Promise<Answer> {
+  const query = new URLSearchParams({ namespaceId: namespace, withInstances: 'true', ...ONE_PAGE })
+  return endpoint.send('GET', `${path}?${query.toString()}`)
+}
+
+function adminListIn(answer: Answer): Catalog {
+  const { pageItems } = objectOf(objectOf(tryJson(answer.text))['data'])
+  if (!Array.isArray(pageItems)) throw notUnderstood(answer)
+  return { url: answer.url, version: 'v3', hosts: pageItems.flatMap(hostsOf) }
+}
+
+function hostsOf(item: unknown): Host[] {
+  const { groupName, serviceName, clusterMap } = objectOf(item)
+  const service = serviceOf(textOf(groupName), textOf(serviceName))
+  return Object.entries(objectOf(clusterMap)).flatMap(([clusterName, cluster]) =>
+    [objectOf(cluster)['hosts'] ?? []]
+      .flat()
+      .map((host) => hostOf(service, { ...objectOf(host), clusterName })),
+  )
+}
+
+/** The list of the console says `valid` for `healthy`. */
+function hostOf(service: string, host: Fields): Host {
+  const { ip, port, clusterName, weight = 1, enabled, healthy = host['valid'] } = host
+  const pairs = Object.entries(metadataOf(host['metadata']))
+  return {
+    service,
+    id: `${textOf(ip)}:${textOf(port)}`,
+    ownId: textOf(host['rollcallId']),
+    // The id of a copy ignores the case of the service, and Nacos does not.
+    place: service,
+    status: enabled === false ? 'disabled' : healthy === false ? 'unhealthy' : 'healthy',
+    metadata: Object.fromEntries(pairs.filter(([key]) => !TIMES.test(key))),
+    fields: { ip, port, clusterName, weight },
+  }
+}

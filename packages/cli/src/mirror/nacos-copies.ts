@@ -1,0 +1,86 @@
+/**
+ * Writes copies into one namespace, with the API of Nacos' clients. A copy is an ephemeral instance
+ * with heartbeats.
+ *
+ * @module
+ */
+
+import { tryJson } from '@rollcall/runtime'
+import { notUnderstood, type Answer } from './endpoint.ts'
+import { GROUP_SEPARATOR, partsOf, type Catalog, type CatalogPlace } from './nacos-catalog.ts'
+import { objectOf, textOf, type Entry } from './side.ts'
+
+const WEIGHT_MAX = 10_000
+/** The codes of both versions for a heartbeat of an unknown instance. */
+const UNKNOWN: ReadonlySet<unknown> = new Set([20_404, 21_003])
+const PATHS = { v1: '/v1/ns/instance', v3: '/v3/client/ns/instance' } as const
+
+export interface CopiesOptions extends CatalogPlace {
+  readonly ttlMs: number
+  /** Rollcall stores a copy under its own id. Nacos knows only the address. */
+  readonly sendsIds: boolean
+}
+
+export class NacosCopies {
+  /** That of the last reading. */
+  version: Catalog['version'] = 'v3'
+  readonly #options: CopiesOptions
+
+  constructor(options: CopiesOptions) {
+    this.#options = options
+  }
+
+  async put(copy: Entry): Promise<void> {
+    const { endpoint, ttlMs } = this.#options
+    const form = this.#parametersOf(copy, {
+      weight: String(Math.min(Number(copy.fields['weight']), WEIGHT_MAX)),
+      enabled: String(copy.status !== 'disabled'),
+      healthy: String(copy.status !== 'unhealthy'),
+      metadata: JSON.stringify({
+        ...copy.metadata,
+        'preserved.heart.beat.timeout': String(ttlMs),
+        'preserved.ip.delete.timeout': String(ttlMs),
+      }),
+    })
+    endpoint.check(await endpoint.send('POST', PATHS[this.version], form))
+  }
+
+  /** Sends no `beat`. With it, Nacos would create an unknown instance, enabled and without a fingerprint. */
+  async renew(copy: Entry): Promise<boolean> {
+    const { endpoint } = this.#options
+    const answer: Answer = await (this.version === 'v3'
+      ? endpoint.send('POST', PATHS.v3, this.#parametersOf(copy, { heartBeat: 'true' }))
+      : endpoint.send('PUT', `${PATHS.v1}/beat?${this.#parametersOf(copy).toString()}`))
+    const { code } = objectOf(tryJson(answer.text))
+    if (UNKNOWN.has(code)) return false
+    endpoint.check(answer)
+    if (code === undefined) throw notUnderstood(answer)
+    return true
+  }
+
+  /** Nacos does not say whether it has known the instance. */
+  async remove(copy: Entry): Promise<void> {
+    const { endpoint } = this.#options
+    const path = `${PATHS[this.version]}?${this.#parametersOf(copy).toString()}`
+    endpoint.check(await endpoint.send('DELETE', path))
+  }
+
+  #parametersOf(
+    { service, id, fields }: Entry,
+    more: Record<string, string> = {},
+  ): URLSearchParams {
+    const { namespace, sendsIds } = this.#options
+    const { group, name } = partsOf(service)
+    return new URLSearchParams({
+      namespaceId: namespace,
+      groupName: group,
+      serviceName: this.version === 'v3' ? name : group + GROUP_SEPARATOR + name,
+      ip: textOf(fields['ip']),
+      port: textOf(fields['port']),
+      clusterName: textOf(fields['clusterName']),
+      ephemeral: 'true',
+      ...(sendsIds && { copyId: id }),
+      ...more,
+    })
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * One env of Rollcall, in the protocol of Nacos. Unlike Nacos, it gives each copy an id of its own.
+ *
+ * @module
+ */
+
+import { isRateLimit, type Endpoint } from './endpoint.ts'
+import type { KeyRule } from './metadata-keys.ts'
+import { partsOf, readAdminList, type Host } from './nacos-catalog.ts'
+import { NacosCopies } from './nacos-copies.ts'
+import type { NacosOptions } from './nacos-side.ts'
+import { readNodes } from './rollcall-nodes.ts'
+import type { Entry, Known, Reading, Side } from './side.ts'
+
+export interface FrontOptions extends Omit<NacosOptions, 'wants' | 'login'> {
+  /** The same nodes, without the path of the front. */
+  readonly native: Endpoint
+}
+
+export class NacosFrontSide implements Side {
+  readonly keyRule: KeyRule = {}
+  readonly #options: FrontOptions
+  readonly #copies: NacosCopies
+  #starts: string | undefined
+  #epoch = 0
+
+  constructor(options: FrontOptions) {
+    this.#options = options
+    this.#copies = new NacosCopies({ ...options, sendsIds: true })
+  }
+
+  async read(): Promise<Reading> {
+    const { groups } = this.#options
+    const isWanted = ({ service }: Host) => groups?.includes(partsOf(service).group) ?? true
+    const hosts = (await this.#readHosts()).filter(isWanted)
+    return {
+      entries: forNacos(hosts),
+      writable: hosts.map((host) => ({ ...host, id: host.ownId })),
+      ended: [],
+      epoch: this.#epoch,
+      hides: () => false,
+    }
+  }
+
+  put(copy: Entry): Promise<void> {
+    return this.#copies.put(copy)
+  }
+
+  renew(copy: Entry): Promise<boolean> {
+    return this.#copies.renew(copy)
+  }
+
+  async remove(copy: Entry, { listed }: Known): Promise<boolean> {
+    await this.#copies.remove(copy)
+    return listed !== undefined
+  }
+
+  async #readHosts(): Promise<readonly Host[]> {
+    try {
+      const { hosts } = await readAdminList(this.#options)
+      const { starts } = await readNodes(this.#options.native)
+      if (starts !== this.#starts) this.#epoch += 1
+      this.#starts = starts
+      return hosts
+    } catch (error) {
+      if (!isRateLimit(error)) this.#starts = undefined
+      throw error
+    }
+  }
+}
+
+/**
+ * In Nacos a heartbeat makes an instance healthy, so the copy of an unhealthy one is disabled. Of
+ * several instances with one address, the last gets the copy: a healthy one, if there is any.
+ */
+function forNacos(hosts: readonly Host[]): Host[] {
+  const sorted = hosts.toSorted((a, b) => (a.ownId < b.ownId ? -1 : 1))
+  const others = sorted.filter(({ status }) => status !== 'healthy')
+  return [
+    ...others.map((host) => ({ ...host, status: 'disabled' })),
+    ...sorted.filter(({ status }) => status === 'healthy'),
+  ]
+}

@@ -1,0 +1,108 @@
+/**
+ * One namespace of Nacos. It keeps one instance of HTTP for each address of a service, and has no
+ * record of those that have ended.
+ *
+ * @module
+ */
+
+import { isRateLimit } from './endpoint.ts'
+import type { KeyRule } from './metadata-keys.ts'
+import { readAnyList, readClientLists, type Catalog, type CatalogPlace } from './nacos-catalog.ts'
+import { NacosCopies } from './nacos-copies.ts'
+import type { NacosLogin } from './nacos-login.ts'
+import { textOf, type Entry, type Known, type Reading, type Side } from './side.ts'
+
+/** If so many addresses and no others were listed, their loss at once is taken for a restart. */
+const RESTART_MIN_ADDRESSES = 3
+
+export interface NacosOptions extends CatalogPlace {
+  readonly ttlMs: number
+  /** Absent: all. */
+  readonly groups: readonly string[] | undefined
+  readonly wants: (service: string) => boolean
+  readonly login?: NacosLogin | undefined
+}
+
+export class NacosSide implements Side {
+  readonly keyRule: KeyRule = {}
+  readonly hasOnlyAddresses = true
+  readonly #options: NacosOptions
+  readonly #copies: NacosCopies
+  /** The disabled copies, by their ids, if the lists omit them. */
+  readonly #unlisted = new Map<string, Entry>()
+  #last: Catalog | undefined
+  #epoch = 0
+
+  constructor(options: NacosOptions) {
+    this.#options = options
+    this.#copies = new NacosCopies({ ...options, sendsIds: false })
+  }
+
+  async read(): Promise<Reading> {
+    const catalog = await this.#readCatalog()
+    if (!this.#last || mayHaveRestarted(this.#last, catalog)) this.#epoch += 1
+    this.#last = catalog
+    this.#copies.version = catalog.version
+    const { hosts, unreadable = new Map<string, string>() } = catalog
+    return {
+      entries: hosts.map((one) => ({ ...one, place: `${one.place} ${clusterOf(one)}` })),
+      writable: [...hosts, ...[...this.#unlisted.values()].filter((one) => !hosts.some(isAt(one)))],
+      ended: [],
+      epoch: this.#epoch,
+      hides: (service) => unreadable.has(service),
+      unreadable,
+    }
+  }
+
+  async put(copy: Entry, { listed }: Known): Promise<void> {
+    // Nacos 1 would keep the address in both clusters.
+    if (listed && clusterOf(listed) !== clusterOf(copy)) await this.#copies.remove(listed)
+    await this.#copies.put(copy)
+    this.#unlisted.delete(copy.id)
+    if (!this.#options.groups || copy.status !== 'disabled') return
+    const id = `${textOf(copy.fields['ip'])}:${textOf(copy.fields['port'])}`
+    this.#unlisted.set(copy.id, { ...copy, id, place: copy.service })
+  }
+
+  renew(copy: Entry): Promise<boolean> {
+    return this.#copies.renew(copy)
+  }
+
+  async remove(copy: Entry, { listed }: Known): Promise<boolean> {
+    await this.#copies.remove(copy)
+    this.#unlisted.delete(copy.id)
+    return listed !== undefined
+  }
+
+  async #readCatalog(): Promise<Catalog> {
+    const options = this.#options
+    const { endpoint, login, groups, wants } = options
+    try {
+      await login?.renew(endpoint)
+      return await (groups
+        ? readClientLists(options, { groups, wants })
+        : readAnyList(options, this.#last))
+    } catch (error) {
+      if (isRateLimit(error)) throw error
+      this.#last = undefined
+      login?.distrust()
+      throw error
+    }
+  }
+}
+
+/** Another server may have just started. A quick restart fits between two readings. */
+function mayHaveRestarted(before: Catalog, now: Catalog): boolean {
+  const addresses = new Set(before.hosts.map(({ id }) => id))
+  const isLost =
+    addresses.size >= RESTART_MIN_ADDRESSES && !now.hosts.some(({ id }) => addresses.has(id))
+  return isLost || before.url !== now.url
+}
+
+function isAt({ service, id }: Entry): (other: Entry) => boolean {
+  return (other) => other.id === id && other.service === service
+}
+
+function clusterOf({ fields }: Entry): string {
+  return textOf(fields['clusterName'])
+}

@@ -1,0 +1,98 @@
+/**
+ * Which files of an archive are configurations. Nacos writes each as `GROUP/DATA_ID`, and people
+ * who pack them again add folders and files. Pure.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol'
+
+/** Lists the configurations of the second form, with their types. */
+export const METADATA_FILE = '.metadata.yml'
+/** In the first form, it has only the names of applications, which keys do not store. */
+const APPLICATIONS_FILE = '.meta.yml'
+const OF_THE_SYSTEM =
+  /(?:^|\/)(?:(?:__MACOSX|\.git|\.svn|\.idea|\.vscode)\/|(?:\.DS_Store|\._[^/]*|Thumbs\.db|desktop\.ini)$)/
+
+export interface Configuration {
+  readonly group: string
+  readonly dataId: string
+  readonly type?: string | undefined
+}
+
+export interface Skipped {
+  readonly path: string
+  readonly reason: string
+}
+
+export interface Layout {
+  /** By their paths in the archive. */
+  readonly configurations: ReadonlyMap<string, Configuration>
+  readonly skipped: readonly Skipped[]
+}
+
+/** Whether an operating system or an editor has added the file. */
+export function isOfTheSystem(path: string): boolean {
+  return OF_THE_SYSTEM.test(path)
+}
+
+/** Returns the folder that contains the groups: empty, or with a slash at its end. */
+export function rootOf(paths: readonly string[], name: string): string {
+  const marked = paths.filter((path) => isMetadata(path.slice(path.lastIndexOf('/') + 1)))
+  const roots = new Set(marked.map((path) => path.replace(/[^/]+$/, '')))
+  if (roots.has('')) return ''
+  const [first, second] = roots
+  if (second === undefined) return first ?? wrapperOf(paths, name)
+  throw invalidArgument(
+    `${name} contains several exports, such as ${JSON.stringify(first)} and ${JSON.stringify(second)}. Pack and import each alone, with its --namespace.`,
+  )
+}
+
+/** `listed` is undefined for the first form. Like Nacos, this skips what the list and the files do not share. */
+export function layoutOf(
+  paths: readonly string[],
+  root: string,
+  listed: readonly Configuration[] | undefined,
+): Layout {
+  // macOS stores a letter with an accent as two characters.
+  const lacking = new Map(listed?.map((one) => [`${one.group}/${one.dataId}`.normalize(), one]))
+  const configurations = new Map<string, Configuration>()
+  const skipped: Skipped[] = []
+  for (const path of paths) {
+    const inner = path.startsWith(root) ? path.slice(root.length) : ''
+    if (isMetadata(inner)) continue
+    const [group = '', dataId, ...deeper] = inner.split('/')
+    const entry = lacking.get(inner.normalize())
+    lacking.delete(inner.normalize())
+    if (entry) configurations.set(path, entry)
+    else if (dataId === undefined || deeper.length > 0) {
+      skipped.push({ path, reason: `its path is not ${root}GROUP/DATA_ID` })
+    } else if (listed) skipped.push({ path, reason: `${METADATA_FILE} does not list it` })
+    else configurations.set(path, { group, dataId })
+  }
+  for (const path of lacking.keys()) {
+    skipped.push({ path: root + path, reason: `${METADATA_FILE} lists it, but it has no file` })
+  }
+  return { configurations, skipped }
+}
+
+function isMetadata(file: string): boolean {
+  return file === METADATA_FILE || file === APPLICATIONS_FILE
+}
+
+/** A folder around all files is no group if most of its files are in further folders. */
+function wrapperOf(paths: readonly string[], name: string): string {
+  let root = ''
+  for (;;) {
+    const folder = root + (/^[^/]+\//.exec(paths[0]?.slice(root.length) ?? '')?.[0] ?? '')
+    if (folder === root || !paths.every((path) => path.startsWith(folder))) return root
+    const deeper = paths.filter((path) => path.includes('/', folder.length)).length
+    if (deeper * 2 < paths.length) return root
+    if (deeper * 2 === paths.length) {
+      throw invalidArgument(
+        `${name} does not show whether ${JSON.stringify(folder)} is a group. Pack only the folders of the groups, with their files.`,
+      )
+    }
+    root = folder
+  }
+}

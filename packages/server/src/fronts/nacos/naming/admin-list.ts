@@ -1,0 +1,71 @@
+/**
+ * All instances of a namespace, also disabled ones, as Nacos 3 lists them for operators. It is there
+ * for `rollcall mirror`, and has one page.
+ *
+ * @module
+ */
+
+import { RESERVED_PREFIX } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { FastifyInstance } from 'fastify'
+import { refusal } from '../../../http/problem.ts'
+import type { Operations, ServiceKey } from '../../../operations/index.ts'
+import { JSON_TYPE } from '../../shared/json-type.ts'
+import { listOf, streamOf } from '../../shared/long-text.ts'
+import { envOf } from '../names.ts'
+import { Parameters } from '../parameters.ts'
+import { notOffered } from '../refusals.ts'
+import { hostOf, serviceAt } from './host.ts'
+import { offerTo } from './lists.ts'
+
+export function addAdminList(api: FastifyInstance, clock: Clock): void {
+  api.get('/v3/admin/ns/service/list', { schema: { hide: true } }, (request, reply) => {
+    const { operations } = request
+    const { instances } = operations
+    const sent = new Parameters(request)
+    if (sent.flag('withInstances') !== true) throw notOffered('console')
+    const services = instances.list({ env: envOf(sent.get('namespaceId'), instances.place.env) })
+    // A mirror would remove the copies of the instances that this node lacks.
+    if (instances.gapToPeers) {
+      throw refusal('unavailable', 'This node may lack instances; ask another node.')
+    }
+    return reply.type(JSON_TYPE).send(streamOf(clock, piecesOf(operations, services)))
+  })
+}
+
+/** Yields an empty text for all that it skips, so that the stream can pause. */
+function* piecesOf(operations: Operations, services: Iterable<ServiceKey>): Iterable<string> {
+  const { instances } = operations
+  const offer = offerTo(operations)
+  let separator = ''
+  yield '{"code":0,"message":"success","data":{"pageNumber":1,"pagesAvailable":1,"pageItems":['
+  for (const key of services) {
+    yield ''
+    const service = serviceAt(instances, key)
+    if (!service || key.service.startsWith(RESERVED_PREFIX)) continue
+    const clusters = new Map<string, string[]>()
+    for (const instance of instances.snapshot(key).instances) {
+      yield ''
+      const host = hostOf(service, instance, offer)
+      if (!host) continue
+      const hosts = clusters.get(host.clusterName) ?? []
+      hosts.push(JSON.stringify({ ...host, rollcallId: instance.id }))
+      clusters.set(host.clusterName, hosts)
+    }
+    const names = JSON.stringify({ groupName: service.group, serviceName: service.name })
+    yield `${separator}${names.slice(0, -1)},"clusterMap":{`
+    yield* clusterPieces(clusters)
+    yield '}}'
+    separator = ','
+  }
+  yield ']}}'
+}
+
+function* clusterPieces(clusters: ReadonlyMap<string, readonly string[]>): Iterable<string> {
+  let separator = ''
+  for (const [name, hosts] of clusters) {
+    const start = `${separator}${JSON.stringify(name)}:{"hosts":[`
+    yield* listOf(hosts, (host) => host, [start, ']}'])
+    separator = ','
+  }
+}
