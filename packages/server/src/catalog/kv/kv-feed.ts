@@ -74,13 +74,18 @@ export class KvFeed {
   }
 
   /** All listeners of a prefix get the same object, so they can share its encoding. */
-  #notify(changes: RevisionChanges<KeptChange>): void {
-    const prefixes = new Set<string>()
-    for (const change of changes.changes) {
-      for (const prefix of this.#listeners.prefixesOf(keyOf(change))) prefixes.add(prefix)
+  #notify({ revision, changes }: RevisionChanges<KeptChange>): void {
+    // One pass, since a delete by prefix may remove thousands of keys that each have a listener.
+    const byPrefix = new Map<string, KeptChange[]>()
+    for (const change of changes) {
+      for (const prefix of this.#listeners.prefixesOf(keyOf(change))) {
+        const known = byPrefix.get(prefix)
+        if (known) known.push(change)
+        else byPrefix.set(prefix, [change])
+      }
     }
-    for (const prefix of prefixes) {
-      const below = changesBelow(prefix, changes)
+    for (const [prefix, own] of byPrefix) {
+      const below = changesBelow(prefix, { revision, changes: own })
       if (below) this.#listeners.notify(prefix, below)
     }
   }
