@@ -129,6 +129,11 @@ export type KvRetentionRule = Static<typeof KvRetentionRule>
 
 export const KvRetention = Type.Object({
   rules: Type.Array(KvRetentionRule),
+  defaults: Type.Optional(
+    Type.Array(KvRetentionRule, {
+      description: 'They apply to the keys that no rule covers. Nodes before 0.4.0 have none.',
+    }),
+  ),
   bytes: Type.Integer({ description: 'The size of all versions.' }),
   maxBytes: Type.Integer({
     description:

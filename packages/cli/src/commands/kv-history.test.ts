@@ -11,7 +11,10 @@ test('rolls back an edit, a rollback and a delete', async () => {
     err: [expect.stringMatching(/It last changed at \d.*audit --name c\/a.*retention set c\/$/s)],
   })
   await kv('retention set c/')
-  expect((await kv('retention list')).out[1]).toMatch(/^c\/ +10$/)
+  expect((await kv('retention list')).out.slice(1, 3)).toEqual([
+    expect.stringMatching(/^c\/ +10$/),
+    'Without a rule, each key that starts with "nacos/" keeps 20 earlier versions.',
+  ])
   expect((await kv('rollback c/a')).err).toEqual([expect.stringContaining('no earlier value')])
   await kv('put c/a bad')
   const [, current = '', earlier = ''] = (await kv('history c/a')).out

@@ -168,7 +168,11 @@ function addList(retention: Command, context: CommandContext): void {
     const rows = answer.rules.map(({ prefix, versions }) => [prefix || "''", String(versions)])
     const size = `The history takes ${(answer.bytes / MIB).toFixed(1)} of ${answer.maxBytes / MIB} MiB.`
     const table = tableLines(['PREFIX', 'VERSIONS'], rows, io)
-    connection.print(answer, () => [...table, size])
+    const defaults = (answer.defaults ?? []).map(
+      ({ prefix, versions }) =>
+        `Without a rule, each key that starts with "${prefix}" keeps ${versions} earlier versions.`,
+    )
+    connection.print(answer, () => [...table, ...defaults, size])
   })
 }
 

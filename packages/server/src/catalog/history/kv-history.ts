@@ -2,7 +2,7 @@ import { invalidArgument } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
-import { HISTORY_LIMITS, KV_LIMITS } from '../limits.ts'
+import { DEFAULT_HISTORY, HISTORY_LIMITS, KV_LIMITS } from '../limits.ts'
 import { checkKey, checkText } from '../refusals.ts'
 import type { History } from './history.ts'
 import type { Version } from './versions.ts'
@@ -28,8 +28,15 @@ export interface KeyHistory {
   readonly versions: readonly Version[]
 }
 
+interface RetentionRule {
+  readonly prefix: string
+  readonly versions: number
+}
+
 export interface Retention {
-  readonly rules: readonly { readonly prefix: string; readonly versions: number }[]
+  readonly rules: readonly RetentionRule[]
+  /** The prefixes with a history that no rule covers. */
+  readonly defaults: readonly RetentionRule[]
   readonly bytes: number
   readonly maxBytes: number
 }
@@ -60,7 +67,9 @@ export class KvHistory {
       .filter(([prefix]) => prefix.startsWith(KV_PREFIX))
       .sort(([left], [right]) => compareKeys(left, right))
       .map(([prefix, versions]) => ({ prefix: userKey(prefix), versions }))
-    return { rules: ofKeys, bytes, maxBytes: HISTORY_LIMITS.bytes }
+    const isCovered = ofKeys.some(({ prefix }) => DEFAULT_HISTORY.prefix.startsWith(prefix))
+    const defaults = isCovered ? [] : [DEFAULT_HISTORY]
+    return { rules: ofKeys, defaults, bytes, maxBytes: HISTORY_LIMITS.bytes }
   }
 
   /** Keeps so many earlier versions of each key below a prefix. 0 excludes it from a shorter one. */
