@@ -154,6 +154,33 @@ test('the dialogs of a key say that history is off, and the first edit after the
   expect((await client.kv.retention.list()).rules).toEqual([{ prefix: 'config/', versions: 10 }])
 })
 
+test.each([
+  ['orders', 'yaml', 'a: 1\nb: 2\n', 'a: 1\nb: [3\n', true],
+  ['orders.properties', 'text', 'a: 1\nb: 2\n', 'a: 1\nb: 2\nc=订单\n', false],
+])('the configuration %s keeps its type and can be undone', async (...row) => {
+  const [dataId, type, content, edited, isBroken] = row
+  const url = `${server.url}/nacos/v1/cs/configs?dataId=${dataId}&group=G`
+  await fetch(url, { method: 'POST', body: new URLSearchParams({ content, type }) })
+  const served = async () => {
+    const answer = await fetch(url)
+    return [answer.headers.get('config-type'), await answer.text()]
+  }
+  const tab = await open(`key?name=nacos/public/G/${dataId}`)
+  await sees(tab, 'keeps up to 20 earlier versions')
+  await edit(tab, edited)
+  await tab.locator('dialog ins').first().waitFor()
+  const shown = await tab.getByRole('dialog').innerText()
+  expect([shown.includes('not valid YAML'), shown.includes('History is off')]).toEqual([
+    isBroken,
+    false,
+  ])
+  await press(tab, 'Save')
+  await sees(tab, 'Saved')
+  expect(await served()).toEqual([type, edited])
+  await client.kv.rollback(`nacos/public/G/${dataId}`)
+  expect(await served()).toEqual([type, content])
+})
+
 test('the page of a machine shows and edits its properties in each namespace', async () => {
   for (const [ns, rack] of Object.entries({ web: 'r1', backups: 'r2' })) {
     await client.namespaces.create('', { name: ns, kind: 'leaf' })

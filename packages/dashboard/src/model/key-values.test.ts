@@ -45,6 +45,12 @@ test.each([
   expect(syntaxWarning({ key, before, after })?.match(/JSON|YAML/)?.[0]).toBe(format)
 })
 
+test('properties with colons are not taken for YAML', () => {
+  const edited = { before: 'a: 1\nb: 2', after: 'a: 1\nb: 2\nc=3' }
+  expect(syntaxWarning({ key: 'app', ...edited })).toContain('YAML')
+  expect(syntaxWarning({ key: 'app.properties', ...edited })).toBeUndefined()
+})
+
 test('a warning about YAML names the line', () => {
   expect(syntaxWarning({ key: 'a.yml', before: '', after: 'a: 1\na: 2' })).toMatch(
     /line 2, column 1$/,

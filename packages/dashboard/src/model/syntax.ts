@@ -23,6 +23,8 @@ export function syntaxWarning(edited: Edited): string | undefined {
 function formatOf({ key, before, after }: Edited): 'JSON' | 'YAML' | undefined {
   if (/\.json$/i.test(key)) return 'JSON'
   if (/\.ya?ml$/i.test(key)) return 'YAML'
+  // Properties with colons look like YAML.
+  if (/\.properties$/i.test(key)) return undefined
   if (/^\s*[[{]/.test(before) && jsonError(before) === undefined) return 'JSON'
   if (/^\s*(\[\s*)?\{\s*"/.test(after)) return 'JSON'
   // One line with a colon may be a sentence.
