@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto'
+import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { accessText } from '../../../testing/access.ts'
 import { setUpApp, type AppSetUp } from '../../../testing/index.ts'
+import type { NacosMessage } from '../../../testing/nacos-client.ts'
 import { setUpNacosGrpc } from '../../../testing/nacos-harness.ts'
 
 const PATH = '/nacos/v1/cs/configs'
@@ -95,10 +97,17 @@ test('of concurrent publishes with one casMd5, exactly one succeeds', async () =
   for (const round of ['a', 'b']) {
     const casMd5 = (await query())['md5'] ?? '0'
     const sent = { ...NAME, casMd5, additionMap: { tag: null } }
-    const answers = await Promise.all(
+    let answers: NacosMessage[] | undefined
+    void Promise.all(
       [1, 2, 3].map((at) => client.call('ConfigPublishRequest', { ...sent, content: round + at })),
-    )
-    expect(answers.map(({ body }) => body['errorCode'])).toEqual([0, 500, 500])
+    ).then((all) => (answers = all))
+    // The catalog gathers concurrent reads for a moment.
+    const look = () => t.catalog.clock.advance(10).then(() => answers)
+    expect(
+      (await until('all have their answer', look, { everyMs: 1 })).map(
+        ({ body }) => body['errorCode'],
+      ),
+    ).toEqual([0, 500, 500])
   }
   expect(await query()).toMatchObject({ content: 'b1', md5: md5('b1'), contentType: 'yaml' })
 })

@@ -41,7 +41,7 @@ export function watchersFor(listeners: number): number {
 /**
  * Omits the configurations with an invalid name, and those that the caller may not read: a client
  * sends all its listeners at once, and one must not stop the others. Throws if none is left.
- * Afterwards, `stateOf` is cheap for each copy.
+ * Afterwards, `get` and `stateOf` are cheap for each copy.
  */
 export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): Steps<Copies> {
   const { keyTexts } = operations.catalog
@@ -51,6 +51,7 @@ export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): St
   for (const { name, md5 } of sent) {
     const key = validKeyOf(operations, name)
     if (key !== undefined && rights.allows({ area: 'keys', may: 'read', name: key })) {
+      keyTexts.get(key)
       keyTexts.stateOf(key, md5)
       copies.push({ name, md5, key })
     }
@@ -66,15 +67,20 @@ export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): St
 export function listenerLookUps(
   operations: Operations,
   headers: Readonly<Record<string, unknown>>,
-  { app, tenant }: { readonly app: unknown; readonly tenant: string },
+  { label, tenant }: { readonly label?: string | undefined; readonly tenant: string },
 ): LookUps {
   const claim = headers[HEADERS.consumer]
   if (typeof claim === 'string') return operations.lookUps('nacos', claim)
-  // Clients send `unknown` if they were not given a name.
-  if (typeof app !== 'string' || app === '' || app === 'unknown') return operations.lookUps('nacos')
+  const app = [label, headers['client-appname']].find(isAppName)
+  if (app === undefined) return operations.lookUps('nacos')
   const names = tenant === '' || tenant === 'public' ? [app] : [app, tenant]
   const encoded = names.map((name) => encodeURIComponent(Buffer.from(name).toString()))
   return operations.lookUps('nacos', encoded.join('@'))
+}
+
+/** Clients send `unknown` if they were not given a name. */
+function isAppName(name: unknown): name is string {
+  return typeof name === 'string' && name !== '' && name !== 'unknown'
 }
 
 function validKeyOf(operations: Operations, name: ConfigName): string | undefined {

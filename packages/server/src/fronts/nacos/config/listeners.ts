@@ -42,9 +42,11 @@ export class Listeners {
       this.#giveBack()
       throw error
     }
-    const app = connection.labels['AppName'] ?? headers['client-appname']
     const tenant = copies[0]?.name.tenant ?? ''
-    const lookUps = listenerLookUps(operations, headers, { app, tenant })
+    const lookUps = listenerLookUps(operations, headers, {
+      label: connection.labels['AppName'],
+      tenant,
+    })
     for (const [subject, copy] of added) {
       const use = lookUps.watch({ keys: [copy.key] })
       this.#bySubject.set(subject, { leave: notices.add(connection, copy), use })

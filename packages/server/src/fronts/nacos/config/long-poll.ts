@@ -41,7 +41,7 @@ export async function pollConfigs(
   const { catalog } = operations
   const sent = sentCopiesIn(new Parameters(reply.request).required(FIELD))
   const { copies, isConfirmed } = await stepwise(clock, copiesOf(operations, sent))
-  const consumer = { app: headers['client-appname'], tenant: copies[0]?.name.tenant ?? '' }
+  const consumer = { tenant: copies[0]?.name.tenant ?? '' }
   const keys = copies.map(({ key }) => key)
   using _ = listenerLookUps(operations, headers, consumer).watch({ keys })
   const states = copies.map(({ key, md5 }) => catalog.keyTexts.stateOf(key, md5))
