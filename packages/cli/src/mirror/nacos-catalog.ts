@@ -10,7 +10,7 @@ import { tryJson } from '@rollcall/runtime'
 import { isAbsent, notUnderstood, type Answer, type Endpoint } from './endpoint.ts'
 import { metadataOf, objectOf, textOf, type Entry } from './side.ts'
 
-export const DEFAULT_GROUP = 'DEFAULT_GROUP'
+const DEFAULT_GROUP = 'DEFAULT_GROUP'
 export const GROUP_SEPARATOR = '@@'
 const ONE_PAGE = { pageNo: '1', pageSize: '1000000' }
 const READS_AT_ONCE = 8
