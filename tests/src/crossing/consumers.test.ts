@@ -29,6 +29,8 @@ const EXPECTED: Readonly<Record<string, string>> = {
   'Consul catalog': 'consul',
   'Nacos list': 'nacos',
   'Nacos list of v3': 'nacos',
+  'Nacos query by gRPC': 'nacos',
+  'Nacos subscription': 'nacos watching',
   'Nacos targets': 'all by prometheus',
   'DNS address': 'dns',
   'DNS SRV': 'dns',

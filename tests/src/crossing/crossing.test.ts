@@ -136,7 +136,7 @@ describe.each(ROWS)('registered by %s with %s', (into, shapeName, { caller, way 
       JSON.parse(
         (await client(`GET /registry/v1/explain?env=${env}&service=${service}`)).text,
       ) as object
-    const registeredBy = { principal: 'team', ...named, address: '10.0.0.77' }
+    const registeredBy = { principal: 'team', ...named, address: way.from ?? '10.0.0.77' }
     expect(await explain(stored)).toMatchObject({
       instance: { protocol: way.protocol, registeredBy },
     })

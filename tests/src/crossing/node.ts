@@ -7,11 +7,15 @@
 import { start } from '@rollcall/runtime'
 import { accessText, as, memoryAudit } from '@rollcall/server/testing'
 import { setUpDns } from '../../../packages/server/src/fronts/dns/testing/set-up.ts'
+import type { NacosClient } from '../../../packages/server/src/testing/nacos-client.ts'
+import { setUpNacosGrpc } from '../../../packages/server/src/testing/nacos-harness.ts'
 
 export interface Reply {
   readonly status: number
   readonly headers: Readonly<Record<string, unknown>>
   readonly text: string
+  /** Of a call of gRPC. */
+  readonly connection?: NacosClient
 }
 
 export type Client = (
@@ -28,9 +32,18 @@ export async function startNode(...file: Parameters<typeof accessText>) {
   const { app } = dns
   app.cluster.hidesOthers = true
   const running = [app.plane, app.persistent, app.sentinel].map((part) => start(part))
+  const grpc = await setUpNacosGrpc(app)
+  /** Each call has its own connection, which comes from loopback and stays open. */
+  const callGrpc = async (token: string, type: string, fields: unknown): Promise<Reply> => {
+    const connection = await grpc.connect({ token })
+    const { body } = await connection.call(type, fields as Record<string, unknown>)
+    const status = Number(body['errorCode']) || 200
+    return { status, headers: {}, text: JSON.stringify(body), connection }
+  }
   const client =
     (principal: string, remoteAddress = '10.9.0.1'): Client =>
     async (line, { body, headers } = {}) => {
+      if (line.startsWith('GRPC ')) return callGrpc(principal, line.slice('GRPC '.length), body)
       const [method, url] = line.split(' ') as ['GET', string]
       const type = body !== undefined && { 'content-type': 'application/json' }
       const answer = await app.app.inject({
@@ -58,6 +71,7 @@ export async function startNode(...file: Parameters<typeof accessText>) {
       }
     },
     async [Symbol.asyncDispose](): Promise<void> {
+      await grpc[Symbol.asyncDispose]()
       for (const part of running) await part[Symbol.asyncDispose]()
       await dns[Symbol.asyncDispose]()
     },

@@ -42,6 +42,8 @@ export interface WayIn {
   /** The service, if the protocol chooses it. */
   readonly service?: string
   readonly isInCatalog?: boolean
+  /** The address of the caller, if the test cannot choose it. */
+  readonly from?: string
   register(client: Client, shape: Shape): Promise<Reply>
 }
 
@@ -162,6 +164,16 @@ export const WAYS_IN: Readonly<Record<string, WayIn>> = {
       }),
   },
   Nacos: { front: 'nacos', protocol: 'nacos', lacks: ['an alias'], register: nacos({}) },
+  'Nacos by gRPC': {
+    front: 'nacos',
+    protocol: 'nacos',
+    lacks: ['an alias'],
+    from: '127.0.0.1',
+    register: (client, { name: serviceName, host: ip, port = 0 }) =>
+      client('GRPC InstanceRequest', {
+        body: { type: 'registerInstance', serviceName, instance: { ip, port } },
+      }),
+  },
   'Nacos, persistent': {
     front: 'nacos',
     protocol: 'nacos',

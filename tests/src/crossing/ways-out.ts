@@ -73,6 +73,17 @@ function stream(path: Line): Begin {
   }
 }
 
+const subscription: Begin = async ({ client, name, env }) => {
+  const body = { namespace: env, serviceName: name, subscribe: true }
+  const { connection } = await client('GRPC SubscribeServiceRequest', { body })
+  return async () => {
+    // A push waits for the acknowledgement of the one before, which takes a round trip.
+    await connection?.ask('HealthCheckRequest')
+    await connection?.ask('SubscribeServiceRequest', { ...body, subscribe: false })
+    return JSON.stringify(connection?.pushes.at(-1)?.body['serviceInfo'] ?? {})
+  }
+}
+
 function dns(...types: readonly ('A' | 'AAAA' | 'SRV')[]): Begin {
   return ({ node, name, env }) => {
     const asked = `${storedName(name)}.service.${env.replace('.', '-')}.env.rollcall`
@@ -233,6 +244,14 @@ export const WAYS_OUT: Readonly<Record<string, WayOut>> = {
     'place',
     read((asking) => `GET /nacos/v3/client/ns/instance/list?${inNacos(asking)}`),
   ),
+  'Nacos query by gRPC': nacos(
+    'place',
+    read(
+      () => 'GRPC ServiceQueryRequest',
+      ({ name, env }) => ({ namespace: env, serviceName: name }),
+    ),
+  ),
+  'Nacos subscription': nacos('place', subscription),
   'Nacos services': nacosOfAll(
     'service',
     read(({ env }) => `GET /nacos/v1/ns/service/list?namespaceId=${env}`),
