@@ -179,3 +179,19 @@ test.each([0, 3 * DAY_MS])(
     expect(gaps).toEqual([])
   },
 )
+
+test('another zone shows an instance as long as its connection is open', () => {
+  const { start, run } = testNodes()
+  const [east, west] = [start('e1', ['w1'], { zone: 'east' }), start('w1', [], { zone: 'west' })]
+  run(100_000)
+  const connected = new ConnectedInstances({ instances: east.plane, clock: east.process.clock })
+  const connection = new TestConnection(connected).register(['a'])
+  run(60_000)
+  expect(west.ids()).toEqual(['a'])
+  connection.close()
+  run(500)
+  expect(west.ids()).toEqual([])
+  expect(west.plane.explain(REF).history.at(-1)?.detail).toBe(
+    'because its connection to node "e1" closed',
+  )
+})

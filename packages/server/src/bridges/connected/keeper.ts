@@ -64,6 +64,8 @@ export class Keeper {
   readonly #byName = new Map<string, Hold[]>()
   /** The holds to visit next. */
   readonly #queue = new Set<Hold>()
+  /** One for all calls, since many connections may close in the same turn of the event loop. */
+  #slices: Slices
   #sweep: Iterator<readonly Hold[]> | undefined
   #size = 0
   #isWorking = false
@@ -75,6 +77,7 @@ export class Keeper {
 
   constructor(options: KeeperOptions) {
     this.#options = options
+    this.#slices = new Slices(options.clock)
   }
 
   get size(): number {
@@ -169,13 +172,13 @@ export class Keeper {
   /** Visits holds for one slice. */
   #work(): void {
     const { clock } = this.#options
-    const slices = new Slices(clock)
     this.#isWorking = true
     for (const hold of this.#due()) {
       if (this.#isStopped) return
       if (this.#has(hold)) this.#visit(hold)
-      if (!slices.isOver()) continue
+      if (!this.#slices.isOver()) continue
       inLine(clock, () => {
+        this.#slices = new Slices(clock)
         this.#work()
       })
       return

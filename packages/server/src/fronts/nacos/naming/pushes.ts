@@ -40,11 +40,15 @@ const GREET_AFTER_MS = 500
 const LOOK_EVERY_MS = 100
 /** A push writes to a socket. */
 const STEPS_PER_PUSH = 8
+/** A round may encode a list, so the clock is read after each. */
+const STEPS_PER_ROUND = 64
 
 export class Pushes {
   readonly #options: PushesOptions
   /** In the order of their turns. */
   readonly #due = new Map<Topic, Set<Subscriber>>()
+  /** The topics whose round waits for a long list or for its next slice. */
+  readonly #running = new Set<Topic>()
   /** The monotonic time of each greeting, the earliest first. */
   readonly #greetings = new Map<Subscriber, number>()
   readonly #encoded = new WeakMap<NacosList, Push>()
@@ -104,40 +108,47 @@ export class Pushes {
     clock.after(LOOK_EVERY_MS, look, 'background')
   }
 
-  /** Gives each topic one slice at a time, so that a large one does not delay the others. */
+  /** Begins a round for each topic, and waits for none, so that a large one does not delay the others. */
   async #send(): Promise<void> {
     if (this.#isSending) return
     this.#isSending = true
     for (const [topic, due] of this.#due) {
+      if (this.#running.has(topic)) continue
       const [first] = due
       if (first?.operations.instances.gapToPeers === 'starting') {
         this.#lookLater()
         break
       }
-      // A change while a long list is encoded makes all subscribers due again, in a new set.
       this.#due.delete(topic)
-      if (!(await this.#sendSome(due))) continue
-      for (const subscriber of this.#due.get(topic) ?? []) due.add(subscriber)
-      this.#due.set(topic, due)
-      await this.#slices.pause()
+      void this.#round(topic, due)
+      if (this.#slices.isOver(STEPS_PER_ROUND)) await this.#slices.pause()
     }
     this.#isSending = false
   }
 
-  /** Returns true when the slice is over. */
-  async #sendSome(due: Set<Subscriber>): Promise<boolean> {
+  /** All subscribers share the bytes of one list, unless it changes between two slices. */
+  async #round(topic: Topic, due: ReadonlySet<Subscriber>): Promise<void> {
+    this.#running.add(topic)
     let list: NacosList | undefined
     for (const subscriber of due) {
-      const { topic, operations } = subscriber
-      due.delete(subscriber)
+      const { operations } = subscriber
       if (!list || list.isPerCaller) {
         const current = this.#options.lists.get(operations, topic.query)
         list = current instanceof Promise ? await current : current
       }
       if (topic.subscribers.has(subscriber)) this.#push(subscriber, list)
-      if (this.#slices.isOver(STEPS_PER_PUSH)) return true
+      if (!this.#slices.isOver(STEPS_PER_PUSH)) continue
+      await this.#slices.pause()
+      if (list.revision !== operations.instances.revisionOf(topic.query.service.key))
+        list = undefined
     }
-    return false
+    this.#running.delete(topic)
+    const next = this.#due.get(topic)
+    if (!next) return
+    // `#send` may have passed the topic already.
+    this.#due.delete(topic)
+    this.#due.set(topic, next)
+    void this.#send()
   }
 
   #push(subscriber: Subscriber, list: NacosList): void {
