@@ -1,9 +1,13 @@
+import { start } from '@rollcall/runtime'
+import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { accessText, withLimits } from '../../../testing/access.ts'
 import { setUpApp, soon } from '../../../testing/index.ts'
 import { memoryAudit } from '../../../testing/memory-audit.ts'
 import type { NacosClient } from '../../../testing/nacos-client.ts'
 import { setUpNacosGrpc } from '../../../testing/nacos-harness.ts'
+import type { Host } from './host.ts'
+import { setUpNacos } from '../testing/calls.ts'
 
 const WEB = { namespace: 'public', groupName: 'DEFAULT_GROUP', serviceName: 'web' }
 const SUBSCRIBE = { ...WEB, subscribe: true }
@@ -16,8 +20,9 @@ const batch = (ports: number[]) => ({
   type: 'batchRegisterInstance',
   instances: ports.map(at),
 })
-const portsIn = ({ serviceInfo }: Readonly<Record<string, unknown>>) =>
-  (serviceInfo as { hosts: { port: number }[] }).hosts.map(({ port }) => port)
+const hostsIn = ({ serviceInfo }: Readonly<Record<string, unknown>>) =>
+  (serviceInfo as { hosts: Host[] }).hosts
+const portsIn = (body: Readonly<Record<string, unknown>>) => hostsIn(body).map(({ port }) => port)
 const query = async (client: NacosClient) => portsIn(await client.ask('ServiceQueryRequest', WEB))
 const pushed = async (client: NacosClient) => portsIn((await client.nextPush(NOTIFY)).body)
 
@@ -64,6 +69,110 @@ test('a subscriber gets its list after the subscription and after each change, b
   expect(t.waiters.count).toBe(1)
   await subscriber.ask('SubscribeServiceRequest', { ...WEB, subscribe: false })
   expect(t.waiters.count).toBe(0)
+})
+
+test("an operator's update reaches subscribers, and holds through a reconnect", async () => {
+  await using t = await setUpNacos()
+  await using grpc = await setUpNacosGrpc(t)
+  const [subscriber, old, next] = [await grpc.connect(), await grpc.connect(), await grpc.connect()]
+  const hostsAfter = async (change: Promise<unknown>) => {
+    await change
+    await t.clock.advance(50)
+    return hostsIn((await subscriber.nextPush(NOTIFY)).body)
+  }
+  const update = (fields: object) => t.nacos('PUT /v1/ns/instance', { ...WEB, ...at(1), ...fields })
+  await subscriber.ask('SubscribeServiceRequest', SUBSCRIBE)
+  await hostsAfter(old.ask('InstanceRequest', one(1)))
+  const updated = [{ weight: 0.5, metadata: { lane: 'blue' } }]
+  expect(await hostsAfter(update(updated[0] ?? {}))).toMatchObject(updated)
+  expect(await hostsAfter(update({ enabled: false }))).toEqual([])
+  await next.ask('InstanceRequest', one(1))
+  await old.close()
+  expect(await query(next)).toEqual([])
+  expect(await hostsAfter(update({ enabled: true }))).toMatchObject(updated)
+})
+
+test.each([
+  ['InstanceRequest', one(1, 'deregisterInstance')],
+  ['BatchInstanceRequest', batch([2])],
+])('a deregistration by %s ends an update with enabled=false', async (type, body) => {
+  await using t = await setUpNacos({ limits: { instancesMax: 3 } })
+  await using grpc = await setUpNacosGrpc(t)
+  const client = await grpc.connect()
+  await client.ask('BatchInstanceRequest', batch([1, 2, 3]))
+  await t.nacos('PUT /v1/ns/instance', { ...WEB, ...at(1), enabled: false })
+  await expect(client.ask('BatchInstanceRequest', batch([2, 4]))).rejects.toThrow('instancesMax')
+  expect(await query(client)).toEqual([2, 3])
+  await client.ask(type, body)
+  await client.ask('BatchInstanceRequest', batch([1, 2]))
+  expect(await query(client)).toEqual([1, 2])
+})
+
+test.each(['PersistentInstanceRequest', 'InstanceRequest'])(
+  'a persistent instance of %s outlasts its connection, and any other can deregister it',
+  async (type) => {
+    await using t = await setUpNacos()
+    await using _ = start(t.persistent)
+    await using grpc = await setUpNacosGrpc(t)
+    const [first, second] = [await grpc.connect(), await grpc.connect()]
+    const instance = { ...at(1), ephemeral: false, clusterName: 'east' }
+    await first.ask(type, { ...one(1), instance })
+    await first.ask('InstanceRequest', one(2))
+    first.destroy()
+    await until(
+      'the ephemeral one is gone',
+      async () => {
+        await t.clock.advance(1_000)
+        return t.ids().length === 1 || undefined
+      },
+      { everyMs: 1 },
+    )
+    expect(hostsIn(await second.ask('ServiceQueryRequest', WEB))).toMatchObject([instance])
+    const ephemeral = { ...one(1), instance: { ...instance, ephemeral: true } }
+    await expect(second.ask('InstanceRequest', ephemeral)).rejects.toThrow('is persistent')
+    for (let times = 0; times < 2; times += 1)
+      await second.ask(type, { ...one(1, 'deregisterInstance'), instance })
+    expect([await query(second), t.persistent.counts().defined]).toEqual([[], 0])
+  },
+)
+
+test('a subscriber is a watching consumer until its connection closes', async () => {
+  await using t = await setUpApp()
+  await using grpc = await setUpNacosGrpc(t)
+  const client = await grpc.connect()
+  const consumers = async () => (await t.api('GET /services/web/consumers')).body['consumers']
+  await client.ask('SubscribeServiceRequest', SUBSCRIBE)
+  await client.ask('SubscribeServiceRequest', SUBSCRIBE)
+  expect(await consumers()).toMatchObject([{ protocol: 'nacos', watching: true }])
+  client.destroy()
+  await soon('the subscription has ended', () => t.waiters.count === 0)
+  expect(await consumers()).toMatchObject([{ protocol: 'nacos', watching: false }])
+})
+
+test('a restore leaves the instances and the subscriptions of connections', async () => {
+  await using t = await setUpNacos()
+  await using _ = start(t.persistent)
+  await using grpc = await setUpNacosGrpc(t)
+  const client = await grpc.connect()
+  const pushes = (ports: number[]) =>
+    until(
+      `the list has ${ports.join()}`,
+      async () => {
+        await t.clock.advance(100)
+        await t.catalog.clock.advance(100)
+        const last = client.pushes.at(-1)
+        return (last && portsIn(last.body).join() === ports.join()) || undefined
+      },
+      { everyMs: 1 },
+    )
+  const { bytes } = await t.api('GET /backup')
+  await client.ask('InstanceRequest', one(1))
+  await client.ask('PersistentInstanceRequest', one(2))
+  await client.ask('SubscribeServiceRequest', SUBSCRIBE)
+  await pushes([1, 2])
+  const restored = t.api('POST /restore', { body: bytes })
+  await pushes([1])
+  expect((await restored).status).toBe(200)
 })
 
 test('a node that may lack instances sends no list, and pushes once it is complete', async () => {

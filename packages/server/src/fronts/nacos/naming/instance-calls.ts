@@ -36,8 +36,20 @@ export function changeBatch(request: GrpcRequest): Later<Fields> {
   const instances = sent.map(instanceIn)
   if (instances.some(({ ephemeral }) => !ephemeral))
     throw fault('instances', 'must all be ephemeral; register each persistent one by itself')
-  const done = instances.length > 0 ? replace(request, instances) : cancel(request)
-  return andThen(done, () => ({ type }))
+  if (instances.length === 0) return andThen(cancel(request), () => ({ type }))
+  for (const ref of deregisteredBy(request, instances)) endUpdate(request.operations, ref)
+  return andThen(replace(request, instances), () => ({ type }))
+}
+
+/** Returns what a batch omits. One that also adds an instance is no deregistration, and may be refused. */
+function deregisteredBy(request: GrpcRequest, batch: readonly NacosInstance[]): InstanceRef[] {
+  const { operations, connection } = request
+  const service = serviceOf(request)
+  const held = operations.connected.heldBy({ ...service.key, connection })
+  if (held.length <= batch.length) return []
+  const kept = new Set(batch.map((one) => refOf(service, one).id))
+  const omitted = held.filter(({ id }) => !kept.has(id))
+  return held.length - omitted.length === kept.size ? omitted : []
 }
 
 export async function changePersistent(request: GrpcRequest): Promise<Fields> {

@@ -84,6 +84,26 @@ test.each([true, false])(
   },
 )
 
+test.each([true, false])(
+  "an operator's drain after an update to enabled=%s holds through a deregistration",
+  async (enabled) => {
+    const t = await shared()
+    const at = { ...ORDERS, serviceName: `redrained-${enabled}` }
+    await t.enter({ ...at, enabled: !enabled })
+    await t.nacos(UPDATE, { ...at, enabled })
+    for (const statusOverride of [null, 'out_of_service']) {
+      await t.api(`PATCH /services/${at.serviceName}/instances/10.0.0.5:8080`, {
+        body: { statusOverride },
+      })
+    }
+    if (enabled) await t.nacos(UPDATE, { ...at, weight: 2 })
+    await t.nacos(DEREGISTER, at)
+    await t.enter(at)
+
+    expect(await t.hosts(at)).toEqual([])
+  },
+)
+
 test('an update changes only what it names, also in an instance of another protocol', async () => {
   const t = await shared()
   const at = { ...ORDERS, serviceName: 'patched' }

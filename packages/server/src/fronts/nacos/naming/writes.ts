@@ -112,8 +112,16 @@ export async function update(
  */
 export function endUpdate({ instances }: Operations, ref: InstanceRef): void {
   const found = instances.names.instance(ref, ({ service }) => service === ref.service)
-  if (!found || found.homeZone || !(UPDATED_KEY in found.record.content.metadata)) return
-  instances.set(keyOf(found), { statusOverride: null })
+  if (found && !found.homeZone && isOverriddenByUpdate(found))
+    instances.set(keyOf(found), { statusOverride: null })
+}
+
+/** The mark of an update stays in the metadata when an operator sets another override. */
+function isOverriddenByUpdate({ record: { content, override } }: ShownInstance): boolean {
+  const enabled = content.metadata[UPDATED_KEY]
+  if (enabled === undefined || !override) return false
+  const isLater = override.over.at > content.contentVersion.at
+  return !isLater && override.value === (enabled === 'true' ? 'up' : 'out_of_service')
 }
 
 /** Returns undefined if the instance is already as wanted, and null to lift its override. */
