@@ -45,7 +45,7 @@ export type HistoryEventName = (typeof HISTORY_EVENTS)[number]
 /** The events in words for people. */
 export const EVENT_WORDS: Readonly<Record<HistoryEventName, string>> = {
   registered: 'registered',
-  replaced: 'replaced by a new process',
+  replaced: 'replaced by a new process or connection',
   loaded: 'loaded from disk',
   claimed: 'heartbeats moved',
   content_set: 'details changed',
