@@ -16,7 +16,7 @@ import { beside, FIRST_BUILD, occurrences, type Parties, type Party } from './du
 import { NacosClients, payload } from './nacos-clients.ts'
 import { instanceFields, naming, registration } from './nacos-requests.ts'
 
-export interface NacosParty extends Party {
+interface NacosParty extends Party {
   readonly grpcPort: number
 }
 

@@ -13,7 +13,7 @@ import type { ServiceKey } from '../../operations/index.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 import { fault, textIn } from './values.ts'
 
-export const DEFAULT_GROUP = 'DEFAULT_GROUP'
+const DEFAULT_GROUP = 'DEFAULT_GROUP'
 const SEPARATOR = '@@'
 
 /** The limits of Nacos. */
