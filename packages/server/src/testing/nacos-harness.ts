@@ -20,7 +20,7 @@ export interface NacosGrpcHarness extends AsyncDisposable {
 /** Listens on a free port of loopback. Silent connections stay open, unless `detectsSilence` is set. */
 export async function setUpNacosGrpc(
   { options }: Pick<AppHarness, 'options'>,
-  setUp: Pick<NacosGrpcOptions, 'createParts' | 'detectsSilence'> = {},
+  setUp: Pick<NacosGrpcOptions, 'createParts' | 'detectsSilence' | 'backlogMaxBytes'> = {},
 ): Promise<NacosGrpcHarness> {
   const grpc = new NacosGrpc({
     ...options,

@@ -11,7 +11,13 @@ export const CALL_PATH = '/Request/request'
 export const STREAM_PATH = '/BiRequestStream/requestBiStream'
 
 /** The codes of gRPC that the listener sends. */
-export const CODES = { exhausted: 8, unimplemented: 12, internal: 13, unavailable: 14 } as const
+export const CODES = {
+  late: 4,
+  exhausted: 8,
+  unimplemented: 12,
+  internal: 13,
+  unavailable: 14,
+} as const
 
 /** Ends a call or the stream without an answer of Nacos. */
 export class Status {
@@ -24,7 +30,7 @@ export class Status {
   }
 }
 
-/** Gets messages without their prefix. Their bytes are valid only during the call. */
+/** Gets messages without their prefix. Their bytes share memory with others, so it keeps none for long. */
 export interface Receiver {
   /** Returns the answer with its prefix. Never throws or rejects. */
   call(message: Buffer): Later<Buffer | Status>
@@ -39,6 +45,10 @@ export interface Receiver {
 export interface Channel {
   /** Whether a message on the stream would have to wait for the client. */
   readonly isCongested: boolean
+  /** Whether it has held many bytes for some ticks, while the port is short of room. */
+  readonly isHoarding: boolean
+  /** Counts a second for the limits of time. */
+  tick(): void
   /** Sends a message, with its prefix, on the stream. */
   send(message: Buffer): void
   /** Ends the stream, and closes the connection without waiting for the client. */

@@ -1,17 +1,30 @@
+import { once } from 'node:events'
+import { connect as connectHttp2 } from 'node:http2'
+import { connect } from 'node:net'
 import { createAuthority } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { parseTlsFiles } from '../../../security/index.ts'
 import { accessText, memoryAudit, NacosClient, setUpApp, soon } from '../../../testing/index.ts'
 import { setUpNacosGrpc, TestIssuer, type AppSetUp } from '../../../testing/index.ts'
 import type { Connection, ConnectionEnd, GrpcPart } from './calls.ts'
+import { CALL_PATH, STREAM_PATH } from './channel.ts'
 import { encodePush } from './messages.ts'
+import { encodePayload } from './payload.ts'
 
+const LARGE = 'x'.repeat(900_000)
 const READ = [{ area: 'services', prefix: 'pay', may: 'read' }] as const
 
-async function setUp(given: AppSetUp = {}) {
+async function setUp(given: AppSetUp = {}, backlogMaxBytes = 2 ** 30) {
   const ends: ConnectionEnd[] = []
   const seen: Connection[] = []
   const calls: GrpcPart['calls'] = {
+    LargeRequest: {
+      answer: 'LargeResponse',
+      handle({ connection }) {
+        connection.onClose((end) => ends.push(end))
+        return { text: LARGE }
+      },
+    },
     EchoRequest: {
       answer: 'EchoResponse',
       handle({ body, connection, operations }) {
@@ -24,7 +37,11 @@ async function setUp(given: AppSetUp = {}) {
     },
   }
   const t = await setUpApp(given)
-  const grpc = await setUpNacosGrpc(t, { createParts: () => [{ calls }], detectsSilence: true })
+  const grpc = await setUpNacosGrpc(t, {
+    createParts: () => [{ calls }],
+    detectsSilence: true,
+    backlogMaxBytes,
+  })
   return {
     t,
     grpc,
@@ -98,6 +115,42 @@ test('a dead or silent client is lost, and one that the node sends away is not',
   await s.grpc.stop()
   await client.nextPush('ConnectResetRequest')
   expect(s.ends).toEqual(['lost', 'lost', 'reset'])
+})
+
+test('refuses connections beyond its share, until those without a set-up are closed', async () => {
+  await using s = await setUp({ limits: { connectionsMax: 4 } })
+  const client = await s.join()
+  const mute = connect(s.grpc.port, '127.0.0.1').resume()
+  mute.write('PRI')
+  await once(mute, 'data')
+  await using early = new NacosClient({ port: s.grpc.port })
+  await early.ask('ServerCheckRequest')
+  const refused = connect(s.grpc.port, '127.0.0.1').resume()
+  await soon('the fourth is closed', () => refused.closed)
+  expect(refused.bytesRead).toBe(0)
+  await s.t.clock.advance(14_000)
+  await early.ask('ServerCheckRequest')
+  await s.t.clock.advance(2_000)
+  await soon('both are closed', () => mute.closed && early.socket.destroyed)
+  await s.join()
+  await client.ask('HealthCheckRequest')
+})
+
+test('cuts off a client that takes no answers when memory is short, and serves the others', async () => {
+  await using s = await setUp({}, 300_000)
+  const client = await s.join()
+  const session = connectHttp2(`http://127.0.0.1:${s.grpc.port}`).on('error', () => {})
+  const post = (path: string) =>
+    session.request({ ':method': 'POST', ':path': path }).on('error', () => {})
+  const stream = post(STREAM_PATH)
+  stream.write(encodePayload('ConnectionSetupRequest', ['{}']))
+  await once(stream, 'data')
+  await once(post(CALL_PATH).end(encodePayload('LargeRequest', ['{}'])), 'response')
+  await client.ask('EchoRequest')
+  await s.t.clock.advance(3_000)
+  expect(s.ends).toEqual(['reset'])
+  expect(await client.ask('LargeRequest')).toMatchObject({ text: LARGE })
+  session.destroy()
 })
 
 test('a node that is not ready turns clients away', async () => {

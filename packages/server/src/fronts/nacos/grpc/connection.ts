@@ -130,6 +130,11 @@ export class ClientConnection implements Connection, Receiver {
   tick(detectsSilence: boolean): void {
     this.#outbox?.tick()
     if (!detectsSilence) return
+    this.#channel.tick()
+    if (this.#channel.isHoarding) {
+      this.#warn('the client is slow to send or read large messages, and others need the memory')
+      return this.cutOff()
+    }
     this.#silentTicks += 1
     if (this.#silentTicks > (this.isSetUp ? SILENT_MAX_TICKS : SET_UP_WITHIN_TICKS)) {
       if (this.isSetUp) this.#warn(`the client has been silent for ${SILENT_MAX_TICKS} s`)

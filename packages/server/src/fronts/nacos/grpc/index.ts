@@ -25,10 +25,13 @@ export interface NacosGrpcOptions extends DispatcherOptions {
   readonly createParts?: ((options: GrpcPartOptions) => GrpcPart[]) | undefined
   /** Default: true. A fake clock outruns the answers of real sockets. */
   readonly detectsSilence?: boolean
+  /** Of unanswered requests and unread answers, in all connections together. */
+  readonly backlogMaxBytes?: number
 }
 
 /** Of `limits.connectionsMax`. The rest is left for the HTTP port. */
 const CONNECTIONS_SHARE = 0.75
+const BACKLOG_MAX_BYTES = 256 * 1_024 * 1_024
 
 export class NacosGrpc implements AsyncDisposable {
   readonly #options: NacosGrpcOptions
@@ -48,10 +51,12 @@ export class NacosGrpc implements AsyncDisposable {
     this.#options = options
     this.#parts = (options.createParts ?? createParts)(options)
     const dispatcher = new Dispatcher(options, this.#parts)
+    const messageMaxBytes = limits.catalogBodyMaxBytes
+    const maxBytes = options.backlogMaxBytes ?? Math.max(BACKLOG_MAX_BYTES, messageMaxBytes * 4)
+    const ofChannels = { messageMaxBytes, backlog: { maxBytes, bytes: 0 }, clock }
     let count = 0
     this.#shared = {
-      openChannel: (socket, receiver) =>
-        new Http2Channel(socket, receiver, { messageMaxBytes: limits.catalogBodyMaxBytes, clock }),
+      openChannel: (socket, receiver) => new Http2Channel(socket, receiver, ofChannels),
       answer: (connection, message) => dispatcher.answer(connection, message),
       isLeaving: () => options.readiness.probeReasons().length > 0,
       nextId: () => `${clock.wallMs()}_${node}_${(count += 1)}`,

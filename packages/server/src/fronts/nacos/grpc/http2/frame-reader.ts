@@ -20,12 +20,18 @@ const NO_BYTES = Buffer.alloc(0)
 const BLOCK_MAX_FRAMES = 4
 const PRIORITY_BYTES = 5
 const TURN_MS = 2
+/** Node.js reads so much at a time, and after such a chunk reads on before it serves other sockets. */
+const FULL_CHUNK_BYTES = 65_536
+/** The reader looks at the clock after so many bytes. */
+const LOOK_EVERY_BYTES = 1_024
 
 export class FrameReader {
   readonly #socket: Socket
   readonly #clock: ReaderClock
   #rest: Buffer = NO_BYTES
   #hasPreface = false
+  /** The end of a turn that the next chunk continues. */
+  #untilMs: number | undefined
   /** The frames of a header block that is not complete. */
   #block: Frame[] | undefined
 
@@ -37,12 +43,20 @@ export class FrameReader {
   /** Passes frames without their padding. Leaves the rest in the socket if it has to wait. Throws a `Fault`. */
   read(chunk: Buffer, take: (frame: Frame) => void): void {
     const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk])
-    const untilMs = this.#clock.monotonicMs() + TURN_MS
+    const untilMs = this.#untilMs ?? this.#clock.monotonicMs() + TURN_MS
+    this.#untilMs = chunk.length < FULL_CHUNK_BYTES ? undefined : untilMs
     let at = this.#hasPreface ? 0 : this.#skipPreface(bytes)
-    for (let count = 0; this.#hasPreface && bytes.length - at >= HEAD_BYTES; count += 1) {
+    for (
+      let count = 1, lookedAt = at;
+      this.#hasPreface && bytes.length - at >= HEAD_BYTES;
+      count += 1
+    ) {
       if (this.#socket.destroyed) return
-      const isLate = count % 16 === 15 && this.#clock.monotonicMs() > untilMs
-      if (isLate || this.#socket.writableNeedDrain) return this.#wait(bytes.subarray(at))
+      if (this.#socket.writableNeedDrain) return this.#wait(bytes.subarray(at))
+      if (count % 16 === 0 || at - lookedAt > LOOK_EVERY_BYTES) {
+        if (this.#clock.monotonicMs() > untilMs) return this.#wait(bytes.subarray(at))
+        lookedAt = at
+      }
       const length = bytes.readUIntBE(at, 3)
       if (length > FRAME_MAX_BYTES) throw new Fault('a frame is too large')
       const end = at + HEAD_BYTES + length
@@ -69,6 +83,7 @@ export class FrameReader {
     const socket = this.#socket
     const resume = (): void => void socket.resume()
     this.#rest = NO_BYTES
+    this.#untilMs = undefined
     socket.pause().unshift(rest)
     if (socket.writableNeedDrain) socket.once('drain', resume)
     else this.#clock.after(0, resume)
@@ -95,5 +110,9 @@ function unpadded(frame: Frame): Frame {
   const start = Number(isPadded) + (type === HEADERS && flags & WITH_PRIORITY ? PRIORITY_BYTES : 0)
   const end = content.length - (isPadded ? (content[0] ?? 0) : 0)
   if (end < start) throw new Fault('the padding of a frame is too long')
-  return { ...frame, content: content.subarray(start, end) }
+  return {
+    ...frame,
+    content: content.subarray(start, end),
+    paddingBytes: content.length - (end - start),
+  }
 }

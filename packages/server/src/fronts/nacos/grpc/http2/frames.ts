@@ -23,6 +23,8 @@ export interface Frame {
   readonly flags: number
   readonly id: number
   readonly content: Buffer
+  /** What the reader has removed. It counts for the windows. */
+  readonly paddingBytes?: number
 }
 
 export function encodeFrames(frames: readonly Frame[]): Buffer {

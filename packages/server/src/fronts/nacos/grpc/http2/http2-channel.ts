@@ -8,6 +8,7 @@
 import type { Socket } from 'node:net'
 import { CALL_PATH, CODES, Status, STREAM_PATH, type Channel, type Receiver } from '../channel.ts'
 import { PREFIX_BYTES } from '../payload.ts'
+import { BacklogShare, type Backlog } from './backlog.ts'
 import { FrameReader, type ReaderClock } from './frame-reader.ts'
 import { ACK, ANSWER_HEAD, DATA, END_STREAM, GOAWAY, HEADERS, PING } from './frames.ts'
 import { PUSH_PROMISE, RST_STREAM, SETTINGS, TRAILER_OK, trailerOf } from './frames.ts'
@@ -17,6 +18,7 @@ import { Sender, type Outflow } from './sender.ts'
 
 export interface ChannelOptions {
   readonly messageMaxBytes: number
+  readonly backlog: Backlog
   readonly clock: ReaderClock
 }
 
@@ -28,12 +30,17 @@ interface Stream extends Outflow {
   unconfirmed: number
   /** Whether the client has sent all of its request. */
   isComplete: boolean
+  /** For how long its current message has been arriving. */
+  ticks: number
 }
 
 const STREAMS_MAX = 256
 const WAITING_MAX_BYTES = 16 * 1_024 * 1_024
-/** Of the requests that are still arriving, in messages of the largest size. */
+/** Of the requests without an answer yet, in messages of the largest size. */
 const HELD_MAX_MESSAGES = 4
+/** Such a message is never refused for room, so that checks and the results of writes get through. */
+const SMALL_BYTES = 4_096
+const ARRIVE_WITHIN_TICKS = 30
 const WINDOW_BYTES = 1_024 * 1_024
 const [MAX_STREAMS, INITIAL_WINDOW, SETTING_BYTES, SETTINGS_MAX] = [3, 4, 6, 32]
 const [NO_ERROR, PROTOCOL_ERROR, REFUSED_STREAM] = [0, 1, 7]
@@ -59,34 +66,46 @@ const TOO_LARGE = new Status(
 )
 const TOO_MUCH = new Status(
   CODES.exhausted,
-  'Too many bytes of this connection wait; make fewer large calls at once.',
+  'Too many bytes wait on this node; make fewer large calls at once, and try again.',
 )
+const LATE = new Status(CODES.late, `A message must arrive within ${ARRIVE_WITHIN_TICKS} s.`)
 
 export class Http2Channel implements Channel {
   readonly #socket: Socket
   readonly #receiver: Receiver
   readonly #maxBytes: number
   readonly #sender: Sender
+  readonly #share: BacklogShare
   readonly #headers = new HeaderReader()
   readonly #streams = new Map<number, Stream>()
   #pushing: Stream | undefined
   #lastId = 0
   /** Calls without an answer yet. They count after their client has cancelled them. */
   #running = 0
-  #heldBytes = 0
+  #runningBytes = 0
+  #arrivingBytes = 0
   #unconfirmed = 0
   #error = NO_ERROR
 
-  constructor(socket: Socket, receiver: Receiver, { messageMaxBytes, clock }: ChannelOptions) {
+  constructor(
+    socket: Socket,
+    receiver: Receiver,
+    { messageMaxBytes, backlog, clock }: ChannelOptions,
+  ) {
     this.#socket = socket
     this.#receiver = receiver
     this.#maxBytes = messageMaxBytes
+    this.#share = new BacklogShare(backlog)
     this.#sender = new Sender(socket, ({ id }) => this.#streams.delete(id))
     const reader = new FrameReader(socket, clock)
     const take = (frame: Frame): void => this.#take(frame)
     this.#sender.frame({ type: SETTINGS, flags: 0, id: 0, content: OWN_SETTINGS })
     this.#widen(0, WINDOW_BYTES)
-    socket.on('drain', () => receiver.drained())
+    socket.on('drain', () => {
+      this.#sender.pumpAll()
+      this.#settle()
+      receiver.drained()
+    })
     socket.on('data', (chunk: Buffer) => {
       this.#sender.isBatching = true
       try {
@@ -97,7 +116,8 @@ export class Http2Channel implements Channel {
         receiver.ended(error.message)
       } finally {
         this.#sender.isBatching = false
-        this.#sender.flush()
+        if (this.#arrivingBytes > 0) this.#compact()
+        this.#settle()
       }
     })
     socket.resume()
@@ -105,6 +125,22 @@ export class Http2Channel implements Channel {
 
   get isCongested(): boolean {
     return this.#socket.writableNeedDrain || (this.#pushing?.queue.length ?? 0) > 0
+  }
+
+  get isHoarding(): boolean {
+    return this.#share.isHoarding
+  }
+
+  tick(): void {
+    for (const stream of this.#streams.values()) {
+      const isPushing = stream === this.#pushing
+      const isArriving = isPushing ? stream.length > 0 : !stream.isComplete
+      if (!isArriving || (stream.ticks += 1) <= ARRIVE_WITHIN_TICKS) continue
+      if (isPushing) return this.#receiver.ended(LATE.message)
+      this.#refuse(stream, LATE)
+    }
+    this.#settle()
+    this.#share.tick()
   }
 
   send(message: Buffer): void {
@@ -116,6 +152,31 @@ export class Http2Channel implements Channel {
     this.#sender.frame({ type: GOAWAY, flags: 0, id: 0, content: words(this.#lastId, this.#error) })
     this.#sender.flush()
     this.#socket.destroy()
+    this.#settle()
+  }
+
+  /** Writes what is due, and tells the backlog what is left. */
+  #settle(): void {
+    this.#sender.flush()
+    const waiting = this.#socket.destroyed ? 0 : this.#arrivingBytes + this.#unreadBytes()
+    this.#share.set(waiting + this.#runningBytes)
+  }
+
+  /** Without pushes: a connection has one at a time, which it shares with all other subscribers. */
+  #unreadBytes(): number {
+    let bytes = this.#sender.queuedBytes
+    if (bytes > 0) for (const push of this.#pushing?.queue ?? []) bytes -= push.length
+    return bytes
+  }
+
+  /** Copies the beginnings of messages out of their chunks, which they would keep in memory. */
+  #compact(): void {
+    for (const stream of this.#streams.values()) {
+      const { bytes, length } = stream
+      if (length === 0 || bytes.buffer.byteLength <= length * 2) continue
+      stream.bytes = Buffer.allocUnsafeSlow(length)
+      bytes.copy(stream.bytes, 0, 0, length)
+    }
   }
 
   /** Ignores priorities, unknown frames, and GOAWAY, after which the client closes the connection itself. */
@@ -136,9 +197,11 @@ export class Http2Channel implements Channel {
 
   #takeSettings(content: Buffer): void {
     this.#sender.frame({ type: SETTINGS, flags: ACK, id: 0, content: NO_BYTES })
-    for (let at = 0; at < content.length; at += SETTING_BYTES) {
-      if (content.readUInt16BE(at) === INITIAL_WINDOW)
-        this.#sender.setInitialWindow(content.readUInt32BE(at + 2))
+    // Only the last value holds: the client would refuse data that an earlier one has allowed.
+    for (let at = content.length - SETTING_BYTES; at >= 0; at -= SETTING_BYTES) {
+      if (content.readUInt16BE(at) !== INITIAL_WINDOW) continue
+      this.#sender.setInitialWindow(content.readUInt32BE(at + 2))
+      break
     }
     this.#receiver.drained()
   }
@@ -159,6 +222,7 @@ export class Http2Channel implements Channel {
       length: 0,
       unconfirmed: 0,
       isComplete: false,
+      ticks: 0,
     }
     this.#streams.set(id, stream)
     if (path === STREAM_PATH && !this.#pushing) {
@@ -168,24 +232,30 @@ export class Http2Channel implements Channel {
     if (flags & END_STREAM) this.#complete(stream)
   }
 
-  #takeData(stream: Stream | undefined, { flags, content }: Frame): void {
-    if ((this.#unconfirmed += content.length) > WINDOW_BYTES / 2) {
+  #takeData(stream: Stream | undefined, { flags, content, paddingBytes = 0 }: Frame): void {
+    if ((this.#unconfirmed += content.length + paddingBytes) > WINDOW_BYTES / 2) {
       this.#widen(0, this.#unconfirmed)
       this.#unconfirmed = 0
     }
     if (!stream || stream.isComplete) return
-    if ((stream.unconfirmed += content.length) > WINDOW_BYTES / 2) {
+    if ((stream.unconfirmed += content.length + paddingBytes) > WINDOW_BYTES / 2) {
       this.#widen(stream.id, stream.unconfirmed)
       stream.unconfirmed = 0
     }
-    this.#append(stream, content)
-    if (this.#heldBytes > this.#maxBytes * HELD_MAX_MESSAGES) return this.#refuse(stream, TOO_MUCH)
+    if (content.length > 0) this.#append(stream, content)
+    if (stream.length > SMALL_BYTES) {
+      const held = this.#arrivingBytes + this.#runningBytes
+      if (held > this.#maxBytes * HELD_MAX_MESSAGES || !this.#share.hasRoom(held))
+        return this.#refuse(stream, TOO_MUCH)
+    }
     while (stream.length >= PREFIX_BYTES && !this.#socket.destroyed) {
       const { bytes, length } = stream
       const end = PREFIX_BYTES + bytes.readUInt32BE(1)
       if (bytes[0] !== 0) return this.#refuse(stream, COMPRESSED)
       if (end > PREFIX_BYTES + this.#maxBytes) return this.#refuse(stream, TOO_LARGE)
+      if (length > end && stream !== this.#pushing) return this.#refuse(stream, NOT_ONE)
       if (length < end || stream !== this.#pushing) break
+      stream.ticks = 0
       this.#keep(stream, length === end ? NO_BYTES : bytes.subarray(end, length))
       this.#receiver.receive(bytes.subarray(PREFIX_BYTES, end))
     }
@@ -200,11 +270,11 @@ export class Http2Channel implements Channel {
     if (needed > bytes.length) stream.bytes = Buffer.concat([bytes.subarray(0, length)], needed * 2)
     stream.bytes.set(content, length)
     stream.length = needed
-    this.#heldBytes += content.length
+    this.#arrivingBytes += content.length
   }
 
   #keep(stream: Stream, bytes: Buffer): void {
-    this.#heldBytes += bytes.length - stream.length
+    this.#arrivingBytes += bytes.length - stream.length
     stream.bytes = bytes
     stream.length = bytes.length
   }
@@ -218,21 +288,31 @@ export class Http2Channel implements Channel {
       return this.#refuse(stream, NOT_ONE)
     this.#keep(stream, NO_BYTES)
     const answer = this.#receiver.call(bytes.subarray(PREFIX_BYTES, length))
-    if (answer instanceof Promise) void this.#answerLater(stream, answer)
+    if (answer instanceof Promise) void this.#answerLater(stream, answer, length)
     else this.#answer(stream, answer)
   }
 
-  async #answerLater(stream: Stream, later: Promise<Buffer | Status>): Promise<void> {
+  async #answerLater(
+    stream: Stream,
+    later: Promise<Buffer | Status>,
+    requestBytes: number,
+  ): Promise<void> {
     this.#running += 1
+    this.#runningBytes += requestBytes
     const answer = await later
     this.#running -= 1
+    this.#runningBytes -= requestBytes
     if (this.#streams.has(stream.id)) this.#answer(stream, answer)
-    this.#sender.flush()
+    this.#settle()
   }
 
   #answer(stream: Stream, answer: Buffer | Status): void {
     if (answer instanceof Status) return this.#refuse(stream, answer)
-    if (this.#sender.waitingBytes > WAITING_MAX_BYTES) return this.#refuse(stream, TOO_MUCH)
+    if (answer.length > SMALL_BYTES) {
+      const unread = this.#unreadBytes()
+      if (unread > WAITING_MAX_BYTES || !this.#share.hasRoom(unread))
+        return this.#refuse(stream, TOO_MUCH)
+    }
     this.#sender.headers(stream.id, ANSWER_HEAD)
     stream.trailer = TRAILER_OK
     this.#sender.data(stream, answer)

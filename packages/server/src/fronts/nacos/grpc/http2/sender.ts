@@ -1,5 +1,6 @@
 /**
- * Writes the frames of a connection, within the windows that the client has granted.
+ * Writes the frames of a connection, within the windows that the client has granted. It copies
+ * no more than the socket takes, so a large message stays shared while it waits.
  *
  * @module
  */
@@ -40,9 +41,9 @@ export class Sender {
     this.#onEnd = onEnd
   }
 
-  /** The bytes that wait for the client. */
-  get waitingBytes(): number {
-    return this.#queuedBytes + this.#socket.writableLength
+  /** The bytes in the queues of all streams. */
+  get queuedBytes(): number {
+    return this.#queuedBytes
   }
 
   frame(frame: Frame): void {
@@ -58,7 +59,7 @@ export class Sender {
     flow.queue.push(bytes)
     this.#queuedBytes += bytes.length
     this.#pump(flow)
-    if (!this.isBatching || this.#batchBytes > BATCH_MAX_BYTES) this.flush()
+    if (!this.isBatching) this.flush()
   }
 
   /** Without a flow, widens the window of the connection. */
@@ -66,13 +67,13 @@ export class Sender {
     const window = flow ? (flow.credit += bytes) + this.#initialWindow : (this.#window += bytes)
     if (bytes === 0 || window > WINDOW_MAX_BYTES) throw new Fault('a window update is not valid')
     if (flow && this.#blocked.has(flow)) this.#pump(flow)
-    else if (!flow) this.#pumpAll()
+    else if (!flow) this.pumpAll()
   }
 
   setInitialWindow(bytes: number): void {
     if (bytes > WINDOW_MAX_BYTES) throw new Fault('a window is too large')
     this.#initialWindow = bytes
-    this.#pumpAll()
+    this.pumpAll()
   }
 
   drop(flow: Outflow): void {
@@ -87,7 +88,7 @@ export class Sender {
     this.#batchBytes = 0
   }
 
-  #pumpAll(): void {
+  pumpAll(): void {
     for (const flow of this.#blocked) this.#pump(flow)
   }
 
@@ -95,7 +96,8 @@ export class Sender {
     const { id, queue } = flow
     for (let bytes = queue[0]; bytes; bytes = queue[0]) {
       const room = Math.min(this.#window, flow.credit + this.#initialWindow, FRAME_MAX_BYTES)
-      if (room <= 0) return void this.#blocked.add(flow)
+      if (room <= 0 || this.#socket.writableLength > BATCH_MAX_BYTES)
+        return void this.#blocked.add(flow)
       const content = bytes.length <= room ? bytes : bytes.subarray(0, room)
       if (content === bytes) queue.shift()
       else queue[0] = bytes.subarray(room)
@@ -103,6 +105,7 @@ export class Sender {
       this.#queuedBytes -= content.length
       flow.credit -= content.length
       this.frame({ type: DATA, flags: 0, id, content })
+      if (this.#batchBytes > BATCH_MAX_BYTES) this.flush()
     }
     this.#blocked.delete(flow)
     if (!flow.trailer) return
