@@ -27,11 +27,14 @@ async function setUp(given: AppSetUp = {}) {
     const { status, text, headers } = await t.ask(`GET ${PATH}?dataId=orders&group=G`)
     return status === 404 ? [] : [text, headers['config-type']]
   }
+  /** Time passes only after an empty answer, so no poll ends by its timeout. */
+  let stepMs = 0
   /** Polls as a client does, until an answer names the configuration. */
   const poll = async (content: string | undefined): Promise<void> => {
     const body = `Listening-Configs=orders%02G%02${md5(content)}%01`
     const headers = { ...FORM, 'long-pulling-timeout': '30000' }
     const { text } = await t.ask(`POST ${PATH}/listener`, { body, headers })
+    stepMs = text === '' ? 50 : 0
     if (text === '') await poll(content)
     else expect(text).toBe('orders%02G%01')
   }
@@ -48,7 +51,7 @@ async function setUp(given: AppSetUp = {}) {
       () => (isOver = true),
     )
     const look = async () => {
-      await Promise.all([t.clock.advance(50), t.catalog.clock.advance(50)])
+      await Promise.all([t.clock.advance(stepMs), t.catalog.clock.advance(50)])
       return isOver || undefined
     }
     await Promise.all([told, until('both listeners are told', look, { everyMs: 1 })])
@@ -119,7 +122,10 @@ test('a node with a separate catalog warns once, and a single node never', async
   await s.publish({ content: '1' })
   expect(warnings()).toEqual([])
   s.t.cluster.hidesOthers = false
-  for (const content of ['2', '3']) expect((await s.publish({ content })).text).toBe('true')
+  for (const content of ['2', '3']) {
+    expect((await s.publish({ content })).text).toBe('true')
+    await s.t.clock.advance(61_000)
+  }
   expect(warnings()).toEqual([expect.stringMatching(/--raft.*"nacos\/public\/G\/orders"/)])
 })
 
