@@ -73,7 +73,7 @@ async function contentOf(zip: ZipFile, entry: Entry): Promise<Buffer> {
 function nameOf({ fileNameRaw, extraFields }: Entry): string {
   const isUnicode = isUtf8(fileNameRaw) || extraFields.some(({ id }) => id === UNICODE_PATH_FIELD)
   return isUnicode
-    ? getFileNameLowLevel(UTF8_FLAG, fileNameRaw, extraFields)
+    ? getFileNameLowLevel(UTF8_FLAG, fileNameRaw, extraFields, false)
     : new TextDecoder('gbk').decode(fileNameRaw)
 }
 
