@@ -31,6 +31,8 @@ export interface Side {
   readonly run: (seconds: number) => Promise<number>
   /** V8 compiles on the measured core, for some seconds after a start. Default: 1. */
   readonly warmUpSeconds?: number
+  /** For how long it must be idle before the next turn, if it works in bursts after its own. */
+  readonly quietMs?: number | undefined
 }
 
 export interface Rival {
@@ -152,8 +154,9 @@ export async function compare(bench: Bench, ...contests: readonly Contest[]): Pr
   const turns = new Map(
     sides.map((side): [Side, Turns] => [side, { rates: [], cpuUs: [], driver: [] }]),
   )
-  for (const { run, warmUpSeconds = 1 } of turns.keys()) {
+  for (const { pid, run, warmUpSeconds = 1, quietMs } of turns.keys()) {
     if (warmUpSeconds > 0) await run(warmUpSeconds)
+    await untilIdle(pid, quietMs)
   }
   for (let round = 0; round < bench.rounds; round += 1) {
     for (const [side, { rates, cpuUs, driver }] of turns) {
@@ -163,7 +166,7 @@ export async function compare(bench: Bench, ...contests: readonly Contest[]): Pr
       const { process: used, cores } = cpu()
       cpuUs.push((used * 1e6) / rate)
       driver.push(cores[DRIVER_CORE] ?? Number.NaN)
-      await untilIdle(side.pid)
+      await untilIdle(side.pid, side.quietMs)
     }
   }
   return contests.map((contest) => rowOf(contest, turns))
@@ -209,10 +212,10 @@ export function median(values: readonly number[]): number {
 }
 
 /** Work that a server does after its turn, such as writing to disk, must not slow the next side down. */
-export async function untilIdle(pid: number): Promise<void> {
+export async function untilIdle(pid: number, quietMs: number = IDLE.lookMs): Promise<void> {
   for (let look = 0; look < IDLE.looksMax; look += 1) {
     const cpu = cpuUse(pid)
-    await sleep(IDLE.lookMs)
+    await sleep(quietMs)
     if (cpu().process < IDLE.share) return
   }
 }

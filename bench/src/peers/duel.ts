@@ -44,6 +44,7 @@ export interface Duel {
   readonly connections?: number
   /** For the other server. */
   readonly warmUpSeconds?: number
+  readonly quietMs?: number
 }
 
 const OUR_WARM_UP_SECONDS = 3
@@ -82,6 +83,7 @@ export async function fight(bench: Bench, parties: Parties, duel: Duel): Promise
   const warmed = async (party: Party, seconds: number): Promise<Side> => ({
     ...(await sideOf(bench, party, duel)),
     warmUpSeconds: bench.quick ? 1 : seconds,
+    quietMs: duel.quietMs,
   })
   const ours = await warmed(parties.ours, OUR_WARM_UP_SECONDS)
   const side = await warmed(parties.theirs, warmUpSeconds)

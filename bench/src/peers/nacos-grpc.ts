@@ -25,6 +25,8 @@ export interface NacosParties extends Parties {
   readonly theirs: NacosParty
 }
 
+/** Both servers do a part of their work a second after a registration or a close. */
+export const QUIET_MS = 1_500
 const TARGET = 1
 const WARM_UP_SECONDS = 3
 const SUBSCRIBERS = 5_000
@@ -106,7 +108,7 @@ function sideOf(party: NacosParty, { callsMax, messageOf, instancesOf }: Load): 
     invariant(occurrences(list, FIRST_BUILD) >= instancesOf(party), `A list is wrong: ${list}`)
     return rate
   }
-  return { pid: party.pid, run, warmUpSeconds: WARM_UP_SECONDS }
+  return { pid: party.pid, run, warmUpSeconds: WARM_UP_SECONDS, quietMs: QUIET_MS }
 }
 
 /** The time from the request of a change until the last subscriber has it, and the size of a subscriber. */

@@ -11,7 +11,7 @@ import { leaveMeasuredCore, ourNode } from '../suite/measures.ts'
 import { MEASURED_CORE, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
 import { startRnacos } from '../tools/rnacos.ts'
 import { askEach, fight, FIRST_BUILD, instancesIn, occurrences, type Duel } from './duel.ts'
-import { queries, registrations, subscribers, type NacosParties } from './nacos-grpc.ts'
+import { queries, QUIET_MS, registrations, subscribers, type NacosParties } from './nacos-grpc.ts'
 import { BEAT, LIST, registration } from './nacos-requests.ts'
 
 const TARGETS = { query: 2, heartbeat: 2, register: 1.2 }
@@ -29,6 +29,7 @@ const REGISTER: Duel = {
   measure: 'new registration by HTTP',
   request: registration(FIRST_BUILD),
   isNew: true,
+  quietMs: QUIET_MS,
   target: TARGETS.register,
   isRight: ({ text }) => text === 'ok',
   hasWorked: async (server, n) =>
