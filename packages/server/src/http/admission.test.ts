@@ -10,12 +10,11 @@ const PAGE = 'https://page.example'
 /** Paths that no route answers: reserved for files, unknown, and not encoded correctly. */
 const NOWHERE = ['GET /', 'GET /ui/app.js', 'POST /nothing/here', 'GET /key/%zz']
 const FILES = /^(GET|HEAD) \/($|ui\b|registry\/v1\/sign-in$)/
-const HEALTH = /^(\w+ \/(healthz|readyz)|OPTIONS \/)$/
+const HEALTH = /^(\w+ \/(healthz|readyz|nacos\/.*\/(liveness|readiness))|OPTIONS \/)$/
 const EUREKA = / \/eureka\//
 const CONSUL = / \/v1\//
 const NACOS = / \/nacos\//
-const PROBES =
-  /^GET \/v1\/(status\/leader|catalog\/services)$| \/nacos\/.*\/(?:liveness|readiness)$/
+const PROBES = /^GET \/v1\/(status\/leader|catalog\/services)$/
 const A = '/registry/v1/services/web/instances/a'
 
 /** Requests of a page of another site, and of a page with DNS rebinding. */

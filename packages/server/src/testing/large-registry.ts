@@ -41,6 +41,7 @@ export async function fillLarge(t: AppHarness): Promise<void> {
     lookUps.watch({ prefixes: ['config/'] })
   }
   await times(LARGE.keys, (at) => kv.put(`a/${at}`, VALUE))
+  await kv.put('nacos/public/g/a', VALUE)
   await times(LARGE.namespaces, (at) =>
     namespaces.create('shop/parts', { name: `p${at}`, kind: 'leaf' }),
   )
