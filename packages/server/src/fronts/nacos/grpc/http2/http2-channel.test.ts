@@ -22,7 +22,10 @@ const callOn = (id: number): Frame[] => [
 function serve(
   socket: Socket,
   call: Receiver['call'] = withPrefix,
-  { backlog = { maxBytes: 2 ** 30, bytes: 0 }, clock = new FakeClock() as ReaderClock } = {},
+  {
+    backlog = { maxBytes: 2 ** 30, bytes: 0 },
+    clock = new FakeClock(),
+  }: { backlog?: { maxBytes: number; bytes: number }; clock?: ReaderClock } = {},
 ) {
   const ended = () => channel.close(new Status(CODES.unavailable, 'closed'))
   const receiver = { call, ended, receive() {}, drained() {} }
