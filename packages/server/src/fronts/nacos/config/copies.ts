@@ -4,9 +4,9 @@
  * @module
  */
 
-import { hasCode, HEADERS, invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol'
 import { awaited, type Steps } from '@rollcall/runtime'
-import type { LookUps, Operations } from '../../../operations/index.ts'
+import type { Operations } from '../../../operations/index.ts'
 import { keyOf, type ConfigName } from './configs.ts'
 
 export interface SentCopy {
@@ -61,26 +61,6 @@ export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): St
   // This throws the reason why the first one was omitted.
   if (sent[0]) keyTexts.get(keyOf(operations, sent[0].name))
   throw invalidArgument('The request names no configuration to listen to.')
-}
-
-/** Notes a listener as a consumer: under the name of its application, in the env of its namespace. */
-export function listenerLookUps(
-  operations: Operations,
-  headers: Readonly<Record<string, unknown>>,
-  { label, tenant }: { readonly label?: string | undefined; readonly tenant: string },
-): LookUps {
-  const claim = headers[HEADERS.consumer]
-  if (typeof claim === 'string') return operations.lookUps('nacos', claim)
-  const app = [label, headers['client-appname']].find(isAppName)
-  if (app === undefined) return operations.lookUps('nacos')
-  const names = tenant === '' || tenant === 'public' ? [app] : [app, tenant]
-  const encoded = names.map((name) => encodeURIComponent(Buffer.from(name).toString()))
-  return operations.lookUps('nacos', encoded.join('@'))
-}
-
-/** Clients send `unknown` if they were not given a name. */
-function isAppName(name: unknown): name is string {
-  return typeof name === 'string' && name !== '' && name !== 'unknown'
 }
 
 function validKeyOf(operations: Operations, name: ConfigName): string | undefined {

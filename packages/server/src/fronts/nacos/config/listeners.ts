@@ -5,9 +5,10 @@
  */
 
 import type { Waiters } from '../../../http/waiters.ts'
+import { namedLookUps } from '../consumers.ts'
 import type { GrpcRequest } from '../grpc/calls.ts'
 import type { ConfigName } from './configs.ts'
-import { listenerLookUps, watchersFor, type Copy } from './copies.ts'
+import { watchersFor, type Copy } from './copies.ts'
 import { subjectOf, type Notices } from './notices.ts'
 
 interface Listener {
@@ -43,7 +44,7 @@ export class Listeners {
       throw error
     }
     const tenant = copies[0]?.name.tenant ?? ''
-    const lookUps = listenerLookUps(operations, headers, {
+    const lookUps = namedLookUps(operations, headers, {
       label: connection.labels['AppName'],
       tenant,
     })

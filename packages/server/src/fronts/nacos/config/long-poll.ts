@@ -13,7 +13,8 @@ import { waitOnPurpose } from '../../../http/request-order.ts'
 import type { Catalog } from '../../../operations/index.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
 import { Parameters } from '../parameters.ts'
-import { copiesOf, listenerLookUps, watchersFor, type Copy, type SentCopy } from './copies.ts'
+import { namedLookUps } from '../consumers.ts'
+import { copiesOf, watchersFor, type Copy, type SentCopy } from './copies.ts'
 
 export interface PollOptions {
   readonly clock: Clock
@@ -43,7 +44,7 @@ export async function pollConfigs(
   const { copies, isConfirmed } = await stepwise(clock, copiesOf(operations, sent))
   const consumer = { tenant: copies[0]?.name.tenant ?? '' }
   const keys = copies.map(({ key }) => key)
-  using _ = listenerLookUps(operations, headers, consumer).watch({ keys })
+  using _ = namedLookUps(operations, headers, consumer).watch({ keys })
   const states = copies.map(({ key, md5 }) => catalog.keyTexts.stateOf(key, md5))
   const changed = copies.filter(
     (_copy, at) => states[at] === 'older' || (isConfirmed && states[at] === 'unknown'),

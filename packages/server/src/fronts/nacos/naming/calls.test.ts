@@ -139,11 +139,13 @@ test.each(['PersistentInstanceRequest', 'InstanceRequest'])(
 test('a subscriber is a watching consumer until its connection closes', async () => {
   await using t = await setUpApp()
   await using grpc = await setUpNacosGrpc(t)
-  const client = await grpc.connect()
+  const client = await grpc.connect({ labels: { module: 'naming', AppName: 'shop' } })
   const consumers = async () => (await t.api('GET /services/web/consumers')).body['consumers']
   await client.ask('SubscribeServiceRequest', SUBSCRIBE)
   await client.ask('SubscribeServiceRequest', SUBSCRIBE)
-  expect(await consumers()).toMatchObject([{ protocol: 'nacos', watching: true }])
+  expect(await consumers()).toMatchObject([
+    { protocol: 'nacos', watching: true, services: [{ service: 'shop' }] },
+  ])
   client.destroy()
   await soon('the subscription has ended', () => t.waiters.count === 0)
   expect(await consumers()).toMatchObject([{ protocol: 'nacos', watching: false }])

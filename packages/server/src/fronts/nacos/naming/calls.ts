@@ -5,7 +5,7 @@
  */
 
 import { andThen, type Clock, type Later } from '@rollcall/runtime'
-import { lookUpsOf } from '../../shared/look-ups.ts'
+import { lookUpsOfCall } from '../consumers.ts'
 import type { Fields, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
 import { encodeAnswer, type Message } from '../grpc/messages.ts'
 import { serviceIn } from '../names.ts'
@@ -29,7 +29,7 @@ export function namingCalls({ clock, waiters }: GrpcPartOptions): GrpcPart {
     // Python calls it `healthOnly`.
     const healthyOnly = flagIn('healthyOnly', body['healthyOnly'] ?? body['healthOnly']) ?? false
     const asked = queryOf(request, body['cluster'], healthyOnly)
-    lookUpsOf(request, 'nacos').service(asked.service.key)
+    lookUpsOfCall(request).service(asked.service.key)
     mustHaveStarted(operations)
     return andThen(lists.get(operations, asked), queryAnswer)
   }

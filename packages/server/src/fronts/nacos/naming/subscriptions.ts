@@ -10,7 +10,7 @@
 import { limitExceeded, LIMITS } from '@rollcall/protocol'
 import type { Waiters } from '../../../http/waiters.ts'
 import { serviceKeyText, type Operations } from '../../../operations/index.ts'
-import { lookUpsOf } from '../../shared/look-ups.ts'
+import { lookUpsOfCall } from '../consumers.ts'
 import type { Connection, GrpcRequest } from '../grpc/calls.ts'
 import type { ListQuery } from './lists.ts'
 import { Pushes, type PushesOptions, type Subscriber, type Topic } from './pushes.ts'
@@ -61,7 +61,7 @@ export class Subscriptions {
     if (!subscription) {
       this.#makeRoom(own, operations)
       const topic = this.#topics.get(id) ?? this.#open(query, operations)
-      const use = lookUpsOf(request, 'nacos').watch({ services: [key] })
+      const use = lookUpsOfCall(request).watch({ services: [key] })
       subscription = { connection, operations, topic, use, sent: undefined }
       own.byTopic.set(id, subscription)
       topic.subscribers.add(subscription)
