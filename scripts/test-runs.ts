@@ -37,7 +37,8 @@ export const ONLY_LONG: readonly string[] = [
   ),
   'tests/src/crossing/neighbours.test.ts',
   // Faults and operations in real time.
-  ...filesIn('packages/cli/src/commands', 'group-scale leader lease-run'),
+  ...filesIn('packages/cli/src/commands', 'group-scale leader lease-run work'),
+  'packages/agent/src/run-agent.test.ts',
   'packages/client/src/http/lost-answers.test.ts',
   ...filesIn('packages/server/src/engines/lmdb', 'disk-full folder restore-crash'),
   ...filesIn('packages/server/src/http', 'members/tunnel stalled-handshakes'),
@@ -56,6 +57,8 @@ export const ONLY_LONG: readonly string[] = [
      members-apart members-founding members-joining members-moving members-recover members-rollout
      nacos-connections one-owner robustness secret-rotation`,
   ),
+  // The package `inventory` and the dashboard have the same imports.
+  'packages/cli/src/commands/resource-import.test.ts',
   // Real processes for what unit tests and the simulator show in one process.
   ...filesIn(
     'tests/src',
@@ -63,7 +66,7 @@ export const ONLY_LONG: readonly string[] = [
      consul-nodes dashboard-access dashboard-audit dashboard-consul dashboard-consumers
      dashboard-editing dashboard-fields doctor foreign groups locks lodastack lodastack-nodes log
      mirror nacos-config-client persistent raftd-command register-program reload resource-journey sdk-examples
-     sentinel sentinel-fetchers sign-in timeline tutorial warm-start zones`,
+     sentinel sentinel-fetchers sign-in terminal timeline tutorial warm-start zones`,
   ),
 ]
 
