@@ -191,48 +191,45 @@ inLongRun(test)('a failing shard is shown with its last error', async () => {
   await sees(tab, 'The command ended with 127.')
 })
 
-inLongRun(test)(
-  'axe finds nothing, and nothing overflows: narrow, dark, wide and light',
-  async () => {
-    const [machine] = (await client.resources.list({ type: 'machine', ns: 'shop' })).resources
-    const pages = {
-      services: 'Let them go',
-      'service?service=orders': 'not here?',
-      'instance?service=orders&id=o-1': 'Metadata',
-      machines: 'db-1',
-      'machine?name=web-3': 'checked by',
-      namespaces: 'The online shop',
-      [`resource?type=machine&ns=${machine?.ns}&id=${machine?.id}`]: 'Revision',
-      keys: 'config/',
-      leases: 'holder',
-      [`lease?id=${lease}`]: 'It has no keys',
-      leaders: 'job-1',
-      groups: 'metric-fetchers',
-      'group?name=metric-fetchers': 'Assigned by',
-      'application?name=checkout': 'Mean response time',
-      'application?name=checkout&tab=rules': 'Blocks for 10 s',
-      cluster: 'Engine',
-      backup: 'Backup file',
-      'key?name=config/orders': 'retries',
-    }
-    const tab = await open()
-    const found: unknown[] = []
-    const examine = async (page: string) => found.push(...(await flawsOf(tab, page)))
-    for (const [page, text] of Object.entries(pages)) {
-      await tab.goto(`${server.url}/ui/#${page}`)
-      await sees(tab, text)
-      await examine(page)
-    }
-    await press(tab, 'Edit')
-    await examine('dialog')
-    await tab.keyboard.press('Escape')
-    await tab.goto(`${server.url}/ui/#application?name=checkout&tab=rules`)
-    await press(tab, 'Add parameter rule')
-    await press(tab, 'Add exception')
-    await examine('rule')
-    expect(found).toEqual([])
-  },
-)
+inLongRun(test)('axe finds nothing, and no page overflows, in either size and theme', async () => {
+  const [machine] = (await client.resources.list({ type: 'machine', ns: 'shop' })).resources
+  const pages = {
+    services: 'Let them go',
+    'service?service=orders': 'not here?',
+    'instance?service=orders&id=o-1': 'Metadata',
+    machines: 'db-1',
+    'machine?name=web-3': 'checked by',
+    namespaces: 'The online shop',
+    [`resource?type=machine&ns=${machine?.ns}&id=${machine?.id}`]: 'Revision',
+    keys: 'config/',
+    leases: 'holder',
+    [`lease?id=${lease}`]: 'It has no keys',
+    leaders: 'job-1',
+    groups: 'metric-fetchers',
+    'group?name=metric-fetchers': 'Assigned by',
+    'application?name=checkout': 'Mean response time',
+    'application?name=checkout&tab=rules': 'Blocks for 10 s',
+    cluster: 'Engine',
+    backup: 'Backup file',
+    'key?name=config/orders': 'retries',
+  }
+  const tab = await open()
+  const found: unknown[] = []
+  const examine = async (page: string) => found.push(...(await flawsOf(tab, page)))
+  for (const [page, text] of Object.entries(pages)) {
+    await tab.goto(`${server.url}/ui/#${page}`)
+    await sees(tab, text)
+    await examine(page)
+  }
+  await press(tab, 'Edit')
+  await examine('dialog')
+  await tab.keyboard.press('Escape')
+  await tab.goto(`${server.url}/ui/#application?name=checkout&tab=rules`)
+  await press(tab, 'Add parameter rule')
+  await press(tab, 'Add exception')
+  await examine('rule')
+  expect(found).toEqual([])
+})
 
 test('the keyboard alone finds an instance and takes it out of service', async () => {
   const tab = await open()
