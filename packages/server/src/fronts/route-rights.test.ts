@@ -14,7 +14,14 @@ import {
   type AccessList,
 } from '../security/index.ts'
 import { DECLARED_CALLS, OTHER_CALLS, OPEN_ROUTES, type RouteCall } from '../testing/every-route.ts'
-import { as, memoryAudit, setUpApp, soon, type AppHarness } from '../testing/index.ts'
+import {
+  as,
+  memoryAudit,
+  setUpApp,
+  setUpNacosGrpc,
+  soon,
+  type AppHarness,
+} from '../testing/index.ts'
 import { fill, Sequence } from '../testing/sound-calls.ts'
 import { MachineNames } from './dns/machine-names.ts'
 import { ServiceRecords } from './dns/service-names.ts'
@@ -243,6 +250,37 @@ async function walk(t: Walker, kind: Kind) {
   return { faults, fast }
 }
 
+const SERVICE = { serviceName: 'grpc', instance: { ip: '10.0.0.5', port: 80 } }
+const CONFIG = { group: 'G', dataId: 'grpc' }
+const GRPC_CALLS: readonly (readonly [type: string, body: object, Area, Level])[] = [
+  ['InstanceRequest', { ...SERVICE, type: 'registerInstance' }, 'services', 'write'],
+  ['ServiceQueryRequest', SERVICE, 'services', 'read'],
+  ['SubscribeServiceRequest', { ...SERVICE, subscribe: true }, 'services', 'read'],
+  ['InstanceRequest', { ...SERVICE, type: 'deregisterInstance' }, 'services', 'write'],
+  ['ConfigPublishRequest', { ...CONFIG, content: '1' }, 'keys', 'write'],
+  ['ConfigQueryRequest', CONFIG, 'keys', 'read'],
+  ['ConfigBatchListenRequest', { listen: true, configListenContexts: [CONFIG] }, 'keys', 'read'],
+  ['ConfigRemoveRequest', CONFIG, 'keys', 'write'],
+]
+
+/** Makes each call of Nacos' gRPC port without its right, and then with only that. */
+async function walkGrpc(t: Walker, kind: Kind): Promise<void> {
+  await using grpc = await setUpNacosGrpc(t)
+  const nacos = await grpc.connect({
+    token: kind === 'token' ? 'token' : undefined,
+    ...(kind === 'certificate' && { tls: { ca: authority.ca, ...client } }),
+  })
+  for (const [type, body, area, may] of GRPC_CALLS) {
+    const others = AREAS.filter((other) => other !== area)
+    t.grant(may === 'write' ? AREAS : others, may === 'write' ? 'read' : 'write')
+    const before = stateOf(t)
+    const refused = await nacos.call(type, { ...body })
+    expect([type, refused.body['errorCode'], stateOf(t)]).toEqual([type, 403, before])
+    t.grant([area], may)
+    await nacos.ask(type, { ...body })
+  }
+}
+
 /** Asks for a machine in two leaves by DNS and as Prometheus, and for a service by DNS, which the walk does not. */
 async function askForMachines(t: Awaited<ReturnType<typeof setUp>>): Promise<void> {
   const { namespaces, machines } = t.catalog.catalog
@@ -267,6 +305,7 @@ test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(
     await using t = await setUp(kind)
     const { faults, fast } = await walk(t, kind)
     expect.soft(faults).toEqual([])
+    await walkGrpc(t, kind)
     await askForMachines(t)
     expect.soft(ROWS.filter((row) => !t.used.has(row))).toEqual([])
     expect([...fast]).toEqual(
