@@ -68,7 +68,10 @@ test('after a restore on one node, other nodes reject their earlier commits', as
   const { revision } = await doAll(one, put('a', '1'))
   await using snapshot = await one.snapshot()
   await doAll(other, put('b', '2'))
-  const restored = await one.restore(snapshot, never)
+  let restored = await one.restore(snapshot, never)
+  // A probe may have told the other node already. Its next commit would not be an earlier one then.
+  while (other.status().generation === restored.generation)
+    restored = await one.restore(snapshot, never)
   await expect(doAll(other, put('c'))).rejects.toMatchObject({ code: 'generation_changed' })
   const { revision: next } = await doAll(other, put('d'))
   expect(next).toBeGreaterThan(restored.revision)
