@@ -27,6 +27,7 @@ function subscribersOf(t: AppHarness) {
   const subscribe = (serviceName: string) => {
     const connection = {
       isOpen: true,
+      labels: {},
       onClose() {},
       push: (_subject: string, push: Push) => sent.push({ serviceName, push, to: connection }),
     } as unknown as Connection
