@@ -76,7 +76,7 @@ spec:
                 matchLabels: { app.kubernetes.io/name: rollcall }
       containers:
         - name: rollcall
-          image: registry.example.org/rollcall:0.4.0
+          image: registry.example.org/rollcall:0.5.0
           args: [server, --config, /etc/rollcall/rollcall.yaml]
           env:
             - name: NAMESPACE

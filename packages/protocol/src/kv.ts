@@ -131,7 +131,8 @@ export const KvRetention = Type.Object({
   rules: Type.Array(KvRetentionRule),
   defaults: Type.Optional(
     Type.Array(KvRetentionRule, {
-      description: 'They apply to the keys that no rule covers. Nodes before 0.4.0 have none.',
+      description:
+        'They apply to the keys that no rule covers. A node of an earlier release may omit them.',
     }),
   ),
   bytes: Type.Integer({ description: 'The size of all versions.' }),

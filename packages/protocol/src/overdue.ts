@@ -26,7 +26,7 @@ export const OverdueList = Type.Object({
   instances: Type.Array(OverdueInstance, { description: 'Up to 5,000 of them.' }),
   unanswered: Type.Array(Type.String(), {
     description:
-      'Nodes that receive heartbeats of this service, and did not answer within a second or run a release before 0.4.0.',
+      'Nodes that receive heartbeats of this service, and did not answer within a second or run a release that cannot answer.',
   }),
 })
 export type OverdueList = Static<typeof OverdueList>

@@ -37,6 +37,7 @@ const ORIGINS: Readonly<Record<string, Step>> = {
   'upgrade-0.1.0': upgradePeers,
   'upgrade-0.2.0': (scene) => upgradeMembers(scene, '0.2.0'),
   'upgrade-0.3.0': (scene) => upgradeMembers(scene, '0.3.0'),
+  'upgrade-0.4.0': (scene) => upgradeMembers(scene, '0.4.0'),
 }
 
 const STEPS: Readonly<Record<string, Step>> = {

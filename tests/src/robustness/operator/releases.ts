@@ -13,7 +13,12 @@ import { promisify } from 'node:util'
 import { ROOT } from '@rollcall/runtime/testing'
 import { COMMAND } from '../../support/run-cli.ts'
 
-const COMMITS = { '0.1.0': 'b975bf7', '0.2.0': '5b69e2a', '0.3.0': '9cfc1b6' } as const
+const COMMITS = {
+  '0.1.0': 'b975bf7',
+  '0.2.0': '5b69e2a',
+  '0.3.0': '9cfc1b6',
+  '0.4.0': 'b25e749b',
+} as const
 const DEBIAN = { '3.4': 'bookworm', '3.5': 'trixie' } as const
 const run = promisify(execFile)
 
