@@ -26,6 +26,7 @@ import { nacosScenarios } from './peers/nacos.ts'
 import { resourceScenarios } from './resources/index.ts'
 import { sentinelScenarios } from './sentinel/index.ts'
 import { millionStallScenarios, stallScenarios } from './stalls/index.ts'
+import { stormScenarios } from './storm/index.ts'
 import { exitClean } from './tools/clean-exit.ts'
 import { debianTools } from './tools/debian-packages.ts'
 import { machineOf } from './tools/machine.ts'
@@ -34,6 +35,7 @@ import { zoneScenarios } from './zones/index.ts'
 
 const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   clients: clientScenarios,
+  storm: stormScenarios,
   stalls: stallScenarios,
   'stalls-million': millionStallScenarios,
   instances: instanceScenarios,

@@ -12,6 +12,7 @@ test('by default, runs everything at full length from a fresh build', () => {
     rounds: 3,
     seconds: 1,
     command: COMMAND,
+    alone: false,
     build: true,
   })
 })

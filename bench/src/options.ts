@@ -18,13 +18,16 @@ export interface Options extends Omit<Bench, 'tools' | 'note'> {
 export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
 
   SUITE            clients, stalls, stalls-million, instances, catalog, checks, sentinel, groups,
-                   resources, import, dashboard, dns, eureka, consul, nacos: one node;
+                   resources, import, dashboard, dns, eureka, consul, nacos, storm: one node;
                    cluster: three; zones: 2 to 10 zones; agent: its CPU time
   --only NAME,…    run these scenarios only; "read" also selects "read-sdk"
   --rounds N       how often the sides of a comparison take turns (3)
   --seconds N      the length of a turn in the suites clients, dns, eureka, consul and nacos (1)
   --command PATH   in clients, stalls and beside peers, measure the rollcall.js of another checkout
-  --baseline PATH  in the suite clients, compare the barest request with that rollcall.js
+  --baseline PATH  in the suite clients, compare the barest request with that rollcall.js;
+                   in storm, measure it in place of the last release
+  --alone          in the suite storm, measure no other server
+  --profile DIR    in the suite storm, write a CPU profile of each run of the node there
   --quick          short and small, to see that it works
   --no-build       measure what was compiled last
 `
@@ -44,6 +47,8 @@ export function parseOptions(
       seconds: { type: 'string', default: '1' },
       command: { type: 'string' },
       baseline: { type: 'string' },
+      alone: { type: 'boolean', default: false },
+      profile: { type: 'string' },
       'no-build': { type: 'boolean', default: false },
     },
   })
@@ -57,7 +62,7 @@ export function parseOptions(
   if (unknown.length > 0) {
     throw new Error(`${suite} has no scenario ${unknown.join(', ')}; it has ${names.join(', ')}.`)
   }
-  const { quick, command, baseline } = values
+  const { quick, command, baseline, alone, profile } = values
   return {
     suite,
     only,
@@ -66,6 +71,8 @@ export function parseOptions(
     seconds: countOf('seconds', values.seconds),
     command: resolve(command ?? COMMAND),
     baseline: baseline === undefined ? undefined : resolve(baseline),
+    alone,
+    profile: profile === undefined ? undefined : resolve(profile),
     build: !values['no-build'] && command === undefined,
   }
 }

@@ -97,13 +97,16 @@ export function readOf({ method, path, headers }: Request, n: number): HttpReque
   return { method, path: filled(path, n), headers: filled(lines.join(''), n) }
 }
 
+/** A request as it is sent, which is still a template. */
+export function templateOf({ method, path, headers, body }: Request): string {
+  const lines = [`${method} ${path} HTTP/1.1`, ...headers.map((header) => header.join(': '))]
+  return `${lines.join('\r\n')}\r\n\r\n${body?.text ?? ''}`
+}
+
 /** A script for wrk that sends a request for each of `ids`, in turn. */
 export function luaOf(request: Request, { first, count }: Ids): string {
-  const { method, path, headers, body, tokens = [] } = request
-  const lines = [`${method} ${path} HTTP/1.1`, ...headers.map((header) => header.join(': '))]
-  const parts = `${lines.join('\r\n')}\r\n\r\n${body?.text ?? ''}`.split(
-    /\{(service|id|ip|port|trace|token)\}/,
-  )
+  const { tokens = [] } = request
+  const parts = templateOf(request).split(/\{(service|id|ip|port|trace|token)\}/)
   return `
 local parts = { ${parts.map((part) => JSON.stringify(part)).join(', ')} }
 local tokens = { ${tokens.map((token) => JSON.stringify(token)).join(', ')} }

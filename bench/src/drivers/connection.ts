@@ -23,11 +23,13 @@ export interface HttpRequest {
 
 export class Connection {
   readonly #url: URL
+  readonly #from: { readonly localAddress?: string }
   #socket: Socket | undefined
   #pending: Pending | undefined
 
   /** Connects to a node with the first request, and reconnects if the node has closed the connection. */
-  constructor(url: string) {
+  constructor(url: string, localAddress?: string) {
+    this.#from = localAddress === undefined ? {} : { localAddress }
     this.#url = new URL(url)
   }
 
@@ -41,11 +43,16 @@ export class Connection {
   send({ method, path, headers = '', body = '' }: HttpRequest): Promise<HttpAnswer> {
     const length = Buffer.byteLength(body)
     const head = `${method} ${path} HTTP/1.1\r\nHost: ${this.#url.host}\r\n${headers}Content-Length: ${length}\r\n\r\n`
+    return this.write(head + body)
+  }
+
+  /** Sends the text of a request as it is. */
+  write(text: string): Promise<HttpAnswer> {
     this.#socket ??= this.#connect()
     const socket = this.#socket
     return new Promise((resolve, reject) => {
       this.#pending = { resolve, reject }
-      socket.write(head + body)
+      socket.write(text)
     })
   }
 
@@ -55,7 +62,7 @@ export class Connection {
 
   #connect(): Socket {
     const { hostname, port } = this.#url
-    const socket = connect({ host: hostname, port: Number(port), noDelay: true })
+    const socket = connect({ host: hostname, port: Number(port), noDelay: true, ...this.#from })
     const reader = new ResponseReader((answer) => {
       const pending = this.#pending
       this.#pending = undefined

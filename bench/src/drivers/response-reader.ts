@@ -5,6 +5,8 @@
  * @module
  */
 
+import { gunzipSync } from 'node:zlib'
+
 export interface HttpAnswer {
   readonly status: number
   /** The lines before the body. */
@@ -52,6 +54,11 @@ export class ResponseReader {
 /** Returns a header, or undefined if it is missing. */
 export function headerIn(head: string, name: string): string | undefined {
   return new RegExp(`^${name}: ?(.*)$`, 'im').exec(head)?.[1]?.trimEnd()
+}
+
+/** Returns the body, without compression. */
+export function textOf({ head, body }: HttpAnswer): string {
+  return String(headerIn(head, 'content-encoding') === 'gzip' ? gunzipSync(body) : body)
 }
 
 function bodyLength(head: string, status: number): number | 'chunked' {

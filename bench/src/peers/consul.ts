@@ -84,7 +84,8 @@ export const consulScenarios: readonly Scenario[] = [
   })),
 ]
 
-async function realConsul(bench: Bench): Promise<Consul> {
+/** Starts Consul on the measured core, and moves this process to the other one. */
+export async function realConsul(bench: Bench): Promise<Consul> {
   const version = await consulVersion()
   if (version === undefined) throw new Error(CONSUL_ADVICE)
   bench.note(`Consul ${version}`)

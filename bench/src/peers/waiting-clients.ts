@@ -5,13 +5,12 @@
  * @module
  */
 
-import { gunzipSync } from 'node:zlib'
 import { invariant, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { untilIdle, type Server } from '../clients/contest.ts'
 import { readOf, type Request } from '../clients/requests.ts'
 import { Connection, type HttpRequest } from '../drivers/connection.ts'
-import { headerIn, type HttpAnswer } from '../drivers/response-reader.ts'
+import { headerIn, textOf, type HttpAnswer } from '../drivers/response-reader.ts'
 
 interface Ended {
   readonly client: number
@@ -97,8 +96,4 @@ function asking(connection: Connection, plain: HttpRequest): Ask {
     invariant(answer.status === 200 || answer.status === 404, `${path} got ${answer.status}.`)
     return answer
   }
-}
-
-function textOf({ head, body }: HttpAnswer): string {
-  return String(headerIn(head, 'content-encoding') === 'gzip' ? gunzipSync(body) : body)
 }

@@ -19,8 +19,12 @@ export interface Bench {
   readonly quick: boolean
   /** The `rollcall` command that is measured. */
   readonly command: string
-  /** Another `rollcall` command, with which the barest request is compared. */
+  /** Another `rollcall` command, for the barest request, and in place of the last release. */
   readonly baseline: string | undefined
+  /** In the suite `storm`: measures no other server. */
+  readonly alone: boolean
+  /** In the suite `storm`: the folder for CPU profiles of our node. */
+  readonly profile: string | undefined
   /** How often the sides of a comparison take turns. */
   readonly rounds: number
   /** The length of a turn in the suite `clients`. */

@@ -25,6 +25,8 @@ export interface OurNodeOptions {
   readonly data?: string
   /** The maximum size of the heap; by default that of Node.js. */
   readonly heapMiB?: number
+  /** The folder to which the node writes a CPU profile when it is stopped. */
+  readonly profile?: string | undefined
   /** The `rollcall` command; by default that of this checkout. */
   readonly command?: string
   readonly token?: string
@@ -125,10 +127,11 @@ export async function samplesAt(url: string, token?: string): Promise<ReadonlyMa
 export function spawnOurNode(
   options: Omit<OurNodeOptions, 'onListening'> & { readonly data: string },
 ): Child {
-  const { core, heapMiB, token, data, id = 'bench', http = '127.0.0.1:0' } = options
+  const { core, heapMiB, profile, token, data, id = 'bench', http = '127.0.0.1:0' } = options
   const nodeArgs = [
     ...(options.collects === false ? [] : [...AS_COMMAND, ...COLLECTING]),
     ...(heapMiB === undefined ? [] : [`--max-old-space-size=${heapMiB}`]),
+    ...(profile === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profile}`]),
   ]
   const args = ['server', '--id', id, '--http', http, '--data', data, ...(options.args ?? [])]
   const env = { ...options.env, ...(token !== undefined && { ROLLCALL_TOKEN: token }) }

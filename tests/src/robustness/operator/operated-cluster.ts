@@ -9,7 +9,7 @@ import { call } from '../../support/http.ts'
 import { runCli } from '../../support/run-cli.ts'
 import { JOURNAL_WITHIN_MS, SENT_WITHIN_MS, type Loss } from '../model/instance.ts'
 import { freeAddress, OperatedNode } from './operated-node.ts'
-import type { EtcdVersion } from './releases.ts'
+import type { EtcdVersion } from './etcd-versions.ts'
 import { flawOf, unready } from './whole.ts'
 
 const LOOK_EVERY_MS = 200

@@ -11,7 +11,7 @@ import { freePort, until, type Child } from '@rollcall/runtime/testing'
 import { descendantsOf, runs } from '../../support/processes.ts'
 import { COMMAND, startCli } from '../../support/run-cli.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
-import { etcdOf, type EtcdVersion } from './releases.ts'
+import { etcdOf, type EtcdVersion } from './etcd-versions.ts'
 
 /** The options of the next start. */
 export interface Line {

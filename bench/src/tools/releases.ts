@@ -1,6 +1,5 @@
 /**
- * The programs that an operator installs: the releases of Rollcall, built from the history of this
- * repository, and the versions of etcd.
+ * The releases of Rollcall, built from the history of this repository.
  *
  * @module
  */
@@ -8,10 +7,10 @@
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, rename, rm } from 'node:fs/promises'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { promisify } from 'node:util'
 import { ROOT } from '@rollcall/runtime/testing'
-import { COMMAND } from '../../support/run-cli.ts'
+import { CACHE, COMMAND } from './paths.ts'
 
 const COMMITS = {
   '0.1.0': 'b975bf7',
@@ -19,16 +18,17 @@ const COMMITS = {
   '0.3.0': '9cfc1b6',
   '0.4.0': 'b25e749b',
 } as const
-const DEBIAN = { '3.4': 'bookworm', '3.5': 'trixie' } as const
 const run = promisify(execFile)
 
 export type Release = keyof typeof COMMITS
-export type EtcdVersion = keyof typeof DEBIAN
+
+export const LAST_RELEASE = Object.keys(COMMITS).at(-1) as Release
 
 /** Returns the path of the `rollcall` command of a release. The first call builds it, which takes a minute. */
 export async function commandOf(release: Release, note: (line: string) => void): Promise<string> {
-  const folder = join(ROOT, '.cache', 'releases', release)
-  if (existsSync(folder)) return join(folder, COMMAND)
+  const folder = join(CACHE, 'releases', release)
+  const command = join(folder, relative(ROOT, COMMAND))
+  if (existsSync(folder)) return command
   note(`building release ${release} in ${folder}`)
   const fresh = `${folder}.new`
   await rm(fresh, { recursive: true, force: true })
@@ -39,10 +39,5 @@ export async function commandOf(release: Release, note: (line: string) => void):
   await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: fresh })
   await run('npm', ['run', 'build'], { cwd: fresh })
   await rename(fresh, folder)
-  return join(folder, COMMAND)
-}
-
-/** Returns the path at which `npm run etcd` stores a version. */
-export function etcdOf(version: EtcdVersion): string {
-  return join(ROOT, '.cache/debian/etcd', DEBIAN[version], 'usr/bin/etcd')
+  return command
 }

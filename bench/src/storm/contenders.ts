@@ -1,0 +1,67 @@
+/**
+ * The servers of a storm: our node, the last release, and the peer of a protocol.
+ *
+ * @module
+ */
+
+import { freeNacosPorts } from '@rollcall/runtime/testing'
+import type { Server } from '../clients/contest.ts'
+import { realConsul } from '../peers/consul.ts'
+import { ourNode } from '../suite/measures.ts'
+import type { Bench } from '../suite/scenario.ts'
+import { commandOf, LAST_RELEASE } from '../tools/releases.ts'
+import type { Protocol } from './protocols.ts'
+
+/** An empty server on the measured core. */
+export interface StormServer extends Server, AsyncDisposable {
+  readonly grpcPort: number
+  /** What a load balancer asks it for. */
+  readonly probePath: string
+}
+
+export interface Contender {
+  readonly name: string
+  readonly start: () => Promise<StormServer>
+}
+
+/** Returns our node first. */
+export async function contendersOf(bench: Bench, protocol: Protocol): Promise<Contender[]> {
+  const ours = { name: 'Rollcall', start: () => startNode(bench) }
+  if (bench.alone) return [ours]
+  const { name, command } = await lastRelease(bench)
+  const release = { name, start: () => startNode({ ...bench, command, profile: undefined }) }
+  return [ours, release, ...peersOf(bench, protocol)]
+}
+
+/** Returns the release that a change must not fall behind, or the `--baseline`. */
+export async function lastRelease(bench: Bench): Promise<{ name: string; command: string }> {
+  if (bench.baseline !== undefined) return { name: 'baseline', command: bench.baseline }
+  return { name: LAST_RELEASE, command: await commandOf(LAST_RELEASE, bench.note) }
+}
+
+function peersOf(bench: Bench, _protocol: Protocol): Contender[] {
+  const start = async (): Promise<StormServer> => ({
+    ...(await realConsul(bench)),
+    grpcPort: 0,
+    probePath: '/v1/status/leader',
+  })
+  return [{ name: 'Consul', start }]
+}
+
+async function startNode(bench: Bench): Promise<StormServer> {
+  const { profile } = bench
+  const { http, grpc } = await freeNacosPorts()
+  const node = await ourNode(bench, {
+    collects: false,
+    http: `127.0.0.1:${http}`,
+    args: ['--nacos-grpc', `127.0.0.1:${grpc}`],
+    profile,
+  })
+  const dispose = async (): Promise<void> => {
+    await using _ = node
+    // Node.js writes the profile when it exits by itself.
+    if (profile !== undefined) await node.stop()
+  }
+  const { url, pid } = node
+  return { url, pid, grpcPort: grpc, probePath: '/healthz', [Symbol.asyncDispose]: dispose }
+}

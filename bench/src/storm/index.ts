@@ -1,0 +1,152 @@
+/**
+ * Thousands of applications start at once, at our node, at the last release and at a peer.
+ *
+ * @module
+ */
+
+import { median } from '../clients/contest.ts'
+import type { Wait } from '../drivers/storm-probes.ts'
+import { beside } from '../peers/duel.ts'
+import { leaveMeasuredCore } from '../suite/measures.ts'
+import { milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
+import { numberText } from '../tools/table.ts'
+import { contendersOf } from './contenders.ts'
+import { PROTOCOLS, type Protocol } from './protocols.ts'
+import { runStorm, runWaiters, stormOf, waitersOf, type Change, type StormRun } from './runs.ts'
+
+/** The runs of each server by its name, with our node first. */
+type Results<Run> = ReadonlyMap<string, readonly Run[]>
+
+/** For each number of applications, the greatest share of Consul's time that meets the target. */
+const START_RATIOS_MAX = new Map([
+  [1_000, 0.5],
+  [3_000, 0.2],
+])
+const WAIT_RATIO_MAX = 0.1
+const CHANGE_RATIO_MAX = 0.2
+/** Each wait, and the wait of Consul from which its target follows. */
+const WAITS: readonly (readonly [text: string, wait: Wait, ofConsul: Wait])[] = [
+  ['heartbeat on an open', 'openHeartbeat', 'newHeartbeat'],
+  ['heartbeat on a new', 'newHeartbeat', 'newHeartbeat'],
+  ['probe on an open', 'openProbe', 'newProbe'],
+  ['probe on a new', 'newProbe', 'newProbe'],
+]
+
+export const stormScenarios: readonly Scenario[] = PROTOCOLS.flatMap((protocol) => [
+  ...[...START_RATIOS_MAX].map(([applications, ratioMax]) => ({
+    name: `${protocol}-${applications}`,
+    about: 'one application starts each millisecond',
+    run: (bench: Bench) => storm(bench, protocol, { applications, ratioMax }),
+  })),
+  {
+    name: `${protocol}-waiters`,
+    about: 'a change of a large service reaches its waiters',
+    run: (bench: Bench) => waiters(bench, protocol),
+  },
+])
+
+async function storm(
+  bench: Bench,
+  protocol: Protocol,
+  { applications, ratioMax }: { readonly applications: number; readonly ratioMax: number },
+): Promise<Row[]> {
+  leaveMeasuredCore()
+  const plan = stormOf(bench, protocol, applications)
+  const contenders = await contendersOf(bench, protocol)
+  const results = new Map(contenders.map(({ name }): [string, StormRun[]] => [name, []]))
+  for (let round = 0; round < bench.rounds; round += 1) {
+    for (const contender of contenders) {
+      const run = await runStorm(contender, plan)
+      bench.note(
+        `${contender.name}: ${run.started} have started after ${Math.round(run.afterMs)} ms`,
+      )
+      results.get(contender.name)?.push(run)
+    }
+  }
+  const what = `${protocol}, ${plan.applications} applications`
+  const unfinished = [...results].filter(([, runs]) =>
+    runs.some(({ started }) => started < plan.applications),
+  )
+  return [
+    {
+      measure: `${what}: all have started after`,
+      ...compared(results, (run) => run.afterMs),
+      targets: targetsOf(results, (run) => run.afterMs, { ratioMax }),
+      notes: unfinished.map(([name]) => `${name} ran out of time in a run, and needs longer`),
+      details: detailsOf(results, ['afterMs', 'cpuMs', 'requests', 'loadCpuMs', 'watchesAfterMs']),
+    },
+    ...WAITS.map(([text, wait, ofConsul]) => ({
+      measure: `${what}: longest wait of a ${text} connection`,
+      ...compared(results, ({ waitsMs }) => waitsMs[wait]),
+      targets: targetsOf(results, ({ waitsMs }) => waitsMs[wait], {
+        ratioMax: WAIT_RATIO_MAX,
+        theirsMs: ({ waitsMs }) => waitsMs[ofConsul],
+        where: ' on a new one',
+      }),
+      details: detailsOf(
+        new Map([...results].map(([name, runs]) => [name, runs.map((run) => run.waitsMs)])),
+        [wait, 'late'],
+      ),
+    })),
+  ]
+}
+
+async function waiters(bench: Bench, protocol: Protocol): Promise<Row[]> {
+  leaveMeasuredCore()
+  const plan = waitersOf(bench, protocol)
+  const results = new Map<string, Change[]>()
+  for (const contender of await contendersOf(bench, protocol)) {
+    results.set(contender.name, await runWaiters(contender, plan, bench.rounds))
+  }
+  return [
+    {
+      measure: `${protocol}: ${plan.waiters} waiters have a change of a service of ${plan.instances} instances`,
+      ...compared(results, (change) => change.afterMs),
+      targets: targetsOf(results, (change) => change.afterMs, { ratioMax: CHANGE_RATIO_MAX }),
+      details: detailsOf(results, ['afterMs', 'cpuMs']),
+    },
+  ]
+}
+
+function compared<Run>(
+  results: Results<Run>,
+  timeMs: (run: Run) => number,
+): Pick<Row, 'ours' | 'compared'> {
+  const [ourRuns = []] = results.values()
+  const ours = milliseconds(median(ourRuns.map(timeMs)))
+  const others = [...results].slice(1)
+  const texts = others.map(([name, runs]) => beside(ours, name, median(runs.map(timeMs))).compared)
+  return { ours, compared: texts.flatMap((text) => text ?? []) }
+}
+
+interface Bound<Run> {
+  readonly ratioMax: number
+  /** Default: the same time as ours. */
+  readonly theirsMs?: (run: Run) => number
+  readonly where?: string
+}
+
+/** Only the rows beside Consul have targets. */
+function targetsOf<Run>(
+  results: Results<Run>,
+  timeMs: (run: Run) => number,
+  { ratioMax, theirsMs = timeMs, where = '' }: Bound<Run>,
+): NonNullable<Row['targets']> {
+  const [ours = []] = results.values()
+  const theirs = results.get('Consul')
+  if (!theirs) return []
+  const isMet = median(ours.map(timeMs)) <= ratioMax * median(theirs.map(theirsMs))
+  return [{ text: `≤ ${ratioMax} × Consul${where}`, isMet }]
+}
+
+/** Lists the figures of each run. */
+function detailsOf<Field extends string>(
+  results: Results<Readonly<Record<Field, number>>>,
+  fields: readonly Field[],
+): Row['details'] {
+  const textOf = (runs: readonly Readonly<Record<Field, number>>[]): string =>
+    fields
+      .map((field) => [field, ...runs.map((run) => numberText(run[field]))].join(' '))
+      .join(', ')
+  return Object.fromEntries([...results].map(([name, runs]) => [name, textOf(runs)]))
+}
