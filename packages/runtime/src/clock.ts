@@ -14,9 +14,9 @@ export interface Clock {
   sleep(ms: number, signal: AbortSignal): Promise<boolean>
   /**
    * Calls `act` once after `ms`. The returned function cancels the call. The process does not wait
-   * for a `background` call before it exits.
+   * for a `background` call before it exits. A `spare` call may be late while requests wait.
    */
-  after(ms: number, act: () => void, kind?: 'background'): () => void
+  after(ms: number, act: () => void, kind?: 'background' | 'spare'): () => void
 }
 
 /** A timer of Node.js with a longer delay fires at once. */

@@ -18,9 +18,10 @@ export function inLine(clock: TurnClock, act: () => void): void {
 
 /** Removes `act` from the queue only when it runs, so that later calls wait behind it. */
 function callNext(clock: TurnClock, line: (() => void)[]): void {
-  clock.after(0, () => {
+  const call = (): void => {
     const act = line.shift()
     if (line.length > 0) callNext(clock, line)
     act?.()
-  })
+  }
+  clock.after(0, call, 'spare')
 }

@@ -41,7 +41,7 @@ export class FakeClock implements Clock {
     return sleepOn(this, ms, signal)
   }
 
-  after(ms: number, act: () => void, kind?: 'background'): () => void {
+  after(ms: number, act: () => void, kind?: 'background' | 'spare'): () => void {
     const atMs = this.#nowMs + Math.max(0, ms)
     const alarm = { atMs, order: this.#asked, act, isBackground: kind === 'background' }
     this.#asked += 1

@@ -53,6 +53,7 @@ test('has the limits of the contract, with its defaults', () => {
     waitMaxMs: 300_000,
     pageMax: 1_000,
     connectionsMax: 65_536,
+    unreadMaxBytes: 134_217_728,
     defaultTtlMs: 90_000,
   })
 })

@@ -188,11 +188,18 @@ export const LimitsSchema = Type.Object(
     }),
     connectionsMax: limit(65_536, {
       description:
-        'Open connections of clients. The node closes new connections beyond this limit.',
+        'Open connections of clients. At this limit, a new one replaces a connection of the address that has the most.',
       unit: 'connections',
       raising:
         'Each connection uses a file descriptor and some memory. If the process may open fewer files (`ulimit -n`), the node lowers this value and `limits.watchersMax`. Below 4,096 files, it logs a warning.',
       lowering: 'Clients may fail to connect, although `limits.watchersMax` is not reached.',
+    }),
+    unreadMaxBytes: limit(128 * MIB, {
+      description:
+        'Memory for the long answers that clients have not read yet. An answer that many clients share counts once. At this limit, the node disconnects slow readers, or refuses a read with a long answer.',
+      unit: 'bytes',
+      raising: 'Clients that stop reading can use more memory.',
+      lowering: 'Fewer clients can read different long answers at the same time.',
     }),
     defaultTtlMs: limit(
       LIMITS.ttlDefaultMs,

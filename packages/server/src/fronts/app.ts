@@ -27,6 +27,10 @@ import {
 import type { NodeMetrics } from '../telemetry/index.ts'
 import { createAdmission, type AdmissionOptions, type Admit } from '../http/admission.ts'
 import type { ClientTls } from '../http/client-connections.ts'
+import type { ConnectionRoom } from '../http/connection-room.ts'
+import type { ServiceOrder } from '../http/service-order.ts'
+import { countUnread, UnreadAnswers } from '../http/unread-answers.ts'
+import { UrgentRoutes } from '../http/urgent-routes.ts'
 import { auditRefusal } from '../http/audit-refusal.ts'
 import { articleRoutes } from './article/index.ts'
 import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
@@ -87,6 +91,7 @@ export interface HttpLimits {
   readonly waitMaxMs: number
   readonly pageMax: number
   readonly connectionsMax: number
+  readonly unreadMaxBytes: number
 }
 
 const ROUTES_OF = {
@@ -126,6 +131,9 @@ export interface AppOptions {
   readonly audit?: AdmissionOptions['audit']
   readonly readiness: Readiness
   readonly waiters: Waiters
+  readonly order: ServiceOrder
+  /** Counts the connections of all ports. */
+  readonly room: ConnectionRoom
   /** Sent to the clients of `bilibili/`. */
   readonly trafficPlans?: TrafficPlans | undefined
   readonly metrics: NodeMetrics
@@ -145,14 +153,10 @@ const URL_MAX_LENGTH = 49_152
 
 /** Creates the server with all routes. It does not listen yet. */
 export async function createApp(given: AppOptions): Promise<FastifyInstance> {
-  const options = {
-    ...given,
-    log: withoutRepeats(given.log, given.clock),
-    bodies: new ServiceBodies(given.clock),
-    waits: new PollWaits(given),
-  }
-  given.metrics.longPolls.collect(() => options.waits.count)
+  const options = withSharedParts(given)
   const { limits, log, peers = [] } = options
+  const urgent = new UrgentRoutes(peers.map(({ path }) => path))
+  const isUrgent = urgent.has.bind(urgent)
   const stuckAfterMs = Math.min(limits.waitMaxMs + STUCK_AFTER_WAIT_MS, TIMER_MAX_MS)
   const fastPath = new FastPath({ ...options, compile, compress })
   const accept = fastPath.accept.bind(fastPath)
@@ -180,7 +184,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     },
     serverFactory: (listener) =>
       createHttpServer(
-        { ...options, ...limits, stuckAfterMs, accept, peers, answerWireError },
+        { ...options, stuckAfterMs, accept, isUrgent, peers, answerWireError },
         listener,
       ),
     // Replaces the framework's handler, which would send a second answer.
@@ -193,12 +197,14 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     for (const acceptor of peers) acceptor.close()
   })
   fastPath.collect(app)
+  urgent.collect(app)
   validateStrictly(app)
   parseJsonBodies(app, options.clock)
   addHooks(app, options, admit)
   await app.register(accepts)
   gunzipBodies(app)
   gzipAnswers(app)
+  countUnread(app, options.unread)
   const answerOtherMethods = refuseOtherMethods(app)
   describeApi(app, options.version)
   await app.register(rootRoutes, options)
@@ -212,6 +218,25 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   }
   answerOtherMethods()
   return app
+}
+
+interface SharedParts {
+  readonly bodies: ServiceBodies
+  readonly waits: PollWaits
+  readonly unread: UnreadAnswers
+}
+
+function withSharedParts(given: AppOptions): AppOptions & SharedParts {
+  const { order, limits, metrics, clock } = given
+  const log = withoutRepeats(given.log, clock)
+  const waits = new PollWaits(given)
+  const onClose = (): void => metrics.closedConnections.slow.inc()
+  const unread = new UnreadAnswers({ maxBytes: limits.unreadMaxBytes, clock, log, onClose })
+  metrics.longPolls.collect(() => waits.count)
+  metrics.connections.collect(() => given.room.count)
+  metrics.unreadBytes.collect(() => unread.bytes)
+  metrics.queuedRequests.collect(() => order.waiting)
+  return { ...given, log, bodies: new ServiceBodies(clock), waits, unread }
 }
 
 function unused(): never {

@@ -38,9 +38,14 @@ export function certificateNamesOf(socket: Socket): readonly string[] | undefine
   return namesBySocket.get(socket)
 }
 
+/** Returns the socket that the port has accepted: the given one, or the one around its TLS. */
+export function plainOf(socket: Socket & { readonly _parent?: Socket | null }): Socket {
+  return socket._parent ?? socket
+}
+
 /** A closed connection has no address, unless it was read before, as `accept` does. */
-function addressOf(socket: Socket & { readonly _parent?: Socket }): string | undefined {
-  return socket.remoteAddress ?? socket._parent?.remoteAddress
+function addressOf(socket: Socket): string | undefined {
+  return socket.remoteAddress ?? plainOf(socket).remoteAddress
 }
 
 export class ClientConnections {

@@ -6,6 +6,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { byRun, FakeClock, testSeed } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { createMetrics } from '../telemetry/index.ts'
+import { ConnectionRoom } from './connection-room.ts'
 import { createHttpServer, type HttpServerOptions } from './http-server.ts'
 
 const RUNS = Number(process.env['FUZZ_RUNS'] ?? byRun(500, 3_000))
@@ -160,11 +162,26 @@ test(
       }
     }
     const log = { debug() {}, info() {}, warn() {}, error() {} }
-    const limits = { connectionsMax: 1, stuckAfterMs: 0, sinceStallMs: () => Infinity }
-    const options = { ...limits, node: 'a', peers: [], clock: new FakeClock(), log, accept }
+    const clock = new FakeClock()
+    let hasTime = true
+    const order = { accepted() {}, hasTime: () => hasTime, queue: queueMicrotask }
+    const room = new ConnectionRoom({
+      max: Infinity,
+      metrics: createMetrics({ ofProcess: false }),
+      clock,
+      log,
+    })
+    const limits = {
+      room,
+      order,
+      stuckAfterMs: 0,
+      sinceStallMs: () => Infinity,
+    }
+    const options = { ...limits, node: 'a', peers: [], isUrgent: () => false, clock, log, accept }
     const both = watch(createHttpServer({ ...options, answerWireError() {} }, answer), seen)
     const alone = watch(createServer({ requireHostHeader: false }, answer), seen)
-    const property = fc.asyncProperty(fc.array(chunked, { maxLength: 8 }), async (texts) => {
+    const property = fc.asyncProperty(fc.array(chunked, { maxLength: 8 }), fc.boolean(), async (texts, isIdle) => {
+      hasTime = isIdle
       const chunks = texts.join('').split('|').filter(Boolean)
       expect(await requestsIn(chunks, both, seen)).toEqual(await requestsIn(chunks, alone, seen))
     })

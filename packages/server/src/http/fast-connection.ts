@@ -9,17 +9,24 @@
 
 import type { Socket } from 'node:net'
 import { setImmediate } from 'node:timers'
-import type { Clock } from '@rollcall/runtime'
+import type { Clock, Later } from '@rollcall/runtime'
 import type { CatchUp } from './catch-up.ts'
+import { isLikeOthers, isWorkingLong, mayWorkLong } from './long-requests.ts'
 import { writeLong, type LongWire } from './long-wire.ts'
 import { parsePlainHead, type PlainHead } from './plain-head.ts'
 import { failNext, latestAnswer } from './request-order.ts'
+import type { ServiceOrder } from './service-order.ts'
 import { startsTls } from './tls-connections.ts'
+import type { FastWaiting } from './waiting.ts'
+import { joinBatch, writeBatch } from './write-batch.ts'
 
 /** A complete answer. */
 export type Wire = Buffer | string | LongWire
 /** Runs the handler, and may throw or reject. Returns undefined if it has done nothing. */
-export type Respond = (body: Buffer | undefined) => Wire | Promise<Wire> | undefined
+export type Respond = (
+  body: Buffer | undefined,
+  connection: Pick<FastConnection, 'waitsWith'>,
+) => Later<Wire> | undefined
 
 export interface FastConnectionOptions {
   /** Returns undefined for a request that the parser must get. */
@@ -29,7 +36,10 @@ export interface FastConnectionOptions {
   /** Takes over a paused connection that starts with TLS. Omitted inside of TLS. */
   readonly acceptTls?: (socket: Socket) => void
   readonly catchUp: CatchUp
-  readonly clock: Pick<Clock, 'after'>
+  readonly order: Pick<ServiceOrder, 'hasTime' | 'queue'>
+  /** Whether these bytes begin with an urgent request. */
+  readonly isUrgent: (bytes: Buffer) => boolean
+  readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
 }
 
 /** How long a connection may be idle between requests. */
@@ -42,8 +52,12 @@ const HELD_MAX_BYTES = 16_384
 /** The length of a request whose end only the parser knows. */
 const UNKNOWN = Number.POSITIVE_INFINITY
 const EMPTY_LINE = 0x0d_0a_0d_0a
-/** More answers in a batch would keep their clients idle. */
-const BATCH_MAX = 32
+/** A client that ends its direction of the connection this long after its request has given up. */
+const GIVEN_UP_MS = 500
+const ABANDONED = new Error('The fast path no longer serves this wait.')
+
+/** What the first request of some bytes has waited for. */
+type Waited = 'nothing' | 'turn' | 'ends'
 
 /** A frequent call whose body is still arriving. */
 interface Unfinished {
@@ -54,24 +68,11 @@ interface Unfinished {
   readonly cancelTimer: () => void
 }
 
-/** Sockets with answers that wait for the end of this turn of the event loop. */
-const batch: Socket[] = []
-
-/** Writing answers in a row wakes their readers less often than writing each between two requests. */
-function joinBatch(socket: Socket): void {
-  if (batch.length === BATCH_MAX) writeBatch()
-  if (batch.push(socket) === 1) setImmediate(writeBatch)
-  socket.cork()
-}
-
-function writeBatch(): void {
-  for (const socket of batch.splice(0)) socket.uncork()
-}
-
 export class FastConnection {
   readonly #socket: Socket
   readonly #options: FastConnectionOptions
   #parse: ((bytes: Buffer) => void) | undefined
+  #endParser: (() => void) | undefined
   /** The rest of the request that the parser is reading. */
   #parserBytes = 0
   #unfinished: Unfinished | undefined
@@ -84,13 +85,33 @@ export class FastConnection {
   /** Whether to close the connection after the pending answer. */
   #isLast = false
   #whenSettled: (() => void) | undefined
+  /** Since when the held bytes wait for their turn. */
+  #queuedMs: number | undefined
+  #waiting: FastWaiting | undefined
 
   constructor(socket: Socket, options: FastConnectionOptions) {
     this.#socket = socket
     this.#options = options
     socket.setTimeout(SILENCE_MAX_MS)
     socket.on('data', this.#onData).on('end', this.#onEnd)
-    socket.on('timeout', this.cutOff).on('error', this.cutOff)
+    socket.on('timeout', this.#onTimeout).on('error', this.cutOff)
+  }
+
+  /** Whether no request is under way, so that a close loses nothing. */
+  get isIdle(): boolean {
+    const isReading = this.#unfinished !== undefined || this.#parserBytes > 0
+    return !this.#isBusy && !isReading && this.#socket.writableLength === 0 && this.#isParserIdle()
+  }
+
+  /** Lets the pending answer wait for a change, without a timeout. It must be that of a read. */
+  waitsWith(waiting: FastWaiting): void {
+    this.#waiting = waiting
+    mayWorkLong({ socket: this.#socket })
+  }
+
+  /** Call this when the socket has closed. */
+  closed(): void {
+    this.#waiting?.stop(ABANDONED)
   }
 
   /** Closes the connection after its pending answer, and resolves when the fast path has none. */
@@ -113,22 +134,34 @@ export class FastConnection {
   /** Leaves the socket to another protocol. */
   release(): void {
     this.#isReleased = true
+    this.#socket.off('end', this.#onEnd)
     this.#removeListeners()
   }
 
   #removeListeners(): void {
-    this.#socket.off('data', this.#onData)
-    this.#socket.off('end', this.#onEnd).off('timeout', this.cutOff).off('error', this.cutOff)
-    this.#socket.setTimeout(0)
+    this.#socket.off('data', this.#onData).off('timeout', this.#onTimeout)
+    this.#socket.off('error', this.cutOff).setTimeout(0)
+  }
+
+  readonly #onTimeout = (): void => {
+    if (!isWorkingLong(this.#socket)) this.cutOff()
   }
 
   readonly #onEnd = (): void => {
+    if (this.#queuedMs !== undefined) {
+      const hasGivenUp = this.#options.clock.monotonicMs() - this.#queuedMs >= GIVEN_UP_MS
+      if (hasGivenUp) return this.cutOff()
+      this.#takeQueued()
+      // The parser aborts its requests at the end, so they get one turn to be answered.
+      return void setImmediate(this.#onEnd)
+    }
+    if (this.#isReleased) return
+    if (this.#waiting) return this.cutOff()
     this.#isLast = true
-    if (this.#unfinished) {
-      this.#stopWaitingForBody()
-      // The parser reports the incomplete request, but was attached too late for this event.
-      this.#socket.emit('end')
-    } else if (!this.#isBusy) this.#socket.destroySoon()
+    // The parser reports an incomplete request.
+    this.#stopWaitingForBody()
+    if (this.#endParser) this.#endParser()
+    else if (!this.#isBusy) this.#socket.destroySoon()
   }
 
   readonly #onData = (chunk: Buffer): void => {
@@ -146,7 +179,7 @@ export class FastConnection {
     this.#take(chunk)
   }
 
-  #take(chunk: Buffer, hasCaughtUp: boolean = false): void {
+  #take(chunk: Buffer, waited: Waited = 'nothing'): void {
     const socket: Socket & { readonly _paused?: boolean } = this.#socket
     for (let bytes = chunk; socket.writable && !this.#isReleased;) {
       // The HTTP server sets `_paused` while its answers pile up, and accepts no bytes then.
@@ -157,12 +190,35 @@ export class FastConnection {
       if (this.#isBusy) {
         this.#held = this.#held ? Buffer.concat([this.#held, bytes]) : bytes
         if (this.#held.length > HELD_MAX_BYTES) socket.pause()
+        // Only the parser can serve further requests while an earlier one waits.
+        this.#waiting?.stop(ABANDONED)
         return
       }
-      const taken = this.#step(bytes, hasCaughtUp)
+      if ((waited === 'nothing' || bytes !== chunk) && this.#mustQueue()) return this.#queue(bytes)
+      const taken = this.#step(bytes, waited === 'ends')
       if (taken === bytes.length) return
       bytes = bytes.subarray(taken)
     }
+  }
+
+  /** The rest of a request never waits, and neither does a request after the end of the connection. */
+  #mustQueue(): boolean {
+    const isBetween = this.#parserBytes === 0 && !this.#unfinished
+    return isBetween && !this.#options.order.hasTime() && !this.#socket.readableEnded
+  }
+
+  #queue(bytes: Buffer): void {
+    const { order, isUrgent, clock } = this.#options
+    this.#isBusy = true
+    this.#held = bytes
+    this.#queuedMs = clock.monotonicMs()
+    order.queue(this.#takeQueued, isUrgent(bytes) ? 'urgent' : 'ordinary')
+  }
+
+  readonly #takeQueued = (): void => {
+    if (this.#queuedMs === undefined) return
+    this.#queuedMs = undefined
+    this.#settle(undefined, 'turn')
   }
 
   /** Handles at most one request, and returns the number of bytes that it has taken. */
@@ -192,7 +248,7 @@ export class FastConnection {
     this.#held = bytes
     this.#options.catchUp.afterEnds(() => {
       if (this.#socket.readableEnded) this.#socket.destroy()
-      this.#settle(undefined, true)
+      this.#settle(undefined, 'ends')
     })
   }
 
@@ -223,7 +279,7 @@ export class FastConnection {
     const { bodyAt, endAt, keepsAlive } = head
     let answer: ReturnType<Respond>
     try {
-      answer = respond(endAt > bodyAt ? bytes.subarray(bodyAt, endAt) : undefined)
+      answer = respond(endAt > bodyAt ? bytes.subarray(bodyAt, endAt) : undefined, this)
     } catch (error) {
       this.#fail(bytes, endAt, error)
       return
@@ -239,15 +295,17 @@ export class FastConnection {
   }
 
   /** Ends a wait of the fast path with `act`, which may begin another one. */
-  #settle(act: (() => void) | undefined, hasCaughtUp: boolean = false): void {
+  #settle(act: (() => void) | undefined, waited: Waited = 'nothing'): void {
     const socket = this.#socket
     const held = this.#held
+    if (this.#waiting) isLikeOthers({ socket })
+    this.#waiting = undefined
     this.#held = undefined
     this.#isBusy = false
     if (socket.isPaused()) socket.resume()
     if (socket.writable) act?.()
     // A client that has closed the connection retries the requests that had to wait.
-    if (held && !socket.readableEnded) this.#take(held, hasCaughtUp)
+    if (held && (waited === 'turn' || !socket.readableEnded)) this.#take(held, waited)
     if (!this.#isBusy) this.#whenSettled?.()
   }
 
@@ -274,10 +332,10 @@ export class FastConnection {
     )
   }
 
-  /** Has the framework answer with the error, in the form of the front. The handler does not run again. */
+  /** Has the framework answer with the error, in the form of the front. Only an abandoned wait runs again. */
   #fail(bytes: Buffer, endAt: number, error: unknown): void {
     const socket = this.#socket
-    failNext(socket, error)
+    if (error !== ABANDONED) failNext(socket, error)
     this.#toParser(bytes, endAt)
     if (this.#isLast) latestAnswer(socket)?.once('close', () => socket.destroySoon())
   }
@@ -310,7 +368,7 @@ export class FastConnection {
     return taken
   }
 
-  /** From now on, the HTTP server handles the errors, the timeouts and the end of the socket. */
+  /** From now on, the HTTP server handles the errors and the timeouts of the socket. */
   #attachParser(): (bytes: Buffer) => void {
     const socket = this.#socket
     this.#removeListeners()
@@ -318,6 +376,8 @@ export class FastConnection {
     const parse = socket.listeners('data').at(-1) as (bytes: Buffer) => void
     // Adding a listener stops the parser from reading from the system directly.
     socket.off('data', parse).on('data', this.#onData)
+    this.#endParser = socket.listeners('end').at(-1) as () => void
+    socket.off('end', this.#endParser)
     return parse
   }
 

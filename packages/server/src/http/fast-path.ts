@@ -10,33 +10,39 @@ import type { Socket } from 'node:net'
 import { HEADERS } from '@rollcall/protocol'
 import { invariant, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { isFromBrowser, type Authorize, type Caller } from '../security/index.ts'
+import { isFromBrowser, type Caller, type Credentials } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { credentialsOf, hasTokenInForm, type Head } from './credentials.ts'
 import { KEEP_ALIVE_MS, type Respond, type Wire } from './fast-connection.ts'
 import { FastRoute, type Compile, type Fields } from './fast-route.ts'
 import type { PlainAnswer, PlainRequest } from './frequent-calls.ts'
 import { Memo } from './memo.ts'
+import { OpenCallers, type OpenCallersOptions } from './open-callers.ts'
 import type { PlainHead } from './plain-head.ts'
 import type { Readiness } from './readiness.ts'
+import { LONG_BYTES, type UnreadAnswers } from './unread-answers.ts'
+import { FastWaiting } from './waiting.ts'
 
-export interface FastPathOptions {
+export interface FastPathOptions extends OpenCallersOptions {
   readonly node: string
-  readonly authorize: Authorize
   readonly operationsOf: (caller: Caller) => PlainRequest['operations']
   readonly readiness: Pick<Readiness, 'isReady'>
   readonly compile: Compile
   /** Compresses an answer if the framework would. */
   readonly compress: (answer: PlainAnswer, headers: IncomingHttpHeaders) => PlainAnswer
   readonly limits: { readonly bodyMaxBytes: number }
+  readonly unread: UnreadAnswers
   readonly metrics: Metrics
-  readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>
+  readonly clock: Pick<Clock, 'after' | 'monotonicMs' | 'wallMs'>
 }
+
+/** A wait has no duration. */
+type Observe = (durationMs: number | undefined) => void
 
 interface Served {
   readonly route: FastRoute
   /** By status. */
-  readonly observers: Map<number, (durationMs: number) => void>
+  readonly observers: Map<number, Observe>
 }
 
 /** What a valid URL asks for. */
@@ -65,11 +71,13 @@ export class FastPath {
   readonly #wires = new WeakMap<PlainAnswer, { readonly date: string; readonly wire: Wire }>()
   /** By the URL of a read. */
   readonly #targets = new Memo<Target>(2_048)
+  readonly #open: OpenCallers
   #second = -1
   #date = ''
 
   constructor(options: FastPathOptions) {
     this.#options = options
+    this.#open = new OpenCallers(options)
   }
 
   /** Serves the frequent calls that are declared from now on. */
@@ -100,23 +108,55 @@ export class FastPath {
     const { served, params, query } = target
     const { route } = served
     if (!isOrdinary(headers) || !route.suits(head)) return undefined
-    return (bytes) => {
-      const { clock, readiness } = this.#options
+    return (bytes, connection) => {
+      const { clock, readiness, operationsOf } = this.#options
       const startMs = clock.monotonicMs()
-      const operations =
-        readiness.isReady && this.#operationsOf(withForm(head, route, bytes), route, socket)
-      const parsed = operations && route.bodyOf(bytes, headers)
+      const credentials = credentialsOf(withForm(head, route, bytes), route.url, socket)
+      const caller = readiness.isReady && this.#callerOf(credentials)
+      const parsed = caller && route.bodyOf(bytes, headers)
       if (!parsed) return undefined
-      const { body } = parsed
-      const request = { method, url, headers, params, query, body, socket, operations }
-      const finish = (answer: PlainAnswer) => {
-        const wire = this.#encode(answer, head)
-        this.#observer(served, answer.status)(clock.monotonicMs() - startMs)
+      const operations = operationsOf(caller)
+      const request = { method, url, headers, params, query, body: parsed.body, socket, operations }
+      let endWait: (() => void) | undefined
+      const finish = (answer: PlainAnswer): Wire => {
+        const wire = this.#counted(this.#encode(answer, head), socket, method)
+        this.#observer(served, answer.status)(endWait ? undefined : clock.monotonicMs() - startMs)
         return wire
       }
-      const answer = route.call.handle(request)
-      return answer instanceof Promise ? answer.then(finish) : answer && finish(answer)
+      const answer = route.call.handle(request, () => {
+        const waiting = new FastWaiting(operations)
+        connection.waitsWith(waiting)
+        endWait = this.#follow({ credentials, caller }, waiting, socket)
+        return waiting
+      })
+      if (!(answer instanceof Promise)) return answer && finish(answer)
+      return (endWait ? answer.finally(endWait) : answer).then(finish)
     }
+  }
+
+  /** Ends a wait when its token expires, or its caller gets other rights. Returns a cancel function. */
+  #follow(
+    asker: { readonly credentials: Credentials; readonly caller: Caller },
+    waiting: FastWaiting,
+    socket: Socket,
+  ): () => void {
+    if (!this.#options.accessFile) return () => {}
+    const onChange = (): void => void socket.destroy()
+    return this.#open.add({ ...asker, onChange, onExpiry: () => waiting.stop() })
+  }
+
+  /** Counts a long answer until it is sent. Throws `unavailable` if there is no room for it. */
+  #counted(wire: Wire, socket: Socket, method: string): Wire {
+    const isLong = typeof wire === 'object' && 'parts' in wire && wire.parts.length >= LONG_BYTES
+    if (!isLong || socket.destroyed) return wire
+    const { parts } = wire
+    const release = this.#options.unread.hold({ socket, body: parts, bytes: parts.length }, method)
+    socket.once('close', release)
+    const sent = (): void => {
+      socket.off('close', release)
+      release()
+    }
+    return { ...wire, sent }
   }
 
   #targetOf({ method, url }: PlainHead): Target | undefined {
@@ -134,21 +174,16 @@ export class FastPath {
   }
 
   /** Identifies the caller of each request anew, since a proxy sends many over one connection. */
-  #operationsOf(
-    head: Head,
-    route: FastRoute,
-    socket: Socket,
-  ): PlainRequest['operations'] | undefined {
-    const { authorize, operationsOf } = this.#options
+  #callerOf(credentials: Credentials): Caller | undefined {
     try {
-      return operationsOf(authorize(credentialsOf(head, route.url, socket)))
+      return this.#options.authorize(credentials)
     } catch {
       // The framework rejects the request again, and sends the error.
       return undefined
     }
   }
 
-  #observer({ route, observers }: Served, status: number): (durationMs: number) => void {
+  #observer({ route, observers }: Served, status: number): Observe {
     let observe = observers.get(status)
     if (!observe) {
       const kind = { method: route.call.method, route: route.url, status }
@@ -181,6 +216,9 @@ export class FastPath {
     if (status === 204 || status === 304) return head + lastLines
     head += `content-length: ${parts?.length ?? Buffer.byteLength(body ?? '')}\r\n${lastLines}`
     if (parts) return { head, parts }
+    if (body !== undefined && body.length >= LONG_BYTES) {
+      return { head, parts: typeof body === 'string' ? Buffer.from(body) : body }
+    }
     if (typeof body !== 'object') return head + (body ?? '')
     const wire = Buffer.allocUnsafe(head.length + body.length)
     wire.set(body, wire.write(head, 'latin1'))

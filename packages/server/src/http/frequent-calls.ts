@@ -6,6 +6,7 @@
  */
 
 import { Readable } from 'node:stream'
+import type { Later } from '@rollcall/runtime'
 import type {
   FastifyInstance,
   FastifyReply,
@@ -13,6 +14,7 @@ import type {
   RouteGenericInterface,
   RouteOptions,
 } from 'fastify'
+import { waitingOf, type Waiting } from './waiting.ts'
 
 /** A validated request. Handlers must not change `params`, `query` or `headers`. */
 export type PlainRequest<Parts extends RouteGenericInterface = RouteGenericInterface> = Pick<
@@ -54,12 +56,12 @@ export interface FrequentCall<
   readonly takes?: 'json' | 'bytes' | 'form'
   /**
    * The error handler of the front answers what this throws. Returning undefined, before any effect,
-   * leaves the request to `otherwise`.
+   * leaves the request to `otherwise`. A read that will wait for a change calls `wait` before it returns.
    */
-  handle(request: PlainRequest<Parts>): PlainAnswer<Value> | Promise<PlainAnswer<Value>> | undefined
+  handle(request: PlainRequest<Parts>, wait: () => Waiting): Later<PlainAnswer<Value>> | undefined
   /** Selects URLs that the fast path leaves to the framework, since a hook of the front handles them. */
   needsHooks?: (url: string) => boolean
-  /** Answers the requests that need their connection, such as long polls. */
+  /** Answers the rare forms of the call. */
   otherwise?(request: FastifyRequest<Parts>, reply: FastifyReply): Promise<FastifyReply>
 }
 
@@ -78,10 +80,18 @@ export function declareFrequent<Parts extends RouteGenericInterface>(
     ...(errorHandler && { errorHandler }),
     config: { ...call.config, frequent: call },
     handler: async (request, reply) => {
-      const answer = call.handle(request)
+      const answer = call.handle(request, () => waitingOf(reply))
       return answer ? sendPlain(reply, await answer) : call.otherwise?.(request, reply)
     },
   })
+}
+
+/** By the stream that sends it. */
+const longBodies = new WeakMap<Readable, LongBody>()
+
+/** Returns the long body that a payload of `sendPlain` sends. */
+export function longBodyIn(payload: unknown): LongBody | undefined {
+  return payload instanceof Readable ? longBodies.get(payload) : undefined
 }
 
 export function sendPlain(reply: FastifyReply, answer: PlainAnswer): FastifyReply {
@@ -89,6 +99,7 @@ export function sendPlain(reply: FastifyReply, answer: PlainAnswer): FastifyRepl
   void reply.code(status).headers(headers)
   if (!parts) return reply.send(body)
   const stream = Readable.from(parts.chunks(), { objectMode: false })
+  longBodies.set(stream, parts)
   return reply.header('content-length', parts.length).send(stream)
 }
 

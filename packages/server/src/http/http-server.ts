@@ -11,15 +11,18 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http'
-import type { DropArgument, Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { HEADERS, type RegistryError } from '@rollcall/protocol'
 import { CatchUp } from './catch-up.ts'
+import { plainOf } from './client-connections.ts'
+import type { ConnectionRoom, Use } from './connection-room.ts'
 import { FastConnection, KEEP_ALIVE_MS, type FastConnectionOptions } from './fast-connection.ts'
 import { isUploadingLong, isWorkingLong } from './long-requests.ts'
 import { PROBLEM_TYPE, problemOf, refusal } from './problem.ts'
 import { logRefusal } from './refusal-log.ts'
 import { inOrder } from './request-order.ts'
+import type { ServiceOrder } from './service-order.ts'
 import { TlsConnections, type TlsConnectionsOptions } from './tls-connections.ts'
 import { refusalOfRequest, refusalOfUpgrade } from './transport-rule.ts'
 import { endAfterAnswer, expectEarlyAnswer, inviteBodyWhenRead } from './unread-bodies.ts'
@@ -32,12 +35,15 @@ const HOST = /^host$/i
 const NOT_ONE_HOST = refusal('invalid_argument', 'Send exactly one "Host" header.')
 
 export interface HttpServerOptions extends TlsConnectionsOptions {
-  readonly connectionsMax: number
+  readonly room: ConnectionRoom
+  readonly order: Pick<ServiceOrder, 'accepted' | 'hasTime' | 'queue'>
+  readonly isUrgent: FastConnectionOptions['isUrgent']
   /**
    * Closes a connection without traffic for this time, since its client no longer reads. Must exceed
    * the longest wait of an answer.
    */
   readonly stuckAfterMs: number
+  readonly clock: TlsConnectionsOptions['clock'] & FastConnectionOptions['clock']
   /** The id of this node. */
   readonly node: string
   /** The time since this process was last paused. */
@@ -50,7 +56,7 @@ export interface HttpServerOptions extends TlsConnectionsOptions {
 
 /** Creates a server that passes to `listener` what the fast path does not answer. It does not listen yet. */
 export function createHttpServer(options: HttpServerOptions, listener: RequestListener): Server {
-  const { connectionsMax, stuckAfterMs, peers, answerWireError, log } = options
+  const { stuckAfterMs, peers, answerWireError, log } = options
   const catchUp = new CatchUp(options)
   const take = inOrder(catchUp, (request, response) => {
     const unwanted = refusalOfRequest(request, options.tls)
@@ -84,11 +90,6 @@ export function createHttpServer(options: HttpServerOptions, listener: RequestLi
     answer(request, response)
   })
   server.on('checkExpectation', answer)
-  server.maxConnections = connectionsMax
-  server.on('drop', (dropped?: DropArgument) => {
-    const reason = `The node already has ${connectionsMax} connections; raise limits.connectionsMax.`
-    log.warn({ reason, from: dropped?.remoteAddress }, 'refused a connection')
-  })
   server.timeout = stuckAfterMs
   takeConnections(server, { ...options, catchUp })
   server.on('timeout', (socket: Socket) => {
@@ -106,23 +107,32 @@ function takeConnections(
   server: Server,
   options: HttpServerOptions & { readonly catchUp: CatchUp },
 ): void {
-  const { peers, tls, node, clock, log } = options
+  const { tls, room, order, clock } = options
   const [parse] = server.listeners('connection')
   server.removeAllListeners('connection')
   const attachParser = (socket: Socket) => {
     endAfterAnswer(socket, clock)
     parse?.call(server, socket)
   }
+  /** By the socket of the port, also for a connection inside of TLS. */
   const connections = new Map<Duplex, FastConnection>()
+  const ofNodes = new WeakSet<Duplex>()
   const serve = (socket: Socket, how: FastConnectionOptions) => {
-    connections.set(socket, new FastConnection(socket, how))
-    socket.on('close', () => connections.delete(socket))
+    const [plain, connection] = [plainOf(socket), new FastConnection(socket, how)]
+    connections.set(plain, connection)
+    socket.on('close', () => {
+      connections.delete(plain)
+      connection.closed()
+    })
   }
   const inside = { ...options, attachParser }
-  const client = (socket: Socket) => {
-    serve(socket, inside)
-  }
-  const secure = new TlsConnections(options, { node: attachParser, client })
+  const secure = new TlsConnections(options, {
+    node: (socket) => {
+      ofNodes.add(plainOf(socket))
+      attachParser(socket)
+    },
+    client: (socket) => serve(socket, inside),
+  })
   const outside: FastConnectionOptions = {
     ...inside,
     ...(tls?.allowsPlain === false && { accept: () => undefined }),
@@ -131,20 +141,20 @@ function takeConnections(
       secure.accept(socket)
     },
   }
+  const useOf = (socket: Socket): Use => {
+    if (ofNodes.has(socket)) return 'peer'
+    return connections.get(socket)?.isIdle === true ? 'idle' : 'busy'
+  }
   server.on('connection', (socket: Socket) => {
-    serve(socket, outside)
+    order.accepted()
+    if (room.admit(socket, () => useOf(socket))) serve(socket, outside)
   })
-  if (peers.length > 0) {
+  if (options.peers.length > 0) {
     server.on('upgrade', (request, socket, head) => {
-      connections.get(socket)?.release()
-      connections.delete(socket)
-      const refused = refusalOfUpgrade(request, tls)
-      if (refused) {
-        logRefusal(log, request, refused)
-        socket
-          .on('error', () => socket.destroy())
-          .end(answerText(node, refused), () => socket.destroy())
-      } else peers.find(({ path }) => path === request.url)?.accept(request, socket, head)
+      const plain = plainOf(request.socket)
+      connections.get(plain)?.release()
+      connections.delete(plain)
+      if (upgrade(options, { request, socket, head })) ofNodes.add(plain)
     })
   }
   const closeIdle = server.closeIdleConnections.bind(server)
@@ -158,9 +168,24 @@ function takeConnections(
   server.closeAllConnections = () => {
     for (const connection of connections.values()) connection.cutOff()
     secure.cutOff()
-    for (const acceptor of peers) acceptor.cutOff()
+    for (const acceptor of options.peers) acceptor.cutOff()
     closeAll()
   }
+}
+
+/** Gives the connection to its acceptor. Returns false if it is refused. */
+function upgrade(
+  { peers, tls, node, log }: HttpServerOptions,
+  { request, socket, head }: { request: IncomingMessage; socket: Duplex; head: Buffer },
+): boolean {
+  const refused = refusalOfUpgrade(request, tls)
+  if (refused) {
+    logRefusal(log, request, refused)
+    socket
+      .on('error', () => socket.destroy())
+      .end(answerText(node, refused), () => socket.destroy())
+  } else peers.find(({ path }) => path === request.url)?.accept(request, socket, head)
+  return !refused
 }
 
 /** With two hosts, a proxy and the node could each check another one (RFC 9112 §3.2). */

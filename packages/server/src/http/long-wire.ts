@@ -9,16 +9,19 @@ import type { LongBody } from './frequent-calls.ts'
 
 export interface LongWire {
   readonly head: string
-  readonly parts: LongBody
+  readonly parts: LongBody | Buffer
+  /** Called when the socket has taken the whole answer. */
+  readonly sent?: () => void
 }
 
 /** Resolves when the socket has taken the whole answer, or has closed. */
-export async function writeLong(socket: Socket, { head, parts }: LongWire): Promise<void> {
+export async function writeLong(socket: Socket, { head, parts, sent }: LongWire): Promise<void> {
   socket.write(head, 'latin1')
-  for await (const chunk of parts.chunks()) {
+  for await (const chunk of Buffer.isBuffer(parts) ? [parts] : parts.chunks()) {
     if (!socket.writable) return
     if (!socket.write(chunk)) await drained(socket)
   }
+  sent?.()
 }
 
 function drained(socket: Socket): Promise<void> {

@@ -66,7 +66,10 @@ test('logs refusals of other protocols, and no routine errors', async () => {
 test('logs a connection beyond the limit', async () => {
   await using t = await setUp({ limits: { connectionsMax: 1 } })
   const { port } = await t.listen()
-  const sockets = [connect(port, '127.0.0.1'), connect(port, '127.0.0.1')]
+  const sockets = [connect(port, '127.0.0.1')]
+  sockets[0]?.write('GET /registry/v1/watch?service=web HTTP/1.1\r\nHost: x\r\n\r\n')
+  await t.untilWaiting(1)
+  sockets.push(connect(port, '127.0.0.1'))
   await soon('the refusal', () => t.lines.length > 0)
   expect(t.lines).toEqual([
     expect.stringMatching(/^warn: refused a connection .*limits.connectionsMax.*"127.0.0.1"/),

@@ -75,14 +75,16 @@ export function inOrder(catchUp: CatchUp, answer: Answer): Answer {
     const { socket } = request
     const line = lineOf(socket, response)
     const failure = failures.get(socket)
+    const [{ waiting }, asked] = [line, { request, response }]
     if (failure) {
       failures.delete(socket)
       failures.set(request, failure)
-      begin(line, { request, response }, answer)
-      return
+      return begin(line, asked, answer)
     }
-    const { waiting } = line
-    waiting.push({ request, response })
+    // The client of a queued request may have ended its direction, and still read the answer.
+    const isNext = waiting.length === 0 && !catchUp.isUnderWay && isItsTurn(line, asked)
+    if (isNext && socket.readableEnded) return begin(line, asked, answer)
+    waiting.push(asked)
     if (catchUp.isUnderWay) catchUp.afterEnds(() => advance(line, answer))
     else advance(line, answer)
     if (waiting.length === WAITING_MAX) stopReading(socket, waiting)

@@ -17,6 +17,8 @@ import { createOperations } from '../operations/index.ts'
 import { createApp } from '../fronts/app.ts'
 import { createPeerTransport } from './peers/index.ts'
 import { Readiness } from './readiness.ts'
+import { ConnectionRoom } from './connection-room.ts'
+import { ServiceOrder } from './service-order.ts'
 import { Waiters } from './waiters.ts'
 
 const TOKEN = 'correct-horse'
@@ -126,6 +128,8 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
     authorize: createAuthorize(TOKEN),
     readiness: new Readiness(),
     waiters: new Waiters(10),
+    order: new ServiceOrder(clock),
+    room: new ConnectionRoom({ max: 100, metrics, clock, log: silentLog }),
     metrics,
     limits: {
       bodyMaxBytes: 65_536,
@@ -137,6 +141,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       waitMaxMs: 1_000,
       pageMax: 100,
       connectionsMax: 100,
+      unreadMaxBytes: 1_048_576,
     },
     clock,
     log: silentLog,

@@ -23,17 +23,11 @@ export async function openNacos(
   app: FastifyInstance,
   parts: NacosParts,
 ): Promise<NacosGrpc | undefined> {
-  const { config, limits, log } = parts
+  const { config, log } = parts
   const listenAt = config.nacosGrpc === undefined ? undefined : parseListenAddress(config.nacosGrpc)
   if (!listenAt) return undefined
   const { NacosGrpc } = await import('../fronts/nacos/grpc/index.ts')
-  const grpc = new NacosGrpc({
-    ...parts,
-    // Both ports take their sockets from the files that the process may open.
-    onCount: (count) => {
-      app.server.maxConnections = Math.max(1, limits.connectionsMax - count)
-    },
-  })
+  const grpc = new NacosGrpc(parts)
   app.addHook('onClose', async () => grpc[Symbol.asyncDispose]())
   const address = formatListenAddress({ ...listenAt, port: await grpc.listen(listenAt) })
   log.info({ address }, 'listening for Nacos clients')

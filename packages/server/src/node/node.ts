@@ -57,6 +57,8 @@ import { TrafficPlans } from '../fronts/bilibili/index.ts'
 import { followTrafficPlans } from './traffic-plan-file.ts'
 import { listen, unlisten } from '../http/listener.ts'
 import { Readiness } from '../http/readiness.ts'
+import { ConnectionRoom } from '../http/connection-room.ts'
+import { ServiceOrder } from '../http/service-order.ts'
 import { Waiters } from '../http/waiters.ts'
 import { InstancePlane, type WarmStart } from '../instances/index.ts'
 import { NodeCatalog, type NodeCatalogOptions } from './catalog.ts'
@@ -97,6 +99,7 @@ export class RegistryNode implements Actor {
   readonly #options: NodeOptions
   readonly #readiness = new Readiness()
   readonly #waiters: Waiters
+  readonly #order: ServiceOrder
   readonly #startedMs: number
   readonly #certificate: ReturnType<typeof certificateSource>
   #members: MemberCatalog | undefined
@@ -108,7 +111,8 @@ export class RegistryNode implements Actor {
   constructor(options: NodeOptions) {
     assertSafeToListen(options.config)
     const limits = fitToFiles(options.config.limits, openFilesMax())
-    this.#options = { ...options, config: { ...options.config, limits } }
+    this.#order = new ServiceOrder(options.clock)
+    this.#options = { ...options, clock: this.#order.clock, config: { ...options.config, limits } }
     this.#waiters = new Waiters(limits.watchersMax)
     this.#startedMs = options.clock.monotonicMs()
     this.#certificate = certificateSource(options.config)
@@ -339,6 +343,8 @@ export class RegistryNode implements Actor {
       audit: parts.audit,
       readiness: this.#readiness,
       waiters: this.#waiters,
+      order: this.#order,
+      room: new ConnectionRoom({ max: config.limits.connectionsMax, metrics, clock, log }),
       certificate: this.#certificate,
       limits: config.limits,
       clock,

@@ -32,6 +32,8 @@ import { LONG_BODY_CHARS } from '../fronts/shared/body-parsers.ts'
 import { createLimits } from '../node/limits.ts'
 import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
 import { Readiness } from '../http/readiness.ts'
+import { ConnectionRoom } from '../http/connection-room.ts'
+import { ServiceOrder } from '../http/service-order.ts'
 import { Waiters } from '../http/waiters.ts'
 import type { PlaneLimits } from '../instances/index.ts'
 import { Audit, createAuthorize, createBrowserRule, type AuditWriter } from '../security/index.ts'
@@ -140,6 +142,7 @@ const LIMITS: HttpLimits = {
   waitMaxMs: 300_000,
   pageMax: 1_000,
   connectionsMax: 1_000,
+  unreadMaxBytes: 128 * 1_024 * 1_024,
 }
 
 const REPORTS = { reportTtlMs: 1_800_000, registers: true }
@@ -255,6 +258,13 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     audit,
     readiness,
     waiters,
+    order: new ServiceOrder(clock),
+    room: new ConnectionRoom({
+      max: limits?.connectionsMax ?? LIMITS.connectionsMax,
+      metrics,
+      clock,
+      log,
+    }),
     metrics,
     limits: { ...LIMITS, ...limits },
     clock,

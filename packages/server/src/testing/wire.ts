@@ -11,6 +11,9 @@ export interface Wire extends AsyncDisposable {
   send(bytes: string | Uint8Array): void
   /** Closes this direction after everything was sent. */
   end(): void
+  /** Stops reading, so that the server cannot send more than the system holds. */
+  pause(): void
+  resume(): void
   /** The received text. */
   text(): string
   /** Resolves when the server has closed the connection. */
@@ -20,6 +23,8 @@ export interface Wire extends AsyncDisposable {
 export interface DialOptions {
   /** True to keep sending after the server has closed its direction. */
   readonly allowHalfOpen?: boolean
+  /** An address of loopback, for a client on another machine. */
+  readonly localAddress?: string
 }
 
 /** Connects to a port of loopback. */
@@ -39,6 +44,8 @@ export async function dial(port: number, options: DialOptions = {}): Promise<Wir
     ended,
     send: (bytes) => socket.write(bytes),
     end: () => socket.end(),
+    pause: () => socket.pause(),
+    resume: () => socket.resume(),
     text: () => received,
     async [Symbol.asyncDispose]() {
       socket.destroy()

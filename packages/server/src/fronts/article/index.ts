@@ -8,6 +8,7 @@
 import { DISCOVERY_SERVICE, originalName, RegistryError } from '@rollcall/protocol'
 import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import {
   effectiveStatus,
   type Instances,
@@ -71,6 +72,7 @@ function addWriteRoutes(api: FastifyInstance): void {
     method: 'POST',
     url: '/renew',
     schema,
+    config: URGENT,
     handle({ body, operations: { instances } }) {
       instances.renew(new ArticleRequest(body).key(instances.place.zone))
       return DONE

@@ -12,6 +12,7 @@ import { LIMITS } from '@rollcall/protocol'
 import { andThen } from '@rollcall/runtime'
 import type { Instances } from '../../operations/index.ts'
 import type { FastifyReply } from 'fastify'
+import { waitingOf } from '../../http/waiting.ts'
 import type { Listen, PollWaits } from '../shared/poll-waits.ts'
 import { sourceOf, type AppBodies, type AppBody } from './app-bodies.ts'
 import { UP } from './instances.ts'
@@ -83,7 +84,7 @@ export class LongPolls {
     // A poll needs memory for each app, so it counts as the watches that would cover them.
     const watchers = Math.ceil(poll.since.size / LIMITS.watchServicesMax)
     // Only a wake-up that ends the poll reads the other apps.
-    const hasNews = await waits.wait(reply, { waitMs: HOLD_MS, watchers }, listen)
+    const hasNews = await waits.wait(waitingOf(reply), { waitMs: HOLD_MS, watchers }, listen)
     return hasNews && this.#found(poll, await this.#bodies(poll))
   }
 

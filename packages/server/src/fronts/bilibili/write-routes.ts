@@ -9,6 +9,7 @@
 
 import { hasCode, invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import {
   toWrite,
   type InstanceKey,
@@ -62,7 +63,7 @@ export function addWriteRoutes(app: FastifyInstance): void {
       url,
       schema,
       takes: 'form',
-      ...(operate === renew && { errorHandler }),
+      ...(operate === renew && { errorHandler, config: URGENT }),
       handle(request) {
         checkCallback(request)
         const { operations } = request

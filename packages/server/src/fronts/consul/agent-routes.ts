@@ -41,12 +41,16 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   'check/update/*': updateCheck,
 }
 
+/** A report is the heartbeat of a TTL check. */
+const REPORT = /^check\/(?:pass|warn|fail|update)\//
+
 export function addAgentRoutes(api: FastifyInstance): void {
   for (const [path, handler] of Object.entries(HANDLERS)) {
     declareFrequent<WithId>(api, {
       method: 'PUT',
       url: `/agent/${path}`,
       schema: HIDDEN,
+      config: { isUrgent: REPORT.test(path) },
       takes: 'bytes',
       bodyLimit: BODY_MAX_BYTES,
       handle: handler,

@@ -4,9 +4,8 @@
  * @module
  */
 
-import type { FastifyReply } from 'fastify'
-import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
-import { waitOnPurpose } from '../../http/request-order.ts'
+import type { PlainAnswer } from '../../http/frequent-calls.ts'
+import type { Waiting } from '../../http/waiting.ts'
 import type { ConsulOptions } from './options.ts'
 import type { Query } from './query.ts'
 
@@ -35,10 +34,10 @@ export interface Watched {
  * A node that stops answers with `shutting_down`.
  */
 export async function answerBlocking(
-  reply: FastifyReply,
+  waiting: Waiting,
   { waits, limits, clock }: Pick<ConsulOptions, 'waits' | 'limits' | 'clock'>,
   { query, ...watched }: Watched & { readonly query: Pick<Query, 'index' | 'waitMs'> },
-): Promise<FastifyReply> {
+): Promise<PlainAnswer> {
   const startMs = clock.monotonicMs()
   const waitMs = query.index === 0 ? 0 : Math.min(query.waitMs, limits.waitMaxMs)
   let reading = watched.read()
@@ -47,16 +46,16 @@ export async function answerBlocking(
     const limitMs = since === 'same' ? waitMs : Math.min(waitMs, UNPLACED_WAIT_MS)
     const leftMs = Math.ceil(startMs + limitMs - clock.monotonicMs())
     if (leftMs <= 0) break
-    waitOnPurpose(reply.raw)
-    const isWoken = await waits.wait<true>(reply, leftMs, (tell) =>
-      watched.listen(() => {
+    const isWoken = await waits.wait<true>(waiting, leftMs, (tell) => {
+      const look = (): void => {
         if (!isStill(watched, since)) tell(true)
-      }),
-    )
+      }
+      return watched.listen(() => waits.soon(look))
+    })
     reading = watched.read()
     if (!isWoken) break
   }
-  return sendPlain(reply, await reading.answer)
+  return reading.answer
 }
 
 /** An error must not reach the feed of changes. The next read throws it to the request. */

@@ -4,9 +4,10 @@
  * @module
  */
 
-import { andThen, type Clock } from '@rollcall/runtime'
+import { andThen, type Clock, type Later } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
+import type { Waiting } from '../../http/waiting.ts'
 import type { Catalog, Watched } from '../../operations/index.ts'
 import { compressLong } from '../shared/gzip.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
@@ -68,39 +69,45 @@ export function declareRead(
     method: 'GET',
     url,
     schema: HIDDEN,
-    handle: (request) => {
+    handle: (request, wait) => {
       const query = new Query(request)
-      if (query.index !== 0) return undefined
       const read = readOf(request, query)
-      const answer = (): PlainAnswer | Promise<PlainAnswer> =>
-        andThen(read.answer(read.index()), (made) => compressLong(made, request.headers))
+      const compressed = (made: PlainAnswer): Later<PlainAnswer> =>
+        compressLong(made, request.headers)
+      if (query.index !== 0) {
+        return readChanged(options, { request, query, read }, wait()).then(compressed)
+      }
+      const answer = (): Later<PlainAnswer> => andThen(read.answer(read.index()), compressed)
       return fresh(request.operations.catalog, query)?.then(answer) ?? answer()
     },
-    otherwise: async (request, reply) => {
-      const { catalog } = request.operations
-      const query = new Query(request)
-      const read = readOf(request, query)
-      using _ = read.watched && lookUpsOf(request, 'consul').watch(read.watched)
-      await fresh(catalog, query)
-      const failures: unknown[] = []
-      return await answerBlocking(reply, options, {
-        query,
-        read: () => {
-          if (failures.length > 0) throw failures[0]
-          return readingOf(catalog, read, query.index)
-        },
-        listen: (wake) => {
-          const ends = [read.listen(wake)]
-          const fail = (error: unknown): void => {
-            failures.push(error)
-            wake()
-          }
-          if (needsQuorum(catalog, query)) ends.push(onCutOff(catalog, options.clock, fail))
-          return () => {
-            for (const end of ends) end()
-          }
-        },
-      })
+  })
+}
+
+async function readChanged(
+  options: ConsulOptions,
+  { request, query, read }: { request: PlainRequest<Named>; query: Query; read: CatalogRead },
+  waiting: Waiting,
+): Promise<PlainAnswer> {
+  const { catalog } = request.operations
+  using _ = read.watched && lookUpsOf(request, 'consul').watch(read.watched)
+  await fresh(catalog, query)
+  const failures: unknown[] = []
+  return await answerBlocking(waiting, options, {
+    query,
+    read: () => {
+      if (failures.length > 0) throw failures[0]
+      return readingOf(catalog, read, query.index)
+    },
+    listen: (wake) => {
+      const ends = [read.listen(wake)]
+      const fail = (error: unknown): void => {
+        failures.push(error)
+        wake()
+      }
+      if (needsQuorum(catalog, query)) ends.push(onCutOff(catalog, options.clock, fail))
+      return () => {
+        for (const end of ends) end()
+      }
     },
   })
 }

@@ -6,9 +6,9 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import { andThen, pause } from '@rollcall/runtime'
-import type { FastifyInstance, FastifyReply } from 'fastify'
-import { declareFrequent, sendPlain, type PlainRequest } from '../../http/frequent-calls.ts'
-import { waitOnPurpose } from '../../http/request-order.ts'
+import type { FastifyInstance } from 'fastify'
+import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
+import type { Waiting } from '../../http/waiting.ts'
 import type { ServiceKey } from '../../operations/index.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 import { acceptsGzip } from '../shared/gzip.ts'
@@ -18,7 +18,7 @@ import { indexedAnswer } from './answers.ts'
 import { answerBlocking } from './blocking.ts'
 import { ListAnswers } from './list-answers.ts'
 import { LIST_KINDS, type ListPath } from './list-forms.ts'
-import { ListReader, type Asked } from './list-reader.ts'
+import { ListReader, type Asked, type Caches } from './list-reader.ts'
 import { toList } from './list-sources.ts'
 import { Lists } from './lists.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
@@ -35,53 +35,51 @@ interface Named {
 export function addListRoutes(api: FastifyInstance, options: ConsulOptions): void {
   const { clock } = options
   const lists = new Lists(clock)
-  const caches = { lists, answers: new ListAnswers(clock), clock }
+  const caches = { ...options, lists, answers: new ListAnswers(clock) }
 
   for (const path of Object.keys(LIST_KINDS) as ListPath[]) {
-    const isBlind = ({ operations }: PlainRequest): boolean =>
-      path === '/catalog/services' && !operations.caller.rights.allows(toList(operations))
     declareFrequent<Named>(api, {
       method: 'GET',
       url: LIST_KINDS[path].names ? `${path}/*` : path,
       schema: HIDDEN,
-      handle(request) {
+      handle(request, wait) {
         const asked = askedIn(request, path)
         for (const key of servicesIn(asked)) lookUpsOf(request, 'consul').service(key)
-        if (isBlind(request)) return asked.query.index === 0 ? NO_SERVICES : undefined
-        if (asked.query.index === 0) {
-          return andThen(ListReader.open(caches, asked), (reader) => reader.current().answer)
-        }
-        if (lists.restMsOf(asked, 'new') > 0) return undefined
-        const reader = ListReader.open(caches, asked)
-        if (reader instanceof Promise) {
-          // `otherwise` shares this update, and gets its error.
-          reader.catch(() => undefined)
-          return undefined
-        }
-        const reading = reader.current()
-        return reading.since === 'changed' ? reading.answer : undefined
-      },
-      async otherwise(request, reply) {
-        const asked = askedIn(request, path)
-        using _ = lookUpsOf(request, 'consul').watch({ services: servicesIn(asked) })
-        const { index, waitMs } = asked.query
-        const restMs = Math.min(
-          waitMs,
-          isBlind(request) ? BLIND_WAIT_MS : lists.restMsOf(asked, 'new'),
-        )
-        if (restMs > 0) await delayAnswer(reply, options, restMs)
-        if (isBlind(request)) return sendPlain(reply, NO_SERVICES)
-        const reader = await ListReader.open(caches, asked)
-        // A client that has left in the meantime must not take the place of a watcher.
-        const leftMs = request.socket.destroyed ? 0 : waitMs - restMs
-        return await answerBlocking(reply, options, {
-          query: { index, waitMs: leftMs },
-          read: () => reader.read(),
-          listen: (wake) => reader.listen(wake),
-        }).finally(() => reader.close())
+        if (asked.query.index !== 0) return readChanged(caches, { request, asked }, wait())
+        if (isBlind(asked)) return NO_SERVICES
+        return andThen(ListReader.open(caches, asked), (reader) => reader.current().answer)
       },
     })
   }
+}
+
+async function readChanged(
+  options: ConsulOptions & Caches,
+  { request, asked }: { readonly request: PlainRequest<Named>; readonly asked: Asked },
+  waiting: Waiting,
+): Promise<PlainAnswer> {
+  using _ = lookUpsOf(request, 'consul').watch({ services: servicesIn(asked) })
+  const { index, waitMs } = asked.query
+  const restMs = Math.min(
+    waitMs,
+    isBlind(asked) ? BLIND_WAIT_MS : options.lists.restMsOf(asked, 'new'),
+  )
+  if (restMs > 0) await pause(options.clock, restMs)
+  if (isBlind(asked)) return NO_SERVICES
+  const reader = await ListReader.open(options, asked)
+  // A client that has left in the meantime must not take the place of a watcher.
+  const leftMs = request.socket.destroyed ? 0 : waitMs - restMs
+  return await answerBlocking(waiting, options, {
+    query: { index, waitMs: leftMs },
+    read: () => reader.read(),
+    listen: (wake) => reader.listen(wake),
+  }).finally(() => reader.close())
+}
+
+function isBlind({ selection, operations }: Asked): boolean {
+  return (
+    selection.path === '/catalog/services' && !operations.caller.rights.allows(toList(operations))
+  )
 }
 
 /** As in Consul, only the lists of the instances of a service know `tag`, and one of them `passing`. */
@@ -109,9 +107,4 @@ function askedIn(request: PlainRequest<Named>, path: ListPath): Asked {
 /** The lists that name no service have no addresses of instances, or only those of one node. */
 function servicesIn({ operations, service }: Asked): ServiceKey[] {
   return service === undefined ? [] : [{ env: operations.instances.place.env, service }]
-}
-
-function delayAnswer(reply: FastifyReply, { clock }: ConsulOptions, ms: number): Promise<void> {
-  waitOnPurpose(reply.raw)
-  return pause(clock, ms)
 }

@@ -6,6 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import {
@@ -50,7 +51,14 @@ export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): 
     return sendPlain(reply, YES)
   })
   const url = '/session/renew/*'
-  declareFrequent<Named>(api, { method: 'PUT', url, schema: HIDDEN, takes: 'bytes', handle: renew })
+  declareFrequent<Named>(api, {
+    method: 'PUT',
+    url,
+    schema: HIDDEN,
+    config: URGENT,
+    takes: 'bytes',
+    handle: renew,
+  })
 
   const addRead = (path: string, find: Find): void => {
     declareRead(api, options, {

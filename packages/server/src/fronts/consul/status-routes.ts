@@ -26,7 +26,9 @@ const DELEGATES = { DelegateMin: 2, DelegateMax: 5, DelegateCur: 4 }
 export function addStatusRoutes(api: FastifyInstance, { version }: ConsulOptions): void {
   const add = (url: string, read: (request: PlainRequest, query: Query) => unknown): void => {
     const handle = (request: PlainRequest) => jsonAnswer(read(request, new Query(request)))
-    declareFrequent(api, { method: 'GET', url, schema: HIDDEN, handle })
+    // Load balancers and clients probe a server with this route.
+    const config = { isUrgent: url === '/status/leader' }
+    declareFrequent(api, { method: 'GET', url, schema: HIDDEN, config, handle })
   }
   add('/status/leader', ({ operations }) => {
     const [first] = maySeeNodes(operations) ? serversOf(operations) : []

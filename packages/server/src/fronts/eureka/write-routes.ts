@@ -6,6 +6,7 @@
 
 import { invalidArgument, type InstanceStatus } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'
@@ -60,6 +61,7 @@ export function addWriteRoutes(api: FastifyInstance, end: string): void {
     method: 'PUT',
     url: `/apps/:app/:id${end}`,
     schema,
+    config: URGENT,
     takes: 'bytes',
     handle: (request) => renew(request),
   })

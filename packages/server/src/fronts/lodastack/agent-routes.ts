@@ -7,6 +7,7 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { inSlices, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import { reportedIps, type Operations, type ShownInstance } from '../../operations/index.ts'
 import { FormFields } from '../shared/form-fields.ts'
 import { listOf } from '../shared/long-text.ts'
@@ -37,6 +38,7 @@ export function addAgentWrites(api: FastifyInstance): void {
     method: ['POST', 'PUT'],
     url: '/agent/report',
     schema,
+    config: URGENT,
     handler: async ({ body, operations }, reply) => {
       await operations.machineReports.report(readReport(new Body(body)))
       return sendDone(reply)

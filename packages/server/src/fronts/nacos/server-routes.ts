@@ -5,6 +5,7 @@
  */
 
 import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import { credentialsOf } from '../../http/credentials.ts'
 import { sendPlain } from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'
@@ -25,7 +26,7 @@ const UP = { status: 'UP' }
 export function addProbeRoutes(app: FastifyInstance, readiness: Readiness): void {
   for (const path of NACOS_PROBES) {
     const answer = path.includes('/v1/') ? textAnswer('OK') : resultAnswer('ok')
-    app.get(path, { schema }, (_request, reply) => {
+    app.get(path, { schema, config: URGENT }, (_request, reply) => {
       if (path.endsWith('/readiness')) readiness.checkProbe()
       return sendPlain(reply, answer)
     })

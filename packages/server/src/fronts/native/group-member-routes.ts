@@ -6,6 +6,7 @@
 
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { waitOnPurpose } from '../../http/request-order.ts'
+import { waitingOf } from '../../http/waiting.ts'
 import type { Assignment, Membership } from '../../operations/index.ts'
 import { NO_CONTENT, NOT_MODIFIED, route, WithStatus } from '../shared/declared-routes.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
@@ -94,7 +95,7 @@ async function nextAssignment(
   const look = (): Assignment | undefined => groups.members.assignmentAfter(membership, after)
   const first = look()
   if (first || waitMs === 0) return first
-  await waits.wait<true>(reply, waitMs, (tell) =>
+  await waits.wait<true>(waitingOf(reply), waitMs, (tell) =>
     groups.subscribe(membership.group, () => {
       if (isOver(look)) tell(true)
     }),

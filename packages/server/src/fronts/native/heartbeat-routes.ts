@@ -7,6 +7,7 @@
 import { LIMITS, limitExceeded, type HeartbeatItem, type InstanceRef } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import { frequentRoute } from '../shared/declared-routes.ts'
 import { JSON_HEADERS, jsonAnswer } from '../shared/json-type.ts'
 import { logRefusal } from '../../http/refusal-log.ts'
@@ -21,6 +22,7 @@ export const heartbeatRoutes: FastifyPluginAsync<HeartbeatRoutesOptions> = async
   const { limits, log } = options
 
   frequentRoute(app, 'POST /heartbeats', {
+    config: URGENT,
     bodyLimit: limits.heartbeatsBodyMaxBytes,
     handle: (request) => {
       const { instances } = request.operations

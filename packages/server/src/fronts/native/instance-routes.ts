@@ -6,6 +6,7 @@
 
 import { HEADERS, isName, type Instance } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import {
   directAddress,
@@ -57,6 +58,7 @@ export const instanceRoutes: FastifyPluginAsync<InstanceRoutesOptions> = async (
   })
 
   frequentRoute(app, 'POST /services/{service}/instances/{id}/heartbeat', {
+    config: URGENT,
     errorHandler: goneFirst((request) => {
       options.readiness.check()
       const ref = at(request as AboutInstance)

@@ -6,6 +6,7 @@
 
 import { invalidArgument, LEASE_ID_PATTERN, limitExceeded, LIMITS } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import { leaseNotFound } from '../../operations/index.ts'
 import { frequentRoute, NO_CONTENT, route, WithStatus } from '../shared/declared-routes.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
@@ -43,6 +44,7 @@ export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, {
   })
 
   frequentRoute(app, 'POST /leases/{id}/keepalive', {
+    config: URGENT,
     errorHandler: goneFirst(async ({ params, operations: { catalog } }) => {
       await catalog.readable({ consistency: 'linearizable' })
       await catalog.leases.get(idOf(params as { id: string }))
@@ -57,6 +59,7 @@ export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, {
   })
 
   frequentRoute(app, 'POST /leases/keepalive', {
+    config: URGENT,
     handle: async ({ operations, body: { ids } }) => {
       if (ids.length > LIMITS.keepAliveMax) {
         throw limitExceeded('leases in one request', LIMITS.keepAliveMax, ids.length)

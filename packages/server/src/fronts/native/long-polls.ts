@@ -8,6 +8,7 @@
 import { hasCode } from '@rollcall/protocol'
 import { andThen } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
+import { waitingOf, type Waiting } from '../../http/waiting.ts'
 import type {
   Instances,
   Kv,
@@ -56,10 +57,10 @@ export interface QueuePoll {
  */
 export async function pollService(
   { waits, bodies }: { readonly waits: PollWaits; readonly bodies: ServiceBodies },
-  reply: FastifyReply,
+  waiting: Waiting,
   poll: ServicePoll,
 ): Promise<{ readonly body: ServiceBody; readonly isNews: boolean }> {
-  const { instances } = reply.request.operations
+  const { instances } = waiting.operations
   const { key, filter } = poll
   const read = (): ServiceBody | Promise<ServiceBody> => bodies.get(instances, key, filter)
   if (hasServiceNews(instances, poll)) return { body: await read(), isNews: true }
@@ -71,13 +72,13 @@ export async function pollService(
   // The first change of an unknown service ends the poll, even if the filter excludes its instances.
   const differs = (body: ServiceBody): boolean =>
     first.known ? !sameInstances(first, body) : body.known
-  const news = await waits.wait<ServiceBody>(reply, poll.waitMs, (tell) =>
-    instances.subscribe(key, () => {
+  const news = await waits.wait<ServiceBody>(waiting, poll.waitMs, (tell) => {
+    const look = (): void =>
       void andThen(read(), (body) => {
         if (!first.known || differs(body)) tell(body)
       })
-    }),
-  )
+    return instances.subscribe(key, () => waits.soon(look))
+  })
   if (news) return { body: news, isNews: true }
   // The token of a timeout must not skip a change that is still being encoded.
   const body = await read()
@@ -104,7 +105,7 @@ export async function pollKeys(
 ): Promise<boolean> {
   const { kv } = reply.request.operations.catalog
   if (hasKeyNews(kv, poll)) return true
-  const news = await waits.wait<true>(reply, poll.waitMs, (tell) => {
+  const news = await waits.wait<true>(waitingOf(reply), poll.waitMs, (tell) => {
     const unsubscribe = kv.subscribe(poll.prefix, (changes) => {
       if (concerns(changes, poll)) tell(true)
     })
@@ -144,7 +145,7 @@ export async function pollLeader(
   const { leaders } = reply.request.operations.catalog
   const hasNews = (): boolean => revisionOf(leaders.first(name)) !== after
   if (hasNews()) return true
-  const news = await waits.wait<true>(reply, waitMs, (tell) =>
+  const news = await waits.wait<true>(waitingOf(reply), waitMs, (tell) =>
     leaders.subscribe(name, () => {
       if (hasNews()) tell(true)
     }),
@@ -164,7 +165,7 @@ export async function pollPosition(
   let isStaying = keepsPlace
   try {
     if (waitMs > 0 && queues.isWaiting(place)) {
-      await waits.wait<true>(reply, waitMs, (tell) =>
+      await waits.wait<true>(waitingOf(reply), waitMs, (tell) =>
         queues.subscribe(place.name, () => {
           if (!queues.isWaiting(place)) tell(true)
         }),

@@ -5,7 +5,6 @@
  */
 
 import { HEADERS, type ServiceView } from '@rollcall/protocol'
-import type { FastifyReply } from 'fastify'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import type { Instances } from '../../operations/index.ts'
 import { acceptsGzip, VARY } from '../shared/gzip.ts'
@@ -40,15 +39,4 @@ export function serviceAnswer(
 export function notModified({ token }: ServiceBody, { gap }: Instances): PlainAnswer<never> {
   const headers = { etag: `W/"${token}"`, [HEADERS.token]: token }
   return { status: 304, headers: gap ? { ...headers, [HEADERS.incomplete]: gap } : headers }
-}
-
-/** Sends an answer without the hooks of the framework, since one change may end thousands of polls. */
-export function sendAtOnce(reply: FastifyReply, node: string, answer: PlainAnswer): FastifyReply {
-  const { status, headers, body = '' } = answer
-  const length = Buffer.byteLength(body)
-  reply
-    .hijack()
-    .raw.writeHead(status, { [HEADERS.node]: node, ...headers, 'content-length': length })
-  reply.raw.end(reply.request.method === 'HEAD' ? undefined : body)
-  return reply
 }

@@ -6,16 +6,16 @@
 
 import { HEADERS, type ServiceView } from '@rollcall/protocol'
 import { andThen } from '@rollcall/runtime'
-import type { FastifyPluginAsync, FastifyReply } from 'fastify'
-import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
+import type { FastifyPluginAsync } from 'fastify'
+import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import type { ServiceKey } from '../../operations/index.ts'
 import { frequentRoute, route } from '../shared/declared-routes.ts'
-import type { PlainRequestTo, RequestTo } from '../shared/declared-routes.ts'
+import type { PlainRequestTo } from '../shared/declared-routes.ts'
 import { instanceFilter } from '../shared/instance-filter.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
 import { presentProtection } from '../shared/present-instance.ts'
-import { waitOnPurpose } from '../../http/request-order.ts'
-import { notModified, sendAtOnce, serviceAnswer } from './service-answers.ts'
+import type { Waiting } from '../../http/waiting.ts'
+import { notModified, serviceAnswer } from './service-answers.ts'
 import type { ServiceBodies, ServiceBody } from '../shared/service-bodies.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 import { tagsIn } from './entity-tags.ts'
@@ -28,7 +28,6 @@ type Read = 'GET /services/{service}'
 type Answer = PlainAnswer<ServiceView>
 
 export interface ServiceRoutesOptions {
-  readonly node: string
   readonly bodies: ServiceBodies
   readonly waits: PollWaits
   readonly limits: { readonly waitMaxMs: number; readonly pageMax: number }
@@ -49,8 +48,10 @@ export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (ap
     )
 
     frequentRoute(reads, 'GET /services/{service}', {
-      handle: (request) => readNow(bodies, request),
-      otherwise: (request, reply) => readChanged(options, request, reply),
+      handle: (request, wait) =>
+        request.query.after === undefined && request.query.wait === undefined
+          ? readNow(bodies, request)
+          : readChanged(options, request, wait()),
     })
   })
 
@@ -60,12 +61,8 @@ export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (ap
   })
 }
 
-function readNow(
-  bodies: ServiceBodies,
-  request: PlainRequestTo<Read>,
-): Answer | Promise<Answer> | undefined {
+function readNow(bodies: ServiceBodies, request: PlainRequestTo<Read>): Answer | Promise<Answer> {
   const { query, headers } = request
-  if (query.after !== undefined || query.wait !== undefined) return undefined
   const { instances } = request.operations
   const key = keyOf(request)
   const body = bodies.get(instances, key, instanceFilter(query, headers))
@@ -84,20 +81,18 @@ function answerOf(body: ServiceBody, request: PlainRequestTo<Read>): Answer {
 
 async function readChanged(
   options: ServiceRoutesOptions,
-  request: RequestTo<Read>,
-  reply: FastifyReply,
-): Promise<FastifyReply> {
+  request: PlainRequestTo<Read>,
+  waiting: Waiting,
+): Promise<Answer> {
   const { query, headers } = request
   const { instances } = request.operations
   const key = keyOf(request)
   const filter = instanceFilter(query, headers)
   const waitMs = parseWait(query.wait, options.limits.waitMaxMs)
   const after = query.after ?? tagsIn(headers['if-none-match'])[0]
-  waitOnPurpose(reply.raw)
   using _ = lookUpsOf(request, 'native').watch({ services: [key] })
-  const { body, isNews } = await pollService(options, reply, { key, filter, after, waitMs })
-  if (isNews) return sendAtOnce(reply, options.node, serviceAnswer(body, request))
-  return sendPlain(reply, notModified(body, instances))
+  const { body, isNews } = await pollService(options, waiting, { key, filter, after, waitMs })
+  return isNews ? serviceAnswer(body, request) : notModified(body, instances)
 }
 
 function keyOf({ operations, params, query }: Omit<PlainRequestTo<Read>, 'body'>): ServiceKey {

@@ -6,6 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import { FormFields } from '../shared/form-fields.ts'
 import { jsonOf } from './values.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
@@ -36,7 +37,7 @@ export function addLeaseRoutes(api: FastifyInstance): void {
     return sendJson(reply.header('x-lease-id', id), String(id))
   })
 
-  api.post<IdRoute>('/lease/keepalive/:id', { schema }, async (request, reply) => {
+  api.post<IdRoute>('/lease/keepalive/:id', { schema, config: URGENT }, async (request, reply) => {
     const { keyedLeases } = request.operations.catalog
     const id = idOf(request)
     const fields = new FormFields(request)

@@ -5,6 +5,7 @@
  */
 
 import type { FastifyPluginAsync } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import type { NodeMetrics } from '../../telemetry/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { route, WithStatus } from '../shared/declared-routes.ts'
@@ -17,25 +18,28 @@ export interface RootRoutesOptions {
 export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, options) => {
   const { readiness, metrics } = options
 
-  route(app, 'GET /healthz', () => ({ status: 'ok' as const }))
+  route(app, 'GET /healthz', { config: URGENT, handle: () => ({ status: 'ok' as const }) })
 
-  route(app, 'GET /readyz', ({ operations, query }, reply) => {
-    const reasons = readiness.probeReasons()
-    if (isOn(query.catalog) && !reasons.some(({ part }) => part === 'catalog')) {
-      const { state, reason = 'loading the catalog' } = operations.catalog.status()
-      if (state !== 'ok') reasons.push({ part: 'catalog', reason })
-    }
-    const absence = operations.catalogMembers?.absence
-    if (absence && (isOn(query.catalog) || (isOn(query.rollout) && !absence.isMajorityLost))) {
-      reasons.push({ part: 'member', reason: absence.reason })
-    }
-    if (reasons.length === 0) return { status: 'ok' as const }
-    void reply.header('retry-after', 1)
-    return new WithStatus(503, { status: 'not_ready' as const, reasons })
+  route(app, 'GET /readyz', {
+    config: URGENT,
+    handle: ({ operations, query }, reply) => {
+      const reasons = readiness.probeReasons()
+      if (isOn(query.catalog) && !reasons.some(({ part }) => part === 'catalog')) {
+        const { state, reason = 'loading the catalog' } = operations.catalog.status()
+        if (state !== 'ok') reasons.push({ part: 'catalog', reason })
+      }
+      const absence = operations.catalogMembers?.absence
+      if (absence && (isOn(query.catalog) || (isOn(query.rollout) && !absence.isMajorityLost))) {
+        reasons.push({ part: 'member', reason: absence.reason })
+      }
+      if (reasons.length === 0) return { status: 'ok' as const }
+      void reply.header('retry-after', 1)
+      return new WithStatus(503, { status: 'not_ready' as const, reasons })
+    },
   })
 
   // The default check of HAProxy and of other load balancers.
-  app.options('/', { schema: { hide: true } }, (_request, reply) => {
+  app.options('/', { schema: { hide: true }, config: URGENT }, (_request, reply) => {
     readiness.checkProbe()
     return reply.header('allow', 'GET, HEAD, OPTIONS').send()
   })

@@ -8,6 +8,7 @@
 import { escapeName, RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyRequest } from 'fastify'
+import { URGENT } from '../../http/urgent-routes.ts'
 import { directAddress, SENTINEL_ENV, toWrite } from '../../operations/index.ts'
 import { isFromBrowser } from '../../security/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
@@ -46,6 +47,7 @@ function addWrites(api: FastifyInstance): void {
   api.route({
     ...write,
     url: '/registry/machine',
+    config: URGENT,
     handler: (request, reply) => {
       const { sentinel } = request.operations
       const from = directAddress(request.socket.remoteAddress, request.headers)

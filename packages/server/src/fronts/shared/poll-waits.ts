@@ -6,14 +6,14 @@
  */
 
 import { inLine, type Clock } from '@rollcall/runtime'
-import type { FastifyReply } from 'fastify'
-import { whenExpired } from '../../http/expiries.ts'
+import type { ServiceOrder } from '../../http/service-order.ts'
 import { shuttingDown, type Waiters } from '../../http/waiters.ts'
-import { whenGone } from '../../http/when-gone.ts'
+import type { Waiting } from '../../http/waiting.ts'
 
 export interface PollWaitsOptions {
   readonly clock: Pick<Clock, 'after'>
   readonly waiters: Waiters
+  readonly order: Pick<ServiceOrder, 'waiting'>
 }
 
 /** Subscribes to changes, which arrive after the call; returns a function that unsubscribes. */
@@ -25,16 +25,16 @@ export interface Wait {
   readonly watchers: number
 }
 
-/** An answer takes about 0.1 ms. If a change ends more waits, the others end in later turns. */
+/** An answer takes up to 0.1 ms. If a change ends more waits, the others end in later turns. */
 export const ENDS_PER_TURN = 100
 
 export class PollWaits {
   readonly #options: PollWaitsOptions
   #count = 0
-  /** Waits that the current change has ended. */
-  #ended = 0
-  /** The ends for later turns, in groups. */
-  readonly #later: (() => void)[][] = []
+  /** The calls of `soon` since the current change began. */
+  #asked = 0
+  /** The calls for later turns. */
+  readonly #later = new Set<() => void>()
 
   constructor(options: PollWaitsOptions) {
     this.#options = options
@@ -50,7 +50,7 @@ export class PollWaits {
    * that has just read the state misses no change. Throws `too_many_watchers`, `shutting_down`.
    */
   wait<News>(
-    reply: FastifyReply,
+    waiting: Waiting,
     wait: number | Wait,
     listen: Listen<News>,
   ): Promise<News | undefined> {
@@ -67,7 +67,7 @@ export class PollWaits {
       const tell = (news: News): void => {
         if (told) return
         told = { news }
-        this.#inTurn(finish)
+        this.soon(finish)
       }
       const fail = (error: unknown): void => {
         reject(error)
@@ -75,38 +75,37 @@ export class PollWaits {
       }
       this.#count += 1
       try {
-        ends.push(
-          waiters.enter(
-            reply.request.operations,
-            () => {
-              fail(shuttingDown())
-            },
-            watchers,
-          ),
-        )
-        ends.push(listen(tell))
-        ends.push(clock.after(waitMs, finish), whenGone(reply.request.raw, reply.raw, finish))
-        whenExpired(reply.raw, finish)
+        ends.push(waiters.enter(waiting.operations, () => fail(shuttingDown()), watchers))
+        ends.push(listen(tell), clock.after(waitMs, finish))
+        ends.push(waiting.whenOver((error) => (error ? fail(error) : finish())))
       } catch (error) {
         fail(error)
       }
     })
   }
 
-  #inTurn(end: () => void): void {
-    if (this.#ended === 0) queueMicrotask(() => (this.#ended = 0))
-    this.#ended += 1
-    if (this.#ended <= ENDS_PER_TURN) return end()
-    const group = this.#later.at(-1)
-    if (group && group.length < ENDS_PER_TURN) return void group.push(end)
-    if (this.#later.push([end]) === 1) this.#endNextGroup()
+  /**
+   * Calls `act` at once on an idle node, and as spare work on a busy one. Further calls with the same
+   * function until then have no effect, so a waiter looks once at many changes.
+   */
+  soon(act: () => void): void {
+    if (this.#asked === 0) queueMicrotask(() => (this.#asked = 0))
+    this.#asked += 1
+    const isIdle = this.#options.order.waiting === 0
+    if (isIdle && this.#asked <= ENDS_PER_TURN && !this.#later.has(act)) return act()
+    if (this.#later.size === 0) this.#callLater()
+    this.#later.add(act)
   }
 
-  #endNextGroup(): void {
+  #callLater(): void {
     inLine(this.#options.clock, () => {
-      const group = this.#later.shift() ?? []
-      if (this.#later.length > 0) this.#endNextGroup()
-      for (const end of group) end()
+      const group: (() => void)[] = []
+      for (const act of this.#later) {
+        this.#later.delete(act)
+        if (group.push(act) === ENDS_PER_TURN) break
+      }
+      if (this.#later.size > 0) this.#callLater()
+      for (const act of group) act()
     })
   }
 }

@@ -10,6 +10,28 @@ import { byLimit, counter, gauge, splitCounter } from './kinds.ts'
 
 export const FRONT_METRICS = {
   http: httpObserver,
+  queuedRequests: gauge({
+    name: 'rollcall_queued_requests',
+    unit: 'requests',
+    help: 'Requests that wait for their turn, because the node has more work than time.',
+  }),
+  connections: gauge({
+    name: 'rollcall_connections',
+    unit: 'connections',
+    help: 'Open connections at the ports for HTTP and for Nacos, which count against limits.connectionsMax.',
+  }),
+  closedConnections: splitCounter({
+    name: 'rollcall_connections_closed_total',
+    unit: 'connections',
+    help: 'Connections that a limit has closed. displaced: for a new one; refused: a new one; slow: its answer was unread.',
+    label: 'cause',
+    values: ['displaced', 'refused', 'slow'],
+  }),
+  unreadBytes: gauge({
+    name: 'rollcall_unread_answers_bytes',
+    unit: 'bytes',
+    help: 'Long answers that clients have not read yet, as they count against limits.unreadMaxBytes.',
+  }),
   watchers: gauge({
     name: 'rollcall_watchers',
     unit: 'watchers',

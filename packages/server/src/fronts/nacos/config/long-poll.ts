@@ -9,7 +9,7 @@ import { unescape } from 'node:querystring'
 import { invalidArgument } from '@rollcall/protocol'
 import { stepwise, type Clock } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { waitOnPurpose } from '../../../http/request-order.ts'
+import { waitingOf } from '../../../http/waiting.ts'
 import type { Catalog } from '../../../operations/index.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
 import { Parameters } from '../parameters.ts'
@@ -52,9 +52,8 @@ export async function pollConfigs(
   if (states.includes('older')) return namesText(changed)
   const longestMs = changed.length > 0 ? UNKNOWN_WAIT_MS : limits.waitMaxMs
   const waitMs = Math.min(waitMsOf(headers), longestMs)
-  waitOnPurpose(reply.raw)
   const news = await waits.wait<ReadonlySet<Copy>>(
-    reply,
+    waitingOf(reply),
     { waitMs, watchers: watchersFor(copies.length) },
     (tell) => listen(catalog, copies, tell),
   )

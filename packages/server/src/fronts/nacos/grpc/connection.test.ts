@@ -117,17 +117,28 @@ test('a dead or silent client is lost, and one that the node sends away is not',
   expect(s.ends).toEqual(['lost', 'lost', 'reset'])
 })
 
-test('refuses connections beyond its share, until those without a set-up are closed', async () => {
+test('beyond its share, a new connection replaces one without a set-up, or is refused', async () => {
   await using s = await setUp({ limits: { connectionsMax: 4 } })
+  const clients = [await s.join(), await s.join()]
+  const mute = connect(s.grpc.port, '127.0.0.1').resume()
+  mute.write('PRI')
+  await once(mute, 'data')
+  clients.push(await s.join())
+  await soon('the one without a set-up is closed', () => mute.closed)
+  const refused = connect(s.grpc.port, '127.0.0.1').resume()
+  await soon('the fifth is closed', () => refused.closed)
+  expect(refused.bytesRead).toBe(0)
+  for (const client of clients) await client.ask('HealthCheckRequest')
+})
+
+test('closes connections that are not set up in time', async () => {
+  await using s = await setUp()
   const client = await s.join()
   const mute = connect(s.grpc.port, '127.0.0.1').resume()
   mute.write('PRI')
   await once(mute, 'data')
   await using early = new NacosClient({ port: s.grpc.port })
   await early.ask('ServerCheckRequest')
-  const refused = connect(s.grpc.port, '127.0.0.1').resume()
-  await soon('the fourth is closed', () => refused.closed)
-  expect(refused.bytesRead).toBe(0)
   await s.t.clock.advance(14_000)
   await early.ask('ServerCheckRequest')
   await s.t.clock.advance(2_000)

@@ -12,6 +12,7 @@ import type { ClientTls } from '../../../http/client-connections.ts'
 import { INTERNAL, STATUS_OF } from '../../../http/problem.ts'
 import type { Readiness } from '../../../http/readiness.ts'
 import { logRefusal } from '../../../http/refusal-log.ts'
+import type { ServiceOrder } from '../../../http/service-order.ts'
 import type { Operations } from '../../../operations/index.ts'
 import { attributionOf, isOverLimit, isRefusal, type Audit } from '../../../security/index.ts'
 import { Callers, type CallersOptions } from './callers.ts'
@@ -24,6 +25,7 @@ import { decodePayload, type Payload } from './payload.ts'
 
 export interface DispatcherOptions extends GrpcPartOptions, Omit<CallersOptions, 'clock'> {
   readonly readiness: Readiness
+  readonly order: ServiceOrder
   readonly tls?: ClientTls | undefined
   readonly audit?: Audit | undefined
 }
@@ -73,19 +75,26 @@ export class Dispatcher {
   }
 
   answer(connection: ClientConnection, message: Buffer): Later<Buffer | Status> {
-    const { tls, readiness, clock } = this.#options
+    const { tls, readiness, order } = this.#options
     if (tls?.allowsPlain === false && !(connection.socket instanceof TLSSocket)) {
       this.#logRefusal(connection, PLAIN)
       return new Status(CODES.unavailable, PLAIN.message)
     }
     const payload = this.#decode(connection, message)
     if (Buffer.isBuffer(payload)) return payload
-    const { type, headers, json } = payload
+    const { type } = payload
     if (type === 'ServerCheckRequest') return readiness.isReady ? welcome(connection) : GO_ELSEWHERE
     if (!readiness.isReady) connection.reset()
     if (type === 'HealthCheckRequest')
       return connection.isSetUp && !connection.isReset ? HEALTHY : GO_ELSEWHERE
     if (!connection.isSetUp) return NOT_SET_UP_ANSWER
+    if (order.hasTime()) return this.#serve(connection, payload)
+    const due = new Promise<void>((resolve) => order.queue(resolve, 'ordinary'))
+    return due.then(() => this.#serve(connection, payload))
+  }
+
+  #serve(connection: ClientConnection, { type, headers, json }: Payload): Later<Buffer> {
+    const { readiness, clock } = this.#options
     if (!readiness.isReady) return SWITCH_NODE
     const served = this.#served.get(type)
     if (!served) return this.#refuseType(type)

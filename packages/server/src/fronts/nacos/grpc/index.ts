@@ -7,7 +7,8 @@
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { inSlices, withoutRepeats } from '@rollcall/runtime'
-import { ClientConnections } from '../../../http/client-connections.ts'
+import { ClientConnections, plainOf } from '../../../http/client-connections.ts'
+import { ConnectionRoom, type Use } from '../../../http/connection-room.ts'
 import { BACKLOG, listenFailure, type ListenAt } from '../../../http/listener.ts'
 import { HANDSHAKE_WITHIN_MS, startsTls } from '../../../http/tls-connections.ts'
 import type { GrpcPart, GrpcPartOptions } from './calls.ts'
@@ -19,8 +20,8 @@ import { createParts } from './parts.ts'
 export interface NacosGrpcOptions extends DispatcherOptions {
   /** The id of this node. */
   readonly node: string
-  /** Gets the number of open sockets after each change. */
-  readonly onCount?: (count: number) => void
+  /** Both ports take their sockets from the files that the process may open. */
+  readonly room: ConnectionRoom
   /** Default: those of naming and configuration. */
   readonly createParts?: ((options: GrpcPartOptions) => GrpcPart[]) | undefined
   /** Default: true. A fake clock outruns the answers of real sockets. */
@@ -39,9 +40,11 @@ export class NacosGrpc implements AsyncDisposable {
   readonly #parts: readonly GrpcPart[]
   readonly #shared: ConnectionOptions
   readonly #secure: ClientConnections | undefined
-  /** Also those that are still in their TLS handshake. */
-  readonly #sockets = new Set<Socket>()
+  /** Also those that are still in their TLS handshake, and have no connection yet. */
+  readonly #sockets = new Map<Socket, ClientConnection | undefined>()
   readonly #connections = new Set<ClientConnection>()
+  /** The share of this port. */
+  readonly #room: ConnectionRoom
   #cancelTick: (() => void) | undefined
   #closed: Promise<unknown> | undefined
 
@@ -68,11 +71,8 @@ export class NacosGrpc implements AsyncDisposable {
     this.#secure =
       tls && new ClientConnections({ ...tls, ...handshake }, (socket) => this.#serve(socket))
     this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket))
-    this.#server.maxConnections = Math.ceil(limits.connectionsMax * CONNECTIONS_SHARE)
-    this.#server.on('drop', (dropped) => {
-      const reason = `The node already has ${this.#sockets.size} connections of Nacos clients; raise limits.connectionsMax.`
-      log.warn({ reason, from: dropped?.remoteAddress }, 'refused a connection')
-    })
+    const max = Math.ceil(limits.connectionsMax * CONNECTIONS_SHARE)
+    this.#room = new ConnectionRoom({ ...given, max })
     metrics.nacosConnections.collect(() => this.#connections.size)
   }
 
@@ -102,7 +102,7 @@ export class NacosGrpc implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closePort()
     for (const connection of this.#connections) connection.cutOff()
-    for (const socket of this.#sockets) socket.destroy()
+    for (const socket of this.#sockets.keys()) socket.destroy()
     this.#cancelTick?.()
     await this.#closed
     for (const part of this.#parts) part.close?.()
@@ -113,13 +113,14 @@ export class NacosGrpc implements AsyncDisposable {
   }
 
   #accept(socket: Socket): void {
-    const { onCount, clock } = this.#options
+    const { room, order, clock } = this.#options
     const secure = this.#secure
-    onCount?.(this.#sockets.add(socket).size)
-    socket.on('close', () => {
-      this.#sockets.delete(socket)
-      onCount?.(this.#sockets.size)
-    })
+    order.accepted()
+    // The instances and subscriptions of a client live as long as its connection.
+    const useOf = (): Use => (this.#sockets.get(socket)?.isSetUp === true ? 'busy' : 'idle')
+    if (!this.#room.admit(socket, useOf) || !room.admit(socket, useOf)) return
+    this.#sockets.set(socket, undefined)
+    socket.on('close', () => this.#sockets.delete(socket))
     if (!secure) return this.#serve(socket)
     const destroy = (): void => void socket.destroy()
     const cancel = clock.after(HANDSHAKE_WITHIN_MS, destroy)
@@ -136,6 +137,7 @@ export class NacosGrpc implements AsyncDisposable {
     if (this.#closed) return void socket.destroy()
     const connection = new ClientConnection(socket, this.#shared)
     this.#connections.add(connection)
+    if (this.#sockets.has(plainOf(socket))) this.#sockets.set(plainOf(socket), connection)
     connection.onClose(() => this.#connections.delete(connection))
     if (!this.#cancelTick) this.#tickSoon()
   }

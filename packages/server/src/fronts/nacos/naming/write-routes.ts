@@ -58,6 +58,7 @@ export function addWriteRoutes(api: FastifyInstance, clock: Clock): void {
       method,
       url,
       schema,
+      config: { isUrgent: handle === beat || handle === registerOrBeat },
       takes: 'form',
       handle: (request) => handle(request, new Parameters(request)),
     })

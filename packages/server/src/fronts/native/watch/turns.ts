@@ -31,9 +31,7 @@ export class Turns {
   #begin(): void {
     this.#isUnderWay = true
     this.#untilMs = this.#clock.monotonicMs() + TURN_MS
-    this.#clock.after(0, () => {
-      this.#next()
-    })
+    this.#clock.after(0, () => this.#next(), 'spare')
   }
 
   /** Continues the waiting work in order. */

@@ -1,0 +1,146 @@
+/**
+ * Decides what the thread does next when there is more work than time. `DESIGN.md` has the classes.
+ *
+ * Node.js accepts one connection in each turn of its event loop, and reads all open connections. If
+ * every request were answered as it is read, busy connections would make the turns long, and new
+ * ones would wait for seconds. So requests are queued once a turn has used its time.
+ *
+ * @module
+ */
+
+import { nextTick } from 'node:process'
+import { setImmediate } from 'node:timers'
+import { SLICE_MS, type Clock } from '@rollcall/runtime'
+
+/** The time for requests in a turn while connections arrive. */
+const ACCEPTING_TURN_MS = 0.2
+/** Work that comes first gets this many times as much time as the work behind it, which never starves. */
+const LEAD = 3
+/** A slice that a garbage collection has prolonged does not pause its kind of work for longer. */
+const PAUSE_MAX_MS = 10 * SLICE_MS
+
+type Act = () => void
+
+export class ServiceOrder {
+  /** The given clock, whose `spare` calls follow this order. */
+  readonly clock: Clock
+  readonly #urgent = new Set<Act>()
+  readonly #ordinary = new Set<Act>()
+  readonly #spare = new Set<Act>()
+  /** When this turn began its work. Undefined until it has any. */
+  #begunMs: number | undefined
+  #hasAccepted = false
+  /** Whether the turn before this one has accepted a connection. */
+  #hadAccepted = false
+  /** When urgent requests, and when all other work, are next served although connections arrive. */
+  #urgentDueMs = Number.NEGATIVE_INFINITY
+  #sliceDueMs = Number.NEGATIVE_INFINITY
+  /** When spare work is next served although requests wait. */
+  #spareDueMs = Number.NEGATIVE_INFINITY
+
+  constructor(clock: Clock) {
+    this.clock = {
+      wallMs: () => clock.wallMs(),
+      monotonicMs: () => clock.monotonicMs(),
+      sleep: (ms, signal) => clock.sleep(ms, signal),
+      after: (ms, act, kind) =>
+        kind === 'spare' ? this.#afterOthers(clock, ms, act) : clock.after(ms, act, kind),
+    }
+  }
+
+  /** The number of queued requests. */
+  get waiting(): number {
+    return this.#urgent.size + this.#ordinary.size
+  }
+
+  /** Call this for each new connection. */
+  accepted(): void {
+    this.#hasAccepted = true
+    this.#begin()
+  }
+
+  /** Whether a request may be served as it is read. If not, give it to `queue`. */
+  hasTime(): boolean {
+    if (this.waiting > 0) return false
+    const usedMs = this.clock.monotonicMs() - this.#begin()
+    return usedMs < (this.#isAccepting ? ACCEPTING_TURN_MS : SLICE_MS)
+  }
+
+  /** Calls `serve` when the request is due. The requests of one class keep their order. */
+  queue(serve: Act, kind: 'urgent' | 'ordinary'): void {
+    ;(kind === 'urgent' ? this.#urgent : this.#ordinary).add(serve)
+    this.#begin()
+  }
+
+  get #isAccepting(): boolean {
+    return this.#hasAccepted || this.#hadAccepted
+  }
+
+  #afterOthers(clock: Clock, ms: number, act: Act): () => void {
+    const own = (): void => act()
+    const cancel = clock.after(ms, () => {
+      if (!this.#hasAccepted && this.waiting + this.#spare.size === 0) return act()
+      this.#spare.add(own)
+      this.#begin()
+    })
+    return () => {
+      cancel()
+      this.#spare.delete(own)
+    }
+  }
+
+  /** Returns when this turn began its work, and sees to it that the turn ends. */
+  #begin(): number {
+    if (this.#begunMs === undefined) setImmediate(() => void this.#end())
+    return (this.#begunMs ??= this.clock.monotonicMs())
+  }
+
+  async #end(): Promise<void> {
+    const nowMs = this.clock.monotonicMs()
+    const isDue = (dueMs: number): boolean => !this.#hadAccepted || nowMs >= dueMs
+    this.#hadAccepted = this.#hasAccepted
+    this.#hasAccepted = false
+    if (this.#urgent.size > 0 && isDue(this.#urgentDueMs)) await this.#serveUrgent()
+    if (this.#ordinary.size + this.#spare.size > 0 && isDue(this.#sliceDueMs))
+      await this.#serveSlice()
+    this.#begunMs = undefined
+    if (this.waiting + this.#spare.size > 0) this.#begin()
+  }
+
+  async #serveUrgent(): Promise<void> {
+    const startMs = this.clock.monotonicMs()
+    // A connection may queue its next request at once, which must not prolong this round.
+    for (const act of Array.from(this.#urgent)) await run(this.#urgent, act)
+    this.#urgentDueMs = this.#dueAfter(startMs, SLICE_MS)
+  }
+
+  /** Serves ordinary requests for a slice, or one piece of spare work. */
+  async #serveSlice(): Promise<void> {
+    const startMs = this.clock.monotonicMs()
+    const [spare] = this.#spare
+    if (spare && (this.#ordinary.size === 0 || startMs >= this.#spareDueMs)) {
+      await run(this.#spare, spare)
+      this.#spareDueMs = this.#dueAfter(startMs, PAUSE_MAX_MS)
+    } else {
+      for (const act of this.#ordinary) {
+        await run(this.#ordinary, act)
+        if (this.clock.monotonicMs() - startMs >= SLICE_MS) break
+      }
+    }
+    this.#sliceDueMs = this.#dueAfter(startMs, PAUSE_MAX_MS)
+  }
+
+  /** Returns when work that has run since `startMs` may run again, ahead of the work before it. */
+  #dueAfter(startMs: number, pauseMaxMs: number): number {
+    const nowMs = this.clock.monotonicMs()
+    return nowMs + Math.min((nowMs - startMs) * LEAD, pauseMaxMs)
+  }
+}
+
+/** Resolves after `act` and all that follows it through promises, since that is a part of its time. */
+function run(queue: Set<Act>, act: Act): Promise<void> {
+  queue.delete(act)
+  act()
+  // A tick that a microtask has queued runs when no microtask is left.
+  return new Promise((resolve) => queueMicrotask(() => nextTick(resolve)))
+}

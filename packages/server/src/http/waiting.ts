@@ -1,0 +1,61 @@
+/**
+ * A request that waits for a change, on the fast path or as a route of the framework.
+ *
+ * @module
+ */
+
+import type { FastifyReply } from 'fastify'
+import { whenExpired } from './expiries.ts'
+import { waitOnPurpose } from './request-order.ts'
+import { whenGone } from './when-gone.ts'
+
+/** Without an error, the request answers with what it has. With one, it throws that error. */
+type End = (error?: Error) => void
+
+export interface Waiting {
+  readonly operations: FastifyReply['request']['operations']
+  /**
+   * Calls `end` when the client has left or its token has expired, but never during this call. A
+   * request has one wait at a time. Returns a cancel function.
+   */
+  whenOver(end: End): () => void
+}
+
+/** Marks the answer as one that waits on purpose. */
+export function waitingOf({ request, raw }: FastifyReply): Waiting {
+  waitOnPurpose(raw)
+  return {
+    operations: request.operations,
+    whenOver: (end) => {
+      // A closed connection would never report its end.
+      if (request.socket.destroyed) queueMicrotask(end)
+      whenExpired(raw, end)
+      return whenGone(request.raw, raw, end)
+    },
+  }
+}
+
+export class FastWaiting implements Waiting {
+  readonly operations: Waiting['operations']
+  #end: End | undefined
+  #over: { readonly error: Error | undefined } | undefined
+
+  constructor(operations: Waiting['operations']) {
+    this.operations = operations
+  }
+
+  whenOver(end: End): () => void {
+    const over = this.#over
+    if (over) queueMicrotask(() => end(over.error))
+    else this.#end = end
+    return () => {
+      this.#end = undefined
+    }
+  }
+
+  /** Ends the current wait and each later one. */
+  stop(error?: Error): void {
+    this.#over ??= { error }
+    this.#end?.(error)
+  }
+}
