@@ -113,7 +113,8 @@ export const LimitsSchema = Type.Object(
       { maximum: HALF_MAP_MAX },
     ),
     watchersMax: limit(50_000, {
-      description: 'Watch streams and waiting long polls at one time.',
+      description:
+        'Watch streams and waiting long polls at one time. While one address has more than half of them, the others get a tenth more.',
       unit: 'watchers',
       raising:
         'Each watcher holds a connection and a queue, and the node writes a change to every watcher of the service.',

@@ -1,6 +1,6 @@
 import { Socket } from 'node:net'
 import { silentLog } from '@rollcall/runtime'
-import { FakeClock } from '@rollcall/runtime/testing'
+import { FakeClock, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { dial, setUpApp, soon } from '../testing/index.ts'
 import { UnreadAnswers } from './unread-answers.ts'
@@ -87,5 +87,27 @@ test.each([
   served.resume()
   for (const wire of slow) await wire[Symbol.asyncDispose]()
   await t.withTurns(soon('the whole answer', () => served.text().endsWith('}]')))
-  await expect.poll(gauge).toBe(0)
+  await until('nothing is counted', async () => (await gauge()) === 0 || undefined)
+})
+
+test('counts the long event that a watcher has not read, until it reads on or leaves', async () => {
+  await using t = await setUpApp()
+  const { port } = await t.listen()
+  for (let n = 0; n < 40; n += 1) await t.api(`PUT /kv/big/${n}`, { body: 'x'.repeat(MIB / 2) })
+  const isZero = async () => (await t.ask('GET /metrics')).text.includes('unread_answers_bytes 0')
+  const untilCounted = (is: boolean) =>
+    until(`counted: ${is}`, async () => (await isZero()) !== is || undefined)
+  const watch = async () => {
+    const wire = await dial(port)
+    wire.pause()
+    wire.send('GET /registry/v1/watch?kv=big/ HTTP/1.1\r\nHost: x\r\n\r\n')
+    await untilCounted(true)
+    return wire
+  }
+  await (await watch())[Symbol.asyncDispose]()
+  await untilCounted(false)
+  await using wire = await watch()
+  wire.resume()
+  await t.withTurns(soon('the last key', () => wire.text().includes('"big/9"')))
+  await untilCounted(false)
 })

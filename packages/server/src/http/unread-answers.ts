@@ -59,9 +59,10 @@ export class UnreadAnswers {
 
   /**
    * Counts an answer until the result is called. Throws `unavailable` if there is no room for the
-   * answer to a `GET`. Any other request may have had an effect, which its client must learn.
+   * answer to a `GET`. Any other request may have had an effect, which its client must learn. An
+   * event of a stream has no method.
    */
-  hold(unread: Unread, method: string): () => void {
+  hold(unread: Unread, method?: string): () => void {
     const { maxBytes, clock } = this.#options
     const { socket } = unread
     // Each read of a stored value has its own view of the same memory.

@@ -8,8 +8,12 @@ import { RegistryError } from '@rollcall/protocol'
 
 /** The operations of a request, as far as they count its watchers. */
 interface Watching {
+  readonly caller: { readonly address?: string | undefined }
   readonly ownLimits: { watch(count: number): () => void }
 }
+
+/** The further places for other addresses, while one address has most of the usual ones. */
+const RESERVE_RATIO = 0.1
 
 export class Waiters {
   readonly #max: number
@@ -17,6 +21,9 @@ export class Waiters {
   /** The sum of the weights. */
   #load = 0
   #draining = false
+  readonly #loadByAddress = new Map<string, number>()
+  /** The last address that has had more than half of the places. */
+  #largest: string | undefined
 
   /** Allows at most `max` at a time. */
   constructor(max: number) {
@@ -31,20 +38,36 @@ export class Waiters {
    * Adds one until the returned function is called; for the limits of the node and of its principal
    * it counts `weight` times. Calls `end` when the node stops. Throws `too_many_watchers` or `shutting_down`.
    */
-  enter({ ownLimits }: Watching, end: () => void, weight: number = 1): () => void {
+  enter({ caller, ownLimits }: Watching, end: () => void, weight: number = 1): () => void {
     if (this.#draining) throw shuttingDown()
-    if (this.#load >= this.#max) {
+    const { address = '' } = caller
+    if (this.#load >= this.#maxFor(address)) {
       const message = `This node already serves ${this.#max} watchers and long polls; use another node or retry later.`
       throw new RegistryError('too_many_watchers', message, { details: { limit: this.#max } })
     }
     const leave = ownLimits.watch(weight)
-    this.#load += weight
+    this.#count(address, weight)
     this.#enders.add(end)
     return () => {
       if (!this.#enders.delete(end)) return
-      this.#load -= weight
+      this.#count(address, -weight)
       leave()
     }
+  }
+
+  #maxFor(address: string): number {
+    const largest = this.#largest ?? address
+    const isCrowdedOut =
+      largest !== address && (this.#loadByAddress.get(largest) ?? 0) > this.#max / 2
+    return this.#max + (isCrowdedOut ? Math.floor(this.#max * RESERVE_RATIO) : 0)
+  }
+
+  #count(address: string, weight: number): void {
+    const own = (this.#loadByAddress.get(address) ?? 0) + weight
+    if (own > 0) this.#loadByAddress.set(address, own)
+    else this.#loadByAddress.delete(address)
+    if (own > this.#max / 2) this.#largest = address
+    this.#load += weight
   }
 
   /** Ends all and rejects new ones. Idempotent. */

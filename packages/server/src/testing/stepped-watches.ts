@@ -55,6 +55,7 @@ export class SteppedWatches {
       },
       queueMaxChanges,
       queueMaxBytes,
+      hold: () => () => {},
       onResync: () => {},
     })
     const exit = this.#hub.enter(stream)

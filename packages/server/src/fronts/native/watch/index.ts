@@ -21,6 +21,7 @@ import { refusal } from '../../../http/problem.ts'
 import { BYE } from '../../../http/event-stream.ts'
 import type { Readiness } from '../../../http/readiness.ts'
 import type { ServiceBodies } from '../../shared/service-bodies.ts'
+import type { UnreadAnswers } from '../../../http/unread-answers.ts'
 import type { Waiters } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
 import type { CatalogTopic } from './catalog-topic.ts'
@@ -39,6 +40,7 @@ export interface WatchOptions {
   readonly bodies: ServiceBodies
   readonly readiness: Readiness
   readonly waiters: Waiters
+  readonly unread: UnreadAnswers
   readonly metrics: Metrics
   readonly clock: Clock
   readonly limits: {
@@ -153,7 +155,7 @@ function mustBeThere({ namespaces }: Catalog, { paths }: PathSet): void {
 }
 
 function begin(options: WatchOptions, hub: WatchHub, watched: Watched & Exchange): void {
-  const { limits, metrics, waiters } = options
+  const { limits, metrics, waiters, unread } = options
   const { instances } = watched.request.operations
   const { request, reply, services, ofCatalog, point } = watched
   // Check the token before the stream opens, while the request can still be rejected.
@@ -172,6 +174,7 @@ function begin(options: WatchOptions, hub: WatchHub, watched: Watched & Exchange
     },
     queueMaxChanges: limits.watcherQueueMaxChanges,
     queueMaxBytes: limits.watcherQueueMaxBytes,
+    hold: (body) => unread.hold({ socket: request.socket, body, bytes: body.length }),
     onResync: (reason) => {
       metrics.watcherResyncs[reason].inc()
     },

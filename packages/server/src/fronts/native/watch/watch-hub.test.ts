@@ -18,6 +18,7 @@ function setUp() {
       deliveredToken: () => '',
       queueMaxChanges: 1,
       queueMaxBytes: 1,
+      hold: () => () => {},
       onResync: () => {},
     })
     const exit = hub.enter(stream)

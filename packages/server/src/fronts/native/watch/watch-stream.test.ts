@@ -29,6 +29,7 @@ test.each(['kv', 'ns'] as const)('a change during the last page of %s has an id'
     deliveredToken: String,
     queueMaxChanges: 9,
     queueMaxBytes: 9_000,
+    hold: () => () => {},
     onResync: () => {},
   })
   stream.subscribe()

@@ -11,6 +11,7 @@
 import type { Writable } from 'node:stream'
 import type { ResyncEvent, ResyncReason, WatchPart } from '@rollcall/protocol'
 import { frame, idLine, PREAMBLE } from '../../../http/event-stream.ts'
+import { LONG_BYTES } from '../../../http/unread-answers.ts'
 import type { Opening, Topic, TopicFrame } from './topic.ts'
 import { NOTHING_ID } from './watch-id.ts'
 
@@ -28,6 +29,8 @@ export interface WatchStreamOptions {
   readonly deliveredToken: (sent: ReadonlyMap<WatchPart, number>) => string
   readonly queueMaxChanges: number
   readonly queueMaxBytes: number
+  /** Counts a long event that the client has not read, until the result is called. */
+  readonly hold: (bytes: Buffer) => () => void
   readonly onResync: (reason: ResyncReason) => void
 }
 
@@ -46,6 +49,7 @@ const PINGS_MISSED_MAX = 4
 export class WatchStream {
   readonly #options: WatchStreamOptions
   readonly #unsubscribes: (() => void)[] = []
+  readonly #releases: (() => void)[] = []
   #plan: (Opening | ResyncEvent)[] = []
   readonly #sent = new Map<WatchPart, number>()
   #queuedChanges = 0
@@ -109,6 +113,7 @@ export class WatchStream {
   stop(): void {
     this.#plan = []
     for (const unsubscribe of this.#unsubscribes.splice(0)) unsubscribe()
+    this.#release()
   }
 
   #change(topic: Topic, change: TopicFrame): void {
@@ -150,7 +155,12 @@ export class WatchStream {
     this.#plan = [...others, resync, topic.snapshot()]
   }
 
+  #release(): void {
+    for (const release of this.#releases.splice(0)) release()
+  }
+
   #caughtUp(): void {
+    this.#release()
     this.#queuedBytes = 0
     this.#queuedChanges = 0
     if (this.#isBehind) {
@@ -204,10 +214,17 @@ export class WatchStream {
     const { raw, topics, deliveredToken } = this.#options
     const { earlier, event, eventWithId, revision } = frame
     if (revision !== undefined) this.#sent.set(topic.part, revision)
-    if (mayResume && topics.length === 1) return raw.write(eventWithId)
-    if (earlier) raw.write(earlier)
+    if (mayResume && topics.length === 1) return this.#send(eventWithId)
+    if (earlier) this.#send(earlier)
     if (mayResume) raw.write(idLine(deliveredToken(this.#sent)))
-    return raw.write(event)
+    return this.#send(event)
+  }
+
+  #send(bytes: Buffer): boolean {
+    const { raw, hold } = this.#options
+    const isTaken = raw.write(bytes)
+    if (!isTaken && bytes.length >= LONG_BYTES) this.#releases.push(hold(bytes))
+    return isTaken
   }
 }
 

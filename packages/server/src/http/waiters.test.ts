@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest'
+import { Waiters } from './waiters.ts'
+
+function setUp() {
+  const waiters = new Waiters(20)
+  const enter = (address: string) =>
+    waiters.enter({ caller: { address }, ownLimits: { watch: () => () => {} } }, () => {})
+  const fill = (address: string, count: number) =>
+    Array.from({ length: count }, () => enter(address))
+  return { enter, fill }
+}
+
+test('one address cannot take all places: the others then get a tenth more', () => {
+  const { enter, fill } = setUp()
+  fill('10.0.0.1', 20)
+  expect(() => enter('10.0.0.1')).toThrow(/already serves 20 watchers/)
+  fill('10.0.0.2', 2)
+  expect(() => enter('10.0.0.3')).toThrow(/already serves 20 watchers/)
+})
+
+test('the limit is exact while no address has more than half of the places', () => {
+  const { enter, fill } = setUp()
+  const [leave] = fill('10.0.0.1', 11)
+  leave?.()
+  fill('10.0.0.2', 10)
+  expect(() => enter('10.0.0.3')).toThrow(/already serves 20 watchers/)
+})
