@@ -60,6 +60,7 @@ import type { Readiness } from '../http/readiness.ts'
 import { logFailure } from '../http/refusal-log.ts'
 import { hasWaitedOnPurpose, throwIfFailed } from '../http/request-order.ts'
 import { rootRoutes } from './root/index.ts'
+import type { AnswerCache } from './shared/answer-cache.ts'
 import { PollWaits } from './shared/poll-waits.ts'
 import { ServiceBodies } from './shared/service-bodies.ts'
 import { compile, validateStrictly } from './shared/validation.ts'
@@ -134,6 +135,7 @@ export interface AppOptions {
   readonly order: ServiceOrder
   /** Counts the connections of all ports. */
   readonly room: ConnectionRoom
+  readonly answers: AnswerCache
   /** Sent to the clients of `bilibili/`. */
   readonly trafficPlans?: TrafficPlans | undefined
   readonly metrics: NodeMetrics
@@ -233,10 +235,11 @@ function withSharedParts(given: AppOptions): AppOptions & SharedParts {
   const onClose = (): void => metrics.closedConnections.slow.inc()
   const unread = new UnreadAnswers({ maxBytes: limits.unreadMaxBytes, clock, log, onClose })
   metrics.longPolls.collect(() => waits.count)
+  metrics.cachedAnswers.collect(() => given.answers.heldBytes)
   metrics.connections.collect(() => given.room.count)
   metrics.unreadBytes.collect(() => unread.bytes)
   metrics.queuedRequests.collect(() => order.waiting)
-  return { ...given, log, bodies: new ServiceBodies(clock), waits, unread }
+  return { ...given, log, bodies: new ServiceBodies(given.answers), waits, unread }
 }
 
 function unused(): never {

@@ -15,6 +15,7 @@ import { Audit, createAuthorize, createBrowserRule, issueCertificate } from '../
 import { ConnectedInstances, Consumers, Limits, LocalIds, Locations } from '../bridges/index.ts'
 import { createOperations } from '../operations/index.ts'
 import { createApp } from '../fronts/app.ts'
+import { AnswerCache } from '../fronts/shared/answer-cache.ts'
 import { createPeerTransport } from './peers/index.ts'
 import { Readiness } from './readiness.ts'
 import { ConnectionRoom } from './connection-room.ts'
@@ -78,6 +79,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
   const app = await createApp({
     node,
     version: '0.0.0-test',
+    answers: new AnswerCache(clock),
     operationsOf: createOperations({
       instances: plane,
       cluster: threeMembers(),

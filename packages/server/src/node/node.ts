@@ -32,8 +32,10 @@
 
 import { channel } from 'node:diagnostics_channel'
 import { join } from 'node:path'
+import { getHeapStatistics } from 'node:v8'
 import {
   start,
+  together,
   type Actor,
   type Clock,
   type Logger,
@@ -53,6 +55,7 @@ import { openDns } from './dns.ts'
 import { openNacos } from './nacos.ts'
 import { logRisks, openDoctor } from './doctor.ts'
 import { createApp, type AppOptions } from '../fronts/app.ts'
+import { AnswerCache, budgetFor } from '../fronts/shared/answer-cache.ts'
 import { TrafficPlans } from '../fronts/bilibili/index.ts'
 import { followTrafficPlans } from './traffic-plan-file.ts'
 import { listen, unlisten } from '../http/listener.ts'
@@ -100,6 +103,7 @@ export class RegistryNode implements Actor {
   readonly #readiness = new Readiness()
   readonly #waiters: Waiters
   readonly #order: ServiceOrder
+  readonly #answers: AnswerCache
   readonly #startedMs: number
   readonly #certificate: ReturnType<typeof certificateSource>
   #members: MemberCatalog | undefined
@@ -114,6 +118,8 @@ export class RegistryNode implements Actor {
     this.#order = new ServiceOrder(options.clock)
     this.#options = { ...options, clock: this.#order.clock, config: { ...options.config, limits } }
     this.#waiters = new Waiters(limits.watchersMax)
+    const heapMaxBytes = getHeapStatistics().heap_size_limit
+    this.#answers = new AnswerCache(this.#order.clock, budgetFor(heapMaxBytes))
     this.#startedMs = options.clock.monotonicMs()
     this.#certificate = certificateSource(options.config)
     this.#readiness.block('instances', 'loading instances')
@@ -192,7 +198,7 @@ export class RegistryNode implements Actor {
     if (signal.aborted) return
     await using planning = start(planFile)
     await using keeping = start(warmStart)
-    await using ticking = start(instances)
+    await using ticking = start(together(instances, this.#answers))
     await using channels = start(cluster)
     members?.follow(cluster)
     const parts = [planning, keeping, ticking, channels, catalog, recording, trusting]
@@ -345,6 +351,7 @@ export class RegistryNode implements Actor {
       waiters: this.#waiters,
       order: this.#order,
       room: new ConnectionRoom({ max: config.limits.connectionsMax, metrics, clock, log }),
+      answers: this.#answers,
       certificate: this.#certificate,
       limits: config.limits,
       clock,

@@ -27,6 +27,7 @@ import {
 } from '../bridges/index.ts'
 import { Sightings } from '../bridges/machines/sightings.ts'
 import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
+import { AnswerCache } from '../fronts/shared/answer-cache.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/body-parsers.ts'
 import { createLimits } from '../node/limits.ts'
@@ -265,6 +266,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
       clock,
       log,
     }),
+    answers: new AnswerCache(clock),
     metrics,
     limits: { ...LIMITS, ...limits },
     clock,

@@ -5,6 +5,7 @@ import { WatchHub } from '../fronts/native/watch/watch-hub.ts'
 import { formatWatchId, parseWatchId } from '../fronts/native/watch/watch-id.ts'
 import { planOf } from '../fronts/native/watch/watch-plan.ts'
 import { WatchStream } from '../fronts/native/watch/watch-stream.ts'
+import { AnswerCache } from '../fronts/shared/answer-cache.ts'
 import { ServiceBodies } from '../fronts/shared/service-bodies.ts'
 import { setUpPlane } from './index.ts'
 import { SteppedConnection } from './stepped-connection.ts'
@@ -30,7 +31,7 @@ export class SteppedWatches {
     const { clock } = options
     this.#hub = new WatchHub({
       instances,
-      bodies: new ServiceBodies(clock),
+      bodies: new ServiceBodies(new AnswerCache(clock)),
       clock,
       active: new Set(),
     })

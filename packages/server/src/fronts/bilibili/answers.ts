@@ -6,6 +6,7 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
+import type { Later } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { sendPlain, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { acceptsGzip, VARY } from '../shared/gzip.ts'
@@ -22,8 +23,8 @@ const SCRIPT = {
   'x-content-type-options': 'nosniff',
 }
 
-/** By the bytes of the body, which are plain or compressed. */
-const sharedAnswers = new WeakMap<Buffer, PlainAnswer>()
+/** Of the answers that clients share. */
+export const OK_HEADERS = { ...headersOf(OK), vary: VARY }
 
 /** The envelope of all answers except `polls`. `data` is encoded JSON. */
 export function envelope(code: number, data?: string): string {
@@ -40,16 +41,9 @@ export function answerOf(request: Asked, code: number, json: string = envelope(c
 }
 
 /** Returns the answer with the code `OK` that all clients of this body share. */
-export function sharedAnswerOf(request: Asked, encoded: Encoded): PlainAnswer {
+export function sharedAnswerOf(request: Asked, encoded: Encoded): Later<PlainAnswer> {
   if (callbackOf(request) !== '') return answerOf(request, OK, encoded.json.toString())
-  const gzipped = acceptsGzip(request) ? encoded.gzipped() : undefined
-  const body = gzipped ?? encoded.json
-  const known = sharedAnswers.get(body)
-  if (known) return known
-  const headers = { ...headersOf(OK), vary: VARY, ...(gzipped && { 'content-encoding': 'gzip' }) }
-  const answer = { status: 200, headers, body, isShared: true }
-  sharedAnswers.set(body, answer)
-  return answer
+  return encoded.answer(acceptsGzip(request))
 }
 
 export function send(reply: FastifyReply, code: number, json?: string): FastifyReply {

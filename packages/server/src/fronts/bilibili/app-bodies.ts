@@ -15,10 +15,12 @@ import type {
   ServiceSnapshot,
   ShownInstance,
 } from '../../operations/index.ts'
+import { atOnce, type AnswerCache } from '../shared/answer-cache.ts'
 import { nameAsJson } from '../shared/foreign-names.ts'
 import { LongText } from '../shared/long-text.ts'
-import { encoded, type Encoded, type ServiceBodies } from '../shared/service-bodies.ts'
-import { envelope } from './answers.ts'
+import { Encoded, type ServiceBodies } from '../shared/service-bodies.ts'
+import type { Slot } from '../shared/shared-body.ts'
+import { envelope, OK_HEADERS } from './answers.ts'
 import { OK } from './codes.ts'
 import { encodeInstance, statusOf, type ShownAs } from './instances.ts'
 import type { LatestTimes } from './latest-times.ts'
@@ -57,10 +59,16 @@ export interface AppBody extends Encoded {
 }
 
 export interface AppBodiesOptions {
+  readonly answers: AnswerCache
   readonly bodies: ServiceBodies
   readonly plans: TrafficPlans
   readonly latestTimes: LatestTimes
   readonly clock: Clock
+}
+
+interface Encoding {
+  readonly snapshot: ServiceSnapshot
+  readonly slot: Slot
 }
 
 export class AppBodies {
@@ -77,7 +85,7 @@ export class AppBodies {
     const { env, zone = '', status, isFlat = false } = query
     return bodies.inForm(instances, sourceOf(instances, query), {
       id: `bilibili ${env} ${zone} ${status} ${isFlat} ${latestTimes.version}`,
-      encode: (snapshot) => this.#encode(instances, query, snapshot),
+      encode: (snapshot, slot) => this.#encode(instances, query, { snapshot, slot }),
     })
   }
 
@@ -94,14 +102,16 @@ export class AppBodies {
   /** Returns an answer with the JSON of several apps by name. `id` identifies the text around it. */
   join(id: string, apps: readonly AppBody[], around: () => Around): Encoded | Promise<Encoded> {
     const serials = apps.map(({ serial }) => serial).join(',')
-    return this.#options.bodies.joined(`bilibili ${serials} ${id}`, () => {
+    const make = (slot: Slot): Steps<Encoded> => {
       const [before, after] = around()
       const parts = apps.flatMap(({ app, json }, at) => [
         Buffer.from(`${at === 0 ? '' : ','}${nameAsJson(app)}:`),
         json.subarray(IN_ENVELOPE[0].length, -IN_ENVELOPE[1].length),
       ])
-      return Buffer.concat([Buffer.from(`${before}{`), ...parts, Buffer.from(`}${after}`)])
-    })
+      const json = Buffer.concat([Buffer.from(`${before}{`), ...parts, Buffer.from(`}${after}`)])
+      return atOnce(new Encoded(slot, OK_HEADERS, json))
+    }
+    return this.#options.answers.get({ id: `bilibili ${serials} ${id}`, version: () => 0, make })
   }
 
   *#readAll(instances: Instances, queries: readonly AppQuery[]): Steps<AppBody[]> {
@@ -118,7 +128,7 @@ export class AppBodies {
     return `${revision} ${this.#options.latestTimes.version}`
   }
 
-  *#encode(instances: Instances, query: AppQuery, snapshot: ServiceSnapshot): Steps<AppBody> {
+  *#encode(instances: Instances, query: AppQuery, { snapshot, slot }: Encoding): Steps<AppBody> {
     const state = this.#stateOf(snapshot.revision)
     const latest = this.#options.latestTimes.of(query, snapshot)
     const plan = this.#options.plans.get(query)
@@ -139,9 +149,9 @@ export class AppBodies {
     if (query.isFlat) text.add('[').add(all).add('],"zone_instances":')
     text.add('{').add(byZone).add('}')
     if (plan !== undefined) text.add(`,"scheduler":${plan}`)
-    const body = yield* encoded(text.add(`,"latest_timestamp":${latest}}${IN_ENVELOPE[1]}`).bytes())
+    text.add(`,"latest_timestamp":${latest}}${IN_ENVELOPE[1]}`)
     this.#serial += 1
-    return {
+    return Object.assign(new Encoded(slot, OK_HEADERS, text.bytes()), {
       serial: this.#serial,
       // A copy, since a slice of the URL of a poll would keep all of that URL in the cache.
       app: Buffer.from(query.service).toString(),
@@ -149,8 +159,7 @@ export class AppBodies {
       exists: zones.size > 0,
       isEmpty: ![...zones.values()].some(({ hasItems }) => hasItems),
       latest,
-      ...body,
-    }
+    })
   }
 }
 

@@ -11,6 +11,7 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
+import type { AnswerCache } from '../shared/answer-cache.ts'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { messageOf } from '../shared/foreign-names.ts'
 import { takeForms } from '../shared/form-fields.ts'
@@ -33,6 +34,7 @@ export { parsePlans, TrafficPlans, type TrafficPlan } from './traffic-plans.ts'
 
 export interface BilibiliOptions {
   readonly readiness: Readiness
+  readonly answers: AnswerCache
   readonly bodies: ServiceBodies
   readonly waits: PollWaits
   readonly clock: Clock
@@ -42,7 +44,7 @@ export interface BilibiliOptions {
 export const bilibiliRoutes: FastifyPluginAsync<BilibiliOptions> = async (app, options) => {
   const { bodies, waits, clock, trafficPlans: plans = new TrafficPlans() } = options
   const latestTimes = new LatestTimes()
-  const apps = new AppBodies({ bodies, plans, latestTimes, clock })
+  const apps = new AppBodies({ answers: options.answers, bodies, plans, latestTimes, clock })
   const polls = new LongPolls({ apps, plans, waits, knownEmpties: new KnownEmpties() })
   // Subscribe before any poll, so that polls see the increased time of the app.
   plans.subscribe((key) => {

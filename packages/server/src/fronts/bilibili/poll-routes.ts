@@ -35,7 +35,7 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     const [body] = found?.changed ?? []
     if (!body) return send(reply, NOT_MODIFIED)
     if (!body.exists) return notFound(reply, service)
-    return sendPlain(reply, sharedAnswerOf(request, body))
+    return sendPlain(reply, await sharedAnswerOf(request, body))
   })
 
   app.get('/polls', { schema, config: LONG_URL }, async (request, reply) => {
@@ -48,7 +48,7 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     if (!found) return send(reply, NOT_MODIFIED)
     const { changed, missing } = found
     const answer = await apps.join(`polls ${missing.join(' ')}`, changed, () => around(missing))
-    return sendPlain(reply, sharedAnswerOf(request, answer))
+    return sendPlain(reply, await sharedAnswerOf(request, answer))
   })
 }
 

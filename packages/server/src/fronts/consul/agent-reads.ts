@@ -6,14 +6,15 @@
  */
 
 import { originalName } from '@rollcall/protocol'
-import { stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
+import { awaited, stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import { isMadeByAgent, isNode, NODE_CHECKS, type Indexed } from '../../operations/index.ts'
 import { digestOf } from '../../security/index.ts'
-import { acceptsGzip, GZIP_HEADERS } from '../shared/gzip.ts'
-import { JSON_TYPE } from '../shared/json-type.ts'
-import { longBodyOf, pieceOf, type Piece } from '../shared/pieces.ts'
+import { acceptsGzip } from '../shared/gzip.ts'
+import { JSON_HEADERS, jsonAnswer } from '../shared/json-type.ts'
+import { listOf } from '../shared/long-text.ts'
+import { ownAnswer } from '../shared/shared-body.ts'
 import type { WithId } from './agent-routes.ts'
 import { agentOf } from './agent.ts'
 import { textAnswer, unsupported } from './answers.ts'
@@ -32,7 +33,6 @@ interface Read {
 
 /** Presenting a registration counts as this many steps. */
 const ENTRY_STEPS = 8
-const PIECE_LENGTH = 65_536
 
 /** The worst comes first. */
 const STATUSES = { maintenance: 503, critical: 503, warning: 429, passing: 200 } as const
@@ -91,7 +91,7 @@ function showService(read: Read): PlainAnswer {
   }
   if (!service) return textAnswer(404, `unknown service ID: ${id}`)
   const hash = digestOf(service).slice(0, 16)
-  const answer = json({ ...service, ContentHash: hash })
+  const answer = jsonAnswer({ ...service, ContentHash: hash })
   return { ...answer, headers: { ...answer.headers, 'x-consul-contenthash': hash } }
 }
 
@@ -99,7 +99,7 @@ function healthById(read: Read): PlainAnswer {
   const entry = entryById(read)
   const unknown = { AggregatedStatus: 'critical', Service: null, Checks: null }
   const health = entry && healthOf(entry)
-  return healthAnswer(read, health ? [health.AggregatedStatus] : [], json(health ?? unknown))
+  return healthAnswer(read, health ? [health.AggregatedStatus] : [], jsonAnswer(health ?? unknown))
 }
 
 function* healthByName(read: Read): Steps<PlainAnswer> {
@@ -172,30 +172,13 @@ function checksOf({ Checks }: ConsulEntry): ConsulCheck[] {
   return own.map((check) => Object.assign(check, { CreateIndex: 0, ModifyIndex: 0 }))
 }
 
-function json(value: unknown): PlainAnswer {
-  return { status: 200, headers: { 'content-type': JSON_TYPE }, body: JSON.stringify(value) }
-}
-
 function fieldOf(name: string, value: object): string {
   return `${JSON.stringify(name)}:${JSON.stringify(value)}`
 }
 
 /** One address may have registered thousands of services, as a proxy or a mirror does. */
-function* jsonList(read: Read, brackets: '{}' | '[]', items: Iterable<string>): Steps<PlainAnswer> {
-  const isGzip = acceptsGzip(read.request)
-  const pieces: Piece[] = []
-  let [text, comma] = [brackets.charAt(0), '']
-  for (const item of items) {
-    text += comma + item
-    comma = ','
-    if (text.length < PIECE_LENGTH) continue
-    pieces.push(pieceOf(text, isGzip))
-    text = ''
-    yield PIECE_LENGTH
-  }
-  text += brackets.charAt(1)
-  const headers = { 'content-type': JSON_TYPE }
-  if (pieces.length === 0) return { status: 200, headers, body: text }
-  const parts = longBodyOf([...pieces, pieceOf(text, isGzip)], { clock: read.clock, isGzip })
-  return { status: 200, headers: { ...headers, ...(isGzip && GZIP_HEADERS) }, parts }
+function jsonList(read: Read, brackets: '{}' | '[]', items: Iterable<string>): Steps<PlainAnswer> {
+  const texts = listOf(items, (item) => item, [brackets.charAt(0), brackets.charAt(1)])
+  const client = { clock: read.clock, takesGzip: acceptsGzip(read.request) }
+  return awaited(ownAnswer(client, { status: 200, headers: JSON_HEADERS }, texts))
 }

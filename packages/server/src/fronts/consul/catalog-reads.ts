@@ -4,12 +4,11 @@
  * @module
  */
 
-import { andThen, type Clock, type Later } from '@rollcall/runtime'
+import type { Clock, Later } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import type { Waiting } from '../../http/waiting.ts'
 import type { Catalog, Watched } from '../../operations/index.ts'
-import { compressLong } from '../shared/gzip.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
 import { answerBlocking, type Reading } from './blocking.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
@@ -27,7 +26,7 @@ export interface CatalogRead {
   readonly watched?: Watched
   /** The revision of the last change of the result. */
   index(): number
-  /** Reads the catalog before it returns, even if it encodes the answer later. */
+  /** A list may be newer than `index`, and then has its own. */
   answer(index: number): PlainAnswer | Promise<PlainAnswer>
   /** See `Watched`. */
   listen(wake: () => void): () => void
@@ -72,12 +71,8 @@ export function declareRead(
     handle: (request, wait) => {
       const query = new Query(request)
       const read = readOf(request, query)
-      const compressed = (made: PlainAnswer): Later<PlainAnswer> =>
-        compressLong(made, request.headers)
-      if (query.index !== 0) {
-        return readChanged(options, { request, query, read }, wait()).then(compressed)
-      }
-      const answer = (): Later<PlainAnswer> => andThen(read.answer(read.index()), compressed)
+      if (query.index !== 0) return readChanged(options, { request, query, read }, wait())
+      const answer = (): Later<PlainAnswer> => read.answer(read.index())
       return fresh(request.operations.catalog, query)?.then(answer) ?? answer()
     },
   })

@@ -1,9 +1,10 @@
 import { inLongRun } from '@rollcall/runtime/testing'
 import { hostname } from 'node:os'
 import { gzipSync } from 'node:zlib'
-import { inLine, Slices } from '@rollcall/runtime'
+import { inLine, Slices, start } from '@rollcall/runtime'
 import { expect, test, vi } from 'vitest'
 import { accessText, as, setUpApp, type Answer, type AppHarness } from '../../testing/index.ts'
+import { SWEEP_EVERY_MS } from '../shared/answer-cache.ts'
 import { ENDS_PER_TURN } from '../shared/poll-waits.ts'
 
 const LOCK_FLAGS = '3304740253564472344'
@@ -164,7 +165,7 @@ inLongRun(test)('a long list is encoded in slices, and shows the state at its st
   await using t = await setUpApp()
   const { kv, marked, sessions } = t.catalog.catalog
   const value = Buffer.alloc(500, 'v')
-  const keys = Array.from({ length: 200 }, (_, at) => `a/${1_000 + at}`)
+  const keys = Array.from({ length: 1_100 }, (_, at) => `a/${1_000 + at}`)
   await Promise.all(keys.map((key) => marked.put(key, { value, flags: '7' })))
   const ids = await Promise.all(keys.map(() => session(t, { Node: 'n' })))
   const reads = () => [
@@ -174,7 +175,9 @@ inLongRun(test)('a long list is encoded in slices, and shows the state at its st
     t.ask('PUT /v1/txn', { body: [{ KV: { Verb: 'get-tree', Key: 'a/' } }] }),
   ]
   const before = await Promise.all(reads())
-  expect(entriesOf(before[0] as Answer)).toHaveLength(200)
+  expect(entriesOf(before[0] as Answer)).toHaveLength(keys.length)
+  await using _ = start(t.options.answers)
+  await t.clock.advance(2 * SWEEP_EVERY_MS)
 
   // Each slice is over at once, and the next one waits for the clock.
   let looks = 0
@@ -183,8 +186,8 @@ inLongRun(test)('a long list is encoded in slices, and shows the state at its st
   const sliced = reads()
   await expect.poll(() => pause.mock.calls.length).toBe(5)
   pause.mockRestore()
-  await marked.put('a/1199', { value: Buffer.from('new'), flags: '8' })
-  await kv.delete('a/1198')
+  await marked.put('a/2099', { value: Buffer.from('new'), flags: '8' })
+  await kv.delete('a/2098')
   await sessions.destroy(ids.toSorted().at(-1) ?? '')
   const after = await t.withTurns(Promise.all(sliced))
   expect(after.map(({ text }) => text)).toEqual(before.map(({ text }) => text))

@@ -5,21 +5,24 @@
  */
 
 import { hasCode, invalidArgument } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import type { Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
-import { oncePerRights, type Catalog, type KeyStep } from '../../operations/index.ts'
+import type { Catalog, KeyStep } from '../../operations/index.ts'
+import { atOnce, type AnswerCache, type Sized, type Wanted } from '../shared/answer-cache.ts'
+import { collected, listOf } from '../shared/long-text.ts'
+import { lengthOf } from '../shared/pieces.ts'
 import { checkShared } from '../shared/separate-catalogs.ts'
+import { SharedBody, type Head, type Slot } from '../shared/shared-body.ts'
+import { bufferOf, valueAnswer } from '../shared/value-answers.ts'
 import { indexedAnswer, indexHeaders, textAnswer } from './answers.ts'
 import { declareRead, type CatalogRead, type Named } from './catalog-reads.ts'
-import { withJsonList } from './json-list.ts'
 import { keyJson, missingKey, NO, NO_BYTES, unsignedOf, YES } from './kv-shapes.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
 
 const PATH = '/kv/*'
-const SHARED_MAX_LENGTH = 1_024 * 1_024
 
 /** A browser must not run a value as a page. */
 const RAW_HEADERS = {
@@ -28,22 +31,20 @@ const RAW_HEADERS = {
   'content-security-policy': 'sandbox',
 }
 
-/** The last list of callers with the same rights. A change wakes all watchers of a list in a row. */
-interface LastList {
-  name?: string
-  revision?: number | undefined
-  index?: number
-  answer?: PlainAnswer | Promise<PlainAnswer> | undefined
+/** A read of a key or of a prefix. */
+interface Asked {
+  readonly request: PlainRequest<Named>
+  readonly key: string
+  readonly query: Query
 }
 
 export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void {
-  const lastOf = oncePerRights((): LastList => ({}))
   declareRead(api, options, {
     url: PATH,
-    readOf: ({ operations, params: { '*': key = '' } }, query) =>
-      query.has('keys') || query.has('recurse')
-        ? listRead(operations.catalog, { key, query, clock: options.clock }, lastOf(operations))
-        : keyRead(operations.catalog, key, query),
+    readOf: (request, query) => {
+      const read = query.has('keys') || query.has('recurse') ? listRead : keyRead
+      return read(options.answers, { request, key: request.params['*'] ?? '', query })
+    },
   })
   declareFrequent<Named>(api, {
     method: 'PUT',
@@ -60,78 +61,66 @@ export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void 
   )
 }
 
-function keyRead(catalog: Catalog, key: string, query: Query): CatalogRead {
+function keyRead(answers: AnswerCache, { request, key, query }: Asked): CatalogRead {
   if (key === '') throw missingKey()
+  const { catalog } = request.operations
   const { marked } = catalog
+  const isRaw = query.has('raw')
   return {
     watched: { keys: [key] },
     index: () => marked.changedAt(key),
     answer: (index) => {
       const entry = marked.get(key)
       if (!entry) return notFound(index)
-      if (!query.has('raw')) return indexedAnswer(index, `[${keyJson(entry)}]`)
-      const { buffer, byteOffset, byteLength } = entry.value
-      const body = Buffer.from(buffer, byteOffset, byteLength)
-      return { status: 200, headers: { ...RAW_HEADERS, ...indexHeaders(index) }, body }
+      const encode = (): Buffer | string => (isRaw ? bufferOf(entry.value) : `[${keyJson(entry)}]`)
+      const head = isRaw ? rawHead(index) : indexedAnswer(index, '')
+      const [id, { length }] = [`consul key ${isRaw} ${key}`, entry.value]
+      return valueAnswer(answers, { id, revision: index, length, head, encode }, request)
     },
     listen: (wake) => listenBelow(catalog, key, wake),
   }
 }
 
-function listRead(
-  catalog: Catalog,
-  {
-    key: prefix,
-    query,
-    clock,
-  }: { readonly key: string; readonly query: Query; readonly clock: Clock },
-  last: LastList,
-): CatalogRead {
+function rawHead(index: number): Head {
+  const headers = { ...RAW_HEADERS, ...indexHeaders(index) }
+  return { status: 200, headers, gzipMinBytes: Infinity }
+}
+
+function listRead(answers: AnswerCache, { request, key: prefix, query }: Asked): CatalogRead {
+  const { catalog, caller } = request.operations
   const { marked } = catalog
   // Consul also takes the second spelling.
   const given = query.text('separator') || query.text('seperator')
   const separator = query.has('keys') ? given : undefined
-  const name = JSON.stringify([prefix, separator])
-  const isLast = (): boolean => last.name === name && last.revision === catalog.readNow()?.revision
-  const encode = (index: number): PlainAnswer | Promise<PlainAnswer> => {
-    const isAlwaysFound = separator !== undefined && prefix === ''
-    const answer = (json: string | Buffer): PlainAnswer =>
-      json === '[]' && !isAlwaysFound ? notFound(index) : indexedAnswer(index, json)
-    if (separator === undefined) {
-      return withJsonList(clock, { items: marked.list(prefix), encode: keyJson }, answer)
-    }
-    const items = marked.names(prefix, separator)
-    return withJsonList(clock, { items, encode: (name) => JSON.stringify(name) }, answer)
+  const id = `consul keys ${caller.rights.digest}${JSON.stringify([prefix, separator])}`
+  // Finding the index walks over all keys of the list, so its watchers share that too.
+  const indexed: Wanted<Sized & { readonly index: number }> = {
+    id: `${id} index`,
+    version: () => catalog.readNow()?.revision,
+    make: () => atOnce({ index: marked.changedBelow(prefix), heldBytes: 0 }),
+  }
+  const index = (): number => (answers.get(indexed) as { readonly index: number }).index
+  function* make(slot: Slot): Steps<SharedBody> {
+    const at = index()
+    const text = yield* collected(
+      separator === undefined
+        ? listOf(marked.list(prefix), keyJson)
+        : listOf(marked.names(prefix, separator), (name) => JSON.stringify(name)),
+    )
+    const pieces = text.pieces()
+    const isFound = lengthOf(pieces) > '[]'.length || (separator !== undefined && prefix === '')
+    return new SharedBody(
+      slot,
+      isFound ? indexedAnswer(at, '') : notFound(at),
+      isFound ? pieces : [],
+    )
   }
   return {
     watched: { prefixes: [prefix] },
-    index: () => {
-      if (isLast() && last.index !== undefined) return last.index
-      const index = marked.changedBelow(prefix)
-      Object.assign(last, { name, revision: catalog.readNow()?.revision, index, answer: undefined })
-      return index
-    },
-    answer: (index) => {
-      const isShared = isLast() && last.index === index
-      return isShared ? (last.answer ?? share(last, encode(index))) : encode(index)
-    },
+    index,
+    answer: () => answers.answer({ id, version: index, make }, request),
     listen: (wake) => listenBelow(catalog, marked.watchedFor(prefix), wake),
   }
-}
-
-/** Keeps an answer for other readers. A large one is kept only for those that arrive while it is made. */
-function share(
-  last: LastList,
-  answer: PlainAnswer | Promise<PlainAnswer>,
-): PlainAnswer | Promise<PlainAnswer> {
-  last.answer = answer
-  const forget = (): void => {
-    if (last.answer === answer) last.answer = undefined
-  }
-  Promise.resolve(answer).then(({ body = '' }) => {
-    if (body.length > SHARED_MAX_LENGTH) forget()
-  }, forget)
-  return answer
 }
 
 function listenBelow({ kv }: Catalog, prefix: string, wake: () => void): () => void {

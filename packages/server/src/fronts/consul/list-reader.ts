@@ -7,12 +7,11 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import { andThen, type Clock, type Later } from '@rollcall/runtime'
+import { withHeaders } from '../shared/shared-body.ts'
 import type { Reading, Watched } from './blocking.ts'
 import { place, type ListState, type Placed } from './content-index.ts'
 import type { Edition } from './edition.ts'
-import type { ListAnswers } from './list-answers.ts'
-import type { Wanted } from './list-sources.ts'
-import type { Lists } from './lists.ts'
+import type { Lists, Wanted } from './lists.ts'
 import type { Query } from './query.ts'
 
 export interface Asked extends Wanted {
@@ -22,7 +21,6 @@ export interface Asked extends Wanted {
 
 export interface Caches {
   readonly lists: Lists
-  readonly answers: ListAnswers
   readonly clock: Clock
 }
 
@@ -68,11 +66,12 @@ export class ListReader implements Watched {
       // The node may have become complete while it built the list.
       checkComplete(instances.gapToPeers ?? (instances.revision === revision ? undefined : gap))
     }
-    const { answers } = this.#caches
     return {
       since,
       get answer() {
-        return answers.get(edition, index, takesGzip)
+        const answer = edition.body.answer(takesGzip)
+        const isOwn = index !== edition.state.index
+        return isOwn ? withHeaders(answer, { 'x-consul-index': index }) : answer
       },
     }
   }

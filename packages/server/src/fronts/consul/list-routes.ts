@@ -16,10 +16,9 @@ import { lookUpsOf } from '../shared/look-ups.ts'
 import { agentNamed } from './agent.ts'
 import { indexedAnswer } from './answers.ts'
 import { answerBlocking } from './blocking.ts'
-import { ListAnswers } from './list-answers.ts'
 import { LIST_KINDS, type ListPath } from './list-forms.ts'
+import { toList } from './list-members.ts'
 import { ListReader, type Asked, type Caches } from './list-reader.ts'
-import { toList } from './list-sources.ts'
 import { Lists } from './lists.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
@@ -33,9 +32,7 @@ interface Named {
 }
 
 export function addListRoutes(api: FastifyInstance, options: ConsulOptions): void {
-  const { clock } = options
-  const lists = new Lists(clock)
-  const caches = { ...options, lists, answers: new ListAnswers(clock) }
+  const caches = { ...options, lists: new Lists(options) }
 
   for (const path of Object.keys(LIST_KINDS) as ListPath[]) {
     declareFrequent<Named>(api, {
@@ -100,7 +97,7 @@ function askedIn(request: PlainRequest<Named>, path: ListPath): Asked {
   }
   const service = names === 'service' ? nameIn('The name of the service', name) : undefined
   const { operations } = request
-  const id = operations.caller.rights.digest + JSON.stringify(selection)
+  const id = `consul ${operations.caller.rights.digest}${JSON.stringify(selection)}`
   return { id, operations, selection, service, query, takesGzip: acceptsGzip(request) }
 }
 

@@ -5,13 +5,13 @@
  * @module
  */
 
-import { isLoopbackAddress, RegistryError } from '@rollcall/protocol'
-import { compareText, type Clock, type Steps } from '@rollcall/runtime'
+import { RegistryError } from '@rollcall/protocol'
+import { compareText, type Steps } from '@rollcall/runtime'
 import type { ShownInstance } from '../../operations/index.ts'
 import { sorted } from '../shared/sorted.ts'
-import { editionOf, type Edition } from './edition.ts'
 import type { ListForm } from './list-forms.ts'
-import { ListMembers, type Change, type LiveRecord, type Search } from './list-members.ts'
+import { isLocal, ListMembers } from './list-members.ts'
+import type { Admit, Change, LiveRecord, Source } from './list-members.ts'
 import { Listed, nodeNameOf, type Row } from './listed.ts'
 import { edited, type KeptRow, type Part } from './row-parts.ts'
 import { Summaries } from './summaries.ts'
@@ -22,9 +22,7 @@ const INSTANCES_MAX = 200_000
 /** The limit for the patterns of a filter holds for this many instances together. */
 const INSTANCES_PER_FILTER_LIMIT = 10_000
 /** Measured. */
-const LIST_BYTES = 3_072
-const PART_BYTES = 1_024
-const LOCAL_BYTES = 150
+export const LOCAL_BYTES = 150
 /** Making the rows of an instance counts as this many steps. */
 const INSTANCE_STEPS = 8
 /**
@@ -40,77 +38,45 @@ export interface Local {
   readonly record: LiveRecord
 }
 
-export interface Update extends Omit<Search, 'since'> {
-  /** The revision of the plane when the update begins. */
-  readonly revision: number
-  /** The addresses of a local instance in this list. Default: all. */
-  readonly offered: ((local: Local) => readonly string[]) | undefined
-}
+/** Returns the addresses of a local instance in a list. */
+export type Offered = (local: Local) => readonly string[]
 
 export class List {
-  /** It has all changes of the plane up to this revision; -1 before the first update. */
-  revision = -1
+  readonly form: ListForm
+  parts: readonly Part[] = []
   local: readonly Local[] = []
-  readonly #form: ListForm
-  readonly #clock: Clock
   readonly #members = new ListMembers()
   readonly #locals = new Map<ShownInstance, Local>()
   readonly #summaries: Summaries | undefined
-  #parts: readonly Part[] = []
   #edits: KeptRow[] = []
-  #edition: Edition | undefined
   #hasOtherLocals = false
   #filtered = 0
 
-  constructor(form: ListForm, clock: Clock) {
-    this.#form = form
-    this.#clock = clock
+  constructor(form: ListForm) {
+    this.form = form
     this.#summaries = form.isSummary ? new Summaries() : undefined
     this.#edit(form.rowsOfAgent(), 1)
   }
 
-  /** The result of the last complete update. */
-  get edition(): Edition {
-    return this.#edition as Edition
-  }
-
-  get bytes(): number {
-    const parts = this.#parts.reduce((sum, { bytes }) => sum + PART_BYTES + bytes.length, 0)
-    const members = this.#members.bytes * (this.#summaries ? 2 : 1)
-    return LIST_BYTES + parts + members + LOCAL_BYTES * this.#locals.size
-  }
-
-  get services(): Iterable<string> {
-    return this.#members.services
+  get heldBytes(): number {
+    const members = this.#members.heldBytes * (this.#summaries ? 2 : 1)
+    const others = members + LOCAL_BYTES * this.#locals.size
+    return this.parts.reduce((sum, { heldBytes }) => sum + heldBytes, others)
   }
 
   /** One update at a time. Throws `limit_exceeded`, after which the list is unusable. */
-  *update(update: Update): Steps {
-    const { services, sources, offered } = update
-    const parts = this.#parts
+  *update(source: Source, admit: Admit, offered: Offered | undefined): Steps {
     this.#filtered = 0
-    const showsAll = this.revision < 0 && !this.#summaries && !this.#form.isSelective
-    const found = yield* this.#members.changesIn({
-      services,
-      sources,
-      since: this.revision,
-      admit: (count) => {
-        if (showsAll && count > INSTANCES_MAX) throw tooLong()
-        return update.admit(count)
-      },
+    const showsAll = this.#members.isNew && !this.#summaries && !this.form.isSelective
+    const changes = yield* this.#members.changesIn(source, (count) => {
+      if (showsAll && count > INSTANCES_MAX) throw tooLong()
+      return admit(count)
     })
-    const changes = this.#summaries ? found : yield* this.#withinLimit(found)
     if (this.#summaries) yield* this.#sumUp(this.#summaries, changes, offered)
-    else yield* this.#editByNode(changes, offered)
+    else yield* this.#editByNode(yield* this.#withinLimit(changes), offered)
     yield* this.#pack()
-    if (!this.#edition || this.#parts !== parts) {
-      const wallMs = this.#clock.wallMs()
-      const content = { form: this.#form, parts: this.#parts }
-      this.#edition = yield* editionOf(content, wallMs, this.#edition)
-    }
     if (this.#hasOtherLocals) this.local = [...this.#locals.values()]
     this.#hasOtherLocals = false
-    this.revision = update.revision
   }
 
   /** Refuses a list that would be too long, before it has taken memory. */
@@ -131,10 +97,10 @@ export class List {
   }
 
   /** Rows are ordered by node. Made in that order, they are packed once, and few exist as text. */
-  *#editByNode(changes: readonly Change[], offered: Update['offered']): Steps {
+  *#editByNode(changes: readonly Change[], offered: Offered | undefined): Steps {
     const placed: (Change & { readonly node: string })[] = []
     for (const { instance, record } of changes) {
-      const known = record ?? this.#members.recordOf(instance)
+      const known = changes.length > EDITS_MIN && (record ?? this.#members.recordOf(instance))
       placed.push({ instance, record, node: known ? nodeNameOf(instance, known) : '' })
       yield 1
     }
@@ -150,7 +116,7 @@ export class List {
     if (this.#members.count > INSTANCES_MAX) throw tooLong()
   }
 
-  *#sumUp(summaries: Summaries, changes: readonly Change[], offered: Update['offered']): Steps {
+  *#sumUp(summaries: Summaries, changes: readonly Change[], offered: Offered | undefined): Steps {
     for (const change of changes) {
       const { name } = change.instance.service
       const [[before], [after]] = this.#replace(change, offered)
@@ -167,7 +133,7 @@ export class List {
   }
 
   /** Returns the earlier and the new rows of the instance. */
-  #replace({ instance, record }: Change, offered: Update['offered']): [Row[], Row[]] {
+  #replace({ instance, record }: Change, offered: Offered | undefined): [Row[], Row[]] {
     const known = this.#members.recordOf(instance)
     const before = known ? this.#rowsOf(instance, known) : []
     const local = record && isLocal(record) ? { instance, record } : undefined
@@ -183,19 +149,19 @@ export class List {
   }
 
   #rowsOf(instance: ShownInstance, record: LiveRecord): Row[] {
-    if (this.#filtered % INSTANCES_PER_FILTER_LIMIT === 0) this.#form.begin()
+    if (this.#filtered % INSTANCES_PER_FILTER_LIMIT === 0) this.form.begin()
     this.#filtered += 1
-    return this.#form.rowsOf(Listed.of(instance, record))
+    return this.form.rowsOf(Listed.of(instance, record))
   }
 
   #edit(rows: readonly Row[], count: number): void {
-    for (const row of rows) this.#edits.push(this.#form.kept(row, count))
+    for (const row of rows) this.#edits.push(this.form.kept(row, count))
   }
 
   *#pack(): Steps {
     const edits = this.#edits
     this.#edits = []
-    this.#parts = yield* edited(this.#parts, edits)
+    this.parts = yield* edited(this.parts, edits)
   }
 }
 
@@ -203,11 +169,6 @@ export class List {
 function withAddresses(record: LiveRecord, addresses: readonly string[]): LiveRecord | undefined {
   if (addresses === record.content.addresses) return record
   return addresses.length > 0 ? { ...record, content: { ...record.content, addresses } } : undefined
-}
-
-/** Consul returns the address of its own registrations to everybody. */
-export function isLocal({ content: { addresses, foreign } }: LiveRecord): boolean {
-  return !foreign.startsWith('consul ') && addresses.some(isLoopbackAddress)
 }
 
 function byNode(a: Change & { readonly node: string }, b: typeof a): number {

@@ -1,19 +1,19 @@
 /**
- * The lists that clients have asked for. A list is brought up to date when it is read, and requests
- * that arrive meanwhile share that update or the next one.
+ * The lists that clients have asked for. A list is brought up to date when it is read. Its rows have an
+ * entry of their own in the cache, which only a change uses, so they are dropped before its answer is.
  *
  * @module
  */
 
 import { createHash } from 'node:crypto'
 import { andThen, stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
-import { LRUCache } from 'lru-cache'
-import { SHORT_SIZE_MAX, type Edition } from './edition.ts'
+import type { AnswerCache } from '../shared/answer-cache.ts'
+import type { Slot } from '../shared/shared-body.ts'
+import { editionOf, SHORT_SIZE_MAX, type Edition } from './edition.ts'
 import { ListForm } from './list-forms.ts'
-import { ListSources, type Wanted } from './list-sources.ts'
-import { List, type Local, type Update } from './list.ts'
+import { named, type Source } from './list-members.ts'
+import { List, LOCAL_BYTES, type Local, type Offered } from './list.ts'
 
-const CACHE_MAX_BYTES = 96 * 1_024 * 1_024
 /** Updates with more instances run one after the other, since each needs megabytes. */
 const LONG_UPDATE = 10_000
 const SLOW_UPDATE_MS = 5
@@ -22,31 +22,45 @@ const REST_PER_UPDATE = 10
 const SIZE_PER_REST_MS = 10_000
 export const REST_MAX_MS = 1_000
 
-interface Kept {
-  readonly list: List
-  bytes: number
-  /** Blocking queries do not update it before this monotonic time. */
-  restsUntilMs: number
-  /** Whether the rest also holds for queries that are already waiting. */
-  isLarge: boolean
+export interface Wanted extends Source {
+  /** Equal for all requests that share a list. */
+  readonly id: string
 }
 
-interface Asking {
-  readonly id: string
+interface Making {
   readonly wanted: Wanted
-  /** The list must be at least this new. */
-  readonly revision: number
-  readonly offered?: Update['offered']
+  readonly offered: Offered | undefined
+  readonly slot: Slot
+}
+
+class Current {
+  readonly edition: Edition
+  readonly local: readonly Local[]
+  /** See `stampOf`. */
+  readonly stamp: string
+  /** Blocking queries do not update the list before this monotonic time. */
+  restsUntilMs = 0
+  /** Whether the rest also holds for queries that are already waiting. */
+  isLarge = false
+
+  constructor(edition: Edition, local: readonly Local[], stamp: string) {
+    this.edition = edition
+    this.local = local
+    this.stamp = stamp
+  }
+
+  get heldBytes(): number {
+    return this.edition.body.heldBytes + LOCAL_BYTES * this.local.length
+  }
 }
 
 export class Lists {
+  readonly #answers: AnswerCache
   readonly #clock: Clock
-  readonly #sources = new ListSources()
-  readonly #lists = new LRUCache<string, Kept>({ maxSize: CACHE_MAX_BYTES })
-  readonly #updating = new Map<string, Promise<List>>()
   #lastLongUpdate: Promise<void> = Promise.resolve()
 
-  constructor(clock: Clock) {
+  constructor({ answers, clock }: { readonly answers: AnswerCache; readonly clock: Clock }) {
+    this.#answers = answers
     this.#clock = clock
   }
 
@@ -55,17 +69,16 @@ export class Lists {
    * `unauthenticated`, `invalid_argument` and `limit_exceeded`.
    */
   get(wanted: Wanted): Later<Edition> {
-    const { revision } = wanted.operations.instances
-    return andThen(this.#current({ id: wanted.id, wanted, revision }), ({ edition, local }) => {
+    return andThen(this.#current(wanted), ({ edition, local }) => {
       if (local.length === 0) return edition
       const { caller, locations } = wanted.operations
-      const offered = ({ instance, record }: Local): readonly string[] =>
+      const offered: Offered = ({ instance, record }) =>
         locations.offered({ id: instance.id, facts: record.content }, caller.address)
       // All callers that are offered the same addresses share a list.
       return andThen(stepwise(this.#clock, digestOfOmitted(local, offered)), (omitted) => {
         if (omitted === undefined) return edition
-        const asking = { id: wanted.id + omitted, wanted, revision, offered }
-        return andThen(this.#current(asking), (own) => own.edition)
+        const own = this.#current({ ...wanted, id: wanted.id + omitted }, offered)
+        return andThen(own, (current) => current.edition)
       })
     })
   }
@@ -74,75 +87,70 @@ export class Lists {
    * Returns how long a blocking query should wait before it reads, so that watchers of a long list
    * cannot keep the node busy.
    */
-  restMsOf({ id, operations }: Wanted, query: 'new' | 'waiting'): number {
-    const kept = this.#lists.peek(id)
-    if (!kept || kept.list.revision === operations.instances.revision) return 0
-    if (query === 'waiting' && !kept.isLarge) return 0
-    return Math.max(0, Math.ceil(kept.restsUntilMs - this.#clock.monotonicMs()))
+  restMsOf(wanted: Wanted, query: 'new' | 'waiting'): number {
+    const last = this.#answers.last(wanted.id) as Current | undefined
+    if (!last || (query === 'waiting' && !last.isLarge)) return 0
+    const leftMs = Math.ceil(last.restsUntilMs - this.#clock.monotonicMs())
+    return leftMs > 0 && last.stamp !== stampOf(wanted) ? leftMs : 0
   }
 
-  #current(asking: Asking): Later<List> {
-    const { id, revision } = asking
-    const known = this.#lists.get(id)
-    if (known && known.list.revision >= revision) return known.list
-    const updating = this.#updating.get(id)
-    if (updating) {
-      return updating.then((list) => (list.revision >= revision ? list : this.#current(asking)))
-    }
-    const kept = known ?? this.#begin(asking.wanted)
+  #current(wanted: Wanted, offered?: Offered): Later<Current> {
+    const current = this.#answers.get<Current>({
+      id: wanted.id,
+      version: () => wanted.operations.instances.revision,
+      make: (slot, before) => this.#make({ wanted, offered, slot }, before),
+    })
+    if (!(current instanceof Promise)) return current
+    return current.then((slow) => Object.assign(slow, { isLarge: true }))
+  }
+
+  *#make({ wanted, offered, slot }: Making, before: Current | undefined): Steps<Current> {
+    const stamp = stampOf(wanted)
+    if (before?.stamp === stamp) return before
     const startMs = this.#clock.monotonicMs()
-    const before = known?.list.edition
-    const result = stepwise(this.#clock, this.#update(kept, asking))
-    const finish = (): List => {
-      const restMs = restMsAfter(this.#clock.monotonicMs() - startMs, kept.list.edition, before)
-      if (restMs > 0) {
-        kept.restsUntilMs = this.#clock.monotonicMs() + restMs
-        kept.isLarge = result instanceof Promise
-      }
-      return kept.list
-    }
-    if (!(result instanceof Promise)) return finish()
-    const shared = result.then(finish).finally(() => this.#updating.delete(id))
-    this.#updating.set(id, shared)
-    return shared
+    const id = `${wanted.id} rows`
+    const list = (this.#answers.last(id) as List | undefined) ?? listFor(wanted)
+    // An update that fails leaves the list unusable.
+    this.#answers.keep(id, undefined)
+    yield* this.#update(list, wanted, offered)
+    const edition = yield* editionOf(list, slot, before?.edition)
+    this.#answers.keep(id, list)
+    const nowMs = this.#clock.monotonicMs()
+    const restMs = restMsAfter(nowMs - startMs, edition, before?.edition)
+    const current = new Current(edition, list.local, stamp)
+    current.restsUntilMs = restMs > 0 ? nowMs + restMs : (before?.restsUntilMs ?? 0)
+    current.isLarge = restMs === 0 && before?.isLarge === true
+    return current
   }
 
-  #begin({ selection, operations }: Wanted): Kept {
-    // A copy, since a slice of the URL would keep the URL in memory, and with it a token.
-    const form = new ListForm(structuredClone(selection), operations.instances.place.zone)
-    return { list: new List(form, this.#clock), bytes: 0, restsUntilMs: 0, isLarge: false }
-  }
-
-  *#update(kept: Kept, { id, wanted, offered }: Asking): Steps {
-    const { list } = kept
+  *#update(list: List, wanted: Wanted, offered: Offered | undefined): Steps {
     let leave: (() => void) | undefined
-    const enter = (): Promise<void> => {
+    const admit = (count: number): Promise<void> | undefined => {
+      if (count <= LONG_UPDATE || leave) return undefined
       const before = this.#lastLongUpdate
       this.#lastLongUpdate = new Promise((resolve) => (leave = resolve))
       return before
     }
     try {
-      yield* list.update({
-        revision: wanted.operations.instances.revision,
-        services: this.#sources.servicesToRead(list, wanted),
-        sources: this.#sources.of(wanted),
-        offered,
-        admit: (count) => (count > LONG_UPDATE && !leave ? enter() : undefined),
-      })
-    } catch (error) {
-      this.#lists.delete(id)
-      throw error
+      yield* list.update(wanted, admit, offered)
     } finally {
       leave?.()
     }
-    // Even the longest list is kept, since building it again would cost far more.
-    const bytes = Math.min(list.bytes + 4 * id.length, CACHE_MAX_BYTES / 2)
-    if (bytes === kept.bytes && this.#lists.has(id)) return
-    kept.bytes = bytes
-    // The cache keeps the old size of a value that is set again.
-    this.#lists.delete(id)
-    this.#lists.set(id, kept, { size: bytes })
   }
+}
+
+function listFor({ selection, operations }: Wanted): List {
+  // A copy, since a slice of the URL would keep the URL in memory, and with it a token.
+  return new List(new ListForm(structuredClone(selection), operations.instances.place.zone))
+}
+
+/** Changes with the services of a list, so that a change of another service costs no update. */
+function stampOf({ operations, service }: Wanted): string {
+  const { instances } = operations
+  if (service === undefined) return String(instances.revision)
+  return named(operations, service)
+    .map((key) => `${key.service} ${instances.revisionOf(key)}`)
+    .join()
 }
 
 function restMsAfter(updateMs: number, edition: Edition, before: Edition | undefined): number {
@@ -153,10 +161,7 @@ function restMsAfter(updateMs: number, edition: Edition, before: Edition | undef
 }
 
 /** Returns undefined if the caller is offered all addresses. */
-function* digestOfOmitted(
-  all: readonly Local[],
-  offered: (local: Local) => readonly string[],
-): Steps<string | undefined> {
+function* digestOfOmitted(all: readonly Local[], offered: Offered): Steps<string | undefined> {
   let digest: ReturnType<typeof createHash> | undefined
   for (const local of all) {
     const { service, zone, id } = local.instance

@@ -1,11 +1,13 @@
 import type { Clock } from '@rollcall/runtime'
 import type { Readiness } from '../../http/readiness.ts'
+import type { AnswerCache } from '../shared/answer-cache.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 
 /** What the route files of this front get from the server. */
 export interface ConsulOptions {
   readonly version: string
   readonly readiness: Readiness
+  readonly answers: AnswerCache
   readonly waits: PollWaits
   readonly limits: { readonly catalogBodyMaxBytes: number; readonly waitMaxMs: number }
   readonly clock: Clock

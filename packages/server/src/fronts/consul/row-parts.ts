@@ -1,6 +1,6 @@
 /**
- * The rows of a list, in their order, as compressed parts. A change unpacks and packs only its own
- * part. Parts are immutable, so answers that are being sent can keep theirs. Pure.
+ * The rows of a list, in their order, in parts. A change replaces only its own part. A long list keeps
+ * its parts compressed. Pure.
  *
  * Several rows may have one key, as when all instances of a node describe it. A list shows the first,
  * and keeps the others for the time when that one has gone.
@@ -10,7 +10,7 @@
 
 import { hash } from 'node:crypto'
 import { compareText, countOfFirst, type Steps } from '@rollcall/runtime'
-import { deflated, inflated } from '../shared/pieces.ts'
+import { Piece } from '../shared/pieces.ts'
 import { sorted } from '../shared/sorted.ts'
 
 export interface KeptRow {
@@ -24,7 +24,7 @@ export interface KeptRow {
   readonly isNear: boolean
   /** How many instances have this row. Negative in an edit that removes it. */
   count: number
-  /** Of `json` and `unsent`; 0 until it is packed. */
+  /** Of `json` and `unsent`; 0 until it is in a part. */
   hash: number
 }
 
@@ -37,13 +37,22 @@ export interface Totals {
 }
 
 export interface Part extends Totals {
-  readonly bytes: Buffer
-  /** Of the bytes when they are unpacked. */
-  readonly length: number
+  readonly rows: readonly KeptRow[] | Piece
+  readonly heldBytes: number
   readonly first: KeptRow
   readonly lastKey: string
   /** The zone of its first row on the node of `near`. */
   readonly nearZone: string | undefined
+  /** Its text in the last answer. */
+  sent: Sent | undefined
+}
+
+export interface Sent {
+  /** All that it depends on, except the part. */
+  readonly context: string
+  readonly heads: readonly string[]
+  /** For each group of rows, if the part has any. */
+  readonly pieces: readonly (Piece | undefined)[]
 }
 
 type Fields = [string, number, string, string, boolean, number, number]
@@ -51,6 +60,10 @@ type Fields = [string, number, string, string, boolean, number, number]
 /** Packing or unpacking a part counts as this many steps. */
 export const PART_STEPS = 64
 const PART_SIZE = 32_768
+const UNPACKED_PARTS_MAX = 24
+/** Measured. */
+const ROW_BYTES = 250
+const PART_BYTES = 512
 const HASH_DIGITS = 12
 const SUMS = 16 ** HASH_DIGITS
 
@@ -67,18 +80,22 @@ export function* edited(
     const sought = edit
     const start = countOfFirst(parts, ({ first }) => compare(first, sought) <= 0) - 1
     for (; at < start; at += 1) result.push(parts[at] as Part)
+    const replaced = parts[at]
     let rows: KeptRow[] = []
     // A part that has become short takes in the next one.
     do {
       const [part, next] = [parts[at], parts[(at += 1)]]
       const to = next ? countOfFirst(edits, (one) => compare(one, next.first) < 0) : edits.length
-      const own = [...(part ? rowsIn(part) : []), ...edits.slice(from, to)]
+      const own = (part ? rowsIn(part) : []).concat(edits.slice(from, to))
       rows = rows.concat(merged(own.sort(compare)))
       from = to
       yield PART_STEPS
     } while (at < parts.length && sizeOf(rows) < PART_SIZE / 4)
     for (const some of divided(rows)) {
-      result.push(partOf(some))
+      const part = partOf(some, result.length + parts.length - at >= UNPACKED_PARTS_MAX)
+      // A new instance changes the index of the list of services, but rarely its text.
+      if (replaced && hasSameText(replaced, some)) part.sent = replaced.sent
+      result.push(part)
       yield PART_STEPS
     }
   }
@@ -87,7 +104,9 @@ export function* edited(
 
 /** Returns the rows of `part` that the list shows. `before` is the part in front of it. */
 export function shownIn(part: Part, before: Part | undefined): KeptRow[] {
-  return firstOfEachKey(rowsIn(part), before?.lastKey)
+  return rowsIn(part).filter(
+    ({ key }, at, rows) => key !== (at === 0 ? before?.lastKey : rows[at - 1]?.key),
+  )
 }
 
 /** Whether `before` has a row with the key with which `part` starts. */
@@ -129,10 +148,6 @@ function merged(rows: readonly KeptRow[]): KeptRow[] {
   return result
 }
 
-function firstOfEachKey(rows: readonly KeptRow[], keyBefore?: string): KeptRow[] {
-  return rows.filter(({ key }, at) => key !== (at === 0 ? keyBefore : rows[at - 1]?.key))
-}
-
 function sizeOf(rows: readonly KeptRow[]): number {
   return rows.reduce((size, { key, json }) => size + key.length + json.length, 0)
 }
@@ -153,28 +168,51 @@ function* divided(rows: readonly KeptRow[]): Iterable<KeptRow[]> {
   if (some.length > 0) yield some
 }
 
-/** The first line has the fields of all rows, and each further line the JSON of one. */
-function partOf(rows: readonly KeptRow[]): Part {
-  const fields = rows.map((row): Fields => {
-    row.hash ||= Number.parseInt(hash('sha1', row.json + row.unsent).slice(0, HASH_DIGITS), 16)
-    return [row.key, row.rank, row.unsent, row.zone, row.isNear, row.count, row.hash]
+function hasSameText({ rows: before }: Part, rows: readonly KeptRow[]): boolean {
+  if (before instanceof Piece || before.length !== rows.length) return false
+  return before.every(({ key, json, zone, isNear }, at) => {
+    const row = rows[at] as KeptRow
+    return key === row.key && json === row.json && zone === row.zone && isNear === row.isNear
   })
-  const plain = Buffer.from([JSON.stringify(fields), ...rows.map(({ json }) => json)].join('\n'))
-  const shown = firstOfEachKey(rows)
+}
+
+function partOf(rows: readonly KeptRow[], isPacked: boolean): Part {
+  let [size, sum] = [0, 0]
+  let lastKey: string | undefined
+  for (const row of rows) {
+    row.hash ||= Number.parseInt(hash('sha1', row.json + row.unsent).slice(0, HASH_DIGITS), 16)
+    if (row.key === lastKey) continue
+    lastKey = row.key
+    size += row.json.length
+    sum = (sum + row.hash) % SUMS
+  }
+  const piece = isPacked ? packed(rows) : undefined
   return {
-    bytes: deflated(plain, 1),
-    length: plain.length,
+    rows: piece ?? rows,
+    heldBytes: PART_BYTES + (piece?.heldBytes ?? sizeOf(rows) + ROW_BYTES * rows.length),
     // A copy, since a slice of the unpacked text would keep all of it in memory.
-    first: structuredClone(rows[0] as KeptRow),
-    lastKey: rows.at(-1)?.key ?? '',
+    first: piece ? structuredClone(rows[0] as KeptRow) : (rows[0] as KeptRow),
+    lastKey: lastKey ?? '',
     nearZone: rows.find(({ isNear }) => isNear)?.zone,
-    size: shown.reduce((size, { json }) => size + json.length, 0),
-    sum: shown.reduce((sum, row) => (sum + row.hash) % SUMS, 0),
+    size,
+    sum,
+    sent: undefined,
   }
 }
 
-function rowsIn(part: Part): KeptRow[] {
-  const lines = inflated(part).toString().split('\n')
+/** The first line has the fields of all rows, and each further line the JSON of one. */
+function packed(rows: readonly KeptRow[]): Piece {
+  const fields = rows.map((row): Fields => {
+    return [row.key, row.rank, row.unsent, row.zone, row.isNear, row.count, row.hash]
+  })
+  const piece = new Piece([JSON.stringify(fields), ...rows.map(({ json }) => json)].join('\n'))
+  piece.packed()
+  return piece
+}
+
+function rowsIn({ rows }: Part): readonly KeptRow[] {
+  if (!(rows instanceof Piece)) return rows
+  const lines = rows.read().toString().split('\n')
   return (JSON.parse(lines[0] ?? '') as Fields[]).map(
     ([key, rank, unsent, zone, isNear, count, hash], at) => {
       return { key, rank, json: lines[at + 1] ?? '', unsent, zone, isNear, count, hash }

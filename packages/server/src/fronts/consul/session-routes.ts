@@ -5,6 +5,7 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
+import type { Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { URGENT } from '../../http/urgent-routes.ts'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
@@ -17,13 +18,15 @@ import {
   type Session,
 } from '../../operations/index.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
+import { collected, listOf } from '../shared/long-text.ts'
 import { mustShareCatalog } from '../shared/separate-catalogs.ts'
+import { SharedBody, type Slot } from '../shared/shared-body.ts'
+import { viewerOf } from '../shared/viewer-of.ts'
 import { agentOf, ownNodeName } from './agent.ts'
 import { indexedAnswer, textAnswer, unsupported } from './answers.ts'
 import { declareRead, type Named } from './catalog-reads.ts'
 import { textIn } from './check-body.ts'
 import { Fields, jsonIn } from './fields.ts'
-import { withJsonList, type JsonList } from './json-list.ts'
 import { YES } from './kv-shapes.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
@@ -38,7 +41,8 @@ const DELAY_MAX_MS = 60_000
 const DELAY_SECONDS_END = 1_000
 
 type Sessions = Operations['catalog']['sessions']
-type Find = (sessions: Sessions, request: PlainRequest<Named>) => JsonList<Session | undefined>
+/** Returns the pieces of a list in JSON. */
+type Find = (sessions: Sessions, request: PlainRequest<Named>) => Iterable<string>
 
 export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): void {
   const shared = { schema: HIDDEN, preHandler: mustShareCatalog }
@@ -65,34 +69,36 @@ export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): 
       url: `/session/${path}`,
       readOf: (request, query) => {
         if (query.text('filter') !== '') throw unsupported('a filter of sessions', 'omit it')
-        const { sessions } = request.operations.catalog
+        const { catalog, caller } = request.operations
+        const { sessions } = catalog
+        const id = `consul sessions ${viewerOf(request.operations)} ${path} ${request.params['*']}`
+        const index = (): number => sessions.changedAt()
+        // Whether a limited caller sees a session may depend on the keys that it holds.
+        const version = caller.rights.isAll ? index : () => catalog.readNow()?.revision
+        function* make(slot: Slot): Steps<SharedBody> {
+          const head = indexedAnswer(index(), '')
+          return new SharedBody(slot, head, (yield* collected(find(sessions, request))).pieces())
+        }
         return {
-          index: () => sessions.changedAt(),
-          answer: (index) =>
-            withJsonList(options.clock, find(sessions, request), (json) =>
-              indexedAnswer(index, json),
-            ),
+          index,
+          answer: () => options.answers.answer({ id, version, make }, request),
           listen: (wake) => sessions.subscribe(wake),
         }
       },
     })
   }
-  addRead('list', (sessions) => ({ items: sessions.list(), encode }))
-  addRead('info/*', (sessions, request) => ({
-    items: [sessions.get(nameIn(request, 'session'))],
-    encode,
-  }))
+  addRead('list', (sessions) => listOf(sessions.list(), encode))
+  addRead('info/*', (sessions, request) =>
+    listOf([sessions.get(nameIn(request, 'session'))], encode),
+  )
   addRead('node/*', (sessions, request) => {
     const name = nameIn(request, 'node name').toLowerCase()
-    return {
-      items: sessions.list(),
-      encode: (session) => (session?.node.toLowerCase() === name ? encode(session) : undefined),
-    }
+    return listOf(sessions.list(), (one) => (one?.node.toLowerCase() === name ? encode(one) : ''))
   })
 }
 
-function encode(session: Session | undefined): string | undefined {
-  return session && JSON.stringify(present(session))
+function encode(session: Session | undefined): string {
+  return session ? JSON.stringify(present(session)) : ''
 }
 
 async function renew(request: PlainRequest<Named>): Promise<PlainAnswer> {

@@ -11,7 +11,7 @@ import { jsonAnswer } from '../shared/json-type.ts'
 import { serversOf, type Server } from '../shared/servers.ts'
 import { ownNodeName } from './agent.ts'
 import { unsupported } from './answers.ts'
-import { toList } from './list-sources.ts'
+import { toList } from './list-members.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { DATACENTER, Query } from './query.ts'
 

@@ -15,12 +15,14 @@ import {
   type StepFailure,
 } from '../../operations/index.ts'
 import { bytesOf } from '../shared/base64.ts'
+import { acceptsGzip } from '../shared/gzip.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
+import { listOf } from '../shared/long-text.ts'
 import { checkShared } from '../shared/separate-catalogs.ts'
+import { ownAnswer } from '../shared/shared-body.ts'
 import { unsupported } from './answers.ts'
 import { fresh } from './catalog-reads.ts'
 import { Fields, jsonIn } from './fields.ts'
-import { withJsonList } from './json-list.ts'
 import { keyJson, NO_BYTES, unsignedOf } from './kv-shapes.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
@@ -60,13 +62,9 @@ async function run(request: PlainRequest, clock: Clock): Promise<PlainAnswer> {
       body: `{"Results":null,"Errors":${JSON.stringify(errors)}${end}`,
     }
   }
-  const list = {
-    before: '{"Results":',
-    items: shownKeys(results, steps),
-    encode: (entry: MarkedKey) => `{"KV":${keyJson(entry)}}`,
-    after: `,"Errors":null${end}`,
-  }
-  return withJsonList(clock, list, (json) => ({ status: 200, headers, body: json }))
+  const encode = (entry: MarkedKey): string => `{"KV":${keyJson(entry)}}`
+  const texts = listOf(shownKeys(results, steps), encode, ['{"Results":[', `],"Errors":null${end}`])
+  return ownAnswer({ clock, takesGzip: acceptsGzip(request) }, { status: 200, headers }, texts)
 }
 
 function* shownKeys(

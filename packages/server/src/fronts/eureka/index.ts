@@ -13,6 +13,7 @@ import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
 import type { Readiness } from '../../http/readiness.ts'
 import type { Operations } from '../../operations/index.ts'
 import { CALLERS, type Caller } from '../../security/index.ts'
+import type { AnswerCache } from '../shared/answer-cache.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { sendEurekaError } from './errors.ts'
 import { addReadRoutes, EurekaReads } from './read-routes.ts'
@@ -22,6 +23,7 @@ export { isEurekaUrl, sendEurekaError } from './errors.ts'
 
 export interface EurekaOptions {
   readonly operationsOf: (caller: Caller) => Operations
+  readonly answers: AnswerCache
   readonly readiness: Readiness
   readonly clock: Clock
 }
@@ -42,7 +44,7 @@ const NO_ROUTE = 'Eureka has no such path. The service URL of a client ends with
 export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, options) => {
   let reader: EurekaReads | undefined
   const readerOf = (): EurekaReads =>
-    (reader ??= new EurekaReads({ all: options.operationsOf(CALLERS.node), clock: options.clock }))
+    (reader ??= new EurekaReads({ ...options, all: options.operationsOf(CALLERS.node) }))
   app.addHook('onClose', async () => reader?.[Symbol.dispose]())
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes, done) => {

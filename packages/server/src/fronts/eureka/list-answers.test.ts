@@ -1,9 +1,11 @@
+import { gunzipSync } from 'node:zlib'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import { setUpApp } from '../../testing/index.ts'
 import { CALLERS } from '../../security/index.ts'
+import { AnswerCache } from '../shared/answer-cache.ts'
 import { Directory } from './directory.ts'
-import { ListAnswers, type List } from './list-answers.ts'
+import { listAnswer, type List } from './list-answers.ts'
 import { rowsOf } from './list-rows.ts'
 
 test('a long list lets other work run, and has the state of its request or a later one', async () => {
@@ -13,7 +15,7 @@ test('a long list lets other work run, and has the state of its request or a lat
   const clock = new FakeClock()
   let nowMs = 0
   vi.spyOn(clock, 'monotonicMs').mockImplementation(() => (nowMs += 100))
-  const answers = new ListAnswers(clock)
+  const answers = new AnswerCache(clock)
   const rowsNow = () => [...directory.apps.values()].flatMap(({ rows }) => [...rows.values()])
   const rows = vi.fn<List['rows']>(() => rowsOf([...directory.apps.values()], () => true))
   const read = async (): Promise<string> => {
@@ -25,7 +27,8 @@ test('a long list lets other work run, and has the state of its request or a lat
       hash: () => `UP_${rowsNow().length}_`,
       frame: (format, { hash }) => format.list(1, hash),
     }
-    const text = String((await answers.get(list, { accept: 'application/json' })).body)
+    const headers = { accept: 'application/json', 'accept-encoding': 'gzip' }
+    const text = String(gunzipSync((await listAnswer(answers, list, { headers })).body ?? ''))
     return `${/UP_\d+_/.exec(text)?.[0]} ${text.split('"instanceId"').length - 1}`
   }
   const reads = [read(), read()]

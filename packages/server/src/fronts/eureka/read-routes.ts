@@ -11,10 +11,11 @@ import { LRUCache } from 'lru-cache'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'
 import { inCapitals, toReadSome } from '../../operations/index.ts'
+import type { AnswerCache } from '../shared/answer-cache.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
 import { Directory, FAR, NEAR, type DirectoryOptions, type Share } from './directory.ts'
 import { formatFor } from './formats.ts'
-import { ListAnswers, type List } from './list-answers.ts'
+import { listAnswer, type List } from './list-answers.ts'
 import { rowsOf, rowsOfDelta } from './list-rows.ts'
 import { present, type Row } from './rows.ts'
 import { STATUSES } from './statuses.ts'
@@ -81,21 +82,23 @@ function note(request: Request, path: string): void {
   else if (path.startsWith('/apps')) lookUps.all(env)
 }
 
+interface ReadsOptions extends DirectoryOptions {
+  readonly answers: AnswerCache
+}
+
 /** Has all the state of the reads. */
 export class EurekaReads implements Disposable {
-  readonly #options: DirectoryOptions
+  readonly #options: ReadsOptions
   readonly #directory: Directory
-  readonly #answers: ListAnswers
   /** The time of the last delta by address, while the node is cut off. */
   readonly #deltaAtMs = new LRUCache<string, number>({
     maxSize: RECONCILERS_MAX,
     sizeCalculation: () => 1,
   })
 
-  constructor(options: DirectoryOptions) {
+  constructor(options: ReadsOptions) {
     this.#options = options
     this.#directory = new Directory(options)
-    this.#answers = new ListAnswers(options.clock)
   }
 
   /** Call it before each read. */
@@ -131,7 +134,7 @@ export class EurekaReads implements Disposable {
       hash: () => this.#hashFor(view),
       frame: (format, { hash }) => format.list(1, hash),
     }
-    return this.#answers.get(list, request.headers)
+    return listAnswer(this.#options.answers, list, request)
   }
 
   /** An incomplete node answers too, since a client removes only the instances that a delta names. */
@@ -147,7 +150,7 @@ export class EurekaReads implements Disposable {
       // Some clients skip a delta with the version of their last one, which may be from another node.
       frame: (format, { crc, hash }) => format.list(crc, hash),
     }
-    return this.#answers.get(list, headers)
+    return listAnswer(this.#options.answers, list, { headers })
   }
 
   app(request: Request, view: View): Answer {
@@ -161,7 +164,7 @@ export class EurekaReads implements Disposable {
       rows: () => rowsOf([app], view.sees),
       frame: (format) => format.root('application'),
     }
-    return this.#answers.get(list, request.headers)
+    return listAnswer(this.#options.answers, list, request)
   }
 
   /** The instances of other protocols have their service as the vip, in any case. */
@@ -187,7 +190,7 @@ export class EurekaReads implements Disposable {
       },
       frame: (format, { rows }) => format.list(-1, hashOfRows(rows)),
     }
-    return this.#answers.get(list, request.headers)
+    return listAnswer(this.#options.answers, list, request)
   }
 
   /** Of several applications with the id, the first to register it has it. */

@@ -16,7 +16,6 @@ import type { Readiness } from '../../http/readiness.ts'
 import type { Operations } from '../../operations/index.ts'
 import type { Caller } from '../../security/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
-import type { ServiceBodies } from '../shared/service-bodies.ts'
 import { addConfigRoutes, type ConfigOptions } from './config/routes.ts'
 import { sendNacosError } from './errors.ts'
 import { addAdminList } from './naming/admin-list.ts'
@@ -31,7 +30,6 @@ export { isNacosUrl, sendNacosError } from './errors.ts'
 export interface NacosOptions extends ConfigOptions {
   readonly operationsOf: (caller: Caller) => Operations
   readonly admit: Admit
-  readonly bodies: ServiceBodies
   readonly readiness: Readiness
   readonly clock: Clock
 }

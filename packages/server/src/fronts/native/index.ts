@@ -9,6 +9,7 @@ import { API_BASE } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import type { Readiness } from '../../http/readiness.ts'
+import type { AnswerCache } from '../shared/answer-cache.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
 import type { Waiters } from '../../http/waiters.ts'
 import { mustAccept } from '../shared/accepts.ts'
@@ -29,6 +30,7 @@ import { signInRoutes, type SignInOptions } from './sign-in-routes.ts'
 export interface NativeOptions extends PrometheusOptions, SignInOptions {
   readonly node: string
   readonly version: string
+  readonly answers: AnswerCache
   readonly bodies: ServiceBodies
   readonly readiness: Readiness
   readonly waiters: Waiters

@@ -6,23 +6,28 @@
 
 import { HEADERS, invalidArgument } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
+import type { Later } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { keyNotFound, type KvCondition, type ReadPoint } from '../../operations/index.ts'
-import { frequentRoute, NO_CONTENT, NOT_MODIFIED, route } from '../shared/declared-routes.ts'
+import type { AnswerCache } from '../shared/answer-cache.ts'
+import { frequentRoute, NO_CONTENT, NOT_MODIFIED, route, SENT } from '../shared/declared-routes.ts'
 import type { PlainRequestTo, RequestTo } from '../shared/declared-routes.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
+import { withHeaders } from '../shared/shared-body.ts'
+import { bufferOf, valueAnswer } from '../shared/value-answers.ts'
 import { catalogAnswer, readable, readPointOf, tellRead, tellWritten } from './catalog-reads.ts'
 import { isSeen } from './entity-tags.ts'
-import { kvPageOf } from './kv-pages.ts'
+import { kvPageAnswer } from './kv-pages.ts'
 import { pollKeys, type KvPoll } from './long-polls.ts'
 import { preconditionOf } from './preconditions.ts'
 import { parseWait } from './wait.ts'
 
 export interface KvRoutesOptions {
+  readonly answers: AnswerCache
   readonly waits: PollWaits
   readonly limits: {
     readonly catalogBodyMaxBytes: number
@@ -33,6 +38,9 @@ export interface KvRoutesOptions {
 
 /** Clients that send `Accept: application/json` with every request also get the bytes of a value. */
 const VALUE_TYPES = ['application/octet-stream', 'application/json']
+/** The clients of a longer value share its body. */
+const OWN_VALUE_MAX_BYTES = 16_384
+const VALUE_HEAD = { status: 200, headers: {}, gzipMinBytes: Infinity }
 const NO_BYTES = new Uint8Array()
 const VISIBLE = /^[!-~]{1,128}$/
 const CHECKED = { checksTags: true }
@@ -45,13 +53,15 @@ export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options
     handle: (request) => {
       if (isPoll(request.query)) return undefined
       const point = readPointOf(request)
-      if (point instanceof Promise) return point.then((reached) => valueAnswer(request, reached))
-      return valueAnswer(request, point)
+      if (point instanceof Promise)
+        return point.then((reached) => keyAnswer(options, request, reached))
+      return keyAnswer(options, request, point)
     },
     otherwise: async (request, reply) => {
       const key = request.params['*']
       const { isNew, point } = await changed(options, { request, reply, prefix: key, key })
-      return isNew ? sendPlain(reply, valueAnswer(request, point)) : reply.code(304).send()
+      if (!isNew) return reply.code(304).send()
+      return sendPlain(reply, await keyAnswer(options, request, point))
     },
   })
 
@@ -83,8 +93,8 @@ export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options
     const { isNew, point } = await changed(options, { request, reply, prefix })
     if (!isNew) return NOT_MODIFIED
     const query = { ...request.query, keysOnly: keysOnly === '1' }
-    const page = kvPageOf(request.operations.catalog.kv, query, options.limits.pageMax)
-    return { ...page, revision: point.revision }
+    void sendPlain(reply, await kvPageAnswer(options, request, { query, revision: point.revision }))
+    return SENT
   })
 
   route(app, 'DELETE /kv', async (request, reply) => {
@@ -128,10 +138,11 @@ function takeBytes(app: FastifyInstance): void {
 }
 
 /** Returns the value of a key, from a view that is at `point`. */
-function valueAnswer(
+function keyAnswer(
+  { answers }: KvRoutesOptions,
   request: PlainRequestTo<'GET /kv/{key}'>,
   point: ReadPoint,
-): PlainAnswer<Uint8Array> {
+): Later<PlainAnswer<Uint8Array>> {
   const key = request.params['*']
   const held = request.operations.catalog.kv.peek(key)
   if (!held) throw keyNotFound(key)
@@ -146,11 +157,12 @@ function valueAnswer(
   const seen = request.headers['if-none-match']
   if (seen !== undefined && isSeen(seen, String(modRevision))) return { status: 304, headers }
   headers['content-type'] = 'application/octet-stream'
-  const body =
-    typeof value === 'string'
-      ? Buffer.from(value, 'latin1')
-      : Buffer.from(value.buffer, value.byteOffset, value.byteLength)
-  return { status: 200, headers, body }
+  const body = typeof value === 'string' ? Buffer.from(value, 'latin1') : bufferOf(value)
+  const { length } = body
+  if (length <= OWN_VALUE_MAX_BYTES) return { status: 200, headers, body }
+  const read = { id: `native key ${key}`, revision: modRevision, length, encode: () => body }
+  const shared = valueAnswer(answers, { ...read, head: VALUE_HEAD }, request)
+  return withHeaders(shared, headers) as Later<PlainAnswer<Uint8Array>>
 }
 
 interface Watched extends Pick<KvPoll, 'prefix' | 'key'> {

@@ -5,7 +5,7 @@
  */
 
 import { HEADERS, type ServiceView } from '@rollcall/protocol'
-import { andThen } from '@rollcall/runtime'
+import { andThen, type Later } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import type { ServiceKey } from '../../operations/index.ts'
@@ -70,7 +70,7 @@ function readNow(bodies: ServiceBodies, request: PlainRequestTo<Read>): Answer |
   return andThen(body, (read) => answerOf(read, request))
 }
 
-function answerOf(body: ServiceBody, request: PlainRequestTo<Read>): Answer {
+function answerOf(body: ServiceBody, request: PlainRequestTo<Read>): Later<Answer> {
   const { headers, operations } = request
   const { instances } = operations
   if (!body.known) throw serviceNotFound(instances, keyOf(request), body.token)

@@ -9,7 +9,6 @@ import { Readable } from 'node:stream'
 import { gunzip, gzip, gzipSync } from 'node:zlib'
 import { promisify } from 'node:util'
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
-import type { Later } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import { hasNoBody } from './body-parsers.ts'
@@ -17,14 +16,11 @@ import { JSON_TYPE } from './json-type.ts'
 
 /** Smaller answers fit into a packet or two without compression. */
 export const GZIP_MIN_BYTES = 1_024
-/** Compressing more would take longer than half a slice. */
-export const GZIP_NOW_MAX_BYTES = 512 * 1_024
 /** Prefers speed over size: bodies change often, and compression delays other requests. */
 const LEVEL = { level: 3 }
 
 /** The `Vary` of compressed answers. Answers to browsers also depend on the origin of the page. */
 export const VARY = 'accept-encoding, origin'
-export const GZIP_HEADERS = { 'content-encoding': 'gzip', vary: VARY }
 
 const gzipAsync = promisify(gzip)
 const gunzipAsync = promisify(gunzip)
@@ -34,27 +30,10 @@ export function acceptsGzip({ headers }: Pick<IncomingMessage, 'headers'>): bool
   return typeof accepted === 'string' && /\bgzip\b(?!\s*;\s*q=0(\.0+)?\s*(,|$))/.test(accepted)
 }
 
-/** Compresses synchronously, for cached bodies; undefined for small ones. */
-export function gzipNow(body: Buffer): Buffer | undefined {
-  return body.length < GZIP_MIN_BYTES ? undefined : gzipSync(body, LEVEL)
-}
-
-/** Compresses on another thread. */
-export function gzipLater(body: Buffer | string): Promise<Buffer> {
-  return gzipAsync(body, LEVEL)
-}
-
 /** Does for an answer of the fast path what `gzipAnswers` does for the routes. */
 export function compress(answer: PlainAnswer, asked: IncomingHttpHeaders): PlainAnswer {
   const { body = '' } = answer
   return isToCompress(answer, asked) ? withGzip(answer, gzipSync(body, LEVEL)) : answer
-}
-
-/** For a frequent call whose answer may be too long for `compress`: uses another thread then. */
-export function compressLong(answer: PlainAnswer, asked: IncomingHttpHeaders): Later<PlainAnswer> {
-  const { body = '' } = answer
-  if (body.length <= GZIP_NOW_MAX_BYTES || !isToCompress(answer, asked)) return answer
-  return gzipLater(body).then((bytes) => withGzip(answer, bytes))
 }
 
 function isToCompress({ headers, body = '' }: PlainAnswer, asked: IncomingHttpHeaders): boolean {
@@ -72,7 +51,7 @@ export function gzipAnswers(app: FastifyInstance): void {
     const type = reply.getHeader('content-type')
     if (!isText(payload, type) || payload.length < GZIP_MIN_BYTES) return payload
     if (!acceptsGzip(request) || reply.hasHeader('content-encoding')) return payload
-    const compressed = await gzipLater(payload)
+    const compressed = await gzipAsync(payload, LEVEL)
     void reply.header('content-encoding', 'gzip').header('vary', VARY)
     return compressed
   })

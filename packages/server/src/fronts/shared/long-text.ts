@@ -5,7 +5,8 @@
  */
 
 import { Readable } from 'node:stream'
-import { Slices, stepwise, type Clock, type Steps } from '@rollcall/runtime'
+import { andThen, Slices, stepwise, type Clock, type Steps } from '@rollcall/runtime'
+import { piecesOf, type Piece } from './pieces.ts'
 
 /** Longer text leaves the heap at once, so that the collector need not copy it. */
 const PART_LENGTH = 64 * 1_024
@@ -47,6 +48,11 @@ export class LongText {
     return this.#parts.length === 0 ? rest : Buffer.concat([...this.#parts, rest])
   }
 
+  /** Like `bytes`, but without another copy of the text. */
+  pieces(): Piece[] {
+    return [...this.#parts, this.#rest].flatMap(piecesOf)
+  }
+
   #flush(): void {
     this.#parts.push(Buffer.from(this.#rest))
     this.#rest = ''
@@ -55,7 +61,7 @@ export class LongText {
 
 /** Joins pieces in slices. Yield an empty piece for an omitted item, so that a search pauses too. */
 export function bytesOf(clock: Clock, pieces: Iterable<string>): Buffer | Promise<Buffer> {
-  return stepwise(clock, joined(pieces))
+  return andThen(stepwise(clock, collected(pieces)), (text) => text.bytes())
 }
 
 /** Like `bytesOf`, but reads the pieces at the speed of the client, so that they are never all in memory. */
@@ -79,13 +85,13 @@ export function* listOf<Item>(
   yield end
 }
 
-function* joined(pieces: Iterable<string>): Steps<Buffer> {
+export function* collected(pieces: Iterable<string>): Steps<LongText> {
   const text = new LongText()
   for (const piece of pieces) {
     text.add(piece)
     yield stepsOf(piece)
   }
-  return text.bytes()
+  return text
 }
 
 /** A fast client accepts each write at once, so waiting for the socket would not end the turn. */

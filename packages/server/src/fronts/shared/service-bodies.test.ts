@@ -2,16 +2,17 @@ import { byRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { CALLERS } from '../../security/index.ts'
 import { setUpApp, setUpPlane } from '../../testing/index.ts'
+import { AnswerCache } from './answer-cache.ts'
 import { instanceFilter } from './instance-filter.ts'
 import { ServiceBodies } from './service-bodies.ts'
 
 function setUp() {
   const t = setUpPlane()
   t.register()
-  const bodies = new ServiceBodies(t.clock)
+  const bodies = new ServiceBodies(new AnswerCache(t.clock, 64 * 1_024 * 1_024))
   const read = (value: string) =>
     bodies.get(t.plane, { env: 'default', service: 'web' }, instanceFilter({ 'metadata.k': value }))
-  return { ...t, bodies, read }
+  return { ...t, read }
 }
 
 test('encodes a body once per change', () => {
@@ -25,20 +26,12 @@ test('encodes a body once per change', () => {
 test('does not give a cached body to a caller that may not read it', async () => {
   await using t = await setUpApp()
   t.register()
-  const bodies = new ServiceBodies(t.clock)
+  const bodies = new ServiceBodies(t.options.answers)
   const key = { env: 'default', service: 'web' }
   const readAs = (caller: keyof typeof CALLERS) =>
     bodies.get(t.operationsOf(CALLERS[caller]).instances, key, instanceFilter({}))
   expect(readAs('root')).toMatchObject({ known: true })
   expect(() => readAs('anonymous')).toThrow('may not read the service "web"')
-})
-
-test('the answers of all fronts count towards one limit', () => {
-  const { read, bodies } = setUp()
-  const first = read('a')
-  for (let id = 0; id < 64; id += 1)
-    void bodies.joined(`${id}`, () => Buffer.alloc(512 * 1_024 - 514))
-  expect(read('a')).not.toBe(first)
 })
 
 const LONG_FILTERS = ['long filters', 1_000, 40_000] as const

@@ -52,6 +52,11 @@ export const FRONT_METRICS = {
     unit: 'requests',
     help: 'Open long polls.',
   }),
+  cachedAnswers: gauge({
+    name: 'rollcall_cached_answers_bytes',
+    unit: 'bytes',
+    help: 'Memory of the encoded answers that readers and waiters of all protocols share.',
+  }),
   watcherResyncs: splitCounter({
     name: 'rollcall_watcher_resyncs_total',
     unit: 'resyncs',

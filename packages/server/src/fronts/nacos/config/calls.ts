@@ -8,8 +8,9 @@ import { hasCode, invalidArgument } from '@rollcall/protocol'
 import { andThen, stepwise, type Later } from '@rollcall/runtime'
 import { oncePerRights } from '../../../operations/index.ts'
 import type { Connection, Fields, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
-import { encodeAnswer } from '../grpc/messages.ts'
-import { ConfigAnswers, MISSING_TEXT, nameIn, Publisher, removeConfig, textIn } from './configs.ts'
+import { encodeAnswer, type Message } from '../grpc/messages.ts'
+import { MISSING_TEXT, nameIn, Publisher, readConfig, removeConfig, textIn } from './configs.ts'
+import type { ConfigFields } from './configs.ts'
 import { copiesOf, watchersFor, type SentCopy } from './copies.ts'
 import { Listeners } from './listeners.ts'
 import { Notices } from './notices.ts'
@@ -19,14 +20,15 @@ const FAILED = { resultCode: 500, success: false }
 const MISSING = { ...FAILED, errorCode: 300, message: MISSING_TEXT }
 
 export function configCalls(options: GrpcPartOptions): GrpcPart {
-  const answers = new ConfigAnswers((fields) => encodeAnswer(QUERY_ANSWER, { ...fields }))
+  const encode = (fields: ConfigFields): Message => encodeAnswer(QUERY_ANSWER, { ...fields })
+  const form = { answers: options.answers, id: 'grpc', encode }
   const publisher = new Publisher(options.log)
   return {
     calls: {
       ConfigQueryRequest: {
         answer: QUERY_ANSWER,
         handle: ({ operations, body }) =>
-          andThen(answers.get(operations, body), (found) => found ?? MISSING),
+          andThen(readConfig(operations, body, form), (found) => found ?? MISSING),
       },
       ConfigPublishRequest: {
         answer: 'ConfigPublishResponse',

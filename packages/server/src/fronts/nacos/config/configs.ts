@@ -7,8 +7,10 @@
 import { hasCode, invalidArgument, RegistryError } from '@rollcall/protocol'
 import { nacosFlagsOf, nacosKey, nacosTypeOf, type NacosConfigType } from '@rollcall/protocol'
 import { andThen, type Later, type Logger } from '@rollcall/runtime'
-import type { KeyText, Operations } from '../../../operations/index.ts'
+import type { Operations } from '../../../operations/index.ts'
+import { atOnce, type AnswerCache, type Sized } from '../../shared/answer-cache.ts'
 import { areSeparate } from '../../shared/separate-catalogs.ts'
+import type { Slot } from '../../shared/shared-body.ts'
 import { notOffered } from '../refusals.ts'
 
 /** The fields of a request. Clients send `null` for a missing one. */
@@ -51,36 +53,38 @@ export function keyOf({ instances }: Operations, { tenant, group, dataId }: Conf
   return nacosKey({ namespace: tenant, group, dataId }, instances.place.env)
 }
 
-/** Answers queries in one form, which it encodes once for each change of a configuration. */
-export class ConfigAnswers<Answer> {
-  readonly #encoded = new WeakMap<KeyText, Answer>()
-  readonly #encode: (fields: ConfigFields) => Answer
+/** A form of the answer to a query, which is encoded once for each change of a configuration. */
+export interface ConfigForm<Answer extends Sized> {
+  readonly answers: AnswerCache
+  readonly id: string
+  encode(fields: ConfigFields, slot: Slot): Answer
+}
 
-  constructor(encode: (fields: ConfigFields) => Answer) {
-    this.#encode = encode
-  }
-
-  /** Returns undefined only if the configuration is missing, since clients then delete their copy. */
-  get(operations: Operations, sent: Sent): Later<Answer | undefined> {
-    const key = keyIn(operations, sent)
-    const { keyTexts, kvHistory } = operations.catalog
-    return andThen(keyTexts.confirm(), () => {
-      const text = keyTexts.get(key)
-      if (!text) return undefined
-      const answer =
-        this.#encoded.get(text) ??
-        this.#encode({
-          content: text.bytes().toString(),
-          md5: text.md5,
-          contentType: nacosTypeOf(key, text.flags),
-          lastModified: kvHistory.of(key).changed?.atMs ?? 0,
-          encryptedDataKey: '',
-          beta: false,
-        })
-      this.#encoded.set(text, answer)
-      return answer
+/** Returns undefined only if the configuration is missing, since clients then delete their copy. */
+export function readConfig<Answer extends Sized>(
+  operations: Operations,
+  sent: Sent,
+  form: ConfigForm<Answer>,
+): Later<Answer | undefined> {
+  const key = keyIn(operations, sent)
+  const { keyTexts, kvHistory } = operations.catalog
+  return andThen(keyTexts.confirm(), () => {
+    const text = keyTexts.get(key)
+    if (!text) return undefined
+    const fieldsOf = (): ConfigFields => ({
+      content: text.bytes().toString(),
+      md5: text.md5,
+      contentType: nacosTypeOf(key, text.flags),
+      lastModified: kvHistory.of(key).changed?.atMs ?? 0,
+      encryptedDataKey: '',
+      beta: false,
     })
-  }
+    return form.answers.get<Answer>({
+      id: `nacos config ${form.id} ${key}`,
+      version: () => text.modRevision,
+      make: (slot) => atOnce(form.encode(fieldsOf(), slot)),
+    })
+  })
 }
 
 export class Publisher {

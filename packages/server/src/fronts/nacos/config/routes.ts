@@ -9,16 +9,21 @@ import { andThen, type Later, type Logger } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import type { AnswerCache } from '../../shared/answer-cache.ts'
+import { acceptsGzip } from '../../shared/gzip.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
+import { piecesOf } from '../../shared/pieces.ts'
+import { SharedBody, type Head, type Slot } from '../../shared/shared-body.ts'
 import { resultAnswer, TEXT_HEADERS, textAnswer } from '../answers.ts'
 import { Parameters } from '../parameters.ts'
 import { notOffered } from '../refusals.ts'
-import { ConfigAnswers, MISSING_TEXT, Publisher, removeConfig } from './configs.ts'
+import { MISSING_TEXT, Publisher, readConfig, removeConfig } from './configs.ts'
 import type { ConfigFields, Sent } from './configs.ts'
 import { pollConfigs, type PollOptions } from './long-poll.ts'
 
 export interface ConfigOptions extends PollOptions {
   readonly limits: PollOptions['limits'] & { readonly catalogBodyMaxBytes: number }
+  readonly answers: AnswerCache
   readonly log: Logger
 }
 
@@ -43,10 +48,17 @@ const READS: readonly (readonly [string, (fields: ConfigFields) => PlainAnswer, 
 ]
 
 export function addConfigRoutes(api: FastifyInstance, options: ConfigOptions): void {
-  for (const [url, encode, missing] of READS) {
-    const answers = new ConfigAnswers(encode)
+  for (const [url, answerOf, missing] of READS) {
+    const encode = (fields: ConfigFields, slot: Slot): SharedBody => {
+      const { body = '', ...head } = answerOf(fields)
+      return new SharedBody(slot, head, piecesOf(body))
+    }
+    const form = { answers: options.answers, id: url, encode }
     const handle = (request: PlainRequest): Later<PlainAnswer> =>
-      andThen(answers.get(request.operations, sentIn(request)), (found) => found ?? missing)
+      andThen(
+        readConfig(request.operations, sentIn(request), form),
+        (found) => found?.answer(acceptsGzip(request)) ?? missing,
+      )
     declareFrequent(api, { method: 'GET', url, schema, handle })
   }
   const publisher = new Publisher(options.log)
@@ -89,7 +101,7 @@ function sentIn(request: PlainRequest): Sent {
   }
 }
 
-function rawAnswer({ content, md5, contentType, lastModified }: ConfigFields): PlainAnswer {
+function rawAnswer({ content, md5, contentType, lastModified }: ConfigFields): PlainAnswer & Head {
   const headers = {
     ...TEXT_HEADERS,
     'content-md5': md5,
@@ -99,5 +111,5 @@ function rawAnswer({ content, md5, contentType, lastModified }: ConfigFields): P
     // A browser must not run a configuration as a page.
     'x-content-type-options': 'nosniff',
   }
-  return { status: 200, headers, body: Buffer.from(content) }
+  return { status: 200, headers, body: Buffer.from(content), gzipMinBytes: Infinity }
 }

@@ -9,6 +9,7 @@ import type { Waiters } from '../../../http/waiters.ts'
 import type { Operations } from '../../../operations/index.ts'
 import type { Caller } from '../../../security/index.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
+import type { AnswerCache } from '../../shared/answer-cache.ts'
 import type { Message, Push } from './messages.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
@@ -40,6 +41,7 @@ export interface GrpcPart {
 }
 
 export interface GrpcPartOptions {
+  readonly answers: AnswerCache
   readonly operationsOf: (caller: Caller) => Operations
   readonly limits: { readonly catalogBodyMaxBytes: number; readonly connectionsMax: number }
   readonly waiters: Waiters

@@ -20,6 +20,10 @@ export class Message {
   constructor(bytes: Buffer) {
     this.bytes = bytes
   }
+
+  get heldBytes(): number {
+    return this.bytes.length
+  }
 }
 
 export class Push extends Message {

@@ -19,8 +19,8 @@ import { Subscriptions } from './subscriptions.ts'
 const QUERY_ANSWER = 'QueryServiceResponse'
 const SUBSCRIBE_ANSWER = 'SubscribeServiceResponse'
 
-export function namingCalls({ clock, waiters }: GrpcPartOptions): GrpcPart {
-  const lists = new NacosLists(clock)
+export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcPart {
+  const lists = new NacosLists({ answers, clock })
   const subscriptions = new Subscriptions({ lists, clock, waiters })
   const [queryAnswer, subscribeAnswer] = [encoderOf(QUERY_ANSWER), encoderOf(SUBSCRIBE_ANSWER)]
 
@@ -81,7 +81,8 @@ function encoderOf(type: string): (list: NacosList) => Message {
   const known = new WeakMap<NacosList, Message>()
   return (list) => {
     let message = known.get(list)
-    if (!message) known.set(list, (message = encodeAnswer(type, ['"serviceInfo":', list.json])))
+    if (!message)
+      known.set(list, (message = encodeAnswer(type, ['"serviceInfo":', list.content, list.end])))
     return message
   }
 }

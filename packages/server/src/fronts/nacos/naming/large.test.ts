@@ -21,7 +21,7 @@ const upTo = (count: number) => Array.from({ length: count }, (_, at) => at)
 
 /** `sent` has the pushes to all subscribers, in their order. */
 function subscribersOf(t: AppHarness) {
-  const subscriptions = new Subscriptions({ ...t, lists: new NacosLists(t.clock) })
+  const subscriptions = new Subscriptions({ ...t, lists: new NacosLists(t.options) })
   const operations = t.operationsOf(CALLERS.root)
   const sent: { serviceName: string; push: Push; to: Connection }[] = []
   const subscribe = (serviceName: string) => {

@@ -10,10 +10,13 @@
 
 import { isLoopback } from '@rollcall/protocol'
 import { andThen, type Clock, type Later, type Steps } from '@rollcall/runtime'
-import { LRUCache } from 'lru-cache'
 import { hostAndPortOf, type Operations, type ServiceSnapshot } from '../../../operations/index.ts'
+import type { AnswerCache, Sized } from '../../shared/answer-cache.ts'
+import { JSON_HEADERS } from '../../shared/json-type.ts'
 import { LongText } from '../../shared/long-text.ts'
-import { ServiceBodies, type Encoded } from '../../shared/service-bodies.ts'
+import { Piece } from '../../shared/pieces.ts'
+import { Encoded, ServiceBodies } from '../../shared/service-bodies.ts'
+import { SharedBody, type Slot } from '../../shared/shared-body.ts'
 import { withGroup, type NacosService } from '../names.ts'
 import { textIn } from '../values.ts'
 import { hostOf, type Offer } from './host.ts'
@@ -30,10 +33,12 @@ export interface ListQuery {
 }
 
 /** Callers who get the same bytes get the same object. */
-export interface NacosList {
-  readonly json: Buffer
-  /** `json` without its time. */
+export interface NacosList extends Sized {
+  /** The JSON before its time, and the rest. */
   readonly content: Buffer
+  readonly end: string
+  /** Both, for HTTP. The time changes every second, and the content is compressed only once. */
+  readonly body: SharedBody
   readonly revision: number
   readonly lastRefTime: number
   /** Whether the service has loopback addresses, so that callers at other addresses may get other lists. */
@@ -47,12 +52,11 @@ interface Body extends Encoded {
 }
 
 const CLUSTERS_MAX_LENGTH = 1_024
-const CACHE_MAX_BYTES = 32 * 1_024 * 1_024
-const ENTRY_BYTES = 1_024
 /** How often clients ask again. Those of HTTP get no pushes. */
 const CACHE_MS = { grpc: 10_000, http: 3_000 }
 /** How long an unchanged list keeps its time for queries. A client that drops it gets a later one at its next poll. */
 const KEPT_MS = 1_000
+const HEAD = { status: 200, headers: JSON_HEADERS }
 const RESULT = '{"code":0,"message":"success","data":'
 
 /** Throws `invalid_argument`. */
@@ -60,17 +64,19 @@ export function clustersIn(sent: unknown): string {
   return textIn('clusters', sent, CLUSTERS_MAX_LENGTH)
 }
 
+export interface ListsOptions {
+  readonly answers: AnswerCache
+  readonly clock: Clock
+}
+
 export class NacosLists {
   readonly #bodies: ServiceBodies
-  /** The last list of each query. Its answer may also exist compressed, and as bytes for the wire. */
-  readonly #last = new LRUCache<string, NacosList>({
-    maxSize: CACHE_MAX_BYTES,
-    sizeCalculation: ({ json }, id) => ENTRY_BYTES + 2 * (id.length + json.length),
-  })
+  readonly #options: ListsOptions
   readonly #ids = new WeakMap<ListQuery, string>()
 
-  constructor(clock: Clock, bodies: ServiceBodies = new ServiceBodies(clock)) {
-    this.#bodies = bodies
+  constructor(options: ListsOptions) {
+    this.#options = options
+    this.#bodies = new ServiceBodies(options.answers)
   }
 
   /** Returns the current list. Throws `forbidden`, `unauthenticated`, `invalid_argument`. */
@@ -99,23 +105,27 @@ export class NacosLists {
     { id, offer }: { readonly id: string; readonly offer: Offer },
   ): Later<NacosList> {
     const { key } = query.service
+    const { answers, clock } = this.#options
     const keptMs = query.isSubscribed === true ? 0 : KEPT_MS
-    const lastOf = (revision: number): NacosList | undefined => {
-      const last = this.#last.get(id)
-      const isFresh = last && instances.leadingMs - last.lastRefTime <= keptMs
-      return isFresh && last.revision === revision ? last : undefined
+    const isCurrent = (last: NacosList | undefined, revision: number): last is NacosList =>
+      last?.revision === revision && instances.leadingMs - last.lastRefTime <= keptMs
+    const known = answers.last(id) as NacosList | undefined
+    if (isCurrent(known, instances.revisionOf(key) ?? 0)) return known
+    const form = {
+      id,
+      encode: (snapshot: ServiceSnapshot, slot: Slot) => encode(snapshot, slot, { query, offer }),
     }
-    const known = lastOf(instances.revisionOf(key) ?? 0)
-    if (known) return known
-    const form = { id, encode: (snapshot: ServiceSnapshot) => encode(snapshot, query, offer) }
-    return andThen(this.#bodies.inForm(instances, key, form), (body) => {
-      const { revision, isPerCaller } = body
-      const shared = lastOf(revision)
-      if (shared) return shared
-      const lastRefTime = Math.max(instances.leadingMs, (this.#last.get(id)?.lastRefTime ?? 0) + 1)
-      const json = Buffer.concat([body.json, Buffer.from(endOf(query, lastRefTime))])
-      const list = { json, content: body.json, revision, lastRefTime, isPerCaller }
-      this.#last.set(id, list)
+    return andThen(this.#bodies.inForm(instances, key, form), (encoded) => {
+      const { json: content, pieces, revision, isPerCaller } = encoded
+      const last = answers.last(id) as NacosList | undefined
+      const lastRefTime = Math.max(instances.leadingMs, (last?.lastRefTime ?? 0) + 1)
+      if (isCurrent(last, revision)) return last
+      const end = endOf(query, lastRefTime)
+      const body = new SharedBody({ clock }, HEAD, [...pieces, new Piece(end)])
+      // An answer may exist joined and with its head, or as a message of gRPC.
+      const heldBytes = 2 * content.length
+      const list = { content, end, body, revision, lastRefTime, isPerCaller, heldBytes }
+      answers.keep(id, list)
       return list
     })
   }
@@ -128,7 +138,11 @@ export function offerTo({ locations, caller }: Operations): Offer {
 
 const allAddresses: Offer = ({ record }) => record.content.addresses
 
-function* encode(snapshot: ServiceSnapshot, query: ListQuery, offer: Offer): Steps<Body> {
+function* encode(
+  snapshot: ServiceSnapshot,
+  slot: Slot,
+  { query, offer }: { readonly query: ListQuery; readonly offer: Offer },
+): Steps<Body> {
   const { service, clusters, healthyOnly } = query
   const wanted = clusters === '' ? undefined : new Set(clusters.split(','))
   const text = new LongText().add(startOf(query, snapshot))
@@ -143,8 +157,8 @@ function* encode(snapshot: ServiceSnapshot, query: ListQuery, offer: Offer): Ste
     if (isListed && wanted?.has(host.clusterName) !== false) text.addItem(JSON.stringify(host))
     yield 1
   }
-  // Only a whole list can be compressed.
-  return { json: text.bytes(), gzipped: () => undefined, revision: snapshot.revision, isPerCaller }
+  const { revision } = snapshot
+  return Object.assign(new Encoded(slot, JSON_HEADERS, text.bytes()), { revision, isPerCaller })
 }
 
 function startOf({ service, clusters, form }: ListQuery, snapshot: ServiceSnapshot): string {

@@ -157,7 +157,7 @@ export class Pushes {
     if (!isNews) return
     let push = this.#encoded.get(list)
     if (!push) {
-      push = encodePush('NotifySubscriberRequest', ['"serviceInfo":', list.json])
+      push = encodePush('NotifySubscriberRequest', ['"serviceInfo":', list.content, list.end])
       this.#encoded.set(list, push)
     }
     subscriber.connection.push(subscriber.topic.id, push)

@@ -11,29 +11,16 @@ import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
 import { Memo } from '../../../http/memo.ts'
 import { refusal } from '../../../http/problem.ts'
 import type { Operations } from '../../../operations/index.ts'
-import {
-  acceptsGzip,
-  compressLong,
-  GZIP_HEADERS,
-  GZIP_MIN_BYTES,
-  GZIP_NOW_MAX_BYTES,
-} from '../../shared/gzip.ts'
-import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
+import { acceptsGzip } from '../../shared/gzip.ts'
+import { jsonAnswer } from '../../shared/json-type.ts'
 import { lookUpsOf } from '../../shared/look-ups.ts'
-import { gzipWithEnd, pieceOf, type Piece } from '../../shared/pieces.ts'
-import type { ServiceBodies } from '../../shared/service-bodies.ts'
-import { resultAnswer, shared } from '../answers.ts'
+import { resultAnswer } from '../answers.ts'
 import { Parameters } from '../parameters.ts'
 import { findHost } from './find.ts'
 import type { Host } from './host.ts'
-import { clustersIn, NacosLists, type ListQuery, type NacosList } from './lists.ts'
+import { clustersIn, NacosLists, type ListQuery, type ListsOptions } from './lists.ts'
 import { sentService, sentSpot } from './sent.ts'
 import { serviceNames, type Page } from './service-list.ts'
-
-export interface ReadOptions {
-  readonly bodies: ServiceBodies
-  readonly clock: Clock
-}
 
 const schema = { hide: true }
 
@@ -44,16 +31,20 @@ const LISTS = [
 ] as const
 const QUERIES_MAX = 2_048
 const REMEMBERED_URL_MAX_LENGTH = 1_024
-const GZIP_LEVEL = 3
 const V2_PAGE_SIZE = 20
-const COMPRESSED_HEADERS = { ...JSON_HEADERS, ...GZIP_HEADERS }
 
-export function addReadRoutes(api: FastifyInstance, options: ReadOptions): void {
+export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void {
   const { clock } = options
-  let answers: ListAnswers | undefined
+  const lists = new NacosLists(options)
+  const queries = new Memo<ListQuery>(QUERIES_MAX)
   for (const [form, url] of LISTS) {
-    const handle = (request: PlainRequest): Later<PlainAnswer> =>
-      (answers ??= new ListAnswers(options)).get(request, form)
+    const handle = (request: PlainRequest): Later<PlainAnswer> => {
+      const query = queries.get(request.url) ?? queryOf(request, form, queries)
+      lookUpsOf(request, 'nacos').service(query.service.key)
+      mustHaveStarted(request.operations)
+      const list = lists.get(request.operations, query)
+      return andThen(list, ({ body }) => body.answer(acceptsGzip(request)))
+    }
     declareFrequent(api, { method: 'GET', url, schema, handle })
   }
   const get = (url: string, read: (request: PlainRequest) => Promise<PlainAnswer>): void => {
@@ -85,61 +76,20 @@ export function mustHaveStarted({ instances }: Operations): void {
   throw refusal('unavailable', message)
 }
 
-class ListAnswers {
-  readonly #lists: NacosLists
-  /** By URL, which a client repeats. */
-  readonly #queries = new Memo<ListQuery>(QUERIES_MAX)
-  readonly #plain = new WeakMap<NacosList, Later<PlainAnswer>>()
-  readonly #compressed = new WeakMap<NacosList, Later<PlainAnswer>>()
-  /** By `content`. The time of a list changes every second, so only the text before it is compressed. */
-  readonly #pieces = new WeakMap<Buffer, Piece>()
-
-  constructor({ clock, bodies }: ReadOptions) {
-    this.#lists = new NacosLists(clock, bodies)
+/** Remembers the query by its URL, which a client repeats. */
+function queryOf(
+  { url, operations }: PlainRequest,
+  form: ListQuery['form'],
+  queries: Memo<ListQuery>,
+): ListQuery {
+  const sent = new Parameters({ url })
+  const query = {
+    service: sentService(operations, sent),
+    clusters: clustersIn(sent.get(form === 'v1' ? 'clusters' : 'clusterName')),
+    healthyOnly: sent.flag('healthyOnly') ?? false,
+    form,
   }
-
-  get(request: PlainRequest, form: ListQuery['form']): Later<PlainAnswer> {
-    const { url, operations } = request
-    const query = this.#queries.get(url) ?? this.#queryOf(request, form)
-    lookUpsOf(request, 'nacos').service(query.service.key)
-    mustHaveStarted(operations)
-    return andThen(this.#lists.get(operations, query), (list) => this.#answerOf(list, request))
-  }
-
-  #queryOf({ url, operations }: PlainRequest, form: ListQuery['form']): ListQuery {
-    const sent = new Parameters({ url })
-    const query = {
-      service: sentService(operations, sent),
-      clusters: clustersIn(sent.get(form === 'v1' ? 'clusters' : 'clusterName')),
-      healthyOnly: sent.flag('healthyOnly') ?? false,
-      form,
-    }
-    return url.length > REMEMBERED_URL_MAX_LENGTH ? query : this.#queries.offer(url, query)
-  }
-
-  #answerOf(list: NacosList, request: PlainRequest): Later<PlainAnswer> {
-    const isCompressed = list.json.length >= GZIP_MIN_BYTES && acceptsGzip(request)
-    const answers = isCompressed ? this.#compressed : this.#plain
-    let answer = answers.get(list)
-    if (!answer) {
-      const plain = { status: 200, headers: JSON_HEADERS, body: list.json }
-      answer = andThen(isCompressed ? this.#compress(list, plain, request) : plain, shared)
-      answers.set(list, answer)
-    }
-    return answer
-  }
-
-  #compress(
-    { json, content }: NacosList,
-    plain: PlainAnswer,
-    { headers }: PlainRequest,
-  ): Later<PlainAnswer> {
-    if (json.length > GZIP_NOW_MAX_BYTES) return compressLong(plain, headers)
-    let piece = this.#pieces.get(content)
-    if (!piece) this.#pieces.set(content, (piece = pieceOf(content, true, GZIP_LEVEL)))
-    const body = gzipWithEnd(piece, json.subarray(content.length))
-    return { status: 200, headers: COMPRESSED_HEADERS, body }
-  }
+  return url.length > REMEMBERED_URL_MAX_LENGTH ? query : queries.offer(url, query)
 }
 
 async function detailOf(request: PlainRequest, clock: Clock): Promise<Host> {

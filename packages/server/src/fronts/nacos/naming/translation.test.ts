@@ -166,7 +166,7 @@ test('answers a list in the form of each version, also for an unknown service', 
 
 async function listsOf(serviceName: string) {
   const t = await shared()
-  const lists = new NacosLists(t.clock)
+  const lists = new NacosLists(t.options)
   const service = serviceIn('default', { serviceName })
   const query: ListQuery = {
     service,
@@ -188,11 +188,11 @@ test('lastRefTime rises with each change, also within a millisecond, and callers
     times.push((await get()).lastRefTime)
   }
   await t.clock.advance(50)
-  const { json } = await get()
+  const { content, end } = await get()
 
   expect(times.map((time) => time - t.clock.wallMs())).toEqual([-50, -49, -48])
   // Not the time of the change: the client may bring a later copy from another node.
-  expect(JSON.parse(json.toString())).toMatchObject({
+  expect(JSON.parse(content.toString() + end)).toMatchObject({
     name: 'timed',
     lastRefTime: t.clock.wallMs(),
   })
@@ -206,8 +206,8 @@ test('offers the loopback address of another protocol only on its machine', asyn
   )
   const get = await listsOf('near')
 
-  expect((await get('127.0.0.1')).json.toString()).toContain('"ip":"127.0.0.1","port":1')
-  expect((await get('203.0.113.9')).json.toString()).toContain('"ip":"10.0.0.5","port":2')
+  expect((await get('127.0.0.1')).content.toString()).toContain('"ip":"127.0.0.1","port":1')
+  expect((await get('203.0.113.9')).content.toString()).toContain('"ip":"10.0.0.5","port":2')
 })
 
 test("has Prometheus' targets of a name in all groups, with valid labels", async () => {

@@ -2,6 +2,7 @@ import { PassThrough } from 'node:stream'
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../../testing/index.ts'
 import { instanceFilter } from '../../shared/instance-filter.ts'
+import { AnswerCache } from '../../shared/answer-cache.ts'
 import { ServiceBodies } from '../../shared/service-bodies.ts'
 import { WatchHub } from './watch-hub.ts'
 import { WatchStream } from './watch-stream.ts'
@@ -9,7 +10,12 @@ import { WatchStream } from './watch-stream.ts'
 function setUp() {
   const { plane: instances, clock } = setUpPlane()
   const active = new Set<WatchHub>()
-  const hub = new WatchHub({ instances, bodies: new ServiceBodies(clock), clock, active })
+  const hub = new WatchHub({
+    instances,
+    bodies: new ServiceBodies(new AnswerCache(clock)),
+    clock,
+    active,
+  })
   const topics = (service: string) => hub.topics([{ env: 'default', service }], instanceFilter({}))
   const enter = (service: string) => {
     const stream = new WatchStream({
