@@ -5,6 +5,7 @@
  */
 
 import { connect, type Socket } from 'node:net'
+import { EventReader } from './event-reader.ts'
 import { ResponseReader, type HttpAnswer } from './response-reader.ts'
 
 interface Pending {
@@ -26,6 +27,7 @@ export class Connection {
   readonly #from: { readonly localAddress?: string }
   #socket: Socket | undefined
   #pending: Pending | undefined
+  #events: EventReader | undefined
 
   /** Connects to a node with the first request, and reconnects if the node has closed the connection. */
   constructor(url: string, localAddress?: string) {
@@ -56,6 +58,12 @@ export class Connection {
     })
   }
 
+  /** Sends the last request of the connection, whose answer is a stream of events. Rejects when that ends. */
+  async follow(text: string, onEvent: (event: string) => void): Promise<void> {
+    this.#events = new EventReader(onEvent)
+    await this.write(text)
+  }
+
   close(): void {
     this.#socket?.destroy()
   }
@@ -71,7 +79,12 @@ export class Connection {
       pending?.resolve(answer)
     })
     socket.on('data', (chunk) => {
-      reader.feed(chunk)
+      try {
+        if (this.#events) this.#events.feed(chunk)
+        else reader.feed(chunk)
+      } catch (error) {
+        socket.destroy(error as Error)
+      }
     })
     // The node closes idle connections; that is an error only during a request.
     const fail = (error: Error) => {

@@ -19,6 +19,11 @@ const WINDOW_BYTES = 1_048_576
 /** In the static table of HPACK: `:method: POST`, `:scheme: http`, and the size of the table. */
 const STATIC = { post: 3, http: 6, size: 61 }
 
+interface Ends {
+  readonly port: number
+  readonly localAddress?: string
+}
+
 interface Stream {
   bytes: Buffer
   readonly onMessage: (message: Buffer) => void
@@ -36,9 +41,13 @@ export class GrpcConnection {
   #sendableBytes = FIRST_WINDOW_BYTES
 
   /** `headers` are lines with names in lower case. `onFailure` is not called after `close`. */
-  constructor(port: number, headers: readonly string[], onFailure: (error: Error) => void) {
+  constructor(
+    { port, localAddress = '127.0.0.1' }: Ends,
+    headers: readonly string[],
+    onFailure: (error: Error) => void,
+  ) {
     this.#headers = [`:authority: 127.0.0.1:${port}`, ...headers]
-    this.#socket = connect({ port, host: '127.0.0.1', noDelay: true })
+    this.#socket = connect({ port, host: '127.0.0.1', localAddress, noDelay: true })
     this.#socket.on('error', onFailure)
     this.#socket.on('end', () => {
       onFailure(new Error('The server has closed a connection.'))

@@ -81,11 +81,12 @@ async function start(n: number): Promise<void> {
   const watched = (n + DISTANCES[0]) % services
   const answers: Decode[] = []
   running.push({ countSettings, reads, watched, answers })
-  application.watchService(watched, (answer) => {
+  // A failure ends this process.
+  void application.watchService(watched, (answer) => {
     lastAnswerAtMs = systemClock.monotonicMs()
     answers.push(answer)
   })
-  application.watchList()
+  void application.watchList?.()
 }
 
 function checkReads(): void {

@@ -51,7 +51,7 @@ async function openWatches(): Promise<void> {
   while (opened < waiters) {
     const waiter = opened++
     await new Promise<void>((resolve) => {
-      applicationOn(instances + waiter, target).watchService(SERVICE, (answer) => {
+      void applicationOn(instances + waiter, target).watchService(SERVICE, (answer) => {
         received.push({ waiter, atMs: systemClock.monotonicMs(), answer })
         resolve()
       })

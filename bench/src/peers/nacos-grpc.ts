@@ -13,8 +13,9 @@ import { CONNECTIONS } from '../suite/measures.ts'
 import { atMost, isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
 import { residentMiB } from '../tools/resident-memory.ts'
 import { beside, FIRST_BUILD, occurrences, type Parties, type Party } from './duel.ts'
-import { NacosClients, payload } from './nacos-clients.ts'
-import { instanceFields, naming, registration } from './nacos-requests.ts'
+import { NacosClients } from './nacos-clients.ts'
+import { payload } from './nacos-connection.ts'
+import { instanceFields, naming, QUERY_FIELDS, registration, serviceOf } from './nacos-requests.ts'
 
 interface NacosParty extends Party {
   readonly grpcPort: number
@@ -37,12 +38,8 @@ const INSTANCE = 507
 /** Lets the acknowledgements of a push arrive, and the push that follows a subscription. */
 const SETTLE_MS = 2_000
 
-const serviceOf = (n: number): string => filled('orders-{service}', n)
 const queryOf = (n: number): Buffer =>
-  payload(
-    'ServiceQueryRequest',
-    naming(serviceOf(n), { cluster: '', healthyOnly: false, udpPort: 0 }),
-  )
+  payload('ServiceQueryRequest', naming(serviceOf(n), QUERY_FIELDS))
 
 export async function queries(bench: Bench, parties: NacosParties): Promise<Row[]> {
   if (!isSelected(bench.only, 'grpc-query')) return []

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Request } from '../clients/requests.ts'
+import { filled, type Request } from '../clients/requests.ts'
 
 const SERVICE = 'serviceName=DEFAULT_GROUP%40%40orders-{service}'
 /** Longer than any run. */
@@ -27,6 +27,7 @@ export const GRPC_HEADERS = [
   'user-agent: grpc-java-netty/1.64.2',
   'grpc-accept-encoding: gzip',
 ]
+export const QUERY_FIELDS = { cluster: '', healthyOnly: false, udpPort: 0 }
 export const SET_UP = {
   clientVersion: 'Nacos-Java-Client:v2.5.1',
   labels: { source: 'sdk', module: 'naming', AppName: 'unknown', 'tls.enable': 'false' },
@@ -47,6 +48,10 @@ export function registration(build: string): Request {
     'POST',
     `?app=unknown&metadata=${metadata}&ip={ip}&weight=1.0&ephemeral=true&${SERVICE}&groupName=DEFAULT_GROUP&namespaceId=public&port={port}&enable=true&healthy=true&clusterName=DEFAULT`,
   )
+}
+
+export function serviceOf(n: number): string {
+  return filled('orders-{service}', n)
 }
 
 /** The body of a call on gRPC for a service. */

@@ -9,6 +9,7 @@ import { filled, SERVICES } from '../clients/requests.ts'
 
 export const SETTINGS = 50
 export const SETTING_VALUE = 'x'.repeat(96)
+export const SETTING_BASE64 = Buffer.from(SETTING_VALUE).toString('base64')
 /** The pause between an answer with the list of services and the next request for it. */
 export const LIST_PAUSE_MS = 1_000
 
@@ -21,6 +22,7 @@ export interface Target {
 
 /** Decodes an answer. That happens after a measurement, so that it delays no request. */
 export type Decode = () => string
+export type OnAnswer = (answer: Decode) => void
 
 /** A client with its own connections. A call rejects unless the server reports success. */
 export interface Application {
@@ -31,10 +33,10 @@ export interface Application {
   /** Resolves with a function that counts the settings in the answer. */
   readSettings(): Promise<() => number>
   readService(service: number): Promise<Decode>
-  /** Watches until the process ends, and throws there if that fails. The first answer is the whole service. */
-  watchService(service: number, onAnswer: (answer: Decode) => void): void
-  /** The same for the list of services. */
-  watchList(): void
+  /** Watches until a request fails. The first answer is the whole service; later ones may be changes. */
+  watchService(service: number, onAnswer: OnAnswer): Promise<void>
+  /** Watches the list of services until a request fails. */
+  watchList?(): Promise<void>
   close(): void
 }
 

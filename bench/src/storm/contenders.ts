@@ -8,8 +8,9 @@ import { freeNacosPorts } from '@rollcall/runtime/testing'
 import type { Server } from '../clients/contest.ts'
 import { realConsul } from '../peers/consul.ts'
 import { ourNode } from '../suite/measures.ts'
-import type { Bench } from '../suite/scenario.ts'
+import { MEASURED_CORE, type Bench } from '../suite/scenario.ts'
 import { commandOf, LAST_RELEASE } from '../tools/releases.ts'
+import { RNACOS_ADVICE, rnacosName, startRnacos } from '../tools/rnacos.ts'
 import type { Protocol } from './protocols.ts'
 
 /** An empty server on the measured core. */
@@ -30,7 +31,7 @@ export async function contendersOf(bench: Bench, protocol: Protocol): Promise<Co
   if (bench.alone) return [ours]
   const { name, command } = await lastRelease(bench)
   const release = { name, start: () => startNode({ ...bench, command, profile: undefined }) }
-  return [ours, release, ...peersOf(bench, protocol)]
+  return [ours, release, ...(await peersOf(bench, protocol))]
 }
 
 /** Returns the release that a change must not fall behind, or the `--baseline`. */
@@ -39,13 +40,19 @@ export async function lastRelease(bench: Bench): Promise<{ name: string; command
   return { name: LAST_RELEASE, command: await commandOf(LAST_RELEASE, bench.note) }
 }
 
-function peersOf(bench: Bench, _protocol: Protocol): Contender[] {
-  const start = async (): Promise<StormServer> => ({
-    ...(await realConsul(bench)),
-    grpcPort: 0,
-    probePath: '/v1/status/leader',
-  })
-  return [{ name: 'Consul', start }]
+async function peersOf(bench: Bench, protocol: Protocol): Promise<Contender[]> {
+  if (protocol === 'native') return []
+  if (protocol === 'consul') {
+    const asked = { grpcPort: 0, probePath: '/v1/status/leader' }
+    return [{ name: 'Consul', start: async () => ({ ...(await realConsul(bench)), ...asked }) }]
+  }
+  const name = await rnacosName()
+  if (name === undefined) {
+    bench.note(RNACOS_ADVICE)
+    return []
+  }
+  const asked = { probePath: '/health' }
+  return [{ name, start: async () => ({ ...(await startRnacos(MEASURED_CORE)), ...asked }) }]
 }
 
 async function startNode(bench: Bench): Promise<StormServer> {

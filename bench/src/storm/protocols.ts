@@ -6,9 +6,13 @@
 
 import type { Application, Target } from './application.ts'
 import { ConsulApplication } from './consul-application.ts'
+import { NacosApplication } from './nacos-application.ts'
+import { NativeApplication } from './native-application.ts'
 
 const APPLICATIONS = {
   consul: ConsulApplication,
+  nacos: NacosApplication,
+  native: NativeApplication,
 } satisfies Record<string, new (target: Target, address: string) => Application>
 
 export type Protocol = keyof typeof APPLICATIONS

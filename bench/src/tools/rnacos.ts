@@ -15,6 +15,9 @@ const READY_WITHIN_MS = 60_000
 /** Longer than any run. */
 const TTL_SECONDS = 3_600
 
+export const RNACOS_ADVICE =
+  'r-nacos is not on the PATH. Install the crate rnacos, or name the program in ROLLCALL_BENCH_RNACOS.'
+
 /** A running r-nacos. Disposing of it kills the process and removes its data. */
 export interface Rnacos extends AsyncDisposable {
   readonly url: string
@@ -24,14 +27,16 @@ export interface Rnacos extends AsyncDisposable {
   readonly name: string
 }
 
+/** Returns the name with the version, or undefined if the program is missing. */
+export async function rnacosName(): Promise<string | undefined> {
+  const printed = await promisify(execFile)(PROGRAM, ['--version']).catch(() => undefined)
+  return printed && `r-nacos ${printed.stdout.trim().split(' ').at(-1)}`
+}
+
 /** Waits until it answers. Rejects with advice if the program is missing. */
 export async function startRnacos(core: Core): Promise<Rnacos> {
-  const { stdout } = await promisify(execFile)(PROGRAM, ['--version']).catch((cause: unknown) => {
-    throw new Error(
-      'r-nacos is not on the PATH. Install the crate rnacos, or name the program in ROLLCALL_BENCH_RNACOS.',
-      { cause },
-    )
-  })
+  const name = await rnacosName()
+  if (name === undefined) throw new Error(RNACOS_ADVICE)
   await using started = new Leftovers()
   const folder = started.use(await temporaryFolder())
   const [httpPort, grpcPort] = [await freePort(), await freePort()]
@@ -60,7 +65,7 @@ export async function startRnacos(core: Core): Promise<Rnacos> {
     url,
     grpcPort,
     pid: child.pid,
-    name: `r-nacos ${stdout.trim().split(' ').at(-1)}`,
+    name,
     [Symbol.asyncDispose]: () => leftovers[Symbol.asyncDispose](),
   }
 }

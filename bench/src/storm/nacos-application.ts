@@ -1,0 +1,114 @@
+/**
+ * An application with Nacos' client 2 for Java, which has one connection for services and one for
+ * configurations. The settings are the lines of one configuration. The protocol has no watch of the list
+ * of services, so the application polls it.
+ *
+ * @module
+ */
+
+import { createHash } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { filled } from '../clients/requests.ts'
+import { occurrences } from '../peers/duel.ts'
+import { HEALTH_EVERY_MS, NacosConnection, payload } from '../peers/nacos-connection.ts'
+import { instanceFields, naming, QUERY_FIELDS, serviceOf } from '../peers/nacos-requests.ts'
+import { LIST_PAUSE_MS, SETTING_VALUE, SETTINGS } from './application.ts'
+import type { Application, Decode, OnAnswer, Target } from './application.ts'
+
+type Module = 'naming' | 'config'
+
+const CONTENT = Array.from({ length: SETTINGS }, (_, n) => `setting-${n}=${SETTING_VALUE}\n`).join(
+  '',
+)
+const CONFIG = { dataId: 'application.properties', group: 'DEFAULT_GROUP', tenant: '' }
+const PUBLISH = payload('ConfigPublishRequest', {
+  ...CONFIG,
+  content: CONTENT,
+  additionMap: {},
+  module: 'config',
+})
+const READ_SETTINGS = payload('ConfigQueryRequest', { ...CONFIG, module: 'config' })
+const LISTEN = payload('ConfigBatchListenRequest', {
+  listen: true,
+  configListenContexts: [{ ...CONFIG, md5: createHash('md5').update(CONTENT).digest('hex') }],
+  module: 'config',
+})
+const LIST = payload('ServiceListRequest', naming('', { pageNo: 1, pageSize: 2 ** 31 - 1 }))
+
+export class NacosApplication implements Application {
+  readonly #target: Target
+  readonly #address: string
+  readonly #connections: Partial<Record<Module, NacosConnection>> = {}
+  readonly #setUps: Partial<Record<Module, Promise<void>>> = {}
+  #healthChecks: NodeJS.Timeout | undefined
+  #onAnswer: OnAnswer | undefined
+
+  constructor(target: Target, address: string) {
+    this.#target = target
+    this.#address = address
+  }
+
+  async register(instance: number, build: string): Promise<void> {
+    const fields = instanceFields(this.#address, filled(build, instance))
+    await this.#call('naming', payload('InstanceRequest', naming(serviceOf(instance), fields)))
+  }
+
+  /** An instance lives as long as its connection. */
+  heartbeat(): Promise<void> {
+    return this.#connection('naming').check()
+  }
+
+  async putSettings(): Promise<void> {
+    await this.#call('config', PUBLISH)
+  }
+
+  async readSettings(): Promise<() => number> {
+    const answer = await this.#call('config', READ_SETTINGS)
+    void this.#call('config', LISTEN)
+    return () => occurrences(String(answer), SETTING_VALUE)
+  }
+
+  async readService(service: number): Promise<Decode> {
+    const query = payload('ServiceQueryRequest', naming(serviceOf(service), QUERY_FIELDS))
+    const answer = await this.#call('naming', query)
+    return () => String(answer)
+  }
+
+  async watchService(service: number, onAnswer: OnAnswer): Promise<void> {
+    this.#onAnswer = onAnswer
+    const subscription = naming(serviceOf(service), { subscribe: true, clusters: '' })
+    const answer = await this.#call('naming', payload('SubscribeServiceRequest', subscription))
+    onAnswer(() => String(answer))
+  }
+
+  async watchList(): Promise<void> {
+    for (; ; await sleep(LIST_PAUSE_MS)) await this.#call('naming', LIST)
+  }
+
+  close(): void {
+    clearInterval(this.#healthChecks)
+    for (const connection of Object.values(this.#connections)) connection.close()
+  }
+
+  async #call(module: Module, message: Buffer): Promise<Buffer> {
+    const connection = this.#connection(module)
+    await (this.#setUps[module] ??= connection.setUp(module, (list) => {
+      this.#onAnswer?.(() => String(list))
+    }))
+    this.#healthChecks ??= setInterval(() => {
+      for (const each of Object.values(this.#connections)) void each.check()
+    }, HEALTH_EVERY_MS)
+    return await connection.call(message)
+  }
+
+  #connection(module: Module): NacosConnection {
+    return (this.#connections[module] ??= new NacosConnection({
+      port: this.#target.grpcPort,
+      localAddress: this.#address,
+      onCall: () => (this.#target.requests += 1),
+      onFailure: (error) => {
+        throw error
+      },
+    }))
+  }
+}
