@@ -8,6 +8,7 @@
 
 import { createHash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { systemClock } from '@rollcall/runtime'
 import { filled } from '../clients/requests.ts'
 import { occurrences } from '../peers/duel.ts'
 import { HEALTH_EVERY_MS, NacosConnection, payload } from '../peers/nacos-connection.ts'
@@ -40,7 +41,7 @@ export class NacosApplication implements Application {
   readonly #address: string
   readonly #connections: Partial<Record<Module, NacosConnection>> = {}
   readonly #setUps: Partial<Record<Module, Promise<void>>> = {}
-  #healthChecks: NodeJS.Timeout | undefined
+  #stopChecks: (() => void) | undefined
   #onAnswer: OnAnswer | undefined
 
   constructor(target: Target, address: string) {
@@ -86,7 +87,7 @@ export class NacosApplication implements Application {
   }
 
   close(): void {
-    clearInterval(this.#healthChecks)
+    this.#stopChecks?.()
     for (const connection of Object.values(this.#connections)) connection.close()
   }
 
@@ -95,10 +96,15 @@ export class NacosApplication implements Application {
     await (this.#setUps[module] ??= connection.setUp(module, (list) => {
       this.#onAnswer?.(() => String(list))
     }))
-    this.#healthChecks ??= setInterval(() => {
-      for (const each of Object.values(this.#connections)) void each.check()
-    }, HEALTH_EVERY_MS)
+    if (!this.#stopChecks) this.#keepChecking()
     return await connection.call(message)
+  }
+
+  #keepChecking(): void {
+    this.#stopChecks = systemClock.after(HEALTH_EVERY_MS, () => {
+      for (const connection of Object.values(this.#connections)) void connection.check()
+      this.#keepChecking()
+    })
   }
 
   #connection(module: Module): NacosConnection {
