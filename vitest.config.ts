@@ -27,7 +27,7 @@ const ALONE = ['tests/src/*pressure.test.ts']
 
 /** Short files whose tests take long. */
 const LONG =
-  /(tests\/src\/(catalog-crash|cluster-(acceptance|home-loss|join)|dashboard(-access)?|etcd-restore|foreign|groups|members(-\w+)?|one-owner|package|robustness|secret-rotation)|test\/cluster\/cluster|(engine|member-in-cluster|own-member)\.etcd)\.test\.ts$/
+  /(tests\/src\/(catalog-crash|cluster-(acceptance|failover|home-loss|join)|dashboard(-access)?|etcd-restore|foreign|groups|members(-\w+)?|one-owner|package|robustness|secret-rotation)|test\/cluster\/cluster|(engine|member-in-cluster|own-member)\.etcd)\.test\.ts$/
 
 /** Starts the long files first, so that the last ones are short and all workers end together. */
 class LongFirst extends BaseSequencer {

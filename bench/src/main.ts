@@ -15,10 +15,12 @@ import { clientScenarios } from './clients/index.ts'
 import { clusterScenarios } from './cluster/index.ts'
 import { dashboardScenarios } from './dashboard/index.ts'
 import { dnsScenarios } from './dns/index.ts'
+import { failoverScenario } from './failover/index.ts'
 import { groupScenarios } from './groups/index.ts'
+import { guardScenarios } from './guard/index.ts'
 import { importScenarios } from './import/index.ts'
 import { instanceScenarios } from './instances/index.ts'
-import { isSelected, type Bench, type Row, type Scenario } from './suite/scenario.ts'
+import { hasFailed, isSelected, type Bench, type Row, type Scenario } from './suite/scenario.ts'
 import { parseOptions, USAGE, type Options } from './options.ts'
 import { consulScenarios } from './peers/consul.ts'
 import { eurekaScenarios } from './peers/eureka.ts'
@@ -35,7 +37,8 @@ import { zoneScenarios } from './zones/index.ts'
 
 const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   clients: clientScenarios,
-  storm: stormScenarios,
+  storm: [...stormScenarios, failoverScenario],
+  guard: guardScenarios,
   stalls: stallScenarios,
   'stalls-million': millionStallScenarios,
   instances: instanceScenarios,
@@ -85,11 +88,13 @@ async function runAll(
 ): Promise<{ rows: readonly Row[]; failed: boolean }> {
   const rows: Row[] = []
   let failed = false
-  for (const { name, about, run } of scenarios) {
+  for (const scenario of scenarios) {
+    const { name, about, run } = scenario
     bench.note(`${name}: ${about}`)
     try {
       const made = await run(bench)
       rows.push(...made)
+      failed ||= hasFailed(scenario, made)
       for (const row of made) console.log(lineOf(row))
     } catch (error) {
       failed = true

@@ -19,13 +19,14 @@ export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
 
   SUITE            clients, stalls, stalls-million, instances, catalog, checks, sentinel, groups,
                    resources, import, dashboard, dns, eureka, consul, nacos, storm: one node;
-                   cluster: three; zones: 2 to 10 zones; agent: its CPU time
+                   cluster: three; zones: 2 to 10 zones; agent: its CPU time;
+                   guard: fails if a row is more than a tenth worse than in the last release
   --only NAME,…    run these scenarios only; "read" also selects "read-sdk"
   --rounds N       how often the sides of a comparison take turns (3)
   --seconds N      the length of a turn in the suites clients, dns, eureka, consul and nacos (1)
-  --command PATH   in clients, stalls and beside peers, measure the rollcall.js of another checkout
+  --command PATH   in clients, stalls, storm, guard and beside peers, measure another rollcall.js
   --baseline PATH  in the suite clients, compare the barest request with that rollcall.js;
-                   in storm, measure it in place of the last release
+                   in storm and guard, measure it in place of the last release
   --alone          in the suite storm, measure no other server
   --profile DIR    in the suite storm, write a CPU profile of each run of the node there
   --quick          short and small, to see that it works

@@ -7,9 +7,8 @@
 import { HEADERS, type ServiceConsumers } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
 import { atMost, MEASURED_CORE, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
-import { cpuSeconds } from '../tools/cpu-time.ts'
 import { startOurNode, type OurNode } from '../tools/our-node.ts'
-import { ask, median, underWrk } from './contest.ts'
+import { ask, cpuUsTogether, median, underWrk } from './contest.ts'
 import { INSTANCE, jsonCall, registration, sendEach, SERVICE } from './node.ts'
 import { requestOf, SERVICES, TOKEN, type Request } from './requests.ts'
 
@@ -59,7 +58,6 @@ async function startFilled({ command }: Bench, env: Record<string, string>): Pro
   return node
 }
 
-/** Both nodes run at the same time on one core, so that noise of the machine affects both alike. */
 async function costOf(
   bench: Bench,
   nodes: readonly [OurNode, OurNode],
@@ -68,18 +66,10 @@ async function costOf(
   const answer = await ask(nodes[0], request, 0)
   const ids = () => ({ first: 0, count: CALLERS })
   const sides = nodes.map((node) => underWrk(bench, node, { request, answer, ids }))
-  const cpuUsEach = (seconds: number): Promise<number[]> =>
-    Promise.all(
-      sides.map(async (side) => {
-        const [cpuBefore, before] = [cpuSeconds(side.pid), side.requests]
-        await side.run(seconds)
-        return ((cpuSeconds(side.pid) - cpuBefore) * 1e6) / (side.requests - before)
-      }),
-    )
-  await cpuUsEach(WARM_UP_SECONDS)
+  await cpuUsTogether(sides, WARM_UP_SECONDS)
   const rounds: number[][] = []
   while (rounds.length < bench.rounds)
-    rounds.push(await cpuUsEach(Math.max(bench.seconds, SECONDS_MIN)))
+    rounds.push(await cpuUsTogether(sides, Math.max(bench.seconds, SECONDS_MIN)))
   const percents = rounds.map(([noting = 0, plain = 0]) => 100 * (1 - plain / noting))
   const details = {
     cpuUsEach: median(rounds.map(([noting = 0]) => noting)),

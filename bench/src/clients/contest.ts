@@ -14,7 +14,7 @@ import { invariant } from '@rollcall/runtime'
 import { Child, type TestCertificate } from '@rollcall/runtime/testing'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { DRIVER_CORE, MEASURED_CORE, perSecond, type Bench, type Row } from '../suite/scenario.ts'
-import { cpuUse } from '../tools/cpu-time.ts'
+import { cpuSeconds, cpuUse } from '../tools/cpu-time.ts'
 import { quantile } from '../tools/quantile.ts'
 import { figureText, numberText } from '../tools/table.ts'
 import { runWrk } from '../tools/wrk.ts'
@@ -33,6 +33,11 @@ export interface Side {
   readonly warmUpSeconds?: number
   /** For how long it must be idle before the next turn, if it works in bursts after its own. */
   readonly quietMs?: number | undefined
+}
+
+export interface CountingSide extends Side {
+  /** The number of answers so far. */
+  readonly requests: number
 }
 
 export interface Rival {
@@ -107,8 +112,8 @@ export interface Load {
   readonly connections?: number
 }
 
-/** A server under wrk. `requests` counts its answers. */
-export function underWrk(bench: Bench, server: Server, load: Load): Side & { requests: number } {
+/** A server under wrk. */
+export function underWrk(bench: Bench, server: Server, load: Load): CountingSide {
   const { request, answer, ids, connections = CONNECTIONS } = load
   const { wrk: program, env } = bench.tools
   const side = {
@@ -133,6 +138,20 @@ export function underWrk(bench: Bench, server: Server, load: Load): Side & { req
     },
   }
   return side
+}
+
+/**
+ * Returns the CPU time of a request for each side, in µs. All run at the same time on one core, so that
+ * noise of the machine affects them alike.
+ */
+export function cpuUsTogether(sides: readonly CountingSide[], seconds: number): Promise<number[]> {
+  return Promise.all(
+    sides.map(async (side) => {
+      const [cpuBefore, before] = [cpuSeconds(side.pid), side.requests]
+      await side.run(seconds)
+      return ((cpuSeconds(side.pid) - cpuBefore) * 1e6) / (side.requests - before)
+    }),
+  )
 }
 
 export interface Contest {

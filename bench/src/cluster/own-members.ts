@@ -15,6 +15,7 @@ import type { Bench, Row, Scenario } from '../suite/scenario.ts'
 import { SHAPES } from '../tools/h2load.ts'
 import { Leftovers } from '../tools/leftovers.ts'
 import { startOurNode, type OurNode } from '../tools/our-node.ts'
+import { COMMAND } from '../tools/paths.ts'
 import { loadLeader, loadNodes, writeByNode } from './loads.ts'
 import { CORES, startMembers } from './pair.ts'
 import { medianRound } from './rounds.ts'
@@ -65,10 +66,13 @@ async function measure(bench: Bench): Promise<Row[]> {
 }
 
 /** Starts the nodes one after the other, since etcd adds one member at a time. */
-export async function startThree(started: Leftovers): Promise<[OurNode, OurNode, OurNode]> {
+export async function startThree(
+  started: Leftovers,
+  command: string = COMMAND,
+): Promise<[OurNode, OurNode, OurNode]> {
   const start = async (id: string, join: readonly string[]): Promise<OurNode> => {
     const args = ['--raft', `127.0.0.1:${await freePort()}`, ...join]
-    return started.use(await startOurNode({ core: CORES, id, args }))
+    return started.use(await startOurNode({ core: CORES, id, args, command }))
   }
   const first = await start('a', [])
   const join = ['--join', new URL(first.url).host]

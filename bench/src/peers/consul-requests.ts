@@ -24,8 +24,8 @@ export const DEREGISTER_NODE = go(
   JSON.stringify({ Node: 'host-{id}', Address: '', Datacenter: '', ServiceID: '', CheckID: '' }),
 )
 
-/** `build` is a value in the metadata. The TTL is longer than any run. */
-export function agentRegistration(build: string): Request {
+/** `build` is a value in the metadata. The default TTL is longer than any run. */
+export function agentRegistration(build: string, ttl: string = '1h'): Request {
   const body = {
     ID,
     Name: NAME,
@@ -33,7 +33,7 @@ export function agentRegistration(build: string): Request {
     Port: 8_080,
     Address: '{ip}',
     Meta: { build },
-    Check: { TTL: '1h', Status: 'passing' },
+    Check: { TTL: ttl, Status: 'passing' },
     Checks: null,
   }
   return go('PUT', '/v1/agent/service/register', JSON.stringify(body))

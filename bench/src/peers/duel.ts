@@ -5,7 +5,8 @@
  */
 
 import { invariant } from '@rollcall/runtime'
-import { ask, compare, underWrk, type Answer, type Server, type Side } from '../clients/contest.ts'
+import { ask, compare, underWrk, type Answer, type Server } from '../clients/contest.ts'
+import type { CountingSide, Side } from '../clients/contest.ts'
 import { newIds, SERVICES, type Request } from '../clients/requests.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { isSelected, type Bench, type Figure, type Row } from '../suite/scenario.ts'
@@ -66,7 +67,11 @@ export async function askEach(party: Party, request: Request, first: number = 0)
 }
 
 /** Returns the side of one server, after checking its answer. */
-export async function sideOf(bench: Bench, party: Party, duel: Duel): Promise<Side> {
+export async function sideOf(
+  bench: Bench,
+  party: Party,
+  duel: Pick<Duel, 'request' | 'isRight' | 'isNew' | 'connections'>,
+): Promise<CountingSide> {
   const { request, isRight, connections = CONNECTIONS } = duel
   const answer = await ask(party, request, party.count - 1)
   const wrong = `${party.url}${request.path} is wrong: ${answer.text.slice(0, 2_000)}`

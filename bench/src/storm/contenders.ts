@@ -27,11 +27,17 @@ export interface Contender {
 
 /** Returns our node first. */
 export async function contendersOf(bench: Bench, protocol: Protocol): Promise<Contender[]> {
-  const ours = { name: 'Rollcall', start: () => startNode(bench) }
-  if (bench.alone) return [ours]
+  if (bench.alone) return [ourContender(bench)]
+  return [ourContender(bench), await releaseContender(bench), ...(await peersOf(bench, protocol))]
+}
+
+export function ourContender(bench: Bench): Contender {
+  return { name: 'Rollcall', start: () => startNode(bench) }
+}
+
+export async function releaseContender(bench: Bench): Promise<Contender> {
   const { name, command } = await lastRelease(bench)
-  const release = { name, start: () => startNode({ ...bench, command, profile: undefined }) }
-  return [ours, release, ...(await peersOf(bench, protocol))]
+  return { name, start: () => startNode({ ...bench, command, profile: undefined }) }
 }
 
 /** Returns the release that a change must not fall behind, or the `--baseline`. */

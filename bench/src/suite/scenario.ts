@@ -61,7 +61,17 @@ export interface Scenario {
   readonly about: string
   /** Names of rows that can be selected alone. */
   readonly parts?: readonly string[]
+  /** A missed target is a fault, and not only a figure. */
+  readonly failsIfMissed?: boolean
   readonly run: (bench: Bench) => Promise<readonly Row[]>
+}
+
+/** Returns whether the rows of a scenario make the run fail. */
+export function hasFailed(
+  { failsIfMissed = false }: Pick<Scenario, 'failsIfMissed'>,
+  rows: readonly Row[],
+): boolean {
+  return failsIfMissed && rows.some(({ targets = [] }) => targets.some(({ isMet }) => !isMet))
 }
 
 /** Returns whether `--only` selects a name. `read` also selects `read-sdk`. */

@@ -1,0 +1,82 @@
+/**
+ * The frequent calls that the guard measures. The calls of one protocol share a node.
+ *
+ * @module
+ */
+
+import { API_BASE } from '@rollcall/protocol'
+import { INSTANCE, jsonCall, registration, SERVICE } from '../clients/node.ts'
+import { requestOf, SERVICES, type Call, type Request } from '../clients/requests.ts'
+import { RENEW_BY_SDK } from '../clients/calls.ts'
+import { agentRegistration, HEALTH, PASS, VALUE } from '../peers/consul-requests.ts'
+import { FIRST_BUILD, occurrences, type Duel } from '../peers/duel.ts'
+import * as eureka from '../peers/eureka-requests.ts'
+import * as nacos from '../peers/nacos-requests.ts'
+
+export type GuardedCall = Pick<Duel, 'name' | 'request' | 'isRight' | 'isNew'>
+
+export interface GuardedProtocol {
+  readonly name: string
+  /** Registers each instance before the calls. */
+  readonly filling: Request
+  /** New registrations are last, since they leave the nodes with different instances. */
+  readonly calls: readonly GuardedCall[]
+}
+
+const INSTANCES_EACH = 5
+export const INSTANCES = INSTANCES_EACH * SERVICES
+
+const bySdk = (call: Call): Request => requestOf('SDK', call)
+const has =
+  (part: string): Duel['isRight'] =>
+  ({ text }) =>
+    text.includes(part)
+const lists =
+  (part: string): Duel['isRight'] =>
+  ({ text }) =>
+    occurrences(text, part) === INSTANCES_EACH
+const isOk: Duel['isRight'] = ({ status }) => status === 200
+
+const REGISTER = bySdk(jsonCall('PUT', INSTANCE, registration()))
+const READ = bySdk({ method: 'GET', path: `${SERVICE}?status=up&env=default` })
+const PUT = requestOf('Go', {
+  method: 'PUT',
+  path: `${API_BASE}/kv/config/orders-{service}`,
+  body: { type: 'application/octet-stream', text: VALUE },
+})
+const AT_AGENT = agentRegistration(FIRST_BUILD)
+
+export const GUARDED: readonly GuardedProtocol[] = [
+  {
+    name: 'native',
+    filling: REGISTER,
+    calls: [
+      { name: 'read', request: READ, isRight: lists('"status":"up"') },
+      { name: 'renew', request: bySdk(RENEW_BY_SDK), isRight: has('"renewed":1,') },
+      { name: 'put', request: PUT, isRight: has('"modRevision"') },
+      { name: 'register', request: REGISTER, isRight: has('"status":"up"'), isNew: true },
+    ],
+  },
+  {
+    name: 'consul',
+    filling: AT_AGENT,
+    calls: [
+      { name: 'read', request: HEALTH, isRight: lists(FIRST_BUILD) },
+      { name: 'renew', request: PASS, isRight: isOk },
+      { name: 'register', request: AT_AGENT, isRight: isOk, isNew: true },
+    ],
+  },
+  {
+    name: 'eureka',
+    filling: eureka.registration(FIRST_BUILD),
+    calls: [
+      { name: 'read', request: eureka.ONE_APP, isRight: lists(FIRST_BUILD) },
+      { name: 'renew', request: eureka.RENEWAL, isRight: isOk },
+    ],
+  },
+  {
+    name: 'nacos',
+    filling: nacos.registration(FIRST_BUILD),
+    calls: [{ name: 'read', request: nacos.LIST, isRight: lists(FIRST_BUILD) }],
+  },
+]

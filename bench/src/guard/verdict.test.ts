@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest'
+import { hasFailed, type Row } from '../suite/scenario.ts'
+import { tableOf } from '../tools/table.ts'
+import { guardScenarios } from './index.ts'
+import { verdictOf } from './verdict.ts'
+
+/** Judges rounds in which the release costs 100. Rejects if the verdict needs more of them. */
+function judge(...ours: number[]): Promise<Row> {
+  return verdictOf({
+    measure: 'read',
+    unit: ' µs',
+    release: '0.4.0',
+    rounds: 3,
+    measureRound() {
+      const cost = ours.shift()
+      if (cost === undefined) return Promise.reject(new Error('There is no further round.'))
+      return Promise.resolve([cost, 100])
+    },
+  })
+}
+
+test.for([
+  ['is better', [50, 50, 50], true],
+  ['is a tenth worse', [110, 110, 110], true],
+  ['is more than a tenth worse', [111, 111, 111, 111, 111], false],
+  ['has one disturbed round', [100, 300, 100], true],
+  ['has two disturbed rounds, and two further good ones', [150, 150, 100, 100, 100], true],
+  ['is worse in three of five rounds', [150, 150, 90, 90, 120], false],
+  ['has a round without a figure', [100, Number.NaN, 100, 100, 100], false],
+] as const)('judges a row that %s', async ([, costs, isMet]) => {
+  expect((await judge(...costs)).targets).toEqual([{ text: '≤ 1.1', isMet }])
+})
+
+test('marks a worse row in the table, and fails the run', async () => {
+  const [good, worse] = [await judge(90, 90, 90), await judge(120, 125, 130, 125, 125)]
+
+  expect(tableOf([worse])).toContain('| 125 µs | 1.25 × 0.4.0 (100 µs) | ≤ 1.1: **missed** |')
+  for (const scenario of guardScenarios) {
+    expect(hasFailed(scenario, [good])).toBe(false)
+    expect(hasFailed(scenario, [good, worse])).toBe(true)
+  }
+  expect(hasFailed({}, [worse])).toBe(false)
+})
