@@ -33,11 +33,9 @@ function count() {
 test.each([
   '/v1/kv/a/?recurse',
   '/v1/kv/a/1',
-  '/v1/kv/a/1?raw',
   '/v1/session/list',
   '/v1/health/service/web',
   '/registry/v1/kv?prefix=a/',
-  '/registry/v1/kv/a/1',
   '/registry/v1/services/web',
   `/nacos/v1/cs/configs?${CONFIG}`,
   `/nacos/v2/cs/config?${CONFIG}`,

@@ -12,10 +12,9 @@ import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import type { Catalog, KeyStep } from '../../operations/index.ts'
 import { atOnce, type AnswerCache, type Sized, type Wanted } from '../shared/answer-cache.ts'
 import { collected, listOf } from '../shared/long-text.ts'
-import { lengthOf } from '../shared/pieces.ts'
+import { lengthOf, piecesOf } from '../shared/pieces.ts'
 import { checkShared } from '../shared/separate-catalogs.ts'
-import { SharedBody, type Head, type Slot } from '../shared/shared-body.ts'
-import { bufferOf, valueAnswer } from '../shared/value-answers.ts'
+import { SharedBody, type Slot } from '../shared/shared-body.ts'
 import { indexedAnswer, indexHeaders, textAnswer } from './answers.ts'
 import { declareRead, type CatalogRead, type Named } from './catalog-reads.ts'
 import { keyJson, missingKey, NO, NO_BYTES, unsignedOf, YES } from './kv-shapes.ts'
@@ -23,6 +22,8 @@ import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
 
 const PATH = '/kv/*'
+/** A shorter value is cheaper to encode again than to keep, and its answer is not compressed. */
+const SHARED_MIN_BYTES = 512
 
 /** A browser must not run a value as a page. */
 const RAW_HEADERS = {
@@ -65,25 +66,24 @@ function keyRead(answers: AnswerCache, { request, key, query }: Asked): CatalogR
   if (key === '') throw missingKey()
   const { catalog } = request.operations
   const { marked } = catalog
-  const isRaw = query.has('raw')
   return {
     watched: { keys: [key] },
     index: () => marked.changedAt(key),
     answer: (index) => {
       const entry = marked.get(key)
       if (!entry) return notFound(index)
-      const encode = (): Buffer | string => (isRaw ? bufferOf(entry.value) : `[${keyJson(entry)}]`)
-      const head = isRaw ? rawHead(index) : indexedAnswer(index, '')
-      const [id, { length }] = [`consul key ${isRaw} ${key}`, entry.value]
-      return valueAnswer(answers, { id, revision: index, length, head, encode }, request)
+      if (query.has('raw')) {
+        const { buffer, byteOffset, byteLength } = entry.value
+        const body = Buffer.from(buffer, byteOffset, byteLength)
+        return { status: 200, headers: { ...RAW_HEADERS, ...indexHeaders(index) }, body }
+      }
+      if (entry.value.length < SHARED_MIN_BYTES) return indexedAnswer(index, `[${keyJson(entry)}]`)
+      const make = (slot: Slot): Steps<SharedBody> =>
+        atOnce(new SharedBody(slot, indexedAnswer(index, ''), piecesOf(`[${keyJson(entry)}]`)))
+      return answers.answer({ id: `consul key ${key}`, version: () => index, make }, request)
     },
     listen: (wake) => listenBelow(catalog, key, wake),
   }
-}
-
-function rawHead(index: number): Head {
-  const headers = { ...RAW_HEADERS, ...indexHeaders(index) }
-  return { status: 200, headers, gzipMinBytes: Infinity }
 }
 
 function listRead(answers: AnswerCache, { request, key: prefix, query }: Asked): CatalogRead {

@@ -6,7 +6,6 @@
 
 import { HEADERS, invalidArgument } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import type { Later } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
@@ -17,8 +16,6 @@ import type { PlainRequestTo, RequestTo } from '../shared/declared-routes.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
-import { withHeaders } from '../shared/shared-body.ts'
-import { bufferOf, valueAnswer } from '../shared/value-answers.ts'
 import { catalogAnswer, readable, readPointOf, tellRead, tellWritten } from './catalog-reads.ts'
 import { isSeen } from './entity-tags.ts'
 import { kvPageAnswer } from './kv-pages.ts'
@@ -38,9 +35,6 @@ export interface KvRoutesOptions {
 
 /** Clients that send `Accept: application/json` with every request also get the bytes of a value. */
 const VALUE_TYPES = ['application/octet-stream', 'application/json']
-/** The clients of a longer value share its body. */
-const OWN_VALUE_MAX_BYTES = 16_384
-const VALUE_HEAD = { status: 200, headers: {}, gzipMinBytes: Infinity }
 const NO_BYTES = new Uint8Array()
 const VISIBLE = /^[!-~]{1,128}$/
 const CHECKED = { checksTags: true }
@@ -53,15 +47,13 @@ export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options
     handle: (request) => {
       if (isPoll(request.query)) return undefined
       const point = readPointOf(request)
-      if (point instanceof Promise)
-        return point.then((reached) => keyAnswer(options, request, reached))
-      return keyAnswer(options, request, point)
+      if (point instanceof Promise) return point.then((reached) => valueAnswer(request, reached))
+      return valueAnswer(request, point)
     },
     otherwise: async (request, reply) => {
       const key = request.params['*']
       const { isNew, point } = await changed(options, { request, reply, prefix: key, key })
-      if (!isNew) return reply.code(304).send()
-      return sendPlain(reply, await keyAnswer(options, request, point))
+      return isNew ? sendPlain(reply, valueAnswer(request, point)) : reply.code(304).send()
     },
   })
 
@@ -138,11 +130,10 @@ function takeBytes(app: FastifyInstance): void {
 }
 
 /** Returns the value of a key, from a view that is at `point`. */
-function keyAnswer(
-  { answers }: KvRoutesOptions,
+function valueAnswer(
   request: PlainRequestTo<'GET /kv/{key}'>,
   point: ReadPoint,
-): Later<PlainAnswer<Uint8Array>> {
+): PlainAnswer<Uint8Array> {
   const key = request.params['*']
   const held = request.operations.catalog.kv.peek(key)
   if (!held) throw keyNotFound(key)
@@ -157,12 +148,11 @@ function keyAnswer(
   const seen = request.headers['if-none-match']
   if (seen !== undefined && isSeen(seen, String(modRevision))) return { status: 304, headers }
   headers['content-type'] = 'application/octet-stream'
-  const body = typeof value === 'string' ? Buffer.from(value, 'latin1') : bufferOf(value)
-  const { length } = body
-  if (length <= OWN_VALUE_MAX_BYTES) return { status: 200, headers, body }
-  const read = { id: `native key ${key}`, revision: modRevision, length, encode: () => body }
-  const shared = valueAnswer(answers, { ...read, head: VALUE_HEAD }, request)
-  return withHeaders(shared, headers) as Later<PlainAnswer<Uint8Array>>
+  const body =
+    typeof value === 'string'
+      ? Buffer.from(value, 'latin1')
+      : Buffer.from(value.buffer, value.byteOffset, value.byteLength)
+  return { status: 200, headers, body }
 }
 
 interface Watched extends Pick<KvPoll, 'prefix' | 'key'> {
