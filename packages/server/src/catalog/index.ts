@@ -87,7 +87,6 @@ export {
 export type { StoredDefinition } from './definitions/definition-table.ts'
 export type { Definitions } from './definitions/definitions.ts'
 export { isWriteStep, type KeyStep, type StepFailure } from './sessions/key-draft.ts'
-export type { KeyText } from './kv/key-texts.ts'
 export type { MarkedKey } from './sessions/mark-table.ts'
 export type { MarkedKeys } from './sessions/marked-keys.ts'
 export { noteFields } from './sessions/note.ts'

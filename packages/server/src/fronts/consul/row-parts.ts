@@ -47,7 +47,7 @@ export interface Part extends Totals {
   sent: Sent | undefined
 }
 
-export interface Sent {
+interface Sent {
   /** All that it depends on, except the part. */
   readonly context: string
   readonly heads: readonly string[]
