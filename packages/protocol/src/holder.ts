@@ -48,6 +48,11 @@ export type Holder = Static<typeof Holder>
 export const HolderList = Type.Object({ holders: Type.Array(Holder), next: Next })
 export type HolderList = Static<typeof HolderList>
 
+export const EndedHolders = Type.Object({
+  ended: Type.Integer({ description: 'How many this request has ended.' }),
+  more: Type.Boolean({ description: 'Whether the owner has further ones. Repeat the request.' }),
+})
+
 export const SessionView = Type.Object({
   ...Holder.properties,
   remainingMs: Type.Optional(

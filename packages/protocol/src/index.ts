@@ -7,7 +7,13 @@
 export { AREAS, LEVELS, type AccessRule, type Area, type Level } from './access.ts'
 export { AgentRuleList } from './agent-rule-list.ts'
 export { Policy, Rights, type Decision, type Need } from './rights.ts'
-export { LIMIT_NAMES, LimitUse, type LimitName } from './principal-limits.ts'
+export {
+  LIMIT_NAMES,
+  LimitUse,
+  SHARE_NAMES,
+  type LimitName,
+  type ShareName,
+} from './principal-limits.ts'
 export type { SignInIssuer } from './sign-in.ts'
 export { Identity } from './whoami.ts'
 export { API_BASE, BACKUP_TYPE, CONSUMER_MAX_LENGTH, HEADERS, NO_CONSUMER } from './headers.ts'

@@ -10,9 +10,27 @@ export const LIMIT_NAMES = ['instances', 'keyBytes', 'writesPerSecond', 'watcher
 
 export type LimitName = (typeof LIMIT_NAMES)[number]
 
+/** What a node limits for all callers together. A principal with limits has a share of each. */
+export const SHARE_NAMES = [
+  'instances',
+  'watchers',
+  'persistentInstances',
+  'sessions',
+  'leases',
+  'groups',
+  'shards',
+  'coordinationBytes',
+  'resourceBytes',
+  'sentinelApps',
+  'sentinelBytes',
+  'searches',
+] as const
+
+export type ShareName = (typeof SHARE_NAMES)[number]
+
 export const LimitUse = Type.Object({
   principal: Type.String(),
-  limit: Type.Enum([...LIMIT_NAMES]),
+  limit: Type.Enum([...new Set([...LIMIT_NAMES, ...SHARE_NAMES])]),
   max: Type.Integer(),
   used: Type.Optional(
     Type.Integer({
@@ -22,3 +40,9 @@ export const LimitUse = Type.Object({
   ),
 })
 export type LimitUse = Static<typeof LimitUse>
+
+export const Shares = Type.Optional(
+  Type.Array(LimitUse, {
+    description: 'Of a principal with limits: the shares of limits of the node that it uses.',
+  }),
+)

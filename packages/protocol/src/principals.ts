@@ -47,6 +47,7 @@ export const PrincipalView = Type.Object({
     description: 'Each has `issuer` and the claims. Dots join the path of a nested claim.',
   }),
   limits: Identity.properties.limits,
+  shares: Identity.properties.shares,
 })
 export type PrincipalView = Static<typeof PrincipalView>
 

@@ -7,7 +7,7 @@
 import { Type, type Static } from 'typebox'
 import { AREAS, LEVELS } from './access.ts'
 import { SUBJECT_FIELDS } from './subject.ts'
-import { LimitUse } from './principal-limits.ts'
+import { LimitUse, Shares } from './principal-limits.ts'
 
 const Rule = Type.Object({
   principal: Type.Optional(
@@ -39,5 +39,6 @@ export const Identity = Type.Object({
   allRights: Type.Boolean({ description: 'Whether every call is allowed.' }),
   rules: Type.Array(Rule),
   limits: Type.Optional(Type.Array(LimitUse, { description: 'Absent without limits.' })),
+  shares: Shares,
 })
 export type Identity = Static<typeof Identity>

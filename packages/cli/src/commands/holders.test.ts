@@ -117,3 +117,34 @@ test('a team sees its locks with only one of the rights for keys and coordinatio
   expect((await locksOf('keys')).text).toContain('"key":"db/leader"')
   expect((await locksOf('locks')).text).toBe('{"locks":[]}')
 })
+
+test('counts holders by owner, and ends several by their ids or their owner', async () => {
+  const rules = [{ area: 'keys', prefix: '', may: 'write' }] as const
+  await using r = await openRegistry({
+    access: accessText({ pay: rules, hr: rules, ops: [{ ...rules[0], area: 'operator' }] }),
+  })
+  const ask = (line: string, token = 'ops') => r.run([...line.split(' '), '--token', token])
+  const rows = async (line: string) =>
+    (await ask(line)).out.map((row) => row.replaceAll(/ +/g, ' '))
+  const ids: string[] = []
+  for (const who of ['hr', 'hr', 'pay', 'pay', 'pay'])
+    ids.push(String((await r.t.ask('PUT /v1/session/create', as(who))).body['ID']))
+  await ask('lease grant --ttl 1m', 'pay')
+  expect(await rows('holders --count')).toEqual([
+    'OWNER KIND COUNT',
+    'pay session 3',
+    'hr session 2',
+    'pay lease 1',
+  ])
+  expect(await rows('session list --owner hr')).toHaveLength(3)
+
+  expect(await ask(`session end ${ids[0]} unknown ${ids[1]}`)).toMatchObject({
+    code: 3,
+    out: [`Ended session ${ids[0]}.`, `Ended session ${ids[1]}.`],
+  })
+  expect(await rows('session end --owner pay')).toEqual(['Ended 3 sessions of pay.'])
+  expect(await rows('lease revoke --owner pay')).toEqual(['Ended 1 lease of pay.'])
+  expect(await rows('holders --count')).toEqual(['OWNER KIND COUNT'])
+  for (const line of ['session end', 'lease revoke 1 --owner pay'])
+    expect((await ask(line)).code).toBe(2)
+})

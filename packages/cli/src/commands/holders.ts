@@ -15,6 +15,7 @@ import {
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { formatDuration } from '../durations.ts'
+import { addEnding, type Ending } from '../end-holders.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { sessionText } from '../held-keys.ts'
 import { tableLines } from '../output.ts'
@@ -22,6 +23,14 @@ import { present } from '../present.ts'
 import { allOf } from '../read-all.ts'
 
 type ReadFlags = ClientFlags & FreshnessFlags
+
+type ListFlags = ReadFlags & { name?: string; owner?: string; count?: boolean }
+
+interface OwnerCount {
+  readonly owner: string | null
+  readonly kind: HolderKind
+  readonly count: number
+}
 
 interface Listing {
   /** Default: both kinds. */
@@ -48,7 +57,7 @@ const SESSIONS: Listing = {
 }
 
 const END_HELP = `
-Its keys are released or deleted, as after Consul's session/destroy. Other clients can acquire them
+The keys of a session are released or deleted, as after Consul's session/destroy. Other clients can acquire them
 after the lock delay of the session, possibly before its own client has stopped.`
 
 export function addHolders(program: Command, context: CommandContext): void {
@@ -69,11 +78,23 @@ export function addSession(program: Command, context: CommandContext): void {
 
 function addListing(command: Command, listing: Listing, context: CommandContext): void {
   const { kind, headings, rowOf } = listing
-  command.option('--name <PREFIX>', 'only those whose name starts with PREFIX')
-  withClientOptions(withFreshness(command)).action(async (flags: ReadFlags & { name?: string }) => {
+  command
+    .option('--name <PREFIX>', 'only those whose name starts with PREFIX')
+    .option('--owner <NAME>', 'only those of this principal, or subject of an issuer')
+    .option('--count', 'print how many each owner has')
+  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
     await using connection = await connect(flags, context)
-    const query = { ...freshnessOf(flags), ...present({ name: flags.name, kind }) }
+    const query = {
+      ...freshnessOf(flags),
+      ...present({ name: flags.name, owner: flags.owner, kind }),
+    }
     const holders = await allOf(connection.client.holders.every(query)).catch(withOldNode)
+    if (flags.count) {
+      const counts = countsOf(holders)
+      const rows = counts.map((one) => [one.owner ?? '-', one.kind, String(one.count)])
+      connection.print({ counts }, () => tableLines(['OWNER', 'KIND', 'COUNT'], rows, context.io))
+      return
+    }
     connection.print(kind ? { sessions: holders } : { holders }, () =>
       tableLines(headings, holders.map(rowOf), context.io),
     )
@@ -99,14 +120,24 @@ function addGet(session: Command, context: CommandContext): void {
 function addEnd(session: Command, context: CommandContext): void {
   const command = session
     .command('end')
-    .description('end a session, which loses its locks')
-    .argument('<id>')
+    .description('end sessions, which lose their locks')
+    .argument('[id...]')
     .addHelpText('after', END_HELP)
-  withClientOptions(command).action(async (id: string, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
+  const endOne: Ending<string>['endOne'] = async (connection, id) => {
     await connection.client.holders.endSession(id).catch(withOldNode)
     connection.print({ ended: id }, `Ended session ${id}.`)
-  })
+  }
+  addEnding(command, { kind: 'session', endOne }, context)
+}
+
+/** The largest first. */
+function countsOf(holders: readonly Holder[]): OwnerCount[] {
+  const counts = new Map<string, OwnerCount>()
+  for (const { kind, owner = null } of holders) {
+    const key = JSON.stringify([kind, owner])
+    counts.set(key, { owner, kind, count: (counts.get(key)?.count ?? 0) + 1 })
+  }
+  return [...counts.values()].sort((left, right) => right.count - left.count)
 }
 
 function sentencesOf(view: SessionView): string[] {

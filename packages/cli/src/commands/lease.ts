@@ -9,6 +9,7 @@ import { RegistryError, type LeaseSummary, type LeaseView } from '@rollcall/prot
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { formatDuration, parseDuration } from '../durations.ts'
+import { addEnding, type Ending } from '../end-holders.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { ifAnswered } from '../held-keys.ts'
 import { leaseId } from '../numbers.ts'
@@ -111,13 +112,13 @@ function addKeepAlive(lease: Command, context: CommandContext): void {
 function addRevoke(lease: Command, context: CommandContext): void {
   const command = lease
     .command('revoke')
-    .description('end a lease and delete its keys')
-    .argument('<id>', '', leaseId)
-  withClientOptions(command).action(async (id: number, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
+    .description('end leases and delete their keys')
+    .argument('[id...]', '', collectIds)
+  const endOne: Ending<number>['endOne'] = async (connection, id) => {
     await connection.client.leases.revoke(id)
     connection.print({ revoked: id }, `Revoked lease ${id}.`)
-  })
+  }
+  addEnding(command, { kind: 'lease', endOne }, context)
 }
 
 function linesOf({ id, name, kind, ttlMs, remainingMs, state, keys }: LeaseView): string[] {

@@ -45,6 +45,11 @@ test('prints the limits with their use', async () => {
     code: 1,
     err: [expect.stringContaining('"pay" over its limit "keyBytes: 1024"')],
   })
+  await run('lease', 'grant', '--ttl', '1m')
+  expect((await run('whoami')).out.slice(-2).map((line) => line.split(/ {2,}/))).toEqual([
+    ['SHARE', 'USED', 'MAX', 'PRINCIPAL'],
+    ['leases', '1', '200000', 'pay'],
+  ])
 })
 
 test('says that a certificate has not identified the client', async () => {

@@ -25,7 +25,7 @@ import { isRegistryError } from '../errors.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
 
 const HEADINGS = ['AREA', 'PREFIX', 'ENV', 'MAY', 'POLICY']
-const OF_LIMITS = ['LIMIT', 'USED', 'MAX', 'PRINCIPAL']
+const OF_LIMITS = ['USED', 'MAX', 'PRINCIPAL']
 const UNKNOWN_CERTIFICATE =
   "The node does not identify this client by its certificate. That must be valid, from an authority in the node's --tls-client-ca, and have a name that is in the access file."
 
@@ -50,9 +50,14 @@ export function addWhoami(program: Command, context: CommandContext): void {
     io.out(sentence(identity))
     if (!identity.allRights && identity.rules.length > 0)
       for (const line of tableLines(HEADINGS, identity.rules.map(rowOf), io)) io.out(line)
-    if (!identity.limits) return
-    io.out('')
-    for (const line of tableLines(OF_LIMITS, identity.limits.map(limitRowOf), io)) io.out(line)
+    for (const [title, uses] of Object.entries({
+      LIMIT: identity.limits,
+      SHARE: identity.shares,
+    })) {
+      if (!uses) continue
+      io.out('')
+      for (const line of tableLines([title, ...OF_LIMITS], uses.map(limitRowOf), io)) io.out(line)
+    }
   })
 }
 
@@ -74,7 +79,7 @@ function rowOf({ area, prefix, env, may, policy }: AccessRule): string[] {
 }
 
 function limitRowOf({ limit, used, max, principal }: LimitUse): string[] {
-  const text = limit === 'keyBytes' ? byteText : String
+  const text = limit.endsWith('Bytes') ? byteText : String
   return [limit, used === undefined ? '(counting)' : text(used), text(max), principal]
 }
 

@@ -101,12 +101,18 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'lease get': ['rollcall lease get 1798233778000042'],
   'lease list': ['rollcall lease list'],
   'lease keepalive': ['rollcall lease keepalive 1798233778000042'],
-  'lease revoke': ['rollcall lease revoke 1798233778000042'],
+  'lease revoke': [
+    'rollcall lease revoke 1798233778000042',
+    'rollcall lease revoke --owner payments',
+  ],
   'lease run': ['rollcall lease run --ttl 15s --put workers/w1=here -- ./worker.sh'],
   'session list': ['rollcall session list'],
   'session get': ['rollcall session get 6f1c0b52-8d1e-4c57-9a34-0e2b7c5d91af'],
-  'session end': ['rollcall session end 6f1c0b52-8d1e-4c57-9a34-0e2b7c5d91af'],
-  holders: ['rollcall holders'],
+  'session end': [
+    'rollcall session end 6f1c0b52-8d1e-4c57-9a34-0e2b7c5d91af',
+    'rollcall session end --owner payments',
+  ],
+  holders: ['rollcall holders', 'rollcall holders --count'],
 
   'lodastack init': ['rollcall lodastack init'],
   'ns list': ['rollcall ns list', 'rollcall ns list shop --depth 1'],

@@ -30,6 +30,8 @@ const LATER: readonly RegExp[] = [
   // It reads the group first: `group-scale.test.ts`.
   /^group scale --(ttl|grace|run-timeout)$/,
   /^search --limit$/,
+  // It counts the answer: `holders.test.ts`.
+  /^(holders|session list) --count$/,
   // It filters the answer: `access.test.ts`.
   /^access tokens --principal$/,
   // It reads the type before the file: `resource-import.test.ts`.

@@ -15,6 +15,8 @@ export interface HolderQuery extends ReadOptions {
   readonly name?: string
   /** Default: both kinds. */
   readonly kind?: HolderKind
+  /** Only those of a principal with its subjects, or of one subject. Needs nodes of 0.5.0. */
+  readonly owner?: string
 }
 
 export interface HeldKeyQuery extends ReadOptions {
@@ -34,8 +36,8 @@ export class Holders {
 
   /** Reads one page of holders, by name. */
   async list(query: HolderQuery & Partial<PageQuery> = {}): Promise<HolderList> {
-    const { name, kind, limit, cursor } = query
-    const request = { query: { name, kind, limit, cursor } }
+    const { name, kind, owner, limit, cursor } = query
+    const request = { query: { name, kind, owner, limit, cursor } }
     return (await this.#calls.read('GET /holders', request, query)).body
   }
 
@@ -69,5 +71,21 @@ export class Holders {
    */
   async endSession(id: string, options: Pick<WriteOptions, 'signal'> = {}): Promise<void> {
     await this.#calls.send('DELETE /sessions/{id}', { params: { id }, ...options })
+  }
+
+  /**
+   * Ends all holders of an owner that the caller may end, and returns their number, which lacks those
+   * of a request whose response was lost. Needs nodes of 0.5.0.
+   */
+  async endAll(
+    { owner, kind }: { readonly owner: string; readonly kind?: HolderKind },
+    options: Pick<WriteOptions, 'signal'> = {},
+  ): Promise<number> {
+    const request = { query: { owner, kind }, ...options }
+    for (let count = 0; ;) {
+      const { ended, more } = (await this.#calls.send('DELETE /holders', request)).body
+      count += ended
+      if (!more) return count
+    }
   }
 }

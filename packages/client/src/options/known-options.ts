@@ -76,12 +76,13 @@ const LEASES: Table<Client['leases']> = {
 }
 
 const HOLDERS: Table<Client['holders']> = {
-  list: [only(...READ.names, 'name', 'kind', ...PAGE)],
-  every: [only(...READ.names, 'name', 'kind')],
+  list: [only(...READ.names, 'name', 'kind', 'owner', ...PAGE)],
+  every: [only(...READ.names, 'name', 'kind', 'owner')],
   keys: [only(...PAGE_BY_PREFIX.names, 'session')],
   everyKey: [only(...BY_PREFIX.names, 'session')],
   session: [_, READ],
   endSession: [_, SIGNAL],
+  endAll: [only('owner', 'kind'), SIGNAL],
 }
 
 const ELECTIONS: Table<Client['elections']> = {

@@ -17,12 +17,18 @@ export const CONCERNS = [
 
 export type Concern = (typeof CONCERNS)[number]
 
-export function concernsOf({ tokens, limits = [] }: PrincipalView): Concern[] {
+/** The limits and the shares in use. A share takes the place of a higher limit with its name. */
+export function usesOf({ limits = [], shares = [] }: PrincipalView): LimitUse[] {
+  return [...new Map([...limits, ...shares].map((use) => [use.limit, use])).values()]
+}
+
+export function concernsOf(principal: PrincipalView): Concern[] {
+  const { tokens } = principal
   const has: Readonly<Record<Concern, boolean>> = {
     'expired token': tokens.some(({ state }) => state === 'expired'),
     'expiring token': tokens.some(({ state }) => state === 'expiring'),
     'unused token': tokens.some(({ unusedSince }) => unusedSince !== undefined),
-    'limit reached': limits.some(isReached),
+    'limit reached': usesOf(principal).some(isReached),
   }
   return CONCERNS.filter((concern) => has[concern])
 }

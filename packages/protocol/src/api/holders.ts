@@ -1,11 +1,15 @@
 import { Type } from 'typebox'
-import { HeldKeyList, HolderKind, HolderList, SessionView } from '../holder.ts'
+import { EndedHolders, HeldKeyList, HolderKind, HolderList, SessionView } from '../holder.ts'
 import { Name } from '../instance.ts'
 import { FRESHNESS, NamePrefix, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
 
 const orIn = ['coordination', 'operator'] as const
 const params = { id: Name }
+const Owner = Type.String({
+  minLength: 1,
+  description: 'A principal with its subjects, or one subject of an issuer.',
+})
 const example = { path: { id: '$SESSION' } }
 
 export const HOLDER_ROUTES = {
@@ -14,9 +18,26 @@ export const HOLDER_ROUTES = {
     summary: 'Leases and sessions with what they hold, by name, kind and id',
     needs: 'read keys',
     orIn,
-    query: { name: NamePrefix, kind: Type.Optional(HolderKind), ...PAGING, ...FRESHNESS },
+    query: {
+      name: NamePrefix,
+      kind: Type.Optional(HolderKind),
+      owner: Type.Optional(Owner),
+      ...PAGING,
+      ...FRESHNESS,
+    },
     answers: { 200: HolderList },
     example: { query: 'kind=session' },
+  },
+  'DELETE /holders': {
+    id: 'endHolders',
+    summary: 'End up to 500 leases and sessions of one owner',
+    description:
+      'A caller without `write` in `operator` ends only its own. Without `kind`, the request ends both kinds.',
+    needs: 'write keys',
+    orIn,
+    query: { owner: Owner, kind: Type.Optional(HolderKind) },
+    answers: { 200: EndedHolders },
+    example: { query: 'owner=payments&kind=session' },
   },
   'GET /held-keys': {
     id: 'listHeldKeys',

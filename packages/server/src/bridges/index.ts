@@ -58,7 +58,7 @@ export {
   type NodeFields,
 } from './consul-nodes/node-record.ts'
 export { tiesFor, type WantedTies } from './consul-nodes/ties.ts'
-export type { Account } from './limits/account.ts'
+export type { Account, Growth } from './limits/account.ts'
 export { Limits, type LimitsOptions, type OwnLimits } from './limits/limits.ts'
 export { idOf as sentinelIdOf } from './sentinel/machine.ts'
 export { Registrar } from './local-ids/registrar.ts'

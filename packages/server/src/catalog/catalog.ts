@@ -35,6 +35,7 @@ import { Sessions } from './sessions/sessions.ts'
 import { Sweeper } from './sessions/sweeper.ts'
 import { Subtrees } from './subtree/subtrees.ts'
 import { TxnRunner, type Txn, type TxnAnswer, type TxnOptions } from './kv/txn.ts'
+import { Usage } from './usage/usage.ts'
 import { ViewFollower } from './view/follower.ts'
 import { WriteQueue } from './concurrency/write-queue.ts'
 
@@ -82,6 +83,7 @@ export class Catalog implements Actor {
   readonly kv: Kv
   readonly kvHistory: KvHistory
   readonly keySizes: KeySizes
+  readonly usage: Usage
   readonly marked: MarkedKeys
   readonly keyTexts: KeyTexts
   readonly sessions: Sessions
@@ -118,14 +120,15 @@ export class Catalog implements Actor {
     this.kv = new Kv(core, idempotent, this.#history)
     this.kvHistory = new KvHistory(core, this.#history)
     this.keySizes = new KeySizes(core)
+    this.usage = new Usage(core)
     const horizon = new Horizon(core)
     this.#sweeper = new Sweeper(core, this.#history)
     this.marked = new MarkedKeys(core, this.#history, horizon)
     this.keyTexts = new KeyTexts(core, this.marked)
     this.sessions = new Sessions(core, this.#sweeper, horizon)
-    this.holders = new Holders(core)
     this.groups = new Groups(core, idempotent)
     this.leases = new NativeLeases(core, idempotent, (meta) => this.groups.members.evict(meta))
+    this.holders = new Holders(core, { leases: this.leases, sessions: this.sessions })
     this.keyedLeases = new KeyedLeases(core)
     this.elections = new Elections(core, idempotent)
     this.leaders = new Leaders(core, this.elections)

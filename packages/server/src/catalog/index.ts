@@ -14,6 +14,14 @@ export type { Holders } from './holders/holders.ts'
 export type { Idempotency } from './idempotency/idempotency.ts'
 export { compareKeys } from './engine/key-order.ts'
 export { KeySelection } from './kv/key-selection.ts'
+export {
+  GROUP_LIMITS,
+  RECORD_BYTES,
+  SEARCH_LIMITS,
+  SENTINEL_RULE_LIMITS,
+  SESSION_LIMITS,
+} from './limits.ts'
+export type { CheckpointRequest } from './groups/checkpoints.ts'
 export { sizeOfKey } from './kv/key-sizes.ts'
 export type { KvChanges } from './kv/kv-feed.ts'
 export type { KvCondition } from './kv/kv.ts'

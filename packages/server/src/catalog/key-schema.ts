@@ -17,6 +17,7 @@
  * l/<id>/!meta                a lease: name, ttl, state, kind
  * l/<id>/k/<key>              a key inside a raftd lease, under an engine lease of its own
  * o/<id>                      the principal that owns a lease; attached to it
+ * b/<id>                      the principals of an owner that is a subject; attached to the lease
  * e/<name>/<candidate>        a candidacy; the order of the queue is that of the create revisions
  * g/<group>/spec              a worker group: its shards and its settings
  * g/<group>/gen               the number of its last publication
@@ -44,6 +45,7 @@ export const FAMILY = {
   kv: 'k',
   lease: 'l',
   owner: 'o',
+  bearer: 'b',
   election: 'e',
   group: 'g',
   drain: 'd',
@@ -94,6 +96,11 @@ export function ownerKey(id: number): string {
   return `${FAMILY.owner}/${id}`
 }
 
+export function bearerKey(id: number): string {
+  return `${FAMILY.bearer}/${id}`
+}
+
+/** Also parses a `bearerKey`. */
 export function parseOwnerKey(stored: string): number {
   return Number(stored.slice(FAMILY.owner.length + 1))
 }

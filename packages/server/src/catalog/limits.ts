@@ -76,8 +76,14 @@ export const LEASE_LIMITS = {
   keysPerLease: 1_000,
 } as const
 
+/** Counted for the place of a record in memory, besides its texts, in the share of a principal. */
+export const RECORD_BYTES = 512
+
 /** What a list of holders names of each holder. */
 export const HOLDINGS_LISTED = 10
+
+/** Holders of one owner that a call ends. */
+export const HOLDERS_ENDED = 500
 
 export const ELECTION_LIMITS = {
   nameBytes: 512,

@@ -3,6 +3,7 @@ import { createServer } from 'node:http'
 import { connect, type AddressInfo } from 'node:net'
 import { API_BASE } from '@rollcall/protocol'
 import { seededRandom, silentLog, start } from '@rollcall/runtime'
+import { NODE_LIMITS } from '../testing/access.ts'
 import { expect, onTestFinished, test } from 'vitest'
 import { setUpCatalog } from '../testing/catalog-harness.ts'
 import { setUpApp, setUpPlane, soon } from '../testing/index.ts'
@@ -94,7 +95,13 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       sentinelMachines: { show: () => expect.unreachable(), held: () => expect.unreachable() },
       connected: new ConnectedInstances({ instances: plane, clock }),
       localIds: new LocalIds({ instances: plane, clock }),
-      limits: new Limits({ instances: plane, catalog: catalog.catalog, access: undefined, clock }),
+      limits: new Limits({
+        instances: plane,
+        catalog: catalog.catalog,
+        access: undefined,
+        clock,
+        ofNode: NODE_LIMITS,
+      }),
       locations: new Locations({ instances: plane, clock }),
       consumers: new Consumers({
         instances: plane,

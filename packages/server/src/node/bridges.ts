@@ -5,6 +5,7 @@
  */
 
 import { hostname } from 'node:os'
+import { getHeapStatistics } from 'node:v8'
 import { Prober, systemLookup } from '@rollcall/checks'
 import { together, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import {
@@ -107,6 +108,7 @@ export function createBridges(options: BridgesOptions): Bridges {
   const consulNodes = new ConsulNodes({ ...parts, persistent, localIds, sightings, nodes: callers })
   const consumers = new Consumers({ ...parts, shares, usesMax: config.limits.consumersMax })
   const connected = new ConnectedInstances(parts)
+  const heapBytes = getHeapStatistics().heap_size_limit
   const actors = [machines, calls.all, coordinator, persistent, consulNodes, resolver, consumers]
   return {
     presence: machines,
@@ -121,7 +123,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     locations: new Locations({ ...parts, resolve: resolver.resolve }),
     consumers,
     overdue: new OverdueHeartbeats({ ...parts, shares }),
-    limits: createLimits(parts),
+    limits: createLimits({ ...parts, ofNode: { ...config.limits, heapBytes } }),
     localIds,
     consulNodes,
     shares,

@@ -13,9 +13,14 @@ type Figure = (use: LimitUse, account: Account) => number | undefined
 export function createLimits(options: LimitsOptions & { readonly metrics: Metrics }): Limits {
   const { metrics } = options
   const limits = new Limits(options)
+  // A share that is lower than the limit of the same name takes its place.
+  const usesOf = ({ principal }: Account): LimitUse[] => {
+    const all = [...limits.useOf(principal), ...limits.sharesOf(principal)]
+    return [...new Map(all.map((use) => [use.limit, use])).values()]
+  }
   const samplesOf = (figure: Figure) => () =>
     [...limits.accounts].flatMap((account) =>
-      limits.useOf(account.principal).flatMap((use) => {
+      usesOf(account).flatMap((use) => {
         const value = figure(use, account)
         const labels = { principal: use.principal, limit: use.limit }
         return value === undefined ? [] : [{ labels, value }]
@@ -23,6 +28,6 @@ export function createLimits(options: LimitsOptions & { readonly metrics: Metric
     )
   metrics.principalLimits.collect(samplesOf(({ max }) => max))
   metrics.principalUse.collect(samplesOf(({ used }) => used))
-  metrics.principalRefusals.collect(samplesOf(({ limit }, { refusals }) => refusals[limit]))
+  metrics.principalRefusals.collect(samplesOf(({ limit }, { refusals }) => refusals[limit] ?? 0))
   return limits
 }

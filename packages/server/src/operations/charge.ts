@@ -4,7 +4,8 @@
  * @module
  */
 
-import type { Account } from '../bridges/index.ts'
+import type { Account, Growth } from '../bridges/index.ts'
+import { RECORD_BYTES } from '../catalog/index.ts'
 import type { Caller, Need } from '../security/index.ts'
 import { FREE, REMOVAL, type Cost } from './costs.ts'
 import type { Planes } from './planes.ts'
@@ -20,8 +21,14 @@ export interface Charge {
 /** What a call adds for one principal. */
 interface Share {
   readonly account: Account
-  readonly instances: number
-  readonly keyBytes: number
+  /** Only positive amounts. */
+  readonly growth: readonly (readonly [keyof Growth, number])[]
+}
+
+/** Each write in these areas needs room for a record. Its size is known only after the commit. */
+const BYTES_OF: Readonly<Partial<Record<Need['area'], keyof Growth>>> = {
+  coordination: 'coordinationBytes',
+  namespaces: 'resourceBytes',
 }
 
 /**
@@ -38,12 +45,11 @@ export function charged({ limits }: Planes, charge: Charge, run: () => unknown):
   if (cost === FREE || stage === 'removing') return run()
   const shares = sharesOf(charge)
   const nowMs = limits.nowMs()
-  for (const { account, instances, keyBytes } of shares) {
-    limits.checkRoom(account, 'instances', instances)
-    limits.checkRoom(account, 'keyBytes', keyBytes)
-    if (!stage) account.checkRate(nowMs)
+  for (const { account, growth } of shares) {
+    for (const [what, amount] of growth) limits.checkRoom(account, what, amount)
+    if (!stage && !cost.isUnrated) account.checkRate(nowMs)
   }
-  begun.set(caller, 'writing')
+  if (!cost.isUnrated) begun.set(caller, 'writing')
   for (const { account } of shares) account.noteWrites(cost.writes, nowMs)
   const result = run()
   if (result instanceof Promise) {
@@ -69,13 +75,19 @@ function sharesOf({ caller, accounts, cost, needs }: Charge): Share[] {
         if (owns({ area: 'keys', may: 'write', name })) sum += bytes
       return sum
     })
-    return [{ account, instances: cost.instances ?? 0, keyBytes: Math.max(0, ...growths) }]
+    const all: Growth = { instances: cost.instances ?? 0, keyBytes: Math.max(0, ...growths) }
+    const bytes = written[0] && BYTES_OF[written[0].area]
+    if (bytes) all[bytes] = cost.writes * RECORD_BYTES
+    const growth = Object.entries(Object.assign(all, cost.grows)) as [keyof Growth, number][]
+    return [{ account, growth: growth.filter(([, amount]) => amount > 0) }]
   })
 }
 
 function reserve(shares: readonly Share[], sign: 1 | -1): void {
-  for (const { account, instances, keyBytes } of shares) {
-    account.reserved.instances += sign * instances
-    account.reserved.keyBytes += sign * keyBytes
+  for (const {
+    account: { reserved },
+    growth,
+  } of shares) {
+    for (const [what, amount] of growth) reserved[what] = (reserved[what] ?? 0) + sign * amount
   }
 }

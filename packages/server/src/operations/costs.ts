@@ -7,9 +7,15 @@
 
 import { hasCode, MACHINE_SERVICE } from '@rollcall/protocol'
 import { SENTINEL_ENV, sentinelIdOf } from '../bridges/index.ts'
-import type { ConnectedRequest, Heartbeat, Report } from '../bridges/index.ts'
+import type { ConnectedRequest, Growth, Heartbeat, Report } from '../bridges/index.ts'
 import { sizeOfKey } from '../catalog/index.ts'
-import type { KeyedLeaseEntry, KeyStep, Txn, TxnOperation } from '../catalog/index.ts'
+import type {
+  CheckpointRequest,
+  KeyedLeaseEntry,
+  KeyStep,
+  Txn,
+  TxnOperation,
+} from '../catalog/index.ts'
 import type { InstanceRef, Patch } from '../instances/index.ts'
 import type { Planes } from './planes.ts'
 
@@ -17,6 +23,10 @@ export interface Cost {
   readonly writes: number
   /** The instances that it adds, less those that it removes. */
   readonly instances?: number
+  /** What else it adds to the shares of its principal. */
+  readonly grows?: Growth
+  /** Whether the rate never refuses it. */
+  readonly isUnrated?: boolean
   /** For each branch that may run, the bytes that each key gains or loses. */
   readonly keyBytes?: readonly ReadonlyMap<string, number>[]
 }
@@ -26,6 +36,9 @@ export const FREE: Cost = { writes: 0 }
 /** As `FREE`, and so is the rest of the request, which tidies up after the removal. */
 export const REMOVAL: Cost = { writes: 0 }
 export const ONE_WRITE: Cost = { writes: 1 }
+export const NEW_SESSION: Cost = { writes: 1, grows: { sessions: 1 } }
+export const NEW_LEASE: Cost = { writes: 1, grows: { leases: 1 } }
+export const SEARCH: Cost = { writes: 0, isUnrated: true, grows: { searches: 1 } }
 const NEW_INSTANCE: Cost = { writes: 1, instances: 1 }
 
 /** A value of undefined deletes the key. */
@@ -49,7 +62,9 @@ export function ofConnected({ limits, connected }: Planes, request: ConnectedReq
 export function ofDefinition(planes: Planes, request: OfInstance): Cost {
   const { catalog, instances } = planes
   const isDefined = catalog.definitions.get(instances.resolve(request.ref)) !== undefined
-  return isDefined ? FREE : ofRegistration(planes, request)
+  if (isDefined) return FREE
+  const cost = ofRegistration(planes, request)
+  return { ...cost, isUnrated: cost === FREE, grows: { persistentInstances: 1 } }
 }
 
 /** A dry run is refused as its write would be. */
@@ -95,6 +110,11 @@ export function ofCandidacy(
   candidate: string,
 ): Cost {
   return queue.some((one) => one.candidate === candidate) ? FREE : ONE_WRITE
+}
+
+/** Only a checkpoint that is larger than the last one of its shard needs room. */
+export function ofCheckpoint({ catalog }: Planes, request: CheckpointRequest): Cost {
+  return { writes: 0, isUnrated: true, grows: catalog.usage.ofCheckpoint(request) }
 }
 
 export function ofPut(planes: Planes, key: string, value: Uint8Array): Cost {

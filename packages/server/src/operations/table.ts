@@ -72,7 +72,7 @@ export const TABLE = {
   audit: { recent: operator.reads(all) },
   clusterAudit: { read: operator.reads(all) },
   principals: { list: operator.reads(all) },
-  limits: { useOf: operator.reads(all) },
+  limits: { useOf: operator.reads(all), sharesOf: operator.reads(all) },
   diagnose: operator.reads(all),
   metrics: { text: area('metrics').reads(all) },
 } satisfies Rules<Planes>

@@ -4,15 +4,23 @@
  * @module
  */
 
-import { LIMIT_NAMES, RegistryError, type ErrorCode, type LimitName } from '@rollcall/protocol'
+import {
+  LIMIT_NAMES,
+  RegistryError,
+  type ErrorCode,
+  type LimitName,
+  type ShareName,
+} from '@rollcall/protocol'
 import type { Item, YamlReader } from '@rollcall/protocol/yaml'
 
 export type PrincipalLimits = { readonly [Name in LimitName]?: number }
 
 export interface Excess {
   readonly principal: string
-  readonly what: LimitName
+  readonly what: LimitName | ShareName
   readonly limit: number
+  /** Whether `limit` is the share of a limit of the node. */
+  readonly isShare?: boolean
   /** For a size: the use with this call. */
   readonly actual?: number
   /** Where waiting helps. Whole seconds, as in `Retry-After`. */
@@ -22,37 +30,43 @@ export interface Excess {
 interface Kind {
   readonly parse: (text: string) => number | undefined
   readonly form: string
-  readonly code: ErrorCode
-  readonly remedy: string
 }
 
 const UNITS: Readonly<Record<string, number>> = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 }
 
 const KINDS: Readonly<Record<LimitName, Kind>> = {
-  instances: {
-    parse: countIn,
-    form: 'a whole number',
-    code: 'limit_exceeded',
-    remedy: 'cancel instances of the services that it may write',
-  },
-  keyBytes: {
-    parse: bytesIn,
-    form: 'a whole number of bytes, KiB, MiB or GiB, such as 100MiB',
-    code: 'limit_exceeded',
-    remedy: 'delete keys that it may write',
-  },
+  instances: { parse: countIn, form: 'a whole number' },
+  keyBytes: { parse: bytesIn, form: 'a whole number of bytes, KiB, MiB or GiB, such as 100MiB' },
   writesPerSecond: {
     parse: (text) => (countIn(text) === 0 ? undefined : countIn(text)),
     form: 'a whole number above 0',
-    code: 'rate_limited',
-    remedy: 'retry later',
   },
-  watchers: {
-    parse: countIn,
-    form: 'a whole number',
-    code: 'too_many_watchers',
-    remedy: 'end other watches and long polls',
-  },
+  watchers: { parse: countIn, form: 'a whole number' },
+}
+
+const REMEDIES: Readonly<Record<Excess['what'], string>> = {
+  instances: 'cancel instances of the services that it may write',
+  keyBytes: 'delete keys that it may write',
+  writesPerSecond: 'retry later',
+  watchers: 'end other watches and long polls',
+  persistentInstances: 'cancel persistent instances of the services that it may write',
+  sessions: 'end sessions that it no longer needs',
+  leases: 'revoke leases that it no longer needs',
+  groups: 'delete worker groups that it may write',
+  shards: 'delete or shrink worker groups that it may write',
+  coordinationBytes:
+    'release locks, resign from elections or delete worker groups that it may write',
+  resourceBytes: 'delete resources or namespaces that it may write',
+  sentinelApps: 'remove the rules of applications that it may write',
+  sentinelBytes: 'remove rules of the applications that it may write',
+  searches: 'wait for the answers to its other searches',
+}
+
+/** The others are `limit_exceeded`, for which a retry does not help. */
+const CODES: Readonly<Partial<Record<Excess['what'], ErrorCode>>> = {
+  writesPerSecond: 'rate_limited',
+  watchers: 'too_many_watchers',
+  searches: 'rate_limited',
 }
 
 /** Returns undefined for a principal without limits. */
@@ -67,10 +81,12 @@ export function readLimits(yaml: YamlReader, item: Item): PrincipalLimits | unde
 
 /** The message has no figure that varies, so that the log counts its repetitions. */
 export function overLimit(excess: Excess): RegistryError {
-  const { principal, what, limit } = excess
-  const { code, remedy } = KINDS[what]
-  const message = `This request would take the principal "${principal}" over its limit "${what}: ${limit}"; ${remedy}, or ask an operator to raise the limit in the access file.`
-  return new RegistryError(code, message, { details: { ...excess } })
+  const { principal, what, limit, isShare } = excess
+  const start = `This request would take the principal "${principal}" over its`
+  const message = isShare
+    ? `${start} share of "${what}", which keeps room on the node for others; ${REMEDIES[what]}.`
+    : `${start} limit "${what}: ${limit}"; ${REMEDIES[what]}, or ask an operator to raise the limit in the access file.`
+  return new RegistryError(CODES[what] ?? 'limit_exceeded', message, { details: { ...excess } })
 }
 
 /** Tells the errors of `overLimit` from those about the limits of a node. */

@@ -59,3 +59,11 @@ export class ChangingAccess {
     for (const listener of this.#listeners) listener(this.current)
   }
 }
+
+/** The limits of the node of a harness, of which principals have shares. */
+export const NODE_LIMITS = {
+  instancesMax: 2_000_000,
+  persistentMax: 100,
+  watchersMax: 1_000,
+  heapBytes: 2 ** 30,
+}

@@ -30,6 +30,8 @@ import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
 import { AnswerCache } from '../fronts/shared/answer-cache.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/body-parsers.ts'
+import type { LimitsOptions } from '../bridges/index.ts'
+import { NODE_LIMITS } from './access.ts'
 import { createLimits } from '../node/limits.ts'
 import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
 import { Readiness } from '../http/readiness.ts'
@@ -60,7 +62,7 @@ export interface AppSetUp {
   readonly trustedProxies?: readonly string[]
   /** Sites with pages that may call the node. The node has the name `n1.test`. */
   readonly origins?: readonly string[]
-  readonly limits?: Partial<HttpLimits & PlaneLimits & { readonly watchersMax: number }>
+  readonly limits?: Partial<HttpLimits & PlaneLimits & LimitsOptions['ofNode']>
   readonly log?: Logger
   /** For TLS connections of other nodes. */
   readonly certificate?: AppOptions['certificate']
@@ -161,7 +163,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   })
   const { plane, clock } = harness
   const readiness = new Readiness()
-  const waiters = new Waiters(limits?.watchersMax ?? 1_000)
+  const waiters = new Waiters(limits?.watchersMax ?? NODE_LIMITS.watchersMax)
   const cluster = threeMembers()
   const catalog = await setUpCatalog({ rootName, hasPrincipals: !!accessFile })
   const served = (await setUp.catalogOf?.(catalog)) ?? catalog.catalog
@@ -222,7 +224,14 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     overdue: new OverdueHeartbeats({ instances: plane, shares, clock }),
     clusterAudit: new ClusterAudit({ node: plane.place.node, audit, shares, cluster, clock }),
     localIds,
-    limits: createLimits({ instances: plane, catalog: served, access: accessFile, clock, metrics }),
+    limits: createLimits({
+      instances: plane,
+      catalog: served,
+      access: accessFile,
+      clock,
+      metrics,
+      ofNode: { ...NODE_LIMITS, ...limits },
+    }),
     coordinator,
     cluster,
     health: () => healthOf(cluster),

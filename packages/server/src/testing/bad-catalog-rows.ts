@@ -233,6 +233,11 @@ export const CATALOG_ROWS: Readonly<Record<string, readonly Row[]>> = {
     })),
     { what: 'no ids', code: 'invalid_argument', body: {}, field: 'body' },
   ],
+  [`DELETE ${BASE}/holders`]: [
+    bad('no owner', `DELETE ${BASE}/holders`),
+    bad('an empty owner', `DELETE ${BASE}/holders?owner=`),
+    bad('an unknown kind', `DELETE ${BASE}/holders?owner=a&kind=lock`),
+  ],
   [`GET ${BASE}/holders`]: [
     ...badPages(`GET ${BASE}/holders?`),
     bad('an unknown kind', `GET ${BASE}/holders?kind=lock`),

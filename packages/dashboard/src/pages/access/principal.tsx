@@ -7,7 +7,7 @@
 import { originalName, type PrincipalView, type TokenView } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { localTime } from '../../model/audit.ts'
-import { claimText, isReached } from '../../model/principals.ts'
+import { claimText, isReached, usesOf } from '../../model/principals.ts'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { Card, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
@@ -113,7 +113,8 @@ export function PrincipalPage({ name = '' }: Params): ReactNode {
 }
 
 function Aside({ principal }: { readonly principal: PrincipalView }): ReactNode {
-  const { name, claims, certificates, networks, limits = [] } = principal
+  const { name, claims, certificates, networks } = principal
+  const limits = usesOf(principal)
   const lists = { Claims: claims.map(claimText), Certificates: certificates, Networks: networks }
   return (
     <>

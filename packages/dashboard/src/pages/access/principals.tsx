@@ -32,6 +32,16 @@ const LIMIT_WORDS: Readonly<Record<LimitUse['limit'], string>> = {
   keyBytes: 'in keys',
   writesPerSecond: 'writes a second',
   watchers: 'watchers',
+  persistentInstances: 'persistent instances',
+  sessions: 'sessions',
+  leases: 'leases',
+  groups: 'worker groups',
+  shards: 'shards',
+  coordinationBytes: 'in queues and groups',
+  resourceBytes: 'in namespaces',
+  sentinelApps: 'applications with rules',
+  sentinelBytes: "in Sentinel's rules",
+  searches: 'running searches',
 }
 
 const COLUMNS: readonly Column<PrincipalView>[] = [
@@ -107,7 +117,7 @@ export function Caveats({ list }: { readonly list: PrincipalList | undefined }):
 
 /** `12 of 5,000 instances` */
 export function limitText({ limit, max, used }: LimitUse): string {
-  const amount = limit === 'keyBytes' ? size : number
+  const amount = limit.endsWith('Bytes') ? size : number
   const start = used === undefined ? 'at most' : `${amount(used)} of`
   return `${start} ${amount(max)} ${LIMIT_WORDS[limit]}`
 }

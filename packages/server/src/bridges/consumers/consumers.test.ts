@@ -1,6 +1,7 @@
 import { start } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { CALLERS } from '../../security/index.ts'
+import { accessText, ChangingAccess, withLimits } from '../../testing/access.ts'
 import { LinkedShares } from '../../testing/linked-shares.ts'
 import { setUpPlane } from '../../testing/plane-harness.ts'
 import { Consumers } from './consumers.ts'
@@ -11,7 +12,12 @@ const key = (service: string) => ({ env: 'default', service })
 const ORDERS = key('orders')
 const ip = (n: number) => `10.7.${n >> 8}.${n & 255}`
 
-function setUp({ usesMax = 1_000, ids = ['n1'], zones = [] as string[] } = {}) {
+function setUp({
+  usesMax = 1_000,
+  ids = ['n1'],
+  zones = [] as string[],
+  access = undefined as ChangingAccess | undefined,
+} = {}) {
   const links = new LinkedShares()
   const members = ids.map((id) => ({ id, state: 'alive' as 'alive' | 'lost' }))
   const harness = setUpPlane()
@@ -24,7 +30,14 @@ function setUp({ usesMax = 1_000, ids = ['n1'], zones = [] as string[] } = {}) {
     register('orders', '10.0.0.1', own)
     register('shop', '10.0.0.22', own)
     const cluster = { members: () => members, zones: () => zones }
-    const consumers = new Consumers({ instances, shares: links.add(node), cluster, usesMax, clock })
+    const consumers = new Consumers({
+      instances,
+      shares: links.add(node),
+      cluster,
+      usesMax,
+      access,
+      clock,
+    })
     const from = (address: string, claim?: string, protocol: ReadingProtocol = 'native') =>
       consumers.lookUpsOf({ caller: { ...CALLERS.anyone, address }, protocol, claim })
     return Object.assign(consumers, { from })
@@ -97,6 +110,19 @@ test('forgets a look-up after a day, which makes room, and keeps an open watch',
   const { consumers, complete } = await n1.of(ORDERS)
   expect(consumers).toMatchObject([{ address: ip(0), watching: false }, { address: ip(99) }])
   expect(complete).toBe(true)
+})
+
+test('a principal with limits leaves room for the consumers of others', async () => {
+  const access = new ChangingAccess(withLimits(accessText({ pay: [] }), { pay: { watchers: 1 } }))
+  const { n1, register } = setUp({ usesMax: 10, access })
+  const caller = { ...CALLERS.anyone, principal: 'pay', address: ip(1) }
+  for (let n = 0; n < 10; n += 1) {
+    register(`s${n}`, '10.0.0.1')
+    n1.lookUpsOf({ caller, protocol: 'native', claim: undefined }).service(key(`s${n}`))
+  }
+  n1.from('10.0.0.2').service(ORDERS)
+  const answers = await Promise.all(['s7', 's8', 'orders'].map((name) => n1.of(key(name))))
+  expect(answers.map(({ total }) => total)).toEqual([1, 0, 1])
 })
 
 test('floods of callers and of missing names replace no consumer, and leave room for new ones', async () => {

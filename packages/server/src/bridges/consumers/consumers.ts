@@ -19,6 +19,7 @@ import type { NodeShares, Shares, Topic } from '../calls/node-shares.ts'
 import { AddressIndex, type IndexedInstances } from '../locations/address-index.ts'
 import { activityOf, byName, listCallers, NEIGHBOURS_MAX, type CallerList } from './caller-list.ts'
 import { CAVEATS, coverageOf } from './coverage.ts'
+import type { AccessList } from '../../security/index.ts'
 import { LookUps, type Memory, type Reader } from './look-ups.ts'
 import { sourcesOf } from './meanings.ts'
 import { addUsage, ShareReader } from './shares.ts'
@@ -40,6 +41,8 @@ export interface ConsumersOptions {
   }
   /** 0: this node notes no callers. */
   readonly usesMax: number
+  /** A principal with limits has a share of `usesMax`. */
+  readonly access?: { readonly current: AccessList } | undefined
   readonly clock: Clock
 }
 
@@ -65,12 +68,13 @@ export class Consumers implements Actor {
   readonly #watchers: Topic<string, CallersShare>
 
   constructor(options: ConsumersOptions) {
-    const { instances, usesMax, clock } = options
+    const { instances, usesMax, access, clock } = options
+    const isLimited = (name: string): boolean => !!access?.current.principals.get(name)?.limits
     const startMs = clock.monotonicMs()
     this.#options = options
     this.#byAddress = new AddressIndex(instances, clock, sourcesOf)
     this.#memory = {
-      table: usesMax > 0 ? new UseTable(usesMax) : undefined,
+      table: usesMax > 0 ? new UseTable(usesMax, isLimited) : undefined,
       instances,
       nowS: () => Math.floor((clock.monotonicMs() - startMs) / 1_000),
     }

@@ -10,6 +10,7 @@
  */
 
 import type { Steps } from '@rollcall/runtime'
+import { shareOf } from '../limits/shared-limits.ts'
 
 /**
  * `exact`, `anyCase` and `anySpelling` name a service, as the protocol of the caller compares names.
@@ -57,6 +58,7 @@ export interface Subject extends Wanted {
 
 interface Pool extends Pick<Subject, 'size' | 'refusedS'> {
   readonly max: number
+  readonly byPrincipal: Map<string, number>
 }
 
 export const KEEP_S = 86_400
@@ -85,10 +87,17 @@ export class UseTable {
   }
   readonly #pools: Readonly<Record<PoolName, Pool>>
   readonly #subjectMax: number
+  readonly #isLimited: (principal: string) => boolean
   readonly #missingByAddress = new Map<string, number>()
 
-  constructor(usesMax: number) {
-    const poolOf = (share: number): Pool => ({ max: usesMax * share, size: 0, refusedS: NEVER_S })
+  constructor(usesMax: number, isLimited: (principal: string) => boolean) {
+    const poolOf = (share: number): Pool => ({
+      max: usesMax * share,
+      size: 0,
+      refusedS: NEVER_S,
+      byPrincipal: new Map(),
+    })
+    this.#isLimited = isLimited
     this.#pools = {
       services: poolOf(1),
       missing: poolOf(SHARE_OF.missing),
@@ -135,7 +144,7 @@ export class UseTable {
       next,
     }
     byAddress.set(copyOf(address), use)
-    this.#count(subject, { address, pool }, 1)
+    this.#count(subject, { address, pool, principal }, 1)
     return use
   }
 
@@ -175,7 +184,7 @@ export class UseTable {
     let kept: Use | undefined
     for (const use of chainOf(byAddress.get(address))) {
       if (isRemembered(use, nowS)) kept = Object.assign(use, { next: kept })
-      else this.#count(subject, { address, pool: use.pool }, -1)
+      else this.#count(subject, { address, pool: use.pool, principal: use.principal }, -1)
     }
     if (kept) byAddress.set(address, kept)
     else byAddress.delete(address)
@@ -192,9 +201,14 @@ export class UseTable {
     return subject
   }
 
-  #hasRoom(subject: Subject | undefined, { address, claim }: Who, pool: PoolName): boolean {
-    const { size, max } = this.#pools[pool]
-    if (size >= max) return false
+  #hasRoom(
+    subject: Subject | undefined,
+    { address, claim, principal }: Who,
+    pool: PoolName,
+  ): boolean {
+    const { size, max, byPrincipal } = this.#pools[pool]
+    const own = byPrincipal.get(principal) ?? 0
+    if (size >= max || (this.#isLimited(principal) && own >= shareOf(max, size - own))) return false
     if (pool === 'missing' && (this.#missingByAddress.get(address) ?? 0) >= MISSING_PER_ADDRESS_MAX)
       return false
     if (!subject) return true
@@ -205,11 +219,13 @@ export class UseTable {
 
   #count(
     subject: Subject,
-    { address, pool }: { readonly address: string; readonly pool: PoolName },
+    { address, pool, principal }: Pick<Use, 'pool' | 'principal'> & { readonly address: string },
     by: 1 | -1,
   ): void {
     subject.size += by
     this.#pools[pool].size += by
+    const { byPrincipal } = this.#pools[pool]
+    byPrincipal.set(principal, (byPrincipal.get(principal) ?? 0) + by)
     if (pool !== 'missing') return
     const count = (this.#missingByAddress.get(address) ?? 0) + by
     if (count > 0) this.#missingByAddress.set(copyOf(address), count)

@@ -4,13 +4,15 @@
  * @module
  */
 
-import type { LimitName } from '@rollcall/protocol'
+import type { LimitUse } from '@rollcall/protocol'
 import { overLimit } from '../../security/index.ts'
 import type { Excess, PrincipalLimits, Rights } from '../../security/index.ts'
 import { Bucket } from './bucket.ts'
 
-/** The limits on what is stored. */
-export type SizeName = Extract<LimitName, 'instances' | 'keyBytes'>
+type UseName = LimitUse['limit']
+
+/** What a call adds to the sizes and counts of a principal. */
+export type Growth = Partial<Record<Exclude<UseName, 'writesPerSecond' | 'watchers'>, number>>
 
 /** Further refusals are delayed, so that a client without a backoff cannot keep the node busy. */
 const REFUSALS_PER_SECOND = 100
@@ -23,13 +25,8 @@ export class Account {
   rights: Rights
   limits: PrincipalLimits = {}
   /** The growth of the calls that are under way. */
-  readonly reserved: Record<SizeName, number> = { instances: 0, keyBytes: 0 }
-  readonly refusals: Record<LimitName, number> = {
-    instances: 0,
-    keyBytes: 0,
-    writesPerSecond: 0,
-    watchers: 0,
-  }
+  readonly reserved: Growth = {}
+  readonly refusals: Partial<Record<UseName, number>> = {}
   readonly #refused = new Bucket(REFUSALS_PER_SECOND, DELAY_MAX_MS)
   #writes: Bucket | undefined
   /** The writes of a second of the clock, and those of the second before it. */
@@ -52,7 +49,11 @@ export class Account {
   checkRate(nowMs: number): void {
     const waitMs = this.#writes?.waitMs(nowMs) ?? 0
     if (waitMs === 0) return
-    this.refuse({ what: 'writesPerSecond', retryAfterMs: Math.ceil(waitMs / 1_000) * 1_000 }, nowMs)
+    const [limit, retryAfterMs] = [
+      this.limits.writesPerSecond ?? 0,
+      Math.ceil(waitMs / 1_000) * 1_000,
+    ]
+    this.refuse({ what: 'writesPerSecond', limit, retryAfterMs }, nowMs)
   }
 
   noteWrites(count: number, nowMs: number): void {
@@ -64,10 +65,10 @@ export class Account {
     return this.#recentAt(nowMs).before
   }
 
-  refuse(excess: Omit<Excess, 'principal' | 'limit'>, nowMs: number): never {
-    this.refusals[excess.what] += 1
+  refuse(excess: Omit<Excess, 'principal'>, nowMs: number): never {
+    this.refusals[excess.what] = (this.refusals[excess.what] ?? 0) + 1
     this.#refused.take(1, nowMs)
-    throw overLimit({ principal: this.principal, limit: this.limits[excess.what] ?? 0, ...excess })
+    throw overLimit({ principal: this.principal, ...excess })
   }
 
   /** How long to hold back the answer to a refused request. */

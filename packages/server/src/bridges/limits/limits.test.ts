@@ -2,7 +2,7 @@ import type { AccessRule } from '@rollcall/protocol'
 import { seededRandom, type Clock } from '@rollcall/runtime'
 import { testSeed } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { accessText, ChangingAccess, withLimits } from '../../testing/access.ts'
+import { accessText, ChangingAccess, NODE_LIMITS, withLimits } from '../../testing/access.ts'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
 import { setUpPlane } from '../../testing/plane-harness.ts'
 import { Limits } from './limits.ts'
@@ -46,7 +46,7 @@ test('the use equals a plain count, while reloads count in slices and the planes
   const { plane, register } = setUpPlane()
   const { clock, step } = steppedClock()
   const access = new ChangingAccess(file())
-  const limits = new Limits({ instances: plane, catalog, access, clock })
+  const limits = new Limits({ instances: plane, catalog, access, clock, ofNode: NODE_LIMITS })
   const sizes = new Map<string, number>()
   const live = new Map<string, { service: string; env: string }>()
   const leases: { id: number; name: string; bytes: number }[] = []

@@ -5,17 +5,25 @@
  * @module
  */
 
-import { LIMIT_NAMES, type LimitName, type LimitUse } from '@rollcall/protocol'
+import { LIMIT_NAMES, SHARE_NAMES, type LimitUse } from '@rollcall/protocol'
 import { pause, type Clock } from '@rollcall/runtime'
-import type { Catalog } from '../../catalog/index.ts'
+import { GROUP_LIMITS, type Catalog } from '../../catalog/index.ts'
 import { InstanceCounts, type InstancePlane } from '../../instances/index.ts'
 import { principalsOf, type AccessList, type Caller } from '../../security/index.ts'
-import { Account, type SizeName } from './account.ts'
-import { Stock } from './stock.ts'
+import { Account, type Growth } from './account.ts'
+import {
+  AREA_OF,
+  sharedLimitsOf,
+  shareOf,
+  type NodeLimits,
+  type SharedLimit,
+} from './shared-limits.ts'
+import { Stock, type Measured } from './stock.ts'
 
 export interface LimitsOptions {
   readonly instances: InstancePlane
-  readonly catalog: Pick<Catalog, 'keySizes'>
+  readonly catalog: Pick<Catalog, 'keySizes' | 'usage' | 'groups'>
+  readonly ofNode: NodeLimits
   readonly access:
     | { readonly current: AccessList; onChange(listener: (next: AccessList) => void): void }
     | undefined
@@ -25,30 +33,40 @@ export interface LimitsOptions {
 /** The limits of one caller. */
 export interface OwnLimits {
   use(): LimitUse[]
+  shares(): LimitUse[]
   /** Counts watchers until the returned function is called, once. Throws `too_many_watchers`. */
   watch(count: number): () => void
   /** Resolves when a request that a limit has refused may get its answer. */
   delayRefusal(): Promise<void>
 }
 
-const SIZES: readonly SizeName[] = ['instances', 'keyBytes']
-const WATCH_AGAIN_MS = 5_000
+type UseName = LimitUse['limit']
+type StockName = keyof typeof AREA_OF
+type Ceiling = { readonly max: number; readonly isShare?: true }
+
+const STOCK_NAMES = Object.keys(AREA_OF) as readonly StockName[]
+const RETRY_AFTER_MS: Readonly<Partial<Record<UseName, number>>> = {
+  watchers: 5_000,
+  searches: 1_000,
+}
 
 export class Limits {
   readonly instances: InstanceCounts
   readonly #options: LimitsOptions
-  readonly #stocks: Readonly<Record<SizeName, Stock>>
+  readonly #shared: Readonly<Partial<Record<UseName, SharedLimit>>>
+  readonly #stocks = new Map<UseName, Stock>()
   #accounts = new Map<string, Account>()
   /** Of all principals, since a reload may set a limit while watches are open. */
   readonly #watchers = new Map<string, number>()
+  #allWatchers = 0
 
   constructor(options: LimitsOptions) {
     const { instances, catalog, access, clock } = options
     this.#options = options
     this.instances = new InstanceCounts(instances.core)
-    this.#stocks = {
-      instances: new Stock('services', this.instances, clock),
-      keyBytes: new Stock('keys', catalog.keySizes, clock),
+    this.#shared = sharedLimitsOf(options.ofNode)
+    for (const name of STOCK_NAMES) {
+      this.#stocks.set(name, new Stock(AREA_OF[name], this.#sourceOf(name), clock))
     }
     if (!access) return
     this.#follow(access.current)
@@ -56,8 +74,9 @@ export class Limits {
       this.#follow(next)
     })
     catalog.keySizes.onReplace(() => {
-      this.#stocks.keyBytes.recount()
+      for (const [name, stock] of this.#stocks) if (name !== 'instances') stock.recount()
     })
+    catalog.groups.budget.shareLeft = (name) => this.#shardsLeft(name)
   }
 
   get accounts(): Iterable<Account> {
@@ -79,6 +98,7 @@ export class Limits {
   of(caller: Caller): OwnLimits {
     return {
       use: () => principalsOf(caller).flatMap((name) => this.useOf(name)),
+      shares: () => principalsOf(caller).flatMap((name) => this.sharesOf(name)),
       watch: (count) => this.#watch(caller, count),
       delayRefusal: () => this.#delayRefusal(caller),
     }
@@ -90,25 +110,39 @@ export class Limits {
     return LIMIT_NAMES.flatMap((limit) => {
       const max = account?.limits[limit]
       if (!account || max === undefined) return []
-      const used = this.#used(account, limit)
-      return [{ principal, limit, max, ...(used !== undefined && { used }) }]
+      const used = this.#isCounted(limit) && { used: this.#used(account, limit) }
+      return [{ principal, limit, max, ...used }]
     })
   }
 
-  /** Throws `limit_exceeded` unless a principal has room for so much more. */
-  checkRoom(account: Account, what: SizeName, growth: number): void {
-    const limit = account.limits[what]
-    if (limit === undefined || growth <= 0) return
-    const actual = this.#stocks[what].of(account.rights) + account.reserved[what] + growth
-    if (actual > limit) account.refuse({ what, actual }, this.nowMs())
+  /** Returns the shares that a principal uses or was refused, unless its own limit is lower. */
+  sharesOf(principal: string): LimitUse[] {
+    const account = this.#accounts.get(principal)
+    return SHARE_NAMES.flatMap((limit) => {
+      if (!account || !this.#isCounted(limit)) return []
+      const used =
+        limit === 'searches' ? (account.reserved.searches ?? 0) : this.#used(account, limit)
+      const ceiling =
+        used > 0 || limit in account.refusals ? this.#ceiling(account, limit, used) : undefined
+      return ceiling?.isShare ? [{ principal, limit, max: ceiling.max, used }] : []
+    })
+  }
+
+  /** Refuses a call unless a principal has room for so much more, in its limit and in its share. */
+  checkRoom(account: Account, what: UseName, growth: number): void {
+    if (growth <= 0) return
+    const used = this.#used(account, what)
+    const actual = used + (account.reserved[what as keyof Growth] ?? 0) + growth
+    const { max: limit = Infinity, isShare } = this.#ceiling(account, what, used) ?? {}
+    // A full node refuses by itself, and names its own limit.
+    if (actual <= limit || (isShare && this.#isFull(what))) return
+    const retryAfterMs = RETRY_AFTER_MS[what]
+    const more = retryAfterMs ? { retryAfterMs } : { actual }
+    account.refuse({ what, limit, ...(isShare && { isShare }), ...more }, this.nowMs())
   }
 
   #watch(caller: Caller, count: number): () => void {
-    for (const account of this.accountsOf(caller) ?? []) {
-      const { watchers = Number.POSITIVE_INFINITY } = account.limits
-      if ((this.#watchers.get(account.principal) ?? 0) >= watchers)
-        account.refuse({ what: 'watchers', retryAfterMs: WATCH_AGAIN_MS }, this.nowMs())
-    }
+    for (const account of this.accountsOf(caller) ?? []) this.checkRoom(account, 'watchers', 1)
     this.#countWatchers(caller, count)
     return () => {
       this.#countWatchers(caller, -count)
@@ -123,6 +157,7 @@ export class Limits {
   }
 
   #countWatchers(caller: Caller, difference: number): void {
+    this.#allWatchers += difference
     for (const name of principalsOf(caller)) {
       const count = (this.#watchers.get(name) ?? 0) + difference
       if (count === 0) this.#watchers.delete(name)
@@ -130,12 +165,65 @@ export class Limits {
     }
   }
 
-  #used(account: Account, limit: LimitName): number | undefined {
-    if (limit === 'watchers') return this.#watchers.get(account.principal) ?? 0
-    if (limit === 'writesPerSecond') return account.writesOfLastSecond(this.nowMs())
-    if (limit === 'keyBytes' && !this.#options.catalog.keySizes.isLoaded) return undefined
-    const stock = this.#stocks[limit]
-    return stock.isComplete ? stock.of(account.rights) : undefined
+  /** Returns the lower of the limit in the access file and the share. */
+  #ceiling({ limits }: Account, what: UseName, used: number): Ceiling | undefined {
+    const own = (limits as Partial<Record<UseName, number>>)[what]
+    const shared = this.#shared[what]
+    if (!shared) return own === undefined ? undefined : { max: own }
+    const max = 'each' in shared ? shared.each : shareOf(shared.max, this.#total(what) - used)
+    return own !== undefined && own <= max ? { max: own } : { max, isShare: true }
+  }
+
+  #isFull(what: UseName): boolean {
+    const shared = this.#shared[what]
+    return shared !== undefined && 'max' in shared && this.#total(what) >= shared.max
+  }
+
+  #total(what: UseName): number {
+    if (what === 'instances') return this.instances.total
+    if (what === 'watchers') return this.#allWatchers
+    const isInCatalog = what !== 'keyBytes' && what !== 'writesPerSecond' && what !== 'searches'
+    return isInCatalog ? this.#options.catalog.usage.total(what) : 0
+  }
+
+  /** Searches are only reserved, while they run. */
+  #used(account: Account, what: UseName): number {
+    const { principal, rights } = account
+    if (what === 'watchers') return this.#watchers.get(principal) ?? 0
+    if (what === 'writesPerSecond') return account.writesOfLastSecond(this.nowMs())
+    if (what === 'sessions' || what === 'leases')
+      return this.#options.catalog.usage.ledger(what).of(principal)
+    return this.#stocks.get(what)?.of(rights) ?? 0
+  }
+
+  #isCounted(what: UseName): boolean {
+    if (what === 'keyBytes' && !this.#options.catalog.keySizes.isLoaded) return false
+    return this.#stocks.get(what)?.isComplete ?? true
+  }
+
+  /** A group of instances or machines grows without a call, so the coordinator asks for each plan. */
+  #shardsLeft(name: string): number {
+    const [{ shards, totalShards }, total] = [GROUP_LIMITS, this.#total('shards')]
+    if (total + shards <= shareOf(totalShards, 0)) return Infinity
+    let left = Infinity
+    for (const account of this.accounts) {
+      if (!account.rights.allows({ area: 'coordination', may: 'write', name })) continue
+      const used = this.#used(account, 'shards')
+      left = Math.min(left, shareOf(totalShards, total - used) - used)
+    }
+    return left
+  }
+
+  #sourceOf(name: StockName): Measured {
+    const { keySizes, usage } = this.#options.catalog
+    if (name === 'instances') return this.instances
+    if (name === 'keyBytes') return keySizes
+    return {
+      census: (add) => usage.ledger(name).census(add),
+      endCensus: () => {
+        usage.ledger(name).endCensus()
+      },
+    }
   }
 
   #follow({ principals }: AccessList): void {
@@ -147,9 +235,11 @@ export class Limits {
       account.update(rights, limits)
       this.#accounts.set(name, account)
     }
-    for (const what of SIZES) {
-      const limited = [...this.accounts].filter(({ limits }) => what in limits)
-      this.#stocks[what].follow(limited.map(({ rights }) => rights))
+    for (const [what, stock] of this.#stocks) {
+      const limited = [...this.accounts].filter(
+        ({ limits }) => what in limits || what in this.#shared,
+      )
+      stock.follow(limited.map(({ rights }) => rights))
     }
   }
 }

@@ -10,7 +10,7 @@ import { Slices, type Clock } from '@rollcall/runtime'
 import type { Rights } from '../../security/index.ts'
 import { Tally } from './tally.ts'
 
-interface Measured {
+export interface Measured {
   /** Reports all amounts step by step, and then their changes. Yields the work of each step. */
   census(add: Tally['add']): Iterable<number>
   endCensus(): void

@@ -17,6 +17,7 @@ interface Sum {
 }
 
 interface Cell {
+  /** As the rules have it. */
   readonly prefix: string
   /** Of the rights with a rule that allows writes for exactly this prefix. */
   readonly writers: Sum[]
@@ -57,17 +58,23 @@ export class Tally {
   }
 
   add(name: string, amount: number, env?: string): void {
-    const cell = amount === 0 ? undefined : this.#cellOf(name)
+    const cell = amount === 0 ? undefined : this.#cellOf(this.#keyOf(name))
     if (!cell) return
     const named = this.#envs.has(env) ? env : undefined
     for (const sum of cell.sums.get(named) ?? this.#findSums(cell, named)) sum.value += amount
   }
 
+  /** The rule for a namespace matches whole segments. */
+  #keyOf(name: string): string {
+    return this.#area === 'namespaces' && name !== '' ? `${name}/` : name
+  }
+
   #cellAt(prefix: string): Cell {
-    const cell: Cell = this.#cells.get(prefix) ?? { prefix, writers: [], sums: new Map() }
-    this.#cells.set(prefix, cell)
-    if (!this.#lengths.includes(prefix.length)) {
-      this.#lengths.push(prefix.length)
+    const key = this.#keyOf(prefix)
+    const cell: Cell = this.#cells.get(key) ?? { prefix, writers: [], sums: new Map() }
+    this.#cells.set(key, cell)
+    if (!this.#lengths.includes(key.length)) {
+      this.#lengths.push(key.length)
       this.#lengths.sort((left, right) => right - left)
     }
     return cell
@@ -83,7 +90,8 @@ export class Tally {
 
   #findSums(cell: Cell, env: string | undefined): readonly Sum[] {
     const { prefix: name } = cell
-    const writers = this.#lengths.flatMap((at) => this.#cells.get(name.slice(0, at))?.writers ?? [])
+    const key = this.#keyOf(name)
+    const writers = this.#lengths.flatMap((at) => this.#cells.get(key.slice(0, at))?.writers ?? [])
     // The decision for a write also compares other spellings, which do not follow the cells.
     const need = { area: this.#area, may: 'read', name, env } as const
     const sums = [...new Set(writers)].filter(

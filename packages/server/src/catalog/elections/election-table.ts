@@ -61,6 +61,10 @@ export class ElectionTable implements Reducer {
     if (queue?.size === 0) this.#queues.delete(key.name)
   }
 
+  candidacy(name: string, candidate: string): Candidacy | undefined {
+    return this.#queues.get(name)?.get(candidate)
+  }
+
   queue(name: string): readonly Candidacy[] {
     return this.#queues.get(name)?.sorted() ?? []
   }

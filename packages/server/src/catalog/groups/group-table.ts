@@ -32,6 +32,7 @@ export interface WorkerEntry extends At<Member> {
 
 /** All records of a group in the view. */
 export class GroupEntry {
+  readonly name: string
   spec: GroupSpec | undefined
   specRevision = 0
   generation: At<GenerationRecord> | undefined
@@ -43,6 +44,10 @@ export class GroupEntry {
   changes = 0
   /** Grows when the settings or the members change. */
   inputs = 0
+
+  constructor(name: string) {
+    this.name = name
+  }
 
   put({ part, id }: GroupKey, entry: KeyValue): void {
     const { value, modRevision: revision, createRevision: inc, lease } = entry
@@ -113,7 +118,7 @@ export class GroupTable implements Reducer {
 
   put(entry: KeyValue): void {
     const key = parseGroupKey(entry.key)
-    const group = this.#groups.get(key.group) ?? new GroupEntry()
+    const group = this.#groups.get(key.group) ?? new GroupEntry(key.group)
     if (group.isEmpty) this.#groups.set(key.group, group)
     this.#shards -= group.size
     this.#unlist(entry.key, key, group)
@@ -139,6 +144,11 @@ export class GroupTable implements Reducer {
   get(name: string): GroupEntry | undefined {
     const group = this.#groups.get(name)
     return group?.spec && group
+  }
+
+  /** Also returns a group without settings, as a new view has it before it has read them. */
+  recordsOf(name: string): GroupEntry | undefined {
+    return this.#groups.get(name)
   }
 
   /** Returns the groups from a name on, sorted by name. */

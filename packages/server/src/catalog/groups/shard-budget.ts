@@ -18,6 +18,8 @@ interface Claim {
 }
 
 export class ShardBudget {
+  /** Returns how many further shards the principals with limits that may write a group have room for. */
+  shareLeft: (name: string) => number = () => Infinity
   readonly #table: () => Table
   /** Writes of this node that the view may not contain yet. */
   readonly #claims = new Set<Claim>()
@@ -43,7 +45,8 @@ export class ShardBudget {
   quotaOf(group: GroupEntry): number {
     const isFixed = group.spec && fixedCount(group.spec.source) !== undefined
     if (isFixed || group.generation?.admitted === undefined) return Infinity
-    return group.size + Math.max(0, GROUP_LIMITS.totalShards - this.#total())
+    const left = Math.min(GROUP_LIMITS.totalShards - this.#total(), this.shareLeft(group.name))
+    return group.size + Math.max(0, left)
   }
 
   /** Returns the number that the publication of a plan stores as `admitted`. */

@@ -1,11 +1,13 @@
 import { Slices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import { isAmong } from '../leases/find-lease.ts'
+import { isAmong, type AmongLeases } from '../leases/find-lease.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'
+import { HOLDERS_ENDED } from '../limits.ts'
 import { sessionNotFound } from '../refusals.ts'
 import type { Session } from '../sessions/session-table.ts'
 import { keySessions, knownSession, type KeySession } from '../sessions/sessions.ts'
+import { endEach, type Enders } from './end-holders.ts'
 import {
   leaseHolder,
   sessionHolder,
@@ -18,8 +20,14 @@ export interface HolderQuery extends HolderView {
   readonly namePrefix: string
   /** Default: both kinds. */
   readonly kind?: HolderPlace['kind'] | undefined
+  /** A subject, or a principal, which includes its subjects. Default: all. */
+  readonly owner?: string | undefined
   readonly after?: HolderPlace | undefined
   readonly limit: number
+}
+
+export interface OwnerQuery extends AmongLeases, Pick<HolderQuery, 'kind'> {
+  readonly owner: string
 }
 
 export interface LockedKeyQuery extends HolderView {
@@ -49,8 +57,10 @@ export interface Page<Item> {
 /** Who holds what: leases with their keys, locks, leads and groups, and sessions with their keys. */
 export class Holders {
   readonly #core: CatalogCore
+  readonly #enders: Enders
 
-  constructor(core: CatalogCore) {
+  constructor(core: CatalogCore, enders: Enders) {
+    this.#enders = enders
     this.#core = core
   }
 
@@ -61,12 +71,21 @@ export class Holders {
       query.limit,
       (last) => this.#sorted(query, last ? placeOf(last) : query.after),
       (one) => {
+        if (query.owner !== undefined && !this.#isOf(query.owner, one)) return undefined
         if (isSession(one)) {
           return knownSession(core.tables, one.id, query) && sessionHolder(core, one, query)
         }
         return isAmong(core, one, query) ? leaseHolder(core, one, query) : undefined
       },
     )
+  }
+
+  /** Ends up to `HOLDERS_ENDED` holders of an owner, and returns them. */
+  async end(query: OwnerQuery): Promise<Page<HolderPlace>> {
+    await this.#core.readable({ consistency: 'linearizable' })
+    const { items, more } = await this.list({ ...query, namePrefix: '', limit: HOLDERS_ENDED })
+    const { ended, hasFailed } = await endEach(this.#enders, items, query)
+    return { items: ended, more: more || hasFailed }
   }
 
   /** Returns the keys that sessions hold, sorted. */
@@ -94,6 +113,12 @@ export class Holders {
     const state = await options.engine.leases.timeToLive(lease)
     if (!state) throw sessionNotFound(id)
     return { ...detail, remainingMs: state.remainingMs }
+  }
+
+  #isOf(name: string, one: LeaseMeta | Session): boolean {
+    if (isSession(one)) return one.owner === name || (one.principals?.includes(name) ?? false)
+    const { owners, bearers } = this.#core.tables
+    return owners.get(one.id) === name || bearers.listOf(one.id).includes(name)
   }
 
   *#sorted(query: HolderQuery, after: HolderPlace | undefined): Iterable<LeaseMeta | Session> {

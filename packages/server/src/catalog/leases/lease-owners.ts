@@ -1,32 +1,54 @@
 /**
  * The owners of leases, `o/<id>`. The record is written in the commit of the lease's own record and
- * ends with it, so a view that has a lease also has its owner.
+ * ends with it, so a view that has a lease also has its owner. The principals of a subject are in a
+ * second record, `b/<id>`, since earlier releases compare the whole value of the first.
  *
  * @module
  */
 
 import type { KeyValue, Operation } from '../engine.ts'
-import { FAMILY, ownerKey, parseOwnerKey } from '../key-schema.ts'
+import { bearerKey, ownerKey, parseOwnerKey, type FAMILY } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
 
 export interface Owned {
   /** The principal that asks for the lease. */
   readonly owner?: string | undefined
+  /** Only if the owner is a subject: the principals for whose limits the lease counts. */
+  readonly principals?: readonly string[] | undefined
 }
+
+const SEPARATOR = '\n'
 
 /** Returns the record of an owner, unless the node has no principals. */
 export function putOwner(
   node: { readonly hasPrincipals?: boolean | undefined },
   id: number,
-  { owner }: Owned,
+  { owner, principals }: Owned,
 ): Operation[] {
   if (owner === undefined || !node.hasPrincipals) return []
-  return [{ kind: 'put', key: ownerKey(id), value: Buffer.from(owner), lease: id }]
+  const put = (key: string, text: string): Operation => ({
+    kind: 'put',
+    key,
+    value: Buffer.from(text),
+    lease: id,
+  })
+  return [
+    put(ownerKey(id), owner),
+    ...(principals ? [put(bearerKey(id), principals.join(SEPARATOR))] : []),
+  ]
 }
 
 export class OwnerTable implements Reducer {
-  readonly family = FAMILY.owner
+  readonly family: string
   readonly #owners = new Map<number, string>()
+
+  constructor(family: typeof FAMILY.owner | typeof FAMILY.bearer) {
+    this.family = family
+  }
+
+  listOf(id: number): readonly string[] {
+    return this.get(id)?.split(SEPARATOR) ?? []
+  }
 
   get(id: number): string | undefined {
     return this.#owners.get(id)

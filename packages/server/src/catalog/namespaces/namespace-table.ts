@@ -23,6 +23,8 @@ export interface NamespacePlace {
  */
 export class NamespaceTable implements Reducer {
   readonly family = FAMILY.namespace
+  /** Called for a namespace that gets another name or parent. */
+  onMove: ((id: string) => void) | undefined
   readonly #nodes = new Map<string, NamespaceNode>()
   readonly #children = new Map<string, OrderedMap<string, string>>()
   /** Leaves with a pattern for hostnames. */
@@ -44,8 +46,11 @@ export class NamespaceTable implements Reducer {
 
   put(entry: KeyValue): void {
     const id = parseNamespaceKey(entry.key)
+    const before = this.#nodes.get(id)
+    const node = { ...decodeNamespace(entry.value), id, revision: entry.modRevision }
     this.#remove(id)
-    this.#set({ ...decodeNamespace(entry.value), id, revision: entry.modRevision })
+    this.#set(node)
+    if (before && (before.name !== node.name || before.parent !== node.parent)) this.onMove?.(id)
   }
 
   delete(stored: string): void {

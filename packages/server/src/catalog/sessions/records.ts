@@ -39,6 +39,8 @@ export const SessionRecord = Type.Object({
   /** See `note.ts`. */
   note: Type.String(),
   owner: Type.Optional(Type.String()),
+  /** Only if the owner is a subject: the principals for whose limits the session counts. */
+  principals: Type.Optional(Type.Array(Type.String())),
   /** The checks and nodes whose failure ends the session. The catalog only indexes these texts. */
   ties: Type.Optional(Type.Array(Type.String())),
 })

@@ -3,6 +3,7 @@ import { inSlices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Signed } from '../history/history.ts'
 import type { AmongLeases, Holding } from '../leases/find-lease.ts'
+import type { Owned } from '../leases/lease-owners.ts'
 import { checkTtl } from '../leases/ttl.ts'
 import { SESSION_LIMITS } from '../limits.ts'
 import { checkText, unavailable } from '../refusals.ts'
@@ -13,7 +14,8 @@ import { aliveKey, putRecord, SESSION_PREFIX, sessionKey, type SessionRecord } f
 import type { Session } from './session-table.ts'
 import type { Sweeper } from './sweeper.ts'
 
-export interface NewSession extends Omit<SessionRecord, 'owner'> {
+export interface NewSession
+  extends Omit<SessionRecord, 'owner' | 'principals'>, Pick<Owned, 'principals'> {
   /** Without it, the session lives until it is destroyed, by a caller or for one of its ties. */
   readonly ttlMs: number | undefined
 }
@@ -75,7 +77,7 @@ export class Sessions {
     { principal, bearer }: Signed = {},
   ): Promise<{ readonly id: string }> {
     this.#check(request)
-    const { ttlMs, atEnd, lockDelayMs, note, ties } = request
+    const { ttlMs, atEnd, lockDelayMs, note, ties, principals } = request
     const { engine, random } = this.#core.options
     const id = drawUuid(random)
     const lease = ttlMs === undefined ? undefined : await engine.leases.grant({ ttlMs })
@@ -86,6 +88,7 @@ export class Sessions {
         note,
         ties,
         owner: bearer?.subject ?? principal,
+        principals,
       }),
       { ...putRecord(aliveKey(id), {}), ...(lease && { lease: lease.id }) },
     ]

@@ -19,6 +19,7 @@ import { RuleTable } from '../sentinel/rule-table.ts'
 import { SentinelTable } from '../sentinel/sentinel-table.ts'
 import { MarkTable } from '../sessions/mark-table.ts'
 import { SessionTable } from '../sessions/session-table.ts'
+import { UsageTable } from '../usage/usage-table.ts'
 import { KvTable } from './kv-table.ts'
 import type { Reducer } from './reducer.ts'
 
@@ -26,7 +27,8 @@ import type { Reducer } from './reducer.ts'
 export class ViewTables {
   readonly kv = new KvTable()
   readonly leases = new LeaseTable()
-  readonly owners = new OwnerTable()
+  readonly owners = new OwnerTable(FAMILY.owner)
+  readonly bearers = new OwnerTable(FAMILY.bearer)
   readonly elections = new ElectionTable()
   readonly groups = new GroupTable()
   readonly drains = new DrainTable()
@@ -44,6 +46,7 @@ export class ViewTables {
   readonly history = new HistoryTable()
   readonly sessions = new SessionTable()
   readonly marks: MarkTable
+  readonly usage: UsageTable = new UsageTable(this)
   readonly #changed = new ChangedRows()
   readonly #byFamily: ReadonlyMap<string, Reducer>
 
@@ -59,9 +62,13 @@ export class ViewTables {
     this.resources = new ResourceTable(FAMILY.resource, [
       this.hosts,
       this.ips,
+      this.usage,
       heard(FAMILY.resource),
     ])
-    this.templates = new ResourceTable(FAMILY.template, [heard(FAMILY.template)])
+    this.templates = new ResourceTable(FAMILY.template, [this.usage, heard(FAMILY.template)])
+    this.namespaces.onMove = (id) => {
+      this.usage.noteMove(id)
+    }
     if (!clock) this.resources.addIndex(this.search)
     const { kv, leases, elections, groups, namespaces, resources, templates, types } = this
     const { sentinel, drains, owners } = this
@@ -69,6 +76,7 @@ export class ViewTables {
       kv,
       leases,
       owners,
+      this.bearers,
       elections,
       groups,
       drains,
@@ -99,7 +107,11 @@ export class ViewTables {
   }
 
   put(entry: KeyValue): void {
-    this.#of(entry.key)?.put(entry)
+    const table = this.#of(entry.key)
+    if (!table) return
+    this.usage.measure(entry.key, -1)
+    table.put(entry)
+    this.usage.measure(entry.key, 1)
   }
 
   /**
@@ -115,13 +127,21 @@ export class ViewTables {
     return this.#changed.during(() => {
       for (const change of changes) {
         if (change.kind === 'put') this.put(change.entry)
-        else {
-          this.#of(change.key)?.delete(change.key)
-          this.marks.noteDelete(change.key)
-        }
+        else this.#delete(change.key)
       }
       for (const table of this.#byFamily.values()) table.settle?.()
+      this.usage.settle()
     })
+  }
+
+  #delete(key: string): void {
+    const table = this.#of(key)
+    if (table) {
+      this.usage.measure(key, -1)
+      table.delete(key)
+      this.usage.measure(key, 1)
+    }
+    this.marks.noteDelete(key)
   }
 
   /**

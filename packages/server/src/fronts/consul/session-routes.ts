@@ -47,7 +47,9 @@ type Find = (sessions: Sessions, request: PlainRequest<Named>) => Iterable<strin
 export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): void {
   const shared = { schema: HIDDEN, preHandler: mustShareCatalog }
   api.put('/session/create', shared, async (request, reply) => {
-    const { id } = await checked(request).catalog.sessions.create(newSessionOf(request))
+    const { catalog, caller } = checked(request)
+    const { principals } = caller
+    const { id } = await catalog.sessions.create({ ...newSessionOf(request), principals })
     return sendPlain(reply, jsonAnswer({ ID: id }))
   })
   api.put<Named>('/session/destroy/*', { schema: HIDDEN }, async (request, reply) => {

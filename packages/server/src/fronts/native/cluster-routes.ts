@@ -47,9 +47,14 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
   route(app, 'GET /cluster', ({ operations }) => presentCluster(operations, { version, startedAt }))
 
   route(app, 'GET /whoami', ({ operations: { caller, ownLimits, instances } }) => {
-    const limits = ownLimits.use()
+    const [limits, shares] = [ownLimits.use(), ownLimits.shares()]
     const { env } = instances.place
-    return { ...presentCaller(caller), env, ...(limits.length > 0 && { limits }) }
+    return {
+      ...presentCaller(caller),
+      env,
+      ...(limits.length > 0 && { limits }),
+      ...(shares.length > 0 && { shares }),
+    }
   })
 
   route(app, 'GET /doctor', ({ operations }) => operations.diagnose())

@@ -17,13 +17,18 @@ export interface HolderRoutesOptions {
 export const holderRoutes: FastifyPluginAsync<HolderRoutesOptions> = async (app, { limits }) => {
   route(app, 'GET /holders', async (request, reply) => {
     await readable(request, reply)
-    const { name: namePrefix = '', kind } = request.query
-    const list = ['holders', namePrefix, kind]
+    const { name: namePrefix = '', kind, owner } = request.query
+    const list = ['holders', namePrefix, kind, ...(owner === undefined ? [] : [owner])]
     const { limit, after } = pageOf(request.query, list, limits.pageMax)
-    const query = { namePrefix, kind, limit, after: placeIn(after) }
+    const query = { namePrefix, kind, owner, limit, after: placeIn(after) }
     const { items, more } = await request.operations.catalog.holders.list(query)
     const last = more ? items.at(-1) : undefined
     return { holders: items, next: nextOf(last && textOf(last), list) }
+  })
+
+  route(app, 'DELETE /holders', async ({ operations, query: { owner, kind } }) => {
+    const { items, more } = await operations.catalog.holders.end({ owner, kind })
+    return { ended: items.length, more }
   })
 
   route(app, 'GET /held-keys', async (request, reply) => {

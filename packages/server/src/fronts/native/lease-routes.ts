@@ -24,7 +24,12 @@ export interface LeaseRoutesOptions {
 export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, { limits }) => {
   route(app, 'POST /leases', async (request, reply) => {
     const { catalog, caller } = request.operations
-    const wanted = { ...request.body, owner: ownerOf(caller), idempotency: idempotencyOf(request) }
+    const wanted = {
+      ...request.body,
+      owner: ownerOf(caller),
+      principals: caller.principals,
+      idempotency: idempotencyOf(request),
+    }
     const granted = await catalog.leases.grant(wanted)
     tellWritten(reply, granted)
     const { id, name, ttlMs, state } = granted

@@ -17,7 +17,10 @@ export const principalRoutes: FastifyPluginAsync<{
     const { last, ...page } = await operations.principals.list(pageOf(query, LIST, limits.pageMax))
     const principals = page.principals.map((principal) => {
       const use = operations.limits.useOf(principal.name)
-      return use.length > 0 ? { ...principal, limits: use } : principal
+      const shares = operations.limits.sharesOf(principal.name)
+      return use.length > 0
+        ? { ...principal, limits: use, ...(shares.length > 0 && { shares }) }
+        : principal
     })
     return { ...page, principals, next: nextOf(last, LIST) }
   })

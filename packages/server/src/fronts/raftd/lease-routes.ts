@@ -32,6 +32,7 @@ export function addLeaseRoutes(api: FastifyInstance): void {
       ttlMs,
       name,
       owner: ownerOf(request.operations.caller),
+      principals: request.operations.caller.principals,
     })
     // The body is only the id, for scripts. The header identifies it unambiguously.
     return sendJson(reply.header('x-lease-id', id), String(id))

@@ -20,6 +20,11 @@ export class InstanceCounts {
     this.#core = core
   }
 
+  /** What `limits.instancesMax` counts. */
+  get total(): number {
+    return this.#core.liveCount
+  }
+
   /** Whether an instance of this zone is registered. Throws `ambiguous_zone`. */
   has(ref: InstanceRef): boolean {
     const entry = find(this.#core, ref)

@@ -7,7 +7,7 @@
 import { EVERY_APP, SENTINEL_ENV } from '../../bridges/index.ts'
 import type { Catalog, GroupEntry, Groups, Queues, ShardSource } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
-import { ofCandidacy } from '../costs.ts'
+import { ofCandidacy, ofCheckpoint } from '../costs.ts'
 import {
   area,
   itself,
@@ -55,13 +55,16 @@ const queues = (use: 'leaders' | 'locks') =>
 
 const groups = {
   // Assignments and checkpoints outlive a change of the source, so the old source counts too.
-  put: writes(itself, (scope, ...[name, spec, options]) => {
-    const checkSource = sourceCheck(scope)
-    checkSource(spec.source)
-    return groupsOf(scope).put(name, spec, { ...options, checkSource })
+  put: writes(itself, {
+    limited: (scope, ...[name, spec, options]) => {
+      const checkSource = sourceCheck(scope)
+      checkSource(spec.source)
+      return groupsOf(scope).put(name, spec, { ...options, checkSource })
+    },
+    costs: ({ catalog }, name, spec) => ({ writes: 1, grows: catalog.usage.ofGroup(name, spec) }),
   }),
   delete: removes(itself),
-  saveCheckpoint: renews(group),
+  saveCheckpoint: renews(group, { costs: ofCheckpoint }),
   get: reads(itself, readableGroup),
   drainsOf: reads(itself),
   subscribe: reads(itself),

@@ -6,7 +6,7 @@
 
 import type { KeyedLeases, NativeLeases } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
-import { ofLeaseEntry } from '../costs.ts'
+import { NEW_LEASE, ofLeaseEntry } from '../costs.ts'
 import {
   area,
   some,
@@ -38,6 +38,7 @@ export const leases = {
       return nativeOf(scope).grant(request)
     },
     audit: granted,
+    costs: () => NEW_LEASE,
   }),
   keepAlive: renews(byLease, (scope, ids) => {
     demandLeases(scope, 'write')
@@ -62,7 +63,7 @@ export const leases = {
 } satisfies Rules<NativeLeases>
 
 export const keyedLeases = {
-  grant: writes(({ name }) => name, { audit: granted }),
+  grant: writes(({ name }) => name, { audit: granted, costs: () => NEW_LEASE }),
   keepAlive: renews(some, {
     limited: (scope, id, entry) => keyedOf(scope).keepAlive(id, entry, { among: usable(scope) }),
     // The heartbeat of raftd's clients also sets their key.

@@ -15,7 +15,7 @@ import type {
   Transfer,
 } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
-import { ofCount } from '../costs.ts'
+import { ofCount, SEARCH } from '../costs.ts'
 import {
   area,
   below,
@@ -144,14 +144,14 @@ export const tree = {
   namespaces,
   resources,
   machines,
-  search: reads(
-    ({ ns }) => someBelow(ns),
-    async ({ planes, may }, query, ending) => {
+  search: reads(({ ns }) => someBelow(ns), {
+    limited: async ({ planes, may }, query, ending) => {
       const page = await planes.catalog.search({ ...query, among: may }, ending)
       // The real number would tell whether hidden resources have a value.
       return { ...page, scanned: page.hits.length }
     },
-  ),
+    costs: () => SEARCH,
+  }),
   subtrees: {
     restore: writes((_upload, { ns }) => below(ns), {
       audit: ([, { ns, isDryRun }]) => (isDryRun === true ? [] : [{ name: ns }]),

@@ -26,7 +26,14 @@ export const sentinelTraffic = {
 export const sentinelRules = {
   get: reads(itself),
   history: reads(app),
-  put: writes(app, { audit: ruleSet, signs: 2 }),
+  put: writes(app, {
+    audit: ruleSet,
+    signs: 2,
+    costs: ({ catalog }, place, rules) => ({
+      writes: 1,
+      grows: catalog.usage.ofRules(place, rules),
+    }),
+  }),
   remove: removes(app, { audit: ruleSet, signs: 1 }),
   rollback: writes(app, { audit: ruleSet, signs: 1 }),
 } satisfies Rules<SentinelRuleSets>

@@ -5,7 +5,7 @@
  */
 
 import { isWriteStep, type KeyStep, type MarkedKeys, type Sessions } from '../../catalog/index.ts'
-import { ofPut, ofSteps } from '../costs.ts'
+import { NEW_SESSION, ofPut, ofSteps } from '../costs.ts'
 import { area, itself, someBelow } from '../rules.ts'
 import type { Rules, Scope, Touched } from '../rules.ts'
 import { readableKeys } from './key-views.ts'
@@ -56,6 +56,7 @@ export const sessions = {
     },
     audit: (_, session) => [{ id: session?.id }],
     signs: 1,
+    costs: () => NEW_SESSION,
   }),
   renew: renews(bySession, (scope, id) => {
     demandLeases(scope, 'write')

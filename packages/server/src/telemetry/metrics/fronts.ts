@@ -72,7 +72,7 @@ export const FRONT_METRICS = {
   principalLimits: byLimit('gauge', {
     name: 'rollcall_principal_limit',
     unit: 'that of the limit',
-    help: 'Each limit of a principal in the access file: instances, keyBytes, writesPerSecond or watchers.',
+    help: 'Each limit of a principal in the access file: instances, keyBytes, writesPerSecond or watchers. Also each share of a limit of the node that it uses, such as sessions.',
   }),
   principalUse: byLimit('gauge', {
     name: 'rollcall_principal_use',
@@ -82,7 +82,7 @@ export const FRONT_METRICS = {
   principalRefusals: byLimit('counter', {
     name: 'rollcall_principal_refusals_total',
     unit: 'calls',
-    help: 'Writes and watchers that a limit of a principal has refused.',
+    help: 'Calls that a limit or a share of a principal has refused.',
   }),
   nacosConnections: gauge({
     name: 'rollcall_nacos_connections',

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 
 const VIEWED_APPS_MAX = 1_000
@@ -30,14 +29,17 @@ export class ViewedApps<View extends { readonly size: number }> {
     return this.#views.get(app)?.view
   }
 
-  /** Keeps a view for another `FORGET_AFTER_MS`. Throws `limit_exceeded`. */
+  /** Keeps a view for another `FORGET_AFTER_MS`. A full node forgets the view that was asked for longest ago. */
   keep(app: string, view: View): void {
-    const known = this.#views.get(app)
-    if (!known && this.#views.size >= VIEWED_APPS_MAX) {
-      throw limitExceeded('viewed applications of Sentinel', VIEWED_APPS_MAX, VIEWED_APPS_MAX + 1)
-    }
-    known?.cancel()
+    this.#forget(app)
+    const [oldest = ''] = this.#views.keys()
+    if (this.#views.size >= VIEWED_APPS_MAX) this.#forget(oldest)
     const cancel = this.#clock.after(FORGET_AFTER_MS, () => this.#views.delete(app), 'background')
     this.#views.set(app, { view, cancel })
+  }
+
+  #forget(app: string): void {
+    this.#views.get(app)?.cancel()
+    this.#views.delete(app)
   }
 }

@@ -1,0 +1,65 @@
+/**
+ * What a node limits for all its callers together, and the share that a principal with limits has of it.
+ *
+ * @module
+ */
+
+import type { Area, ShareName } from '@rollcall/protocol'
+import { GROUP_LIMITS, SEARCH_LIMITS } from '../../catalog/index.ts'
+import { SENTINEL_RULE_LIMITS, SESSION_LIMITS } from '../../catalog/index.ts'
+
+/** The limits that differ between nodes. */
+export interface NodeLimits {
+  readonly instancesMax: number
+  readonly persistentMax: number
+  readonly watchersMax: number
+  readonly heapBytes: number
+}
+
+export type SharedLimit =
+  /** The node refuses every caller beyond `max`. */
+  | { readonly max: number }
+  /** The node has no count for all callers, so the share does not depend on the others. */
+  | { readonly each: number }
+
+/** The area whose rules say for which principals an amount counts. The others count by their caller. */
+export const AREA_OF = {
+  instances: 'services',
+  keyBytes: 'keys',
+  persistentInstances: 'services',
+  groups: 'coordination',
+  shards: 'coordination',
+  coordinationBytes: 'coordination',
+  resourceBytes: 'namespaces',
+  sentinelApps: 'sentinel',
+  sentinelBytes: 'sentinel',
+} as const satisfies Record<string, Area>
+
+const LEASES_EACH = 200_000
+const HEAP_RATIO = 0.25
+
+export function sharedLimitsOf(node: NodeLimits): Readonly<Record<ShareName, SharedLimit>> {
+  const ofHeap = { each: Math.floor(node.heapBytes * HEAP_RATIO) }
+  return {
+    instances: { max: node.instancesMax },
+    watchers: { max: node.watchersMax },
+    persistentInstances: { max: node.persistentMax },
+    sessions: { max: SESSION_LIMITS.sessions },
+    leases: { each: LEASES_EACH },
+    groups: { max: GROUP_LIMITS.groups },
+    shards: { max: GROUP_LIMITS.totalShards },
+    coordinationBytes: ofHeap,
+    resourceBytes: ofHeap,
+    sentinelApps: { max: SENTINEL_RULE_LIMITS.apps },
+    sentinelBytes: { max: SENTINEL_RULE_LIMITS.totalBytes },
+    searches: { each: shareOf(SEARCH_LIMITS.waiting, 0) },
+  }
+}
+
+/**
+ * Returns four fifths of what the others leave. A fixed part would let a principal take the rest of a
+ * node that is well filled.
+ */
+export function shareOf(max: number, usedByOthers: number): number {
+  return Math.max(0, Math.floor(((max - Math.max(0, usedByOthers)) * 4) / 5))
+}

@@ -1,0 +1,145 @@
+/**
+ * What the records of a view take from the limits that all callers share. A record is measured before
+ * and after each change, so the sums follow from the content, and hold after a start and a restore.
+ *
+ * @module
+ */
+
+import { FAMILY, GROUP_PART, parseCandidacyKey, parseGroupKey } from '../key-schema.ts'
+import { parseNamespaceKey, parseOwnerKey, parseSentinelRulesKey } from '../key-schema.ts'
+import { QUEUE_PREFIXES } from '../key-schema.ts'
+import { RECORD_BYTES } from '../limits.ts'
+import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
+import { parseSessionKey } from '../sessions/records.ts'
+import type { ViewTables } from '../view/tables.ts'
+import { Ledger } from './ledger.ts'
+
+export type LedgerName = keyof UsageTable['ledgers']
+
+type Amount = readonly [ledger: LedgerName, id: string, amount: number]
+type Meter = (tables: ViewTables, key: string) => readonly Amount[]
+
+const METERS: Readonly<Record<string, Meter | undefined>> = {
+  [FAMILY.session]: ({ sessions }, key) => {
+    const { id, isAlive } = parseSessionKey(key)
+    const { owner, principals } = (isAlive ? undefined : sessions.recordOf(id)) ?? {}
+    return oneEach('sessions', principals ?? (owner === undefined ? [] : [owner]))
+  },
+  [FAMILY.owner]: ({ owners }, key) => {
+    const owner = owners.get(parseOwnerKey(key))
+    return owner === undefined ? [] : [['leases', owner, 1]]
+  },
+  [FAMILY.bearer]: ({ bearers }, key) => oneEach('leases', bearers.listOf(parseOwnerKey(key))),
+  [FAMILY.definition]: ({ definitions }, key) => {
+    const place = definitions.definitions.get(key)?.place
+    return place ? [['persistentInstances', JSON.stringify([place.service, place.env]), 1]] : []
+  },
+  [FAMILY.sentinelRules]: ({ sentinelRules }, key) => {
+    const { app = '' } = parseSentinelRulesKey(key) ?? {}
+    return [
+      ['sentinelApps', app, Number(sentinelRules.apps.has(app))],
+      ['sentinelBytes', app, sentinelRules.bytesOf(key)],
+    ]
+  },
+  [FAMILY.namespace]: ({ namespaces }, key) => {
+    const node = namespaces.get(parseNamespaceKey(key))
+    // A built-in namespace is in the view without a record.
+    if (!node?.revision) return []
+    return [['resourceBytes', node.id, RECORD_BYTES + (node.comment?.length ?? 0)]]
+  },
+  [FAMILY.election]: ofCandidacy,
+  [FAMILY.group]: ofGroupRecord,
+}
+
+export class UsageTable implements ResourceIndex {
+  readonly ledgers = {
+    /** These two are by principal, and the others by the names that rules match. */
+    sessions: new Ledger(),
+    leases: new Ledger(),
+    persistentInstances: new Ledger((id) => {
+      const [name, env] = JSON.parse(id) as [string, string]
+      return { name, env }
+    }),
+    groups: new Ledger(),
+    shards: new Ledger(),
+    sentinelApps: new Ledger(),
+    sentinelBytes: new Ledger(),
+    coordinationBytes: new Ledger(),
+    resourceBytes: new Ledger((id) => {
+      const { namespaces } = this.#tables
+      const node = namespaces.get(id)
+      return node && { name: namespaces.path(node) }
+    }),
+  }
+  readonly #tables: ViewTables
+  readonly #all = Object.values(this.ledgers)
+  /** The namespaces that this revision has renamed or moved. */
+  readonly #moved: string[] = []
+
+  constructor(tables: ViewTables) {
+    this.#tables = tables
+  }
+
+  /** Call it with -1 before a stored key changes, and with 1 afterwards. */
+  measure(key: string, sign: 1 | -1): void {
+    const meter = METERS[key.charAt(0)]
+    if (!meter) return
+    for (const [name, id, amount] of meter(this.#tables, key)) {
+      this.ledgers[name].add(id, sign * amount)
+    }
+  }
+
+  put(row: ResourceRow, before: ResourceRow | undefined): void {
+    this.ledgers.resourceBytes.add(row.nsId, bytesOf(row) - (before ? bytesOf(before) : 0))
+  }
+
+  delete(row: ResourceRow): void {
+    this.ledgers.resourceBytes.add(row.nsId, -bytesOf(row))
+  }
+
+  noteMove(id: string): void {
+    if (this.ledgers.resourceBytes.hasCensus) this.#moved.push(id)
+  }
+
+  /** Call it after the last change of a revision. */
+  settle(): void {
+    const { namespaces } = this.#tables
+    for (const moved of this.#moved.splice(0)) {
+      const node = namespaces.get(moved)
+      for (const { id } of node ? namespaces.below(node) : []) this.ledgers.resourceBytes.add(id, 0)
+    }
+    for (const ledger of this.#all) ledger.settle()
+  }
+}
+
+function oneEach(ledger: LedgerName, principals: readonly string[]): Amount[] {
+  return principals.map((principal) => [ledger, principal, 1])
+}
+
+function ofCandidacy({ elections }: ViewTables, key: string): Amount[] {
+  const { name = '', candidate = '' } = parseCandidacyKey(key) ?? {}
+  const prefix = Object.values(QUEUE_PREFIXES).find((one) => name.startsWith(one))
+  const found = elections.candidacy(name, candidate)
+  if (!found || prefix === undefined) return []
+  const bytes = RECORD_BYTES + key.length + found.value.length
+  return [['coordinationBytes', name.slice(prefix.length), bytes]]
+}
+
+function ofGroupRecord({ groups }: ViewTables, key: string): Amount[] {
+  const { group: name, part, id } = parseGroupKey(key)
+  const group = groups.recordsOf(name)
+  if (!group) return []
+  const checkpoint = part === GROUP_PART.checkpoint ? group.checkpoints.get(id) : undefined
+  const records = group.members.size + group.checkpoints.size
+  return [
+    ['groups', name, 1],
+    ['shards', name, group.size],
+    ['coordinationBytes', name, records * RECORD_BYTES + (checkpoint?.dataBase64.length ?? 0)],
+  ]
+}
+
+function bytesOf({ properties }: ResourceRow): number {
+  let bytes = RECORD_BYTES
+  for (const name in properties) bytes += name.length + (properties[name]?.length ?? 0)
+  return bytes
+}
