@@ -1,3 +1,4 @@
+import { until } from '@rollcall/runtime/testing'
 import { accessText, as } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { openRegistry } from '../testing/registry.ts'
@@ -123,7 +124,12 @@ test('counts holders by owner, and ends several by their ids or their owner', as
   await using r = await openRegistry({
     access: accessText({ pay: rules, hr: rules, ops: [{ ...rules[0], area: 'operator' }] }),
   })
-  const ask = (line: string, token = 'ops') => r.run([...line.split(' '), '--token', token])
+  const turn = () => r.t.catalog.clock.advance(1).then(() => undefined)
+  // Concurrent ends share a read, which waits for the clock of the catalog.
+  const ask = (line: string, token = 'ops') => {
+    const running = r.run([...line.split(' '), '--token', token])
+    return until('the command has ended', () => Promise.race([running, turn()]), { everyMs: 1 })
+  }
   const rows = async (line: string) =>
     (await ask(line)).out.map((row) => row.replaceAll(/ +/g, ' '))
   const ids: string[] = []

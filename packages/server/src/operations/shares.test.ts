@@ -1,7 +1,7 @@
 import type { LimitUse } from '@rollcall/protocol'
 import { chunksOf, start } from '@rollcall/runtime'
 import { byRun, inLongRun, until } from '@rollcall/runtime/testing'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { Operation } from '../catalog/engine.ts'
 import { groupSpecKey, ownerKey, sentinelRulesKey } from '../catalog/key-schema.ts'
 import { aliveKey, putRecord, sessionKey } from '../catalog/sessions/records.ts'
@@ -9,6 +9,9 @@ import { CALLERS } from '../security/index.ts'
 import { accessText, as, memoryAudit, openWatch, setUpApp, withLimits } from '../testing/index.ts'
 import type { Answer, AppSetUp } from '../testing/index.ts'
 import { TestIssuer } from '../testing/issuer.ts'
+
+// The long run fills limits of 100,000 records.
+vi.setConfig({ testTimeout: 120_000 })
 
 const AREAS = ['services', 'keys', 'coordination', 'namespaces', 'sentinel'] as const
 const rulesOf = (prefix: string) => AREAS.map((area) => ({ area, prefix, may: 'write' }) as const)
@@ -78,7 +81,7 @@ function refusalOf(passed: number, what: string, status = 413): object {
   }
 }
 
-inLongRun(test)('a loop of sessions leaves room for the others', { timeout: 120_000 }, async () => {
+inLongRun(test)('a loop of sessions leaves room for the others', async () => {
   await using t = await setUp()
   await t.storeSessions(79_990, 'pay')
 
@@ -122,7 +125,7 @@ test('sessions and leases count for the principals of a subject, also after a st
   expect(await t.shares()).toEqual({ leases: [2, 200_000] })
 })
 
-inLongRun(test)('leases of both kinds stop at their share', { timeout: 120_000 }, async () => {
+inLongRun(test)('leases of both kinds stop at their share', async () => {
   await using t = await setUp()
   await t.store(
     times(199_998, (id) => ({ kind: 'put', key: ownerKey(id), value: Buffer.from('pay') })),
@@ -132,27 +135,23 @@ inLongRun(test)('leases of both kinds stop at their share', { timeout: 120_000 }
   expect((await t.call('POST /lease/grant?ttl=600&name=pay')).status).toBe(413)
 })
 
-inLongRun(test)(
-  "Sentinel's rules stop at their share, and may shrink",
-  { timeout: 120_000 },
-  async () => {
-    await using t = await setUp()
-    const { rules } = bigRules(1_000_000)
-    await t.store(
-      times(132, (at) => putRecord(sentinelRulesKey(`x${at}`, 'flow'), rules)),
-      1,
-    )
-    const put = (at: number, count: number) =>
-      t.call(`PUT ~/sentinel/apps/pay${at}/rules/flow`, {
-        rules: times(count, (n) => bigRules(200 + n).rules[0]),
-      })
-    expect(await t.flood((at) => put(at, 150))).toMatchObject({
-      status: 413,
-      text: expect.stringContaining('sentinelBytes') as string,
+inLongRun(test)("Sentinel's rules stop at their share, and may shrink", async () => {
+  await using t = await setUp()
+  const { rules } = bigRules(1_000_000)
+  await t.store(
+    times(132, (at) => putRecord(sentinelRulesKey(`x${at}`, 'flow'), rules)),
+    1,
+  )
+  const put = (at: number, count: number) =>
+    t.call(`PUT ~/sentinel/apps/pay${at}/rules/flow`, {
+      rules: times(count, (n) => bigRules(200 + n).rules[0]),
     })
-    expect((await put(0, 149)).status).toBe(200)
-  },
-)
+  expect(await t.flood((at) => put(at, 150))).toMatchObject({
+    status: 413,
+    text: expect.stringContaining('sentinelBytes') as string,
+  })
+  expect((await put(0, 149)).status).toBe(200)
+})
 
 const bigRules = (bytes: number) => ({ rules: [{ resource: 'r'.repeat(bytes), count: 1 }] })
 

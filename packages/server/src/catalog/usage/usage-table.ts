@@ -5,19 +5,36 @@
  * @module
  */
 
+import type { DefinitionTable } from '../definitions/definition-table.ts'
+import type { ElectionTable } from '../elections/election-table.ts'
+import type { GroupTable } from '../groups/group-table.ts'
 import { FAMILY, GROUP_PART, parseCandidacyKey, parseGroupKey } from '../key-schema.ts'
 import { parseNamespaceKey, parseOwnerKey, parseSentinelRulesKey } from '../key-schema.ts'
 import { QUEUE_PREFIXES } from '../key-schema.ts'
+import type { OwnerTable } from '../leases/lease-owners.ts'
 import { RECORD_BYTES } from '../limits.ts'
+import type { NamespaceTable } from '../namespaces/namespace-table.ts'
 import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
+import type { RuleTable } from '../sentinel/rule-table.ts'
 import { parseSessionKey } from '../sessions/records.ts'
-import type { ViewTables } from '../view/tables.ts'
+import type { SessionTable } from '../sessions/session-table.ts'
 import { Ledger } from './ledger.ts'
 
 export type LedgerName = keyof UsageTable['ledgers']
 
+interface Tables {
+  readonly sessions: SessionTable
+  readonly owners: OwnerTable
+  readonly bearers: OwnerTable
+  readonly definitions: DefinitionTable
+  readonly sentinelRules: RuleTable
+  readonly namespaces: NamespaceTable
+  readonly elections: ElectionTable
+  readonly groups: GroupTable
+}
+
 type Amount = readonly [ledger: LedgerName, id: string, amount: number]
-type Meter = (tables: ViewTables, key: string) => readonly Amount[]
+type Meter = (tables: Tables, key: string) => readonly Amount[]
 
 const METERS: Readonly<Record<string, Meter | undefined>> = {
   [FAMILY.session]: ({ sessions }, key) => {
@@ -71,12 +88,12 @@ export class UsageTable implements ResourceIndex {
       return node && { name: namespaces.path(node) }
     }),
   }
-  readonly #tables: ViewTables
+  readonly #tables: Tables
   readonly #all = Object.values(this.ledgers)
   /** The namespaces that this revision has renamed or moved. */
   readonly #moved: string[] = []
 
-  constructor(tables: ViewTables) {
+  constructor(tables: Tables) {
     this.#tables = tables
   }
 
@@ -116,7 +133,7 @@ function oneEach(ledger: LedgerName, principals: readonly string[]): Amount[] {
   return principals.map((principal) => [ledger, principal, 1])
 }
 
-function ofCandidacy({ elections }: ViewTables, key: string): Amount[] {
+function ofCandidacy({ elections }: Tables, key: string): Amount[] {
   const { name = '', candidate = '' } = parseCandidacyKey(key) ?? {}
   const prefix = Object.values(QUEUE_PREFIXES).find((one) => name.startsWith(one))
   const found = elections.candidacy(name, candidate)
@@ -125,7 +142,7 @@ function ofCandidacy({ elections }: ViewTables, key: string): Amount[] {
   return [['coordinationBytes', name.slice(prefix.length), bytes]]
 }
 
-function ofGroupRecord({ groups }: ViewTables, key: string): Amount[] {
+function ofGroupRecord({ groups }: Tables, key: string): Amount[] {
   const { group: name, part, id } = parseGroupKey(key)
   const group = groups.recordsOf(name)
   if (!group) return []

@@ -1,4 +1,5 @@
 import { silentLog, start, systemClock, systemRandom } from '@rollcall/runtime'
+import { until as untilSeen } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { hasCode } from '@rollcall/protocol/errors'
 import type { Batch, Commit } from '../../catalog/engine.ts'
@@ -108,6 +109,44 @@ test('stalled and crashed members cost no commit, event or lease', async () => {
   expect(events).toHaveLength(total)
   // A small part of the usual number: enough that the faults hit some of them.
   expect(total).toBeGreaterThan(100)
+})
+
+test('each new leader gives a dead lease its ttl and a second, and a lasting one ends it', async () => {
+  const { etcd, engine } = await setUp()
+  const { id, ttlMs } = await engine.leases.grant({ ttlMs: 6_000 })
+  await doAll(engine, put('leased', '', id))
+  const untilRemaining = (what: string, isWanted: (remainingMs: number) => boolean) =>
+    untilSeen(what, async () => {
+      const state = await engine.leases.timeToLive(id).catch(() => undefined)
+      return state && isWanted(state.remainingMs) ? state : undefined
+    })
+  const transferLead = async () => {
+    const members = await Promise.all(
+      etcd.endpoints.map(async (url) => {
+        const { header, leader } = await askEtcd(url, 'maintenance/status', {})
+        const { member_id: own } = header as { readonly member_id: string }
+        return { url, own, leads: own === leader }
+      }),
+    )
+    const [from, to] = [true, false].map((leads) => members.find((one) => one.leads === leads))
+    await askEtcd(from?.url ?? '', 'maintenance/transfer-leadership', { targetID: to?.own })
+  }
+
+  // Each round uses at least two seconds of the ttl.
+  for (let round = 0; round < 4; round += 1) {
+    await untilRemaining('the lease has aged', (ms) => ms < ttlMs - 2_000)
+    await transferLead()
+    const { remainingMs } = await untilRemaining(
+      'the ttl has started again',
+      (ms) => ms >= ttlMs - 1_000,
+    )
+    expect(remainingMs).toBeLessThanOrEqual(ttlMs + 1_000)
+  }
+
+  expect(await contentOf(engine)).toHaveProperty('leased')
+  await untilSeen('the lease has ended', async () =>
+    'leased' in (await contentOf(engine)) ? undefined : true,
+  )
 })
 
 test('changes from a learner to a voting member, and uses the learner after its promotion', async () => {
