@@ -133,9 +133,12 @@ export class Limits {
     if (growth <= 0) return
     const used = this.#used(account, what)
     const actual = used + (account.reserved[what as keyof Growth] ?? 0) + growth
-    const { max: limit = Infinity, isShare } = this.#ceiling(account, what, used) ?? {}
     // A full node refuses by itself, and names its own limit.
-    if (actual <= limit || (isShare && this.#isFull(what))) return
+    const ceiling = this.#isFull(what)
+      ? ownLimit(account, what)
+      : this.#ceiling(account, what, used)
+    if (!ceiling || actual <= ceiling.max) return
+    const { max: limit, isShare } = ceiling
     const retryAfterMs = RETRY_AFTER_MS[what]
     const more = retryAfterMs ? { retryAfterMs } : { actual }
     account.refuse({ what, limit, ...(isShare && { isShare }), ...more }, this.nowMs())
@@ -166,12 +169,11 @@ export class Limits {
   }
 
   /** Returns the lower of the limit in the access file and the share. */
-  #ceiling({ limits }: Account, what: UseName, used: number): Ceiling | undefined {
-    const own = (limits as Partial<Record<UseName, number>>)[what]
-    const shared = this.#shared[what]
-    if (!shared) return own === undefined ? undefined : { max: own }
+  #ceiling(account: Account, what: UseName, used: number): Ceiling | undefined {
+    const [own, shared] = [ownLimit(account, what), this.#shared[what]]
+    if (!shared) return own
     const max = 'each' in shared ? shared.each : shareOf(shared.max, this.#total(what) - used)
-    return own !== undefined && own <= max ? { max: own } : { max, isShare: true }
+    return own && own.max <= max ? own : { max, isShare: true }
   }
 
   #isFull(what: UseName): boolean {
@@ -242,4 +244,9 @@ export class Limits {
       stock.follow(limited.map(({ rights }) => rights))
     }
   }
+}
+
+function ownLimit({ limits }: Account, what: UseName): Ceiling | undefined {
+  const max = (limits as Partial<Record<UseName, number>>)[what]
+  return max === undefined ? undefined : { max }
 }
