@@ -5,7 +5,7 @@ import { ViewedApps } from './viewed-apps.ts'
 test('a full node forgets the view that was asked for longest ago', () => {
   const apps = new ViewedApps(new FakeClock())
   for (let app = 0; app < 1_000; app += 1) apps.keep(`${app}`, { size: 1 })
-  for (const app of ['0', 'new']) apps.keep(app, { size: 1 })
-  expect(['0', '1', 'new'].map((app) => apps.get(app)?.size)).toEqual([1, undefined, 1])
+  for (const app of ['1', 'new', 'newer']) apps.keep(app, { size: 1 })
+  expect(['1', '2', 'new'].map((app) => apps.get(app)?.size)).toEqual([1, undefined, 1])
   expect(apps.size).toBe(1_000)
 })
