@@ -4,6 +4,9 @@
 http: 0.0.0.0:7070
 raft: 0.0.0.0:7071
 data: /var/lib/rollcall
+# 2 GiB, for nodes with 2 GiB of memory. They hold up to 512 MiB of keys; the rest is for etcd's
+# history and for a restore. Raise it together with the memory.
+etcdQuotaBytes: 2147483648
 
 # For the clients of Nacos 2 and later. They add 1000 to the port that they are given.
 # nacosGrpc: 0.0.0.0:8070

@@ -107,6 +107,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # The node takes half of the memory as its limit, and leaves the rest to etcd and garbage.
           # No limit for the CPU: a throttled member causes elections.
           resources:
             requests: { cpu: '1', memory: 2Gi }

@@ -656,6 +656,58 @@ tests:
       - eval_time: 30m
         alertname: RollcallDiskFull
 
+  - name: RollcallMemoryFills fires
+    interval: 1m
+    input_series:
+      - series: rollcall_memory_live_bytes{job="rollcall", instance="n1"}
+        values: '41x60'
+      - series: rollcall_memory_limit_bytes{job="rollcall", instance="n1"}
+        values: '100x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemoryFills
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: n1 uses more than 40 % of its memory limit.
+              description: From 50 % on, the cluster refuses new keys. Look for a leak, or give the nodes more memory.
+
+  - name: RollcallMemoryFills is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_memory_live_bytes{job="rollcall", instance="n1"}
+        values: '39x60'
+      - series: rollcall_memory_limit_bytes{job="rollcall", instance="n1"}
+        values: '100x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemoryFills
+
+  - name: RollcallMemoryFull fires
+    interval: 1m
+    input_series:
+      - series: rollcall_memory_full{job="rollcall", instance="n1", growth="data"}
+        values: '1x60'
+      - series: rollcall_memory_full{job="rollcall", instance="n2", growth="data"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemoryFull
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall, growth: data }
+            exp_annotations:
+              summary: rollcall refuses new data for lack of memory.
+              description: Delete what is no longer needed, or give the nodes more memory. "rollcall doctor" names the node.
+
+  - name: RollcallMemoryFull is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_memory_full{job="rollcall", instance="n1", growth="data"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemoryFull
+
   - name: RollcallCatalogFills fires
     interval: 1m
     input_series:

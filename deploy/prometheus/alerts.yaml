@@ -227,6 +227,22 @@ groups:
           summary: Less than 512 MiB of the data disk of {{ $labels.instance }} are free.
           description: The member of the catalog stops when the disk is full. Free some space, or enlarge the disk.
 
+      - alert: RollcallMemoryFills
+        expr: rollcall_memory_live_bytes > 0.4 * rollcall_memory_limit_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} uses more than 40 % of its memory limit.'
+          description: From 50 % on, the cluster refuses new keys. Look for a leak, or give the nodes more memory.
+
+      - alert: RollcallMemoryFull
+        expr: max by (job, growth) (rollcall_memory_full) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.job }} refuses new {{ $labels.growth }} for lack of memory.'
+          description: Delete what is no longer needed, or give the nodes more memory. "rollcall doctor" names the node.
+
       - alert: RollcallCatalogFills
         expr: rollcall_member_database_bytes > 0.8 * rollcall_member_quota_bytes
         for: 15m

@@ -64,6 +64,11 @@ test('each deployment waits for the delay of a stop, and for the stop itself', (
   for (const limit of limits) expect(limit).toBeGreaterThan(delay + 10)
 })
 
+test('the quota of etcd is as large as the memory of a pod', () => {
+  const gib = Number(/limits: { memory: (\d+)Gi/.exec(deployed('kubernetes/rollcall.yaml'))?.[1])
+  expect(deployed('rollcall.yaml')).toContain(`\netcdQuotaBytes: ${gib * 1_024 ** 3}\n`)
+})
+
 test('a node has each metric that an alert or the dashboard queries', async () => {
   await using server = await startServer()
   const page = await (await fetch(`${server.url}/metrics`)).text()

@@ -16,6 +16,7 @@ export const CHECKS = [
   'peers',
   'clocks',
   'versions',
+  'memory',
   'catalog',
   'etcd',
   'sessions',

@@ -74,3 +74,6 @@ export {
 } from './local-ids/registration.ts'
 export { hasEarlierRelease } from './releases.ts'
 export { ConnectedInstances, type ConnectedRequest } from './connected/connected-instances.ts'
+export type { Heap } from './memory/live-memory.ts'
+export { GROWTHS, type GrowthKind } from './memory/marks.ts'
+export { describeMemory, MemoryRoom, type MemoryRoomOptions } from './memory/memory-room.ts'

@@ -1,6 +1,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import type { Counter, Metrics } from '../telemetry/index.ts'
+import { ringLimitsFor } from './collections/change-ring.ts'
 import type { Commit, CommitResult, Engine } from './engine.ts'
 import { READ_WAIT_MS, WRITE_WAIT_MS } from './limits.ts'
 import { checkLongKeys } from './kv/long-keys.ts'
@@ -35,6 +36,13 @@ export interface ReadPoint {
   readonly staleMs: number | undefined
 }
 
+/** What the catalog asks about the memory of the nodes. */
+export interface CatalogMemory {
+  refuses(growth: 'data'): boolean
+  /** Rejects with `engine_full` if so many bytes do not fit beside the present content. */
+  checkRestore(neededBytes: number): Promise<void>
+}
+
 export interface CatalogOptions {
   /** The id of this node. Records of idempotent requests are stored under it. */
   readonly node: string
@@ -43,6 +51,8 @@ export interface CatalogOptions {
   readonly random: Random
   readonly log: Logger
   readonly metrics: Metrics
+  /** A node with little memory keeps fewer changes for watchers that resume. */
+  readonly memoryLimitBytes?: number | undefined
   /** Called whenever the view is loaded, or the engine fails to deliver it or its changes. */
   readonly onLooked?: () => void
   /** The name of the root namespace in foreign protocols. */
@@ -78,6 +88,8 @@ export class CatalogCore {
   refusal: string | undefined
   /** See `Catalog.watchReleases`. */
   hasEarlierRelease: () => boolean = () => false
+  /** See `Catalog.watchMemory`. */
+  memory: CatalogMemory | undefined
   #newest = 0
   #isShared: boolean | undefined
 
@@ -85,7 +97,7 @@ export class CatalogCore {
     this.options = options
     this.failureLog = withoutRepeats(options.log, options.clock)
     this.waiters = new RevisionWaiters(options.clock)
-    this.view = new View(this.waiters, options.clock)
+    this.view = new View(this.waiters, options.clock, ringLimitsFor(options.memoryLimitBytes))
     this.freshness = new Freshness(options.clock)
     this.#newestOfEngine = new SharedQuestion(() => options.engine.revision(), options.clock)
   }

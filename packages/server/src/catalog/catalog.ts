@@ -1,6 +1,7 @@
 import type { Actor } from '@rollcall/runtime'
 import { Backups } from './backup/backups.ts'
-import { CatalogCore, type CatalogOptions, type ReadPoint, type ReadQuery } from './catalog-core.ts'
+import { CatalogCore } from './catalog-core.ts'
+import type { CatalogMemory, CatalogOptions, ReadPoint, ReadQuery } from './catalog-core.ts'
 import { Definitions } from './definitions/definitions.ts'
 import { Elections } from './elections/elections.ts'
 import { Leaders } from './elections/leaders.ts'
@@ -217,6 +218,11 @@ export class Catalog implements Actor {
   /** While the function returns true, a shared catalog takes no key that a release before 0.4.0 refuses. */
   watchReleases(hasEarlierRelease: () => boolean): void {
     this.#core.hasEarlierRelease = () => this.isShared && hasEarlierRelease()
+  }
+
+  /** From now on, a restore must fit into the memory, and changes get no versions while it is full. */
+  watchMemory(memory: CatalogMemory): void {
+    this.#core.memory = memory
   }
 
   status(): CatalogStatus {

@@ -59,7 +59,7 @@ export const MEMBER_FIELDS = {
       placeholder: 'BYTES',
       unit: 'bytes',
       raising:
-        'etcd needs more disk and memory, and its start and its defragmentation take longer.',
+        'etcd needs more disk and memory, and its start and its defragmentation take longer. More content fits only if the nodes have the memory for it.',
       lowering:
         'Less content fits, and a burst of writes can fill the rest before the node has compacted it.',
     },

@@ -26,6 +26,7 @@ import {
   type SentinelTraffic,
   type Limits,
   type LimitsOptions,
+  type MemoryRoom,
   type QuestionTransport,
 } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
@@ -36,6 +37,7 @@ import type { CallRule } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { followCallRule } from './calls.ts'
 import { createLimits } from './limits.ts'
+import { createMemoryRoom, OWN_HEAP, ownMemoryLimit } from './memory.ts'
 import { openFilesMax } from './open-files.ts'
 import { createResolver } from './resolver.ts'
 import { createSentinel, type SentinelParts } from './sentinel.ts'
@@ -68,6 +70,7 @@ export interface Bridges {
   readonly persistent: PersistentInstances
   readonly connected: ConnectedInstances
   readonly limits: Limits
+  readonly memory: MemoryRoom
   readonly localIds: LocalIds
   readonly consulNodes: ConsulNodes
   readonly locations: Locations
@@ -109,6 +112,7 @@ export function createBridges(options: BridgesOptions): Bridges {
   const consumers = new Consumers({ ...parts, shares, usesMax: config.limits.consumersMax })
   const connected = new ConnectedInstances(parts)
   const heapBytes = getHeapStatistics().heap_size_limit
+  const memory = createMemoryRoom({ ...parts, heap: OWN_HEAP, limitBytes: ownMemoryLimit(config) })
   const actors = [machines, calls.all, coordinator, persistent, consulNodes, resolver, consumers]
   return {
     presence: machines,
@@ -124,10 +128,11 @@ export function createBridges(options: BridgesOptions): Bridges {
     consumers,
     overdue: new OverdueHeartbeats({ ...parts, shares }),
     limits: createLimits({ ...parts, ofNode: { ...config.limits, heapBytes } }),
+    memory,
     localIds,
     consulNodes,
     shares,
-    all: together(...actors, connected),
+    all: together(...actors, connected, memory),
   }
 }
 

@@ -30,6 +30,7 @@ import { gaugeCatalog } from './catalog-gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { EtcdAccess } from '../engines/etcd/index.ts'
 import type { MemberCatalog } from './members/index.ts'
+import { ownMemoryLimit } from './memory.ts'
 import type { Readiness } from '../http/readiness.ts'
 import type { Metrics } from '../telemetry/index.ts'
 
@@ -39,6 +40,7 @@ export interface NodeCatalogOptions {
     | 'id'
     | 'engine'
     | 'peers'
+    | 'raft'
     | 'rootName'
     | 'access'
     | 'etcd'
@@ -99,6 +101,7 @@ export class NodeCatalog implements AsyncDisposable {
       random,
       log,
       metrics,
+      memoryLimitBytes: ownMemoryLimit(config),
       onLooked: looked,
       spoolFolder: join(options.folder, SPOOL),
     })

@@ -8,7 +8,7 @@
 import { join } from 'node:path'
 import { DISCOVERY_SERVICE, type Diagnosis } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
-import type { ConsulNodes } from '../bridges/index.ts'
+import { describeMemory, type ConsulNodes, type MemoryRoom } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import { needsRepair } from '../engines/etcd/member/version-check.ts'
@@ -57,6 +57,7 @@ export interface ClusterParts {
   readonly cluster: ClusterView
   readonly catalog: Pick<Catalog, 'status'>
   readonly consulNodes: Pick<ConsulNodes, 'endlessSessions'>
+  readonly memory: Pick<MemoryRoom, 'fullest'>
   /** The audit log and the scheduled backups. */
   readonly records: { readonly probes: readonly Probe[] }
   /** Set if the catalog is in a cluster of members. */
@@ -127,7 +128,7 @@ async function findInSessions({ consulNodes }: ClusterParts): Promise<Findings> 
 
 function findInCluster(
   { peers }: Config,
-  { instances, cluster, catalog, members: ofCatalog }: ClusterParts,
+  { instances, cluster, catalog, memory, members: ofCatalog }: ClusterParts,
 ): Findings {
   const members = cluster.members()
   const { hasOthers } = cluster
@@ -136,6 +137,7 @@ function findInCluster(
   const hasPeers = hasOthers || members.some(({ isStopped }) => isStopped)
   return {
     access: differentAccessRisks(ofNodes(instances, ({ metadata }) => publishedAccess(metadata))),
+    memory: memory.fullest.level === 'ok' ? [] : [describeMemory(memory.fullest)],
     catalog: catalogRisks({ status, hasOthers }),
     ...(status.engine === 'etcd' && {
       etcd: [

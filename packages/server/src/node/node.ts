@@ -73,6 +73,7 @@ import { openMemberCatalog, type MemberCatalog } from './members/index.ts'
 import { gaugeFiles, type NodeFiles } from './file-gauges.ts'
 import { openTlsFiles } from './tls-files.ts'
 import { gaugeInstances } from './gauges.ts'
+import { fitToMemory, ownMemoryLimit } from './memory.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
 import { openSafekeeping } from './safekeeping.ts'
 import { createWarmStart } from './warm-start.ts'
@@ -208,7 +209,7 @@ export class RegistryNode implements Actor {
     if (!(await Promise.race([waitUntilSynced, failed]))) return
     // Declared last, so that it ends first: the table must not change while it is written.
     await using _serving = atEnd(() => this.#leave(app, cluster))
-    await this.#serve({ instances, cluster, callers: bridges.callers }, url, signal)
+    await this.#serve({ ...bridges, instances, cluster }, url, signal)
     catalog.serve()
     records.beginBackups()
     await using following = start(bridges.all)
@@ -245,23 +246,20 @@ export class RegistryNode implements Actor {
   }
 
   async #serve(
-    {
-      instances,
-      cluster,
-      callers,
-    }: Pick<CatchingUp, 'instances' | 'cluster'> & Pick<Bridges, 'callers'>,
+    { instances, cluster, callers, memory }: Pick<CatchingUp, 'instances' | 'cluster'> & Bridges,
     url: string,
     signal: AbortSignal,
   ): Promise<void> {
     const { config, clock, log, onReady } = this.#options
     const version = serverVersion()
     const register = (): void => {
-      const metadata = { ...accessMetadata(this.#access), ...callers.metadata }
+      const metadata = { ...accessMetadata(this.#access), ...callers.metadata, ...memory.metadata }
       if (!signal.aborted) instances.registerSelf({ addresses: cluster.urls, version, metadata })
     }
     register()
     this.#access?.onChange(register)
     callers.onMetadata(register)
+    memory.onMetadata(register)
     await cluster.hasZones(signal)
     if (signal.aborted) return
     this.#readiness.allow('instances')
@@ -310,7 +308,7 @@ export class RegistryNode implements Actor {
       random,
       log,
       metrics,
-      limits: config.limits,
+      limits: fitToMemory(config.limits, ownMemoryLimit(config)),
     })
     gaugeInstances(metrics, instances)
     return instances

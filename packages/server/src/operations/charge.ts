@@ -1,10 +1,10 @@
 /**
- * The one place that decides whether a call fits into the limits of its principals.
+ * The one place that decides whether a call fits into the limits of its principals, and into the memory.
  *
  * @module
  */
 
-import type { Account, Growth } from '../bridges/index.ts'
+import type { Account, Growth, GrowthKind } from '../bridges/index.ts'
 import { RECORD_BYTES } from '../catalog/index.ts'
 import type { Caller, Need } from '../security/index.ts'
 import { FREE, REMOVAL, type Cost } from './costs.ts'
@@ -14,6 +14,7 @@ export interface Charge {
   readonly caller: Caller
   readonly accounts: readonly Account[]
   readonly cost: Cost
+  readonly growth: GrowthKind | undefined
   /** The rights that the call has needed. */
   readonly needs: readonly Need[]
 }
@@ -38,11 +39,12 @@ const BYTES_OF: Readonly<Partial<Record<Need['area'], keyof Growth>>> = {
 const begun = new WeakMap<Caller, 'writing' | 'removing'>()
 
 /** Makes the call if it fits. Its growth stays reserved until the plane counts it. */
-export function charged({ limits }: Planes, charge: Charge, run: () => unknown): unknown {
+export function charged({ limits, memory }: Planes, charge: Charge, run: () => unknown): unknown {
   const { caller, cost } = charge
   if (cost === REMOVAL) begun.set(caller, 'removing')
   const stage = cost === FREE ? undefined : begun.get(caller)
   if (cost === FREE || stage === 'removing') return run()
+  if (charge.growth) memory.check(charge.growth)
   const shares = sharesOf(charge)
   const nowMs = limits.nowMs()
   for (const { account, growth } of shares) {

@@ -8,6 +8,7 @@ import { RegistryError } from '@rollcall/protocol'
 import type { Account } from '../bridges/index.ts'
 import { describeNeed, type Caller, type Need } from '../security/index.ts'
 import { charged } from './charge.ts'
+import { growthOf } from './growth.ts'
 import type { Planes } from './planes.ts'
 import type { Rule, Scope, Touched } from './rules.ts'
 
@@ -21,7 +22,7 @@ export interface Call extends Attempt {
   readonly planes: Planes
   readonly rule: Rule<readonly unknown[]>
   readonly method: (...args: readonly unknown[]) => unknown
-  /** Of the principals whose limits the call may concern. Undefined if there are none. */
+  /** Of the principals whose limits the call may concern. Undefined if no limit applies. */
   readonly accounts: readonly Account[] | undefined
 }
 
@@ -34,7 +35,8 @@ export function decide(call: Call, args: readonly unknown[]): unknown {
   if (!accounts || !rule.costs) return make(call, args)
   const needs = (isList(touched) ? touched : [touched]).map((one) => needOf(rule, one))
   const cost = rule.costs(planes, ...args)
-  return charged(planes, { caller, accounts, cost, needs }, () => make(call, args))
+  const growth = growthOf(call, cost, args)
+  return charged(planes, { caller, accounts, cost, growth, needs }, () => make(call, args))
 }
 
 function make(call: Call, args: readonly unknown[]): unknown {

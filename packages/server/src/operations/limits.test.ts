@@ -1,9 +1,17 @@
-import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { hashToken, parseAccessFile } from '../security/index.ts'
 import { accessText, as, memoryAudit, openWatch, recordingLog, setUpApp } from '../testing/index.ts'
-import { withLimits, type Answer, type AppHarness, type AppSetUp } from '../testing/index.ts'
+import { withLimits, type Answer, type AppSetUp } from '../testing/index.ts'
 import { TestIssuer } from '../testing/issuer.ts'
+import {
+  ADDRESS,
+  base64,
+  native,
+  PUTS,
+  settled,
+  WAYS,
+  type Line,
+} from '../testing/ways-to-write.ts'
 
 const RULES = [
   { area: 'services', prefix: 'pay', may: 'write' },
@@ -15,16 +23,6 @@ const RULES = [
 const HR = [{ area: 'keys', prefix: 'hr', may: 'write' }] as const
 
 const fileWith = (limits: object) => withLimits(accessText({ pay: RULES, hr: HR }), { pay: limits })
-
-/** Gives the catalog its turns until the answer is there. */
-function settled(t: AppHarness, asked: Promise<Answer>): Promise<Answer> {
-  const later = async () => {
-    await t.catalog.clock.advance(10)
-    await t.clock.advance(0)
-    return undefined
-  }
-  return until('the answer is there', () => Promise.race([asked, later()]), { everyMs: 1 })
-}
 
 async function setUp(limits: object, more: AppSetUp = {}) {
   const t = await setUpApp({ access: fileWith(limits), token: 'root', ...more })
@@ -41,99 +39,6 @@ async function setUp(limits: object, more: AppSetUp = {}) {
     used,
     limit: (next: object) => t.accessFile?.write(fileWith(next)),
   })
-}
-
-type Line = readonly [line: string, body?: unknown]
-const ADDRESS = { addresses: ['http://h:80'] }
-const bilibili = (call: string, id: string): Line => [
-  `POST /discovery/${call}?env=default&zone=z1&appid=pay&hostname=${id}&status=1&addrs=http://a:80`,
-]
-const article = (call: string, hostname: string): Line => [
-  `POST /api/${call}`,
-  { env: 'default', appid: 'pay', hostname, addrs: ['http://a:80'], status: 1 },
-]
-const native = (method: string, id: string) => `${method} ~/services/pay/instances/${id}`
-
-interface Way {
-  readonly register: (id: string) => Line
-  readonly renew?: (id: string) => Line
-  readonly cancel: (id: string) => Line
-  /** The status above the rate. */
-  readonly later: number
-}
-
-const WAYS: Readonly<Record<string, Way>> = {
-  native: {
-    register: (id) => [native('PUT', id), ADDRESS],
-    renew: (id) => [`${native('POST', id)}/heartbeat`],
-    cancel: (id) => [native('DELETE', id)],
-    later: 429,
-  },
-  persistent: {
-    register: (id) => [native('PUT', id), { ...ADDRESS, persistent: true }],
-    cancel: (id) => [native('DELETE', id)],
-    later: 429,
-  },
-  bilibili: {
-    register: (id) => bilibili('register', id),
-    renew: (id) => bilibili('renew', id),
-    cancel: (id) => bilibili('cancel', id),
-    later: 429,
-  },
-  article: {
-    register: (id) => article('register', id),
-    renew: (id) => article('renew', id),
-    cancel: (id) => article('cancel', id),
-    later: 429,
-  },
-  Eureka: {
-    register: (hostName) => [
-      'POST /eureka/apps/PAY',
-      {
-        instance: {
-          hostName,
-          app: 'PAY',
-          ipAddr: '10.0.0.1',
-          overriddenStatus: 'OUT_OF_SERVICE',
-          dataCenterInfo: { name: 'MyOwn' },
-        },
-      },
-    ],
-    renew: (id) => [`PUT /eureka/apps/PAY/${id}`],
-    cancel: (id) => [`DELETE /eureka/apps/PAY/${id}`],
-    later: 429,
-  },
-  Nacos: {
-    register: (ip) => [`POST /nacos/v1/ns/instance?serviceName=pay&port=80&ip=${ip}`],
-    renew: (ip) => [`PUT /nacos/v1/ns/instance/beat?serviceName=pay&port=80&ip=${ip}`],
-    cancel: (ip) => [`DELETE /nacos/v1/ns/instance?serviceName=pay&port=80&ip=${ip}`],
-    later: 429,
-  },
-  "Consul's agent": {
-    register: (ID) => ['PUT /v1/agent/service/register', { ID, Name: 'pay', Check: { TTL: '1m' } }],
-    renew: (id) => [`PUT /v1/agent/check/pass/service:${id}`],
-    cancel: (id) => [`PUT /v1/agent/service/deregister/${id}`],
-    later: 500,
-  },
-  "Consul's catalog": {
-    register: (ID) => [
-      'PUT /v1/catalog/register',
-      { Node: 'n', Address: '10.0.0.7', Service: { ID, Service: 'pay' } },
-    ],
-    // The last one leaves a record of its node, which is a new instance.
-    cancel: (ServiceID) => ['PUT /v1/catalog/deregister', { Node: 'n', ServiceID }],
-    later: 500,
-  },
-  Sentinel: {
-    register: (id) => [`POST /registry/machine?app=pay&ip=10.0.0.${id}&port=8719`],
-    cancel: (id) => [`POST /app/pay/machine/remove.json?ip=10.0.0.${id}&port=8719`],
-    later: 429,
-  },
-  lodastack: {
-    register: (id) => ['POST /api/v1/agent/report', { newhostname: `h${id}` }],
-    cancel: (id) => [`DELETE ~/services/infra.machine/instances/h${id}`],
-    later: 503,
-  },
 }
 
 function expectRefusal(answer: Answer, status: number, limit: string): void {
@@ -198,22 +103,6 @@ test('the instances of other writers count, and free their room when they lapse'
   t.run(15_000)
   expect(await t.status(native('PUT', 'a'), ADDRESS)).toBe(201)
 })
-
-const base64 = (text: string) => Buffer.from(text).toString('base64')
-const PUTS: Readonly<Record<string, [(key: string, value: string) => Line, later: number]>> = {
-  native: [(key, value) => [`PUT ~/kv/${key}`, value], 429],
-  transaction: [
-    (key, value) => ['POST ~/txn', { then: [{ put: { key, valueBase64: base64(value) } }] }],
-    429,
-  ],
-  Consul: [(key, value) => [`PUT /v1/kv/${key}`, value], 500],
-  "Consul's cas": [(key, value) => [`PUT /v1/kv/${key}?cas=0`, value], 500],
-  "Consul's transaction": [
-    (Key, value) => ['PUT /v1/txn', [{ KV: { Verb: 'set', Key, Value: base64(value) } }]],
-    500,
-  ],
-  raftd: [(key, value) => [`PUT /key/${key}`, value], 503],
-}
 
 test.for(Object.entries(PUTS))('%s: the limits refuse keys that grow', async ([, [put, later]]) => {
   await using t = await setUp({ keyBytes: 10 })

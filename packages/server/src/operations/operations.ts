@@ -135,7 +135,10 @@ function methodOf(planes: Planes, row: Row): (caller: Caller) => Method {
   const signs: number | undefined = rule.signs
   return (caller) => {
     const { isAll } = caller.rights
-    const accounts = rule.costs && planes.limits.accountsOf(caller)
+    // While memory is full, the calls of principals without limits are charged too.
+    const accounts =
+      rule.costs &&
+      (planes.limits.accountsOf(caller) ?? (planes.memory.refuses('data') ? [] : undefined))
     const isFree = isAll && !accounts
     if (isFree && !describe && signs === undefined) return method
     return (...given) => {

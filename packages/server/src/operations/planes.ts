@@ -15,6 +15,7 @@ import type {
   Limits,
   LocalIds,
   Locations,
+  MemoryRoom,
   OverdueHeartbeats,
   PersistentInstances,
   Principals,
@@ -38,6 +39,7 @@ export interface Planes {
   readonly connected: Omit<ConnectedInstances, 'run'>
   readonly machineReports: Pick<MachineReports, 'report' | 'renew' | 'envs'>
   readonly limits: Limits
+  readonly memory: Pick<MemoryRoom, 'refuses' | 'check'>
   readonly localIds: LocalIds
   readonly locations: Locations
   readonly consumers: Omit<Consumers, 'run'>

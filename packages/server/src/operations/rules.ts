@@ -5,6 +5,7 @@
  */
 
 import type { Area } from '@rollcall/protocol'
+import type { GrowthKind } from '../bridges/index.ts'
 import type { AuditSubject, Caller, Need } from '../security/index.ts'
 import { ONE_WRITE, REMOVAL, type Cost } from './costs.ts'
 import type { Planes } from './planes.ts'
@@ -56,6 +57,8 @@ interface Details<Args extends readonly unknown[], Result> {
    * area `operator`, and nothing for other calls.
    */
   readonly costs?: (planes: Planes, ...args: Args) => Cost
+  /** What a call that costs something adds to the memory. The default is in `growth.ts`. */
+  readonly grows?: (planes: Planes, ...args: Args) => GrowthKind | undefined
 }
 
 export interface Rule<Args extends readonly unknown[], Result = unknown> extends Details<

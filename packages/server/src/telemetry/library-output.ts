@@ -19,6 +19,8 @@ export function logLibraryOutput(log: Logger): Disposable {
     log.warn({ reason: format(...parts) }, 'a library reported a problem')
   }
   const onWarning = ({ name, message }: Error) => {
+    // The node itself makes this call, in `node/memory.ts`.
+    if (name === 'ExperimentalWarning' && message.startsWith('vm.measureMemory')) return
     log.warn({ reason: `${name}: ${message}` }, 'Node.js reported a warning')
   }
   const onUncaught = (err: unknown) => {

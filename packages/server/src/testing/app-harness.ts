@@ -38,7 +38,7 @@ import { Readiness } from '../http/readiness.ts'
 import { ConnectionRoom } from '../http/connection-room.ts'
 import { ServiceOrder } from '../http/service-order.ts'
 import { Waiters } from '../http/waiters.ts'
-import type { PlaneLimits } from '../instances/index.ts'
+import type { InstancePlane, PlaneLimits } from '../instances/index.ts'
 import { Audit, createAuthorize, createBrowserRule, type AuditWriter } from '../security/index.ts'
 import { TokenUses } from '../security/index.ts'
 import { createMetrics, type NodeMetrics } from '../telemetry/index.ts'
@@ -75,6 +75,8 @@ export interface AppSetUp {
   readonly persistent?: Partial<Omit<PersistentOptions, 'catalog'>>
   /** The resolver of the node. By default, it has none. */
   readonly resolve?: Resolve
+  /** Returns the guard of the memory. By default, the node has enough. */
+  readonly memoryOf?: (parts: { instances: InstancePlane; catalog: Catalog }) => Planes['memory']
   /** Lets a test observe the operations of each request. */
   readonly observe?: (operations: Operations) => Operations
   /** Returns the served catalog. By default, the catalog of the harness. */
@@ -147,6 +149,8 @@ const LIMITS: HttpLimits = {
   connectionsMax: 1_000,
   unreadMaxBytes: 128 * 1_024 * 1_024,
 }
+
+const ENOUGH_MEMORY: Planes['memory'] = { refuses: () => false, check() {} }
 
 const REPORTS = { reportTtlMs: 1_800_000, registers: true }
 
@@ -232,6 +236,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
       metrics,
       ofNode: { ...NODE_LIMITS, ...limits },
     }),
+    memory: setUp.memoryOf?.({ instances: plane, catalog: served }) ?? ENOUGH_MEMORY,
     coordinator,
     cluster,
     health: () => healthOf(cluster),

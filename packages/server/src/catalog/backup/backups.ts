@@ -187,6 +187,7 @@ export class Backups {
     const tookMs = () => Math.round(clock.monotonicMs() - startedMs)
     const { replaced, ...counts } = await runRestore(upload, {
       engine,
+      memory: this.#core.memory,
       clock,
       folder: spoolFolder,
       isDryRun,

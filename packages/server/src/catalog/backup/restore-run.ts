@@ -8,6 +8,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import { invariant, Slices, type Clock } from '@rollcall/runtime'
+import type { CatalogMemory } from '../catalog-core.ts'
 import { holdDefinitions, type RestoreHold } from '../definitions/restore-hold.ts'
 import type { Engine, Replaced } from '../engine.ts'
 import { BackupReader, type BackupSummary } from './backup-reader.ts'
@@ -21,6 +22,7 @@ import {
 } from './restored-definitions.ts'
 import { warningsOf, type RestoreWarnings } from './restore-warnings.ts'
 import { Spool } from './spool.ts'
+import { viewBytesOf } from './view-bytes.ts'
 
 /**
  * `verifying` while the file arrives and is checked; `cleaning` while this node reads the new
@@ -41,6 +43,7 @@ export interface Step {
 
 export interface RestoreRunOptions {
   readonly engine: Engine
+  readonly memory?: CatalogMemory | undefined
   readonly clock: Clock
   readonly folder: string
   readonly isDryRun: boolean
@@ -138,13 +141,17 @@ async function replace(
 async function receive(
   upload: AsyncIterable<Uint8Array>,
   spool: Spool,
-  { engine, bytes, clock, signal, onStep }: RestoreRunOptions,
+  { engine, memory, bytes, clock, signal, onStep }: RestoreRunOptions,
 ): Promise<BackupSummary> {
   const reader = new BackupReader()
   const slices = new Slices(clock)
   let lookAt = 0
+  let viewBytes = 0
   for await (const chunk of untilStopped(upload, signal)) {
-    for (const _ of reader.take(chunk)) if (slices.isOver()) await slices.pause()
+    for (const { key, value } of reader.take(chunk)) {
+      viewBytes += viewBytesOf(key, value.length)
+      if (slices.isOver()) await slices.pause()
+    }
     if (spool.bytes >= lookAt) {
       lookAt = spool.bytes + LOOK_EVERY_BYTES
       spool.checkSpace(Math.max(0, (bytes ?? 0) - spool.bytes))
@@ -154,7 +161,9 @@ async function receive(
     const progress = bytes === undefined ? undefined : share(spool.bytes, bytes)
     onStep({ state: 'verifying', progress })
   }
-  return reader.finish()
+  const summary = reader.finish()
+  await memory?.checkRestore(viewBytes)
+  return summary
 }
 
 /** Ends with the upload, or immediately when `signal` aborts, even if the client sends nothing. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ChangeRing } from './change-ring.ts'
+import { ChangeRing, ringLimitsFor } from './change-ring.ts'
 
 const put = (key: string, bytes = 1) => key.padEnd(key.length + bytes, '.')
 
@@ -51,4 +51,9 @@ test('knows no earlier revisions after a restart', () => {
   ring.restart(5)
   expect(ring.since(1)).toBeUndefined()
   expect(ring.since(5)).toEqual([])
+})
+
+test('a ring takes at most a sixteenth of a small memory', () => {
+  expect(ringLimitsFor(256 * 1_024 ** 2)).toEqual({ changes: 25_000, bytes: 16 * 1_024 ** 2 })
+  expect(ringLimitsFor(4 * 1_024 ** 3)).toEqual({ changes: 100_000, bytes: 64 * 1_024 ** 2 })
 })

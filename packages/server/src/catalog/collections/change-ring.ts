@@ -15,6 +15,15 @@ export interface RingLimits {
   readonly bytes: number
 }
 
+/** With less memory, a full ring would keep so much of what was deleted that the node stayed full. */
+const WHOLE_RING_FROM_BYTES = 1_024 ** 3
+
+/** Returns the limits of a ring on a node with this memory limit. */
+export function ringLimitsFor(memoryBytes: number = WHOLE_RING_FROM_BYTES): RingLimits {
+  const share = Math.min(1, memoryBytes / WHOLE_RING_FROM_BYTES)
+  return { changes: share * CHANGE_RING_LIMITS.changes, bytes: share * CHANGE_RING_LIMITS.bytes }
+}
+
 /** The most recent changes, so that a watcher can resume after a disconnect. */
 export class ChangeRing<Change> {
   readonly #bytesOfChange: (change: Change) => number

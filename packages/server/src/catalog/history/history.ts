@@ -35,7 +35,9 @@ export class History {
 
   /** As `CatalogCore.commit`, with a version for each subject that the commit changes. */
   commit(commit: Commit, signed: Signed): Promise<CommitResult> {
-    if (!this.#core.view.isBuilt) return this.#core.commit(commit)
+    const { view, memory } = this.#core
+    // Without memory, a delete must free its value, and not move it into a version.
+    if (!view.isBuilt || memory?.refuses('data')) return this.#core.commit(commit)
     const edits = editsOf(commit, this.#known)
     return edits.length === 0 ? this.#core.commit(commit) : this.#record(commit, edits, signed)
   }

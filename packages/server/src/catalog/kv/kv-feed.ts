@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ChangeRing, type RevisionChanges } from '../collections/change-ring.ts'
+import { ChangeRing, type RevisionChanges, type RingLimits } from '../collections/change-ring.ts'
 import { DeletedKeys } from './deleted-keys.ts'
 import type { Batch, KeyValue } from '../engine.ts'
 import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
@@ -24,10 +24,14 @@ export type KvListener = (changes: KvChanges) => void
 type KeptChange = HeldKey | string
 
 export class KvFeed {
-  readonly #ring = new ChangeRing<KeptChange>(bytesOf)
+  readonly #ring: ChangeRing<KeptChange>
   readonly #listeners = new PrefixListeners<KvChanges>()
   #revision = 0
   #deleted: DeletedKeys | undefined
+
+  constructor(limits?: RingLimits) {
+    this.#ring = new ChangeRing(bytesOf, limits)
+  }
 
   /** Kept from the first use on, starting with the recent changes. */
   get deleted(): DeletedKeys {

@@ -1,4 +1,4 @@
-import { ChangeRing, type RevisionChanges } from '../collections/change-ring.ts'
+import { type RingLimits, ChangeRing, type RevisionChanges } from '../collections/change-ring.ts'
 import { PrefixListeners } from '../kv/prefix-listeners.ts'
 import type { NamespaceTable } from './namespace-table.ts'
 import {
@@ -26,10 +26,14 @@ type Listener = (changes: NamespaceChanges) => void
  * renames have no effect.
  */
 export class NamespaceFeed {
-  readonly #ring = new ChangeRing<KeptChange>(bytesOfKept)
+  readonly #ring: ChangeRing<KeptChange>
   readonly #listeners = new PrefixListeners<NamespaceChanges>()
   #revision = 0
   #version = 0
+
+  constructor(limits: RingLimits) {
+    this.#ring = new ChangeRing(bytesOfKept, limits)
+  }
 
   /** Grows with each change of the tree or its content, and with each new view. */
   get version(): number {

@@ -15,6 +15,8 @@ import {
   parseTypeKey,
   type ListFamily,
 } from '../key-schema.ts'
+import { viewBytesOf } from '../backup/view-bytes.ts'
+import type { CatalogMemory } from '../catalog-core.ts'
 import { SUBTREE_LIMITS } from '../limits.ts'
 import { checkDepth } from '../namespaces/namespace-checks.ts'
 import {
@@ -54,7 +56,7 @@ export function familyOf({ kind }: Pick<NamespaceRecord, 'kind'>): ListFamily {
 export async function readSubtree(
   upload: AsyncIterable<Uint8Array>,
   path: string,
-  clock: Clock,
+  { clock, memory }: { readonly clock: Clock; readonly memory?: CatalogMemory | undefined },
 ): Promise<SavedSubtree> {
   const reader = new BackupReader()
   const collector = new Collector(path)
@@ -64,12 +66,15 @@ export async function readSubtree(
       collector.take(entry)
       if (slices.isOver()) await slices.pause()
     }
+    await memory?.checkRestore(collector.viewBytes)
   }
   return collector.finish(reader.finish())
 }
 
 /** Relies on the order of a backup: namespaces come before their content. */
 class Collector {
+  /** The memory that the kept entries take in the view. The heap has them once already. */
+  viewBytes = 0
   readonly #path: string
   readonly #records = new Map(BUILT_IN)
   readonly #types = new Map<string, TypeRecord>()
@@ -120,6 +125,7 @@ class Collector {
   #keep(key: string, valueBytes: number): void {
     const { bytes, entryBytes } = SUBTREE_LIMITS
     this.#bytes += key.length + valueBytes + entryBytes
+    if (valueBytes > 0) this.viewBytes += viewBytesOf(key, valueBytes)
     if (this.#bytes > bytes) throw limitExceeded('bytes of a restored subtree', bytes, this.#bytes)
   }
 

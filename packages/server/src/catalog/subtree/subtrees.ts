@@ -67,7 +67,8 @@ export class Subtrees {
     const { core } = this.#parts
     const { clock, engine } = core.options
     const startedMs = clock.monotonicMs()
-    const file = await readSubtree(untilStopped(upload, core.stopping.signal), ns, clock)
+    const chunks = untilStopped(upload, core.stopping.signal)
+    const file = await readSubtree(chunks, ns, { clock, memory: core.memory })
     await core.readable({ consistency: 'linearizable' })
     const report = new SubtreeReport()
     const hosts = guard?.hosts

@@ -122,6 +122,26 @@ test('serves the old view as stale during a restore, until the new one replaces 
   expect(catalog.status()).toMatchObject({ state: 'ok', viewRevision: restored.revision })
 })
 
+test('a new view shares the values that have not changed with the old one', async () => {
+  await using harness = await setUpCatalog()
+  const { catalog, clock, engine } = harness
+  const large = (fill: string) => bytes(fill.repeat(2_000))
+  for (const key of ['changed', 'same']) await catalog.kv.put(key, large('a'))
+  const before = catalog.kv.get('same')?.value
+  const page = [
+    { key: 'k/changed', value: large('b'), lease: 0 },
+    { key: 'k/same', value: large('a'), lease: 0 },
+  ]
+  async function* pages() {
+    yield await Promise.resolve(page)
+  }
+  await engine.restore({ revision: 9, leases: [], pages }, new AbortController().signal)
+  await clock.advance(0)
+  await clock.advance(200)
+  expect(catalog.kv.get('changed')?.value).toEqual(large('b'))
+  expect(catalog.kv.get('same')?.value).toBe(before)
+})
+
 test('reads are stale with their age while the engine rejects writes', async () => {
   await using harness = await setUpCatalog()
   const { catalog, clock, engine } = harness

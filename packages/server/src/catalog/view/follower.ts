@@ -94,6 +94,7 @@ export class ViewFollower implements Actor {
     const { engine, view, clock, log, metrics } = this.#options
     const startedMs = clock.monotonicMs()
     const tables = new ViewTables(clock, this.#options.foldName)
+    if (view.isBuilt) tables.kv.earlier = view.tables.kv
     const slices = new Slices(clock)
     let entries = 0
     await using snapshot = await engine.snapshot()
@@ -105,6 +106,7 @@ export class ViewFollower implements Actor {
       }
       if (signal.aborted) return
     }
+    tables.kv.earlier = undefined
     await tables.openSearch(clock)
     this.#rebuild = undefined
     view.replace(tables, snapshot.revision, why === 'start' ? undefined : why)

@@ -4,7 +4,7 @@ import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, KV_PREFIX, userKey } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import { ShardedMap } from '../collections/sharded-map.ts'
-import { packValue, unpackValue, type PackedValue } from './packed-value.ts'
+import { isSameValue, packValue, unpackValue, type PackedValue } from './packed-value.ts'
 import type { Reducer } from './reducer.ts'
 
 /** Surrogates, and characters whose order differs between text and bytes. */
@@ -35,6 +35,8 @@ export class KvTable implements Reducer {
   readonly family = FAMILY.kv
   /** Gets each difference in `sizeOfHeld`. */
   onResize: ((stored: string, bytes: number) => void) | undefined
+  /** While a view is built: the table that it replaces. Equal keys and values are in memory once. */
+  earlier: KvTable | undefined
   readonly #entries = new ShardedMap<HeldKey>()
   /**
    * True while all keys have the same order as text and as bytes. The built-in comparison is three
@@ -61,9 +63,11 @@ export class KvTable implements Reducer {
     if (before) this.#unlink(before)
     else if (this.#isPlain && ABOVE_PLAIN.test(entry.key)) this.#isPlain = false
     // Reuse the existing string, so that there is only one copy.
-    const key = before?.key ?? entry.key
+    const twin = this.earlier?.get(entry.key)
+    const key = (before ?? twin)?.key ?? entry.key
     const { createRevision, modRevision, lease } = entry
-    const value = packValue(entry.value)
+    const packed = packValue(entry.value)
+    const value = twin && isSameValue(twin.value, packed) ? twin.value : packed
     const held = { key, value, createRevision, modRevision, lease }
     this.#entries.set(key, held)
     this.#order.set(key, held)

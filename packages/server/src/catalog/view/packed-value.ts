@@ -25,3 +25,8 @@ export function unpackValue(packed: PackedValue): Uint8Array {
   const bytes = Buffer.from(packed, 'latin1')
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
 }
+
+export function isSameValue(left: PackedValue, right: PackedValue): boolean {
+  if (typeof left === 'string' || typeof right === 'string') return left === right
+  return Buffer.compare(left, right) === 0
+}

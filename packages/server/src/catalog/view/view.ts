@@ -1,4 +1,5 @@
 import type { Clock } from '@rollcall/runtime'
+import type { RingLimits } from '../collections/change-ring.ts'
 import type { Batch } from '../engine.ts'
 import { KvFeed } from '../kv/kv-feed.ts'
 import { nodesBefore } from '../namespaces/nodes-before.ts'
@@ -17,8 +18,8 @@ export type RestartReason = 'restored' | 'compacted'
  * the step.
  */
 export class View {
-  readonly feed = new KvFeed()
-  readonly namespaceFeed = new NamespaceFeed()
+  readonly feed: KvFeed
+  readonly namespaceFeed: NamespaceFeed
   readonly keyFeed = new KeyFeed()
   readonly times = new RevisionTimes()
   /** Called after each step. It must be cheap. */
@@ -31,7 +32,9 @@ export class View {
   #tables: ViewTables | undefined
   #revision = 0
 
-  constructor(waiters: RevisionWaiters, clock: Pick<Clock, 'wallMs'>) {
+  constructor(waiters: RevisionWaiters, clock: Pick<Clock, 'wallMs'>, ring: RingLimits) {
+    this.feed = new KvFeed(ring)
+    this.namespaceFeed = new NamespaceFeed(ring)
     this.#waiters = waiters
     this.#clock = clock
   }

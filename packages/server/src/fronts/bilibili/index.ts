@@ -76,7 +76,7 @@ function takeAnyBody(api: FastifyInstance): void {
 
 function fail(reply: FastifyReply, { failure, refusal }: Failed): FastifyReply {
   const code = failure ? CODE_OF[failure.code] : SERVER_ERROR
-  if (failure && code === BAD_REQUEST) {
+  if (failure && (code === BAD_REQUEST || failure.code === 'engine_full')) {
     return send(reply, code, JSON.stringify({ code, message: messageOf(failure), ttl: 1 }))
   }
   if (!refusal) return send(reply, code)

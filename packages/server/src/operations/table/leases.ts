@@ -7,6 +7,7 @@
 import type { KeyedLeases, NativeLeases } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
 import { NEW_LEASE, ofLeaseEntry } from '../costs.ts'
+import { asLease } from '../growth.ts'
 import {
   area,
   some,
@@ -39,6 +40,7 @@ export const leases = {
     },
     audit: granted,
     costs: () => NEW_LEASE,
+    grows: asLease,
   }),
   keepAlive: renews(byLease, (scope, ids) => {
     demandLeases(scope, 'write')
@@ -63,12 +65,13 @@ export const leases = {
 } satisfies Rules<NativeLeases>
 
 export const keyedLeases = {
-  grant: writes(({ name }) => name, { audit: granted, costs: () => NEW_LEASE }),
+  grant: writes(({ name }) => name, { audit: granted, costs: () => NEW_LEASE, grows: asLease }),
   keepAlive: renews(some, {
     limited: (scope, id, entry) => keyedOf(scope).keepAlive(id, entry, { among: usable(scope) }),
     // The heartbeat of raftd's clients also sets their key.
     audit: ([id, { key }], hasWritten) => (hasWritten ? [{ name: key, id: String(id) }] : []),
     costs: ofLeaseEntry,
+    grows: asLease,
   }),
   refreshAll: renews(some, (scope, id) => keyedOf(scope).refreshAll(id, { among: usable(scope) })),
   revoke: removes(byLease, {

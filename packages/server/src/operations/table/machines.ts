@@ -28,6 +28,8 @@ export const machines = {
     // Agents repeat this call.
     audit: ([name], placed) => (placed?.created === false ? [] : [{ name }]),
     costs: ofMachine,
+    // The agent of a new machine registers it before its services.
+    grows: () => 'instances',
   }),
   placements: reads(some, async (scope, hostnames) => {
     const placements = await machinesOf(scope).placements(hostnames)

@@ -6,6 +6,7 @@
 
 import { isWriteStep, type KeyStep, type MarkedKeys, type Sessions } from '../../catalog/index.ts'
 import { NEW_SESSION, ofPut, ofSteps } from '../costs.ts'
+import { asLease, growthOfSteps } from '../growth.ts'
 import { area, itself, someBelow } from '../rules.ts'
 import type { Rules, Scope, Touched } from '../rules.ts'
 import { readableKeys } from './key-views.ts'
@@ -44,6 +45,7 @@ export const marked = {
           : steps.filter(isWriteStep).map(({ key, kind }) => ({ name: key, action: kind })),
       signs: 1,
       costs: ofSteps,
+      grows: growthOfSteps,
     },
   ),
 } satisfies Rules<MarkedKeys>
@@ -57,6 +59,7 @@ export const sessions = {
     audit: (_, session) => [{ id: session?.id }],
     signs: 1,
     costs: () => NEW_SESSION,
+    grows: asLease,
   }),
   renew: renews(bySession, (scope, id) => {
     demandLeases(scope, 'write')

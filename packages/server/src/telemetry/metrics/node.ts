@@ -1,10 +1,10 @@
 /**
- * The metrics of the node itself: its disk, files, audit log, backups and risks.
+ * The metrics of the node itself: its disk, memory, files, audit log, backups and risks.
  *
  * @module
  */
 
-import { counter, gauge, labelledGauge } from './kinds.ts'
+import { counter, gauge, labelledGauge, splitCounter } from './kinds.ts'
 
 export const NODE_METRICS = {
   diskFree: gauge({
@@ -16,6 +16,29 @@ export const NODE_METRICS = {
     name: 'rollcall_disk_size_bytes',
     unit: 'bytes',
     help: 'Size of the disk of the data folder.',
+  }),
+  memoryLive: gauge({
+    name: 'rollcall_memory_live_bytes',
+    unit: 'bytes',
+    help: 'Objects and buffers that were live after the last full garbage collection.',
+  }),
+  memoryLimit: gauge({
+    name: 'rollcall_memory_limit_bytes',
+    unit: 'bytes',
+    help: 'The limit of the heap, or the share of the node in the memory of its container or machine, whichever is less.',
+  }),
+  memoryFull: labelledGauge({
+    name: 'rollcall_memory_full',
+    unit: '0 or 1',
+    label: 'growth',
+    help: '1 while the node refuses new `data`, `leases` or `instances`, because it or another node lacks the memory.',
+  }),
+  memoryRefusals: splitCounter({
+    name: 'rollcall_memory_refusals_total',
+    unit: 'writes',
+    help: 'Writes that the node refused for lack of memory.',
+    label: 'growth',
+    values: ['data', 'leases', 'instances'],
   }),
   eventLoopDelay: gauge({
     name: 'rollcall_event_loop_delay_seconds',

@@ -1,0 +1,162 @@
+import { start } from '@rollcall/runtime'
+import { FakeClock } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { FakeHeap } from '../../testing/fake-heap.ts'
+import { recordingLog } from '../../testing/recording-log.ts'
+import { GROWTHS } from './marks.ts'
+import { MemoryRoom } from './memory-room.ts'
+
+const MIB = 1_024 ** 2
+
+interface Other {
+  readonly state: 'alive' | 'lost' | 'removed'
+  readonly isStopped?: boolean
+  readonly metadata: Readonly<Record<string, string>>
+}
+
+const running = (limitMib: number, memoryFull?: string): Other => ({
+  state: 'alive',
+  metadata: { memoryLimit: String(limitMib * MIB), ...(memoryFull && { memoryFull }) },
+})
+
+/** A node with a limit of 100 MiB. */
+function setUp({ isShared = true } = {}) {
+  const [heap, clock, { log, lines }] = [new FakeHeap(), new FakeClock(), recordingLog()]
+  const others = new Map<string, Other>()
+  const room = new MemoryRoom({
+    heap,
+    limitBytes: 100 * MIB,
+    instances: {
+      place: { node: 'n1', env: 'default', zone: 'z1' },
+      metadataOfNode: (node) => others.get(node)?.metadata ?? {},
+    },
+    catalog: { isShared },
+    cluster: { members: () => [...others].map(([id, other]) => ({ id, ...other })) },
+    onRefusal: () => {},
+    clock,
+    log,
+  })
+  const announced: (string | undefined)[] = []
+  room.onMetadata(() => announced.push(room.metadata['memoryFull']))
+  const refusedAfter = async (ms: number) => {
+    await clock.advance(ms)
+    return GROWTHS.filter((growth) => room.refuses(growth))
+  }
+  const refusedAt = (liveMib: number) => {
+    heap.liveBytes = liveMib * MIB
+    return refusedAfter(3_000)
+  }
+  const parts = { heap, room, others, lines, announced, refusedAfter, refusedAt }
+  return Object.assign(start(room), parts)
+}
+
+test('warns first, and then refuses data, leases and instances in this order', async () => {
+  await using t = setUp()
+  expect(await t.refusedAt(39)).toEqual([])
+  expect(t.lines).toEqual([])
+  expect(await t.refusedAt(41)).toEqual([])
+  expect(t.lines).toEqual([expect.stringMatching(/^warn: memory is running out.*reached 40 %/)])
+  expect(await t.refusedAt(51)).toEqual(['data'])
+  expect(await t.refusedAt(66)).toEqual(['data', 'leases'])
+  expect(await t.refusedAt(76)).toEqual(['data', 'leases', 'instances'])
+  expect(t.announced).toEqual(['data', 'leases', 'instances'])
+})
+
+test('garbage causes a collection, and no refusal', async () => {
+  await using t = setUp()
+  t.heap.garbageBytes = 70 * MIB
+  expect(await t.refusedAt(20)).toEqual([])
+  expect([t.heap.collections, t.room.liveBytes, t.lines]).toEqual([1, 20 * MIB, []])
+})
+
+test('buffers that are freed shortly after a collection cause no refusal', async () => {
+  await using t = setUp()
+  await t.refusedAt(20)
+  t.heap.collectByItself(60 * MIB)
+  expect(await t.refusedAfter(100)).toEqual([])
+})
+
+test('a node with room asks for no collection, and learns from those of V8', async () => {
+  await using t = setUp()
+  await t.refusedAt(20)
+  t.heap.collectByItself()
+  t.heap.garbageBytes = 15 * MIB
+  await t.refusedAfter(60_000)
+  expect([t.heap.collections, t.room.liveBytes]).toEqual([0, 20 * MIB])
+})
+
+test('waits for a running collection, which another request would finish in one pause', async () => {
+  await using t = setUp()
+  t.heap.startCollection()
+  expect(await t.refusedAt(55)).toEqual([])
+  expect(t.heap.collections).toBe(0)
+  t.heap.collectByItself()
+  expect(await t.refusedAfter(200)).toEqual(['data'])
+})
+
+test('a fast leak is refused without waiting for the rest between collections', async () => {
+  await using t = setUp()
+  t.heap.liveBytes = 41 * MIB
+  await t.refusedAfter(300)
+  t.heap.liveBytes = 52 * MIB
+  expect(await t.refusedAfter(300)).toEqual(['data'])
+})
+
+test('an idle node recovers after deletes, once it is clearly below the mark', async () => {
+  await using t = setUp()
+  await t.refusedAt(52)
+  t.heap.garbageBytes = 4 * MIB
+  expect(await t.refusedAt(48)).toEqual(['data'])
+  t.heap.garbageBytes = 28 * MIB
+  expect(await t.refusedAt(20)).toEqual([])
+  expect(t.announced).toEqual(['data', undefined])
+  expect(t.lines.at(-1)).toContain('info: the node has enough memory again')
+})
+
+test('the fullest node decides, and the refusal names it', async () => {
+  await using t = setUp()
+  t.others.set('old', { state: 'alive', metadata: { calls: 'current' } })
+  t.others.set('n2', running(64, 'leases')).set('n3', running(80, 'data'))
+  expect(await t.refusedAt(10)).toEqual(['data', 'leases'])
+  expect(() => t.room.check('data')).toThrow(/node n2 has reached 65 % .* of 64 MiB/)
+  // Otherwise two nodes would keep each other full.
+  expect(t.announced).toEqual([])
+  t.others.set('n2', running(64)).set('n3', running(80))
+  expect(await t.refusedAt(10)).toEqual([])
+})
+
+test('a node with a separate catalog decides only when it takes no instances', async () => {
+  await using t = setUp({ isShared: false })
+  t.others.set('n2', running(64, 'leases'))
+  expect(await t.refusedAt(10)).toEqual([])
+  t.others.set('n2', running(64, 'instances'))
+  expect(await t.refusedAt(10)).toContain('instances')
+})
+
+test.for<Other>([
+  { state: 'removed', metadata: {} },
+  { state: 'alive', metadata: { calls: 'current' } },
+  running(100),
+])('the limit of a stopped node holds until it is %j', async (later) => {
+  await using t = setUp()
+  t.others.set('n2', running(60))
+  expect(await t.refusedAt(31)).toEqual([])
+  t.others.set('n2', { state: 'removed', isStopped: true, metadata: {} })
+  expect(await t.refusedAt(31)).toEqual(['data'])
+  expect(t.room.fullest.node).toBe('n2')
+  t.others.set('n2', later)
+  expect(await t.refusedAt(31)).toEqual([])
+})
+
+test('a restore must fit beside what is live, on the smallest node', async () => {
+  await using t = setUp()
+  await t.refusedAt(20)
+  t.heap.garbageBytes = 15 * MIB
+  await t.room.checkRestore(65 * MIB)
+  t.others.set('n2', running(80))
+  await t.refusedAt(20)
+  await expect(t.room.checkRestore(65 * MIB)).rejects.toMatchObject({
+    code: 'engine_full',
+    details: { reason: 'memory', node: 'n2', neededBytes: 65 * MIB, freeBytes: 48 * MIB },
+  })
+})

@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest'
+import { loadConfig } from '../config/index.ts'
+import { fitToMemory, memoryLimitOf } from './memory.ts'
+
+const MIB = 1_024 ** 2
+
+test.for([
+  ['the default heap', { heap: 4_000, machine: 64_000 }, 3_600],
+  [
+    'the last option for the heap',
+    { heap: 320, machine: 64_000, options: '--max-old-space-size=512 --max_old_space_size=128' },
+    128,
+  ],
+  ['a container', { heap: 4_000, machine: 1_500 }, 1_000],
+  ['a container with etcd', { heap: 4_000, machine: 2_048, hasMember: true }, 1_024],
+] as const)('the memory limit follows from %s', ([, { heap, machine, ...more }, limit]) => {
+  const sizes = { heapBytes: heap * MIB, machineBytes: machine * MIB }
+  expect(memoryLimitOf({ options: '', hasMember: false, ...sizes, ...more })).toBe(limit * MIB)
+})
+
+test('a node with little memory remembers fewer ended instances', () => {
+  const { limits } = loadConfig({ flags: {}, env: {}, readFile: () => '', hostname: 'n1' }).config
+  expect(fitToMemory(limits, 200_000_000)).toMatchObject({
+    tombstonesMax: 20_000,
+    changeRingSize: 20_000,
+  })
+  expect(fitToMemory(limits, 10_000_000_000)).toEqual(limits)
+})

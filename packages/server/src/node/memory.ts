@@ -1,0 +1,111 @@
+/**
+ * Finds the memory limit of this process, and connects the guard of the memory to V8 and the metrics.
+ *
+ * @module
+ */
+
+import { totalmem } from 'node:os'
+import { constants, PerformanceObserver } from 'node:perf_hooks'
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8'
+import { measureMemory } from 'node:vm'
+import { GROWTHS, MemoryRoom, type Heap, type MemoryRoomOptions } from '../bridges/index.ts'
+import type { Catalog } from '../catalog/index.ts'
+import type { Config } from '../config/index.ts'
+import type { Metrics } from '../telemetry/index.ts'
+
+export interface MemoryFacts {
+  /** Of the old and the young generation together. */
+  readonly heapBytes: number
+  /** The options of Node.js. The last one counts. */
+  readonly options: string
+  /** Of the container, or else of the machine. */
+  readonly machineBytes: number
+  /** Whether the node runs a member of etcd. */
+  readonly hasMember: boolean
+}
+
+const MIB = 1_024 ** 2
+/** V8 does not report the limit of the old generation. By default, it is at least this share. */
+const OLD_SHARE = 0.9
+/** The rest is for garbage, the young generation, code, and etcd. */
+const MACHINE_SHARE = { alone: 2 / 3, withMember: 1 / 2 } as const
+const ENDED_SHARE = 0.15
+/** Of a tombstone with little metadata, and its events. */
+const ENDED_BYTES = 1_500
+
+/** Returns the bytes that objects and buffers may take together. */
+export function memoryLimitOf({
+  heapBytes,
+  options,
+  machineBytes,
+  hasMember,
+}: MemoryFacts): number {
+  const given = [...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]
+  const oldBytes = Number(given ?? 0) * MIB || OLD_SHARE * heapBytes
+  const share = hasMember ? MACHINE_SHARE.withMember : MACHINE_SHARE.alone
+  return Math.floor(Math.min(oldBytes, share * machineBytes))
+}
+
+export function ownMemoryLimit({ raft }: Pick<Config, 'raft'>): number {
+  return memoryLimitOf({
+    heapBytes: getHeapStatistics().heap_size_limit,
+    options: [process.env['NODE_OPTIONS'], ...process.execArgv].join(' '),
+    // Without a limit, it is undefined, 0 or 2^64, depending on the release of Node.js.
+    machineBytes: Math.min(process.constrainedMemory() || Number.POSITIVE_INFINITY, totalmem()),
+    hasMember: raft !== undefined,
+  })
+}
+
+/**
+ * Lowers the limits of what a node remembers of ended instances. Otherwise a leak of instances would
+ * take more memory after its end than before.
+ */
+export function fitToMemory(limits: Config['limits'], limitBytes: number): Config['limits'] {
+  const ended = Math.floor((ENDED_SHARE * limitBytes) / ENDED_BYTES)
+  return {
+    ...limits,
+    tombstonesMax: Math.min(limits.tombstonesMax, ended),
+    changeRingSize: Math.min(limits.changeRingSize, ended),
+  }
+}
+
+export const OWN_HEAP: Heap = {
+  usedBytes() {
+    const old = getHeapSpaceStatistics().filter(({ space_name: name }) => !name.startsWith('new_'))
+    const buffersBytes = getHeapStatistics().external_memory
+    return old.reduce((sum, space) => sum + space.space_used_size, buffersBytes)
+  },
+  async collect() {
+    // The only call that starts an incremental collection. `gc()` would pause a large node for seconds.
+    await measureMemory({ execution: 'eager' })
+  },
+  onCollection(listener) {
+    const observer = new PerformanceObserver((list) => {
+      for (const entry of list.getEntries()) {
+        const { detail } = entry as { readonly detail?: { readonly kind?: number } }
+        if (detail?.kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL) listener('started')
+        if (detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR) listener('ended')
+      }
+    })
+    observer.observe({ entryTypes: ['gc'] })
+    return { [Symbol.dispose]: () => observer.disconnect() }
+  },
+}
+
+export function createMemoryRoom(
+  options: Omit<MemoryRoomOptions, 'onRefusal'> & {
+    readonly catalog: Pick<Catalog, 'watchMemory'>
+    readonly metrics: Metrics
+  },
+): MemoryRoom {
+  const { metrics, limitBytes } = options
+  const memory = new MemoryRoom({
+    ...options,
+    onRefusal: (growth) => metrics.memoryRefusals[growth].inc(),
+  })
+  options.catalog.watchMemory(memory)
+  metrics.memoryLive.collect(() => memory.liveBytes)
+  metrics.memoryLimit.collect(() => limitBytes)
+  metrics.memoryFull.collect(() => GROWTHS.map((of) => [of, Number(memory.refuses(of))]))
+  return memory
+}
