@@ -110,7 +110,8 @@ export class StoredContent {
     const first = entryKey(this.generation, prefix)
     const next = afterKey === undefined ? first : after(entryKey(this.generation, afterKey))
     const start = Buffer.compare(first, next) < 0 ? next : first
-    const range = this.#store.kv.getRange({ start, end: endOf(first), ...options })
+    const table = options.transaction ? this.#store.pooledKv : this.#store.kv
+    const range = table.getRange({ start, end: endOf(first), ...options })
     for (const { key, value } of range) yield decodeEntry(keyOfEntry(key), value, this.#base)
   }
 }

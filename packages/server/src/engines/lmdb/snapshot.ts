@@ -61,7 +61,7 @@ export class LmdbSnapshot implements Snapshot {
 }
 
 /**
- * The driver allocates two buffers for each entry. While V8 collects a large heap, it charges each
+ * Each large value needs a buffer of its own. While V8 collects a large heap, it charges each
  * buffer with milliseconds of marking, so a full page could take seconds.
  */
 function* forOneSlice(entries: Iterable<KeyValue>, clock: Clock): Iterable<KeyValue> {

@@ -22,6 +22,21 @@ export interface StoreWrite {
 export type ReadTransaction = ReturnType<Table['useReadTransaction']>
 
 const BINARY = { encoding: 'binary', keyEncoding: 'binary' } as const
+/**
+ * The same bytes, but read into Node's pool of buffers. By default the driver allocates one buffer
+ * for each key and value, and V8 charges each allocation with a step of a running collection.
+ */
+const POOLED = {
+  keyEncoder: {
+    writeKey: (key: Buffer, target: Buffer, start: number): number =>
+      start + key.copy(target, start),
+    readKey: pooledCopy,
+  },
+  encoder: {
+    encode: (value: Buffer): Buffer => value,
+    decode: (source: Buffer, size: number): Buffer => pooledCopy(source, 0, size),
+  },
+}
 const STATE = Buffer.from('state')
 const OWNER = Buffer.from('owner')
 const PROBE = Buffer.from('probe')
@@ -54,6 +69,8 @@ interface CommitFailure extends Error {
 
 export class Store {
   readonly kv: Table
+  /** `kv` for the ranges of a snapshot. */
+  readonly pooledKv: Pick<Table, 'getRange'>
   readonly leases: Table
   readonly leased: Table
   readonly log: Table
@@ -63,6 +80,7 @@ export class Store {
   private constructor(root: RootDatabase<Buffer, Buffer>) {
     this.#root = root
     this.kv = root.openDB({ name: 'kv', ...BINARY })
+    this.pooledKv = root.openDB({ name: 'kv', ...POOLED })
     this.leases = root.openDB({ name: 'leases', ...BINARY })
     this.leased = root.openDB({ name: 'leased', ...BINARY })
     this.log = root.openDB({ name: 'log', ...BINARY })
@@ -182,6 +200,13 @@ function hasTable(root: RootDatabase<Buffer, Buffer>, name: string): boolean {
   const options = { name, create: false, ...BINARY }
   // The types do not declare that this returns undefined for a missing table.
   return (root.openDB(options) as unknown) !== undefined
+}
+
+function pooledCopy(source: Buffer, start: number, end: number): Buffer {
+  const copy = Buffer.allocUnsafe(end - start)
+  // The driver changes the `length` of its buffers, on which `copy` relies.
+  copy.set(new Uint8Array(source.buffer, source.byteOffset + start, end - start))
+  return copy
 }
 
 async function reasonOf(failure: unknown): Promise<unknown> {
