@@ -34,6 +34,17 @@ async function idsIn(timeline: Timeline): Promise<string[]> {
   return changes.map(({ id }) => id)
 }
 
+test('a write ends although changes keep coming, which the next write has', async () => {
+  const it = await setUp()
+  it.register({ id: 'first' })
+  const written = it.timeline.write()
+  await Promise.resolve()
+  it.register({ id: 'during' })
+  await written
+  expect(readFileSync(join(it.folder, it.files()[0] ?? ''), 'utf8')).not.toContain('during')
+  expect(await idsIn(it.timeline)).toEqual(['first', 'during'])
+})
+
 test('a new process continues the record, even if the last line was cut anywhere', async () => {
   const it = await setUp()
   const ids = it.registerMany(3)

@@ -125,18 +125,16 @@ export class Timeline implements Actor {
     }
   }
 
+  /** Later changes wait for the next write. Otherwise a busy node would write without pause. */
   async #writePending(): Promise<void> {
     const slices = new Slices(this.#options.clock)
-    while (this.#pending.length > 0) {
-      const pending = this.#pending
-      this.#pending = []
-      for (let at = 0; at < pending.length; at += STEP) {
-        let lines = ''
-        for (const { key, change } of pending.slice(at, at + STEP))
-          lines += encodeChange(key, change)
-        await this.#append(Buffer.from(lines))
-        if (slices.isOver(STEP)) await slices.pause()
-      }
+    const pending = this.#pending
+    this.#pending = []
+    for (let at = 0; at < pending.length; at += STEP) {
+      let lines = ''
+      for (const { key, change } of pending.slice(at, at + STEP)) lines += encodeChange(key, change)
+      await this.#append(Buffer.from(lines))
+      if (slices.isOver(STEP)) await slices.pause()
     }
   }
 

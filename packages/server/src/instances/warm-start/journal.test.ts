@@ -97,6 +97,26 @@ test('appends changes after 50 ms, and no renewals, claims or refreshes', async 
   await until('the journal contains the change', hasNew, { withinMs: 5_000 })
 })
 
+test('changes during an append wait for the next one, and are appended at a stop', async () => {
+  const { node, clock, journals, path } = await setUpStarted()
+  const stop = new AbortController()
+  const running = node.warmStart.journal.run(stop.signal)
+  const text = () => readFileSync(path(journals()[0]), 'utf8')
+  const timers = clock.pending
+  node.register('first')
+  clock.advanceNow(50)
+  await Promise.resolve()
+  node.register('during')
+  await until('the next append is planned', () => clock.pending > timers || undefined)
+  expect([text().includes('"first"'), text().includes('"during"')]).toEqual([true, false])
+
+  stop.abort()
+  await Promise.resolve()
+  node.register('last')
+  await running
+  expect(text()).toContain('"last"')
+})
+
 test('restores the instances that peers have sent', async () => {
   const { node, newNode, clock } = await setUpStarted()
   const peer = setUp().node({ node: 'n2', clock })

@@ -116,10 +116,11 @@ export class Journal implements Actor {
 
   /** Appends the changes 50 ms after the first one, and the last ones when `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    do {
-      if (!signal.aborted) await this.#waitUntilDue(signal)
+    while (!signal.aborted) {
+      await this.#waitUntilDue(signal)
       await this.#write()
-    } while (!signal.aborted)
+    }
+    while (this.#hasUnwritten) await this.#write()
   }
 
   /** Whether the journal has every change since the snapshot on disk. */
@@ -164,12 +165,14 @@ export class Journal implements Actor {
     })
   }
 
+  /** Changes during the last step wait for the next write. Otherwise a busy node would write without pause. */
   async #write(): Promise<void> {
-    while (this.#hasUnwritten) {
+    for (let isDue = this.#hasUnwritten; isDue;) {
       // Chosen together with the lines: a snapshot that begins later contains their state.
       const parts = this.#parts().filter(({ ended }) => !ended)
       if (parts.length === 0) this.#changed.clear()
       const lines = this.#takeLines()
+      isDue = this.#hasUnwritten
       for (const part of parts) await this.#append(part, lines)
     }
     const { longBytes } = this.#limits
