@@ -118,6 +118,47 @@ describe('a blocking query', () => {
     expect(indexOf(await third.answer)).toBeGreaterThan(second.index)
   })
 
+  test('ends for a change that only its own caller is offered', async () => {
+    await using t = await setUpApp({ trustedProxies: ['127.0.0.1'] })
+    const local = { ...at('127.0.0.1'), metadata: { 'rollcall.machine': 'other' } }
+    const place = (addresses: string) =>
+      t.register({ service: 'infra.machine', id: 'other' }, { metadata: { addresses } })
+    place('10.0.0.7')
+    t.register({ id: 'a' }, local)
+    const from = (address: string, query = '') =>
+      t.ask(WEB + query, { headers: { 'x-forwarded-for': address } })
+    const wait = async (address: string) => from(address, `?index=${indexOf(await from(address))}`)
+    const far = wait('10.0.0.8')
+    await t.untilWaiting(1)
+    const near = wait('10.0.0.7')
+    await t.untilWaiting(2)
+    t.register({ id: 'b' }, local)
+    await t.clock.advance(PAUSE_MS)
+    expect([idsIn(await near), t.waiters.count]).toEqual([['a', 'b'], 1])
+    t.waiters.drain()
+    await far
+  })
+
+  test('on a busy node gets only the newest of several states', async () => {
+    await using t = await setUpApp()
+    const { answer } = await block(t, WEB)
+    const due: (() => void)[] = []
+    const after = t.clock.after.bind(t.clock)
+    using _busy = vi.spyOn(t.options.order, 'waiting', 'get').mockReturnValue(1)
+    using _late = vi
+      .spyOn(t.clock, 'after')
+      .mockImplementation((ms, act, kind) =>
+        kind === 'spare' ? (due.push(act), () => {}) : after(ms, act, kind),
+      )
+    for (const id of ['a', 'b', 'c']) {
+      t.register({ id })
+      await t.clock.advance(PAUSE_MS)
+    }
+    expect([t.waiters.count, due.length]).toEqual([1, 1])
+    for (const act of due) act()
+    expect(idsIn(await answer)).toEqual(['a', 'b', 'c'])
+  })
+
   test('of all services ends for a registration, and of all checks for a status', async () => {
     await using t = await setUpApp()
     t.register()

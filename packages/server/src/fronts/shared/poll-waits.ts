@@ -33,6 +33,8 @@ export class PollWaits {
   #count = 0
   /** The calls of `soon` since the current change began. */
   #asked = 0
+  /** Whether a call of `soon` runs, whose wait may then end without a further turn. */
+  #isDue = false
   /** The calls for later turns. */
   readonly #later = new Set<() => void>()
 
@@ -67,7 +69,8 @@ export class PollWaits {
       const tell = (news: News): void => {
         if (told) return
         told = { news }
-        this.soon(finish)
+        if (this.#isDue) finish()
+        else this.soon(finish)
       }
       const fail = (error: unknown): void => {
         reject(error)
@@ -92,7 +95,7 @@ export class PollWaits {
     if (this.#asked === 0) queueMicrotask(() => (this.#asked = 0))
     this.#asked += 1
     const isIdle = this.#options.order.waiting === 0
-    if (isIdle && this.#asked <= ENDS_PER_TURN && !this.#later.has(act)) return act()
+    if (isIdle && this.#asked <= ENDS_PER_TURN && !this.#later.has(act)) return this.#call(act)
     if (this.#later.size === 0) this.#callLater()
     this.#later.add(act)
   }
@@ -105,7 +108,17 @@ export class PollWaits {
         if (group.push(act) === ENDS_PER_TURN) break
       }
       if (this.#later.size > 0) this.#callLater()
-      for (const act of group) act()
+      for (const act of group) this.#call(act)
     })
+  }
+
+  #call(act: () => void): void {
+    const wasDue = this.#isDue
+    this.#isDue = true
+    try {
+      act()
+    } finally {
+      this.#isDue = wasDue
+    }
   }
 }
