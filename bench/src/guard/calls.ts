@@ -13,7 +13,7 @@ import { FIRST_BUILD, occurrences, type Duel } from '../peers/duel.ts'
 import * as eureka from '../peers/eureka-requests.ts'
 import * as nacos from '../peers/nacos-requests.ts'
 
-export type GuardedCall = Pick<Duel, 'name' | 'request' | 'isRight' | 'isNew'>
+type GuardedCall = Pick<Duel, 'name' | 'request' | 'isRight' | 'isNew'>
 
 export interface GuardedProtocol {
   readonly name: string

@@ -14,7 +14,7 @@ import { RNACOS_ADVICE, rnacosName, startRnacos } from '../tools/rnacos.ts'
 import type { Protocol } from './protocols.ts'
 
 /** An empty server on the measured core. */
-export interface StormServer extends Server, AsyncDisposable {
+interface StormServer extends Server, AsyncDisposable {
   readonly grpcPort: number
   /** What a load balancer asks it for. */
   readonly probePath: string
