@@ -266,16 +266,15 @@ describe.concurrent('the limit', () => {
     await late.snapshot()
   })
 
-  test('of connections closes additional ones, and admits others when a client leaves', async () => {
+  test('of connections closes additional ones while all are busy, and admits others when a client leaves', async () => {
     await using server = await startServer({ env: { ROLLCALL_LIMITS_CONNECTIONS_MAX: '20' } })
-    using inside = await Crowd.open(server.url, 20, () => '')
+    const watch = `GET ${API_BASE}/watch?service=shop HTTP/1.1\r\nhost: x\r\n\r\n`
+    using inside = await Crowd.open(server.url, 20, () => watch)
+    await inside.allReceive(/^HTTP\/1\.1 200 /)
     using outside = await Crowd.open(server.url, 20, () => 'GET / HTTP/1.1\r\nhost: x\r\n\r\n')
     await outside.allClosed()
     expect(outside.sockets.map(({ received }) => received)).toEqual(Array(20).fill(''))
-    for (const socket of inside.sockets) {
-      socket.send(`GET ${API_BASE}/services HTTP/1.1\r\nhost: x\r\n\r\n`)
-    }
-    await inside.allReceive(/^HTTP\/1\.1 200 /)
+    expect(inside.endedCount).toBe(0)
     inside.sockets[0]?.[Symbol.dispose]()
     const isLetIn = async () => (await call(`${server.url}/readyz`)).status === 200 || undefined
     await until('there is room again', isLetIn)
