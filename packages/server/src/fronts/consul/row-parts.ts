@@ -61,7 +61,7 @@ type Fields = [string, number, string, string, boolean, number, number]
 export const PART_STEPS = 64
 const PART_SIZE = 32_768
 const UNPACKED_PARTS_MAX = 24
-/** Measured. */
+/** Estimates for the objects of a row and of a part. */
 const ROW_BYTES = 250
 const PART_BYTES = 512
 const HASH_DIGITS = 12

@@ -21,7 +21,7 @@ import type { SharedBody, Slot } from './shared-body.ts'
 const MAX_BYTES = 256 * 1_024 * 1_024
 /** A value that is not read between two sweeps is dropped. No blocking query waits longer. */
 export const SWEEP_EVERY_MS = 600_000
-/** The objects of an entry, measured with answers of a few bytes. */
+/** An estimate for the objects of an entry. */
 const ENTRY_BYTES = 2_048
 
 export interface Sized {

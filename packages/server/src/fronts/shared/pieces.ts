@@ -9,7 +9,7 @@ import { constants, crc32, deflateRawSync, inflateRawSync } from 'node:zlib'
 
 /** Compressing a piece of this length takes at most a few milliseconds. */
 const PIECE_MAX_BYTES = 128 * 1_024
-/** The objects of a piece, measured. */
+/** An estimate for the objects of a piece. */
 const PIECE_BYTES = 400
 
 const GZIP_HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff])
