@@ -106,7 +106,8 @@ export const LimitsSchema = Type.Object(
       {
         description: 'Tombstones of cancelled and evicted instances that this node keeps.',
         unit: 'tombstones',
-        raising: 'Memory grows with every tombstone. A node keeps at most one for each 10 kB of its memory limit.',
+        raising:
+          'Memory grows with every tombstone. A node keeps at most one for each 10 kB of its memory limit.',
         lowering:
           'Tombstones may be dropped sooner, and a late message may then bring back a cancelled instance.',
       },
@@ -141,7 +142,8 @@ export const LimitsSchema = Type.Object(
         description:
           'Changes that the node keeps for watchers that resume. A watcher with an older resume token gets a snapshot.',
         unit: 'changes',
-        raising: 'Memory grows, since each change keeps its record. A node keeps at most one for each 10 kB of its memory limit.',
+        raising:
+          'Memory grows, since each change keeps its record. A node keeps at most one for each 10 kB of its memory limit.',
         lowering: 'Watchers have to start over after a shorter interruption.',
       },
       { maximum: HALF_MAP_MAX },

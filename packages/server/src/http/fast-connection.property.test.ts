@@ -180,11 +180,15 @@ test(
     const options = { ...limits, node: 'a', peers: [], isUrgent: () => false, clock, log, accept }
     const both = watch(createHttpServer({ ...options, answerWireError() {} }, answer), seen)
     const alone = watch(createServer({ requireHostHeader: false }, answer), seen)
-    const property = fc.asyncProperty(fc.array(chunked, { maxLength: 8 }), fc.boolean(), async (texts, isIdle) => {
-      hasTime = isIdle
-      const chunks = texts.join('').split('|').filter(Boolean)
-      expect(await requestsIn(chunks, both, seen)).toEqual(await requestsIn(chunks, alone, seen))
-    })
+    const property = fc.asyncProperty(
+      fc.array(chunked, { maxLength: 8 }),
+      fc.boolean(),
+      async (texts, isIdle) => {
+        hasTime = isIdle
+        const chunks = texts.join('').split('|').filter(Boolean)
+        expect(await requestsIn(chunks, both, seen)).toEqual(await requestsIn(chunks, alone, seen))
+      },
+    )
     await fc.assert(property, { numRuns: RUNS, seed: SEED })
     expect(fast).toBeGreaterThan(RUNS / 10)
   },

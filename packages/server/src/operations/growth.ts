@@ -29,7 +29,10 @@ export function growthOf(
 export const asLease = (): GrowthKind => 'leases'
 
 /** Steps that only take and release locks are no data, and a takeover of an existing key is no growth. */
-export function growthOfSteps({ catalog }: Planes, steps: readonly KeyStep[]): GrowthKind | undefined {
+export function growthOfSteps(
+  { catalog }: Planes,
+  steps: readonly KeyStep[],
+): GrowthKind | undefined {
   let growth: GrowthKind | undefined
   for (const step of steps) {
     if (step.kind === 'put') return 'data'
