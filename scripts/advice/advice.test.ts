@@ -28,6 +28,7 @@ const OF_OTHER_PROGRAMS =
 const FOREIGN = new Set([
   '--auto-compaction-mode',
   '--auto-compaction-retention',
+  '--max-old-space-size',
   '--max-request-bytes',
   '--max-txn-ops',
   '--quota-backend-bytes',

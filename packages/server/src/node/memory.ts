@@ -40,7 +40,8 @@ export function memoryLimitOf({
   machineBytes,
   hasMember,
 }: MemoryFacts): number {
-  const given = [...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]
+  const dashed = options.replaceAll('_', '-')
+  const given = [...dashed.matchAll(/--max-old-space-size=(\d+)/g)].at(-1)?.[1]
   const oldBytes = Number(given ?? 0) * MIB || OLD_SHARE * heapBytes
   const share = hasMember ? MACHINE_SHARE.withMember : MACHINE_SHARE.alone
   return Math.floor(Math.min(oldBytes, share * machineBytes))
