@@ -177,26 +177,38 @@ test('a bug returns 500 without details and is logged', async () => {
   ])
 })
 
-test('answers requests that arrive while the port closes', async () => {
-  await using t = await setUpApp()
-  t.register()
-  const { port } = await t.listen()
-  const wire = await dial(port)
-  const poll = 'GET /registry/v1/services/none?wait=30s HTTP/1.1\r\nHost: x\r\n\r\n'
-  wire.send(poll)
-  await t.untilWaiting(1)
-  t.readiness.block('node', 'it is stopping')
-  // The poll holds the connection open, so that another request can come while the port closes.
-  const closed = t.app.close()
-  await soon('the port is closing', () => !t.app.server.listening)
-  let seen = 0
-  t.app.server.on('request', () => (seen += 1))
-  wire.send('GET /registry/v1/services HTTP/1.1\r\nHost: x\r\n\r\n')
-  await soon('the request is there', () => seen === 1)
-  await t.clock.advance(30_000)
-  await wire.ended
-  await closed
-  expect(wire.text()).toContain('304 Not Modified')
-  expect(wire.text()).toContain('"code":"not_ready"')
-  expect(wire.text()).toMatch(/connection: close/i)
-})
+// A wait of the fast path starts again in the framework when a request follows it.
+test.each([
+  ['framework', 'Proxy-Connection: keep-alive\r\n', [304, 503]],
+  ['fast path', '', [503]],
+])(
+  'answers requests that arrive while the port closes, behind a wait of the %s',
+  async (_, header, statuses) => {
+    await using t = await setUpApp()
+    t.register()
+    const { port } = await t.listen()
+    const wire = await dial(port)
+    const poll = `GET /registry/v1/services/none?wait=30s HTTP/1.1\r\nHost: x\r\n${header}\r\n`
+    wire.send(poll)
+    await t.untilWaiting(1)
+    t.readiness.block('node', 'it is stopping')
+    // The poll holds the connection open, so that another request can come while the port closes.
+    const closed = t.app.close()
+    await soon('the port is closing', () => !t.app.server.listening)
+    let seen = 0
+    t.app.server.on('request', ({ url }) => (seen += Number(url === '/registry/v1/services')))
+    wire.send('GET /registry/v1/services HTTP/1.1\r\nHost: x\r\n\r\n')
+    await soon('the request is there', () => seen === 1)
+    await t.clock.advance(30_000)
+    await wire.ended
+    await closed
+    expect(
+      wire
+        .text()
+        .match(/(?<=HTTP\/1\.1 )\d+/g)
+        ?.map(Number),
+    ).toEqual(statuses)
+    expect(wire.text()).toContain('"code":"not_ready"')
+    expect(wire.text()).toMatch(/connection: close/i)
+  },
+)
