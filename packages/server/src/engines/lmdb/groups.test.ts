@@ -19,10 +19,12 @@ async function setUp() {
     rmSync(folder, { recursive: true, force: true })
   })
   const groups: number[] = []
+  let nowMs = 0
   const engine = await openLmdbEngine({
     folder,
     clock: new FakeClock(),
-    io: systemClock,
+    // In real time, a busy machine would end a group early.
+    io: { ...systemClock, monotonicMs: () => (nowMs += 0.5) },
     random: seededRandom(1),
     log: silentLog,
     metrics: { ...createHandles(), commitGroup: { observe: (commits) => groups.push(commits) } },
