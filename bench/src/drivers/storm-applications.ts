@@ -39,8 +39,8 @@ const INSTANCES_EACH = 5
 /** An application reads the services at these distances from its own, and watches the first. */
 const DISTANCES = [1, 7, 13] as const
 
-const { protocol, url, grpcPort, applications, services, withinMs } = input() as Storm
-const target: Aim & Target = { protocol, url, grpcPort, requests: 0 }
+const { applications, services, withinMs, ...aim } = input() as Storm
+const target: Aim & Target = { ...aim, requests: 0 }
 const running: Running[] = []
 let lastAnswerAtMs = 0
 

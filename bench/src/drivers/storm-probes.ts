@@ -29,6 +29,7 @@ const NEW_EVERY_MS = 100
 const INSTANCE = SERVICES - 1
 
 const { protocol, url, grpcPort, probePath, lastWithinMs } = input() as Probing
+// Only the agent of Consul takes heartbeats, so this instance is never in its catalog alone.
 const target: Aim & Target = { protocol, url, grpcPort, requests: 0 }
 const longestMs = { openHeartbeat: 0, openProbe: 0, newHeartbeat: 0, newProbe: 0, late: 0 }
 const underWay = new Map<Promise<unknown>, () => void>()

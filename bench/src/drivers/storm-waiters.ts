@@ -26,8 +26,8 @@ const SERVICE = 0
 /** More at once would overflow the server's queue of new connections. */
 const OPENERS = 64
 
-const { protocol, url, grpcPort, waiters, instances } = input() as Waiting
-const target: Aim & Target = { protocol, url, grpcPort, requests: 0 }
+const { waiters, instances, ...aim } = input() as Waiting
+const target: Aim & Target = { ...aim, requests: 0 }
 const changer = applicationOn(0, target)
 const received: Received[] = []
 let opened = 0

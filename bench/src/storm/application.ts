@@ -17,6 +17,8 @@ export const LIST_PAUSE_MS = 1_000
 export interface Target {
   readonly url: string
   readonly grpcPort: number
+  /** Consul's agent is made for one machine, so its server gets what the agents of all would send. */
+  readonly registersInCatalog?: boolean | undefined
   requests: number
 }
 

@@ -9,7 +9,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { invariant } from '@rollcall/runtime'
 import type { Request } from '../clients/requests.ts'
 import { headerIn, textOf, type HttpAnswer } from '../drivers/response-reader.ts'
-import { agentRegistration, go, HEALTH, PASS, SERVICE_NAMES } from '../peers/consul-requests.ts'
+import { agentRegistration, catalogRegistration, go } from '../peers/consul-requests.ts'
+import { HEALTH, PASS, SERVICE_NAMES } from '../peers/consul-requests.ts'
 import { occurrences } from '../peers/duel.ts'
 import { LIST_PAUSE_MS, SETTING_BASE64, SETTING_VALUE, SETTINGS } from './application.ts'
 import type { Application, Decode, OnAnswer, Target } from './application.ts'
@@ -22,14 +23,16 @@ const PUT_SETTING = go('PUT', `${PREFIX}setting-{service}`, SETTING_VALUE)
 export class ConsulApplication implements Application {
   readonly #first: Caller
   readonly #second: Caller
+  readonly #registration: (build: string) => Request
 
   constructor(target: Target, address: string) {
     this.#first = new Caller(target, address)
     this.#second = new Caller(target, address)
+    this.#registration = target.registersInCatalog ? catalogRegistration : agentRegistration
   }
 
   async register(instance: number, build: string): Promise<void> {
-    await this.#first.ask(agentRegistration(build), instance)
+    await this.#first.ask(this.#registration(build), instance)
   }
 
   async heartbeat(instance: number): Promise<void> {

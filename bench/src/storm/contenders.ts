@@ -11,11 +11,10 @@ import { ourNode } from '../suite/measures.ts'
 import { MEASURED_CORE, type Bench } from '../suite/scenario.ts'
 import { commandOf, LAST_RELEASE } from '../tools/releases.ts'
 import { RNACOS_ADVICE, rnacosName, startRnacos } from '../tools/rnacos.ts'
-import type { Protocol } from './protocols.ts'
+import type { Aim, Protocol } from './protocols.ts'
 
 /** An empty server on the measured core. */
-interface StormServer extends Server, AsyncDisposable {
-  readonly grpcPort: number
+interface StormServer extends Server, Omit<Aim, 'protocol'>, AsyncDisposable {
   /** What a load balancer asks it for. */
   readonly probePath: string
 }
@@ -49,7 +48,7 @@ export async function lastRelease(bench: Bench): Promise<{ name: string; command
 async function peersOf(bench: Bench, protocol: Protocol): Promise<Contender[]> {
   if (protocol === 'native') return []
   if (protocol === 'consul') {
-    const asked = { grpcPort: 0, probePath: '/v1/status/leader' }
+    const asked = { grpcPort: 0, probePath: '/v1/status/leader', registersInCatalog: true }
     return [{ name: 'Consul', start: async () => ({ ...(await realConsul(bench)), ...asked }) }]
   }
   const name = await rnacosName()

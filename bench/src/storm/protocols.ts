@@ -20,10 +20,8 @@ export type Protocol = keyof typeof APPLICATIONS
 export const PROTOCOLS = Object.keys(APPLICATIONS) as readonly Protocol[]
 
 /** The input of the drivers of a storm. */
-export interface Aim {
+export interface Aim extends Omit<Target, 'requests'> {
   readonly protocol: Protocol
-  readonly url: string
-  readonly grpcPort: number
 }
 
 /** Returns the application on a machine. Each machine has its own address on loopback. */

@@ -53,8 +53,8 @@ export function waitersOf({ quick }: Bench, protocol: Protocol): Plan<Waiting> {
 /** Rejects if a request fails or an answer is wrong. */
 export async function runStorm({ start }: Contender, plan: Plan<Storm>): Promise<StormRun> {
   await using server = await start()
-  const { url, grpcPort, probePath, pid } = server
-  const storm: Storm = { ...plan, url, grpcPort, withinMs: STORM_WITHIN_MS }
+  const { url, grpcPort, registersInCatalog, probePath, pid } = server
+  const storm: Storm = { ...plan, url, grpcPort, registersInCatalog, withinMs: STORM_WITHIN_MS }
   await using load = new Driver('storm-applications', DRIVER_CORE, storm)
   await load.report('filled', STEP_WITHIN_MS)
   const probing: Probing = { ...storm, probePath, lastWithinMs: LAST_PROBE_WITHIN_MS }
@@ -81,8 +81,8 @@ export async function runWaiters(
   count: number,
 ): Promise<Change[]> {
   await using server = await start()
-  const { url, grpcPort, pid } = server
-  const waiting: Waiting = { ...plan, url, grpcPort }
+  const { url, grpcPort, registersInCatalog, pid } = server
+  const waiting: Waiting = { ...plan, url, grpcPort, registersInCatalog }
   await using load = new Driver('storm-waiters', DRIVER_CORE, waiting)
   await load.report('waiting', STEP_WITHIN_MS)
   await untilIdle(pid, QUIET_MS)
