@@ -34,7 +34,6 @@ export function setNodeOptions() {
   const { execPath, execArgv, argv, env } = process
   if (IS_NODE_20) startSmall()
   limitCollections()
-  if (IS_NODE_20 && availableParallelism() === 1) optimizeLater()
   if (OPTIONS.every((option) => execArgv.includes(option))) return
   // Node.js 22.15 and later. It would close the channel to a parent that used `fork`.
   const { execve } = /** @type {{ execve?: (...call: unknown[]) => never }} */ (process)
@@ -67,12 +66,4 @@ function startSmall() {
 function limitCollections() {
   setFlagsFromString('--heap-growing-percent=50')
   if (availableParallelism() === 1) setFlagsFromString('--no-concurrent-marking')
-}
-
-/**
- * On a single core, the optimizing compiler takes its time from requests: two fifths of it in the first
- * storm after a start. With four times the default budget, it leaves code alone that is only warm.
- */
-function optimizeLater() {
-  setFlagsFromString('--interrupt-budget=270000')
 }
