@@ -55,3 +55,13 @@ test('some time after a pause, a client may close its direction before the answe
   await t.wire.ended
   expect(t.answer()).toMatch(/^HTTP\/1.1 200 /)
 })
+
+test('after a slow start, a client may close its direction before the answer', async () => {
+  await using t = await setUpApp()
+  t.stall(2_000)
+  await using wire = await dial((await t.listen()).port)
+  wire.send(PUT)
+  wire.end()
+  await t.withTurns(wire.ended)
+  expect(wire.text()).toMatch(/^HTTP\/1.1 201 /)
+})

@@ -20,11 +20,12 @@ export const CATCH_UP_MS = 5_000
 export interface CatchUpOptions {
   /** The time since this process was last paused. */
   readonly sinceStallMs: () => number
-  readonly clock: Pick<Clock, 'after'>
+  readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
 }
 
 export class CatchUp {
   readonly #options: CatchUpOptions
+  #listensSinceMs = Number.NEGATIVE_INFINITY
 
   constructor(options: CatchUpOptions) {
     this.#options = options
@@ -32,7 +33,16 @@ export class CatchUp {
 
   /** Whether this process was paused recently, so that waiting requests may have no client. */
   get isUnderWay(): boolean {
-    return this.#options.sinceStallMs() < CATCH_UP_MS
+    const { sinceStallMs, clock } = this.#options
+    if (sinceStallMs() >= CATCH_UP_MS) return false
+    return clock.monotonicMs() - this.#listensSinceMs > sinceStallMs()
+  }
+
+  /** Call this when the port opens. No request has waited during an earlier pause, such as a slow start. */
+  listens(): void {
+    // A pause ends when it is noticed.
+    this.#options.sinceStallMs()
+    this.#listensSinceMs = this.#options.clock.monotonicMs()
   }
 
   /** Calls `then` when Node.js has read the end of each connection that its client has closed by now. */

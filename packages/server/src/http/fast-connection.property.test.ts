@@ -164,7 +164,7 @@ test(
     const log = { debug() {}, info() {}, warn() {}, error() {} }
     const clock = new FakeClock()
     let hasTime = true
-    const order = { accepted() {}, hasTime: () => hasTime, queue: queueMicrotask }
+    const order = { accepted() {}, hasTime: () => hasTime, queue: queueMicrotask, lastTurnMs: 0 }
     const room = new ConnectionRoom({
       max: Infinity,
       metrics: createMetrics({ ofProcess: false }),

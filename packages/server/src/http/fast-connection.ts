@@ -36,7 +36,7 @@ export interface FastConnectionOptions {
   /** Takes over a paused connection that starts with TLS. Omitted inside of TLS. */
   readonly acceptTls?: (socket: Socket) => void
   readonly catchUp: CatchUp
-  readonly order: Pick<ServiceOrder, 'hasTime' | 'queue'>
+  readonly order: Pick<ServiceOrder, 'hasTime' | 'queue' | 'lastTurnMs'>
   /** Whether these bytes begin with an urgent request. */
   readonly isUrgent: (bytes: Buffer) => boolean
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
@@ -149,8 +149,8 @@ export class FastConnection {
 
   readonly #onEnd = (): void => {
     if (this.#queuedMs !== undefined) {
-      const hasGivenUp = this.#options.clock.monotonicMs() - this.#queuedMs >= GIVEN_UP_MS
-      if (hasGivenUp) return this.cutOff()
+      // The current time would also count a long turn, during which the end was not read.
+      if (this.#options.order.lastTurnMs - this.#queuedMs >= GIVEN_UP_MS) return this.cutOff()
       this.#takeQueued()
       // The parser aborts its requests at the end, so they get one turn to be answered.
       return void setImmediate(this.#onEnd)

@@ -36,7 +36,7 @@ const NOT_ONE_HOST = refusal('invalid_argument', 'Send exactly one "Host" header
 
 export interface HttpServerOptions extends TlsConnectionsOptions {
   readonly room: ConnectionRoom
-  readonly order: Pick<ServiceOrder, 'accepted' | 'hasTime' | 'queue'>
+  readonly order: Pick<ServiceOrder, 'accepted' | 'hasTime' | 'queue' | 'lastTurnMs'>
   readonly isUrgent: FastConnectionOptions['isUrgent']
   /**
    * Closes a connection without traffic for this time, since its client no longer reads. Must exceed
@@ -90,6 +90,7 @@ export function createHttpServer(options: HttpServerOptions, listener: RequestLi
     answer(request, response)
   })
   server.on('checkExpectation', answer)
+  server.on('listening', () => catchUp.listens())
   server.timeout = stuckAfterMs
   takeConnections(server, { ...options, catchUp })
   server.on('timeout', (socket: Socket) => {

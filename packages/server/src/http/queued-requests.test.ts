@@ -2,6 +2,7 @@
 
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { NACOS_PROBES } from '../security/index.ts'
 import { dial, setUpApp, soon } from '../testing/index.ts'
@@ -99,12 +100,24 @@ test.each([
   },
 )
 
+test('answers a queued request if only a long turn has delayed the end of its connection', async () => {
+  await using t = await setUp()
+  await using wire = await t.connect()
+  wire.accepted.once('data', () => t.stall(900))
+  wire.send(PUT)
+  wire.end()
+  await wire.ended
+  expect(wire.text()).toMatch(/^HTTP\/1.1 200/)
+})
+
 test('drops a queued request whose client has given up', async () => {
   await using t = await setUp()
   await using wire = await t.connect()
   wire.send(PUT)
   const { serve } = await t.next()
   await t.clock.advance(1_000)
+  t.options.order.accepted()
+  await nextTurn()
   wire.end()
   await wire.ended
   serve()

@@ -29,6 +29,7 @@ export class ServiceOrder {
   readonly #spare = new Set<Act>()
   /** When this turn began its work. Undefined until it has any. */
   #begunMs: number | undefined
+  #lastTurnMs = Number.NEGATIVE_INFINITY
   #hasAccepted = false
   /** Whether the turn before this one has accepted a connection. */
   #hadAccepted = false
@@ -51,6 +52,11 @@ export class ServiceOrder {
   /** The number of queued requests. */
   get waiting(): number {
     return this.#urgent.size + this.#ordinary.size
+  }
+
+  /** When the last complete turn began its work. What is read now had not arrived by then. */
+  get lastTurnMs(): number {
+    return this.#lastTurnMs
   }
 
   /** Call this for each new connection. */
@@ -103,6 +109,7 @@ export class ServiceOrder {
     if (this.#urgent.size > 0 && isDue(this.#urgentDueMs)) await this.#serveUrgent()
     if (this.#ordinary.size + this.#spare.size > 0 && isDue(this.#sliceDueMs))
       await this.#serveSlice()
+    this.#lastTurnMs = this.#begunMs ?? nowMs
     this.#begunMs = undefined
     if (this.waiting + this.#spare.size > 0) this.#begin()
   }
