@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Later } from '@rollcall/runtime'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import type { Waiting } from '../../http/waiting.ts'
 import type { ConsulOptions } from './options.ts'
@@ -16,8 +17,8 @@ import type { Query } from './query.ts'
 export const UNPLACED_WAIT_MS = 250
 
 export interface Reading {
-  /** With the headers of its index. */
-  readonly answer: PlainAnswer | Promise<PlainAnswer>
+  /** With the headers of its index. No getter: V8 would keep the request until a full collection. */
+  answer(): Later<PlainAnswer>
   /** How the result relates to the index of the query. `unplaced`: the client may be ahead of this node. */
   readonly since: 'same' | 'changed' | 'unplaced'
 }
@@ -55,7 +56,7 @@ export async function answerBlocking(
     reading = watched.read()
     if (!isWoken) break
   }
-  return reading.answer
+  return reading.answer()
 }
 
 /** An error must not reach the feed of changes. The next read throws it to the request. */

@@ -112,10 +112,5 @@ function readingOf(catalog: Catalog, read: CatalogRead, known: number): Reading 
   // An empty catalog may be at revision 0, and an index is at least 1.
   const isAhead = known > Math.max(index, catalog.readNow()?.revision ?? 0)
   const unchanged = isAhead ? 'unplaced' : 'same'
-  return {
-    since: index > known ? 'changed' : unchanged,
-    get answer() {
-      return read.answer(index)
-    },
-  }
+  return { since: index > known ? 'changed' : unchanged, answer: () => read.answer(index) }
 }

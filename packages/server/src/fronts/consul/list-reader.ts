@@ -7,7 +7,7 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import { andThen, type Clock, type Later } from '@rollcall/runtime'
-import { withHeaders } from '../shared/shared-body.ts'
+import { withHeader } from '../shared/shared-body.ts'
 import type { Reading, Watched } from './blocking.ts'
 import { place, type ListState, type Placed } from './content-index.ts'
 import type { Edition } from './edition.ts'
@@ -68,10 +68,10 @@ export class ListReader implements Watched {
     }
     return {
       since,
-      get answer() {
+      answer: () => {
         const answer = edition.body.answer(takesGzip)
         const isOwn = index !== edition.state.index
-        return isOwn ? withHeaders(answer, { 'x-consul-index': index }) : answer
+        return isOwn ? withHeader(answer, 'x-consul-index', index) : answer
       },
     }
   }

@@ -44,7 +44,7 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
         for (const key of servicesIn(asked)) lookUpsOf(request, 'consul').service(key)
         if (asked.query.index !== 0) return readChanged(caches, { request, asked }, wait())
         if (isBlind(asked)) return NO_SERVICES
-        return andThen(ListReader.open(caches, asked), (reader) => reader.current().answer)
+        return andThen(ListReader.open(caches, asked), (reader) => reader.current().answer())
       },
     })
   }

@@ -10,7 +10,7 @@ import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import type { Instances } from '../../operations/index.ts'
 import { acceptsGzip } from '../shared/gzip.ts'
 import { tokenHeaders, type ServiceBody } from '../shared/service-bodies.ts'
-import { withHeaders } from '../shared/shared-body.ts'
+import { withHeader } from '../shared/shared-body.ts'
 
 /** Returns 200 with the body, compressed if the client accepts that. */
 export function serviceAnswer(
@@ -19,7 +19,7 @@ export function serviceAnswer(
 ): Later<PlainAnswer<ServiceView>> {
   const { gap } = request.operations.instances
   const shared = body.answer(acceptsGzip(request))
-  const answer = gap ? withHeaders(shared, { [HEADERS.incomplete]: gap }) : shared
+  const answer = gap ? withHeader(shared, HEADERS.incomplete, gap) : shared
   return answer as Later<PlainAnswer<ServiceView>>
 }
 

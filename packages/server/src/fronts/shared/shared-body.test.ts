@@ -4,7 +4,7 @@ import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import { piecesOf } from './pieces.ts'
-import { PLAIN_MAX_BYTES, SharedBody } from './shared-body.ts'
+import { PLAIN_MAX_BYTES, SharedBody, withHeader } from './shared-body.ts'
 
 const SHORT = ['[', '', 'ä'.repeat(20_000), ',', 'b'.repeat(9_000), 'c'.repeat(9_000), ']']
 const LONG = [...SHORT, randomBytes(400_000).toString('base64'), ...SHORT]
@@ -50,4 +50,17 @@ test('keeps a very long text only compressed, also for clients without gzip', as
   await body.answer(true)
   expect((await textOf(await body.answer(false))) === text).toBe(true)
   expect(body.heldBytes).toBeLessThan(PLAIN_MAX_BYTES / 20)
+})
+
+test('clients that get the same further header share one answer', async () => {
+  const plain = await bodyOf(SHORT).answer(false)
+  const first = await withHeader(plain, 'x-index', 1)
+  expect(withHeader(plain, 'x-index', 1)).toBe(first)
+  const second = await withHeader(plain, 'x-index', 2)
+  expect([first.headers, second.headers, plain.headers]).toEqual([
+    { 'x-index': 1 },
+    { 'x-index': 2 },
+    {},
+  ])
+  expect([second.isShared, second.body === plain.body]).toEqual([true, true])
 })

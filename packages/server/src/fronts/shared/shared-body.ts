@@ -141,12 +141,20 @@ export function ownAnswer(
   )
 }
 
-/** Returns the same body with further headers, which are not the same for all its clients. */
-export function withHeaders(
+/** The last result of `withHeader` for each shared answer. */
+const variants = new WeakMap<PlainAnswer, PlainAnswer>()
+
+/** Returns the same body with a header that not all its clients get. Those that get it share the result. */
+export function withHeader(
   answer: Later<PlainAnswer>,
-  headers: PlainAnswer['headers'],
+  name: string,
+  value: string | number,
 ): Later<PlainAnswer> {
   return andThen(answer, (shared) => {
-    return { ...shared, headers: { ...shared.headers, ...headers }, isShared: false }
+    const last = variants.get(shared)
+    if (last?.headers[name] === value) return last
+    const variant = { ...shared, headers: { ...shared.headers, [name]: value } }
+    variants.set(shared, variant)
+    return variant
   })
 }
