@@ -20,6 +20,8 @@ import {
   type BackupLease,
 } from './format.ts'
 
+/** Keys in one chunk. A whole page would take several slices. */
+const ENTRIES_PER_PIECE = 256
 /** Leases in one chunk. */
 const LEASES_PER_PIECE = 1_000
 
@@ -31,7 +33,7 @@ export interface WriteBackupOptions {
   readonly isStale?: boolean
 }
 
-/** Returns the file in chunks of one page each, so that only one is in memory. */
+/** Returns the file in chunks, so that only one page is in memory. */
 export async function* writeBackup(
   snapshot: Snapshot,
   { clock, createdMs, isStale = false }: WriteBackupOptions,
@@ -49,11 +51,15 @@ export async function* writeBackup(
   let count = 0
   yield hashed(headerLine({ generation, revision, createdAt: createdMs }))
   for await (const page of snapshot.pages()) {
-    const kept = page.filter(({ key }) => isKept(key)).map(withOwnRevision)
-    for (const entry of kept) used.note(entry)
-    count += kept.length
-    if (kept.length > 0) yield hashed(kept.map(entryLine).join(''))
-    if (slices.isOver(page.length)) await slices.pause()
+    for (let from = 0; from < page.length; from += ENTRIES_PER_PIECE) {
+      // Reading the page may have used up the slice.
+      if (slices.isOver(ENTRIES_PER_PIECE)) await slices.pause()
+      const piece = page.slice(from, from + ENTRIES_PER_PIECE)
+      const kept = piece.filter(({ key }) => isKept(key)).map(withOwnRevision)
+      for (const entry of kept) used.note(entry)
+      count += kept.length
+      if (kept.length > 0) yield hashed(kept.map(entryLine).join(''))
+    }
   }
   for (const leases of used.inPieces()) {
     yield hashed(leases.map(leaseLine).join(''))
