@@ -100,27 +100,32 @@ function listRead(answers: AnswerCache, { request, key: prefix, query }: Asked):
     make: () => atOnce({ index: marked.changedBelow(prefix), heldBytes: 0 }),
   }
   const index = (): number => (answers.get(indexed) as { readonly index: number }).index
-  function* make(slot: Slot): Steps<SharedBody> {
-    const at = index()
-    const text = yield* collected(
-      separator === undefined
-        ? listOf(marked.list(prefix), keyJson)
-        : listOf(marked.names(prefix, separator), (name) => JSON.stringify(name)),
-    )
-    const pieces = text.pieces()
-    const isFound = lengthOf(pieces) > '[]'.length || (separator !== undefined && prefix === '')
-    return new SharedBody(
-      slot,
-      isFound ? indexedAnswer(at, '') : notFound(at),
-      isFound ? pieces : [],
-    )
-  }
+  const make = (slot: Slot): Steps<SharedBody> =>
+    listBody(slot, marked, { prefix, separator, index: index() })
   return {
     watched: { prefixes: [prefix] },
     index,
     answer: () => answers.answer({ id, version: index, make }, request),
     listen: (wake) => listenBelow(catalog, marked.watchedFor(prefix), wake),
   }
+}
+
+/** `separator` is undefined for a list with values. */
+function* listBody(
+  slot: Slot,
+  marked: Catalog['marked'],
+  list: { readonly prefix: string; readonly separator: string | undefined; readonly index: number },
+): Steps<SharedBody> {
+  const { prefix, separator, index } = list
+  const text = yield* collected(
+    separator === undefined
+      ? listOf(marked.list(prefix), keyJson)
+      : listOf(marked.names(prefix, separator), (name) => JSON.stringify(name)),
+  )
+  const pieces = text.pieces()
+  const isFound = lengthOf(pieces) > '[]'.length || (separator !== undefined && prefix === '')
+  const head = isFound ? indexedAnswer(index, '') : notFound(index)
+  return new SharedBody(slot, head, isFound ? pieces : [])
 }
 
 function listenBelow({ kv }: Catalog, prefix: string, wake: () => void): () => void {

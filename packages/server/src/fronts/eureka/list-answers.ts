@@ -8,7 +8,7 @@
 import { limitExceeded } from '@rollcall/protocol'
 import type { Later, Steps } from '@rollcall/runtime'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
-import type { AnswerCache } from '../shared/answer-cache.ts'
+import type { AnswerCache, Wanted } from '../shared/answer-cache.ts'
 import { VARY } from '../shared/gzip.ts'
 import { crcOf, Piece } from '../shared/pieces.ts'
 import { SharedBody, type Slot } from '../shared/shared-body.ts'
@@ -59,20 +59,28 @@ export function listAnswer(
   request: Pick<PlainRequest, 'headers'>,
 ): Later<PlainAnswer> {
   const format = formatFor(request.headers)
-  function* make(slot: Slot, before: SharedBody | undefined): Steps<SharedBody> {
-    const hash = list.hash?.() ?? ''
-    const rows = yield* list.rows()
-    if (rows.length > ROWS_MAX)
-      throw limitExceeded('instances in a list of Eureka', ROWS_MAX, rows.length)
-    const runs = yield* runsOf(rows, format, before?.pieces ?? [])
-    const [start, end] = list.frame(format, { rows, hash, crc: crcOf(runs) })
-    const tail = (runs.length > 0 ? format.endOfApp : '') + end
-    const headers = { 'content-type': format.type, vary: `accept, ${VARY}` }
-    const pieces = [new Piece(start), ...runs, new Piece(tail)]
-    return new SharedBody(slot, { status: 200, headers, gzipMinBytes: 0 }, pieces)
+  const wanted: Wanted<SharedBody> = {
+    id: `eureka ${format.type} ${list.id}`,
+    version: () => list.state,
+    make: (slot, before) => bodyOf({ list, format, slot }, before),
   }
-  const id = `eureka ${format.type} ${list.id}`
-  return answers.answer({ id, version: () => list.state, make }, request)
+  return answers.answer(wanted, request)
+}
+
+function* bodyOf(
+  { list, format, slot }: { readonly list: List; readonly format: Format; readonly slot: Slot },
+  before: SharedBody | undefined,
+): Steps<SharedBody> {
+  const hash = list.hash?.() ?? ''
+  const rows = yield* list.rows()
+  if (rows.length > ROWS_MAX)
+    throw limitExceeded('instances in a list of Eureka', ROWS_MAX, rows.length)
+  const runs = yield* runsOf(rows, format, before?.pieces ?? [])
+  const [start, end] = list.frame(format, { rows, hash, crc: crcOf(runs) })
+  const tail = (runs.length > 0 ? format.endOfApp : '') + end
+  const headers = { 'content-type': format.type, vary: `accept, ${VARY}` }
+  const pieces = [new Piece(start), ...runs, new Piece(tail)]
+  return new SharedBody(slot, { status: 200, headers, gzipMinBytes: 0 }, pieces)
 }
 
 /** The rows themselves decide where a run starts, so a new or missing row does not move later runs. */

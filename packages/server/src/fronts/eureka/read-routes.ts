@@ -63,8 +63,8 @@ export function addReadRoutes(
       handle(request) {
         const { operations } = request
         const { env } = operations.instances.place
-        operations.demand('instances.list', [{ ...toReadSome('services'), env }])
-        note(request, path)
+        operations.demand('instances.list', [Object.assign({ env }, toReadSome('services'))])
+        note(request, path, env)
         const reader = readerOf()
         return andThen(reader.update(), () => read(reader, request, reader.viewOf(request)))
       },
@@ -73,8 +73,7 @@ export function addReadRoutes(
 }
 
 /** A read of an instance by its id alone names no service. */
-function note(request: Request, path: string): void {
-  const { env } = request.operations.instances.place
+function note(request: Request, path: string, env: string): void {
   const { app, vip } = request.params as Partial<Params>
   const name = app ?? vip
   const lookUps = lookUpsOf(request, 'eureka')
