@@ -31,6 +31,7 @@ const target: Aim & Target = { ...aim, requests: 0 }
 const changer = applicationOn(0, target)
 const received: Received[] = []
 let opened = 0
+let nextMachine = instances + waiters
 
 for (const [machine, instance] of instancesOf(SERVICE, instances).entries()) {
   const registrant = machine === 0 ? changer : applicationOn(machine, target)
@@ -41,7 +42,9 @@ report('waiting', {})
 for await (const build of commands()) {
   received.length = 0
   const sinceMs = systemClock.monotonicMs()
-  await changer.register(SERVICE, build)
+  // r-nacos pushes a new instance, but not new metadata.
+  const registrant = aim.protocol === 'nacos' ? applicationOn(nextMachine++, target) : changer
+  await registrant.register(SERVICE, build)
   const lastMs = await until(`all waiters have ${build}`, () => lastWith(`"${build}"`))
   report('changed', lastMs - sinceMs)
 }
