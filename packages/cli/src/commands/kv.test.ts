@@ -98,6 +98,18 @@ test('lists and deletes by prefix', async () => {
   expect((await r.run(['kv', 'list', '--keys-only'])).out).toEqual(['q'])
 })
 
+test('deletes more keys than one write allows only with --in-parts', async () => {
+  await using r = await openRegistry()
+  const keys = Array.from({ length: 10_050 }, (_, n) => `leak/${n}`)
+  const input = JSON.stringify([...keys, 'leak'].map((key) => ({ key, value: '' })))
+  await r.run(['kv', 'import'], { input })
+  const remove = ['kv', 'delete', '--prefix', 'leak/']
+
+  expect((await r.run(remove)).err.join()).toContain('add --in-parts')
+  expect((await r.run([...remove, '--in-parts'])).out).toEqual(['Deleted 10050 keys.'])
+  expect((await r.run(['kv', 'list', '--keys-only'])).out).toEqual(['leak'])
+})
+
 test('watch prints existing keys, then changes, until it is stopped', async () => {
   await using r = await openRegistry()
   await r.run(['kv', 'put', 'p/old', 'x'])
@@ -126,6 +138,7 @@ test.each([
   [['kv', 'delete'], /^Name one key/],
   [['kv', 'watch', 'a', '--prefix', 'b'], /^Name one key/],
   [['kv', 'delete', 'a', '--prefix', 'b'], /^Name one key/],
+  [['kv', 'delete', 'a', '--in-parts'], /^Name one key/],
 ])('%j is wrong usage', async (argv, sentence) => {
   const { code, err } = await run(argv)
   expect([code, err]).toEqual([2, [expect.stringMatching(sentence)]])

@@ -9,6 +9,7 @@ import type { ListedKey } from '@rollcall/client'
 import { LIMITS, RegistryError, invalidArgument } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags, type Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
+import { isRegistryError } from '../errors.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { heldKey, heldSentence, ifAnswered, warnOfHeldKeys, type KeyWrite } from '../held-keys.ts'
 import { noteOfLostValues } from '../lost-values.ts'
@@ -18,9 +19,13 @@ import { present } from '../present.ts'
 import { base64Of, printValue } from '../value-text.ts'
 import { addKvHistory } from './kv-history.ts'
 import { addKvWatchers } from './consumers.ts'
-import { addKvExport } from './kv-export.ts'
+import { addKvExport, keyCount } from './kv-export.ts'
 import { addKvImport } from './kv-import.ts'
 import { addKvWatch } from './kv-watch.ts'
+
+const PREFIX_LIMIT = 'keys by prefix in one commit'
+/** Even the longest keys then fit into a transaction. */
+const PART_MAX_KEYS = 200
 
 interface PutFlags extends ClientFlags {
   readonly ifRevision?: number
@@ -30,6 +35,7 @@ interface PutFlags extends ClientFlags {
 interface DeleteFlags extends ClientFlags {
   readonly ifRevision?: number
   readonly prefix?: string
+  readonly inParts?: true
 }
 
 interface ListFlags extends ClientFlags, FreshnessFlags {
@@ -109,12 +115,13 @@ function addDelete(kv: Command, context: CommandContext): void {
       wholeNumber('--if-revision'),
     )
     .option('--prefix <PREFIX>', 'delete every key that starts with PREFIX, up to 10,000')
+    .option('--in-parts', 'with --prefix, delete more than 10,000 keys, in several writes')
   withClientOptions(command).action(async (key: string | undefined, flags: DeleteFlags) => {
     const { prefix, ifRevision } = flags
     if (prefix !== undefined) {
       if (key !== undefined || ifRevision !== undefined) throw wrongDelete()
       await deletePrefix(prefix, flags, context)
-    } else if (key === undefined) throw wrongDelete()
+    } else if (key === undefined || flags.inParts) throw wrongDelete()
     else await deleteKey(key, flags, context)
   })
 }
@@ -136,10 +143,34 @@ async function deletePrefix(
 ): Promise<void> {
   await using connection = await connect(flags, context)
   const note = await beforeWrite(connection, { key: prefix, does: 'deletePrefix' }, context)
-  const answer = await connection.client.kv.deletePrefix(prefix)
-  const count = answer.deleted === 1 ? '1 key' : `${answer.deleted} keys`
-  connection.print(answer, `Deleted ${count}.`)
+  const answer = await connection.client.kv.deletePrefix(prefix).catch((error: unknown) => {
+    const isTooMany = isRegistryError(error) && error.details?.['what'] === PREFIX_LIMIT
+    if (!isTooMany) throw error
+    if (flags.inParts) return deleteInParts(connection.client, prefix)
+    const message = `Too many keys start with "${prefix}" for one write; add --in-parts to delete them in several.`
+    throw new RegistryError(error.code, message, present({ details: error.details }))
+  })
+  connection.print(answer, `Deleted ${keyCount(answer.deleted)}.`)
   note()
+}
+
+/** One pass in byte order, so that it ends even while a program adds keys. */
+async function deleteInParts(
+  client: Connection['client'],
+  prefix: string,
+): Promise<{ readonly deleted: number; readonly revision: number }> {
+  let [deleted, revision] = [0, 0]
+  const keys: string[] = []
+  const deletePart = async (): Promise<void> => {
+    const then = keys.splice(0).map((key) => ({ delete: { key } }))
+    revision = (await client.txn({ then })).revision
+    deleted += then.length
+  }
+  for await (const { key } of client.kv.every({ prefix, keysOnly: true })) {
+    if (keys.push(key) === PART_MAX_KEYS) await deletePart()
+  }
+  if (keys.length > 0) await deletePart()
+  return { deleted, revision }
 }
 
 /** Returns the function to call after the write. */
@@ -200,5 +231,7 @@ function keyNotFound(key: string): RegistryError {
 }
 
 function wrongDelete(): RegistryError {
-  return invalidArgument('Name one key, or use --prefix without a key and without --if-revision.')
+  return invalidArgument(
+    'Name one key without --in-parts, or use --prefix without a key and without --if-revision.',
+  )
 }
