@@ -5,7 +5,7 @@
  */
 
 import { createHash } from 'node:crypto'
-import { invariant, Slices, type Clock } from '@rollcall/runtime'
+import { chunksOf, invariant, Slices, type Clock } from '@rollcall/runtime'
 import type { KeyValue, Lease, Snapshot } from '../engine.ts'
 import { withOwnRevision } from '../history/history-record.ts'
 import { LEASE_PREFIX, parseLeaseKey } from '../key-schema.ts'
@@ -51,10 +51,9 @@ export async function* writeBackup(
   let count = 0
   yield hashed(headerLine({ generation, revision, createdAt: createdMs }))
   for await (const page of snapshot.pages()) {
-    for (let from = 0; from < page.length; from += ENTRIES_PER_PIECE) {
+    for (const piece of chunksOf(page, ENTRIES_PER_PIECE)) {
       // Reading the page may have used up the slice.
       if (slices.isOver(ENTRIES_PER_PIECE)) await slices.pause()
-      const piece = page.slice(from, from + ENTRIES_PER_PIECE)
       const kept = piece.filter(({ key }) => isKept(key)).map(withOwnRevision)
       for (const entry of kept) used.note(entry)
       count += kept.length
@@ -88,9 +87,7 @@ class UsedLeases {
 
   *inPieces(): Generator<readonly BackupLease[], void, undefined> {
     const ids = [...this.#used.keys()].sort((left, right) => left - right)
-    for (let from = 0; from < ids.length; from += LEASES_PER_PIECE) {
-      yield ids.slice(from, from + LEASES_PER_PIECE).map((id) => this.#lease(id))
-    }
+    for (const piece of chunksOf(ids, LEASES_PER_PIECE)) yield piece.map((id) => this.#lease(id))
   }
 
   #lease(id: number): BackupLease {
