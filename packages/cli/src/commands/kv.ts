@@ -154,7 +154,7 @@ async function deletePrefix(
   note()
 }
 
-/** One pass in byte order, so that it ends even while a program adds keys. */
+/** Makes one pass in byte order, so keys that are added meanwhile may remain. */
 async function deleteInParts(
   client: Connection['client'],
   prefix: string,

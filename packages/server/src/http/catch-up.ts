@@ -35,12 +35,13 @@ export class CatchUp {
   get isUnderWay(): boolean {
     const { sinceStallMs, clock } = this.#options
     if (sinceStallMs() >= CATCH_UP_MS) return false
+    // Whether the pause ended after the port opened. Its age is read last, so a tie counts as before.
     return clock.monotonicMs() - this.#listensSinceMs > sinceStallMs()
   }
 
   /** Call this when the port opens. No request has waited during an earlier pause, such as a slow start. */
   listens(): void {
-    // A pause ends when it is noticed.
+    // A pause counts as ended only at the next such call, so make that call now.
     this.#options.sinceStallMs()
     this.#listensSinceMs = this.#options.clock.monotonicMs()
   }

@@ -63,6 +63,7 @@ export function addReadRoutes(
       handle(request) {
         const { operations } = request
         const { env } = operations.instances.place
+        // In Node 20, a spread that is followed by new fields is much slower than this.
         operations.demand('instances.list', [Object.assign({ env }, toReadSome('services'))])
         note(request, path, env)
         const reader = readerOf()
