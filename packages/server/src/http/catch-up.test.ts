@@ -1,7 +1,8 @@
 import { API_BASE } from '@rollcall/protocol'
+import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { dial, setUpApp, soon } from '../testing/index.ts'
-import { CATCH_UP_MS } from './catch-up.ts'
+import { CATCH_UP_MS, CatchUp } from './catch-up.ts'
 
 const BODY = '{"addresses":["http://10.0.0.1:80"]}'
 const PUT = `PUT ${API_BASE}/services/web/instances/a HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: ${BODY.length}\r\n\r\n${BODY}`
@@ -64,4 +65,14 @@ test('after a slow start, a client may close its direction before the answer', a
   wire.end()
   await t.withTurns(wire.ended)
   expect(wire.text()).toMatch(/^HTTP\/1.1 201 /)
+})
+
+test('a pause before the port opens does not count, even if nothing has noticed it yet', async () => {
+  const clock = new FakeClock()
+  let noticedMs: number | undefined
+  const sinceStallMs = () => clock.monotonicMs() - (noticedMs ??= clock.monotonicMs())
+  const catchUp = new CatchUp({ clock, sinceStallMs })
+  catchUp.listens()
+  await clock.advance(10)
+  expect(catchUp.isUnderWay).toBe(false)
 })
