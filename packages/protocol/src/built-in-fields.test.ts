@@ -20,6 +20,7 @@ test.each([
   ['cpu.idle', 'CPU', '', 'cpu.idle', ''],
   ['python2.7', 'PROC', '', 'PROC.python2-7', ''],
   ['PROC.a_b', 'PROC', '', 'PROC.a_b', ''],
+  ['my_app', 'PROC', '', 'PROC.my_app', ''],
   ['web', 'PORT', '80', 'PORT.web.80', ''],
   ['web', 'PORT', '', 'web', 'port is missing'],
   [
@@ -27,7 +28,7 @@ test.each([
     'API',
     '',
     'a.b',
-    'name may contain only letters, digits and dashes in a collect of type API',
+    'name may contain only letters, digits, dashes and underscores in a collect of type API',
   ],
 ])('the collect %s of the type %s with the port "%s" is %s', (...row) => {
   const [name, type, port, full, text] = row

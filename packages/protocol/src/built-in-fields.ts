@@ -58,8 +58,8 @@ const COLLECT_FIELDS: readonly ResourceField[] = [
     // Dots separate the parts of a measurement. Those of a process, as in python2.7, become dashes.
     formats: NAMED_TYPES.map((type) => ({
       when: { measurement_type: type },
-      pattern: `^(${type}\\.|[A-Za-z0-9${type === 'PROC' ? '.' : ''}-]+$)`,
-      reason: `may contain only letters, digits and dashes in a collect of type ${type}`,
+      pattern: `^(${type}\\.|[A-Za-z0-9_${type === 'PROC' ? '.' : ''}-]+$)`,
+      reason: `may contain only letters, digits, dashes and underscores in a collect of type ${type}`,
     })),
   },
   {
