@@ -13,7 +13,7 @@ export { cancelledRevision } from './writes/persistent.ts'
 export { ConnectedRecords, type Tenancy } from './writes/connected.ts'
 export { hasAlias, inCapitals } from './names/service-names.ts'
 export { foreignFact, foreignFields } from './record/foreign.ts'
-export { aliasesOf } from './record/aliases.ts'
+export { aliasesOf, omittedAliasesOf, withoutAliases } from './record/aliases.ts'
 export { checksOf, checkStatusOf, type Checker, type CheckState } from './record/persistence.ts'
 export {
   isSameRegistrant,

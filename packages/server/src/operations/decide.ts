@@ -73,7 +73,7 @@ function isList(touched: Touched | readonly Touched[]): touched is readonly Touc
   return Array.isArray(touched)
 }
 
-function refusalOf({ principal, by }: Caller, need: Need): RegistryError {
+function refusalOf({ principal, by, rights }: Caller, need: Need): RegistryError {
   const { area, may, name, env, below } = need
   const details = {
     principal,
@@ -88,6 +88,11 @@ function refusalOf({ principal, by }: Caller, need: Need): RegistryError {
     const message = `${refused}; send the header "Authorization: Bearer <token>".`
     return new RegistryError('unauthenticated', message, { details })
   }
-  const message = `${refused}; ask an operator for a rule with "area: ${area}" and "may: ${may}" in the access file.`
-  return new RegistryError('forbidden', message, { details })
+  const prefix = rights.decide(need).rule?.prefix ?? ''
+  // A further rule would not help, since it would have the same folded prefix.
+  const isOtherSpelling = area === 'services' && below === undefined && !name.startsWith(prefix)
+  const advice = isOtherSpelling
+    ? `the rule for "${prefix}" also holds for this spelling, so give the service another name`
+    : `ask an operator for a rule with "area: ${area}" and "may: ${may}" in the access file`
+  return new RegistryError('forbidden', `${refused}; ${advice}.`, { details })
 }

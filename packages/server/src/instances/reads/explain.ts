@@ -27,6 +27,7 @@ import {
   type InstanceRecord,
   type LiveRecord,
 } from '../record/record.ts'
+import { omittedAliasesOf } from '../record/aliases.ts'
 import { checksOf, type Checker } from '../record/persistence.ts'
 import { registrantOf } from '../record/registrant.ts'
 import { OverdueText } from './overdue-text.ts'
@@ -76,6 +77,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
     entry?.isShown() === true
       ? heartbeats.sentences(entry) +
         originText(query, entry) +
+        omissionText(entry) +
         persistenceText(entry.record) +
         connectionText(entry) +
         warningsText(entry) +
@@ -190,6 +192,15 @@ function originText({ id }: ExplainQuery, { record }: ShownInstance): string {
   const by = principal === undefined ? '' : ` ${byPrincipal(principal)}`
   const from = address === undefined ? '' : ` from ${address}`
   return ` It was registered${by}${from} with the protocol "${protocol}".`
+}
+
+function omissionText({ id, record }: ShownInstance): string {
+  return omittedAliasesOf(record.content.foreign)
+    .map(
+      (name) =>
+        ` The alias "${name}" of "${id}" is omitted: its principal may not write that name.`,
+    )
+    .join('')
 }
 
 function warningsText({ id, record }: ShownInstance): string {

@@ -6,6 +6,10 @@
  */
 
 import { escapeName, foldName } from '@rollcall/protocol'
+import { foreignFact, foreignFields } from './foreign.ts'
+
+/** The field of the fact that lists the aliases that were removed from it. */
+const OMITTED = 'omittedAliases'
 
 /** Much faster than parsing the fact. JSON escapes the quotes in a text, so no text can hide a field. */
 const VIPS = /[{,]"(?:vipAddress|secureVipAddress)":("(?:[^"\\]|\\.)*")/g
@@ -26,4 +30,25 @@ export function aliasesOf(service: string, foreign: string = ''): readonly strin
     if (others.length > 0) aliases = [...new Set([...aliases, ...others])]
   }
   return aliases
+}
+
+/**
+ * Returns the fact without these aliases, and with a record of them. Takes stored names. A field stays
+ * even if it becomes empty, since some clients cannot read a list in which one instance lacks it.
+ */
+export function withoutAliases(foreign: string, omitted: readonly string[]): string {
+  const names = new Set(omitted)
+  // The same expression as in `aliasesOf`, which also finds such a field in the metadata of Amazon.
+  const rest = foreign.replace(VIPS, (field, list: string) => {
+    const sent = (JSON.parse(list) as string).split(',')
+    const kept = sent.filter((name) => !names.has(escapeName(name.trim())))
+    return field.slice(0, -list.length) + JSON.stringify(kept.join(','))
+  })
+  return foreignFact('eureka', { ...foreignFields('eureka', rest), [OMITTED]: omitted })
+}
+
+/** Returns the stored names that `withoutAliases` has removed. */
+export function omittedAliasesOf(foreign: string): readonly string[] {
+  const names = foreign.includes(OMITTED) && foreignFields('eureka', foreign)?.[OMITTED]
+  return Array.isArray(names) ? names.filter((name) => typeof name === 'string') : NONE
 }

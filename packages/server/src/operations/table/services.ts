@@ -16,6 +16,8 @@ import {
 import {
   aliasesOf,
   inEnvOrder,
+  omittedAliasesOf,
+  withoutAliases,
   type InstancePlane,
   type InstanceRef,
   type Patch,
@@ -47,16 +49,31 @@ const namesOf = ({ planes }: Scope): InstancePlane['names'] => planes.instances.
 const instance = ([{ service: name, env, id }]: First<InstanceRef>): AuditSubject[] => [
   { name, env, id },
 ]
-const registered = (
+
+function registered(
   [{ ref }]: First<{ readonly ref: InstanceRef }>,
   result: Registered | undefined,
-): AuditSubject[] => (result?.isRenewal ? [] : instance([ref]))
+): AuditSubject[] {
+  if (result?.isRenewal) return []
+  const lines = instance([ref])
+  const omitted = omittedAliasesOf(result?.instance.record.content.foreign ?? '')
+  if (omitted.length === 0) return lines
+  return [...lines, { ...lines[0], action: 'omit_alias', to: omitted.join(',') }]
+}
 
-/** Clients of Eureka write an alias in any case, so its spelling in lower case is enough too. */
-function demandAliases({ may, demand }: Scope, { ref, facts }: RegisterRequest): void {
-  for (const name of aliasesOf(ref.service, facts.foreign)) {
-    if (!may({ name: name.toLowerCase(), env: ref.env })) demand({ name, env: ref.env })
-  }
+/**
+ * Omits the aliases that the caller may not write. A refusal would stop ordinary applications, since
+ * Netflix's client sends `HOST:PORT` as its alias by default.
+ */
+function withAllowedAliases({ may }: Scope, request: RegisterRequest): RegisterRequest {
+  const { ref, facts } = request
+  const { foreign = '' } = facts
+  // Clients of Eureka write an alias in any case, so its spelling in lower case is enough too.
+  const omitted = aliasesOf(ref.service, foreign).filter(
+    (alias) => ![alias.toLowerCase(), alias].some((name) => may({ name, env: ref.env })),
+  )
+  if (omitted.length === 0) return request
+  return { ...request, facts: { ...facts, foreign: withoutAliases(foreign, omitted) } }
 }
 
 /** A name that the caller may not read does not exist. */
@@ -93,10 +110,8 @@ export const instances = {
   token: OPEN,
   deliveredToken: OPEN,
   register: services.writes(({ ref }) => service(ref), {
-    limited: (scope, request) => {
-      demandAliases(scope, request)
-      return scope.planes.instances.register(request)
-    },
+    limited: (scope, request) =>
+      scope.planes.instances.register(withAllowedAliases(scope, request)),
     audit: registered,
     signs: 0,
     costs: ofRegistration,
