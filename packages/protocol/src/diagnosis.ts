@@ -22,6 +22,12 @@ export const CHECKS = [
   'sessions',
   'audit',
   'backups',
+  'refusals',
+  'aliases',
+  'shares',
+  'dns',
+  'consul',
+  'lodastack',
 ] as const
 export type CheckName = (typeof CHECKS)[number]
 

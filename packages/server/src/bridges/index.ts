@@ -77,3 +77,4 @@ export { ConnectedInstances, type ConnectedRequest } from './connected/connected
 export type { Heap } from './memory/live-memory.ts'
 export { GROWTHS, type GrowthKind } from './memory/marks.ts'
 export { describeMemory, MemoryRoom, type MemoryRoomOptions } from './memory/memory-room.ts'
+export { Shortfalls } from './shortfalls.ts'

@@ -95,6 +95,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       sentinelMachines: { show: () => expect.unreachable(), held: () => expect.unreachable() },
       connected: new ConnectedInstances({ instances: plane, clock }),
       localIds: new LocalIds({ instances: plane, clock }),
+      shortfalls: { note: () => expect.unreachable() },
       memory: { refuses: () => false, check: () => expect.unreachable() },
       limits: new Limits({
         instances: plane,

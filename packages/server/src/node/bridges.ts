@@ -22,6 +22,7 @@ import {
   NodeShares,
   OverdueHeartbeats,
   PersistentInstances,
+  Shortfalls,
   type SentinelDirectory,
   type SentinelTraffic,
   type Limits,
@@ -76,6 +77,7 @@ export interface Bridges {
   readonly locations: Locations
   readonly consumers: Consumers
   readonly overdue: OverdueHeartbeats
+  readonly shortfalls: Shortfalls
   readonly shares: NodeShares
   readonly all: Actor
 }
@@ -127,6 +129,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     locations: new Locations({ ...parts, resolve: resolver.resolve }),
     consumers,
     overdue: new OverdueHeartbeats({ ...parts, shares }),
+    shortfalls: new Shortfalls(parts.clock),
     limits: createLimits({ ...parts, ofNode: { ...config.limits, heapBytes } }),
     memory,
     localIds,

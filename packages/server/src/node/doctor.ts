@@ -35,6 +35,7 @@ import { diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
 import { clockRisks, peerRisks, versionRisks, zoneRisks } from './checks/peers.ts'
+import { findInPrograms, type ProgramParts } from './checks/programs.ts'
 import type { MemberCatalog } from './members/index.ts'
 import { MEMBER_FOLDER } from './members/member-folder.ts'
 import { fileRisks, openFilesMax } from './open-files.ts'
@@ -73,7 +74,7 @@ export async function logRisks(options: DoctorOptions, log: Logger): Promise<voi
 /** Returns the function that checks the node and its cluster, and exports its findings as a metric. */
 export function openDoctor(
   options: DoctorOptions,
-  parts: ClusterParts & RiskGaugeOptions,
+  parts: ClusterParts & ProgramParts & RiskGaugeOptions,
 ): () => Promise<Diagnosis> {
   const { config, folder, clock } = options
   const probes: readonly Probe[] = [
@@ -81,6 +82,7 @@ export function openDoctor(
     () => Promise.resolve(findInCluster(config, parts)),
     () => findInRelease(folder, parts),
     () => findInSessions(parts),
+    () => findInPrograms(parts),
     ...parts.records.probes,
   ]
   gaugeRisks(probes, parts)

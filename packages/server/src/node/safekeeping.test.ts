@@ -9,7 +9,7 @@ import { loadConfig } from '../config/index.ts'
 import { accessText, as } from '../testing/index.ts'
 import { RegistryNode } from './node.ts'
 
-test('a node with an access file logs its last request before it stops, and makes a backup', async () => {
+async function setUp(clock = systemClock) {
   const data = await mkdtemp(join(tmpdir(), 'rollcall-safekeeping-'))
   onTestFinished(() => rm(data, { recursive: true }))
   const [access, backupDir] = [join(data, 'access.yaml'), join(data, 'backups')]
@@ -17,10 +17,17 @@ test('a node with an access file logs its last request before it stops, and make
   const flags = { data, access, backupDir, http: '127.0.0.1:0', engine: 'memory' }
   const { config } = loadConfig({ flags, env: {}, readFile: () => '', hostname: 'n1' })
   let url: string | undefined
-  const parts = { config, clock: systemClock, random: seededRandom(1), log: silentLog }
+  const parts = { config, clock, random: seededRandom(1), log: silentLog }
+  const node = new RegistryNode({ ...parts, onReady: (at) => (url = at) })
+  const untilReady = async () => `${await until('the node is ready', () => url)}/registry/v1`
+  return { data, backupDir, node, untilReady }
+}
+
+test('a node with an access file logs its last request before it stops, and makes a backup', async () => {
+  const { data, backupDir, node, untilReady } = await setUp()
   {
-    await using _node = start(new RegistryNode({ ...parts, onReady: (at) => (url = at) }))
-    const api = `${await until('the node is ready', () => url)}/registry/v1`
+    await using _node = start(node)
+    const api = await untilReady()
     const names = () => readdir(backupDir).catch((): string[] => [])
     await until('a backup exists', async () =>
       (await names()).find((one) => one.endsWith('.ndjson')),
@@ -33,5 +40,30 @@ test('a node with an access file logs its last request before it stops, and make
   expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
     { node: 'n1', operation: 'access.load' },
     { node: 'n1', result: 'unauthenticated' },
+  ])
+})
+
+test('doctor reports a write of a principal that is refused for a minute, and no other refusal', async () => {
+  let skippedMs = 0
+  const monotonicMs = () => systemClock.monotonicMs() + skippedMs
+  const { node, untilReady } = await setUp({ ...systemClock, monotonicMs })
+  await using _node = start(node)
+  const api = await untilReady()
+  const refuse = async (method: string, key: string, principal = 'ops') =>
+    (await fetch(`${api}/kv/${key}`, { method, ...as(principal) })).text()
+  const refusals = async () => {
+    const { risks } = (await (await fetch(`${api}/doctor`, as('ops'))).json()) as Diagnosis
+    return risks.flatMap(({ check, message }) => (check === 'refusals' ? message : []))
+  }
+  for (const key of ['program', 'program', 'program', 'person']) await refuse('DELETE', key)
+  for (const _ of [1, 2]) await Promise.all([refuse('GET', 'read'), refuse('DELETE', 'a', 'wrong')])
+  expect(await refusals()).toEqual([])
+  skippedMs = 60_000
+  for (const key of ['program', 'person']) await refuse('DELETE', key)
+  await Promise.all([refuse('GET', 'read'), refuse('DELETE', 'a', 'wrong')])
+  expect(await refusals()).toEqual([
+    expect.stringContaining(
+      'refused 4 times, last from 127.0.0.1: The principal "ops" may not write the key "program"',
+    ),
   ])
 })

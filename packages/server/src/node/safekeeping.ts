@@ -6,7 +6,7 @@
 
 import { resolve } from 'node:path'
 import { together, untilAborted, type Actor } from '@rollcall/runtime'
-import { ClusterAudit } from '../bridges/index.ts'
+import { ClusterAudit, type Shortfalls } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { backupEveryMs, type Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
@@ -24,6 +24,7 @@ export interface SafekeepingParts extends AuditParts, Pick<TokenParts, 'shares' 
   readonly metrics: NodeMetrics
   readonly catalog: Catalog
   readonly instances: InstancePlane
+  readonly shortfalls: Shortfalls
   readonly access: AccessFile | undefined
 }
 
@@ -41,12 +42,20 @@ export interface Safekeeping extends Actor {
 
 /** Rejects with `invalid_argument` if the audit log cannot be written. */
 export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeeping> {
-  const { config, metrics, instances } = parts
+  const { config, metrics, instances, shortfalls } = parts
   const log = await openAuditLog(parts)
   const backups = backupsOf(parts)
   instances.core.onZoneWrite = (write) => log?.write(eventOf(write))
   const hasPrincipals = config.access !== undefined
-  const audit = new Audit({ log, refusals: metrics.accessRefusals, hasPrincipals })
+  const audit = new Audit({
+    log,
+    refusals: metrics.accessRefusals,
+    // The message names the principal, and the right that it lacks.
+    onRefusedWrite: ({ address }, { message }) => {
+      shortfalls.note('refused', message, { address, message })
+    },
+    hasPrincipals,
+  })
   if (parts.access) auditAccessFile(parts.access, audit)
   const clusterAudit = new ClusterAudit({ ...parts, node: config.id, audit })
   const { actors, ...tokens } = await openTokens(parts)

@@ -60,7 +60,7 @@ test('only facts about the node are open to everybody', () => {
     typeof rule === 'string' ? path.at(-1) : [],
   )
   expect([...new Set(open)].join(' ')).toBe(
-    'place revision leadingMs gap gapToPeers token deliveredToken readNow readable isShared onRestart confirm rootName offered node planOf countsOf health hasOthers identity own absence isSecretRequired',
+    'place revision leadingMs gap gapToPeers token deliveredToken readNow readable isShared onRestart confirm rootName offered note node planOf countsOf health hasOthers identity own absence isSecretRequired',
   )
 })
 

@@ -21,6 +21,7 @@ import type {
   Principals,
   SentinelDirectory,
   SentinelTraffic,
+  Shortfalls,
 } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
@@ -44,6 +45,7 @@ export interface Planes {
   readonly locations: Locations
   readonly consumers: Omit<Consumers, 'run'>
   readonly overdue: Pick<OverdueHeartbeats, 'of' | 'all'>
+  readonly shortfalls: Pick<Shortfalls, 'note'>
   readonly sentinel: SentinelDirectory
   readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics'>
   readonly sentinelMachines: Pick<AppMachines, 'show' | 'held'>

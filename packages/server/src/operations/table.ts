@@ -47,6 +47,8 @@ export const TABLE = {
   locations,
   consumers,
   overdue,
+  // It returns nothing. Only `diagnose` shows the notes.
+  shortfalls: { note: OPEN },
   // These only compute from a group that the caller has read.
   coordinator: { node: FACT, planOf: OPEN, countsOf: OPEN },
   health: OPEN,

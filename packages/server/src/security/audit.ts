@@ -50,6 +50,8 @@ export interface AuditWriter {
 export interface AuditOptions {
   readonly log: AuditWriter | undefined
   readonly refusals: { inc(): void }
+  /** Is called when a known principal lacks the right for a write. */
+  readonly onRefusedWrite?: ((attempt: AuditAttempt, error: RegistryError) => void) | undefined
   /** Whether the node has an access file. Without it, the name of a principal tells nothing. */
   readonly hasPrincipals: boolean
 }
@@ -111,6 +113,8 @@ export class Audit {
     if (this.#recorded.has(error)) return
     this.#recorded.add(error)
     this.#options.refusals.inc()
+    const isOfWrite = error.code === 'forbidden' && error.details['may'] === 'write'
+    if (isOfWrite) this.#options.onRefusedWrite?.(attempt, error)
     this.record({ ...attempt, result: error.code })
   }
 

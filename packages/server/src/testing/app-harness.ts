@@ -20,6 +20,8 @@ import {
   LocalIds,
   Locations,
   Principals,
+  Shortfalls,
+  type Limits,
   type PersistentInstances,
   type PersistentOptions,
   type Resolve,
@@ -121,6 +123,8 @@ export interface AppHarness extends PlaneHarness, AsyncDisposable {
   readonly persistent: PersistentInstances
   /** Follows machines and ends sessions when a test starts it. */
   readonly consulNodes: ConsulNodes
+  readonly shortfalls: Shortfalls
+  readonly ofPrincipals: Limits
   /** Stores the machines of Sentinel's clients when a test starts it. */
   readonly sentinel: SentinelDirectory
   /** Opens the one machine of the application `shop` of Sentinel, and sends its heartbeat. */
@@ -204,9 +208,18 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     refusals: metrics.accessRefusals,
     hasPrincipals: access !== undefined,
   })
+  const shortfalls = new Shortfalls(clock)
   const shares = new LinkedShares().add(plane.place.node)
   const ofTokens = { node: plane.place.node, file: accessFile, clock }
   const uses = new TokenUses(ofTokens)
+  const ofPrincipals = createLimits({
+    instances: plane,
+    catalog: served,
+    access: accessFile,
+    clock,
+    metrics,
+    ofNode: { ...NODE_LIMITS, ...limits },
+  })
   const operationsOf = createOperations({
     principals: new Principals({ ...ofTokens, uses, shares, cluster, isStored: () => true }),
     audit,
@@ -228,14 +241,8 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     overdue: new OverdueHeartbeats({ instances: plane, shares, clock }),
     clusterAudit: new ClusterAudit({ node: plane.place.node, audit, shares, cluster, clock }),
     localIds,
-    limits: createLimits({
-      instances: plane,
-      catalog: served,
-      access: accessFile,
-      clock,
-      metrics,
-      ofNode: { ...NODE_LIMITS, ...limits },
-    }),
+    shortfalls,
+    limits: ofPrincipals,
     memory: setUp.memoryOf?.({ instances: plane, catalog: served }) ?? ENOUGH_MEMORY,
     coordinator,
     cluster,
@@ -307,6 +314,8 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     persistent,
     consulNodes,
     sentinel,
+    shortfalls,
+    ofPrincipals,
   })
 }
 
@@ -325,6 +334,8 @@ type Parts = PlaneHarness &
     | 'catalog'
     | 'coordinator'
     | 'consulNodes'
+    | 'shortfalls'
+    | 'ofPrincipals'
     | 'persistent'
     | 'sentinel'
   >

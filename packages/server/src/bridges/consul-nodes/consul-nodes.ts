@@ -29,7 +29,7 @@ import type { LocalIds, Writer } from '../local-ids/local-ids.ts'
 import { Registrar } from '../local-ids/registrar.ts'
 import { registrationIn } from '../local-ids/registration.ts'
 import type { Sightings } from '../machines/sightings.ts'
-import { Liveness, type Write } from './liveness.ts'
+import { Liveness, type DesertedNode, type Write } from './liveness.ts'
 import { SessionEnds } from './session-ends.ts'
 
 export interface ConsulNodesOptions {
@@ -70,6 +70,12 @@ export class ConsulNodes implements Actor {
   /** See `SessionEnds.endless`. */
   async endlessSessions(): Promise<Session[]> {
     return this.#options.catalog.readNow() ? await this.#sessions.endless() : []
+  }
+
+  /** See `Liveness.deserted`. */
+  async deserted(): Promise<DesertedNode[]> {
+    const { catalog } = this.#options
+    return catalog.readNow() && catalog.definitions.size > 0 ? await this.#liveness.deserted() : []
   }
 
   async run(signal: AbortSignal): Promise<void> {

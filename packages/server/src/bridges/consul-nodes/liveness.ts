@@ -12,9 +12,9 @@
 
 import { isIP } from 'node:net'
 import { CONSUL_NODE_SERVICE, isLoopback, LIMITS } from '@rollcall/protocol'
-import { Slices, type Clock, type Logger } from '@rollcall/runtime'
+import { inSlices, Slices, type Clock, type Logger } from '@rollcall/runtime'
 import { type Catalog } from '../../catalog/index.ts'
-import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
+import { checksOf, type InstancePlane, type ShownInstance } from '../../instances/index.ts'
 import type { PersistentInstances } from '../checks/persistent-instances.ts'
 import { isService } from '../local-ids/ids.ts'
 import { NODE_CHECKS } from '../local-ids/maintenance.ts'
@@ -42,6 +42,12 @@ export interface LivenessOptions {
   readonly binds: (name: string) => boolean
   readonly clock: Clock
   readonly log: Logger
+}
+
+export interface DesertedNode {
+  readonly node: string
+  /** Of its instance in `infra.consul-node`. */
+  readonly id: string
 }
 
 export type Write = () => Promise<void>
@@ -87,6 +93,29 @@ export class Liveness {
       if (machine !== undefined) writes.push(...this.#bind(name, machine))
     }
     return writes
+  }
+
+  /** Returns the nodes whose agent is gone although a check of a service shows that the machine runs. */
+  async deserted(): Promise<DesertedNode[]> {
+    const { index, clock } = this.#options
+    const found: DesertedNode[] = []
+    await inSlices(clock, Array.from(index.nodes()), ({ key, instance, registration }) => {
+      const { node, machine } = registration
+      const isGone = stateIn(instance.record, NODE_CHECKS.alive)?.status === 'critical'
+      if (machine !== undefined && isGone && this.#hasPassingService(node))
+        found.push({ node, id: key.id })
+    })
+    return found
+  }
+
+  #hasPassingService(node: string): boolean {
+    return Array.from(this.#options.index.find('node', node)).some(
+      (one) =>
+        isService(one) &&
+        checksOf(one.instance.record.content.persistence).some(
+          ({ ofNode, status }) => !ofNode && status === 'passing',
+        ),
+    )
   }
 
   #judge(node: Indexed, machine: string): Write[] {

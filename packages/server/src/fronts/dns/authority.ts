@@ -116,15 +116,15 @@ export class Authority {
     if (found === 'unsure') return { rcode: 'servfail' }
     const authority = { record: domain.soa, after }
     if (found === 'missing') return { rcode: 'nxdomain', authority }
-    const { answersMax, random } = this.#options
+    const { random } = this.#options
     const replyOf = (tiers: Tiers = []): Reply =>
       tiers.length > 0
-        ? { rcode: 'noerror', answers: subsetOf(tiers, answersMax, random) }
+        ? { rcode: 'noerror', answers: this.#cut(tiers, labels, operations) }
         : { rcode: 'noerror', authority }
     const { cname, srv, hasHostNames } = found
     if (type === TYPES.srv) {
       if (!srv || !hasHostNames) return replyOf(srv)
-      return replyOf(this.#hostNames.withGlue(subsetOf(srv, answersMax, random), operations))
+      return replyOf(this.#hostNames.withGlue(this.#cut(srv, labels, operations), operations))
     }
     const addressType = ADDRESS_TYPES.get(type)
     if (!cname)
@@ -140,6 +140,16 @@ export class Authority {
     const reply = (): Reply => replyOf(read() ?? alias)
     if (updates.length === 0) return reply()
     return { now: reply(), later: () => Promise.all(updates).then(() => awaitBuilt(reply)) }
+  }
+
+  /** Returns at most `answersMax` of the records of a name. */
+  #cut(tiers: Tiers, labels: readonly string[], operations: Operations): Tiers {
+    const { answersMax, random } = this.#options
+    const records = tiers.reduce((sum, { length }) => sum + length, 0)
+    if (records <= answersMax) return tiers
+    const name = labels.join('.')
+    operations.shortfalls.note('cut', name, { name, records })
+    return subsetOf(tiers, answersMax, random)
   }
 
   #findOwn(labels: readonly string[], operations: Operations): RecordSet | undefined {

@@ -12,6 +12,7 @@ import {
   type Ending,
   type Properties,
   type Resource,
+  type Operations,
   type ResourcePlace,
   type SearchMode,
   type SearchQuery,
@@ -47,8 +48,9 @@ export function listResources(
   const place = placeOf(fields.text('ns'), fields.text('type'), catalog.namespaces)
   // Read the first page before the answer starts, since errors of the request occur there.
   const first = pageOf(catalog, place)
+  const isSent = sentTo(reader, request.operations)
   const encode = (resource: Resource): string =>
-    isSentTo(reader, resource) ? JSON.stringify(shown(place, resource, catalog.namespaces)) : ''
+    isSent(resource) ? JSON.stringify(shown(place, resource, catalog.namespaces)) : ''
   return sendPieces(reply, clock, listOf(resourcesFrom(catalog, place, first), encode))
 }
 
@@ -63,8 +65,19 @@ function* resourcesFrom(
   }
 }
 
-function isSentTo(reader: Reader, { type, properties }: Resource): boolean {
-  return reader === 'page' || !incompleteOf(type, properties)
+/** Returns the test for the resources that a reader receives. `doctor` reports the others. */
+function sentTo(reader: Reader, { shortfalls }: Operations): (resource: Resource) => boolean {
+  return ({ type, ns, id, properties }) => {
+    const faults = reader === 'service' && incompleteOf(type, properties)
+    if (!faults) return true
+    shortfalls.note('incomplete', `${ns} ${id}`, {
+      type,
+      ns,
+      name: properties['name'] ?? id,
+      faults,
+    })
+    return false
+  }
 }
 
 function pageOf({ resources }: Catalog, place: ResourcePlace, after?: string) {
@@ -94,7 +107,8 @@ export async function searchResources(
   try {
     const query = { type, ns, value, ...(key !== '' && { key }) }
     const modes = modesOf(fields.text('mod'), value)
-    const byNs = await found(catalog, { query, modes, ending, reader, slices: new Slices(clock) })
+    const isSent = sentTo(reader, request.operations)
+    const byNs = await found(catalog, { query, modes, ending, isSent, slices: new Slices(clock) })
     return await sendJoined(reply, clock, piecesOf(byNs))
   } finally {
     stop()
@@ -123,7 +137,7 @@ interface Searching {
   /** Tried in order until one finds something. */
   readonly modes: readonly SearchMode[]
   readonly ending: Ending
-  readonly reader: Reader
+  readonly isSent: (resource: Resource) => boolean
   readonly slices: Slices
 }
 
@@ -150,7 +164,7 @@ async function collect(
   {
     byNs,
     ending,
-    reader,
+    isSent,
     slices,
   }: Omit<Searching, 'query' | 'modes'> & { readonly byNs: Map<string, Properties[]> },
 ): Promise<void> {
@@ -158,7 +172,7 @@ async function collect(
   do {
     const page = await search({ ...query, after }, ending)
     for (const resource of page.hits) {
-      if (!isSentTo(reader, resource)) continue
+      if (!isSent(resource)) continue
       const ns = nsOf(resource.ns, namespaces)
       const row = shown({}, resource, namespaces)
       const rows = byNs.get(ns)

@@ -1,0 +1,84 @@
+/**
+ * The recent cases in which this node gave a program less than it asked for. Such a program often
+ * reports nothing, so `doctor` does.
+ *
+ * @module
+ */
+
+import type { FieldFault } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+
+interface Facts {
+  /** A DNS answer had only some of the records of a name. */
+  readonly cut: { readonly name: string; readonly records: number }
+  /** A service of lodastack did not receive an alarm or a collect. */
+  readonly incomplete: {
+    readonly type: string
+    readonly ns: string
+    readonly name: string
+    readonly faults: readonly FieldFault[]
+  }
+  /** A known principal lacked the right for a write. */
+  readonly refused: { readonly address: string | undefined; readonly message: string }
+}
+
+export type ShortfallKind = keyof Facts
+
+/** A case that may have repeated. It has the facts of its last occurrence. */
+export type Shortfall<Kind extends ShortfallKind> = Facts[Kind] & {
+  readonly count: number
+  /** From the first occurrence to the last. */
+  readonly forMs: number
+}
+
+interface Case<Kind extends ShortfallKind> {
+  readonly facts: Facts[Kind]
+  readonly count: number
+  readonly firstMs: number
+  readonly lastMs: number
+}
+
+/** A case ends when it has not occurred for this time. Clients retry and poll more often. */
+export const SHORTFALL_ENDS_AFTER_MS = 300_000
+/** For each kind. A further case replaces the one that occurred longest ago. */
+export const SHORTFALLS_MAX = 1_000
+/** Above every valid name. A refused request may have a name of any length. */
+const KEY_MAX_LENGTH = 4_096
+
+export class Shortfalls {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  /** Each map is in the order of the last occurrence. */
+  readonly #cases: { readonly [Kind in ShortfallKind]: Map<string, Case<Kind>> } = {
+    cut: new Map(),
+    incomplete: new Map(),
+    refused: new Map(),
+  }
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
+  }
+
+  /** Calls with the same `key` are occurrences of one case. */
+  note<Kind extends ShortfallKind>(kind: Kind, key: string, facts: Facts[Kind]): void {
+    if (key.length > KEY_MAX_LENGTH) return
+    const cases = this.#cases[kind]
+    const lastMs = this.#clock.monotonicMs()
+    const known = cases.get(key)
+    const { count, firstMs } = known && this.#isOpen(known) ? known : { count: 0, firstMs: lastMs }
+    cases.delete(key)
+    cases.set(key, { facts, count: count + 1, firstMs, lastMs })
+    if (cases.size > SHORTFALLS_MAX) cases.delete(cases.keys().next().value ?? '')
+  }
+
+  /** Returns the cases that have not ended, the most frequent first. */
+  of<Kind extends ShortfallKind>(kind: Kind): Shortfall<Kind>[] {
+    return [...this.#cases[kind].values()]
+      .filter((one) => this.#isOpen(one))
+      .map(({ facts, count, firstMs, lastMs }) => ({ ...facts, count, forMs: lastMs - firstMs }))
+      .sort((left, right) => right.count - left.count)
+  }
+
+  #isOpen({ lastMs }: Case<ShortfallKind>): boolean {
+    return this.#clock.monotonicMs() - lastMs < SHORTFALL_ENDS_AFTER_MS
+  }
+}
