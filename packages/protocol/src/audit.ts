@@ -9,6 +9,11 @@ import { SUBJECT_FIELDS } from './subject.ts'
 
 export const AUDIT_LINES_MAX = 10_000
 
+/** Whether the code of an error, or the result of a line, means that the caller lacked a right. */
+export function isRefusalCode(code: string): boolean {
+  return code === 'forbidden' || code === 'unauthenticated'
+}
+
 const text = (description: string) => Type.Optional(Type.String({ description }))
 
 export const AuditLine = Type.Object({
@@ -64,6 +69,8 @@ export interface AuditFilter extends Omit<AuditQuery, 'limit'> {
   /** Epoch milliseconds. Both ends are included. */
   readonly since?: number | undefined
   readonly until?: number | undefined
+  /** Only refusals: the results `unauthenticated` and `forbidden`. */
+  readonly refused?: boolean | undefined
 }
 
 export interface ClusterAuditQuery extends AuditFilter {

@@ -14,7 +14,7 @@ export {
   type LimitName,
   type ShareName,
 } from './principal-limits.ts'
-export type { SignInIssuer } from './sign-in.ts'
+export type { SignInIssuer, SignInIssuers } from './sign-in.ts'
 export { Identity } from './whoami.ts'
 export { API_BASE, BACKUP_TYPE, CONSUMER_MAX_LENGTH, HEADERS, NO_CONSUMER } from './headers.ts'
 export { Consumer, ConsumerSummary, Coverage, KeyWatchers, Neighbour } from './consumers.ts'
@@ -50,7 +50,7 @@ export {
   type Endpoint,
 } from './check.ts'
 export { durationMsOf } from './duration.ts'
-export { AUDIT_AREAS, AUDIT_LINES_MAX, AuditLine, type AuditArea } from './audit.ts'
+export { AUDIT_AREAS, AUDIT_LINES_MAX, AuditLine, isRefusalCode, type AuditArea } from './audit.ts'
 export type { AuditFilter, AuditPage, AuditQuery, ClusterAuditQuery } from './audit.ts'
 export { CHECKS, Diagnosis, Risk, type CheckName } from './diagnosis.ts'
 export { ElectionList, ElectionSummary, ElectionView, Leader } from './election.ts'

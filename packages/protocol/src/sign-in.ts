@@ -17,4 +17,12 @@ const SignInIssuer = Type.Object({
 })
 export type SignInIssuer = Static<typeof SignInIssuer>
 
-export const SignInIssuers = Type.Object({ issuers: Type.Array(SignInIssuer) })
+export const SignInIssuers = Type.Object({
+  issuers: Type.Array(SignInIssuer),
+  needsToken: Type.Optional(
+    Type.Boolean({
+      description: 'Present if the request has no token, and other routes would refuse it.',
+    }),
+  ),
+})
+export type SignInIssuers = Static<typeof SignInIssuers>

@@ -77,11 +77,11 @@ async function askCluster(client: RollcallClient, wanted: Wanted): Promise<Answe
 async function askEarlierRelease(
   client: RollcallClient,
   server: string,
-  { principal, name, limit, person, since, until }: Wanted,
+  { principal, name, limit, person, since, until, refused }: Wanted,
 ): Promise<Answer> {
-  if ((person ?? since ?? until) !== undefined) {
+  if ((person ?? since ?? until ?? refused) !== undefined) {
     const message =
-      'The node runs an earlier release, which lacks --person, --since and --until; omit them, or upgrade it.'
+      'The node runs an earlier release, which lacks --person, --since, --until and --refused; omit them, or upgrade it.'
     throw new RegistryError('precondition_failed', message)
   }
   // Services have escaped names, and keys do not.

@@ -63,3 +63,11 @@ test('prints the lines of a cluster once, and names the nodes that no server has
   ])
   expect([code, err.join().match(/\bn\d\b/g)]).toEqual([0, ['n4']])
 })
+
+test('--refused asks for refusals, which the first releases cannot select', async () => {
+  await using current = await joining([])
+  await using earlier = await earlierRelease('n1', [1])
+  expect((await audit([current], '--refused')).code).toBe(0)
+  expect(current.seen.map(({ query }) => query['refused'])).toEqual(['true', 'true'])
+  expect((await audit([earlier], '--refused')).err.join()).toContain('--refused; omit')
+})

@@ -20,6 +20,7 @@ interface Flags extends ClientFlags {
   readonly name?: string
   readonly since?: string
   readonly until?: string
+  readonly refused?: true
   readonly limit?: number
 }
 
@@ -42,17 +43,18 @@ export function addAudit(program: Command, context: CommandContext): void {
     .option('--name <TEXT>', 'only services, keys and other names that start with TEXT')
     .option('--since <TIME>', 'only lines from this time on, such as 14:03 or 2h (ago)')
     .option('--until <TIME>', 'only lines up to this time')
+    .option('--refused', 'only refusals')
     .option('--limit <N>', `number of lines (default: ${DEFAULT_LIMIT})`, parseLimit)
     .addHelpText('after', HELP)
   withClientOptions(command).action(async (flags: Flags) => {
-    const { person, principal, name, limit = DEFAULT_LIMIT } = flags
+    const { person, principal, name, refused, limit = DEFAULT_LIMIT } = flags
     const [since, until] = (['since', 'until'] as const).map((end) => {
       const text = flags[end]
       return text === undefined
         ? undefined
         : Math.max(0, parseTime(text, `--${end}`, systemClock.wallMs()))
     })
-    const wanted = { person, principal, name, since, until, limit }
+    const wanted = { person, principal, name, since, until, refused, limit }
     const { lines, missing } = await readAuditLines(wanted, flags, context)
     printerOf(flags, context)({ lines }, () => tableLines(HEADINGS, lines.map(rowOf), context.io))
     for (const reason of missing) context.warn(`Lines may be missing. ${reason}`)

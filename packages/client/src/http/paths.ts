@@ -31,7 +31,7 @@ export interface Filters {
 type FilterQuery = { readonly [K in Exclude<keyof Filters, 'metadata'>]: Filters[K] }
 
 /** Undefined omits the parameter, a list repeats it. */
-type QueryValue = string | number | readonly string[] | undefined
+type QueryValue = string | number | boolean | readonly string[] | undefined
 
 export type Query = Readonly<Record<string, QueryValue>>
 
@@ -58,8 +58,7 @@ export function filterQuery({ zone, status, tag, version, metadata = {} }: Filte
 
 function valuesOf(value: QueryValue): readonly string[] {
   if (value === undefined) return []
-  if (typeof value === 'string') return [value]
-  return typeof value === 'number' ? [String(value)] : value
+  return typeof value === 'object' ? value : [String(value)]
 }
 
 /**

@@ -7,7 +7,16 @@
 import { AUDIT_AREAS, originalName, type AuditLine } from '@rollcall/protocol'
 import type { ClusterAuditQuery } from '@rollcall/protocol'
 
-type Filter = 'person' | 'principal' | 'name' | 'area' | 'env' | 'since' | 'until' | 'cursor'
+type Filter =
+  | 'person'
+  | 'principal'
+  | 'name'
+  | 'area'
+  | 'env'
+  | 'since'
+  | 'until'
+  | 'refused'
+  | 'cursor'
 
 /** Times are in ISO 8601, so that a link means the same lines in every time zone. */
 export type AuditParams = Readonly<Partial<Record<Filter, string>>>
@@ -28,6 +37,7 @@ export function queryOf(params: AuditParams): ClusterAuditQuery {
     since,
     // People see seconds, and mean the whole of the last one.
     until: until !== undefined && until % 1_000 === 0 ? until + 999 : until,
+    refused: params.refused === 'true' || undefined,
     cursor: params.cursor || undefined,
   }
 }

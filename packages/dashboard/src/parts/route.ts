@@ -53,6 +53,7 @@ export type Params = Readonly<
       | 'area'
       | 'since'
       | 'until'
+      | 'refused'
       | 'cursor',
       string
     >

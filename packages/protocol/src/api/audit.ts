@@ -44,6 +44,9 @@ export const AUDIT_ROUTES = {
       env: Type.Optional(Type.String({ ...Name, description: 'Only lines with this env.' })),
       since: time('Only lines from this time on, in epoch milliseconds.'),
       until: time('Only lines up to this time, in epoch milliseconds.'),
+      refused: Type.Optional(
+        Type.Boolean({ description: 'true: only lines with `unauthenticated` or `forbidden`.' }),
+      ),
       limit: limit(PAGE_MAX),
       cursor: text(8_192, 'The `next` of the previous page, which had the same filters.'),
     },

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { RegistryError, type AuditFilter, type AuditLine } from '@rollcall/protocol'
+import { isRefusalCode, RegistryError, type AuditFilter, type AuditLine } from '@rollcall/protocol'
 import type { AuditQuery } from '@rollcall/protocol'
 import type { Caller } from './caller.ts'
 
@@ -78,8 +78,7 @@ export function isChange(result: string): boolean {
 }
 
 export function isRefusal(error: unknown): error is RegistryError {
-  if (!(error instanceof RegistryError)) return false
-  return error.code === 'forbidden' || error.code === 'unauthenticated'
+  return error instanceof RegistryError && isRefusalCode(error.code)
 }
 
 /** Treats what the caller may not read as missing. */

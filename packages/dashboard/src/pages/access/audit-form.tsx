@@ -22,7 +22,7 @@ const KINDS: Readonly<Record<AuditArea | '', string>> = {
 }
 
 export function AuditForm({ params, onSearch }: AuditFormProps): ReactNode {
-  const { person, name = '', area = '', env = '', since = '', until = '' } = params
+  const { person, name = '', area = '', env = '', since = '', until = '', refused = '' } = params
   const search = (form: FormData): void => {
     const typed = (field: keyof AuditParams): string => form.get(field) as string
     refine({
@@ -32,6 +32,7 @@ export function AuditForm({ params, onSearch }: AuditFormProps): ReactNode {
       env: typed('area') === area ? env : '',
       since: universalTime(typed('since')),
       until: universalTime(typed('until')),
+      refused: typed('refused'),
       cursor: '',
     })
     onSearch()
@@ -61,6 +62,13 @@ export function AuditForm({ params, onSearch }: AuditFormProps): ReactNode {
               {text}
             </option>
           ))}
+        </select>
+      </label>
+      <label>
+        Result
+        <select name="refused" defaultValue={refused}>
+          <option value="">any</option>
+          <option value="true">only refusals</option>
         </select>
       </label>
       <Time label="From" name="since" time={since} />

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { hasCode, originalName, type AuditLine } from '@rollcall/protocol'
+import { hasCode, isRefusalCode, originalName, type AuditLine } from '@rollcall/protocol'
 import { Fragment, useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
@@ -101,11 +101,11 @@ function NoLog({ advice }: { readonly advice: string }): ReactNode {
   )
 }
 
-/** Names the filters for which the form has no field. */
-function subjectOf({ principal, env }: AuditParams): string {
+/** Also names the filters for which the form has no field. */
+function subjectOf({ principal, env, refused }: AuditParams): string {
   const by = principal ? ` of the principal ${quoted(principal)}` : ''
   const within = env ? ` in the env ${quoted(originalName(env))}` : ''
-  return `Changes and refusals${by}${within} on all nodes`
+  return `${refused === 'true' ? 'Refusals' : 'Changes and refusals'}${by}${within} on all nodes`
 }
 
 function Who({ line }: { readonly line: AuditLine }): ReactNode {
@@ -149,7 +149,7 @@ function What({ line }: { readonly line: AuditLine }): ReactNode {
 }
 
 function Result({ line: { result, needs, repeated } }: { readonly line: AuditLine }): ReactNode {
-  const isRefused = result === 'forbidden' || result === 'unauthenticated'
+  const isRefused = isRefusalCode(result)
   return (
     <>
       <State state={result === 'ok' ? 'up' : isRefused ? 'down' : 'warning'}>{words(result)}</State>

@@ -41,12 +41,14 @@ const THIS_NODE = /^This node/
 export class ClusterAudit {
   readonly #options: ClusterAuditOptions
   readonly #topic: Topic<AuditSearch, Share>
+  /** A node of 0.4.0 would ignore the filter in the other topic, and return all its lines. */
+  readonly #refusals: Topic<AuditSearch, Share>
 
   constructor(options: ClusterAuditOptions) {
     this.#options = options
-    this.#topic = options.shares.topic('audit', ANSWER_WITHIN_MS, (search: AuditSearch) =>
-      this.#share(search),
-    )
+    const share = (search: AuditSearch): Promise<Share> => this.#share(search)
+    this.#topic = options.shares.topic('audit', ANSWER_WITHIN_MS, share)
+    this.#refusals = options.shares.topic('audit-refusals', ANSWER_WITHIN_MS, share)
   }
 
   /** Rejects with `precondition_failed` if no node has its log in a file. */
@@ -92,7 +94,7 @@ export class ClusterAudit {
       return new RegistryError('unavailable', `The node ${id} ${state}.`)
     }
     try {
-      return await this.#topic.ask(id, search)
+      return await (search.refused === true ? this.#refusals : this.#topic).ask(id, search)
     } catch (error) {
       if (error instanceof RegistryError) return error
       throw error

@@ -5,13 +5,14 @@
  * @module
  */
 
-import type { AuditArea, AuditLine } from '@rollcall/protocol'
+import { isRefusalCode, type AuditArea, type AuditLine } from '@rollcall/protocol'
 import { areaOfOperation } from '../../operations/index.ts'
 import type { AuditSearch } from '../../security/index.ts'
 import { timeFieldOf } from './line.ts'
 
 /** Characters that JSON writes as they are, and that mean nothing in a pattern. */
 const PLAIN_RUN = /[\w@:/-]+/g
+const REFUSAL = 'forbidden|unauthenticated'
 /** The operations and actions that also change the names below the one in their line. */
 const SWEEPING: Readonly<Record<AuditArea, RegExp | undefined>> = {
   services: undefined,
@@ -29,12 +30,13 @@ export class LineFilter {
   readonly #afterLast: string | undefined
 
   constructor(search: AuditSearch) {
-    const { person, principal, name, escapedName, area, env, since, until } = search
+    const { person, principal, name, escapedName, area, env, since, until, refused } = search
     this.#search = search
     this.#person = person?.toLowerCase()
     this.#names = [name, escapedName].flatMap((one) => one || [])
     const ofNames = [...this.#names.map(clueOf), ...[(area && SWEEPING[area]?.source) ?? []].flat()]
     this.#clues = [clueOf(person), clueOf(principal), clueOf(env), name ? ofNames.join('|') : '']
+      .concat(refused === true ? REFUSAL : '')
       .filter((source) => source !== '')
       .map((source) => new RegExp(source, 'i'))
     this.#first = since === undefined ? undefined : timeFieldOf(since)
@@ -55,7 +57,8 @@ export class LineFilter {
   }
 
   matches(line: AuditLine): boolean {
-    const { principal, env, area } = this.#search
+    const { principal, env, area, refused } = this.#search
+    if (refused === true && !isRefusalCode(line.result)) return false
     if (principal !== undefined && line.principal !== principal) return false
     if (env !== undefined && line.env !== env) return false
     if (this.#person !== undefined && !isBy(line, this.#person)) return false

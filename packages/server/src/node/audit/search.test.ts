@@ -99,6 +99,15 @@ test('names the nodes whose lines are missing, and takes them up on a later page
   expect((await t.rest(first, 2)).map(namesOf)).toEqual(['b1 a0', 'b0'])
 })
 
+test('names a node whose release would ignore the filter for refusals', async () => {
+  const t = await setUp({ a: named('a', [1]), b: [] })
+  const found = [{ line: { ...PUT, name: 'b0' }, place: [0, 0, 0, 0] }]
+  t.linked.add('b').topic('audit', 1_000, () => ({ found }))
+  expect(namesOf(await t.read())).toBe('a0 b0')
+  const { lines, nodes } = await t.read({ refused: true })
+  expect([lines, nodes[1]?.failure]).toEqual([[], expect.stringContaining('another release')])
+})
+
 test('gives up a disk that hangs', async () => {
   const t = await setUp({ a: 'hangs', b: 'off' })
   const reading = t.read()
@@ -130,6 +139,8 @@ const EVENTS: readonly Partial<AuditEvent>[] = [
   { name: 'web', operation: 'catalog.namespaces.delete' },
   { name: 'web', operation: 'catalog.locks.enter' },
   { name: 'a"b\\(', operation: 'POST /x', needs: 'keys:write', result: 'forbidden' },
+  { name: 'forbidden', result: 'not_found' },
+  { operation: 'various', result: 'unauthenticated' },
 ]
 
 test.each<[ClusterAuditQuery, number[]]>([
@@ -147,6 +158,9 @@ test.each<[ClusterAuditQuery, number[]]>([
   [{ name: 'web', area: 'services', env: 'prod' }, [4]],
   [{ name: 'web/db', area: 'namespaces' }, [8, 9, 11]],
   [{ area: 'services' }, [4, 5, 6, 7]],
+  [{ refused: true }, [13, 15]],
+  [{ refused: true, area: 'keys' }, [13]],
+  [{ refused: false, since: 14 }, [14, 15]],
   [{ since: 3, until: 5 }, [3, 4, 5]],
   [{ since: 5, name: 'web-' }, [6]],
 ])('%j finds the lines %j', async (query, wanted) => {
