@@ -58,6 +58,7 @@ interface ClaimRule {
 export interface Bearer {
   readonly principals: readonly string[]
   readonly subject: { readonly id: string; readonly user: string | undefined }
+  readonly caveats: readonly string[]
 }
 
 export interface AccessFile {

@@ -12,6 +12,8 @@ export const WATCH_SERVICES_MAX = 256
 export const LIMITS = {
   /** Characters of a service, env, zone or instance id. */
   nameMaxLength: NAME_MAX_LENGTH,
+  /** Characters of the token of an issuer. */
+  tokenMaxLength: 32_768,
   ttlMinMs: 9_000,
   ttlMaxMs: 86_400_000,
   ttlDefaultMs: 90_000,

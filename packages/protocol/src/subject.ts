@@ -12,6 +12,9 @@ export const SUBJECT_FIELDS = {
     Type.String({ description: 'Only for the token of an issuer: `SUB@ISSUER`.' }),
   ),
   user: Type.Optional(
-    Type.String({ description: 'The `email` or `preferred_username` of that token.' }),
+    Type.String({
+      description:
+        'The `email` of that token unless it is unverified, or else its `preferred_username`.',
+    }),
   ),
 }

@@ -80,7 +80,7 @@ export function addAccessExplain(access: Command, context: CommandContext): void
       const named = bearer && { subject: bearer.subject.id, principals: bearer.principals }
       return out(jsonLine({ allowed, principal, ...named, ...need, rule }))
     }
-    if (bearer) out(bearerSentence(bearer))
+    if (bearer) out([bearerSentence(bearer), ...bearer.caveats].join(' '))
     const wanted = withShownNames(server.describeNeed(need))
     for (const verdict of verdicts) {
       out(`"${verdict.principal}" ${verdict.isAllowed ? 'may' : 'may not'} ${wanted}.`)

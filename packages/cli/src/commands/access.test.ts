@@ -175,6 +175,8 @@ ${TEAM.replace('networks: [10.1.0.0/16]', 'claims: [{ issuer: idp, groups: pay }
     code: 1,
     out: [expect.stringContaining('matches no principal')],
   })
+  const unverified = '{"issuer": "idp", "email": "a@example.org", "email_verified": false}'
+  expect((await explain(unverified)).out[0]).toContain('"email" does not count')
   expect((await explain('{issuer}')).code).toBe(2)
   writeFileSync(tokenFile, await idp.sign({ sub: 'u-1', aud: 'shop' }))
   expect(await explain(`@${tokenFile}`)).toMatchObject({

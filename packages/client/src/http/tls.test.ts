@@ -11,6 +11,7 @@ import { createAuthority, FakeClock, StandIn } from '@rollcall/runtime/testing'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { connect, RollcallClient, type ClientOptions } from '../index.ts'
 import { problem } from '../testing/stand-in.ts'
+import { followTokenFile } from './token-file.ts'
 
 const authority = await createAuthority()
 const { ca } = authority
@@ -107,6 +108,14 @@ test('each request has the token of the file, or the last good one', async () =>
   expect(warnings).toEqual([expect.stringContaining('must contain only the token')])
   expect(() => open({ tokenFile: 's3cret' })).toThrow('The token file cannot be read (ENOENT)')
   expect(() => open({ tokenFile: folder })).toThrow('is not a small regular file')
+})
+
+test('a token file holds the longest token that a node accepts', () => {
+  const token = 'x'.repeat(32_768)
+  const inUtf16 = Buffer.from(`\uFEFF${token}\r\n`, 'utf16le')
+  for (const content of [token, inUtf16])
+    expect(followTokenFile(file('long', content), silentLog)()).toBe(token)
+  expect(() => open({ tokenFile: file('long', token.repeat(5)) })).toThrow('at most 128 KiB')
 })
 
 test('a connection whose certificate is refused does not hide a renewed one', async () => {

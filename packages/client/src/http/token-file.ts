@@ -5,11 +5,12 @@
  */
 
 import { readFileSync, statSync } from 'node:fs'
-import { decodeText, invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { decodeText, invalidArgument, LIMITS, type RegistryError } from '@rollcall/protocol'
 import { isSystemError, type Logger } from '@rollcall/runtime'
 import { isRegistryError } from './problems.ts'
 
-const FILE_MAX_BYTES = 16_384
+/** Enough for the longest token also in UTF-16, with space around it. */
+const FILE_MAX_BYTES = 4 * LIMITS.tokenMaxLength
 
 /** Throws `invalid_argument` if the file is unusable now. Later the result keeps the last good token. */
 export function followTokenFile(path: string, log: Logger): () => string {
@@ -42,7 +43,8 @@ function readToken(path: string): string {
     const shown = /[./\\]/.test(path) ? ` ${path}` : ''
     throw unusable(`${shown} cannot be read (${error.code}); check its path and permissions`)
   }
-  if (!bytes) throw unusable(` ${path} is not a small regular file`)
+  if (!bytes)
+    throw unusable(` ${path} is not a small regular file (at most ${FILE_MAX_BYTES / 1_024} KiB)`)
   const token = decodeText(bytes, { name: `The token file ${path}` }).trim()
   if (/^[\x21-\x7e]+$/.test(token)) return token
   throw unusable(` ${path} must contain only the token, in printable ASCII without spaces`)

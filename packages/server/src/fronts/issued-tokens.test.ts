@@ -38,10 +38,11 @@ policies:
   }
 }
 
-test('every protocol that carries a token takes a new JWT, and refuses a wrong one', async () => {
+test('every protocol that carries a token takes a new JWT of 30 KiB, and refuses a wrong one', async () => {
   await using s = await setUp()
   const { url } = await s.t.listen()
   await s.t.api(`PUT ${INSTANCE}`, { body, ...as('root') })
+  const pad = 'x'.repeat(23_000)
   const wrongKey = await newKey('first')
   const form = { 'content-type': 'application/x-www-form-urlencoded' }
   const ways: Record<string, (token: string) => [string, RequestInit?]> = {
@@ -63,7 +64,9 @@ test('every protocol that carries a token takes a new JWT, and refuses a wrong o
     ],
   }
   for (const [way, requestOf] of Object.entries(ways)) {
-    const [valid, wrong] = [undefined, wrongKey].map((key) => s.idp.sign({ ...ALICE, way }, key))
+    const [valid, wrong] = [undefined, wrongKey].map((key) =>
+      s.idp.sign({ ...ALICE, way, pad }, key),
+    )
     const statuses = []
     for (const token of [valid, valid, wrong]) {
       const [path, init] = requestOf((await token) ?? '')

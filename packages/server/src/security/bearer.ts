@@ -13,11 +13,18 @@ import { Rights } from './rights.ts'
 /** A caller without its address. It has no `principals` if its claims match none. */
 export type Bearer = Pick<Caller, 'principal' | 'rights'> & {
   readonly [K in 'principals' | 'subject']: NonNullable<Caller[K]>
+} & {
+  /** Sentences about claims that could not count, and that may explain missing rights. */
+  readonly caveats: readonly string[]
 }
 
 /** OpenID Connect has this limit for `sub`. The text becomes part of keys, sentences and lines. */
 const PRINTABLE = /^[^\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]{1,255}$/u
 const GROUPS_SHOWN = 20
+const UNVERIFIED =
+  'The claim "email" does not count, since "email_verified" is false; verify the address at the issuer.'
+const GROUPS_OMITTED =
+  'The issuer has omitted the groups from the token, as it does if they are too many, and a node does not fetch them; let the issuer send only the groups of this application, or match roles.'
 
 /** The rights of each set of principals in one version of the file. */
 const UNITED = new WeakMap<AccessList, Map<string, Rights>>()
@@ -31,12 +38,13 @@ export function namesIn(
   issuer: string,
   claims: Claims,
 ): { readonly subject: string; readonly user: string | undefined } {
-  const user = [claims['email'], claims['preferred_username']].find(isPrintable)
+  const { email, preferred_username: username } = withoutUnverified(claims)
+  const user = [email, username].find(isPrintable)
   return { subject: `${String(claims['sub'])}@${issuer}`, user }
 }
 
 export function bearerOf(list: AccessList, issuer: string, claims: Claims): Bearer {
-  const matches = list.claims.match(issuer, claims)
+  const matches = list.claims.match(issuer, withoutUnverified(claims))
   const principal = matches[0]?.name ?? CALLERS.anonymous.principal
   const { subject: id, user } = namesIn(issuer, claims)
   return {
@@ -44,7 +52,29 @@ export function bearerOf(list: AccessList, issuer: string, claims: Claims): Bear
     principals: matches.map(({ name }) => name),
     rights: rightsOf(list, matches),
     subject: { id, user, signature: signatureOf({ principal, subject: id, user }) },
+    caveats: [
+      ...(hasUnverifiedEmail(claims) ? [UNVERIFIED] : []),
+      ...(omitsGroups(claims) ? [GROUPS_OMITTED] : []),
+    ],
   }
+}
+
+/** A person can enter any address, so an unverified one neither names them nor gives them rights. */
+function withoutUnverified(claims: Claims): Claims {
+  if (!hasUnverifiedEmail(claims)) return claims
+  const { email, ...rest } = claims
+  // An issuer may use the address as the name of the user.
+  const isCopy = String(claims['preferred_username']).toLowerCase() === String(email).toLowerCase()
+  return isCopy ? { ...rest, preferred_username: undefined } : rest
+}
+
+function hasUnverifiedEmail(claims: Claims): boolean {
+  return claims['email'] !== undefined && valuesAt(claims, ['email_verified']).includes('false')
+}
+
+/** OpenID Connect lets a token refer to a claim that is kept elsewhere. Entra ID also has a flag. */
+function omitsGroups(claims: Claims): boolean {
+  return valuesAt(claims, ['_claim_names', 'groups']).length > 0 || claims['hasgroups'] === true
 }
 
 /** Callers with the same principals get the same object, by which they share watches and caches. */
@@ -60,7 +90,7 @@ function rightsOf(list: AccessList, matches: readonly Principal[]): Rights {
 
 /** The refusal of a valid token whose claims match no principal. */
 export function withoutPrincipal(
-  { subject: { id: subject, user } }: Bearer,
+  { subject: { id: subject, user }, caveats }: Bearer,
   claims: Claims,
   address: string | undefined,
 ): RegistryError {
@@ -70,9 +100,10 @@ export function withoutPrincipal(
   const who = JSON.stringify(subject) + (user === undefined ? '' : ` (${user})`)
   const listed = groups.map((group) => JSON.stringify(group)).join(', ')
   const has = listed === '' ? 'no groups' : `the groups ${listed}${more}`
-  return new RegistryError(
-    'forbidden',
-    `No principal matches the subject ${who}, whose token has ${has}; ask an operator for an entry under "claims" in the access file.`,
-    { details: { subject, ...(user && { user }), groups, ...(address && { address }) } },
-  )
+  const refusal = omitsGroups(claims)
+    ? `No principal matches the subject ${who}, whose token has "_claim_names" or "hasgroups" in place of its groups.`
+    : `No principal matches the subject ${who}, whose token has ${has}; ask an operator for an entry under "claims" in the access file.`
+  return new RegistryError('forbidden', [refusal, ...caveats].join(' '), {
+    details: { subject, ...(user && { user }), groups, ...(address && { address }) },
+  })
 }

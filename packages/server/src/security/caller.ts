@@ -11,7 +11,7 @@ import { Policy, Rights } from './rights.ts'
 interface Subject {
   /** `SUB@ISSUER`. No principal and no issuer has an `@` in its name. */
   readonly id: string
-  /** The claim `email`, or else `preferred_username`. */
+  /** The claim `email` unless it is unverified, or else `preferred_username`. */
   readonly user: string | undefined
   /** With the principal, as instances store it. */
   readonly signature: string

@@ -1,7 +1,7 @@
 import { isName, signatureOf, signerOf } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { parseAccessFile } from './access-file.ts'
-import { bearerOf } from './bearer.ts'
+import { bearerOf, withoutPrincipal } from './bearer.ts'
 import { claimRuleText } from './claims.ts'
 
 const FILE = `issuers:
@@ -30,6 +30,48 @@ test.each([
   expect(bearerOf(list, issuer, claims).principals).toEqual(principals)
 })
 
+const people = parseAccessFile(
+  'a.yaml',
+  `issuers: { idp: { url: https://login.example.org, audience: rollcall } }
+principals:
+  ceo: { claims: [{ issuer: idp, email: ceo@example.org }] }
+  named: { claims: [{ issuer: idp, preferred_username: CEO@example.org }] }
+  read: { claims: [{ issuer: idp, scope: read }, { issuer: idp, scp: read }, { issuer: idp, name: read }] }
+  whole: { claims: [{ issuer: idp, scope: read write }] }`,
+)
+
+test.each([
+  [{ scope: 'openid read' }, ['read']],
+  [{ scope: 'read write' }, ['read', 'whole']],
+  [{ scp: 'write read' }, ['read']],
+  [{ scp: ['write', 'read'] }, ['read']],
+  [{ scope: 'reader pay:read' }, []],
+  [{ name: 'do not read' }, []],
+])('one word matches within the scopes only: %j', (claims, principals) => {
+  expect(bearerOf(people, 'idp', claims).principals).toEqual(principals)
+})
+
+test.each([
+  [{ email_verified: true }, 'ceo@example.org', ['ceo']],
+  [{}, 'ceo@example.org', ['ceo']],
+  [{ email_verified: false }, 'mallory', []],
+  [{ email_verified: 'false' }, 'mallory', []],
+  [{ email_verified: false, preferred_username: 'CEO@example.org' }, undefined, []],
+])('an address with %j has the user %j, and matches %j', (more, user, principals) => {
+  const claims = { sub: 'u-1', email: 'ceo@example.org', preferred_username: 'mallory', ...more }
+  expect(bearerOf(people, 'idp', claims)).toMatchObject({ subject: { user }, principals })
+})
+
+test.each([
+  [{}, /has no groups; ask an operator .* file\.$/],
+  [{ email: 'ceo@example.org', email_verified: false }, /"email" does not count/],
+  [{ _claim_names: { groups: 'src1' } }, /"_claim_names" .* in place of its groups.* too many/],
+  [{ hasgroups: true }, /in place of its groups.* too many/],
+])('the refusal of a token with %j says why', (claims, reason) => {
+  const bearer = bearerOf(people, 'idp', claims)
+  expect(withoutPrincipal(bearer, claims, undefined).message).toMatch(reason)
+})
+
 test('callers with the same principals share their rights', () => {
   expect(bearerOf(list, 'k8s', pod).rights).toBe(bearerOf(list, 'k8s', { ...pod }).rights)
 })
@@ -48,7 +90,12 @@ test('issuers and claims are part of the digest', () => {
 test.each([
   ['https://login', 'http://login', ':2: "url" must start with https://'],
   ['keys: keys.json', 'keys: keys.json, client: ui', ':3: "url" must start with https://'],
-  ['kubernetes/serviceaccount', 'https://login.example.org', ':3: "company" has the same "url"'],
+  [
+    /kubernetes.*json/,
+    'https://login.example.org, audience: a',
+    ':3: "company" has the same "url"',
+  ],
+  [/https.*ui/, 'kubernetes/serviceaccount, audience: a, keys: keys.json', 'its own "keys"'],
   ['audience: rollcall,', '', ':2: "audience" must be'],
   ['[rollcall]', '[]', ':3: "audience" must be'],
   ['client: ui', 'secret: ui', ':2: an issuer has the key "secret"'],

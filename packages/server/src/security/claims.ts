@@ -29,6 +29,8 @@ interface Branch<P> {
 
 /** The first claim of a rule that has none. */
 const ANY: Claim = [[], '']
+/** Texts with spaces between their words: the scopes as RFC 9068 names them, and as Entra ID does. */
+const WORD_LISTS: ReadonlySet<string> = new Set(['scope', 'scp'])
 
 /** Indexed by the first claim of each rule, since a new version of the file judges all tokens again. */
 export class ClaimIndex<P extends Claimant> {
@@ -65,13 +67,15 @@ export class ClaimIndex<P extends Claimant> {
   }
 }
 
-/** Returns a claim, or the elements of a list, as texts. The file has no other values. */
+/** Returns the texts by which a claim matches: its value, its elements, or also each of its scopes. */
 export function valuesAt(claims: Claims, path: readonly string[]): string[] {
   let value: unknown = claims
   for (const name of path) {
     if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return []
     value = (value as Claims)[name]
   }
+  if (typeof value === 'string' && WORD_LISTS.has(path.join('.')))
+    return [value, ...value.split(' ')]
   return [value]
     .flat()
     .filter((one) => ['string', 'number', 'boolean'].includes(typeof one))

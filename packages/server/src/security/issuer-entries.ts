@@ -46,8 +46,12 @@ export function readIssuers(yaml: YamlReader, item: Item): Issuer[] {
   const issuers: Issuer[] = []
   for (const [name, entry] of entries) {
     const issuer = readIssuer(yaml, name, entry)
-    const twin = issuer.url !== '' && issuers.find(({ url }) => url === issuer.url)
-    if (twin) yaml.report(entry, `"${twin.name}" has the same "url"; give it a list as "audience"`)
+    // Kubernetes clusters have the same URL by default, and only their keys tell them apart.
+    const twin = issuers.find(({ url, keys }) => url === issuer.url && keys === issuer.keys)
+    if (twin && issuer.url !== '') {
+      const remedy = 'give each its own "keys", or keep one with a list as "audience"'
+      yaml.report(entry, `"${twin.name}" has the same "url" and the same keys; ${remedy}`)
+    }
     issuers.push(issuer)
   }
   return issuers.sort((left, right) => (left.name < right.name ? -1 : 1))

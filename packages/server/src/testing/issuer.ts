@@ -52,11 +52,15 @@ export class TestIssuer implements AsyncDisposable {
   }
 
   /** By default, the token is for the audience `rollcall` and does not expire. */
-  async sign(claims: Readonly<Record<string, unknown>>, key = this.keys[0]): Promise<string> {
+  async sign(
+    claims: Readonly<Record<string, unknown>>,
+    key = this.keys[0],
+    typ?: string,
+  ): Promise<string> {
     if (!key) throw new Error('The issuer has no key.')
     const { alg = '', kid } = key.jwk
     return await new SignJWT({ iss: this.url, aud: 'rollcall', exp: FAR_S, ...claims })
-      .setProtectedHeader({ alg, ...(kid && { kid }) })
+      .setProtectedHeader({ alg, ...(kid && { kid }), ...(typ && { typ }) })
       .sign(key.privateKey)
   }
 

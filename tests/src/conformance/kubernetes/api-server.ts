@@ -12,7 +12,6 @@ import { findProgram } from '../../../../bench/src/tools/conda.ts'
 import { run } from '../programs.ts'
 
 export interface ApiServer extends AsyncDisposable {
-  /** Also the issuer of its tokens. */
   readonly url: string
   /** The file with the authority of its certificate. */
   readonly ca: string
@@ -20,7 +19,12 @@ export interface ApiServer extends AsyncDisposable {
   call<Answer>(path: string, body?: object): Promise<Answer>
 }
 
-export async function startApiServer(folder: string, etcd: string): Promise<ApiServer> {
+/** Each has its own signing key. By default, the issuer of its tokens is its URL. */
+export async function startApiServer(
+  folder: string,
+  etcd: string,
+  issuer?: string,
+): Promise<ApiServer> {
   const { path: program } = await findProgram('kube-apiserver')
   const file = async (name: string, text: string | Buffer) => {
     await writeFile(join(folder, name), text)
@@ -47,7 +51,7 @@ export async function startApiServer(folder: string, etcd: string): Promise<ApiS
     'token-auth-file': await file('users.csv', `${admin},admin,admin,system:masters\n`),
     'authorization-mode': 'RBAC',
     'service-cluster-ip-range': '10.96.0.0/24',
-    'service-account-issuer': url,
+    'service-account-issuer': issuer ?? url,
     'service-account-key-file': signing,
     'service-account-signing-key-file': signing,
   }

@@ -39,11 +39,14 @@ async function fileWith(name: string, text: string): Promise<string> {
 }
 
 /** The kubelet makes this request for a projected volume. */
-async function tokenOf(account: string, audiences: readonly string[]): Promise<string> {
-  const { status } = await kubernetes.call<{ status: { token: string } }>(
-    `${ACCOUNTS}/${account}/token`,
-    { spec: { audiences, expirationSeconds: 600 } },
-  )
+async function tokenOf(
+  account: string,
+  audiences: readonly string[],
+  at = kubernetes,
+): Promise<string> {
+  const { status } = await at.call<{ status: { token: string } }>(`${ACCOUNTS}/${account}/token`, {
+    spec: { audiences, expirationSeconds: 600 },
+  })
   return status.token
 }
 
@@ -104,4 +107,29 @@ test('with discovery, a nested claim admits all service accounts of a namespace'
       subject: `system:serviceaccount:pay:${account}@k8s`,
     })
   }
+})
+
+test('two clusters with the same issuer are told apart by their keys', async () => {
+  await using otherFolder = await temporaryFolder()
+  // It shares the etcd, and so has the same service accounts.
+  await using other = await startApiServer(otherFolder.path, etcd.endpoints.join(), kubernetes.url)
+  const entryOf = async (name: string, cluster: ApiServer) => {
+    const keys = await fileWith(
+      `${name}.json`,
+      JSON.stringify(await cluster.call('/openid/v1/jwks')),
+    )
+    return { url: kubernetes.url, audience: 'rollcall', keys }
+  }
+  const access = {
+    issuers: { prod: await entryOf('prod', kubernetes), test: await entryOf('test', other) },
+    principals: { payments: { claims: [{ issuer: 'prod' }], policies: ['agent'] } },
+  }
+  const args = ['--access', await fileWith('access.yaml', JSON.stringify(access))]
+  await using node = await startServer({ args })
+  const whoami = async (cluster: ApiServer) => {
+    const token = await tokenOf('api', ['rollcall'], cluster)
+    return runCli(['whoami'], { ROLLCALL_SERVER: node.url, ROLLCALL_TOKEN: token })
+  }
+  expect((await whoami(kubernetes)).stdout).toContain('pay:api@prod')
+  expect((await whoami(other)).stderr).toMatch(/No principal matches .*pay:api@test/)
 })

@@ -5,13 +5,13 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
+import { LIMITS, RegistryError } from '@rollcall/protocol'
 import { createLocalJWKSet, decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose'
 import type { JWTPayload, JWTVerifyOptions } from 'jose'
 import { isPrintable, namesIn, type Issuer, type Verified } from '../../security/index.ts'
 import type { KeySet } from './key-set.ts'
 
-export interface Checking {
+interface Checking {
   readonly issuer: Issuer
   readonly keys: KeySet
   readonly nowMs: number
@@ -20,7 +20,9 @@ export interface Checking {
 const ALGORITHMS = ['RS', 'PS', 'ES']
   .flatMap((family) => [256, 384, 512].map((bits) => `${family}${bits}`))
   .concat('EdDSA', 'Ed25519')
-const TOKEN_MAX_LENGTH = 32_768
+/** A `typ` with a plus sign declares a purpose, such as `logout+jwt` (RFC 8725, 3.11). */
+const TYPES_FOR_CALLS = /^(?:[^+]*|(?:application\/)?(?:at|id|id[_-]token)\+jwt)$/i
+const LOGOUT_EVENT = 'http://schemas.openid.net/event/backchannel-logout'
 /** For `nbf` only: the clock of the issuer may be ahead. */
 const CLOCK_TOLERANCE_S = 60
 const DATE_MAX_MS = 8.64e15
@@ -29,30 +31,61 @@ const SHOWN_MAX_LENGTH = 200
 /** Each imports its keys once. */
 const FINDERS = new WeakMap<KeySet, ReturnType<typeof createLocalJWKSet>>()
 
-/** Returns the issuer that a token names. Throws `unauthenticated` if no key could make it valid. */
-export function issuerOf<T extends { readonly issuer: Issuer }>(
+/** Returns the issuers with the URL of a token. Throws `unauthenticated` if no key could make it valid. */
+export function issuersOf<T extends { readonly issuer: Issuer }>(
   token: string,
   among: readonly T[],
-): T {
-  if (token.length > TOKEN_MAX_LENGTH)
-    throw refusal(`is longer than ${TOKEN_MAX_LENGTH} characters; ask its issuer for fewer claims`)
+): T[] {
+  if (token.length > LIMITS.tokenMaxLength)
+    throw refusal(
+      `is longer than ${LIMITS.tokenMaxLength} characters; ask its issuer for fewer claims`,
+    )
   const { alg = '', iss } = decoded(token)
   if (!ALGORITHMS.includes(alg))
     throw refusal(`has the algorithm ${shown(alg)}; send one with an asymmetric signature`)
-  const found = among.find(({ issuer }) => issuer.url === iss)
-  if (found) return found
+  const found = among.filter(({ issuer }) => issuer.url === iss)
+  if (found.length > 0) return found
   throw refusal(
     `has the issuer ${shown(iss)}, which is no "url" under "issuers" in the access file`,
   )
 }
 
-/** Resolves to undefined if the set lacks the key of the token. Rejects with `unauthenticated`. */
-export async function checkToken(token: string, checking: Checking): Promise<Verified | undefined> {
+/**
+ * Finds the one issuer that accepts the token, among those with its URL. Resolves to undefined if none
+ * has the key of the token. Rejects with `unauthenticated`.
+ */
+export async function checkToken(
+  token: string,
+  among: readonly Omit<Checking, 'nowMs'>[],
+  nowMs: number,
+): Promise<Verified | undefined> {
+  const accepted: Verified[] = []
+  const refusals: RegistryError[] = []
+  for (const one of among) {
+    try {
+      const verified = await checkWith(token, { ...one, nowMs })
+      if (verified) accepted.push(verified)
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      refusals.push(error)
+    }
+  }
+  if (accepted.length > 1) {
+    const names = accepted.map(({ issuer }) => `"${issuer}"`).join(' and ')
+    throw refusal(`fits the issuers ${names}; ask an operator to give each only its own keys`)
+  }
+  // Only the issuer that has signed the token names its subject, and knows the real fault.
+  const reason = refusals.find(({ details }) => 'subject' in details) ?? refusals[0]
+  if (accepted.length === 0 && reason) throw reason
+  return accepted[0]
+}
+
+async function checkWith(token: string, checking: Checking): Promise<Verified | undefined> {
   const { issuer, keys, nowMs } = checking
-  const { kid: keyId } = decodeProtectedHeader(token)
+  const { kid: keyId, typ } = decodeProtectedHeader(token)
   let claims: JWTPayload
   try {
-    claims = await verified(token, keys, {
+    claims = await verifiedClaims(token, keys, {
       algorithms: ALGORITHMS,
       issuer: issuer.url,
       audience: [...issuer.audiences],
@@ -67,12 +100,15 @@ export async function checkToken(token: string, checking: Checking): Promise<Ver
     throw explained(error, checking)
   }
   if (!isPrintable(claims.sub)) throw refusal('needs a claim "sub" of 1 to 255 visible characters')
+  const purpose = otherPurposeOf(typ, claims)
+  if (purpose !== undefined)
+    throw refusal(`${purpose}; send an access token or an ID token`, detailsOf(claims, checking))
   const endsAtMs = Math.min(Math.floor((claims.exp ?? 0) * 1_000), DATE_MAX_MS)
   if (endsAtMs <= nowMs) throw expired(claims, checking)
   return { issuer: issuer.name, keyId, claims, endsAtMs }
 }
 
-async function verified(
+async function verifiedClaims(
   token: string,
   keys: KeySet,
   options: JWTVerifyOptions,
@@ -93,6 +129,13 @@ async function verified(
     }
     throw new errors.JWSSignatureVerificationFailed()
   }
+}
+
+/** An issuer signs its other messages with the same keys, and for the same audience. */
+function otherPurposeOf(typ: unknown, claims: JWTPayload): string | undefined {
+  if (typeof typ === 'string' && !TYPES_FOR_CALLS.test(typ)) return `has the type ${shown(typ)}`
+  // A logout token need not have a type.
+  return LOGOUT_EVENT in Object(claims['events']) ? 'announces a logout' : undefined
 }
 
 function decoded(token: string): { readonly alg: string | undefined; readonly iss: unknown } {

@@ -12,6 +12,7 @@ import { Issuers } from './issuers.ts'
 import { Turns } from './turns.ts'
 
 const DISCOVERY = '/.well-known/openid-configuration'
+const LOGOUT = 'http://schemas.openid.net/event/backchannel-logout'
 const alice = { sub: 'alice' }
 
 function newFolder(): string {
@@ -74,6 +75,9 @@ test('refuses tokens that are expired, unsigned, or of another audience, issuer 
     [new UnsecuredJWT(claims).encode(), 'has the algorithm "none"'],
     [withPublicKey.sign(Buffer.from(idp.jwks)), 'has the algorithm "HS256"'],
     [withOwnKey.sign(stranger.privateKey), 'does not publish'],
+    [idp.sign(alice, undefined, 'logout+jwt'), 'has the type "logout+jwt"'],
+    [idp.sign(alice, undefined, 'application/SecEvent+JWT'), 'has the type'],
+    [idp.sign({ ...alice, events: { [LOGOUT]: {} } }), 'announces a logout'],
     ['a.b.c', 'is neither a JWT'],
   ] as const) {
     const refusal = await t.check(await token)
@@ -92,6 +96,63 @@ test.each(['RS256', 'PS256', 'EdDSA'])('accepts %s, also without a key id', asyn
   idp.keys = [...(alg === 'EdDSA' ? [await newKey(undefined, alg)] : []), key]
   await using t = setUp(idp)
   expect(await t.check(await idp.sign(alice, key))).toBe('valid')
+})
+
+test('accepts the types of access tokens and of ID tokens', async () => {
+  await using idp = await TestIssuer.start()
+  await using t = setUp(idp)
+  for (const typ of ['JWT', 'JOSE', 'at+jwt', 'application/at+JWT', 'id_token+jwt'])
+    expect([typ, await t.check(await idp.sign(alice, undefined, typ))]).toEqual([typ, 'valid'])
+})
+
+test.each(['first', 'other', undefined])(
+  'tells two issuers with one url apart by their keys, if the second has the key id %s',
+  async (kid) => {
+    await using idp = await TestIssuer.start()
+    const [folder, key] = [newFolder(), await newKey(kid)]
+    const twinWith = (keys: string) =>
+      t.text.replace(
+        '{ idp:',
+        `{ west: { url: '${idp.url}', audience: rollcall, keys: ${keys} }, idp:`,
+      )
+    writeFileSync(join(folder, 'east.json'), idp.jwks)
+    writeFileSync(join(folder, 'copy.json'), idp.jwks)
+    writeFileSync(join(folder, 'west.json'), JSON.stringify({ keys: [key.jwk] }))
+    await using t = setUp(idp, { folder, more: ', keys: east.json' })
+    t.access.write(twinWith('west.json'))
+    const issuerOf = async (token: Promise<string>) =>
+      (await t.issuers.verify(await token, '')).issuer
+    expect([await issuerOf(idp.sign(alice)), await issuerOf(idp.sign(alice, key))]).toEqual([
+      'idp',
+      'west',
+    ])
+    expect(await t.check(await idp.sign({ ...alice, exp: 1 }, key))).toMatch(/expired .* "west"/)
+    const unknown = await idp.sign(alice, await newKey('unknown'))
+    expect(await t.check(unknown)).toMatch(/"idp" or "west" does not publish/)
+
+    t.access.write(twinWith('copy.json'))
+    expect(await t.check(await idp.sign(alice))).toContain('fits the issuers "idp" and "west"')
+  },
+)
+
+test('reports the groups of Keycloak that the file names without a path', async () => {
+  await using idp = await TestIssuer.start()
+  const folder = newFolder()
+  writeFileSync(join(folder, 'keys.json'), idp.jwks)
+  await using t = setUp(idp, { folder, more: ', keys: keys.json' })
+  const risksWith = async (path: string, claim: string) => {
+    t.access.write(
+      t.text.replace(idp.url, idp.url + path).replace('issuer: idp', `issuer: idp, ${claim}`),
+    )
+    await t.issuers.settled()
+    return t.issuers.risks
+  }
+  expect(await risksWith('/realms/main', 'groups: pay')).toEqual([
+    expect.stringMatching(/group "pay" of the issuer "idp" .*"Full group path".*"\/pay"/),
+  ])
+  expect(await risksWith('/realms/main', 'groups: /pay')).toEqual([])
+  expect(await risksWith('/realms/main', 'roles: pay')).toEqual([])
+  expect(await risksWith('/dex', 'groups: pay')).toEqual([])
 })
 
 test('caches a token until it expires, and for no other token with its signature', async () => {

@@ -10,6 +10,7 @@ import { LinkedSignal, untilAborted, type Actor } from '@rollcall/runtime'
 import { IssuedTokens } from '../../security/index.ts'
 import type { AccessList, Issuer, SignIn, Verified } from '../../security/index.ts'
 import type * as Checks from './check-token.ts'
+import { groupPathRisks } from './group-paths.ts'
 import { IssuerKeys, type IssuerKeysOptions } from './issuer-keys.ts'
 import type { Published } from './kept-keys.ts'
 import { withdrawnIds } from './key-set.ts'
@@ -35,6 +36,7 @@ export class Issuers implements Actor {
   readonly #listeners: (() => void)[] = []
   readonly #turns = new Turns()
   #checks: Promise<typeof Checks> | undefined
+  #risksOfFile: readonly string[] = []
   #looking = 0
   #sweptMs = 0
 
@@ -57,13 +59,14 @@ export class Issuers implements Actor {
 
   /** Sentences for `doctor`. */
   get risks(): string[] {
-    return this.#all.flatMap(({ issuer: { name }, current, problems }) => {
+    const ofKeys = this.#all.flatMap(({ issuer: { name }, current, problems }) => {
       const effect =
         current.keys.length > 0
           ? 'The node accepts its tokens with the last keys that it has.'
           : 'The node has no keys of it, and refuses its tokens.'
       return problems.map((problem) => `The issuer "${name}" has a problem: ${problem} ${effect}`)
     })
+    return [...ofKeys, ...this.#risksOfFile]
   }
 
   /** Resolves when each issuer has been read or asked once. */
@@ -102,20 +105,20 @@ export class Issuers implements Actor {
 
   /** Rejects with `unauthenticated`, or with `unavailable` if only the issuer could decide. */
   async verify(token: string, address: string): Promise<Verified> {
-    const { issuerOf, checkToken } = await this.#loadChecks()
+    const { issuersOf, checkToken } = await this.#loadChecks()
     const { clock } = this.#options
     this.#sweep()
     for (;;) {
-      const source = issuerOf(token, this.#all)
-      await source.opened
-      const { issuer, current } = source
-      const verified = await this.#turns.run(address, () =>
-        checkToken(token, { issuer, keys: current.keys, nowMs: clock.wallMs() }),
-      )
+      const sources = issuersOf(token, this.#all)
+      await Promise.all(sources.map(({ opened }) => opened))
+      const used = sources.map(({ issuer, current: { keys } }) => ({ issuer, keys }))
+      const verified = await this.#turns.run(address, () => checkToken(token, used, clock.wallMs()))
       // A result counts only for the current file and keys.
-      if (source.current !== current || !this.#all.includes(source)) continue
+      const isCurrent = (source: IssuerKeys, at: number): boolean =>
+        source.current.keys === used[at]?.keys && this.#all.includes(source)
+      if (!sources.every(isCurrent)) continue
       if (verified) return verified
-      if (!(await this.#lookAgain(source))) throw unknownKey(source)
+      if (!(await this.#lookAgain(sources))) throw unknownKey(sources)
     }
   }
 
@@ -129,8 +132,12 @@ export class Issuers implements Actor {
   }
 
   #update(follow: (keys: IssuerKeys) => () => void): void {
-    const issuers = this.#options.access?.current.issuers ?? []
-    const wanted = new Map(issuers.map((issuer) => [JSON.stringify(issuer), issuer]))
+    const list = this.#options.access?.current
+    if (!list) return
+    this.#risksOfFile = groupPathRisks(list)
+    for (const reason of this.#risksOfFile)
+      this.#options.log.warn({ check: 'access', reason }, 'found a risk')
+    const wanted = new Map(list.issuers.map((issuer) => [JSON.stringify(issuer), issuer]))
     for (const [text, followed] of this.#followed) {
       if (wanted.has(text)) continue
       followed.stop()
@@ -158,12 +165,12 @@ export class Issuers implements Actor {
     return keys
   }
 
-  async #lookAgain(source: IssuerKeys): Promise<boolean> {
+  async #lookAgain(sources: readonly IssuerKeys[]): Promise<boolean> {
     if (this.#looking >= LOOKING_MAX)
       throw new RegistryError('unavailable', 'Too many tokens wait for new keys; retry.')
     this.#looking += 1
     try {
-      return await source.lookAgain()
+      return (await Promise.all(sources.map((source) => source.lookAgain()))).includes(true)
     } finally {
       this.#looking -= 1
     }
@@ -179,15 +186,19 @@ export class Issuers implements Actor {
   }
 }
 
-function unknownKey({ issuer: { name, keys }, current, failure }: IssuerKeys): RegistryError {
-  if (current.keys.length === 0 || (keys === undefined && failure !== undefined)) {
-    const message = `The node lacks the key of the token, and cannot get the keys of the issuer "${name}"; retry, or ask an operator to run "rollcall doctor".`
+function unknownKey(sources: readonly IssuerKeys[]): RegistryError {
+  const unread = sources.find(
+    ({ issuer, current, failure }) =>
+      current.keys.length === 0 || (issuer.keys === undefined && failure !== undefined),
+  )
+  if (unread) {
+    const message = `The node lacks the key of the token, and cannot get the keys of the issuer "${unread.issuer.name}"; retry, or ask an operator to run "rollcall doctor".`
     return new RegistryError('unavailable', message)
   }
-  const remedy =
-    keys === undefined
-      ? 'if the key is new, retry in a minute'
-      : 'if the key is new, ask an operator to add it to the file of keys'
-  const message = `The token is signed with a key that the issuer "${name}" does not publish; ${remedy}.`
+  const names = sources.map(({ issuer }) => `"${issuer.name}"`).join(' or ')
+  const remedy = sources.some(({ issuer }) => issuer.keys === undefined)
+    ? 'if the key is new, retry in a minute'
+    : 'if the key is new, ask an operator to add it to the file of keys'
+  const message = `The token is signed with a key that the issuer ${names} does not publish; ${remedy}.`
   return new RegistryError('unauthenticated', message)
 }
