@@ -126,7 +126,15 @@ test('the audit log joins the nodes, filters by its address, and names a missing
   await search(tab, { Person: 'deploy-bot', Name: '<' })
   await shows(tab, `${MARKUP} forbidden needs keys:write`)
 
-  await search(tab, { Person: '', Name: 'bulk/' })
+  // The visit before the sign-in has left no refusal.
+  await tab.getByLabel('Result').selectOption('only refusals')
+  await search(tab, { Person: '', Name: '' })
+  await sees(tab, 'Refusals on all nodes')
+  await tab.reload()
+  await shows(tab, `${MARKUP} forbidden`)
+  await tab.getByLabel('Result').selectOption('any')
+
+  await search(tab, { Name: 'bulk/' })
   await tab.getByRole('link', { name: 'Older lines' }).first().click()
   await tab.reload()
   await shows(tab, 'bulk/0 ')

@@ -5,9 +5,9 @@ import { App } from './shell/app.tsx'
 import { listenToKeys } from './shell/keyboard.tsx'
 
 // Not a top-level `await`: the scripts that load on demand import this one, and would wait for it.
-void finishSignIn().then((reloads) => {
-  if (reloads) return
-  followNode()
+void finishSignIn().then((leaves) => {
+  if (leaves) return
+  void followNode()
   listenToKeys()
   createRoot(document.querySelector('#root') as Element).render(<App />)
 })

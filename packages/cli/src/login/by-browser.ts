@@ -5,13 +5,14 @@
  */
 
 import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { createServer, type Server } from 'node:http'
+import { on, once } from 'node:events'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import process from 'node:process'
-import type { Login, Provider } from '@rollcall/client/sign-in'
+import { isLogin, type Attempt, type Login, type Provider } from '@rollcall/client/sign-in'
 import { invalidArgument } from '@rollcall/protocol'
-import { reasonOf } from '@rollcall/runtime'
+
+type Exchange = [IncomingMessage, ServerResponse]
 
 const HOST = '127.0.0.1'
 const OPENERS: Partial<Record<NodeJS.Platform, readonly string[]>> = {
@@ -34,10 +35,20 @@ export async function byBrowser(provider: Provider, options: BrowserOptions): Pr
       throw invalidArgument(`Port ${port} cannot be used (${error.code}); choose another --port.`)
     })
     const redirectUri = `http://${HOST}:${(server.address() as AddressInfo).port}/callback`
-    const { url, attempt } = await provider.begin({ redirectUri, isOffline: true })
-    const returned = returnOf(server, { redirectUri, state: attempt.state }, signal)
-    show(url)
-    return await provider.finish(await returned, attempt)
+    const requests = on(server, 'request', { signal }) as AsyncIterator<Exchange>
+    let visit = await provider.begin({ redirectUri, isOffline: true })
+    show(visit.url)
+    for (;;) {
+      const { returned, response } = await returnOf(requests, visit.attempt)
+      try {
+        const next = await provider.finish(returned, visit.attempt)
+        if (isLogin(next)) return next
+        visit = next
+        response.writeHead(303, { location: visit.url }).end()
+      } finally {
+        if (!response.headersSent) await sendLastPage(response)
+      }
+    }
   } finally {
     server.close().closeAllConnections()
   }
@@ -51,25 +62,23 @@ export function openBrowser(url: string): void {
     .unref()
 }
 
-/** Waits for the request with the state of this attempt. Others, such as that for an icon, get 404. */
-function returnOf(
-  server: Server,
-  { redirectUri, state }: { readonly redirectUri: string; readonly state: string },
-  signal: AbortSignal,
-): Promise<URL> {
-  return new Promise((resolve, reject) => {
-    if (signal.aborted) reject(reasonOf(signal))
-    signal.addEventListener('abort', () => reject(reasonOf(signal)), { once: true })
-    server.on('request', ({ url = '' }, response) => {
-      const returned = new URL(redirectUri)
-      returned.search = /\?.*/.exec(url)?.[0] ?? ''
-      if (returned.searchParams.get('state') !== state) {
-        response.writeHead(404).end()
-        return
-      }
-      response.writeHead(200, { 'content-type': 'text/plain', 'cache-control': 'no-store' })
-      response.end('You can close this tab. Your terminal shows the result.\n')
-      response.on('close', () => resolve(returned))
-    })
-  })
+/** Waits for the request with the state of an attempt. Others, such as that for an icon, get 404. */
+async function returnOf(
+  requests: AsyncIterator<Exchange>,
+  { redirectUri, state }: Attempt,
+): Promise<{ readonly returned: URL; readonly response: ServerResponse }> {
+  for (;;) {
+    const [{ url = '' }, response] = (await requests.next()).value as Exchange
+    const returned = new URL(redirectUri)
+    returned.search = /\?.*/.exec(url)?.[0] ?? ''
+    if (returned.searchParams.get('state') === state) return { returned, response }
+    response.writeHead(404).end()
+  }
+}
+
+/** Resolves when the page is sent, or the browser has left. */
+async function sendLastPage(response: ServerResponse): Promise<void> {
+  response.writeHead(200, { 'content-type': 'text/plain', 'cache-control': 'no-store' })
+  response.end('You can close this tab. Your terminal shows the result.\n')
+  if (!response.closed) await once(response, 'close')
 }

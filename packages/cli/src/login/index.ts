@@ -101,7 +101,11 @@ async function signIn(
     'unauthenticated',
     'The sign-in was interrupted, or took more than ten minutes. Run "rollcall login" again.',
   )
+  let hasShownCode = false
   const showCode = ({ url, code }: { url: string; code: string }): void => {
+    if (hasShownCode)
+      io.err('The issuer has refused a scope, such as "offline_access". Trying without it.')
+    hasShownCode = true
     io.err(
       `To sign in with "${issuer.name}", open this address on any device, and confirm the code ${code}:`,
     )

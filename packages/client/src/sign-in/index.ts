@@ -8,4 +8,4 @@
 export { CurrentLogin } from './current-login.ts'
 export { isLogin, type Login } from './login.ts'
 export { openProvider } from './open-provider.ts'
-export type { Attempt, Provider } from './provider.ts'
+export type { Attempt, Provider, Visit } from './provider.ts'

@@ -18,6 +18,25 @@ describe('loginOf', () => {
     })
   })
 
+  test.each([
+    ['expires_in, on a wrong clock', { expires_in: 3_600, nowS: 0 }, 3_600],
+    [
+      'the own clock, if expires_in is that of another token',
+      { expires_in: 5_000, nowS: 10_000 },
+      3_600,
+    ],
+    ['the own clock, without expires_in', { nowS: 10_000 }, 3_600],
+    ['iat, if the own clock is far ahead', { nowS: 13_500 }, 3_900],
+  ])('finds the end of a token that is dated back by %s', (_how, { nowS, ...more }, lifetimeS) => {
+    const id_token = jwt({ aud: 'rollcall', iat: 9_700, exp: 13_600 })
+    const { endsAtMs } = loginOf(
+      issuer,
+      { access_token: 'opaque', id_token, ...more },
+      nowS * 1_000,
+    )
+    expect(endsAtMs).toBe((nowS + lifetimeS - 2) * 1_000)
+  })
+
   test.each(['opaque', 'a.b.c', 'a.bnVsbA.c', token('other')])(
     'takes the ID token in place of %s, or names the audience',
     (unusable) => {

@@ -20,6 +20,8 @@ export interface Login {
 /** The answer of a token endpoint. */
 interface Tokens {
   readonly access_token: string
+  /** The seconds that the access token has left. */
+  readonly expires_in?: number
   readonly id_token?: string
   readonly refresh_token?: string
 }
@@ -43,7 +45,10 @@ export function loginOf(issuer: SignInIssuer, tokens: Tokens, nowMs: number): Lo
     const { aud, iat, exp } = claimsOf(token)
     const isForNodes = issuer.audiences.some((audience) => [aud].flat().includes(audience))
     if (!isForNodes || typeof exp !== 'number') continue
-    const lifetimeMs = exp * 1_000 - (typeof iat === 'number' ? iat * 1_000 : nowMs)
+    const lifetimeMs = Math.min(
+      lifetimeOf({ iat, exp }, nowMs),
+      1_000 * (tokens.expires_in || Infinity),
+    )
     const endsAtMs = nowMs + lifetimeMs - END_EARLY_MS
     const renewAtMs = Math.min(nowMs + lifetimeMs * RENEW_AFTER_RATIO, endsAtMs)
     return { issuer, token, refreshToken: tokens.refresh_token, renewAtMs, endsAtMs }
@@ -53,6 +58,19 @@ export function loginOf(issuer: SignInIssuer, tokens: Tokens, nowMs: number): Lo
     'unauthenticated',
     `The issuer "${name}" sent no JWT for the audience "${audiences[0]}". Add that audience to the tokens of the client "${client}".`,
   )
+}
+
+/**
+ * `iat` may be in the past: Entra ID dates it five minutes back. The clock of this machine corrects
+ * that, unless it takes more than half of the lifetime, and so is probably wrong itself.
+ */
+function lifetimeOf(
+  { iat, exp }: { readonly iat: unknown; readonly exp: number },
+  nowMs: number,
+): number {
+  const leftMs = exp * 1_000 - nowMs
+  const wholeMs = typeof iat === 'number' ? (exp - iat) * 1_000 : leftMs
+  return leftMs > wholeMs / 2 ? Math.min(leftMs, wholeMs) : wholeMs
 }
 
 /** Checks what was read from a file or a tab. */

@@ -27,12 +27,28 @@ import {
 import { browserClock } from '../browser/clock.ts'
 import { shortReason } from '../http/unanswered.ts'
 import { loginOf, type Login } from './login.ts'
+import { OFFLINE, scopeChoices } from './scopes.ts'
 
 /** What a client keeps while the browser is at the issuer. */
 export interface Attempt {
   readonly state: string
   readonly verifier: string
+  readonly redirectUri: string
+  /** The first is that of this visit. The others follow if the issuer refuses it. */
+  readonly scopes: readonly string[]
+  /** Only one, since Entra ID refuses a list. */
+  readonly prompt: 'login' | 'consent' | undefined
+  /** The result of the last visit, while this one asks for its missing refresh token. */
+  readonly withoutRenewal?: Login
 }
+
+/** The browser has to go to `url`. */
+export interface Visit {
+  readonly url: string
+  readonly attempt: Attempt
+}
+
+type ShowCode = (at: { readonly url: string; readonly code: string }) => void
 
 export interface BeginOptions {
   readonly redirectUri: string
@@ -43,7 +59,6 @@ export interface BeginOptions {
 }
 
 const TIMEOUT_S = 8
-const OFFLINE = 'offline_access'
 /** The OAuth errors of an issuer that may answer later. */
 const PASSING: ReadonlySet<string> = new Set(['server_error', 'temporarily_unavailable'])
 
@@ -66,55 +81,61 @@ export class Provider {
     })
   }
 
-  /** Returns the address at which the person signs in. */
-  begin(options: BeginOptions): Promise<{ url: string; attempt: Attempt }> {
-    const { redirectUri, isOffline = false, asksAgain = false } = options
-    const attempt = { state: randomState(), verifier: randomPKCECodeVerifier() }
-    const scope = this.#scope({ isOffline })
-    // OpenID Connect grants offline access only together with this prompt.
-    const prompt = [asksAgain && 'login', scope.includes(OFFLINE) && 'consent'].filter(Boolean)
-    return asking(this.#issuer, async () => {
-      const { href } = buildAuthorizationUrl(this.#config, {
-        redirect_uri: redirectUri,
-        scope,
-        state: attempt.state,
-        ...(await challengeOf(attempt.verifier)),
-        ...(prompt.length > 0 && { prompt: prompt.join(' ') }),
-      })
-      return { url: href, attempt }
-    })
+  begin({ redirectUri, isOffline = false, asksAgain = false }: BeginOptions): Promise<Visit> {
+    const scopes = this.#scopes({ isOffline })
+    return this.#visit({ redirectUri, scopes, prompt: asksAgain ? 'login' : undefined })
   }
 
-  /** Takes the address to which the issuer has sent the browser back. */
-  finish(returned: URL, { state, verifier }: Attempt): Promise<Login> {
+  /** Takes the address to which the issuer has sent the browser back. It may need another visit. */
+  async finish(returned: URL, attempt: Attempt): Promise<Login | Visit> {
+    const {
+      state,
+      verifier,
+      scopes: [scope = '', ...fewer],
+      withoutRenewal,
+    } = attempt
     const checks = { expectedState: state, pkceCodeVerifier: verifier }
-    return this.#login(() => authorizationCodeGrant(this.#config, returned, checks))
+    let login: Login
+    try {
+      login = await this.#login(() => authorizationCodeGrant(this.#config, returned, checks))
+    } catch (error) {
+      if (withoutRenewal && error instanceof RegistryError) return withoutRenewal
+      if (!refusesScope(error) || fewer.length === 0) throw error
+      return this.#visit({ ...attempt, scopes: fewer })
+    }
+    if (login.refreshToken !== undefined || withoutRenewal || !scope.includes(OFFLINE)) return login
+    // OpenID Connect lets an issuer ignore offline access without this prompt. It is not the first
+    // choice, since Entra ID needs none, and refuses it where only administrators may consent.
+    return this.#visit({ ...attempt, prompt: 'consent', withoutRenewal: login })
   }
 
-  /** Signs in with a code that the person enters on another device. */
-  byDevice(show: (at: { url: string; code: string }) => void, signal: AbortSignal): Promise<Login> {
-    return this.#login(async () => {
-      if (this.#config.serverMetadata().device_authorization_endpoint === undefined) {
-        const message = `The issuer "${this.#issuer.name}" offers no device codes; sign in with a browser on this machine.`
-        throw new RegistryError('unauthenticated', message)
+  /** Signs in with a code that the person enters on another device. It may need a second code. */
+  async byDevice(show: ShowCode, signal: AbortSignal): Promise<Login> {
+    if (this.#config.serverMetadata().device_authorization_endpoint === undefined) {
+      const message = `The issuer "${this.#issuer.name}" offers no device codes; sign in with a browser on this machine.`
+      throw new RegistryError('unauthenticated', message)
+    }
+    let refusal: unknown
+    for (const scope of this.#scopes({ isOffline: true })) {
+      try {
+        return await this.#byCode(scope, show, signal)
+      } catch (error) {
+        if (!refusesScope(error)) throw error
+        refusal = error
       }
-      // Keycloak demands PKCE here too, if the client must use it. Other issuers ignore it.
-      const verifier = randomPKCECodeVerifier()
-      const device = await initiateDeviceAuthorization(this.#config, {
-        scope: this.#scope({ isOffline: true }),
-        ...(await challengeOf(verifier)),
-      })
-      show({
-        url: device.verification_uri_complete ?? device.verification_uri,
-        code: device.user_code,
-      })
-      const proof = { code_verifier: verifier }
-      return pollDeviceAuthorizationGrant(this.#config, device, proof, { signal })
-    })
+    }
+    throw refusal
   }
 
   async renew(refreshToken: string): Promise<Login> {
-    const next = await this.#login(() => refreshTokenGrant(this.#config, refreshToken))
+    const { scope } = this.#issuer
+    const ask = (parameters?: Record<string, string>): Promise<Login> =>
+      this.#login(() => refreshTokenGrant(this.#config, refreshToken, parameters))
+    const next = await ask().catch((error: unknown) => {
+      // Entra ID needs the scope again if the client is also the audience.
+      if (scope === undefined || oauthErrorOf(error) !== 'invalid_request') throw error
+      return ask({ scope })
+    })
     return { ...next, refreshToken: next.refreshToken ?? refreshToken }
   }
 
@@ -129,14 +150,58 @@ export class Provider {
     return loginOf(this.#issuer, await asking(this.#issuer, grant), browserClock.wallMs())
   }
 
-  /** An issuer may refuse a scope that it does not know. */
-  #scope({ isOffline }: { readonly isOffline: boolean }): string {
-    const offered = this.#config.serverMetadata().scopes_supported ?? []
-    const wanted = ['profile', 'email', 'groups', ...(isOffline ? [OFFLINE] : [])]
-    return (
-      this.#issuer.scope ?? ['openid', ...wanted.filter((one) => offered.includes(one))].join(' ')
-    )
+  #visit(request: Omit<Attempt, 'state' | 'verifier'>): Promise<Visit> {
+    const attempt = { ...request, state: randomState(), verifier: randomPKCECodeVerifier() }
+    const {
+      redirectUri,
+      scopes: [scope = ''],
+      prompt,
+      state,
+      verifier,
+    } = attempt
+    return asking(this.#issuer, async () => {
+      const { href } = buildAuthorizationUrl(this.#config, {
+        redirect_uri: redirectUri,
+        scope,
+        state,
+        ...(await challengeOf(verifier)),
+        ...(prompt && { prompt }),
+      })
+      return { url: href, attempt }
+    })
   }
+
+  #byCode(scope: string, show: ShowCode, signal: AbortSignal): Promise<Login> {
+    return this.#login(async () => {
+      // Keycloak demands PKCE here too, if the client must use it. Other issuers ignore it.
+      const verifier = randomPKCECodeVerifier()
+      const device = await initiateDeviceAuthorization(this.#config, {
+        scope,
+        ...(await challengeOf(verifier)),
+      })
+      show({
+        url: device.verification_uri_complete ?? device.verification_uri,
+        code: device.user_code,
+      })
+      const proof = { code_verifier: verifier }
+      return pollDeviceAuthorizationGrant(this.#config, device, proof, { signal })
+    })
+  }
+
+  #scopes({ isOffline }: { readonly isOffline: boolean }): string[] {
+    const offered = this.#config.serverMetadata().scopes_supported ?? []
+    return scopeChoices({ configured: this.#issuer.scope, offered, isOffline })
+  }
+}
+
+/** Keycloak answers `not_allowed` if the person lacks the role for offline access. */
+function refusesScope(error: unknown): boolean {
+  const code = oauthErrorOf(error)
+  return code === 'invalid_scope' || code === 'not_allowed'
+}
+
+function oauthErrorOf(error: unknown): unknown {
+  return error instanceof RegistryError ? error.details['oauthError'] : undefined
 }
 
 async function challengeOf(verifier: string): Promise<Record<string, string>> {
@@ -155,7 +220,9 @@ async function asking<T>({ name, url }: SignInIssuer, call: () => Promise<T>): P
       error instanceof ResponseBodyError || error instanceof AuthorizationResponseError
     if (isAnswer && !PASSING.has(error.error)) {
       const reason = [error.error, error.error_description].filter(Boolean).join(': ')
-      throw new RegistryError('unauthenticated', `The issuer "${name}" has refused (${reason}).`)
+      throw new RegistryError('unauthenticated', `The issuer "${name}" has refused (${reason}).`, {
+        details: { oauthError: error.error },
+      })
     }
     const message = `The issuer "${name}" at ${url} failed (${failureOf(error)}). Try again, or check its settings.`
     // With several servers, the error of a call shows only the advice.

@@ -8,6 +8,7 @@ import type { CatalogPart, KeyChange, NodeStatus, ServiceRoll } from '@rollcall/
 import { keyOf, merge, serve, type Access, type HubEvent } from './hub.ts'
 import { readIdentity, useMay } from './identity.ts'
 import { CREDENTIALS, currentToken, NODE } from './connection.ts'
+import { readSignIn } from './sign-in.ts'
 import { Store } from './store.ts'
 
 const KEY_CHANGES_MAX = 1_000
@@ -49,7 +50,12 @@ export function useRollOf(key: Pick<ServiceRoll, 'env' | 'service'>): ServiceRol
   return roll.useOnly((all) => all?.get(keyOf(key)))
 }
 
-export function followNode(): void {
+export async function followNode(): Promise<void> {
+  // The node would refuse the stream, and write a line into its audit log for a mere visit.
+  if (CREDENTIALS === undefined && (await readSignIn()).needsToken === true) {
+    trouble.set({ kind: 'refused', needsToken: true, message: 'This node needs a token.' })
+    return
+  }
   const port = openHub()
   const join = joinWithToken(port)
   let taken = Promise.resolve()

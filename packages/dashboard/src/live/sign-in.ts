@@ -4,8 +4,8 @@
  * @module
  */
 
-import { isLogin, openProvider, type Attempt } from '@rollcall/client/sign-in'
-import { API_BASE, type SignInIssuer } from '@rollcall/protocol'
+import { isLogin, openProvider, type Attempt, type Visit } from '@rollcall/client/sign-in'
+import { API_BASE, type SignInIssuer, type SignInIssuers } from '@rollcall/protocol'
 import { SERVER, setCredentials, takeCredentials } from './connection.ts'
 import { Store } from './store.ts'
 
@@ -23,10 +23,14 @@ const REVOKE_MAX_MS = 3_000
 /** Why the last attempt has failed. */
 export const signInFailure = new Store<Pick<Error, 'message'> | undefined>(undefined)
 
-/** A node of an earlier release has none. */
-export async function readIssuers(): Promise<readonly SignInIssuer[]> {
-  const response = await fetch(`${SERVER}${API_BASE}/sign-in`, { cache: 'no-store' })
-  return response.ok ? ((await response.json()) as { issuers: SignInIssuer[] }).issuers : []
+/** A node that fails, or runs an earlier release, has no issuers. */
+export async function readSignIn(): Promise<SignInIssuers> {
+  try {
+    const response = await fetch(`${SERVER}${API_BASE}/sign-in`, { cache: 'no-store' })
+    return response.ok ? ((await response.json()) as SignInIssuers) : { issuers: [] }
+  } catch {
+    return { issuers: [] }
+  }
 }
 
 /** Leaves for the issuer. */
@@ -37,16 +41,21 @@ export async function beginSignIn(issuer: SignInIssuer): Promise<void> {
     const provider = await openProvider(issuer)
     // Otherwise, the issuer would at once sign in the person who has just signed out.
     const asksAgain = sessionStorage.getItem(SIGNED_OUT) !== null
-    const { url, attempt } = await provider.begin({ redirectUri: `${SERVER}/ui/`, asksAgain })
-    const pending: Pending = { ...attempt, issuer, page: location.hash }
-    sessionStorage.setItem(PENDING, JSON.stringify(pending))
-    location.assign(url)
+    const visit = await provider.begin({ redirectUri: `${SERVER}/ui/`, asksAgain })
+    location.assign(prepare(visit, issuer))
   } catch (error) {
     signInFailure.set(error as Error)
   }
 }
 
-/** Completes an attempt if the issuer has sent the browser back. Returns true if the page reloads. */
+/** Keeps the attempt for the return of the browser. */
+function prepare({ url, attempt }: Visit, issuer: SignInIssuer): string {
+  const pending: Pending = { ...attempt, issuer, page: location.hash }
+  sessionStorage.setItem(PENDING, JSON.stringify(pending))
+  return url
+}
+
+/** Goes on with an attempt if the issuer has sent the browser back. Returns true if the page leaves. */
 export async function finishSignIn(): Promise<boolean> {
   const returned = new URL(location.href)
   if (!returned.searchParams.has('state')) return false
@@ -59,9 +68,11 @@ export async function finishSignIn(): Promise<boolean> {
     if (pending?.state !== returned.searchParams.get('state'))
       throw new Error('This tab did not begin that sign-in. Sign in again.')
     const provider = await openProvider(pending.issuer)
-    const login = await provider.finish(returned, pending)
-    sessionStorage.removeItem(SIGNED_OUT)
-    setCredentials(login)
+    const next = await provider.finish(returned, pending)
+    if (isLogin(next)) {
+      sessionStorage.removeItem(SIGNED_OUT)
+      setCredentials(next)
+    } else location.replace(prepare(next, pending.issuer))
     return true
   } catch (error) {
     signInFailure.set(error as Error)

@@ -3,7 +3,7 @@ import { useEffect, useState, type ReactNode } from 'react'
 import { identity } from '../live/identity.ts'
 import { CREDENTIALS, setCredentials } from '../live/connection.ts'
 import { loginFailure, trouble } from '../live/roll.ts'
-import { beginSignIn, readIssuers, signInFailure, signOut } from '../live/sign-in.ts'
+import { beginSignIn, readSignIn, signInFailure, signOut } from '../live/sign-in.ts'
 import { Store } from '../live/store.ts'
 import { focus } from '../parts/focus.ts'
 import { Failure } from '../parts/page.tsx'
@@ -55,7 +55,7 @@ export function useSignIn(): SignInProps | undefined {
 export function SignIn({ isNeeded, reason }: SignInProps): ReactNode {
   const [issuers, setIssuers] = useState<readonly SignInIssuer[]>()
   useEffect(() => {
-    readIssuers().then(setIssuers, () => setIssuers([]))
+    void readSignIn().then((read) => setIssuers(read.issuers))
   }, [])
   if (!issuers) return undefined
   const hasIssuers = issuers.length > 0

@@ -4,16 +4,21 @@
  * @module
  */
 
-import type { FastifyPluginAsync } from 'fastify'
-import type { SignIn } from '../../security/index.ts'
+import type { FastifyPluginAsync, FastifyRequest } from 'fastify'
+import { credentialsOf } from '../../http/credentials.ts'
+import { unlessRefused, type Authorize, type SignIn } from '../../security/index.ts'
 import { route } from '../shared/declared-routes.ts'
 
 export interface SignInOptions {
+  readonly authorize: Authorize
   readonly issuers?: { readonly signIns: readonly SignIn[] } | undefined
 }
 
-export const signInRoutes: FastifyPluginAsync<SignInOptions> = async (app, { issuers }) => {
-  route(app, 'GET /sign-in', () => ({
+export const signInRoutes: FastifyPluginAsync<SignInOptions> = async (
+  app,
+  { issuers, authorize },
+) => {
+  route(app, 'GET /sign-in', (request) => ({
     issuers: (issuers?.signIns ?? []).map(({ name, url, client, audiences, scope }) => ({
       name,
       url,
@@ -21,5 +26,13 @@ export const signInRoutes: FastifyPluginAsync<SignInOptions> = async (app, { iss
       audiences: [...audiences],
       ...(scope !== undefined && { scope }),
     })),
+    ...(needsToken(request, authorize) && { needsToken: true }),
   }))
+}
+
+/** Judges no token, since a refusal here gets no line in the audit log. */
+function needsToken(request: FastifyRequest, authorize: Authorize): boolean {
+  const credentials = credentialsOf(request, '', request.raw.socket)
+  if (credentials.authorizationHeader !== undefined) return false
+  return unlessRefused(() => authorize(credentials)) === undefined
 }
