@@ -48,7 +48,11 @@ export function pythonPackage(requirement: string): Promise<string> {
   })
 }
 
-async function cached(name: string, create: (folder: string) => Promise<void>): Promise<string> {
+/** Returns a folder below `.cache`, which `create` fills if it is missing. */
+export async function cached(
+  name: string,
+  create: (folder: string) => Promise<void>,
+): Promise<string> {
   const folder = join(ROOT, '.cache', name)
   if (existsSync(folder)) return folder
   // An interrupted debootstrap may have left /proc mounted.
