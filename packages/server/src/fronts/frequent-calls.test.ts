@@ -107,6 +107,7 @@ const SERVED: readonly Sent[] = [
   ),
   post(RENEW),
   post(RENEW, '', { 'content-type': 'application/json' }),
+  post(RENEW, '', { accept: 'application/problem+json' }),
   post('/services/a%2Fb/instances/w-1/heartbeat?env=default'),
   post(
     '/heartbeats?homes=1',
@@ -137,6 +138,7 @@ const SERVED: readonly Sent[] = [
   ].map((key) => get(key)),
   get('a', { 'idempotency-key': 'k', 'x-rollcall-min-revision': '1' }),
   get('binary', { 'if-none-match': '"1"' }),
+  get('binary', { accept: 'application/octet-stream, application/problem+json' }),
   get('large', GZIP),
 ]
 const LEFT: readonly Sent[] = [

@@ -56,7 +56,7 @@ const KEEP_ALIVE = `Connection: keep-alive\r\nKeep-Alive: timeout=${KEEP_ALIVE_M
 const CLOSE = 'Connection: close\r\n\r\n'
 /** A list of media types, none of which has the weight 0. */
 const WELCOMING = /^(?:[\w*/.+-]+(?:; ?q=(?:1|1\.0|0?\.[1-9]\d*))?(?:, ?|$))+$/
-const WITH_JSON = /(?:^|[, ])(?:\*\/\*|application\/json)(?:[,;]|$)/
+const WITH_JSON = /(?:^|[, ])(?:\*\/\*|application\/(?:problem\+)?json)(?:[,;]|$)/
 const USUAL_ACCEPTS: ReadonlySet<string> = new Set([
   '*/*',
   'application/json',

@@ -5,14 +5,19 @@
  */
 
 import type { FastifyRequest } from 'fastify'
-import { refusal } from '../../http/problem.ts'
+import { PROBLEM_TYPE, refusal } from '../../http/problem.ts'
 
 const JSON_ONLY = ['application/json']
 
-/** Throws `not_acceptable`. A route that answers with anything but JSON declares that in `config.answers`. */
+/**
+ * Throws `not_acceptable`. A route that answers with anything but JSON declares that in `config.answers`.
+ *
+ * The type of errors passes on every route. Generated clients ask for it alone if it is the only
+ * type that OpenAPI lists for the route, or the only one that is JSON.
+ */
 export function mustAccept(request: FastifyRequest): void {
   const types = request.routeOptions.config.answers ?? JSON_ONLY
-  if (request.accepts().type([...types]) !== false) return
+  if (request.accepts().type([...types, PROBLEM_TYPE]) !== false) return
   throw refusal(
     'not_acceptable',
     `This route answers with ${types.join(' or ')}; send a matching "Accept" header.`,

@@ -14,6 +14,7 @@ import {
   type Operations,
 } from '../../../operations/index.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
+import { mustAccept } from '../../shared/accepts.ts'
 import { route, SENT, type RequestTo } from '../../shared/declared-routes.ts'
 import { instanceFilter } from '../../shared/instance-filter.ts'
 import { lookUpsOf } from '../../shared/look-ups.ts'
@@ -64,14 +65,10 @@ export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options
 
   route(app, 'GET /watch', {
     exposeHeadRoute: false,
+    config: { answers: ['text/event-stream'] },
     onRequest: (request, _reply, done) => {
       if (!isEventSource(request.headers)) readiness.check()
-      if (request.accepts().type(['text/event-stream']) === false) {
-        throw refusal(
-          'not_acceptable',
-          'This route answers with text/event-stream; send a matching "Accept" header.',
-        )
-      }
+      mustAccept(request)
       done()
     },
     handle: async (request, reply) => {
