@@ -135,7 +135,7 @@ async function bundle() {
   ])
   nameSources(builds[0].metafile)
   await bundleTypes()
-  // The pages of the API description: see `fronts/api-pages.ts`.
+  // The pages of the API description: see `fronts/openapi/pages.ts`.
   cpSync(join(ROOT, SWAGGER_FILES), join(OUT, 'static'), {
     recursive: true,
     // The same script again, in parts.

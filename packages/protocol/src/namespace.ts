@@ -67,7 +67,9 @@ const counts = {
 /** A namespace with its descendants, down to the requested depth. */
 export const NamespaceTree = Type.Object({
   ...Namespace.properties,
-  children: Type.Array(Namespace, { description: 'Each with its own `children` and `resources`.' }),
+  children: Type.Array(Type.Unsafe<Namespace>(Type.Ref('NamespaceTree')), {
+    description: 'Each has the same fields as its parent.',
+  }),
   resources: Type.Record(Type.String(), Type.Integer(), counts),
 })
 export interface NamespaceTree extends Namespace {

@@ -32,7 +32,6 @@ A file without the last line is incomplete, whatever the status was. At most eig
     },
     answers: { 200: File },
     errors: ['unavailable'],
-    errorStatuses: ['5xx'],
   },
   'POST /restore': {
     id: 'restoreBackup',
@@ -64,7 +63,6 @@ A [subtree](../operate/backup.md#restore-one-subtree) is restored with ordinary 
       'unavailable',
       'outcome_unknown',
     ],
-    errorStatuses: ['5xx'],
     example: { query: 'dryRun=1', body: '@backup.ndjson' },
   },
   'GET /restore': {
@@ -72,6 +70,5 @@ A [subtree](../operate/backup.md#restore-one-subtree) is restored with ordinary 
     summary: 'The progress of a restore',
     needs: 'read operator',
     answers: { 200: RestoreStatus },
-    errorStatuses: ['5xx'],
   },
 } satisfies Routes

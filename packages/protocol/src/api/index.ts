@@ -6,6 +6,7 @@
  * @module
  */
 
+export * as NAMED_SCHEMAS from './named-schemas.ts'
 export type { Media } from './route.ts'
 export type { AnswerOf, BodyOf, Line, LineWith, ParamsOf, QueryOf, RouteAt } from './route-types.ts'
 export { ROUTES, type ListedRoute } from './table.ts'

@@ -20,7 +20,7 @@ export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app,
   takeStreams(app)
 
   route(app, 'GET /backup', {
-    config: { answers: [BACKUP_TYPE, 'application/json'] },
+    config: { answers: [BACKUP_TYPE, 'application/octet-stream', 'application/json'] },
     handle: async (request, reply) => {
       await sendBackup({ ...options, mayBeStale: request.query.stale === '1' }, request, reply)
       return SENT

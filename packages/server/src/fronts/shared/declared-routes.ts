@@ -103,7 +103,10 @@ function located(app: FastifyInstance, line: Line): Located {
     status,
     schema ?? Type.Null(),
   ])
-  const errors = ['4xx', ...(declared.errorStatuses ?? [])].map((status) => [status, Problem])
+  const errors = ['4xx', '5xx', ...(declared.errorStatuses ?? [])].map((status) => [
+    status,
+    Problem,
+  ])
   const schema = {
     operationId: declared.id,
     summary: declared.summary,

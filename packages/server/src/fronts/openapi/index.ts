@@ -19,7 +19,7 @@ export function describeApi(app: FastifyInstance, version: string): void {
   })
   let loading: Promise<FastifyInstance> | undefined
   const answer = async ({ method, url }: FastifyRequest, reply: FastifyReply) => {
-    loading ??= import('./api-pages.ts').then(({ createApiPages }) =>
+    loading ??= import('./pages.ts').then(({ createApiPages }) =>
       createApiPages({ version, routes }),
     )
     const pages = await loading

@@ -10,9 +10,11 @@ import { fileURLToPath } from 'node:url'
 import swagger from '@fastify/swagger'
 import swaggerUi from '@fastify/swagger-ui'
 import { Problem } from '@rollcall/protocol'
+import { NAMED_SCHEMAS } from '@rollcall/protocol/api'
 import { fastify, type FastifyInstance, type FastifySchema, type RouteOptions } from 'fastify'
-import { PROBLEM_TYPE } from '../http/problem.ts'
-import { FIRST_TAGS, INTRODUCTION, STYLE } from './api-look.ts'
+import { PROBLEM_TYPE } from '../../http/problem.ts'
+import { forGenerators, type ApiDocument } from './for-generators.ts'
+import { FIRST_TAGS, INTRODUCTION, STYLE } from './look.ts'
 
 /** Where the bundle has the files of the pages. Without a bundle, the plugin finds its own. */
 const BUNDLED = fileURLToPath(new URL('static', import.meta.url))
@@ -38,10 +40,15 @@ export async function createApiPages({
         title: 'Rollcall',
         version,
         description: INTRODUCTION,
-        license: { name: 'Apache-2.0' },
+        license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
       },
+      // An address would be wrong behind a proxy, and `/docs` would send its requests there.
+      servers: [{ url: '/', description: 'The node that serves this document' }],
       tags: FIRST_TAGS,
-      components: { securitySchemes: { token: { type: 'http', scheme: 'bearer' } } },
+      components: {
+        schemas: withManualLinks<Record<string, object>>(NAMED_SCHEMAS),
+        securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
+      },
       security: [{ token: [] }, {}],
     },
     transform: ({ schema, url }) => {
@@ -49,6 +56,8 @@ export async function createApiPages({
       const described = withManualLinks(withProblems(withRest(schema, name)))
       return { schema: described, url: url.replace(/\*$/, `:${name}`) }
     },
+    transformObject: (made) =>
+      forGenerators((made as { openapiObject: ApiDocument }).openapiObject),
   })
   await app.register(swaggerUi, {
     routePrefix: '/docs',
@@ -73,7 +82,7 @@ function withProblems<S extends FastifySchema>(schema: S): S {
 }
 
 /** The links in descriptions are relative to `docs/reference/http.md`. The node serves that manual as HTML. */
-function withManualLinks<S extends FastifySchema>(schema: S): S {
+function withManualLinks<S>(schema: S): S {
   const text = JSON.stringify(schema).replaceAll(
     /\]\((?:([\w./-]+)\.md|(?=#))/g,
     (_, page: string = 'http') => `](${posix.join('../ui/manual/docs/reference', page)}.html`,

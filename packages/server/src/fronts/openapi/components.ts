@@ -1,0 +1,156 @@
+/**
+ * Turns the schemas that validate requests into schemas from which generators make usable types.
+ *
+ * | a schema that | becomes | or else a generated client |
+ * | --- | --- | --- |
+ * | is an object | a reference to a named schema | has another type in each route |
+ * | is a number | one of 64 bits | overflows with a time or a revision |
+ * | is a union of objects | one object with the fields of all | reads each answer as the first member |
+ * | is a value or a list of them | the list | cannot encode the parameter |
+ *
+ * Each result allows all that its source allows. The node still validates with the source.
+ *
+ * @module
+ */
+
+import { invariant } from '@rollcall/runtime'
+
+export interface Schema {
+  readonly $ref?: string
+  readonly type?: string | readonly string[]
+  readonly format?: string
+  readonly title?: string
+  readonly description?: string
+  readonly examples?: readonly unknown[]
+  readonly enum?: readonly unknown[]
+  readonly anyOf?: readonly Schema[]
+  readonly items?: Schema
+  readonly properties?: Readonly<Record<string, Schema>>
+  readonly required?: readonly string[]
+  readonly additionalProperties?: Schema | boolean
+}
+
+const NULL: Schema = { type: 'null' }
+
+/** Collects the named schemas of a document. */
+export class Components {
+  readonly schemas: Record<string, Schema> = {}
+  /** The given schemas with their names, by their shape. */
+  readonly #known = new Map<string, readonly [string, Schema]>()
+
+  constructor(named: Readonly<Record<string, Schema>>) {
+    for (const [name, given] of Object.entries(named)) {
+      const schema = withoutNull(given)
+      this.#known.set(shapeOf(schema), [name, schema])
+    }
+  }
+
+  /** Returns the schema for the document. An object without a name of its own gets `place` as its name. */
+  use(given: Schema, place: string): Schema {
+    const schema = withoutNull(given)
+    const used = this.#reference(schema, place) ?? this.#convert(schema, place)
+    const { description } = given
+    return { ...(schema === given ? used : orNull(used)), ...(description && { description }) }
+  }
+
+  #reference(schema: Schema, place: string): Schema | undefined {
+    // A recursive schema names itself.
+    if (schema.$ref !== undefined) return referenceTo(schema.$ref)
+    const known = this.#known.get(shapeOf(schema))
+    if (!known && !withoutUnion(schema).properties) return undefined
+    const [name, source] = known ?? [place, schema]
+    const converted = this.#convert(source, name)
+    const isFree = shapeOf(this.schemas[name] ?? converted) === shapeOf(converted)
+    invariant(isFree, `Two schemas have the name ${name}.`)
+    this.schemas[name] = converted
+    return referenceTo(name)
+  }
+
+  #convert(given: Schema, name: string): Schema {
+    // Generators would prefer the title to the name.
+    const { title: _title, ...schema } = withoutUnion(given)
+    const { items, properties, required = [], additionalProperties: values } = schema
+    if (items) return { ...schema, items: this.use(items, `${name}Item`) }
+    if (typeof values === 'object') {
+      return { ...schema, additionalProperties: this.use(values, `${name}Value`) }
+    }
+    if (!properties) return scalar(schema)
+    const fields = Object.entries(properties).map(([field, value]) => {
+      const used = this.use(value, name + capitalized(field))
+      // In Go, an unset field would be sent as null, with which a patch deletes its value.
+      const mayBeUnset = withoutNull(value) !== value && !required.includes(field)
+      return [field, mayBeUnset ? { ...used, 'x-omitempty': true } : used] as const
+    })
+    return { ...schema, properties: Object.fromEntries(fields) }
+  }
+}
+
+export function capitalized(word: string): string {
+  return word.charAt(0).toUpperCase() + word.slice(1)
+}
+
+function referenceTo(name: string): Schema {
+  return { $ref: `#/components/schemas/${name}` }
+}
+
+/** TypeBox copies a schema to make it optional or to describe it, so its identity says nothing. */
+function shapeOf({ description: _description, examples: _examples, ...schema }: Schema): string {
+  return JSON.stringify(schema)
+}
+
+function scalar(schema: Schema): Schema {
+  const { enum: values, ...others } = schema
+  if (schema.type === 'integer') return { ...schema, format: 'int64' }
+  if (schema.type === 'number') return { ...schema, format: 'double' }
+  // Generators have enumerations only of texts and numbers.
+  if (schema.type === 'boolean') return others
+  return values ? { type: 'string', ...schema } : schema
+}
+
+function withoutNull(schema: Schema): Schema {
+  const { anyOf = [], ...others } = schema
+  const members = anyOf.filter(({ type }) => type !== 'null')
+  if (members.length === anyOf.length) return schema
+  return members.length === 1 ? { ...members[0], ...others } : { ...others, anyOf: members }
+}
+
+function orNull(schema: Schema): Schema {
+  const { type, enum: values } = schema
+  if (typeof type !== 'string') return { anyOf: [schema, NULL] }
+  return { ...schema, type: [type, 'null'], ...(values && { enum: [...values, null] }) }
+}
+
+function withoutUnion(schema: Schema): Schema {
+  const { anyOf: members, ...others } = schema
+  if (!members) return schema
+  if (members.every(({ properties }) => properties)) return merged(members, others.description)
+  const list = members.find(({ items }) => items)
+  if (list) return { ...list, ...others }
+  const isText = members.every(({ type }) => type === 'string')
+  invariant(isText, `Generators have no type for ${shapeOf(schema)}.`)
+  return { type: 'string', ...others }
+}
+
+/** Returns an object with the fields of all members. Its description says which go together. */
+function merged(members: readonly Schema[], description = ''): Schema {
+  const fields = members.flatMap(({ properties = {} }) => Object.entries(properties))
+  const properties = Object.fromEntries(fields)
+  const required = Object.keys(properties).filter((field) =>
+    members.every((member) => member.required?.includes(field)),
+  )
+  const isClosed = members.every(({ additionalProperties }) => additionalProperties === false)
+  return {
+    type: 'object',
+    description: `${description} One of ${members.map(outlineOf).join(', ')}.`.trim(),
+    properties,
+    ...(required.length > 0 && { required }),
+    ...(isClosed && { additionalProperties: false }),
+  }
+}
+
+function outlineOf({ properties = {}, required = [] }: Schema): string {
+  const fields = Object.keys(properties).map((name) =>
+    required.includes(name) ? name : `${name}?`,
+  )
+  return `\`{${fields.join(', ')}}\``
+}
