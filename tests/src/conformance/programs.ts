@@ -1,12 +1,12 @@
 /**
- * Runs the programs of this machine, and downloads others from Debian and PyPI into `.cache`.
+ * Runs the programs of this machine, and downloads others from Debian, PyPI, Maven Central and the Go module proxy into `.cache`.
  *
  * @module
  */
 
 import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { Child, ROOT, type ChildOptions } from '@rollcall/runtime/testing'
 import { Apt, ownSources } from '../../../scripts/debian/apt.ts'
 
@@ -46,6 +46,24 @@ export function pythonPackage(requirement: string): Promise<string> {
     const options = ['--disable-pip-version-check', '--target', folder]
     await run(['python3', '-m', 'pip', 'install', ...options, requirement])
   })
+}
+
+/** Returns a folder for `PATH` with a program of the Go module proxy, given as `PACKAGE@VERSION`. */
+export function goProgram(name: string): Promise<string> {
+  return cached(`go/${basename(name)}`, async (folder) => {
+    await run(['go', 'install', name], { env: { GOBIN: folder } })
+  })
+}
+
+/** Returns the file of a jar of Maven Central, such as `com/alibaba/fastjson/1.2.83`. */
+export async function mavenJar(path: string): Promise<string> {
+  const name = `${path.split('/').slice(-2).join('-')}.jar`
+  const file = join(ROOT, '.cache/maven', name)
+  if (existsSync(file)) return file
+  const url = `https://repo.maven.apache.org/maven2/${path}/${name}`
+  await run(['curl', '-sSf', '--create-dirs', '-o', `${file}.new`, url])
+  await rename(`${file}.new`, file)
+  return file
 }
 
 /** Returns a folder below `.cache`, which `create` fills if it is missing. */

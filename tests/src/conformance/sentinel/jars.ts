@@ -4,11 +4,7 @@
  * @module
  */
 
-import { existsSync } from 'node:fs'
-import { rename } from 'node:fs/promises'
-import { join } from 'node:path'
-import { ROOT } from '@rollcall/runtime/testing'
-import { run } from '../programs.ts'
+import { mavenJar } from '../programs.ts'
 
 const COMMON = ['core', 'transport-common', 'datasource-extension', 'parameter-flow-control']
 const SPRING = ['core', 'jcl', 'beans', 'context', 'aop', 'expression', 'web', 'webmvc']
@@ -47,15 +43,5 @@ const RELEASES = {
 export type Release = keyof typeof RELEASES
 
 export async function classPathOf(release: Release): Promise<string> {
-  return (await Promise.all(RELEASES[release].map(download))).join(':')
-}
-
-async function download(path: string): Promise<string> {
-  const name = `${path.split('/').slice(-2).join('-')}.jar`
-  const file = join(ROOT, '.cache/maven', name)
-  if (existsSync(file)) return file
-  const url = `https://repo.maven.apache.org/maven2/${path}/${name}`
-  await run(['curl', '-sSf', '--create-dirs', '-o', `${file}.new`, url])
-  await rename(`${file}.new`, file)
-  return file
+  return (await Promise.all(RELEASES[release].map(mavenJar))).join(':')
 }
