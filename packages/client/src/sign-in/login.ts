@@ -45,10 +45,8 @@ export function loginOf(issuer: SignInIssuer, tokens: Tokens, nowMs: number): Lo
     const { aud, iat, exp } = claimsOf(token)
     const isForNodes = issuer.audiences.some((audience) => [aud].flat().includes(audience))
     if (!isForNodes || typeof exp !== 'number') continue
-    const lifetimeMs = Math.min(
-      lifetimeOf({ iat, exp }, nowMs),
-      1_000 * (tokens.expires_in || Infinity),
-    )
+    const statedMs = 1_000 * (tokens.expires_in || Infinity)
+    const lifetimeMs = Math.min(statedMs, lifetimeOf({ iat, exp }, nowMs))
     const endsAtMs = nowMs + lifetimeMs - END_EARLY_MS
     const renewAtMs = Math.min(nowMs + lifetimeMs * RENEW_AFTER_RATIO, endsAtMs)
     return { issuer, token, refreshToken: tokens.refresh_token, renewAtMs, endsAtMs }
@@ -61,8 +59,8 @@ export function loginOf(issuer: SignInIssuer, tokens: Tokens, nowMs: number): Lo
 }
 
 /**
- * `iat` may be in the past: Entra ID dates it five minutes back. The clock of this machine corrects
- * that, unless it takes more than half of the lifetime, and so is probably wrong itself.
+ * `iat` may be in the past: Entra ID dates it five minutes back. So the time that is left by the clock of
+ * this machine counts, unless it is less than half of the whole. That clock is then probably wrong.
  */
 function lifetimeOf(
   { iat, exp }: { readonly iat: unknown; readonly exp: number },

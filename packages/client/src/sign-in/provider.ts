@@ -34,8 +34,11 @@ export interface Attempt {
   readonly state: string
   readonly verifier: string
   readonly redirectUri: string
-  /** The first is that of this visit. The others follow if the issuer refuses it. */
-  readonly scopes: readonly string[]
+  /**
+   * The first is that of this visit, and the others follow if the issuer refuses it. Missing if the
+   * dashboard of 0.4.0 has begun the attempt.
+   */
+  readonly scopes?: readonly string[]
   /** Only one, since Entra ID refuses a list. */
   readonly prompt: 'login' | 'consent' | undefined
   /** The result of the last visit, while this one asks for its missing refresh token. */
@@ -81,6 +84,7 @@ export class Provider {
     })
   }
 
+  /** Returns the first visit of the browser at the issuer. */
   begin({ redirectUri, isOffline = false, asksAgain = false }: BeginOptions): Promise<Visit> {
     const scopes = this.#scopes({ isOffline })
     return this.#visit({ redirectUri, scopes, prompt: asksAgain ? 'login' : undefined })
@@ -88,12 +92,8 @@ export class Provider {
 
   /** Takes the address to which the issuer has sent the browser back. It may need another visit. */
   async finish(returned: URL, attempt: Attempt): Promise<Login | Visit> {
-    const {
-      state,
-      verifier,
-      scopes: [scope = '', ...fewer],
-      withoutRenewal,
-    } = attempt
+    const { state, verifier, scopes = [], withoutRenewal } = attempt
+    const [scope = '', ...fewer] = scopes
     const checks = { expectedState: state, pkceCodeVerifier: verifier }
     let login: Login
     try {
@@ -152,17 +152,11 @@ export class Provider {
 
   #visit(request: Omit<Attempt, 'state' | 'verifier'>): Promise<Visit> {
     const attempt = { ...request, state: randomState(), verifier: randomPKCECodeVerifier() }
-    const {
-      redirectUri,
-      scopes: [scope = ''],
-      prompt,
-      state,
-      verifier,
-    } = attempt
+    const { redirectUri, scopes = [], prompt, state, verifier } = attempt
     return asking(this.#issuer, async () => {
       const { href } = buildAuthorizationUrl(this.#config, {
         redirect_uri: redirectUri,
-        scope,
+        scope: scopes[0] ?? '',
         state,
         ...(await challengeOf(verifier)),
         ...(prompt && { prompt }),

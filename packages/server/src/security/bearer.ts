@@ -24,7 +24,7 @@ const GROUPS_SHOWN = 20
 const UNVERIFIED =
   'The claim "email" does not count, since "email_verified" is false; verify the address at the issuer.'
 const GROUPS_OMITTED =
-  'The issuer has omitted the groups from the token, as it does if they are too many, and a node does not fetch them; let the issuer send only the groups of this application, or match roles.'
+  'The token has "_claim_names" or "hasgroups" in place of its groups, as it does if they are too many, and a node does not fetch them; ask an operator to let the issuer send only the groups of this application, or to match roles.'
 
 /** The rights of each set of principals in one version of the file. */
 const UNITED = new WeakMap<AccessList, Map<string, Rights>>()
@@ -101,7 +101,7 @@ export function withoutPrincipal(
   const listed = groups.map((group) => JSON.stringify(group)).join(', ')
   const has = listed === '' ? 'no groups' : `the groups ${listed}${more}`
   const refusal = omitsGroups(claims)
-    ? `No principal matches the subject ${who}, whose token has "_claim_names" or "hasgroups" in place of its groups.`
+    ? `No principal matches the subject ${who}.`
     : `No principal matches the subject ${who}, whose token has ${has}; ask an operator for an entry under "claims" in the access file.`
   return new RegistryError('forbidden', [refusal, ...caveats].join(' '), {
     details: { subject, ...(user && { user }), groups, ...(address && { address }) },

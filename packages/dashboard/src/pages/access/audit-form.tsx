@@ -64,6 +64,8 @@ export function AuditForm({ params, onSearch }: AuditFormProps): ReactNode {
           ))}
         </select>
       </label>
+      <Time label="From" name="since" time={since} />
+      <Time label="To" name="until" time={until} />
       <label>
         Result
         <select name="refused" defaultValue={refused}>
@@ -71,8 +73,6 @@ export function AuditForm({ params, onSearch }: AuditFormProps): ReactNode {
           <option value="true">only refusals</option>
         </select>
       </label>
-      <Time label="From" name="since" time={since} />
-      <Time label="To" name="until" time={until} />
       <button className="primary">Search</button>
     </form>
   )
