@@ -1,6 +1,9 @@
 /** The rules that generators of clients need, for the whole document. `npm run conformance` runs the generators. */
 
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { NAMED_SCHEMAS } from '@rollcall/protocol/api'
+import { ROOT } from '@rollcall/runtime/testing'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { afterAll, expect, test } from 'vitest'
 import { NOT_A_CLUSTER } from '../../testing/bad-catalog-rows.ts'
@@ -78,6 +81,18 @@ test('names each object, and uses each declared name', () => {
     checkStates: { items: reference('InstanceCheck') },
     registeredBy: reference('InstanceRegisteredBy'),
   })
+})
+
+test('has a schema for each type of the protocol that the SDK exports', () => {
+  const exported = ['index.ts', 'common-exports.ts'].flatMap((file) => {
+    const source = readFileSync(join(ROOT, 'packages/client/src', file), 'utf8')
+    return (
+      /export type \{([^}]*)\} from '@rollcall\/protocol'/.exec(source)?.[1]?.match(/\w+/g) ?? []
+    )
+  })
+  // The sum of all pages, a text in a query, and a plain map.
+  const withoutSchema = ['PrincipalList', 'SearchCondition', 'SentinelRule']
+  expect(exported.filter((name) => !components.schemas[name]).sort()).toEqual(withoutSchema)
 })
 
 test('has enumerations only of texts, and unions only with null', () => {
