@@ -37,6 +37,8 @@ export class Components {
   readonly schemas: Record<string, Schema> = {}
   /** The given schemas with their names, by their shape. */
   readonly #known = new Map<string, readonly [string, Schema]>()
+  /** What each of `schemas` was converted from. */
+  readonly #sources = new Map<string, Schema>()
 
   constructor(named: Readonly<Record<string, Schema>>) {
     for (const [name, given] of Object.entries(named)) {
@@ -59,10 +61,13 @@ export class Components {
     const known = this.#known.get(shapeOf(schema))
     if (!known && !withoutUnion(schema).properties) return undefined
     const [name, source] = known ?? [place, schema]
-    const converted = this.#convert(source, name)
-    const isFree = shapeOf(this.schemas[name] ?? converted) === shapeOf(converted)
-    invariant(isFree, `Two schemas have the name ${name}.`)
-    this.schemas[name] = converted
+    const earlier = this.#sources.get(name)
+    if (earlier) {
+      invariant(shapeOf(earlier) === shapeOf(source), `Two schemas have the name ${name}.`)
+    } else {
+      this.#sources.set(name, source)
+      this.schemas[name] = this.#convert(source, name)
+    }
     return referenceTo(name)
   }
 

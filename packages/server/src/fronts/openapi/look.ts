@@ -38,7 +38,7 @@ export const FIRST_TAGS = [
 /** The colours of the dashboard. */
 export const STYLE = `
 body { background: #fbfaf7; }
-.swagger-ui .topbar, .swagger-ui .info .url, .swagger-ui .info .version-stamp { display: none; }
+.swagger-ui .topbar, .swagger-ui .schemes-server-container, .swagger-ui .info .url, .swagger-ui .info .version-stamp { display: none; }
 .swagger-ui .wrapper { max-width: 1100px; }
 .swagger-ui .info { margin: 32px 0 0; }
 .swagger-ui .info .title { padding-left: 38px; font-size: 26px; color: #1d1c19; background: url(../../../ui/icon.svg) 0 50% / 26px no-repeat; }
@@ -46,6 +46,7 @@ body { background: #fbfaf7; }
 .swagger-ui .info .renderedMarkdown code { color: #1d1c19; font-weight: 400; }
 .swagger-ui .info .renderedMarkdown pre > code { padding: 14px; border: 1px solid #e5e2da; border-radius: 8px; background: #fff; }
 .swagger-ui .scheme-container { margin: 0; padding: 0; background: none; box-shadow: none; }
+.swagger-ui .auth-wrapper { margin-left: auto; }
 .swagger-ui .opblock-tag { font-size: 18px; color: #1d1c19; border: 0; }
 #swagger-ui .opblock, #swagger-ui .opblock-summary { border-color: #e5e2da; border-radius: 8px; background: #fff; box-shadow: none; }
 #swagger-ui .opblock { margin-bottom: 6px; }
