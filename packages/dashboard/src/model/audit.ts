@@ -7,16 +7,7 @@
 import { AUDIT_AREAS, originalName, type AuditLine } from '@rollcall/protocol'
 import type { ClusterAuditQuery } from '@rollcall/protocol'
 
-type Filter =
-  | 'person'
-  | 'principal'
-  | 'name'
-  | 'area'
-  | 'env'
-  | 'since'
-  | 'until'
-  | 'refused'
-  | 'cursor'
+type Filter = Exclude<keyof ClusterAuditQuery, 'limit'>
 
 /** Times are in ISO 8601, so that a link means the same lines in every time zone. */
 export type AuditParams = Readonly<Partial<Record<Filter, string>>>
