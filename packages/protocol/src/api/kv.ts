@@ -60,7 +60,6 @@ Without \`lease\`, the key is detached from its lease. The request can be [condi
     body: Bytes,
     answers: { 200: KvPutAnswer },
     errors: ['revision_conflict', 'precondition_failed', 'lease_not_found'],
-    errorStatuses: ['412'],
     example: { path, body: 'postgres://10.0.0.7:5432' },
   },
   'GET /kv/{key}': {
@@ -115,7 +114,6 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
     headers: CONDITIONS,
     answers: { 204: null },
     errors: ['key_not_found', 'revision_conflict', 'precondition_failed'],
-    errorStatuses: ['412'],
     example: { path },
   },
   'DELETE /kv': {

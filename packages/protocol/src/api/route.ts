@@ -55,8 +55,6 @@ export interface Route {
   readonly answers: Readonly<Record<number, TSchema | Media | null>>
   /** Besides the errors of all routes. */
   readonly errors?: readonly ErrorCode[]
-  /** The statuses of errors that OpenAPI lists besides `4xx` and `5xx`. */
-  readonly errorStatuses?: readonly '412'[]
   /** Default: the route as it is, without a query or a body. */
   readonly example?: Example
 }

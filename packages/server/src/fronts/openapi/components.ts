@@ -30,8 +30,6 @@ export interface Schema {
   readonly additionalProperties?: Schema | boolean
 }
 
-const NULL: Schema = { type: 'null' }
-
 /** Collects the named schemas of a document. */
 export class Components {
   readonly schemas: Record<string, Schema> = {}
@@ -121,7 +119,7 @@ function withoutNull(schema: Schema): Schema {
 
 function orNull(schema: Schema): Schema {
   const { type, enum: values } = schema
-  if (typeof type !== 'string') return { anyOf: [schema, NULL] }
+  if (typeof type !== 'string') return { anyOf: [schema, { type: 'null' }] }
   return { ...schema, type: [type, 'null'], ...(values && { enum: [...values, null] }) }
 }
 

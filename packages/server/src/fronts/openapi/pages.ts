@@ -9,10 +9,9 @@ import { posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import swagger from '@fastify/swagger'
 import swaggerUi from '@fastify/swagger-ui'
-import { Problem } from '@rollcall/protocol'
-import { NAMED_SCHEMAS } from '@rollcall/protocol/api'
+import { NAMED_SCHEMAS, ROUTES } from '@rollcall/protocol/api'
 import { fastify, type FastifyInstance, type FastifySchema, type RouteOptions } from 'fastify'
-import { PROBLEM_TYPE } from '../../http/problem.ts'
+import { Type } from 'typebox'
 import { forGenerators, type ApiDocument } from './for-generators.ts'
 import { FIRST_TAGS, INTRODUCTION, STYLE } from './look.ts'
 
@@ -51,11 +50,7 @@ export async function createApiPages({
       },
       security: [{ token: [] }, {}],
     },
-    transform: ({ schema, url }) => {
-      const name = nameOfRest(schema)
-      const described = withManualLinks(withProblems(withRest(schema, name)))
-      return { schema: described, url: url.replace(/\*$/, `:${name}`) }
-    },
+    transform: withDeclaredPath,
     transformObject: (made) =>
       forGenerators((made as { openapiObject: ApiDocument }).openapiObject),
   })
@@ -73,12 +68,12 @@ export async function createApiPages({
   return app
 }
 
-/** Without a content type, the description would say that errors are `application/json`. */
-function withProblems<S extends FastifySchema>(schema: S): S {
-  const responses = Object.entries((schema?.response ?? {}) as Record<string, unknown>)
-  const problem = { description: 'An error', content: { [PROBLEM_TYPE]: { schema: Problem } } }
-  const described = responses.map(([status, body]) => [status, body === Problem ? problem : body])
-  return { ...schema, response: Object.fromEntries(described) as unknown }
+/** The router has no name for a wildcard, so the path and its parameters come from the table. */
+function withDeclaredPath({ schema }: { schema: FastifySchema }): { schema: object; url: string } {
+  const declared = [...ROUTES.values()].find(({ id }) => id === schema.operationId)
+  const { path = '', params } = declared ?? {}
+  const described = { ...schema, ...(params && { params: Type.Object(params) }) }
+  return { schema: withManualLinks(described), url: path }
 }
 
 /** The links in descriptions are relative to `docs/reference/http.md`. The node serves that manual as HTML. */
@@ -88,22 +83,4 @@ function withManualLinks<S>(schema: S): S {
     (_, page: string = 'http') => `](${posix.join('../ui/manual/docs/reference', page)}.html`,
   )
   return JSON.parse(text) as S
-}
-
-type Params = { readonly properties?: Readonly<Record<string, { readonly title?: string }>> }
-
-/** The router has no name for a wildcard; the schema provides one as its title. */
-function nameOfRest(schema: FastifySchema): string {
-  return (schema?.params as Params | undefined)?.properties?.['*']?.title ?? 'key'
-}
-
-function withRest<S extends FastifySchema>(schema: S, name: string): S {
-  const params = schema?.params as Params | undefined
-  const { '*': rest, ...others } = params?.properties ?? {}
-  if (rest === undefined) return schema
-  const { title: _title, ...described } = rest
-  return {
-    ...schema,
-    params: { ...params, properties: { ...others, [name]: described }, required: [name] },
-  }
 }

@@ -11,6 +11,7 @@ import type { ParamsOf, QueryOf, RouteAt } from '@rollcall/protocol/api'
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
 import { Type } from 'typebox'
 import { declareFrequent, type FrequentCall, type PlainRequest } from '../../http/frequent-calls.ts'
+import { PROBLEM_TYPE } from '../../http/problem.ts'
 
 /** The parts of a request, in the form that the types of the framework take. */
 interface PartsOf<L extends Line> {
@@ -93,6 +94,8 @@ export function frequentRoute<L extends Line>(
   declareFrequent(app, { ...located(app, line), ...call } as FrequentCall)
 }
 
+const AN_ERROR = { description: 'An error', content: { [PROBLEM_TYPE]: { schema: Problem } } }
+
 type Located = Required<Pick<RouteOptions, 'method' | 'url' | 'schema'>>
 
 function located(app: FastifyInstance, line: Line): Located {
@@ -103,23 +106,20 @@ function located(app: FastifyInstance, line: Line): Located {
     status,
     schema ?? Type.Null(),
   ])
-  const errors = ['4xx', '5xx', ...(declared.errorStatuses ?? [])].map((status) => [
-    status,
-    Problem,
-  ])
+  const isConditional = declared.errors?.includes('precondition_failed') === true
+  const errors = { '4xx': AN_ERROR, '5xx': AN_ERROR, ...(isConditional && { 412: AN_ERROR }) }
   const schema = {
     operationId: declared.id,
     summary: declared.summary,
     tags: [declared.tag, ...(declared.moreTags ?? [])],
     ...(description !== undefined && { description }),
-    // The router has no name for a wildcard, so its title keeps the name for OpenAPI.
     ...(params && {
-      params: Type.Object(rest === undefined ? params : { '*': { ...params[rest], title: rest } }),
+      params: Type.Object(rest === undefined ? params : { '*': { ...params[rest] } }),
     }),
     querystring: Type.IsObject(query) ? query : Type.Object(query, { additionalProperties: false }),
     ...(headers && { headers }),
     ...(body && { body }),
-    response: Object.fromEntries([...answers, ...errors]) as unknown,
+    response: { ...Object.fromEntries(answers), ...errors } as unknown,
   }
   const url = path
     .slice(app.prefix.length)
