@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { RollcallClient } from '@rollcall/client'
+import { mayPass, type RollcallClient } from '@rollcall/client'
 import {
   RegistryError,
   type AgentRuleList,
@@ -30,7 +30,6 @@ const ASK_REFUSED_EVERY_MS = 300_000
 const FIRST_WAIT_MS = 30_000
 const ASK_FIRST_EVERY_MS = 1_000
 
-const OUTAGES: ReadonlySet<ErrorCode> = new Set(['unavailable', 'not_ready', 'shutting_down'])
 const REFUSALS: ReadonlySet<ErrorCode> = new Set(['route_not_found', 'forbidden'])
 
 /** Holds back the listeners that a rule of the registry might name or ignore. */
@@ -112,7 +111,7 @@ export class NamespaceRules implements Actor {
     const { clock, log, isDry = false } = this.#options
     this.problem = error
     const mayWait = this.#rules !== undefined || clock.monotonicMs() < this.#waitUntilMs
-    if (isDry || (OUTAGES.has(error.code) && mayWait)) return
+    if (isDry || (mayPass(error) && mayWait)) return
     this.#rules ??= []
     if (this.#reported.has(error.code)) return
     this.#reported.add(error.code)

@@ -46,6 +46,8 @@ export interface CommonOptions {
 export interface Platform {
   readonly servers: readonly string[]
   readonly clock: Clock
+  /** Absent in browsers, where a person has to sign in again after a refusal. */
+  readonly isTokenRotated?: boolean
   readonly createSender: (parts: { timeoutMs: number; clock: Clock; log: Logger }) => Sender
 }
 
@@ -57,12 +59,21 @@ export function partsOf(
   options: Omit<CommonOptions, 'token'> & Partial<Pick<HttpTransportOptions, 'token'>>,
   platform: Platform,
 ): WatchOptions {
-  const { servers, createSender } = platform
+  const { servers, isTokenRotated = false, createSender } = platform
   const { token, timeoutMs = DEFAULT_TIMEOUT_MS } = options
   const { clock = platform.clock, random = systemRandom } = options
   const log = withoutRepeats(options.log ?? silentLog, clock)
   const sender = createSender({ timeoutMs, clock, log })
-  const transport = new HttpTransport({ sender, servers, token, timeoutMs, clock, random, log })
+  const transport = new HttpTransport({
+    sender,
+    servers,
+    token,
+    isTokenRotated,
+    timeoutMs,
+    clock,
+    random,
+    log,
+  })
   transport.consumer = options.observer ? NO_CONSUMER : consumerText(options.consumer, options.env)
   return { transport, clock, random, log }
 }

@@ -93,10 +93,9 @@ export class RollcallClient extends CommonClient {
       options.token ?? (tokenFile === undefined ? undefined : followTokenFile(tokenFile, log))
     const createSender: Platform['createSender'] = (given) =>
       new UndiciSender({ ...given, tls: options })
-    const parts = {
-      ...partsOf({ ...options, token }, { servers, clock: systemClock, createSender }),
-      hasTokenFile: token !== options.token,
-    }
+    const isTokenRotated = typeof token === 'function'
+    const platform = { servers, clock: systemClock, isTokenRotated, createSender }
+    const parts = partsOf({ ...options, token }, platform)
     warnAboutPlain(servers, options, parts.log)
     // Each pending request adds a listener, and there may be many.
     setMaxListeners(0, parts.transport.closing)

@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto'
 import type { Command } from 'commander'
 import type { OwnLead } from '@rollcall/client'
-import { hasCode, invalidArgument, LIMITS, RegistryError, shellWord } from '@rollcall/protocol'
+import { invalidArgument, LIMITS, RegistryError, shellWord } from '@rollcall/protocol'
 import {
   Backoff,
   LinkedSignal,
@@ -41,8 +41,6 @@ const READ_EVERY_MS = 1_000
 const RETRY = { firstMs: 1_000, maxMs: 30_000 }
 const RUN_TIMEOUT_MS = 300_000
 const RUN_TIMEOUT_RANGE_MS = [100, 86_400_000] as const
-/** At the start, these errors mean a mistake in the command line. */
-const MISTAKES = ['group_not_found', 'invalid_argument', 'forbidden', 'unauthenticated'] as const
 
 const HELP = `
 In the arguments of COMMAND, {desired} stands for the number, also within a word. The group needs
@@ -114,12 +112,13 @@ class Scaler {
 
   /** Waits for the registry. Throws if the group cannot be scaled. */
   async #checkGroup(signal: AbortSignal): Promise<void> {
+    const { mayPass } = await import('@rollcall/client')
     do {
       try {
         await this.#read(signal)
         return
       } catch (error) {
-        if (signal.aborted || MISTAKES.some((code) => hasCode(error, code))) throw error
+        if (signal.aborted || !mayPass(error)) throw error
         this.#noteUnread(error)
       }
     } while (await systemClock.sleep(READ_EVERY_MS, signal))

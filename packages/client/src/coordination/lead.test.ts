@@ -13,9 +13,9 @@ function setUp() {
   const clock = new FakeClock()
   const asked: CampaignRequest[] = []
   const revoked: number[] = []
-  const far = { isDown: false, isFirst: true }
+  const far = { isDown: false, isFirst: true, failure: new RegistryError('unavailable', 'No.') }
   const unlessDown = () => {
-    if (far.isDown) throw new RegistryError('unavailable', 'No.')
+    if (far.isDown) throw far.failure
   }
   let granted = 0
   const leases: Pick<Leases, 'grant' | 'keepAlive' | 'revoke'> = {
@@ -116,4 +116,25 @@ test('throws the reason if its signal aborts while no registry answers', async (
   await clock.advance(5_000)
   stop.abort(new Error('enough'))
   expect(await refused).toMatchObject({ message: 'enough' })
+})
+
+test.each([
+  ['a late token', new RegistryError('unauthenticated', 'No.', { details: { awaitsToken: true } })],
+  ['an election in the catalog', new RegistryError('quorum_lost', 'No.')],
+])('steps down within its ttl during %s, and leads again afterwards', async (_, failure) => {
+  const { clock, far, run } = setUp()
+  const terms: OwnLead[] = []
+  const { work } = untilAborted()
+  void run((own) => {
+    terms.push(own)
+    return work(own)
+  })
+  await clock.advance(0)
+  Object.assign(far, { isDown: true, failure })
+  await clock.advance(TTL_MS - 1)
+  expect(terms.map(({ lost }) => lost.aborted)).toEqual([true])
+  await clock.advance(TTL_MS * 10)
+  far.isDown = false
+  await clock.advance(10_000)
+  expect(terms.map(({ isLeading }) => isLeading)).toEqual([false, true])
 })

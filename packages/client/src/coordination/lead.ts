@@ -6,7 +6,7 @@
 
 import { Backoff, reasonOf } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
-import { worthAnotherTime } from '../http/problems.ts'
+import { mayPass } from '../http/problems.ts'
 import type { Value } from '../catalog/values.ts'
 import { isEndOfLease, whileFirst, type Outcome, type Queue } from './while-first.ts'
 import type { OwnPlace, PlaceOptions, WhileFirstParts } from './while-first.ts'
@@ -58,7 +58,7 @@ export async function lead<T>(
     })
   for (;;) {
     const outcome = await term().catch((error: unknown): Outcome<never> => {
-      const isLost = isEndOfLease(error) || worthAnotherTime(error)
+      const isLost = isEndOfLease(error) || mayPass(error)
       if (signal.aborted || !isLost) throw error
       return { kind: 'lost', reason: error as Error }
     })

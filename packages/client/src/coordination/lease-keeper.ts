@@ -181,6 +181,7 @@ export class LeaseKeeper implements Actor {
         if (signal.aborted) return
         if (!isRegistryError(error)) throw error
         if (error.code === 'lease_not_found') return this.#lose('it has ended', error)
+        // No other failure needs a verdict, since the ttl ends the attempts.
         waitMs = this.#backoff.nextMs()
         const { code, message } = error
         this.#log.warn({ code, reason: message }, 'could not renew a lease, retrying')

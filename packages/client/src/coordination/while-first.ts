@@ -21,7 +21,7 @@ import {
 import type { CommonClient } from '../common-client.ts'
 import { LeaseKeeper } from './lease-keeper.ts'
 import { ownName } from './own-name.ts'
-import { isRegistryError, worthAnotherTime } from '../http/problems.ts'
+import { isRegistryError, mayPass } from '../http/problems.ts'
 
 const DEFAULT_TTL_MS = 15_000
 /** How long one request waits in the queue. */
@@ -176,7 +176,7 @@ async function untilFirst(
       if (signal.aborted) throw reasonOf(signal)
       // A restore has emptied the queue.
       const isRemoved = hasCode(error, 'not_holder')
-      if (leftMs === 0 || !(isRemoved || worthAnotherTime(error))) throw error
+      if (leftMs === 0 || !(isRemoved || mayPass(error))) throw error
       await clock.sleep(backoff.nextMs(), signal)
     }
   }

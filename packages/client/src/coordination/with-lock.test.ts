@@ -22,11 +22,12 @@ function setUp() {
     acquire: async (_request: LockRequest): Promise<HeldLock | QueuedLock> => HELD,
     keepAlive: async () => ({ id: 7, ttlMs: TTL_MS }),
     isDown: false,
+    failure: new RegistryError('unavailable', 'No.'),
     isCurrent: true,
   }
   const leases: Pick<Leases, 'grant' | 'keepAlive' | 'revoke'> = {
     grant: async ({ ttlMs, name = '' }) => {
-      if (far.isDown) throw new RegistryError('unavailable', 'No.')
+      if (far.isDown) throw far.failure
       return { id: 7, name, ttlMs, state: 'CREATE' }
     },
     keepAlive: () => far.keepAlive(),
@@ -215,4 +216,15 @@ test('does not begin the work if the grant arrives after a suspension longer tha
     code: 'lease_lost',
   })
   expect(hasBegun).toBe(false)
+})
+
+test('waits for a late token also at its first request', async () => {
+  const { clock, far, run } = setUp()
+  const failure = new RegistryError('unauthenticated', 'No.', { details: { awaitsToken: true } })
+  Object.assign(far, { isDown: true, failure })
+  const result = run(() => 'done')
+  await clock.advance(60_000)
+  far.isDown = false
+  await clock.advance(5_000)
+  expect(await result).toBe('done')
 })

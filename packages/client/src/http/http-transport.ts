@@ -10,9 +10,15 @@
 
 import { HEADERS, RegistryError, hasCode, invalidArgument } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, type Clock, type Logger, type Random } from '@rollcall/runtime'
-import { BYTES_TYPE, answerOf, unexpectedResponse, type Answer } from './answers.ts'
+import { BYTES_TYPE, answerOf, unexpectedResponse, type Answer, type Received } from './answers.ts'
 import { askAgain } from './lost-answers.ts'
-import { isRegistryError, mayBeDone, retryAfterMs, worthAnotherServer } from './problems.ts'
+import {
+  awaitingToken,
+  isRegistryError,
+  mayBeDone,
+  retryAfterMs,
+  worthAnotherServer,
+} from './problems.ts'
 import type { HttpRequest, HttpResponse, Sender } from './sender.ts'
 import { Servers, type Server } from './servers.ts'
 import { adviceIn, noServer, unreachable, type Failure } from './unanswered.ts'
@@ -25,6 +31,8 @@ export interface HttpTransportOptions {
   readonly servers: readonly string[]
   /** A function is asked for each request. */
   readonly token: string | (() => string | Promise<string>) | undefined
+  /** Whether the next token may come late, so that a refusal of the present one may pass. */
+  readonly isTokenRotated: boolean
   readonly timeoutMs: number
   readonly clock: Clock
   readonly random: Random
@@ -72,6 +80,8 @@ export class HttpTransport {
   readonly #options: HttpTransportOptions
   readonly #servers: Servers
   readonly #closing = new AbortController()
+  /** Until a call has succeeded, a refused token counts as wrong, not as late. */
+  #wasAccepted = false
 
   constructor(options: HttpTransportOptions) {
     const { token } = options
@@ -175,6 +185,7 @@ export class HttpTransport {
     for (const server of this.#servers.inTurn()) {
       try {
         const result = await attempt(server)
+        this.#wasAccepted = true
         // A connection that was merely lost is no reason to warn.
         for (const { error } of failures) if (!mayBeDone(error)) this.#advise(error)
         return result
@@ -204,7 +215,7 @@ export class HttpTransport {
       const content = await limits.race<string | Uint8Array>(read).catch((error: unknown) => {
         throw unreachable({ server, error }, limits.signal, this.#options.sender)
       })
-      return answerOf({ server, response, content })
+      return this.#answerOf({ server, response, content })
     } finally {
       limits.release()
     }
@@ -216,7 +227,7 @@ export class HttpTransport {
       const response = await this.#send(server, { streams: EVENTS, ...call }, limits)
       const type = response.header('content-type') ?? ''
       if (response.status !== 200 || !type.startsWith(call.streams ?? EVENTS)) {
-        answerOf({ server, response, content: await limits.race(response.text()) })
+        this.#answerOf({ server, response, content: await limits.race(response.text()) })
         throw unexpectedResponse(server, `${response.status} ${type}`)
       }
       limits.lift()
@@ -232,6 +243,15 @@ export class HttpTransport {
     } catch (error) {
       limits.release()
       throw error
+    }
+  }
+
+  #answerOf(received: Received): Answer {
+    try {
+      return answerOf(received)
+    } catch (error) {
+      const mayBeLate = this.#options.isTokenRotated && this.#wasAccepted
+      throw mayBeLate && hasCode(error, 'unauthenticated') ? awaitingToken(error) : error
     }
   }
 

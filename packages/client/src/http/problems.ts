@@ -62,9 +62,34 @@ function isDone({ code, details }: RegistryError): boolean {
   return code === 'outcome_unknown' && details['revision'] !== undefined
 }
 
-/** Returns whether a retry may succeed. Otherwise the content or the permission is the problem. */
-export function worthAnotherTime(error: unknown): boolean {
-  return worthAnotherServer(error) || hasCode(error, 'internal') || hasCode(error, 'rate_limited')
+/** The loops only make calls that they may repeat, so a lost race or answer passes too. */
+const PASSING: ReadonlySet<ErrorCode> = new Set([
+  ...TRY_ELSEWHERE,
+  'internal',
+  'rate_limited',
+  'request_timeout',
+  'revision_conflict',
+  'quorum_lost',
+  'engine_full',
+])
+
+/**
+ * Returns whether a failure may end without a change of the program, so that a loop should wait and
+ * try again. Otherwise the request or the permission is the problem. All loops of the SDK, the
+ * commands and the agent decide with this function.
+ */
+export function mayPass(error: unknown): boolean {
+  return isRegistryError(error) && (PASSING.has(error.code) || awaitsToken(error))
+}
+
+/** Returns whether a node has refused a token whose replacement may only be late. */
+export function awaitsToken(error: unknown): boolean {
+  return hasCode(error, 'unauthenticated') && error.details['awaitsToken'] === true
+}
+
+/** Returns the same refusal, for which `awaitsToken` is true. */
+export function awaitingToken({ code, message, details }: RegistryError): RegistryError {
+  return new RegistryError(code, message, { details: { ...details, awaitsToken: true } })
 }
 
 /** Returns the `Retry-After` of an error about a limit of the principal, and 0 for other errors. */

@@ -9,15 +9,13 @@ import { HEADERS, RegistryError, hasCode } from '@rollcall/protocol'
 import { Backoff, LinkedSignal, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { readEvents } from './event-stream.ts'
 import type { HttpTransport, OpenStream } from './http-transport.ts'
-import { retryAfterMs, worthAnotherTime } from './problems.ts'
+import { mayPass, retryAfterMs } from './problems.ts'
 
 export interface WatchOptions {
   readonly transport: HttpTransport
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
-  /** True if the token is read from a file, whose next token may come late. */
-  readonly hasTokenFile?: boolean
 }
 
 /** The state of one watch: what to request, and where to resume. No I/O. */
@@ -58,7 +56,7 @@ const RECONNECT_MAX_MS = 15_000
 /**
  * Yields events until `until` aborts or the client is closed. Reconnects after a failure and
  * resumes after the last event. Throws only errors that a retry cannot fix, such as an invalid
- * query or token. A watch that has worked waits for the next token in a token file.
+ * query or token.
  */
 export async function* follow<Event>(
   options: WatchOptions,
@@ -68,7 +66,6 @@ export async function* follow<Event>(
   const { transport, clock, random, log } = options
   const stop = new LinkedSignal(until, transport.closing)
   const backoff = new Backoff({ firstMs: RECONNECT_FIRST_MS, maxMs: RECONNECT_MAX_MS, random })
-  let awaitsToken = false
   try {
     for (;;) {
       const own = new LinkedSignal(stop.signal, transport.renamed)
@@ -76,14 +73,12 @@ export async function* follow<Event>(
       try {
         for await (const event of connection(options, feed, own.signal)) {
           backoff.reset()
-          awaitsToken = options.hasTokenFile === true
           if (event !== undefined) yield event
         }
       } catch (error) {
         if (stop.signal.aborted) return
         if (own.signal.aborted) continue
-        const isLate = awaitsToken && hasCode(error, 'unauthenticated')
-        if (!isLate && !isWorthRetrying(error, feed)) throw error
+        if (!isWorthRetrying(error, feed)) throw error
         leastMs = retryAfterMs(error)
         const reason = error instanceof Error ? error.message : String(error)
         log.warn({ reason }, 'lost the connection of a watch, reconnecting')
@@ -104,7 +99,7 @@ function isWorthRetrying(error: unknown, feed: Feed<unknown>): boolean {
     feed.restart()
     return true
   }
-  return worthAnotherTime(error)
+  return mayPass(error)
 }
 
 /** Yields the events of one connection, and undefined for events that deliver nothing. */

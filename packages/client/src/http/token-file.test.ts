@@ -48,7 +48,8 @@ test('a watch that the node ends connects again until Kubernetes has put the nex
 
   expect((await watched).done).toBe(true)
   valid = 'Bearer three'
-  const first = client.watch({ services: ['a'], signal: new AbortController().signal })
+  await using neverAccepted = new RollcallClient(options)
+  const first = neverAccepted.watch({ services: ['a'], signal: new AbortController().signal })
   await expect(first[Symbol.asyncIterator]().next()).rejects.toMatchObject({
     code: 'unauthenticated',
   })

@@ -12,6 +12,7 @@ test('waits out a rate limit, and keeps an instance whose room was taken after i
     { code: 'rate_limited', details: { retryAfterMs: 60_000 } },
     undefined,
     { code: 'limit_exceeded', details: { what: 'instances' } },
+    { code: 'engine_full' },
   ]
   await using far = await StandIn.open((_, response) => {
     const refusal = refusals.shift()
@@ -35,5 +36,5 @@ test('waits out a rate limit, and keeps an instance whose room was taken after i
   expect(await registered(1)).toBeGreaterThanOrEqual((timesMs[0] ?? 0) + 60_000)
   registrar.repeat(registration)
   await registered(2)
-  expect(far.seen).toHaveLength(4)
+  expect(far.seen).toHaveLength(5)
 })

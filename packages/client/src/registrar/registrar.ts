@@ -30,7 +30,7 @@ import { Bell } from './bell.ts'
 import type { RollcallClient } from '../client.ts'
 import { eachOf } from '../http/each-of.ts'
 import type { InstanceAt } from '../http/paths.ts'
-import { errorOf, retryAfterMs, worthAnotherServer, worthAnotherTime } from '../http/problems.ts'
+import { errorOf, mayPass, retryAfterMs, worthAnotherServer } from '../http/problems.ts'
 import {
   cancelledByOther,
   factsOf,
@@ -307,9 +307,9 @@ export class Registrar implements Actor {
 
   /** Returns whether to continue with other entries, or `again` to repeat this one at once. */
   #registerFailed(entry: Entry, sent: Registration, error: RegistryError): boolean | 'again' {
-    // Another instance may have taken the place of one that has lapsed.
-    const lacksRoom = entry.confirmed && error.details['what'] === 'instances'
-    if (lacksRoom || worthAnotherTime(error)) return this.#retry(error, entry)
+    // A new instance without room is refused. One that has lapsed waits until it gets a place again.
+    const lacksRoom = error.code === 'engine_full' || error.details['what'] === 'instances'
+    if (lacksRoom ? entry.confirmed : mayPass(error)) return this.#retry(error, entry)
     if (error.code === 'superseded') {
       if (this.#state.raiseSession(entry, error, this.#random())) return 'again'
       if (entry.confirmed && error.details['session'] === entry.session) {
@@ -332,7 +332,7 @@ export class Registrar implements Actor {
     const outcome = await outcomeOf(this.#client.cancel(this.#state.at(entry), { session }))
     if ('error' in outcome) {
       const { error } = outcome
-      if (worthAnotherTime(error)) return this.#retry(error, entry)
+      if (mayPass(error)) return this.#retry(error, entry)
       const gone = error.code === 'instance_not_found' || error.code === 'superseded'
       if (!gone) this.#failureLog.warn(factsOf(error), 'the registry rejected a cancel')
     }

@@ -14,7 +14,7 @@ import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
 import { unlessAbsent } from '../catalog/absence.ts'
 import type { RollcallClient } from '../client.ts'
 import { defined, type InstanceAt, type Where } from '../http/paths.ts'
-import { worthAnotherTime } from '../http/problems.ts'
+import { mayPass } from '../http/problems.ts'
 import { factsOf, outcomeOf, supersededBy } from '../registrar/registrar-calls.ts'
 import type { Registrar } from '../registrar/registrar.ts'
 import { keyOf, type Body, type Registration } from '../registrar/registrar-state.ts'
@@ -155,7 +155,7 @@ export class IdClaim {
     do {
       const holders = ids.length === 1 && this.#isReady ? [] : await this.#holders(ids)
       if (signal.aborted) return
-      if ('error' in holders && worthAnotherTime(holders.error)) {
+      if ('error' in holders && mayPass(holders.error)) {
         if (!hasWarned)
           log.warn(factsOf(holders.error), 'no registry server is available, retrying')
         hasWarned = true

@@ -8,7 +8,8 @@
 import type { JoinedMember } from '@rollcall/protocol'
 import { LinkedSignal, untilAborted } from '@rollcall/runtime'
 import { bytesOf, type Value } from '../catalog/values.ts'
-import { isTemporary, retryBackoff, type WorkParts } from './retries.ts'
+import { mayPass } from '../http/problems.ts'
+import { retryBackoff, type WorkParts } from './retries.ts'
 import type { AssignedShard } from './shard-runs.ts'
 
 const RETRY_MAX_MS = 1_000
@@ -86,7 +87,7 @@ export class Checkpoints {
         this.#revision = Math.max(this.#revision, revision)
         return
       } catch (error) {
-        if (!isTemporary(error) || clock.monotonicMs() >= untilMs) throw error
+        if (!mayPass(error) || clock.monotonicMs() >= untilMs) throw error
         using lost = new LinkedSignal(this.#lost)
         if (!(await clock.sleep(backoff.nextMs(), lost.signal))) throw error
       }

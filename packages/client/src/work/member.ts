@@ -9,10 +9,10 @@ import { hasCode, type JoinedMember, type MemberBody } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, start, untilAborted } from '@rollcall/runtime'
 import type { MemberAt } from './groups.ts'
 import { LeaseKeeper } from '../coordination/lease-keeper.ts'
-import { isRegistryError } from '../http/problems.ts'
+import { isRegistryError, mayPass } from '../http/problems.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { Reporter } from './reporter.ts'
-import { isTemporary, retryBackoff, type WorkParts } from './retries.ts'
+import { retryBackoff, type WorkParts } from './retries.ts'
 import { ShardRuns } from './shard-runs.ts'
 import { keepWorking, type RunShard } from './shard-work.ts'
 
@@ -139,7 +139,7 @@ export class Member {
         runs.follow(next)
         reporter.follow(next)
       } catch (error) {
-        if (!isTemporary(error)) throw error
+        if (!mayPass(error)) throw error
         await clock.sleep(backoff.nextMs(), signal)
       }
     }

@@ -8,12 +8,14 @@
  * @module
  */
 
-import { hasCode, type GroupSettings, type MemberBody } from '@rollcall/protocol'
+import type { GroupSettings, MemberBody } from '@rollcall/protocol'
 import { withoutRepeats } from '@rollcall/runtime'
 import { ownName } from '../coordination/own-name.ts'
+import { isEndOfLease } from '../coordination/while-first.ts'
+import { isRegistryError, mayPass } from '../http/problems.ts'
 import { ensureGroup } from './ensure-group.ts'
 import { Member } from './member.ts'
-import { isTemporary, retryBackoff, type WorkParts } from './retries.ts'
+import { retryBackoff, type WorkParts } from './retries.ts'
 import type { OwnShard, WorkShard } from './shard-work.ts'
 
 export type { OwnShard, WorkParts, WorkShard }
@@ -71,7 +73,7 @@ export async function work(
       })
     } catch (error) {
       if (signal.aborted) return
-      if (!isTemporary(error) && !hasCode(error, 'lease_lost')) throw error
+      if (!isRegistryError(error) || !(mayPass(error) || isEndOfLease(error))) throw error
       const { code, message } = error
       log.warn({ ...at, code, reason: message }, 'not in the worker group, joining again')
       await clock.sleep(backoff.nextMs(), signal)
