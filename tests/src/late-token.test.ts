@@ -40,7 +40,10 @@ test('commands stop their work while their token is refused, and continue with t
   await using leader = startCli(['leader', 'free', ...TTL, ...PROGRAM], env)
   await using standby = startCli(['leader', 'taken', ...TTL, ...PROGRAM], env)
   await using waiter = startCli(['lock', 'job', ...TTL, ...PROGRAM], env)
-  await using registrant = startCli(['register', 'web', '--address', 'http://127.0.0.1:1', ...TTL], env)
+  await using registrant = startCli(
+    ['register', 'web', '--address', 'http://127.0.0.1:1', ...TTL],
+    env,
+  )
   await Promise.all([worker, leader].map((child) => untilPrinted(child, 'runs')))
   const isListed = async () => (await ops.service('web'))?.instances.length === 1
   const leases = async () => (await ops.leases.list()).leases.length

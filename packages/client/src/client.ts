@@ -33,7 +33,7 @@ import { work, type WorkOptions } from './work/work.ts'
 
 export { DEFAULT_TIMEOUT_MS } from './client-parts.ts'
 
-const DEFAULT_SERVER = 'http://127.0.0.1:7070'
+export const DEFAULT_SERVER = 'http://127.0.0.1:7070'
 
 export interface ClientOptions extends CommonOptions, TlsOptions {
   /**

@@ -64,12 +64,12 @@ export function createConnector(options: ConnectorOptions): Connector {
   if (TLS_OPTIONS.every((field) => tls[field] === undefined)) {
     return { connect: buildConnector(settings), certificateVersion: () => 0 }
   }
-  let loaded = load(readAll(tls), settings)
+  let loaded = load(readPems(tls), settings)
   let version = 0
   const refresh = (): number => {
     try {
       const before = loaded.texts
-      const texts = readAll(tls)
+      const texts = readPems(tls)
       if (!isDeepStrictEqual(texts, before)) loaded = load(texts, settings)
       if (texts.clientCert !== before.clientCert) version += 1
     } catch (error) {
@@ -100,7 +100,8 @@ function identityOf({ name, isSkipped }: ServerCheck): Identity {
   }
 }
 
-function readAll(tls: TlsOptions): Texts {
+/** Returns the PEM of each option, which may be a path. */
+export function readPems(tls: TlsOptions): Texts {
   const texts: Partial<Record<Field, string>> = {}
   for (const field of TLS_OPTIONS) {
     const given = tls[field]

@@ -34,6 +34,11 @@ export interface Registration extends InstanceAt {
 /** The content of an instance. */
 export type Body = Registration['body']
 
+/** An instance that a server may have, with the session that cancels it. */
+export interface Uncancelled extends InstanceAt {
+  readonly session: number
+}
+
 /** A registration and its state. Only `RegistrarState` modifies it. */
 export interface Entry {
   readonly key: string
@@ -61,6 +66,11 @@ export class RegistrarState {
 
   get pending(): ReadonlySet<Entry> {
     return this.#pending
+  }
+
+  get uncancelled(): readonly Uncancelled[] {
+    const attempted = [...this.#entries.values()].filter((entry) => entry.attempted)
+    return attempted.map((entry) => ({ ...this.at(entry), session: entry.session }))
   }
 
   get(at: InstanceAt): Entry | undefined {

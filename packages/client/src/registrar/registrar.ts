@@ -48,6 +48,7 @@ import {
   type Entry,
   type Registration,
   type Renewable,
+  type Uncancelled,
 } from './registrar-state.ts'
 import { adviceIn } from '../http/unanswered.ts'
 
@@ -105,6 +106,11 @@ export class Registrar implements Actor {
     this.#options = options
     this.#state = new RegistrarState(options.session ?? clock.wallMs())
     this.#backoff = new Backoff({ firstMs: RETRY_FIRST_MS, maxMs: RETRY_MAX_MS, random })
+  }
+
+  /** @internal */
+  get uncancelled(): readonly Uncancelled[] {
+    return this.#state.uncancelled
   }
 
   /** Registers an instance or updates its content, without waiting for the next renewal. */

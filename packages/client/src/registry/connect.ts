@@ -8,9 +8,10 @@ import { hostname } from 'node:os'
 import process from 'node:process'
 import { serverUrl } from '@rollcall/protocol'
 import { systemClock, systemRandom } from '@rollcall/runtime'
-import { DEFAULT_TIMEOUT_MS, RollcallClient } from '../client.ts'
+import { DEFAULT_SERVER, DEFAULT_TIMEOUT_MS, RollcallClient } from '../client.ts'
 import { thisHost } from '../self-registration/host.ts'
 import { TLS_OPTIONS, type TlsOptions } from '../http/tls-options.ts'
+import { cancelAtExit } from './cancel-at-exit.ts'
 import { checkConnectOptions, type CommonConnectOptions } from './connect-options.ts'
 import { consoleLog } from './console-log.ts'
 import { Registry } from './registry.ts'
@@ -50,13 +51,16 @@ export function connect(given: ConnectOptions | string | readonly string[] = {})
   const servers = [server ?? []]
     .flat()
     .flatMap((texts) => texts.split(',').map((text) => serverUrl(text.trim(), tls)))
-  const client = new RollcallClient({
-    timeoutMs,
+  const access = {
     log,
     tokenFile: options.tokenFile ?? setting('TOKEN_FILE'),
     ...tls,
-    ...(server !== undefined && { servers }),
+    servers: server === undefined ? [DEFAULT_SERVER] : servers,
     ...(token !== undefined && { token }),
+  }
+  const client = new RollcallClient({
+    ...access,
+    timeoutMs,
     ...(consumer !== undefined && { consumer }),
     ...(env !== undefined && { env }),
   })
@@ -71,7 +75,10 @@ export function connect(given: ConnectOptions | string | readonly string[] = {})
     ...(zone !== undefined && { zone }),
     hostname: hostname(),
     host: () => thisHost(servers[0]),
-    signOffWith: (signOff) => signOffAtSignals(process, signOff),
+    signOffWith: (signOff, uncancelled) => {
+      const atExit = () => cancelAtExit(uncancelled(), access)
+      return signOffAtSignals(process, { signOff, atExit }, systemClock)
+    },
   })
 }
 

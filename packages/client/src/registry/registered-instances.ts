@@ -21,7 +21,7 @@ import { IdClaims, type IdClaimsOptions } from '../self-registration/id-claims.t
 import { endpointOf } from '../self-registration/own-port.ts'
 import { registerPersistent } from '../self-registration/persistent.ts'
 import { defined, type Where } from '../http/paths.ts'
-import type { Body } from '../registrar/registrar-state.ts'
+import type { Body, Uncancelled } from '../registrar/registrar-state.ts'
 import { checkNames, checkOptions } from './check-options.ts'
 
 const ADDRESS = new RegExp(ADDRESS_PATTERN)
@@ -93,6 +93,11 @@ export class RegisteredInstances implements AsyncDisposable {
   constructor(options: RegisteredInstancesOptions) {
     this.#options = options
     this.#claims = new IdClaims(options)
+  }
+
+  /** @internal */
+  get uncancelled(): readonly Uncancelled[] {
+    return this.#claims.uncancelled
   }
 
   /**

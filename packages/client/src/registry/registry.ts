@@ -12,6 +12,7 @@ import { Setting, type SettingOptions } from '../kv/setting.ts'
 import { only, warnAboutUnknown, type KnownOf } from '../options/unknown-options.ts'
 import type { LeadOptions, OwnLead } from '../coordination/lead.ts'
 import type { OwnLock, WithLockOptions } from '../coordination/with-lock.ts'
+import type { Uncancelled } from '../registrar/registrar-state.ts'
 import type { WorkOptions } from '../work/work.ts'
 import { attemptInNode } from './http-attempt.ts'
 import {
@@ -34,7 +35,10 @@ export interface RegistryParts extends Where, RegisteredInstancesOptions {
   /** Of this machine. */
   readonly hostname?: string
   /** Called with the first registration, lock, lead or work; disposed with the registry. */
-  readonly signOffWith: (signOff: () => Promise<void>) => SignOff
+  readonly signOffWith: (
+    signOff: () => Promise<void>,
+    uncancelled: () => readonly Uncancelled[],
+  ) => SignOff
 }
 
 /** `client` has all other calls: keys, leases, namespaces, resources. */
@@ -137,7 +141,10 @@ export class Registry implements AsyncDisposable {
     if (this.#services.isClosed) {
       throw new RegistryError('unavailable', 'This client was closed.')
     }
-    this.#signOff ??= this.#parts.signOffWith(() => this.#leave())
+    this.#signOff ??= this.#parts.signOffWith(
+      () => this.#leave(),
+      () => this.#registered.uncancelled,
+    )
   }
 
   /**
@@ -145,8 +152,8 @@ export class Registry implements AsyncDisposable {
    * running. Requests in progress can still use `client` and the last lists and settings.
    */
   async #leave(): Promise<void> {
-    this.#signOff?.[Symbol.dispose]()
     this.#services.close()
     await Promise.all([this.#registered[Symbol.asyncDispose](), this.client.handOver()])
+    this.#signOff?.[Symbol.dispose]()
   }
 }

@@ -8,7 +8,7 @@ import type { Actor, Clock, Logger, Random } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'
 import { Registrar } from '../registrar/registrar.ts'
-import { keyOf, SESSION_SPREAD_MS } from '../registrar/registrar-state.ts'
+import { keyOf, SESSION_SPREAD_MS, type Uncancelled } from '../registrar/registrar-state.ts'
 import { IdClaim, type IdClaimOptions } from './id-claim.ts'
 
 export interface IdClaimsOptions {
@@ -41,6 +41,10 @@ export class IdClaims implements Actor {
         this.#places.get(keyOf(registration))?.lost(registration, error)
       },
     })
+  }
+
+  get uncancelled(): readonly Uncancelled[] {
+    return this.#registrar.uncancelled
   }
 
   /** Sends nothing until the claim has content. */
