@@ -11,6 +11,7 @@ import { startServer } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 
 const TTL = ['--ttl', '5s']
+const WITHIN = { timeout: 60_000 }
 const PROGRAM = ['--', 'sh', '-c', 'trap "echo stops; exit" TERM; echo runs; sleep 600 & wait']
 
 const entry = (name: string, token: string) =>
@@ -41,18 +42,21 @@ test('commands stop their work while their token is refused, and continue with t
   await using standby = startCli(['leader', 'taken', ...TTL, ...PROGRAM], env)
   await using waiter = startCli(['lock', 'job', ...TTL, ...PROGRAM], env)
   await using registrant = startCli(
-    ['register', 'web', '--address', 'http://127.0.0.1:1', ...TTL],
+    ['register', 'web', '--address', 'http://127.0.0.1:1', '--ttl', '9s'],
     env,
   )
   await Promise.all([worker, leader].map((child) => untilPrinted(child, 'runs')))
-  const isListed = async () => (await ops.service('web'))?.instances.length === 1
-  const leases = async () => (await ops.leases.list()).leases.length
-  await until('all wait', async () => ((await leases()) === 5 && (await isListed())) || undefined)
+  const known = async () => {
+    const [{ leases }, { services }] = await Promise.all([ops.leases.list(), ops.services()])
+    const ofCommands = leases.filter(({ name }) => /^(worker|election|lock) /.test(name))
+    return { leases: ofCommands.length, services: services.length }
+  }
+  await expect.poll(known, WITHIN).toEqual({ leases: 4, services: 1 })
 
   await writeFile(access, accessWith('two'))
   node.child.signal('SIGHUP')
   await Promise.all([worker, leader].map((child) => untilPrinted(child, 'stops')))
-  await until('their leases have expired', async () => (await leases()) === 1 || undefined)
+  await expect.poll(known, WITHIN).toEqual({ leases: 0, services: 0 })
   // A token that was never accepted is a mistake.
   for (const command of ['work', 'leader', 'lock']) {
     expect(await runCli([command, 'pool', ...PROGRAM], env)).toMatchObject({ code: 1 })

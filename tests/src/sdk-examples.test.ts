@@ -8,13 +8,12 @@ import { execFile } from 'node:child_process'
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { hostname } from 'node:os'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { LeaseKeeper, Registrar, RollcallClient, connect } from '@rollcall/client'
 import { Child, freePort, ROOT } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { call, callJson, instanceUrl } from './support/http.ts'
+import { callJson, instanceUrl } from './support/http.ts'
 import { startServer, type Server } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 
@@ -40,7 +39,7 @@ test.each(PAGES)('the examples of %s run', async (page) => {
     return `${declared}${text.replaceAll('port: 8080', port)}console.log('${END}')\n`
   })
   expect(examples).not.toEqual([])
-  await linkPackages(folder.path, ['rollcall'])
+  await linkPackage(folder.path)
   const files = await compiled(folder.path, examples)
 
   for (const [at, file] of files.entries()) {
@@ -59,32 +58,6 @@ test.each(PAGES)('the examples of %s run', async (page) => {
   }
   expect(billing.requests).toBeGreaterThanOrEqual(page === 'docs/use/sdk.md' ? 1 : 0)
 })
-
-test.each(['fastify', 'express'])(
-  'the example with %s finds another service, and stops cleanly',
-  async (framework) => {
-    await using node = await startServer()
-    await using _billing = await startBilling(node)
-    await using folder = await temporaryFolder()
-    const cwd = folder.path
-    if (framework === 'express') await install(cwd, ['express@5', '@types/express@5'])
-    await linkPackages(cwd, framework === 'express' ? ['rollcall'] : ['rollcall', 'fastify'])
-    const [file = ''] = await compiled(cwd, await examplesOf(`docs/use/${framework}.md`))
-
-    const port = await freePort()
-    const env = { ROLLCALL_SERVER: node.url, HOST: '127.0.0.1', PORT: String(port) }
-    await using service = new Child({ args: [file], cwd, env })
-    const orders = instanceUrl(node.url, 'orders', `${hostname()}:${port}`)
-    await expect.poll(async () => (await call(orders)).status, { timeout: 100_000 }).toBe(200)
-    const url = `http://127.0.0.1:${port}`
-    expect(await callJson(`${url}/health`)).toEqual({ status: 'up' })
-    expect(await callJson(`${url}/orders/7`)).toEqual({ id: '7', invoice: { path: '/invoices/7' } })
-
-    expect(await service.stop('SIGTERM')).toEqual({ code: 0, signal: null })
-    expect((await call(orders)).status).toBe(404)
-    expect(service.stderr).toEqual([])
-  },
-)
 
 test('the pages of the SDK have every export and every call', async () => {
   const pages = ['use', 'reference'].map((part) =>
@@ -154,16 +127,7 @@ async function compiled(folder: string, examples: readonly string[]): Promise<re
   return files.map((file) => file.replace(/\.ts$/, '.js'))
 }
 
-/** Links the built package, and packages of the checkout. */
-async function linkPackages(folder: string, names: readonly string[]): Promise<void> {
-  await mkdir(join(folder, 'node_modules'), { recursive: true })
-  for (const name of names) {
-    const source = name === 'rollcall' ? ROOT : join(ROOT, 'node_modules', name)
-    await symlink(source, join(folder, 'node_modules', basename(name)))
-  }
-}
-
-async function install(folder: string, names: readonly string[]): Promise<void> {
-  const options = ['--no-audit', '--no-fund', '--prefer-offline', '--prefix', folder]
-  await run('npm', ['install', ...options, ...names], { cwd: folder })
+async function linkPackage(folder: string): Promise<void> {
+  await mkdir(join(folder, 'node_modules'))
+  await symlink(ROOT, join(folder, 'node_modules/rollcall'))
 }

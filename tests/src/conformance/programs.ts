@@ -1,12 +1,15 @@
 /**
- * Runs the programs of this machine, and downloads others from Debian, PyPI, Maven Central and the Go module proxy into `.cache`.
+ * Runs the programs of this machine, and downloads others from Debian, PyPI, npm, Maven Central and the Go module proxy into `.cache`.
  *
  * @module
  */
 
+import { execFile } from 'node:child_process'
+import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { rename, rm } from 'node:fs/promises'
+import { mkdir, rename, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
+import { promisify } from 'node:util'
 import { Child, ROOT, type ChildOptions } from '@rollcall/runtime/testing'
 import { Apt, ownSources } from '../../../scripts/debian/apt.ts'
 
@@ -45,6 +48,28 @@ export function pythonPackage(requirement: string): Promise<string> {
   return cached(`python/${requirement.replaceAll(/[^\w.]+/g, '-')}`, async (folder) => {
     const options = ['--disable-pip-version-check', '--target', folder]
     await run(['python3', '-m', 'pip', 'install', ...options, requirement])
+  })
+}
+
+/** Returns a folder whose `node_modules` has packages of npm, such as `koa@3.3.0`. */
+export function npmPackages(specs: readonly string[]): Promise<string> {
+  const hash = createHash('sha256').update(specs.join(' ')).digest('hex').slice(0, 12)
+  return cached(`npm/${hash}`, (folder) => installFromNpm(folder, specs))
+}
+
+/** Runs no scripts of the packages. Some ask for a newer Node.js for parts that no test loads. */
+export async function installFromNpm(folder: string, specs: readonly string[]): Promise<void> {
+  await mkdir(folder, { recursive: true })
+  const options = [
+    '--ignore-scripts',
+    '--no-engine-strict',
+    '--no-audit',
+    '--no-fund',
+    '--prefer-offline',
+  ]
+  // `run` omits the variables of Node.js and npm, which may say how to reach the registry.
+  await promisify(execFile)('npm', ['install', ...options, '--prefix', folder, ...specs], {
+    cwd: folder,
   })
 }
 

@@ -5,10 +5,13 @@
  */
 
 import { createSocket } from 'node:dgram'
+import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { isLoopback } from '@rollcall/protocol'
 
 const LOOPBACK = '127.0.0.1'
+const UNSPECIFIED: ReadonlySet<string | undefined> = new Set(['0.0.0.0', '::'])
+const CONNECT_WITHIN_MS = 1_000
 
 /**
  * Returns the address of the network card that leads to the registry. If the registry is on this
@@ -16,17 +19,24 @@ const LOOPBACK = '127.0.0.1'
  */
 export async function ownAddress(server: string | undefined): Promise<string> {
   const towards = server === undefined || !URL.canParse(server) ? undefined : new URL(server)
-  const address = towards && (await addressTowards(towards.hostname))
+  const address = towards && (await addressTowards(towards))
   if (address !== undefined && !isLoopback(address)) return inUrl(address)
   const cards = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
   const first = cards.find(({ internal, family }) => !internal && family === 'IPv4')
   return first?.address ?? LOOPBACK
 }
 
+async function addressTowards({ protocol, hostname, port }: URL): Promise<string | undefined> {
+  const host = hostname.replace(/^\[|\]$/g, '')
+  const address = await addressOfRoute(host)
+  // Deno does not connect a UDP socket, which therefore gets no address.
+  if (!UNSPECIFIED.has(address)) return address
+  return await addressOfConnection(host, Number(port || (protocol === 'https:' ? 443 : 80)))
+}
+
 /** Asks the system for the route. Connecting a UDP socket sends nothing. */
-function addressTowards(host: string): Promise<string | undefined> {
-  const plain = host.replace(/^\[|\]$/g, '')
-  const socket = createSocket(plain.includes(':') ? 'udp6' : 'udp4')
+function addressOfRoute(host: string): Promise<string | undefined> {
+  const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4')
   return new Promise((resolve) => {
     const end = (address: string | undefined) => {
       socket.close()
@@ -35,9 +45,22 @@ function addressTowards(host: string): Promise<string | undefined> {
     socket.once('error', () => {
       end(undefined)
     })
-    socket.connect(9, plain, (error?: Error) => {
+    socket.connect(9, host, (error?: Error) => {
       end(error ? undefined : socket.address().address)
     })
+  })
+}
+
+function addressOfConnection(host: string, port: number): Promise<string | undefined> {
+  const socket = connect({ host, port, timeout: CONNECT_WITHIN_MS })
+  return new Promise((resolve) => {
+    const end = (address: string | undefined) => {
+      socket.destroy()
+      resolve(address)
+    }
+    socket.once('connect', () => end(socket.localAddress))
+    socket.once('timeout', () => end(undefined))
+    socket.on('error', () => end(undefined))
   })
 }
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { silentLog } from '@rollcall/runtime'
-import { freePort } from '@rollcall/runtime/testing'
+import { FakeClock, freePort } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { thisHost, type Probe } from './host.ts'
 import { OwnPort } from './own-port.ts'
@@ -52,4 +52,14 @@ test('a probe causes no socket error in a server that speaks first', async () =>
   })
   expect(await probe(url, 60_000)).toBe(true)
   expect({ hadError: await closed }).toEqual({ hadError: false })
+})
+
+test('warns once if the port does not answer for 10 s', async () => {
+  const { port, warnings } = setUp(async () => false)
+  const clock = new FakeClock()
+  void port.findLater(clock, new AbortController().signal)
+  await clock.advance(9_999)
+  expect(warnings).toEqual([])
+  await clock.advance(60_000)
+  expect(warnings).toEqual(['other machines cannot reach this instance'])
 })

@@ -11,6 +11,8 @@ const LOOPBACKS = ['127.0.0.1', '[::1]']
 const ANSWER_WITHIN_MS = 1_000
 const RETRY_FIRST_MS = 50
 const RETRY_MAX_MS = 2_000
+/** A program that registers before it listens usually does so by then. */
+const WARN_AFTER_MS = 10_000
 
 /** How others reach a program that this process registers. */
 export interface Endpoint {
@@ -70,10 +72,15 @@ export class OwnPort {
   /** Repeats `find` until the port answers. Returns undefined if `signal` aborts first. */
   async findLater(clock: Clock, signal: AbortSignal): Promise<string | undefined> {
     let waitMs = RETRY_FIRST_MS
+    let warnAtMs = clock.monotonicMs() + WARN_AFTER_MS
     while (await clock.sleep(waitMs, signal)) {
       const url = await this.find()
       if (url !== undefined) return signal.aborted ? undefined : url
       waitMs = Math.min(2 * waitMs, RETRY_MAX_MS)
+      if (signal.aborted || clock.monotonicMs() < warnAtMs) continue
+      warnAtMs = Infinity
+      const reason = `Nothing answers at ${this.onCard}. Check the port, and let the program listen on all addresses.`
+      this.#log.warn({ reason }, 'other machines cannot reach this instance')
     }
     return undefined
   }
