@@ -47,7 +47,10 @@ test('commands stop their work while their token is refused, and continue with t
   )
   await Promise.all([worker, leader].map((child) => untilPrinted(child, 'runs')))
   const known = async () => {
-    const [{ leases }, { services }] = await Promise.all([ops.leases.list(), ops.services()])
+    const [{ leases }, { services }] = await Promise.all([
+      ops.leases.list(),
+      ops.services({ prefix: 'web' }),
+    ])
     const ofCommands = leases.filter(({ name }) => /^(worker|election|lock) /.test(name))
     return { leases: ofCommands.length, services: services.length }
   }

@@ -20,11 +20,19 @@ test.each<[ErrorCode, boolean]>([
 const rotated = () => 'one'
 
 test.each([
-  ['that can change and was accepted', RollcallClient, rotated, 'services', true],
-  ['that has only been sent with a probe', RollcallClient, rotated, 'ready', false],
-  ['that cannot change', RollcallClient, 'one', 'services', false],
-  ['in a browser', BrowserClient, rotated, 'services', false],
-] as const)('judges the refusal of a token %s', async (_, Client, token, first, expected) => {
+  [
+    'that can change and was accepted',
+    { Client: RollcallClient, token: rotated, first: 'services' },
+    true,
+  ],
+  [
+    'that has only been sent with a probe',
+    { Client: RollcallClient, token: rotated, first: 'ready' },
+    false,
+  ],
+  ['that cannot change', { Client: RollcallClient, token: 'one', first: 'services' }, false],
+  ['in a browser', { Client: BrowserClient, token: rotated, first: 'services' }, false],
+] as const)('judges the refusal of a token %s', async (_, { Client, token, first }, expected) => {
   await using far = await StandIn.open((_request, response) => {
     if (far.seen.length === 1) json(response, 200, { services: [] })
     else problem(response, 401, { code: 'unauthenticated' })

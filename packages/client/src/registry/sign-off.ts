@@ -62,10 +62,17 @@ export function signOffAtSignals(
     // Some listeners act only if they are the last ones, so they must not see this one.
     if (hasOwnHandler(process, signal)) stopListening()
     else hold.signal = signal
-    process.on('exit', atExit)
-    signingOff = signOff().finally(() => end(hold))
+    signingOff = signOffAndEnd(hold)
   }
   Object.assign(onSignal, { [SIGNS_OFF]: true })
+  const signOffAndEnd = async (hold: SignalHold) => {
+    process.on('exit', atExit)
+    try {
+      await signOff()
+    } finally {
+      await end(hold)
+    }
+  }
   const stopListening = () => {
     for (const signal of SIGNALS) process.off(signal, onSignal)
   }
