@@ -215,6 +215,13 @@ describe('the planner', () => {
     expect(round(2_000 + RENEW_MS, [starting], 'refused')).toEqual(['update a STARTING again'])
   })
 
+  test('repeats a refused step as soon as the target can be read again', () => {
+    const round = mirror()
+    expect(round(0, [reading([a])], 'refused')).toEqual(['add a UP'])
+    expect(round(1_000, [reading([a])], 'refused')).toEqual([])
+    expect(round(2_000, [reading([a]), []])).toEqual(['add a UP'])
+  })
+
   test('remembers an end until the removal has succeeded', () => {
     const round = mirror()
     round(0, [reading([a]), []])

@@ -119,8 +119,14 @@ export class Planner {
     for (const [id, atMs] of this.#removedAtMs) {
       if (nowMs - atMs >= SETTLE_MS) this.#removedAtMs.delete(id)
     }
-    // The target may have restarted without its data. A renewal finds out.
-    if (listed && !this.#wasListed) for (const one of this.#tracked.values()) one.renewAtMs = nowMs
+    if (listed && !this.#wasListed) {
+      for (const one of this.#tracked.values()) {
+        // The target may have restarted without its data. A renewal finds out.
+        one.renewAtMs = nowMs
+        // Consul and Nacos refuse a token that is replaced late as they refuse a copy.
+        one.refused &&= { ...one.refused, retryAtMs: nowMs }
+      }
+    }
     this.#wasListed = listed !== undefined
     for (const [id, copy] of listed ?? []) {
       if (this.#tracked.has(id) || this.#removedAtMs.has(id)) continue
