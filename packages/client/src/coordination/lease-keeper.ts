@@ -181,7 +181,7 @@ export class LeaseKeeper implements Actor {
         if (signal.aborted) return
         if (!isRegistryError(error)) throw error
         if (error.code === 'lease_not_found') return this.#lose('it has ended', error)
-        // No other failure needs a verdict, since the ttl ends the attempts.
+        // Also after a failure that does not pass: the ttl limits the attempts, and keeps them safe.
         waitMs = this.#backoff.nextMs()
         const { code, message } = error
         this.#log.warn({ code, reason: message }, 'could not renew a lease, retrying')

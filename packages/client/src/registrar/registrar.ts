@@ -75,6 +75,8 @@ const IDLE_MS = 3_600_000
  * server answers. Drops a registration that a server rejects permanently, and calls `onLost`.
  */
 export class Registrar implements Actor {
+  /** @internal */
+  readonly uncancelled = (): readonly Uncancelled[] => this.#state.uncancelled
   readonly #client: RollcallClient
   readonly #clock: Clock
   readonly #random: Random
@@ -106,11 +108,6 @@ export class Registrar implements Actor {
     this.#options = options
     this.#state = new RegistrarState(options.session ?? clock.wallMs())
     this.#backoff = new Backoff({ firstMs: RETRY_FIRST_MS, maxMs: RETRY_MAX_MS, random })
-  }
-
-  /** @internal */
-  get uncancelled(): readonly Uncancelled[] {
-    return this.#state.uncancelled
   }
 
   /** Registers an instance or updates its content, without waiting for the next renewal. */

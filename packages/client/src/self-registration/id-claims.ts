@@ -44,7 +44,7 @@ export class IdClaims implements Actor {
   }
 
   get uncancelled(): readonly Uncancelled[] {
-    return this.#registrar.uncancelled
+    return this.#registrar.uncancelled()
   }
 
   /** Sends nothing until the claim has content. */
