@@ -299,6 +299,13 @@ async function askForMachines(t: Awaited<ReturnType<typeof setUp>>): Promise<voi
   await operations.locations.byAddress.servicesAt('10.0.0.1')
 }
 
+/** Reads a collect that lodastack's agent does not receive, since the walk has only complete ones. */
+async function askForIncomplete(t: Awaited<ReturnType<typeof setUp>>): Promise<void> {
+  const body = { properties: { name: 'incomplete' } }
+  await t.api('POST /resources/collect?ns=one', { ...as('root'), body })
+  await t.ask('GET /api/v1/agent/resource?ns=one.root&type=collect', as('root'))
+}
+
 test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(
   'every route serves a principal by %s only with its right',
   async (kind) => {
@@ -307,6 +314,7 @@ test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(
     expect.soft(faults).toEqual([])
     await walkGrpc(t, kind)
     await askForMachines(t)
+    await askForIncomplete(t)
     expect.soft(ROWS.filter((row) => !t.used.has(row))).toEqual([])
     expect([...fast]).toEqual(
       expect.arrayContaining([
