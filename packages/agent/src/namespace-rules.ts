@@ -111,7 +111,9 @@ export class NamespaceRules implements Actor {
     const { clock, log, isDry = false } = this.#options
     this.problem = error
     const mayWait = this.#rules !== undefined || clock.monotonicMs() < this.#waitUntilMs
-    if (isDry || (mayPass(error) && mayWait)) return
+    // Listeners are held back meanwhile, which a broken answer does not justify.
+    const isOutage = mayPass(error) && error.code !== 'internal'
+    if (isDry || (isOutage && mayWait)) return
     this.#rules ??= []
     if (this.#reported.has(error.code)) return
     this.#reported.add(error.code)
