@@ -148,7 +148,7 @@ describe.each(ROWS)('registered by %s with %s', (into, shapeName, { caller, way 
 test('every front has its rows, and every empty cell a reason in the manual', () => {
   const folders = readdirSync(new URL('packages/server/src/fronts', ROOT), { withFileTypes: true })
   const fronts = folders.filter((one) => one.isDirectory()).map(({ name }) => name)
-  const ofProtocols = fronts.filter((name) => !['root', 'shared', 'ui'].includes(name))
+  const ofProtocols = fronts.filter((name) => !['openapi', 'root', 'shared', 'ui'].includes(name))
   const without = (ways: Record<string, { front: string }>) =>
     ofProtocols.filter((name) => !Object.values(ways).some(({ front }) => front === name))
   expect([without(WAYS_IN), without(WAYS_OUT)]).toEqual([['dns', 'raftd'], ['raftd']])
