@@ -7,6 +7,7 @@
 import {
   ERROR_CODES,
   hasCode,
+  isRefusalCode,
   RegistryError,
   type ErrorCode,
   type ErrorDetails,
@@ -75,8 +76,8 @@ const PASSING: ReadonlySet<ErrorCode> = new Set([
 
 /**
  * Returns whether a failure may end without a change of the program, so that a loop should wait and
- * try again. Otherwise the request or the permission is the problem. All loops of the SDK, the
- * commands and the agent decide with this function.
+ * try again. Otherwise the request or the permission is the problem. Every loop that can give up
+ * decides with this function. Renewals do not use it, since they retry after every failure.
  */
 export function mayPass(error: unknown): boolean {
   return isRegistryError(error) && (PASSING.has(error.code) || awaitsToken(error))
@@ -110,8 +111,7 @@ export function refusesService(
   error: unknown,
   { service, env }: { readonly service: string; readonly env?: string },
 ): boolean {
-  if (!isRegistryError(error) || !['forbidden', 'unauthenticated'].includes(error.code))
-    return false
+  if (!isRegistryError(error) || !isRefusalCode(error.code)) return false
   const { area, name, env: refused = env } = error.details
   return area === 'services' && name === service && refused === (env ?? refused)
 }

@@ -47,7 +47,7 @@ export const TABLE = {
   locations,
   consumers,
   overdue,
-  // It returns nothing. Only `diagnose` shows the notes.
+  // Needs no right, since it returns nothing. Only `diagnose` shows what was noted.
   shortfalls: { note: OPEN },
   // These only compute from a group that the caller has read.
   coordinator: { node: FACT, planOf: OPEN, countsOf: OPEN },

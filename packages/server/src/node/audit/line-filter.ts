@@ -5,14 +5,13 @@
  * @module
  */
 
-import { isRefusalCode, type AuditArea, type AuditLine } from '@rollcall/protocol'
+import { isRefusalCode, REFUSAL_CODES, type AuditArea, type AuditLine } from '@rollcall/protocol'
 import { areaOfOperation } from '../../operations/index.ts'
 import type { AuditSearch } from '../../security/index.ts'
 import { timeFieldOf } from './line.ts'
 
 /** Characters that JSON writes as they are, and that mean nothing in a pattern. */
 const PLAIN_RUN = /[\w@:/-]+/g
-const REFUSAL = 'forbidden|unauthenticated'
 /** The operations and actions that also change the names below the one in their line. */
 const SWEEPING: Readonly<Record<AuditArea, RegExp | undefined>> = {
   services: undefined,
@@ -36,7 +35,7 @@ export class LineFilter {
     this.#names = [name, escapedName].flatMap((one) => one || [])
     const ofNames = [...this.#names.map(clueOf), ...[(area && SWEEPING[area]?.source) ?? []].flat()]
     this.#clues = [clueOf(person), clueOf(principal), clueOf(env), name ? ofNames.join('|') : '']
-      .concat(refused === true ? REFUSAL : '')
+      .concat(refused === true ? REFUSAL_CODES.join('|') : '')
       .filter((source) => source !== '')
       .map((source) => new RegExp(source, 'i'))
     this.#first = since === undefined ? undefined : timeFieldOf(since)

@@ -21,7 +21,7 @@ export interface ProgramParts {
 
 /** The cases that each check names. It counts the others. */
 const NAMED_MAX = 5
-/** A person gives up sooner. */
+/** Refusals count as those of a program from this many on, over this time. A person gives up sooner. */
 const PROGRAM_RETRIES = { count: 3, forMs: 60_000 }
 const SHARE_FILLS_AT = 0.9
 /** Netflix's client sends this alias by default, and no client looks for it. */
