@@ -5,6 +5,7 @@ const PACKAGES = 'packages/[^/]+/(src|dist)/'
 const server = (folder) => `^packages/server/src/${folder}/`
 const pkg = (name) => `^packages/${name}/(src|dist)/`
 const protocolErrors = '^packages/protocol/(src|dist)/errors\\.'
+const ownText = '^packages/runtime/(src|dist)/own-text\\.'
 const planeIndex = (plane) => `^packages/server/src/${plane}/index\\.ts$`
 // The port, and what every engine needs of it.
 const enginePort = '^packages/server/src/catalog/(engine\\.ts|engine/)'
@@ -54,7 +55,7 @@ const rows = [
     pkg('runtime'),
     pkg('protocol'),
   ]),
-  mayImport('security', security, [pkg('protocol')]),
+  mayImport('security', security, [ownText, pkg('protocol')]),
   mayImport('config', server('config'), [`${security}networks\\.ts$`, pkg('protocol')]),
   mayImport('telemetry', telemetry, [pkg('runtime'), pkg('protocol')]),
   mayImport('operations', server('operations'), [

@@ -6,6 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
+import { ownText } from '@rollcall/runtime/own-text'
 import type { AccessList } from './access-list.ts'
 import { bearerOf, withoutPrincipal, type Bearer } from './bearer.ts'
 import type { Caller } from './caller.ts'
@@ -95,8 +96,7 @@ export class IssuedTokens {
   }
 
   #verify(given: string, address: string | undefined): Promise<void> {
-    // A copy, since the given text is a slice that keeps the head of its request in memory.
-    const token = Buffer.from(given, 'latin1').toString('latin1')
+    const token = ownText(given)
     const verifying = this.#options
       .verify(token, address)
       .then((verified) => {

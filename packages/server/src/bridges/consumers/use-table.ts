@@ -9,7 +9,7 @@
  * @module
  */
 
-import type { Steps } from '@rollcall/runtime'
+import { ownText, type Steps } from '@rollcall/runtime'
 import { shareOf } from '../limits/shared-limits.ts'
 
 /**
@@ -143,7 +143,7 @@ export class UseTable {
       renamedS: NEVER_S,
       next,
     }
-    byAddress.set(copyOf(address), use)
+    byAddress.set(ownText(address), use)
     this.#count(subject, { address, pool, principal }, 1)
     return use
   }
@@ -195,7 +195,7 @@ export class UseTable {
   }
 
   #addSubject(wanted: Wanted): Subject {
-    const [env, name] = [copyOf(wanted.env), copyOf(wanted.name)]
+    const [env, name] = [ownText(wanted.env), ownText(wanted.name)]
     const subject = { kind: wanted.kind, env, name, uses: new Map(), size: 0, refusedS: NEVER_S }
     mapIn(this.#subjects[wanted.kind], env).set(name, subject)
     return subject
@@ -228,7 +228,7 @@ export class UseTable {
     byPrincipal.set(principal, (byPrincipal.get(principal) ?? 0) + by)
     if (pool !== 'missing') return
     const count = (this.#missingByAddress.get(address) ?? 0) + by
-    if (count > 0) this.#missingByAddress.set(copyOf(address), count)
+    if (count > 0) this.#missingByAddress.set(ownText(address), count)
     else this.#missingByAddress.delete(address)
   }
 }
@@ -246,11 +246,6 @@ export function chainOf(first: Use | undefined): Use[] {
 
 function mapIn<Value>(outer: Map<string, Map<string, Value>>, key: string): Map<string, Value> {
   let inner = outer.get(key)
-  if (!inner) outer.set(copyOf(key), (inner = new Map<string, Value>()))
+  if (!inner) outer.set(ownText(key), (inner = new Map<string, Value>()))
   return inner
-}
-
-/** A slice would keep the whole head of its request alive. */
-function copyOf(text: string): string {
-  return Buffer.from(text).toString()
 }

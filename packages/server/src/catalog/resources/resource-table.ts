@@ -1,4 +1,4 @@
-import { compareText } from '@rollcall/runtime'
+import { compareText, ownText } from '@rollcall/runtime'
 import type { Change, KeyValue } from '../engine.ts'
 import { parseListKey, type ListFamily } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
@@ -216,11 +216,6 @@ function drop(lists: Map<string, Map<string, List>>, outer: string, inner: strin
   const found = lists.get(outer)
   found?.delete(inner)
   if (found?.size === 0) lists.delete(outer)
-}
-
-/** Copies a string that is part of a longer one, which would otherwise stay in memory. */
-function ownText(text: string): string {
-  return Buffer.from(text).toString()
 }
 
 /** The key is nearly always the value of a property, so reuse that string. */

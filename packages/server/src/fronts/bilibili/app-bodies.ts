@@ -8,7 +8,7 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { awaited, stepwise, type Clock, type Steps } from '@rollcall/runtime'
+import { awaited, ownText, stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type {
   Instances,
   ServiceKey,
@@ -153,8 +153,7 @@ export class AppBodies {
     this.#serial += 1
     return Object.assign(new Encoded(slot, OK_HEADERS, text.bytes()), {
       serial: this.#serial,
-      // A copy, since a slice of the URL of a poll would keep all of that URL in the cache.
-      app: Buffer.from(query.service).toString(),
+      app: ownText(query.service),
       state,
       exists: zones.size > 0,
       isEmpty: ![...zones.values()].some(({ hasItems }) => hasItems),

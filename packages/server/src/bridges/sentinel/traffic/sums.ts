@@ -5,6 +5,7 @@
  * @module
  */
 
+import { ownText } from '@rollcall/runtime'
 import type { MetricLine } from './formats.ts'
 
 /** `totalMs` is the response time of all calls that ended, so that means are weighted by calls. */
@@ -39,9 +40,7 @@ export class Sums {
     const growth = (points ? 0 : sizeOf(resource)) + (points?.has(atMs) ? 0 : 1)
     if (growth > Math.max(room, 0)) return false
     this.#size += growth
-    // A copy, since a part of a text keeps the whole answer of the machine in memory.
-    if (!points)
-      this.#resources.set(Buffer.from(resource).toString(), (points = new Map<number, Point>()))
+    if (!points) this.#resources.set(ownText(resource), (points = new Map<number, Point>()))
     addPoint(points, [atMs, passed, blocked, ended, failed, responseMs * ended])
     return true
   }
