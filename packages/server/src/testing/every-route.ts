@@ -193,12 +193,13 @@ const NACOS_NAMING = [
   ...['/nacos/v1/ns', '/nacos/v2/ns'].flatMap((at) => [
     services.writes(`POST,PUT,PATCH ${at}/instance?${AT_WEB}&weight=2`),
     services.writes(`PUT ${at}/instance/beat?${AT_WEB}`),
-    ...['instance', 'instance/list', 'service/list', 'operator/metrics'].map((path) =>
+    ...['instance', 'instance/list', 'service', 'service/list', 'operator/metrics'].map((path) =>
       services.reads(`GET ${at}/${path}?${AT_WEB}`),
     ),
     services.writes(`POST ${at}/instance?${AT_WEB}&ephemeral=false&healthy=false`),
     services.writes(`PUT ${at}/health/instance?${AT_WEB}&healthy=true`),
     services.writes(`DELETE ${at}/instance?${AT_WEB}`),
+    services.writes(`POST,PUT,DELETE ${at}/service?serviceName=empty&protectThreshold=0`),
   ]),
   services.writes(`POST,DELETE /nacos/v3/client/ns/instance?${AT_WEB}`),
   services.reads(`GET /nacos/v3/client/ns/instance/list?${AT_WEB}`),

@@ -27,6 +27,8 @@ export interface NacosClientOptions {
   readonly tls?: ConnectionOptions
   /** Whether it answers pushes, also the question whether it is alive. Default: true. */
   readonly acknowledges?: boolean
+  /** Default: true, as the clients for Java since 2.3. */
+  readonly sendsAbilities?: boolean
 }
 
 const HEAD = { ':method': 'POST', 'content-type': 'application/grpc', te: 'trailers' }
@@ -74,7 +76,7 @@ export class NacosClient implements AsyncDisposable {
   }
 
   async setUp(): Promise<void> {
-    const { labels = { source: 'sdk', module: 'naming' } } = this.#options
+    const { labels = { source: 'sdk', module: 'naming' }, sendsAbilities = true } = this.#options
     const check = await this.ask('ServerCheckRequest')
     this.connectionId = String(check['connectionId'])
     this.#stream = this.#session.request({ ...HEAD, ':path': STREAM_PATH })
@@ -84,10 +86,11 @@ export class NacosClient implements AsyncDisposable {
       clientVersion: 'Nacos-Test-Client:v2.5.0',
       tenant: '',
       labels,
-      abilityTable: {},
+      abilityTable: sendsAbilities ? {} : null,
     }
     this.#stream.write(encodeRequest('ConnectionSetupRequest', setUp))
-    if (check['supportAbilityNegotiation'] === true) await this.#until(() => this.abilities)
+    if (sendsAbilities && check['supportAbilityNegotiation'] === true)
+      await this.#until(() => this.abilities)
   }
 
   /** Returns any answer of Nacos. Rejects if gRPC fails. */

@@ -9,6 +9,12 @@ import { jsonAnswer } from '../shared/json-type.ts'
 
 export const TEXT_HEADERS: PlainAnswer['headers'] = { 'content-type': 'text/plain; charset=utf-8' }
 
+export const NOT_CACHED: PlainAnswer['headers'] = {
+  'cache-control': 'no-cache,no-store',
+  pragma: 'no-cache',
+  expires: new Date(0).toUTCString(),
+}
+
 export function textAnswer(text: string): PlainAnswer {
   return { status: 200, headers: TEXT_HEADERS, body: text }
 }

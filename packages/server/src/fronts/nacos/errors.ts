@@ -19,7 +19,9 @@ export const INSTANCE_NOT_FOUND: Kind = { code: 21_003, message: 'instance not f
 const DENIED: Kind = { code: 10_001, message: 'access denied' }
 const INVALID: Kind = { code: 20_002, message: 'parameter validate error' }
 const SERVER_ERROR: Kind = { code: 30_000, message: 'server error' }
-const KIND_OF_CODE: Partial<Record<ErrorCode, Kind>> = { instance_not_found: INSTANCE_NOT_FOUND }
+const KIND_OF_CODE: Partial<Record<ErrorCode, Kind>> = {
+  service_not_found: { code: 21_008, message: 'service not exist' },
+}
 const KIND_OF_STATUS: Readonly<Record<number, Kind>> = {
   403: DENIED,
   404: { code: 20_004, message: 'resource not found' },

@@ -21,6 +21,7 @@ import { sendNacosError } from './errors.ts'
 import { addAdminList } from './naming/admin-list.ts'
 import { addPrometheusRoutes } from './naming/prometheus-routes.ts'
 import { addReadRoutes } from './naming/read-routes.ts'
+import { addServiceRoutes } from './naming/service-routes.ts'
 import { addWriteRoutes } from './naming/write-routes.ts'
 import { refusalAt } from './refusals.ts'
 import { addProbeRoutes, addServerRoutes } from './server-routes.ts'
@@ -45,6 +46,7 @@ export const nacosRoutes: FastifyPluginAsync<NacosOptions> = async (app, options
     addServerRoutes(api)
     addWriteRoutes(api, options.clock)
     addReadRoutes(api, options)
+    addServiceRoutes(api, options.clock)
     addAdminList(api, options.clock)
     addPrometheusRoutes(api, options.clock)
     addConfigRoutes(api, options)

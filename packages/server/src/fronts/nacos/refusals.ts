@@ -10,6 +10,10 @@ import { refusal } from '../../http/problem.ts'
 const SENTENCES = {
   console:
     "Rollcall does not have the API of Nacos' console and administration. Use the dashboard at /ui/, or the rollcall command.",
+  threshold:
+    'Rollcall has no protectThreshold, and never lists an unhealthy instance as healthy. Set it to 0.',
+  selector:
+    'Rollcall has no selector for a service. Omit it, and choose instances by their cluster.',
   gray: 'Rollcall has no gray releases of configurations. Publish for all clients, or use another namespace.',
   fuzzy: 'Rollcall has no fuzzy watches. Subscribe to each service or configuration by its name.',
   locks:

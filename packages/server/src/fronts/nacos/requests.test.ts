@@ -139,7 +139,7 @@ test('a node that may lack instances sends no list', async () => {
 
 test.each([
   ['GET /v1/console/namespaces', 501, 'console'],
-  ['POST /v1/ns/service', 501, 'console'],
+  ['PUT /v1/ns/cluster', 501, 'console'],
   ['GET /v1/ns/catalog/services', 501, 'console'],
   ['GET /v3/admin/cs/config/beta', 501, 'gray releases'],
   ['GET /v3/admin/ai/mcp/list', 501, 'AI registry'],

@@ -11,10 +11,10 @@ import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
 import type { AnswerCache } from '../../shared/answer-cache.ts'
 import { acceptsGzip } from '../../shared/gzip.ts'
-import { jsonAnswer } from '../../shared/json-type.ts'
+import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
 import { piecesOf } from '../../shared/pieces.ts'
 import { SharedBody, type Head, type Slot } from '../../shared/shared-body.ts'
-import { resultAnswer, TEXT_HEADERS, textAnswer } from '../answers.ts'
+import { NOT_CACHED, resultAnswer, TEXT_HEADERS, textAnswer } from '../answers.ts'
 import { Parameters } from '../parameters.ts'
 import { notOffered } from '../refusals.ts'
 import { MISSING_TEXT, Publisher, readConfig, removeConfig } from './configs.ts'
@@ -39,7 +39,7 @@ const NOT_FOUND = { code: 20_004, message: 'resource not found', data: MISSING_T
 /** For each path, the answers for a configuration and for a missing one. */
 const READS: readonly (readonly [string, (fields: ConfigFields) => PlainAnswer, PlainAnswer])[] = [
   [V1, rawAnswer, { ...textAnswer(MISSING_TEXT), status: 404 }],
-  [V2, ({ content }) => resultAnswer(content), { ...jsonAnswer(NOT_FOUND), status: 404 }],
+  [V2, wrappedAnswer, { ...jsonAnswer(NOT_FOUND), status: 404 }],
   [
     V3,
     (fields) => resultAnswer({ resultCode: 200, errorCode: 0, success: true, ...fields }),
@@ -75,7 +75,7 @@ export function addConfigRoutes(api: FastifyInstance, options: ConfigOptions): v
     })
   }
   api.post(`${V1}/listener`, withForm, async (_request, reply) =>
-    sendPlain(reply, textAnswer(await pollConfigs(reply, options))),
+    sendPlain(reply.headers(NOT_CACHED), textAnswer(await pollConfigs(reply, options))),
   )
 }
 
@@ -101,15 +101,23 @@ function sentIn(request: PlainRequest): Sent {
   }
 }
 
-function rawAnswer({ content, md5, contentType, lastModified }: ConfigFields): PlainAnswer & Head {
-  const headers = {
-    ...TEXT_HEADERS,
+function rawAnswer(fields: ConfigFields): PlainAnswer & Head {
+  // A browser must not run a configuration as a page, so HTML and XML are sent as text.
+  const type = fields.contentType === 'json' ? JSON_HEADERS : TEXT_HEADERS
+  const headers = { ...type, ...headersOf(fields), 'x-content-type-options': 'nosniff' }
+  return { status: 200, headers, body: Buffer.from(fields.content), gzipMinBytes: Infinity }
+}
+
+function wrappedAnswer(fields: ConfigFields): PlainAnswer {
+  const answer = resultAnswer(fields.content)
+  return { ...answer, headers: { ...answer.headers, ...headersOf(fields) } }
+}
+
+function headersOf({ md5, contentType, lastModified }: ConfigFields): PlainAnswer['headers'] {
+  return {
+    ...NOT_CACHED,
     'content-md5': md5,
     'config-type': contentType,
     'last-modified': new Date(lastModified).toUTCString(),
-    'cache-control': 'no-store',
-    // A browser must not run a configuration as a page.
-    'x-content-type-options': 'nosniff',
   }
-  return { status: 200, headers, body: Buffer.from(content), gzipMinBytes: Infinity }
 }

@@ -27,8 +27,6 @@ export interface GrpcRequest {
 export interface GrpcCall {
   /** The type of the answer, also of a failed one. */
   readonly answer: string
-  /** The fields without which Python's client cannot read a failed answer. */
-  readonly whenFailed?: Fields
   /** Returns the fields of the answer, or all of it. Throws a `RegistryError` for a failure. */
   handle(request: GrpcRequest): Later<Fields | Message>
 }

@@ -154,7 +154,7 @@ test('cuts off a client that takes no answers when memory is short, and serves t
   const post = (path: string) =>
     session.request({ ':method': 'POST', ':path': path }).on('error', () => {})
   const stream = post(STREAM_PATH)
-  stream.write(encodePayload('ConnectionSetupRequest', ['{}']))
+  stream.write(encodePayload('ConnectionSetupRequest', ['{"abilityTable":{}}']))
   await once(stream, 'data')
   await once(post(CALL_PATH).end(encodePayload('LargeRequest', ['{}'])), 'response')
   await client.ask('EchoRequest')

@@ -181,12 +181,13 @@ export class ClientConnection implements Connection, Receiver {
     this.#asking = undefined
   }
 
-  #setUp({ labels, clientVersion }: Fields): void {
+  #setUp({ labels, clientVersion, abilityTable }: Fields): void {
     if (this.isSetUp) return
     this.isSetUp = true
     this.labels = labelsOf(labels)
     this.clientVersion = typeof clientVersion === 'string' ? cleaned(clientVersion) : ''
-    this.#channel.send(SETUP_ACK.bytes)
+    // A client without abilities does not know this push, and logs an error for it.
+    if (abilityTable) this.#channel.send(SETUP_ACK.bytes)
   }
 
   #acknowledge({ requestId }: Fields): void {

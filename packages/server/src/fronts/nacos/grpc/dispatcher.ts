@@ -117,7 +117,7 @@ export class Dispatcher {
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       this.#logRefusal(connection, error)
-      return encodeFailure({ answer: 'ErrorResponse' }, error)
+      return encodeFailure('ErrorResponse', error)
     }
   }
 
@@ -160,7 +160,7 @@ export class Dispatcher {
     }
     const durationMs = clock.monotonicMs() - startMs
     metrics.http.observe({ method: 'POST', route, status: STATUS_OF[failure.code], durationMs })
-    const answer = encodeFailure(served.call, failure)
+    const answer = encodeFailure(served.call.answer, failure)
     if (!operations || !isOverLimit(error)) return answer
     return operations.ownLimits.delayRefusal().then(() => answer)
   }

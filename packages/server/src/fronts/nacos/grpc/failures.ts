@@ -12,7 +12,7 @@ import type { RegistryError } from '@rollcall/protocol'
 import { STATUS_OF } from '../../../http/problem.ts'
 import { sentenceOf } from '../errors.ts'
 import { notOffered } from '../refusals.ts'
-import type { Fields, GrpcCall } from './calls.ts'
+import type { Fields } from './calls.ts'
 import { encodeAnswer } from './messages.ts'
 
 const [NOT_SET_UP, UNKNOWN_TYPE] = [301, 302]
@@ -37,13 +37,10 @@ export function switchNode(message: string): Buffer {
   return failure('ErrorResponse', { errorCode: NOT_SET_UP, message })
 }
 
-export function encodeFailure(
-  { answer, whenFailed }: Omit<GrpcCall, 'handle'>,
-  error: RegistryError,
-): Buffer {
+export function encodeFailure(answer: string, error: RegistryError): Buffer {
   const status = STATUS_OF[error.code]
   const errorCode = CODE_OF_STATUS[status] ?? (status < 500 ? 400 : 500)
-  return failure(answer, { ...whenFailed, errorCode, message: sentenceOf(error) })
+  return failure(answer, { errorCode, message: sentenceOf(error) })
 }
 
 /** The answer to a type of request that no part offers. */

@@ -13,6 +13,12 @@ type Content = Fields | string | readonly (string | Buffer)[]
 /** Python's client reads `errorCode` and needs a text in `message`; the others read the rest. */
 const SUCCESS = { resultCode: 200, errorCode: 0, success: true, message: '' }
 const SUCCESS_START = JSON.stringify(SUCCESS).slice(0, -1)
+/** Nacos sends these also in a failed answer, and the clients for Rust and Python need them. */
+const DEFAULTS_OF: Readonly<Record<string, Fields>> = {
+  ConfigQueryResponse: { lastModified: 0, beta: false },
+  ConfigChangeBatchListenResponse: { changedConfigs: [] },
+  ServiceListResponse: { count: 0, serviceNames: [] },
+}
 
 export class Message {
   readonly bytes: Buffer
@@ -39,18 +45,23 @@ export class Push extends Message {
 /** Encodes a successful answer, unless the fields of an object say otherwise. */
 export function encodeAnswer(type: string, content: Content): Message {
   const json = isFields(content)
-    ? [JSON.stringify(Object.assign({}, SUCCESS, content))]
+    ? [JSON.stringify(Object.assign({}, SUCCESS, DEFAULTS_OF[type], content))]
     : objectOf(SUCCESS_START, content)
   return new Message(encodePayload(type, json))
 }
 
 let pushCount = 0
 
-/** Encodes a push with an id of its own, which all its receivers share. */
+/**
+ * Encodes a push with an id of its own, which all its receivers share. Each has a `module`, which is
+ * `internal` unless the fields of an object say otherwise.
+ */
 export function encodePush(type: string, content: Content): Push {
   const id = String((pushCount += 1))
-  const inside = isFields(content) ? JSON.stringify(content).slice(1, -1) : content
-  return new Push(encodePayload(type, objectOf(`{"requestId":"${id}"`, inside)), id)
+  const inside = isFields(content)
+    ? JSON.stringify({ module: 'internal', ...content }).slice(1, -1)
+    : content
+  return new Push(encodePayload(type, objectOf(`{"headers":{},"requestId":"${id}"`, inside)), id)
 }
 
 function objectOf(start: string, inside: Exclude<Content, Fields>): (string | Buffer)[] {

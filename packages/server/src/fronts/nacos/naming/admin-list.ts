@@ -37,7 +37,7 @@ export function addAdminList(api: FastifyInstance, clock: Clock): void {
 function* piecesOf(operations: Operations, services: Iterable<ServiceKey>): Iterable<string> {
   const { instances } = operations
   const offer = offerTo(operations)
-  let separator = ''
+  let count = 0
   yield '{"code":0,"message":"success","data":{"pageNumber":1,"pagesAvailable":1,"pageItems":['
   for (const key of services) {
     yield ''
@@ -53,12 +53,12 @@ function* piecesOf(operations: Operations, services: Iterable<ServiceKey>): Iter
       clusters.set(host.clusterName, hosts)
     }
     const names = JSON.stringify({ groupName: service.group, serviceName: service.name })
-    yield `${separator}${names.slice(0, -1)},"clusterMap":{`
+    yield `${count > 0 ? ',' : ''}${names.slice(0, -1)},"clusterMap":{`
     yield* clusterPieces(clusters)
     yield '}}'
-    separator = ','
+    count += 1
   }
-  yield ']}}'
+  yield `],"totalCount":${count}}}`
 }
 
 function* clusterPieces(clusters: ReadonlyMap<string, readonly string[]>): Iterable<string> {

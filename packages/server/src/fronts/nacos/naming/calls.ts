@@ -54,7 +54,6 @@ export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcP
       SubscribeServiceRequest: { answer: SUBSCRIBE_ANSWER, handle: subscribe },
       ServiceListRequest: {
         answer: 'ServiceListResponse',
-        whenFailed: { count: 0, serviceNames: [] },
         handle: (request) => listServices(request, clock),
       },
     },

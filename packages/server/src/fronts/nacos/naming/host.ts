@@ -34,6 +34,7 @@ export interface Host {
   readonly instanceHeartBeatInterval: number
   readonly instanceHeartBeatTimeOut: number
   readonly ipDeleteTimeout: number
+  readonly instanceIdGenerator: 'simple'
 }
 
 /** Returns the addresses of an instance of another protocol that the caller can reach. */
@@ -75,6 +76,7 @@ export function hostOf(
     instanceHeartBeatInterval: intervalMs,
     instanceHeartBeatTimeOut: ttlMs,
     ipDeleteTimeout: ttlMs,
+    instanceIdGenerator: 'simple',
   }
 }
 

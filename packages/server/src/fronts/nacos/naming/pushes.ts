@@ -42,6 +42,7 @@ const LOOK_EVERY_MS = 100
 const STEPS_PER_PUSH = 8
 /** A round may encode a list, so the clock is read after each. */
 const STEPS_PER_ROUND = 64
+const PUSH_START = '"module":"naming","serviceInfo":'
 
 export class Pushes {
   readonly #options: PushesOptions
@@ -157,7 +158,7 @@ export class Pushes {
     if (!isNews) return
     let push = this.#encoded.get(list)
     if (!push) {
-      push = encodePush('NotifySubscriberRequest', ['"serviceInfo":', list.content, list.end])
+      push = encodePush('NotifySubscriberRequest', [PUSH_START, list.content, list.end])
       this.#encoded.set(list, push)
     }
     subscriber.connection.push(subscriber.topic.id, push)

@@ -37,6 +37,7 @@ test('returns an instance as it was sent, and shows others an address and a whol
       instanceHeartBeatInterval: 5_000,
       instanceHeartBeatTimeOut: 15_000,
       ipDeleteTimeout: 15_000,
+      instanceIdGenerator: 'simple',
     },
   ])
   expect(await natively('sent')).toMatchObject([

@@ -120,7 +120,7 @@ test('an update changes only what it names, also in an instance of another proto
   expect((await t.nacos(DEREGISTER, at)).text).toBe('ok')
   expect(await t.hosts(at)).toMatchObject([{ weight: 3 }])
   const missing = await t.nacos('PUT /v2/ns/instance', { ...at, port: 1, weight: 1 })
-  expect([missing.status, missing.body['code']]).toEqual([404, 21_003])
+  expect([missing.status, missing.body['code']]).toEqual([404, 20_004])
 })
 
 test('the nodes check a persistent instance where they may, until a call sets its health', async () => {
