@@ -148,6 +148,7 @@ export class Batches {
       seq,
       inc: core.stamps.origin.inc,
       wallMs: core.options.clock.wallMs(),
+      leadingMs: core.leading.sharedMs(),
       beats: beats(),
       direct: routes.direct(nowMs),
       root: core.digest.root,

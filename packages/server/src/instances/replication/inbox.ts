@@ -77,7 +77,7 @@ export class Inbox {
     message: DirectMessage,
     { nowMs, syncs }: { readonly nowMs: number; readonly syncs: Syncs },
   ): void {
-    const { routes, batches, forwarding, beats } = this.#options
+    const { core, routes, batches, forwarding, beats } = this.#options
     const link = routes.links.get(from)
     switch (message.kind) {
       case 'batch':
@@ -100,6 +100,7 @@ export class Inbox {
         break
       case 'digest-answer':
         this.#hear(message.beats, nowMs)
+        core.leading.follow(message.memory?.leadingMs)
         syncs.digestAnswered(from, message)
         break
       case 'buckets':
@@ -114,6 +115,7 @@ export class Inbox {
   #batch(from: string, message: BatchMessage, nowMs: number): void {
     const { core, routes } = this.#options
     this.#hear(message.beats, nowMs)
+    core.leading.follow(message.leadingMs)
     const missing: number[] = []
     message.records.forEach((record, at) => {
       if (this.receive(from, record, true) === 'incomplete') missing.push(at)

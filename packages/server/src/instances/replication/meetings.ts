@@ -86,12 +86,13 @@ export class Meetings {
 
   /** The memory of this node, for the answer to a sync. */
   report(): PeerMemory {
-    const { memory, completeness, time } = this.#core
+    const { memory, completeness, time, leading } = this.#core
     return {
       forgottenMs: memory.forgottenMs,
       servedMs: time.lastMs - (this.#servingSinceMs ?? time.lastMs),
       hasMetAll: !memory.hasUnmetPeers,
       isComplete: completeness.startingForMs(time.lastMs) === undefined,
+      leadingMs: leading.sharedMs(),
     }
   }
 

@@ -52,12 +52,13 @@ type Readers = {
 const READERS: Readers = {
   batch(part, message) {
     const { reader } = message
-    const fields = reader.fields(part, 8)
+    const fields = reader.fields(part, 8, 9)
     return {
       kind: 'batch',
       seq: reader.count(fields[1]),
       inc: reader.count(fields[2]),
       wallMs: reader.count(fields[3], LAST_WALL_MS),
+      ...(fields.length > 8 && { leadingMs: reader.count(fields[8], LAST_WALL_MS) }),
       beats: readBeats(fields[4], reader),
       direct: readNodes(fields[5], reader),
       root: readLanes(reader.fields(fields[6], 2), reader),
@@ -150,12 +151,13 @@ const READERS: Readers = {
 }
 
 function readMemory(part: unknown, reader: PartReader): PeerMemory {
-  const fields = reader.fields(part, 4)
+  const fields = reader.fields(part, 4, 5)
   return {
     forgottenMs: reader.count(fields[0], LAST_WALL_MS),
     servedMs: reader.duration(fields[1]),
     hasMetAll: reader.flag(fields[2]),
     isComplete: reader.flag(fields[3]),
+    ...(fields.length > 4 && { leadingMs: reader.count(fields[4], LAST_WALL_MS) }),
   }
 }
 

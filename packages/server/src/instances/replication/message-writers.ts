@@ -7,7 +7,7 @@
 import { ZONE_WRITERS } from '../zones/codec.ts'
 import type { Beat, DirectMessage, PeerMemory, PeerMessage } from './messages.ts'
 import type { NameWriter } from './name-lists.ts'
-import { MEMORY_PEER_VERSION } from './peer-version.ts'
+import { LEADING_PEER_VERSION, MEMORY_PEER_VERSION } from './peer-version.ts'
 import { shippedParts } from './shipped-codec.ts'
 import { runsOf } from './sum-runs.ts'
 
@@ -18,7 +18,8 @@ export function bodyOf(message: PeerMessage, names: NameWriter, version: number)
   const write = WRITERS[kind] as (message: PeerMessage, names: NameWriter) => unknown[]
   const body = [kind, ...write(message, names)]
   const hasMemory = kind === 'digest-answer' && version >= MEMORY_PEER_VERSION
-  if (hasMemory && message.memory) body.push(memoryParts(message.memory))
+  if (hasMemory && message.memory) body.push(memoryParts(message.memory, version))
+  if (kind === 'batch') body.push(...leadingParts(message, version))
   return body
 }
 
@@ -54,8 +55,14 @@ const WRITERS: Writers & typeof ZONE_WRITERS = {
   },
 }
 
-function memoryParts({ forgottenMs, servedMs, hasMetAll, isComplete }: PeerMemory): unknown[] {
-  return [forgottenMs, servedMs, Number(hasMetAll), Number(isComplete)]
+function memoryParts(memory: PeerMemory, version: number): unknown[] {
+  const { forgottenMs, servedMs, hasMetAll, isComplete } = memory
+  const flags = [Number(hasMetAll), Number(isComplete)]
+  return [forgottenMs, servedMs, ...flags, ...leadingParts(memory, version)]
+}
+
+function leadingParts({ leadingMs }: Pick<PeerMemory, 'leadingMs'>, version: number): number[] {
+  return leadingMs === undefined || version < LEADING_PEER_VERSION ? [] : [leadingMs]
 }
 
 function beatParts({ node, inc, counter, ageMs }: Beat): unknown[] {

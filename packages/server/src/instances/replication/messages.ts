@@ -37,6 +37,8 @@ export interface BatchMessage {
   readonly inc: number
   /** The wall time of the sender, epoch milliseconds. */
   readonly wallMs: number
+  /** See `LeadingClock.sharedMs`. */
+  readonly leadingMs?: number | undefined
   /** Starts with the beat of the sender. */
   readonly beats: readonly Beat[]
   /** Nodes that recently acknowledged a direct message of the sender. */
@@ -109,6 +111,8 @@ export interface PeerMemory {
   readonly hasMetAll: boolean
   /** True when it no longer reports its lists as incomplete because of its start. */
   readonly isComplete: boolean
+  /** As in a batch, which may arrive only after the first answer to a client. */
+  readonly leadingMs?: number | undefined
 }
 
 /** Asks for the differences in some buckets, and lists the records of the requester in them. */

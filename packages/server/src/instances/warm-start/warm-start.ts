@@ -24,6 +24,7 @@ import { TIMELINE_LIMITS } from '../timeline/timeline.ts'
 import type { Disk } from './disk.ts'
 import { warmStartFiles, type WarmStartFiles } from './files.ts'
 import { Journal, type JournalLimits } from './journal.ts'
+import { LeadingFile } from './leading-file.ts'
 import { readWarmStart, type StoredState } from './read-warm-start.ts'
 import type { Written } from './table-lines.ts'
 import { writeTable } from './writer.ts'
@@ -67,6 +68,7 @@ export class WarmStart implements Actor {
   readonly journal: Journal
   readonly #options: WarmStartOptions
   readonly #files: WarmStartFiles
+  readonly #leadingFile: LeadingFile
   /** The value of `core.writes` at the start of the last write to disk. */
   #kept = 0
   #read: StoredState | undefined
@@ -78,6 +80,8 @@ export class WarmStart implements Actor {
     const { plane, journalLimits } = options
     this.#options = options
     this.#files = warmStartFiles(options.folder, options.disk)
+    const { leading } = plane.core
+    this.#leadingFile = new LeadingFile({ ...options, files: this.#files, leading })
     this.journal = new Journal({
       ...options,
       core: plane.core,
@@ -102,6 +106,7 @@ export class WarmStart implements Actor {
       { files: this.#files, node: plane.place.node, clock, log },
       signal,
     )
+    await this.#leadingFile.read()
     if (stored && stored.clock > 0) plane.core.startAfter(stored.clock)
     Object.assign(plane.core.memory, stored?.memory)
     this.#read = stored
@@ -164,7 +169,7 @@ export class WarmStart implements Actor {
     const { timeline } = this.#options.plane
     const writing = { run: (stopped: AbortSignal) => this.#writeRegularly(stopped) }
     const actors = this.#options.disk ? [writing] : [timeline, writing]
-    await together(this.journal, ...actors).run(signal)
+    await together(this.journal, this.#leadingFile, ...actors).run(signal)
     await this.#writeLast()
   }
 

@@ -127,13 +127,13 @@ function newNode(folder: string, fake: FakeClock, options: NodeSetUp) {
   }
 }
 
-/** Advances the clock by one millisecond per turn of the event loop until a promise settles. */
-export async function settled<T>(clock: FakeClock, promise: Promise<T>): Promise<T> {
+/** Advances the clock by `stepMs` per turn of the event loop until a promise settles. */
+export async function settled<T>(clock: FakeClock, promise: Promise<T>, stepMs = 1): Promise<T> {
   const state = { done: false }
   const note = () => {
     state.done = true
   }
   promise.then(note, note)
-  while (!state.done) await clock.advance(1)
+  while (!state.done) await clock.advance(stepMs)
   return promise
 }
