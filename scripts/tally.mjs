@@ -10,11 +10,13 @@
  */
 import { formatSeconds } from './run-step.mjs'
 
+const ERROR_LINES = 5
+
 /**
  * @typedef {object} Tally
  * @property {number} passed
  * @property {number} failed
- * @property {readonly string[]} problems Problems that the output of the runner does not show clearly.
+ * @property {readonly string[]} problems What has failed, for the summary.
  *
  * @typedef {Tally & { theme: string, durationMs: number }} Row
  *
@@ -22,7 +24,7 @@ import { formatSeconds } from './run-step.mjs'
  * @property {readonly {
  *   name: string,
  *   status: string,
- *   assertionResults: readonly { fullName: string, status: string }[],
+ *   assertionResults: readonly { fullName: string, status: string, failureMessages?: string[] }[],
  * }[]} testResults
  */
 
@@ -57,14 +59,29 @@ export function tallyTests(report, how, isPassed) {
       file.status !== 'passed' && file.assertionResults.every((test) => test.status !== 'failed'),
   )
   const problems = [
+    ...files.flatMap(failuresIn),
     ...unrun.map((test) => `${test.status}, and must run: "${test.fullName}"`),
     ...broken.map((file) => `the file failed outside its tests: ${file.name}`),
     ...(report === undefined ? [`the runner wrote no report, and ended with ${how}`] : []),
     ...(report !== undefined && tests.length === 0 ? ['there are no tests'] : []),
   ]
-  const failed = tests.filter((test) => test.status === 'failed').length + problems.length
+  const failed = problems.length
   if (failed > 0 || isPassed) return { passed, failed, problems }
   return { passed, failed: 1, problems: [`all tests passed, yet the runner ended with ${how}`] }
+}
+
+/**
+ * Names each failed test of a file, with the start of its error.
+ *
+ * @param {VitestReport['testResults'][number]} file
+ */
+function failuresIn({ name, assertionResults }) {
+  return assertionResults
+    .filter(({ status }) => status === 'failed')
+    .map(({ fullName, failureMessages: [error = ''] = [] }) => {
+      const start = error.split('\n', ERROR_LINES).map((line) => line.slice(0, 300))
+      return [`failed: "${fullName}" in ${name}`, ...start].join('\n  ')
+    })
 }
 
 /**

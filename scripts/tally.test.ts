@@ -3,7 +3,11 @@ import { formatTable, sumUp, tallyCheck, tallyTests } from './tally.mjs'
 
 /** A report of one file whose tests have these statuses. */
 function report(...statuses: string[]) {
-  const assertionResults = statuses.map((status, at) => ({ fullName: `test ${at}`, status }))
+  const assertionResults = statuses.map((status, at) => ({
+    fullName: `test ${at}`,
+    status,
+    failureMessages: ['Error: odd'],
+  }))
   const status = statuses.includes('failed') ? 'failed' : 'passed'
   return { testResults: [{ name: 'a.test.ts', status, assertionResults }] }
 }
@@ -17,10 +21,14 @@ test('counts a check as one', () => {
   })
 })
 
-test('counts each test', () => {
+test('counts each test, and names those that failed', () => {
   const tally = tallyTests(report('passed', 'failed', 'passed'), 'exit code 1', false)
 
-  expect(tally).toEqual({ passed: 2, failed: 1, problems: [] })
+  expect(tally).toEqual({
+    passed: 2,
+    failed: 1,
+    problems: ['failed: "test 1" in a.test.ts\n  Error: odd'],
+  })
 })
 
 test.each(['skipped', 'todo', 'pending', 'disabled'])('counts a %s test as a failure', (status) => {
@@ -46,7 +54,7 @@ test('counts a file that does not load in addition to failed tests', () => {
   const tally = tallyTests(both, 'exit code 1', false)
 
   expect(tally).toMatchObject({ passed: 1, failed: 2 })
-  expect(tally.problems).toEqual(['the file failed outside its tests: b.test.ts'])
+  expect(tally.problems).toContain('the file failed outside its tests: b.test.ts')
 })
 
 test('counts a missing report as a failure, even with exit code 0', () => {

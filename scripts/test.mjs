@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { mkdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { Child, describeEnd, stopRequests } from './child.mjs'
@@ -127,12 +127,15 @@ function readReport(name) {
 /** @param {readonly import('./tally.mjs').Row[]} rows */
 function close(rows) {
   const { passed, failed } = sumUp(rows)
-  console.log('')
-  for (const { theme, problems } of rows) {
-    for (const problem of problems) console.log(`${theme}: ${problem}`)
-  }
-  console.log(`\n${formatTable(rows, performance.now())}\n`)
-  console.log(`${passed} passed, ${failed} failed`)
+  const summary = [
+    ...rows.flatMap(({ theme, problems }) => problems.map((problem) => `${theme}: ${problem}`)),
+    `\n${formatTable(rows, performance.now())}\n`,
+    `${passed} passed, ${failed} failed`,
+  ].join('\n')
+  console.log(`\n${summary}`)
+  // CI repeats that of the short run after the long one.
+  mkdirSync(join(ROOT, '.cache/test'), { recursive: true })
+  writeFileSync(join(ROOT, `.cache/test/${RUN}.txt`), `${summary}\n`)
   return failed === 0 ? 0 : 1
 }
 
