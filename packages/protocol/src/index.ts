@@ -164,7 +164,10 @@ export {
   NAME_PATTERN,
   WAIT_PATTERN,
   RESERVED_PREFIX,
+  isForApplications,
   isName,
+  isReserved,
+  reservedName,
 } from './names.ts'
 export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './forms.ts'
 export { isObject, mismatchOf } from './mismatch.ts'

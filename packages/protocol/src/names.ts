@@ -5,6 +5,7 @@
  * @module
  */
 
+import { RegistryError } from './errors.ts'
 import { NAME_MAX_LENGTH } from './limits.ts'
 
 /** `A-Z a-z 0-9 . _ - : /`, no `..`, no leading slash. A string, because JSON schemas use it. */
@@ -41,6 +42,20 @@ export const MACHINE_SERVICE = 'infra.machine'
 export const DISCOVERY_SERVICE = 'infra.discovery'
 /** Has an instance for each node of Consul's API that exists apart from its services. */
 export const CONSUL_NODE_SERVICE = 'infra.consul-node'
+
+export function isReserved(name: string): boolean {
+  return name.startsWith(RESERVED_PREFIX)
+}
+
+export function reservedName(service: string): RegistryError {
+  const message = `Names under "${RESERVED_PREFIX}" are reserved for the registry; choose another name than "${service}".`
+  return new RegistryError('forbidden', message, { details: { service } })
+}
+
+/** Whether all clients of a protocol are applications. None of them may use a reserved name. */
+export function isForApplications(protocol: string | undefined): boolean {
+  return protocol === 'eureka' || protocol === 'nacos' || protocol === 'sentinel'
+}
 
 /** The metadata of an instance that names its checks, separated by spaces. */
 export const CHECKS_METADATA_KEY = 'rollcall.checks'

@@ -5,7 +5,7 @@
  */
 
 import {
-  RESERVED_PREFIX,
+  isReserved,
   type Instance,
   type InstanceStatus,
   type ServiceRoll,
@@ -32,7 +32,7 @@ export function keyOfInstance({ env, service, zone, id }: Instance): string {
 
 /** The instances of the registry itself are no services of a machine. */
 export function isService({ service }: Instance): boolean {
-  return !service.startsWith(RESERVED_PREFIX)
+  return !isReserved(service)
 }
 
 export function isDrained({ statusOverride }: Instance): boolean {

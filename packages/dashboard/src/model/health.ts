@@ -7,7 +7,7 @@
 import {
   CHECKS_METADATA_KEY,
   isLoopbackAddress,
-  RESERVED_PREFIX,
+  isReserved,
   type Instance,
   type OverdueInstance,
   type RollGroup,
@@ -77,7 +77,7 @@ export function rankOfService(roll: ServiceRoll): number {
   if (isFailing(roll)) return hasUp ? 1 : 0
   if (hasLost(roll) || roll.warnings || roll.overdue || (!hasUp && listed(roll.groups) > 0))
     return 2
-  return roll.service.startsWith(RESERVED_PREFIX) ? 4 : 3
+  return isReserved(roll.service) ? 4 : 3
 }
 
 export function reasonsOf({ groups }: ServiceRoll): string[] {

@@ -14,6 +14,7 @@ export { ConnectedRecords, type Tenancy } from './writes/connected.ts'
 export { hasAlias, inCapitals } from './names/service-names.ts'
 export { foreignFact, foreignFields } from './record/foreign.ts'
 export { aliasesOf, omittedAliasesOf, withoutAliases } from './record/aliases.ts'
+export { markedProtocol, overrideProtocol } from './record/override-origin.ts'
 export { checksOf, checkStatusOf, type Checker, type CheckState } from './record/persistence.ts'
 export {
   isSameRegistrant,
@@ -25,7 +26,7 @@ export {
 export type { Facts, FactsRequest } from './record/facts.ts'
 export { InstancePlane, type Registered } from './plane.ts'
 export type { PlaneLimits } from './plane-core.ts'
-export type { WriteContext, ZoneWrite } from './writes/write-context.ts'
+export type { CancelContext, WriteContext, ZoneWrite } from './writes/write-context.ts'
 export type { ProtectionState } from './protection/protection.ts'
 export {
   effectiveStatus,

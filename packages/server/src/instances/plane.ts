@@ -7,31 +7,37 @@
 
 import type { Actor } from '@rollcall/runtime'
 import type { InstanceKey, InstanceRef, ServiceKey } from './record/instance-key.ts'
-import { DISCOVERY_SERVICE, type ProtectionAction, type ZoneView } from '@rollcall/protocol'
+import {
+  DISCOVERY_SERVICE,
+  type ProtectionAction,
+  type Protocol,
+  type ZoneView,
+} from '@rollcall/protocol'
+import { cancelAnywhere, guestsOf, shipped } from './writes/anywhere.ts'
 import { cancel } from './writes/cancel.ts'
 import { gapOf, type Gap } from './reads/completeness.ts'
 import type { AnyChangeListener, ChangeListener } from './changes/change-feed.ts'
-import { SHIP_WAIT_MS, SLICE_MS, TICK_MS } from './constants.ts'
+import { SLICE_MS, TICK_MS } from './constants.ts'
 import type { Entry, ShownInstance } from './table/entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './reads/explain.ts'
-import type { FactsRequest } from './record/facts.ts'
-import { find, findGuests, findShown, instanceNotFound, resolve } from './table/find.ts'
+import type { Facts, FactsRequest } from './record/facts.ts'
+import { findShown, instanceNotFound, resolve } from './table/find.ts'
 import { superseded } from './record/lifetime.ts'
 import { evictOrHide, lastRenewedWallMs, onStall, sweep } from './liveness/lapse.ts'
 import { heardOf, type Heard } from './liveness/overdue.ts'
 import { ServiceNames } from './names/service-names.ts'
-import { NO_PEERS, type Neighbours } from './neighbours.ts'
-import { cancelledRevision, PersistentRecords } from './writes/persistent.ts'
+import type { Neighbours } from './neighbours.ts'
+import { PersistentRecords } from './writes/persistent.ts'
 import { load, type LoadTally } from './loading/load.ts'
 import type { StoredInstance, Patch } from './record/record.ts'
 import { PlaneCore, type PlaneOptions } from './plane-core.ts'
-import type { WriteContext } from './writes/write-context.ts'
+import type { CancelContext, WriteContext } from './writes/write-context.ts'
 import { forbidsProtection, policyOf, type ProtectionState } from './protection/protection.ts'
 import {
   checkLimits,
-  checkName,
   register,
   registerSelf,
+  revive,
   type RegisterRequest,
 } from './writes/register.ts'
 import { renew, renewLive, renewMany, type BatchRenewal, type Expected } from './writes/renew.ts'
@@ -49,6 +55,11 @@ export interface Registered {
   /** True when the registration began a new life. */
   readonly created: boolean
   readonly instance: ShownInstance
+}
+
+export interface Beat {
+  readonly isRevived: boolean
+  readonly metadata: Facts['metadata']
 }
 
 export class InstancePlane implements Actor {
@@ -171,6 +182,17 @@ export class InstancePlane implements Actor {
     return { home: life?.home.node ?? '' }
   }
 
+  /**
+   * The heartbeat of a protocol whose clients report no health: it also makes their instance `up`.
+   * Without a protocol, it only renews. Returns undefined for an unknown instance. Throws `ambiguous_zone`.
+   */
+  beat(ref: InstanceRef, protocol?: Protocol): Beat | undefined {
+    const renewal = renew(this.#core, ref, {})
+    if (renewal.outcome !== 'renewed') return undefined
+    const isRevived = protocol !== undefined && revive(this.#core, renewal.entry, protocol)
+    return { isRevived, metadata: renewal.entry.record.content?.metadata ?? {} }
+  }
+
   /** Renews many instances at once. Throws for an invalid request before any deadline moves. */
   renewMany(items: readonly (InstanceRef & Expected)[]): BatchRenewal {
     const missing: number[] = []
@@ -194,23 +216,8 @@ export class InstancePlane implements Actor {
    * node. Resolves at once without peers, and after 200 ms in any case. The cancel of a persistent
    * instance also waits for the catalog.
    */
-  async shipped(ref: InstanceRef): Promise<void> {
-    const { neighbours, options } = this.#core
-    const entry = find(this.#core, ref)
-    const revision = entry && cancelledRevision(entry.record)
-    if (revision !== undefined) await this.persistent.undefine(this.resolve(ref), revision)
-    if (!entry || neighbours === NO_PEERS) return
-    await new Promise<void>((resolve) => {
-      let forget = () => {}
-      const cancel = options.clock.after(SHIP_WAIT_MS, () => {
-        forget()
-        resolve()
-      })
-      forget = neighbours.whenShipped(entry, () => {
-        cancel()
-        resolve()
-      })
-    })
+  shipped(ref: InstanceRef): Promise<void> {
+    return shipped(this, ref)
   }
 
   /** Applies an operator's patch. Throws `instance_not_found`, `limit_exceeded`, `forbidden`. */
@@ -224,41 +231,17 @@ export class InstancePlane implements Actor {
     patch: Patch,
     context: WriteContext = {},
   ): Promise<ShownInstance> {
-    const guest = this.#guestsOf(ref, context).find(({ hidden }) => !hidden)
+    const guest = guestsOf(this.#core, ref, { ...context, protocol: patch.protocol }).find(
+      ({ hidden }) => !hidden,
+    )
     if (!guest) return this.set(ref, patch, context)
     await this.#core.zones?.writes.set(guest, patch, context.principal)
     return shown(guest, ref)
   }
 
   /** Like `cancel` and then `shipped`, but a reference with a zone also means the instances of other sites. */
-  async cancelAnywhere(
-    ref: InstanceRef,
-    session?: number,
-    context: WriteContext = {},
-  ): Promise<void> {
-    const guests = this.#guestsOf(ref, context)
-    const writes = this.#core.zones?.writes
-    const cancelGuests = () =>
-      Promise.all(guests.map(async (guest) => writes?.cancel(guest, session, context.principal)))
-    if (guests.some(({ hidden }) => !hidden)) {
-      await cancelGuests()
-      return
-    }
-    // First, since the zone is unknown once the instance is cancelled.
-    const key = this.resolve(ref)
-    const removal = session === undefined ? this.persistent.undefine(key) : undefined
-    if (removal) await removal
-    // The definition may have had no record yet, or another node may have ended it meanwhile.
-    if (!removal || this.persistent.recordOf(key).life?.cancelled === false) {
-      this.cancel(key, session, context)
-    }
-    // A site that the client has left may be unreachable. The instance lapses there by itself.
-    if (context.local !== true) await Promise.allSettled([this.shipped(key), cancelGuests()])
-  }
-
-  #guestsOf(ref: InstanceRef, { local }: WriteContext): ReturnType<typeof findGuests> {
-    checkName(ref)
-    return ref.zone === undefined || local === true ? [] : findGuests(this.#core, ref)
+  cancelAnywhere(ref: InstanceRef, session?: number, context: CancelContext = {}): Promise<void> {
+    return cancelAnywhere(this, ref, { session, ...context })
   }
 
   /** The other zones with instances of a service that this node does not copy. */

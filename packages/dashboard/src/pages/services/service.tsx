@@ -4,7 +4,7 @@
  * @module
  */
 
-import { originalName, RESERVED_PREFIX, type ServiceRoll } from '@rollcall/protocol'
+import { originalName, isReserved, type ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useRollOf } from '../../live/roll.ts'
 import { api, SERVER } from '../../live/connection.ts'
@@ -77,9 +77,7 @@ export function ServicePage({ env = '', service = '', q = '', tab }: Params): Re
       actions={
         <>
           <Filter label={showsConsumers ? 'Filter callers' : 'Filter instances'} />
-          {!service.startsWith(RESERVED_PREFIX) && (
-            <RegisterPersistent env={env} service={service} />
-          )}
+          {!isReserved(service) && <RegisterPersistent env={env} service={service} />}
           <AuditLink area="services" name={service} env={env} />
         </>
       }

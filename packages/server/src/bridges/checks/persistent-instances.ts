@@ -7,13 +7,20 @@
 
 import { checkPorts, hasCode, RegistryError } from '@rollcall/protocol'
 import type { Actor } from '@rollcall/runtime'
-import { WriteQueue, type Catalog, type Definition } from '../../catalog/index.ts'
+import {
+  WriteQueue,
+  type Catalog,
+  type Definition,
+  type StoredDefinition,
+} from '../../catalog/index.ts'
 import {
   instanceKeyText,
   isLive,
   isPatched,
   isSameRegistrant,
+  overrideProtocol,
   registrantText,
+  statusOverride,
   type InstanceKey,
   type InstanceRef,
   type Registered,
@@ -43,9 +50,14 @@ export interface PersistentRequest extends Registering {
    * a change that adds no called check.
    */
   readonly keepsOrigin?: boolean | undefined
-  /** Omits the checks if the nodes may not call them, for a protocol whose clients do not ask for any. */
-  readonly areChecksOptional?: boolean | undefined
+  /**
+   * For a protocol whose clients ask for no checks: the nodes check the port if they may call it.
+   * The given status then counts only if it is `out_of_service`, which becomes a drain.
+   */
+  readonly checksPort?: boolean | undefined
 }
+
+const PORT_CHECK = { target: 'tcp', intervalMs: 5_000 }
 
 export class PersistentInstances implements Actor {
   readonly #options: PersistentOptions & KeeperOptions
@@ -149,10 +161,8 @@ export class PersistentInstances implements Actor {
     const { instances, definitions, nodes, definitionsMax } = this.#options
     const { persistent } = instances
     const defined = await this.#define(key, request)
-    const [known = '', sent] = [
-      definitions.get(key)?.definition.registrant,
-      registrantText(request),
-    ]
+    const earlier = definitions.get(key)?.definition
+    const [known = '', sent] = [earlier?.registrant, registrantText(request)]
     const isKept = sent === '' || isSameRegistrant(known, sent)
     const definition = Object.assign(defined, { registrant: isKept ? known : sent })
     const { addresses } = persistent.complete(key, factsOf(definition))
@@ -173,20 +183,45 @@ export class PersistentInstances implements Actor {
     const { outcome, stored } = await definitions.put(key, definition, options)
     const verdict = verdictIn(persistent.recordOf(key), stored)
     const { instance } = publish(this.#options, stored, verdict)
+    if (request.checksPort && definition.checks) this.#drainAsRegistered(stored, earlier, request)
     return { created: outcome === 'created', isRenewal: outcome === 'same', instance }
   }
 
   async #define(key: InstanceKey, request: PersistentRequest): Promise<Definition> {
-    const { body, from, keepsOrigin, areChecksOptional } = request
+    const { body, from, keepsOrigin, checksPort } = request
     const rule = this.#options.rule()
     const before = keepsOrigin === true ? this.#options.definitions.get(key) : undefined
     const origin = before?.definition.origin ?? rule.originOf(from)
     const addressesOf = (name: string) => this.#options.addressesOf(name).catch(() => [])
     const context = { rule, origin, addressesOf }
-    return define(body, context).catch((error: unknown) => {
-      if (areChecksOptional !== true || !hasCode(error, 'forbidden')) throw error
-      return define({ ...body, checks: [] }, context)
-    })
+    if (checksPort !== true || body.addresses.length === 0) return define(body, context)
+    const { status = 'up', ...facts } = body
+    try {
+      return { ...(await define({ ...facts, checks: [PORT_CHECK] }, context)), status }
+    } catch (error) {
+      if (!hasCode(error, 'forbidden')) throw error
+      return define(body, context)
+    }
+  }
+
+  /**
+   * Checks decide the status, so a drain stands for a registration that is `out_of_service`. Only a
+   * change counts: a repeated registration must not undo what an update has enabled.
+   */
+  #drainAsRegistered(
+    { place, definition }: StoredDefinition,
+    before: Definition | undefined,
+    { protocol, principal }: Registering,
+  ): void {
+    const { instances } = this.#options
+    const record = instances.persistent.recordOf(place)
+    const [isOff, wasOff] = [definition, before].map((one) => one?.status === 'out_of_service')
+    const own = overrideProtocol(record) === protocol ? statusOverride(record) : undefined
+    const set = (value: 'out_of_service' | null): unknown =>
+      instances.set(place, { statusOverride: value, protocol }, { principal })
+    // The override `up` has enabled an instance without checks, and would hide their results.
+    if (own === 'up' || (wasOff && !isOff && own)) set(null)
+    else if (isOff && (!wasOff || !before?.checks || !record.override)) set('out_of_service')
   }
 
   /** A new definition would drop a patch that the keeper has not stored yet. */

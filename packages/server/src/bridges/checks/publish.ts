@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
-import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
+import { markedProtocol, type InstancePlane, type ShownInstance } from '../../instances/index.ts'
 import { checksOfNode } from '../consul-nodes/node-checks.ts'
 import { calledStates, withChangeTimes, reportedIn } from './check-states.ts'
 import { editsIn, factsOf, recordFacts } from './listing.ts'
@@ -29,12 +29,15 @@ export function publish(
   const ofNode = checksOfNode(instances, stored)
   const states = [...calledStates(definition, verdict.health), ...reported, ...ofNode]
   const checks = withChangeTimes(states, record, instances.persistent.wallMs())
+  const isNew = (record.content?.persistence?.revision ?? 0) < createRevision
+  const overlay = isNew ? '' : (record.content?.overlay ?? '')
   const instance = instances.persistent.write(place, {
-    facts: recordFacts(defined, { edits, revision }, { checks, ...verdict }),
-    isNew: (record.content?.persistence?.revision ?? 0) < createRevision,
+    facts: { ...recordFacts(defined, { edits, revision }, { checks, ...verdict }), overlay },
+    isNew,
     isPatched: !isSaved,
   })
   const { statusOverride } = edits
-  if (statusOverride && !record.override) instances.set(place, { statusOverride })
+  if (statusOverride && !record.override)
+    instances.set(place, { statusOverride, protocol: markedProtocol(instance.record.content) })
   return { instance, unsaved: isSaved ? undefined : edits }
 }

@@ -59,6 +59,15 @@ test('every node removes an instance at the close, and says why', async () => {
   )
 })
 
+test('a deregistration is answered when another node has it', async () => {
+  const { n1, n2, n3, run } = await setUp()
+  const connection = n1.connect().register(['a'])
+  await run(500)
+  const answered = Promise.resolve(connection.cancel()).then(() => [n2.ids(), n3.ids()])
+  await run(500)
+  expect(await answered).toContainEqual([])
+})
+
 test.each([0, -30_000])(
   'an old connection closes before its node knows of the new one, whose clock differs by %d ms',
   async (skewMs) => {

@@ -45,9 +45,9 @@ test('an instance lives without heartbeats, and ends when its connection closes'
   )
 })
 
-test('explain tells a deregistration from a close', () => {
+test('explain tells a deregistration from a close', async () => {
   const it = setUp()
-  it.connect().register(['a']).cancel()
+  await it.connect().register(['a']).cancel()
   expect(it.explain()).toContain('at TIME, by its client, on its connection to node "n1".')
 })
 

@@ -5,9 +5,10 @@
  */
 
 import { LIMITS, limitExceeded } from '@rollcall/protocol'
-import { untilAborted, type Actor, type Clock } from '@rollcall/runtime'
+import { untilAborted, type Actor, type Clock, type Later } from '@rollcall/runtime'
 import { ConnectedRecords, instanceKeyText, serviceKeyText } from '../../instances/index.ts'
 import type {
+  CancelContext,
   FactsRequest,
   InstanceKey,
   InstancePlane,
@@ -15,7 +16,6 @@ import type {
   Registering,
   ServiceKey,
   Tenancy,
-  WriteContext,
 } from '../../instances/index.ts'
 import { CALLERS } from '../../security/index.ts'
 import { CONNECTED_TTL_MS, Keeper, type ClientConnection, type Hold } from './keeper.ts'
@@ -26,7 +26,7 @@ export interface ConnectedOptions {
 }
 
 /** One service on one connection. */
-export interface ConnectedService extends ServiceKey, WriteContext {
+export interface ConnectedService extends ServiceKey, CancelContext {
   readonly connection: ClientConnection
 }
 
@@ -42,6 +42,7 @@ export interface ConnectedChanges {
 }
 
 export class ConnectedInstances implements Actor {
+  readonly #instances: InstancePlane
   readonly #records: ConnectedRecords
   readonly #keeper: Keeper
   readonly #clock: Clock
@@ -50,6 +51,7 @@ export class ConnectedInstances implements Actor {
 
   constructor({ instances, clock }: ConnectedOptions) {
     this.#clock = clock
+    this.#instances = instances
     this.#records = new ConnectedRecords(instances.core)
     this.#keeper = new Keeper({ instances, records: this.#records, clock })
   }
@@ -64,7 +66,7 @@ export class ConnectedInstances implements Actor {
    * Replaces the instances that a connection has in a service, all or none. Throws as
    * `instances.register` does.
    */
-  register(request: ConnectedRequest): ConnectedChanges {
+  register(request: ConnectedRequest): Later<ConnectedChanges> {
     const { connection } = request
     const wanted = this.#prepare(request)
     const before = this.#holdsOf(request)
@@ -85,14 +87,14 @@ export class ConnectedInstances implements Actor {
     }
     const cancelled = this.#release(earlier.values(), request)
     this.#store(request, holds)
-    return { registered, cancelled }
+    return this.#whenShipped(cancelled, { registered, cancelled })
   }
 
   /** Cancels the instances that a connection has in a service, and returns their keys. */
-  cancel(request: ConnectedService): readonly InstanceKey[] {
+  cancel(request: ConnectedService): Later<readonly InstanceKey[]> {
     const cancelled = this.#release(this.#holdsOf(request), request)
     this.#store(request, [])
-    return cancelled
+    return this.#whenShipped(cancelled, cancelled)
   }
 
   /** The instances of a service that are registered by this connection, and by no later one. */
@@ -114,13 +116,22 @@ export class ConnectedInstances implements Actor {
     return wanted
   }
 
-  #release(holds: Iterable<Hold>, { principal }: WriteContext): InstanceKey[] {
+  #release(holds: Iterable<Hold>, context: CancelContext): InstanceKey[] {
     const cancelled: InstanceKey[] = []
     for (const hold of holds) {
-      if (this.#isOwn(hold)) cancelled.push(hold.key)
-      this.#keeper.release(hold, principal ?? CALLERS.anyone.principal)
+      const isOwn = this.#isOwn(hold)
+      this.#keeper.release(hold, context.principal ?? CALLERS.anyone.principal)
+      if (!isOwn) continue
+      this.#records.liftOwnOverride(hold, context)
+      cancelled.push(hold.key)
     }
     return cancelled
+  }
+
+  /** The process may end after the answer, so another node must know of its cancels by then. */
+  #whenShipped<Result>(cancelled: readonly InstanceKey[], result: Result): Later<Result> {
+    if (cancelled.length === 0) return result
+    return Promise.all(cancelled.map((key) => this.#instances.shipped(key))).then(() => result)
   }
 
   #isOwn(hold: Hold): boolean {

@@ -29,12 +29,18 @@ type MaintenancePatch = Patch & { readonly kind: MaintenanceKey }
 
 /** Whether a caller sets the key of a node's maintenance itself, which affects all services there. */
 export function claimsNode(patch: Patch): boolean {
-  return typeof patch.metadata?.[NODE_MAINTENANCE_KEY] === 'string' && !('kind' in patch)
+  const reason = patch.metadata?.[NODE_MAINTENANCE_KEY] ?? patch.overlay?.[NODE_MAINTENANCE_KEY]
+  return reason !== undefined && !('kind' in patch)
 }
 
 export function beginMaintenance(key: MaintenanceKey, reason: string): MaintenancePatch {
   const text = reason.slice(0, LIMITS.statusReasonMaxLength).replace(/\p{Cs}$/u, '')
-  return { kind: key, statusOverride: 'out_of_service', metadata: { [key]: text } }
+  return {
+    kind: key,
+    statusOverride: 'out_of_service',
+    metadata: { [key]: text },
+    protocol: 'consul',
+  }
 }
 
 /** The drain stays while the other kind of maintenance holds. */

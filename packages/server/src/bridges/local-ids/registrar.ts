@@ -269,16 +269,8 @@ export class Registrar {
   }
 
   /** A drain outlives its instance, but maintenance ends with the service. */
-  async #cancel({ key, instance }: Indexed): Promise<void> {
-    const { instances } = this.#writer
-    if (maintenanceOf(instance).length === 0 || instance.record.life.cancelled) {
-      await instances.cancelAnywhere(key)
-      return
-    }
-    // In one turn, so that no reader sees it in service.
-    instances.set(key, { statusOverride: null })
-    instances.cancel(key)
-    await instances.shipped(key)
+  #cancel({ key }: Indexed): Promise<void> {
+    return this.#writer.instances.cancelAnywhere(key, undefined, { protocol: 'consul' })
   }
 
   async #maintain(

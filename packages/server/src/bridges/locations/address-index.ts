@@ -5,7 +5,7 @@
  * @module
  */
 
-import { RESERVED_PREFIX } from '@rollcall/protocol'
+import { isReserved } from '@rollcall/protocol'
 import { Slices, type Clock } from '@rollcall/runtime'
 import { normalIp } from '../../catalog/index.ts'
 import {
@@ -67,7 +67,7 @@ export class AddressIndex {
     this.#changed = new Map()
     const slices = new Slices(this.#clock)
     for (const { env, service } of changed) {
-      if (env.startsWith(RESERVED_PREFIX) || service.startsWith(RESERVED_PREFIX)) continue
+      if (isReserved(env) || isReserved(service)) continue
       const key = { env, service }
       const id = serviceKeyText(key)
       const followed = this.#services.get(id) ?? { key, token: undefined, ips: new Map() }

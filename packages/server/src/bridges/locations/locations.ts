@@ -15,9 +15,17 @@ import {
   statedMachine,
   type Whereabouts,
 } from '@rollcall/protocol'
-import { silentLog, type Clock, type Logger } from '@rollcall/runtime'
-import type { InstancePlane } from '../../instances/index.ts'
+import {
+  silentLog,
+  stepwise,
+  type Clock,
+  type Later,
+  type Logger,
+  type Steps,
+} from '@rollcall/runtime'
+import type { InstancePlane, ServiceKey, ShownInstance } from '../../instances/index.ts'
 import { AddressIndex, type IndexedInstances } from './address-index.ts'
+import { placesOf, type HostAndPort, type Place } from './host-and-port.ts'
 import { HostAddresses, type Resolve } from './host-addresses.ts'
 
 export interface Machine {
@@ -65,6 +73,21 @@ export class Locations {
   /** Returns the addresses of an instance for a caller with this IP address, in their order. */
   offered(instance: Placed, caller: string | undefined): readonly string[] {
     return reachableAddresses(instance.facts.addresses, () => this.#isElsewhere(instance, caller))
+  }
+
+  /** Returns the visible instances of a service that have this address, whatever their ids. */
+  instancesAt(
+    key: ServiceKey,
+    { host, port }: Omit<HostAndPort, 'scheme'>,
+  ): Later<ShownInstance[]> {
+    const { instances, clock } = this.#options
+    return stepwise(
+      clock,
+      withPlace(
+        instances.snapshot(key).instances,
+        (place) => place.host === host && place.port === port,
+      ),
+    )
   }
 
   #isElsewhere(instance: Placed, caller: string | undefined): boolean {
@@ -117,6 +140,18 @@ export function machineNameOf({ id, facts }: Placed): string {
 /** Reads the IP addresses of a machine: `addresses` from our agent, and `ip` from lodastack's. */
 export function hostsOfMachine(facts: Readonly<Record<string, string>>): string[] {
   return `${facts['addresses'] ?? ''},${facts['ip'] ?? ''}`.split(/[\s,]+/).filter(Boolean)
+}
+
+function* withPlace(
+  instances: Iterable<ShownInstance>,
+  fits: (place: Place) => boolean,
+): Steps<ShownInstance[]> {
+  const found: ShownInstance[] = []
+  for (const instance of instances) {
+    if (placesOf(instance.record.content).some(fits)) found.push(instance)
+    yield 1
+  }
+  return found
 }
 
 function thisMachine(): Machine {

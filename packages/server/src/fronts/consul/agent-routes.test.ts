@@ -178,6 +178,18 @@ describe('maintenance', () => {
     expect(t.stored()).toEqual([`orders:${A} up`])
   })
 
+  test('does not end the drain of an operator with the service', async () => {
+    await a.register(ORDERS)
+    await a.put('agent/service/maintenance/orders?enable=true')
+    const ref = { env: 'default', service: 'orders', id: `orders:${A}` }
+    t.plane.set(ref, { statusOverride: 'out_of_service' })
+    await a.deregister('orders')
+    await a.register(ORDERS)
+    await t.pass(2_000)
+    expect(t.stored()).toEqual([`orders:${A} out_of_service`])
+    t.plane.set(ref, { statusOverride: null })
+  })
+
   test('of the node covers its services, apart from their own', async () => {
     await a.register(ORDERS)
     await a.put('agent/maintenance?enable=true')

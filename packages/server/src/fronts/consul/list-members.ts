@@ -6,7 +6,7 @@
  */
 
 import { crc32 } from 'node:zlib'
-import { CONSUL_NODE_SERVICE, isLoopbackAddress, RESERVED_PREFIX } from '@rollcall/protocol'
+import { CONSUL_NODE_SERVICE, isLoopbackAddress, isReserved } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
 import { hasAlias, inCapitals, toReadSome } from '../../operations/index.ts'
 import type { Operations, ServiceKey, ShownInstance } from '../../operations/index.ts'
@@ -96,7 +96,7 @@ export class ListMembers {
     for (const service of services) {
       yield admit(changes.length) ?? 1
       const key = { env: plane.place.env, service }
-      const isHidden = service.startsWith(RESERVED_PREFIX) && service !== CONSUL_NODE_SERVICE
+      const isHidden = isReserved(service) && service !== CONSUL_NODE_SERVICE
       const revision = isHidden ? undefined : plane.revisionOf(key)
       const members = this.#byService.get(service)
       // A service that was dropped and created again may have no revision yet.

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, type InstanceStatus } from '@rollcall/protocol'
+import { invalidArgument, reservedName, type InstanceStatus } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { URGENT } from '../../http/urgent-routes.ts'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
@@ -86,12 +86,7 @@ function register(request: Request): PlainAnswer {
   const app = request.params.app.toUpperCase()
   const body = typeof request.body === 'string' ? request.body : ''
   const { id, fields, facts, override } = readRegistration(app, body)
-  if (isReserved(app)) {
-    throw refusal(
-      'forbidden',
-      'Names under "infra." are reserved; choose another application name.',
-    )
-  }
+  if (isReserved(app)) throw reservedName(request.params.app)
   const found = find(request, id)
   const own = found?.homeZone ? undefined : found
   if (own && isOlder(fields, own)) {

@@ -44,7 +44,7 @@ export const nacosRoutes: FastifyPluginAsync<NacosOptions> = async (app, options
       answer: (reply, { failure }) => sendNacosError(reply, failure),
     })
     addServerRoutes(api)
-    addWriteRoutes(api, options.clock)
+    addWriteRoutes(api)
     addReadRoutes(api, options)
     addServiceRoutes(api, options.clock)
     addAdminList(api, options.clock)

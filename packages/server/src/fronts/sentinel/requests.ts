@@ -6,7 +6,7 @@
  */
 
 import { isIP } from 'node:net'
-import { escapeName, invalidArgument, isName, LIMITS, RESERVED_PREFIX } from '@rollcall/protocol'
+import { escapeName, invalidArgument, isName, LIMITS, isReserved } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
 import type { Heartbeat } from '../../operations/index.ts'
 import { faultOfName } from '../shared/foreign-names.ts'
@@ -46,7 +46,7 @@ export function addressOf(request: FastifyRequest): { ip: string; port: number }
 
 function appIn(text: string): string {
   const isValid = text.trim() !== '' && faultOfName(text) === undefined
-  if (isValid && !text.startsWith(RESERVED_PREFIX)) return escapeName(text)
+  if (isValid && !isReserved(text)) return escapeName(text)
   throw invalidArgument('invalid appName')
 }
 

@@ -4,11 +4,12 @@
  * @module
  */
 
-import { foldName, originalName, RESERVED_PREFIX } from '@rollcall/protocol'
+import { foldName, isReserved, originalName } from '@rollcall/protocol'
 import type { ServiceTable, ShownInstance } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { aliasesOf } from '../record/aliases.ts'
 import type { InstanceRef, ServiceKey } from '../record/instance-key.ts'
+import { refAtAddress, type OwnKind } from '../table/find.ts'
 import { NameWaits } from './name-waits.ts'
 
 /** Limits the work for a query of DNS. */
@@ -54,8 +55,9 @@ export class ServiceNames {
   /** The services with an instance that has this alias. A reserved name is no alias. */
   withAlias(key: ServiceKey): ServiceKey[] {
     const found = inEnv(this.#core.table.names.byAlias.of(key.service), key)
-    const isReserved = found.length > 0 && this.inAnySpelling(key).some(isOfRegistry)
-    return isReserved ? [] : keysOf(found)
+    const isOfRegistry =
+      found.length > 0 && this.inAnySpelling(key).some(({ service }) => isReserved(service))
+    return isOfRegistry ? [] : keysOf(found)
   }
 
   /** The services with a longer name that ends in this one after a dot. Undefined if they are many. */
@@ -88,14 +90,15 @@ export class ServiceNames {
     return undefined
   }
 
+  /** See `refAtAddress`. */
+  atAddress(ref: InstanceRef, kind: OwnKind): InstanceRef {
+    return refAtAddress(this.#core, ref, kind)
+  }
+
   /** See `NameWaits.listen`. */
   listen(name: string | undefined, wake: () => void): () => void {
     return this.#waits.listen(name, wake)
   }
-}
-
-function isOfRegistry({ service }: ServiceKey): boolean {
-  return service.startsWith(RESERVED_PREFIX)
 }
 
 function inEnv(services: Iterable<ServiceTable>, { env }: ServiceKey): ServiceTable[] {

@@ -29,6 +29,7 @@ import {
 } from '../record/record.ts'
 import { omittedAliasesOf } from '../record/aliases.ts'
 import { checksOf, type Checker } from '../record/persistence.ts'
+import { overrideProtocol } from '../record/override-origin.ts'
 import { registrantOf } from '../record/registrant.ts'
 import { OverdueText } from './overdue-text.ts'
 import { similarNames } from './similar.ts'
@@ -178,7 +179,9 @@ function whoSetStatus(record: LiveRecord): string {
   if (statusOverride(record) !== undefined) {
     const principal = record.override?.principal
     const who = principal === undefined ? 'an operator' : principalText(principal)
-    return `${who} has overridden the status of its client`
+    const protocol = overrideProtocol(record)
+    const until = protocol === undefined ? '' : `, until it is deregistered with ${protocol}`
+    return `${who} has overridden the status of its client${until}`
   }
   const { statusReason, persistence } = record.content
   if (persistence && (persistence.checker !== 'none' || persistence.checks)) return statusReason

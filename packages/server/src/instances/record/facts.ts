@@ -15,6 +15,7 @@ import {
   LIMITS,
   type InstanceStatus,
 } from '@rollcall/protocol'
+import { isOverlay } from './overlay.ts'
 import { isPersistence, isSamePersistence, type Persistence } from './persistence.ts'
 import { isSameRegistrant } from './registrant.ts'
 
@@ -77,6 +78,8 @@ export const FACTS = {
    * that its client has sent, which a patch does not change.
    */
   connection: fact<number>({ absent: 0, isValid: Number.isSafeInteger }),
+  /** What the last overlay has changed in the metadata. See `withOverlay`. */
+  overlay: fact<string>({ absent: '', isValid: isOverlay }),
 }
 
 export type Facts = {
@@ -110,6 +113,7 @@ export function completeFacts(request: FactsRequest, defaultTtlMs: number): Fact
     foreign: complete(FACTS.foreign, request.foreign),
     registrant: complete(FACTS.registrant, request.registrant),
     connection: complete(FACTS.connection, request.connection),
+    overlay: complete(FACTS.overlay, request.overlay),
   }
 }
 

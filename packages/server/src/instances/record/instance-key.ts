@@ -35,3 +35,9 @@ export function serviceKeyText({ env, service }: ServiceKey): string {
 export function instanceKeyText({ env, service, zone, id }: InstanceKey): string {
   return `${env} ${service} ${zone} ${id}`
 }
+
+/** Returns `HOST:PORT` of an id like `HOST:PORT/SUFFIX`, and any other id as it is. */
+export function addressInId(id: string): string {
+  const end = id.indexOf('/')
+  return end > 0 && /:\d+$/.test(id.slice(0, end)) ? id.slice(0, end) : id
+}

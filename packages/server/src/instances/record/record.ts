@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { InstanceStatus } from '@rollcall/protocol'
+import type { InstanceStatus, Protocol } from '@rollcall/protocol'
 import type { InstanceKey } from './instance-key.ts'
 import type { Facts } from './facts.ts'
 import type { Origin, Stamp } from './stamp.ts'
@@ -46,7 +46,7 @@ export interface Content extends Facts {
 /** The decision of an operator for a whole service. Stored under the reserved id `POLICY_ID`. */
 export type ProtectionPolicy = 'protection_ended' | 'protection_forbidden'
 
-/** The decision of an operator. It survives the end of a life and new registrations; null removes it. */
+/** The decision of an operator. It survives the end of a life and new registrations; null removes it. `override-origin.ts` has an exception. */
 export interface Override {
   readonly over: Stamp
   readonly value: InstanceStatus | ProtectionPolicy | null
@@ -93,6 +93,7 @@ export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Co
     foreign: facts.foreign,
     registrant: facts.registrant,
     connection: facts.connection,
+    overlay: facts.overlay,
     lifetime: version.lifetime,
     contentVersion: version.contentVersion,
     clientVersion: version.clientVersion,
@@ -186,4 +187,8 @@ export interface Patch {
   readonly statusOverride?: InstanceStatus | null
   readonly metadata?: Readonly<Record<string, string | null>> | null
   readonly weight?: number | null
+  /** Replaces the metadata of the previous overlay. It applies before `metadata`. */
+  readonly overlay?: Readonly<Record<string, string>> | undefined
+  /** Makes `statusOverride` end with a deregistration through this protocol. An operator names none. */
+  readonly protocol?: Protocol | undefined
 }

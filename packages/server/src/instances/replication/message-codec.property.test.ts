@@ -54,6 +54,7 @@ const unpatched = plain({
   foreign: fc.string(),
   registrant: fc.string(),
   connection: fc.nat(),
+  overlay: fc.constantFrom('', '[["canary",null,"true"]]'),
   persistence: fc.option(plain({ revision: fc.nat(), checker: fc.constant('home' as const) })),
 })
 /** Without -0, which JSON writes as 0. */

@@ -8,7 +8,7 @@
 import type { InstanceStatus } from '@rollcall/protocol'
 import { UNKNOWN } from '../constants.ts'
 import type { LossSet } from '../protection/loss-set.ts'
-import type { ServiceKey } from '../record/instance-key.ts'
+import { addressInId, type ServiceKey } from '../record/instance-key.ts'
 import type { Origin } from '../record/stamp.ts'
 import type { Copy } from '../zones/messages.ts'
 import { NO_HISTORY, type History } from '../reads/history.ts'
@@ -166,6 +166,8 @@ export class ServiceTable {
   /** Entries that are visible only because this node is cut off, the oldest first. Created when that happens. */
   isolated: Set<Entry> | undefined
   readonly #zones = new Map<string, Zone>()
+  /** The entries whose id is an address with a suffix, by that address. Created with the first. */
+  #suffixed: Map<string, readonly Entry[]> | undefined
   readonly #shownByZone = new Map<string, number>()
 
   /** The revision of the node when this table was created. It has no earlier changes. */
@@ -193,6 +195,9 @@ export class ServiceTable {
       entry = new Entry(this, place.zone, id)
       place.entries.set(id, entry)
       this.records += 1
+      const address = addressInId(id)
+      if (address !== id)
+        (this.#suffixed ??= new Map()).set(address, [...this.suffixed(address), entry])
     }
     return entry
   }
@@ -203,6 +208,15 @@ export class ServiceTable {
     if (entries?.delete(entry.id) !== true) return
     this.records -= 1
     if (entries.size === 0) this.#zones.delete(entry.zone)
+    const address = addressInId(entry.id)
+    const left = this.suffixed(address).filter((other) => other !== entry)
+    if (left.length > 0) this.#suffixed?.set(address, left)
+    else this.#suffixed?.delete(address)
+  }
+
+  /** The entries with an id of the form `ADDRESS/SUFFIX`. */
+  suffixed(address: string): readonly Entry[] {
+    return this.#suffixed?.get(address) ?? []
   }
 
   /** A fast path for services with a single zone, which are nearly all. */

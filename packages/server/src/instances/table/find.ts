@@ -4,11 +4,13 @@
  * @module
  */
 
+import type { Protocol } from '@rollcall/protocol'
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { InstanceKey, InstanceRef } from '../record/instance-key.ts'
+import { addressInId, type InstanceKey, type InstanceRef } from '../record/instance-key.ts'
 import type { Entry, Guest } from './entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { isLive } from '../record/record.ts'
+import { EMPTY_RECORD, isLive } from '../record/record.ts'
+import { protocolOf } from '../record/registrant.ts'
 
 /**
  * Adds the zone to a reference without one: the zone in which the instance is live, or else the
@@ -34,6 +36,31 @@ export function find(core: PlaneCore, ref: InstanceRef): Entry | undefined {
   const live = service.withId(id).filter(({ record }) => isLive(record))
   if (live.length > 1) throw ambiguousZone(ref, live.map((entry) => entry.zone).sort())
   return live[0] ?? service.get(core.options.zone, id)
+}
+
+/** What a client has registered without a connection. */
+export interface OwnKind {
+  readonly protocol: Protocol
+  /** Default: both kinds. */
+  readonly isPersistent?: boolean | undefined
+}
+
+/**
+ * For a protocol in which the address identifies an instance, and ids are `HOST:PORT` with an optional
+ * `/SUFFIX`. Returns the reference of a live instance at that address whatever its suffix, and
+ * prefers `ref` itself. Throws `ambiguous_zone`.
+ */
+export function refAtAddress(core: PlaneCore, ref: InstanceRef, kind: OwnKind): InstanceRef {
+  const service = core.table.service(ref)
+  if (!service || isLive(find(core, ref)?.record ?? EMPTY_RECORD)) return ref
+  const address = addressInId(ref.id)
+  const found = [...service.withId(address), ...service.suffixed(address)].find(({ record }) => {
+    if (!isLive(record) || record.content.connection !== 0) return false
+    const isPersistent = record.content.persistence !== null
+    const isOfKind = (kind.isPersistent ?? isPersistent) === isPersistent
+    return isOfKind && protocolOf(record.content) === kind.protocol
+  })
+  return found ? { env: ref.env, service: ref.service, id: found.id } : ref
 }
 
 /** Finds the instance that a reader sees: of this site, or else of another one. Throws `ambiguous_zone`. */

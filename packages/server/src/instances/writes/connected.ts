@@ -25,6 +25,8 @@ import { tombstoneOf, writeTombstone } from './cancel.ts'
 import { applyRegistration, checkNewName, persistentExists } from './register.ts'
 import type { RegisterOutcome, RegisterRequest } from './register.ts'
 import { extend } from './renew.ts'
+import { liftOwnOverride } from './set.ts'
+import type { CancelContext } from './write-context.ts'
 
 /** An instance as one connection has registered it. */
 export interface Tenancy {
@@ -57,7 +59,7 @@ export class ConnectedRecords {
   prepare(request: RegisterRequest): Tenancy {
     const core = this.#core
     const { ref } = request
-    checkNewName(ref)
+    checkNewName(ref, request.protocol)
     const given = completeFacts(request.facts, core.options.limits.defaultTtlMs)
     checkPorts(given.addresses)
     const found = find(core, ref)
@@ -111,6 +113,11 @@ export class ConnectedRecords {
     return state
   }
 
+  /** For an instance that its client deregisters. See `liftOwnOverride`. */
+  liftOwnOverride({ key }: Tenancy, context: CancelContext): void {
+    liftOwnOverride(this.#core, key, context)
+  }
+
   /** Cancels the instance if it is `own`. Without a principal, the connection has closed. */
   release(tenancy: Tenancy, principal: string | undefined): void {
     const core = this.#core
@@ -141,7 +148,8 @@ function isOwn({ record: { life, content } }: Entry, { lifetime }: Tenancy): boo
 /** A client repeats its registration on each new connection, which must not undo a patch. */
 function withPatch(facts: Facts, { record }: Entry): Facts {
   if (!isLive(record) || record.content.connection !== facts.connection) return facts
-  return { ...facts, weight: record.content.weight, metadata: record.content.metadata }
+  const { weight, metadata, overlay } = record.content
+  return { ...facts, weight, metadata, overlay }
 }
 
 /** Never 0, and small enough for V8 to store it without a box. */

@@ -11,6 +11,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
 import { contentOf, EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
+import { protocolOf } from '../record/registrant.ts'
 import { CLIENT } from '../record/stamp.ts'
 import { keyOf } from '../table/digest.ts'
 import { checkRoom } from '../table/room.ts'
@@ -78,9 +79,9 @@ export class PersistentRecords {
 
   /** Completes the facts of a definition. Throws `limit_exceeded`, `invalid_argument`, `forbidden`. */
   complete(key: InstanceKey, facts: FactsRequest): Facts {
-    // Only the Consul front may use the reserved service of Consul's nodes, and it sets `foreign`.
+    // A registration of Consul's nodes has `foreign`, which the native API cannot set.
     if (facts.foreign === undefined) checkNewName(key)
-    else checkName(key)
+    else checkName(key, protocolOf({ registrant: facts.registrant ?? '', foreign: '' }))
     return completeFacts(facts, this.#core.options.limits.defaultTtlMs)
   }
 

@@ -10,8 +10,11 @@ import {
   checkPorts,
   CONSUL_NODE_SERVICE,
   DISCOVERY_SERVICE,
+  isForApplications,
+  isReserved,
   MACHINE_SERVICE,
-  RESERVED_PREFIX,
+  reservedName,
+  type Protocol,
 } from '@rollcall/protocol'
 import { watchDeadline } from '../liveness/deadline.ts'
 import type { Entry } from '../table/entry.ts'
@@ -31,7 +34,7 @@ import {
   type Life,
   type LiveRecord,
 } from '../record/record.ts'
-import { registrantText, type Registering } from '../record/registrant.ts'
+import { protocolOf, registrantText, type Registering } from '../record/registrant.ts'
 import { renewEntry } from './renew.ts'
 import { checkRoom } from '../table/room.ts'
 import { CLIENT, compareStamps, lifetimeOf, type Stamp } from '../record/stamp.ts'
@@ -53,7 +56,7 @@ export type RegisterOutcome = 'created' | 'changed' | 'renewed'
 export function register(core: PlaneCore, request: RegisterRequest) {
   const { ref, session, local } = request
   const { clock, limits, metrics } = core.options
-  checkNewName(ref)
+  checkNewName(ref, request.protocol)
   const nowMs = core.time.nowMs()
   checkSession(session)
   const given = completeFacts(request.facts, limits.defaultTtlMs)
@@ -86,6 +89,17 @@ export function register(core: PlaneCore, request: RegisterRequest) {
 export function checkLimits(core: PlaneCore, { ref, facts }: RegisterRequest): void {
   completeFacts(facts, core.options.limits.defaultTtlMs)
   checkRoom(core, find(core, ref))
+}
+
+/** Makes an instance `up` that is `down` by its own word, and that this protocol has registered. */
+export function revive(core: PlaneCore, entry: Entry, protocol: Protocol): boolean {
+  const { content } = entry.record
+  if (content?.status !== 'down' || content.persistence || protocolOf(content) !== protocol)
+    return false
+  const facts = completeFacts({ ...content, status: 'up' }, content.ttlMs)
+  const nowMs = core.time.nowMs()
+  applyRegistration(core, { entry, facts, lifetime: undefined, newer: false, nowMs })
+  return true
 }
 
 /** Registers the node itself under a reserved name. The registration never lapses. */
@@ -241,13 +255,13 @@ export function persistentExists({ service, env, id }: InstanceRef): RegistryErr
 }
 
 /** Rejects a change of a service that only the registry changes. */
-export function checkName(ref: Pick<InstanceRef, 'service'>): void {
-  if (ref.service !== CONSUL_NODE_SERVICE) checkNewName(ref)
+export function checkName(ref: Pick<InstanceRef, 'service'>, protocol?: string): void {
+  if (ref.service !== CONSUL_NODE_SERVICE || isForApplications(protocol))
+    checkNewName(ref, protocol)
 }
 
 /** Rejects names under `infra.`, except for machines, which agents register. */
-export function checkNewName({ service }: Pick<InstanceRef, 'service'>): void {
-  if (!service.startsWith(RESERVED_PREFIX) || service === MACHINE_SERVICE) return
-  const message = `Names under "${RESERVED_PREFIX}" are reserved for the registry; choose another name than "${service}".`
-  throw new RegistryError('forbidden', message, { details: { service } })
+export function checkNewName({ service }: Pick<InstanceRef, 'service'>, protocol?: string): void {
+  if (isReserved(service) && (service !== MACHINE_SERVICE || isForApplications(protocol)))
+    throw reservedName(service)
 }

@@ -5,7 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { InstanceRef, ServiceKey } from '../record/instance-key.ts'
+import type { InstanceKey, InstanceRef, ServiceKey } from '../record/instance-key.ts'
 import type { ProtectionAction } from '@rollcall/protocol'
 import type { Entry } from '../table/entry.ts'
 import { byPrincipal, overrideNote } from '../reads/history.ts'
@@ -13,7 +13,9 @@ import { isLatest } from '../loading/memory.ts'
 import { checkMetadata, isSameFacts } from '../record/facts.ts'
 import { find, instanceNotFound } from '../table/find.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
-import type { WriteContext } from './write-context.ts'
+import { withOverlay } from '../record/overlay.ts'
+import { overrideProtocol, stampThrough } from '../record/override-origin.ts'
+import type { CancelContext, WriteContext } from './write-context.ts'
 import {
   EMPTY_RECORD,
   POLICY_ID,
@@ -29,7 +31,7 @@ import { checkName } from './register.ts'
 
 /** Applies the whole patch or nothing. Throws `instance_not_found`, `limit_exceeded`, `forbidden`. */
 export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & WriteContext): Entry {
-  checkName(ref)
+  checkName(ref, patch.protocol)
   const entry = find(core, ref)
   // To clients, a hidden instance does not exist.
   if (entry?.isShown() !== true) throw instanceNotFound(ref)
@@ -50,11 +52,24 @@ export function patchedParts(
   record: LiveRecord,
   patch: Patch & WriteContext,
 ): Omit<InstanceRecord, 'life'> {
-  const override = patchedOverride(core, record, patch.statusOverride)
+  const override = patchedOverride(core, record, {
+    value: patch.statusOverride,
+    protocol: patch.protocol,
+  })
   return {
     content: patchedContent(core, record, patch) ?? null,
     override: override ? signed(override, patch.principal) : null,
   }
+}
+
+/** Lifts the override of an instance if it was set through this protocol, whether or not the instance is live. */
+export function liftOwnOverride(core: PlaneCore, key: InstanceKey, context: CancelContext): void {
+  const { protocol, principal, local } = context
+  const entry = core.table.find(key)
+  if (!entry || protocol === undefined || overrideProtocol(entry.record) !== protocol) return
+  const over = core.stamps.next(entry.record.override?.over)
+  const override = signed<Override>({ over, value: null }, principal)
+  core.write(entry, { override, local }, overrideNote(override))
 }
 
 /** Ends the current protection of a service, forbids it, or allows it again. */
@@ -67,7 +82,7 @@ export function protect(core: PlaneCore, key: ServiceKey, action: ProtectionActi
   }
   const policy = { ...key, zone: core.options.zone, id: POLICY_ID }
   const known = service.get(policy.zone, POLICY_ID)?.record ?? EMPTY_RECORD
-  const override = patchedOverride(core, known, VALUES[action])
+  const override = patchedOverride(core, known, { value: VALUES[action] })
   if (!override) return
   core.write(core.table.take(policy, core.feed.revision), { override }, overrideNote(override))
 }
@@ -78,17 +93,23 @@ const VALUES = {
   allow: null,
 } as const
 
-/** Returns undefined when the override is already set. `protection_ended` applies to the current time, so it is always new. */
+/**
+ * Returns undefined when the override is already set. `protection_ended` applies to the current time,
+ * so it is always new. An operator takes over an equal override of a protocol, and never the reverse.
+ */
 function patchedOverride(
   core: PlaneCore,
-  { override }: InstanceRecord,
-  value: Override['value'] | undefined,
+  record: InstanceRecord,
+  { value, protocol }: { readonly value: Override['value'] | undefined } & Pick<Patch, 'protocol'>,
 ): Override | undefined {
   if (value === undefined) return undefined
+  const { override } = record
+  const before = overrideProtocol(record)
   const isSame = (override?.value ?? null) === value && value !== 'protection_ended'
-  return isSame && isLatest(core, override?.over)
-    ? undefined
-    : { over: core.stamps.next(override?.over), value }
+  const setBy = isSame && protocol !== undefined ? before : protocol
+  if (isSame && setBy === before && isLatest(core, override?.over)) return undefined
+  const over = core.stamps.next(override?.over)
+  return { over: value === null ? over : stampThrough(over, setBy), value }
 }
 
 /** Returns undefined when the patch does not change the content. Throws `limit_exceeded`. */
@@ -97,17 +118,18 @@ function patchedContent(
   { content }: LiveRecord,
   patch: Patch,
 ): Content | undefined {
-  const metadata = patchedMetadata(content, patch)
+  const overlaid = patch.overlay ? withOverlay(content, patch.overlay) : content
+  const metadata = patchedMetadata(overlaid.metadata, patch)
   checkMetadata(metadata)
   const weight = patch.weight === undefined ? content.weight : (patch.weight ?? 1)
-  const facts = { ...content, metadata, weight }
-  const isOmitted = patch.weight === undefined && patch.metadata === undefined
+  const facts = { ...content, metadata, weight, overlay: overlaid.overlay }
+  const isOmitted = patch.weight === undefined && patch.metadata === undefined && !patch.overlay
   const isSame = isSameFacts(facts, content) && isLatest(core, content.contentVersion)
   if (isOmitted || isSame) return undefined
   return contentOf(facts, { ...content, contentVersion: core.stamps.next(content.contentVersion) })
 }
 
-function patchedMetadata({ metadata: before }: Content, { metadata }: Patch): Content['metadata'] {
+function patchedMetadata(before: Content['metadata'], { metadata }: Patch): Content['metadata'] {
   if (metadata === undefined) return before
   if (metadata === null) return {}
   const merged: Record<string, string> = { ...before }

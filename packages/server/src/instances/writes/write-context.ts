@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Protocol } from '@rollcall/protocol'
 import type { InstanceKey } from '../record/instance-key.ts'
 import type { InstanceRecord } from '../record/record.ts'
 
@@ -12,6 +13,11 @@ export interface WriteContext {
   readonly local?: boolean | undefined
   /** The principal that requests a cancel or a patch. */
   readonly principal?: string | undefined
+}
+
+export interface CancelContext extends WriteContext {
+  /** The cancel also ends an override that was set through this protocol. */
+  readonly protocol?: Protocol | undefined
 }
 
 /** A patch or a cancel that a node of another zone has forwarded. */

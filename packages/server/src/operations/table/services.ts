@@ -98,6 +98,10 @@ const names = {
   instance: services.renews(nothing, (scope, ref) =>
     namesOf(scope).instance(ref, (key) => scope.may(service(key))),
   ),
+  // The write that follows is refused under its own name.
+  atAddress: services.renews(nothing, (scope, ref, kind) =>
+    scope.may(service(ref)) ? namesOf(scope).atAddress(ref, kind) : ref,
+  ),
   listen: services.reads(some),
 } satisfies Rules<InstancePlane['names']>
 
@@ -117,6 +121,9 @@ export const instances = {
     costs: ofRegistration,
   }),
   renew: services.renews(service),
+  beat: services.renews(service, {
+    audit: (args, beat) => (beat?.isRevived === true ? instance(args) : []),
+  }),
   renewMany: services.renews((items) => (items.length > 0 ? items.map(service) : some())),
   set: services.writes(patchedServices, { audit: patched, signs: 2, costs: ofPatch }),
   setAnywhere: services.writes(patchedServices, { audit: patched, signs: 2, costs: ofPatch }),
@@ -169,6 +176,7 @@ export const instances = {
 export const locations = {
   // It only computes from an instance that the caller has read.
   offered: OPEN,
+  instancesAt: services.reads(service),
   hostAddresses: { of: services.reads(some) },
   byAddress: {
     servicesAt: services.reads(nothing, async (scope, ip) =>

@@ -1,3 +1,4 @@
+import type { Later } from '@rollcall/runtime'
 import type { FactsRequest } from '../../../instances/index.ts'
 import type { ConnectedInstances } from '../connected-instances.ts'
 import type { ClientConnection, ConnectionEnd } from '../keeper.ts'
@@ -20,12 +21,18 @@ export class TestConnection implements ClientConnection {
       id,
       facts: { addresses: ['http://10.0.0.1:80'], ...facts },
     }))
-    this.#connected.register({ ...WEB, service, connection: this, instances, protocol: 'native' })
+    void this.#connected.register({
+      ...WEB,
+      service,
+      connection: this,
+      instances,
+      protocol: 'native',
+    })
     return this
   }
 
-  cancel(): void {
-    this.#connected.cancel({ ...WEB, connection: this })
+  cancel(): Later<unknown> {
+    return this.#connected.cancel({ ...WEB, connection: this })
   }
 
   close(end: ConnectionEnd = 'lost'): void {

@@ -5,7 +5,6 @@
  * @module
  */
 
-import { RESERVED_PREFIX } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { refusal } from '../../../http/problem.ts'
@@ -42,7 +41,7 @@ function* piecesOf(operations: Operations, services: Iterable<ServiceKey>): Iter
   for (const key of services) {
     yield ''
     const service = serviceAt(instances, key)
-    if (!service || key.service.startsWith(RESERVED_PREFIX)) continue
+    if (!service) continue
     const clusters = new Map<string, string[]>()
     for (const instance of instances.snapshot(key).instances) {
       yield ''

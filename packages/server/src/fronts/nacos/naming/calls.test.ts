@@ -80,7 +80,8 @@ test("an operator's update reaches subscribers, and holds through a reconnect", 
     await t.clock.advance(50)
     return hostsIn((await subscriber.nextPush(NOTIFY)).body)
   }
-  const update = (fields: object) => t.nacos('PUT /v1/ns/instance', { ...WEB, ...at(1), ...fields })
+  const update = (fields: object) =>
+    t.nacos('PATCH /v1/ns/instance', { ...WEB, ...at(1), ...fields })
   await subscriber.ask('SubscribeServiceRequest', SUBSCRIBE)
   await hostsAfter(old.ask('InstanceRequest', one(1)))
   const updated = [{ weight: 0.5, metadata: { lane: 'blue' } }]
@@ -90,6 +91,7 @@ test("an operator's update reaches subscribers, and holds through a reconnect", 
   await old.close()
   expect(await query(next)).toEqual([])
   expect(await hostsAfter(update({ enabled: true }))).toMatchObject(updated)
+  expect((await hostsAfter(update({ metadata: {} })))[0]?.metadata).toEqual({})
 })
 
 test.each([

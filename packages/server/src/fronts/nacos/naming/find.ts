@@ -5,7 +5,7 @@
  */
 
 import { hasCode } from '@rollcall/protocol'
-import { stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
+import { andThen, type Later } from '@rollcall/runtime'
 import { refusal } from '../../../http/problem.ts'
 import type {
   InstanceRef,
@@ -23,33 +23,46 @@ export interface Found {
   readonly host: Host
 }
 
-export function instanceAt(instances: Instances, ref: InstanceRef): ShownInstance | undefined {
+interface Sought {
+  readonly service: NacosService
+  readonly spot: Spot
+}
+
+/** Returns the reference of what is registered at this address, in any cluster, or else that of a new instance. */
+export function refAt(
+  { instances }: Operations,
+  { service, spot }: Sought,
+  isPersistent?: boolean,
+): InstanceRef {
+  const ref = refOf(service, spot)
+  return spot.copyId ? ref : instances.names.atAddress(ref, { protocol: 'nacos', isPersistent })
+}
+
+/**
+ * Prefers the named cluster. Also finds the instances of other protocols, which have other ids. Throws
+ * `instance_not_found`.
+ */
+export function findHost(operations: Operations, { service, spot }: Sought): Later<Found> {
+  const { instances, locations } = operations
+  const own = instanceAt(instances, refAt(operations, { service, spot }))
+  const place = { host: bare(spot.ip), port: spot.port }
+  return andThen(own ? [own] : locations.instancesAt(service.key, place), (candidates) => {
+    const found = candidates.flatMap((instance) => {
+      const host = hostOf(service, instance, offerTo(operations))
+      return host?.port === place.port && bare(host.ip) === place.host ? [{ instance, host }] : []
+    })
+    const best = found.find(({ host }) => host.clusterName === spot.cluster) ?? found[0]
+    if (best) return best
+    const message = `Service "${withGroup(service)}" has no instance ${spot.ip}:${spot.port}; register it first.`
+    throw refusal('instance_not_found', message)
+  })
+}
+
+function instanceAt(instances: Instances, ref: InstanceRef): ShownInstance | undefined {
   try {
     return instances.instance(ref).instance
   } catch (error) {
     if (hasCode(error, 'instance_not_found')) return undefined
     throw error
   }
-}
-
-/** Also finds the instances of other protocols, which have other ids. Throws `instance_not_found`. */
-export function findHost(
-  operations: Operations,
-  clock: Clock,
-  { service, spot }: { readonly service: NacosService; readonly spot: Spot },
-): Later<Found> {
-  const { instances } = operations
-  const own = instanceAt(instances, refOf(service, spot))
-  const offer = offerTo(operations)
-  function* search(): Steps<Found> {
-    for (const instance of own ? [own] : instances.snapshot(service.key).instances) {
-      const host = hostOf(service, instance, offer)
-      const isThere = host?.port === spot.port && bare(host.ip) === bare(spot.ip)
-      if (isThere && host.clusterName === spot.cluster) return { instance, host }
-      yield 1
-    }
-    const message = `Service "${withGroup(service)}" has no instance ${spot.ip}:${spot.port} in cluster "${spot.cluster}"; register it first.`
-    throw refusal('instance_not_found', message)
-  }
-  return stepwise(clock, search())
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { CHECKS_METADATA_KEY, originalName } from '@rollcall/protocol'
+import { CHECKS_METADATA_KEY, isReserved, originalName } from '@rollcall/protocol'
 import {
   effectiveStatus,
   foreignFields,
@@ -18,7 +18,7 @@ import {
 import { isSecureScheme } from '../../shared/secure-schemes.ts'
 import { groupAndNameOf, isShortened, storedAs, withGroup, type NacosService } from '../names.ts'
 import { DEFAULT_CLUSTER, inBrackets, usualId, type Kept } from './instance.ts'
-import { beatsOf, exactWeight, UPDATED_KEY, WEIGHT_KEY, type Metadata } from './metadata.ts'
+import { beatsOf, exactWeight, WEIGHT_KEY, type Metadata } from './metadata.ts'
 
 export interface Host {
   readonly instanceId: string
@@ -40,7 +40,8 @@ export interface Host {
 /** Returns the addresses of an instance of another protocol that the caller can reach. */
 export type Offer = (instance: ShownInstance) => readonly string[]
 
-const OWN_KEYS = [WEIGHT_KEY, UPDATED_KEY, CHECKS_METADATA_KEY]
+/** Release 0.4.0 left the last one after an update. */
+const OWN_KEYS = [WEIGHT_KEY, CHECKS_METADATA_KEY, 'rollcall.enabled']
 
 /** Returns undefined for an instance of another protocol that has no port to call. */
 export function hostOf(
@@ -58,7 +59,8 @@ export function hostOf(
   const spot = { ip, port: place?.port ?? 0, cluster: kept.cluster ?? DEFAULT_CLUSTER }
   const status = effectiveStatus(instance.record)
   const enabled = status !== 'out_of_service'
-  const isWell = content.status === 'up' || content.status === 'out_of_service'
+  const isWell =
+    content.status === 'out_of_service' ? kept.healthy !== false : content.status === 'up'
   const metadata = withoutOwnKeys(content.metadata)
   const { intervalMs, ttlMs } = beatsOf(metadata)
   return {
@@ -66,7 +68,7 @@ export function hostOf(
     ip,
     port: spot.port,
     weight: exactWeight(content.weight, content.metadata),
-    healthy: enabled ? status === 'up' : isWell && kept.healthy !== false,
+    healthy: enabled ? status === 'up' : isWell,
     enabled,
     ephemeral: content.persistence === null,
     clusterName: spot.cluster,
@@ -80,8 +82,9 @@ export function hostOf(
   }
 }
 
-/** Returns the group and name of a stored service; undefined if no client of Nacos can ask for it. */
+/** Returns the group and name of a stored service; undefined for one of the registry itself, or if no client of Nacos can ask for it. */
 export function serviceAt(instances: Instances, key: ServiceKey): NacosService | undefined {
+  if (isReserved(key.service)) return undefined
   let original = originalName(key.service)
   if (isShortened(key.service)) {
     const [first] = instances.snapshot(key).instances

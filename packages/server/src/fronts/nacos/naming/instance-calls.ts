@@ -6,13 +6,12 @@
  */
 
 import { andThen, type Later } from '@rollcall/runtime'
-import type { InstanceRef, Operations } from '../../../operations/index.ts'
 import type { Fields, GrpcRequest } from '../grpc/calls.ts'
 import { encodeAnswer, type Message } from '../grpc/messages.ts'
 import { serviceIn, type NacosService } from '../names.ts'
 import { fault, flagIn, objectIn } from '../values.ts'
 import { factsOf, instanceIn, refOf, spotIn, type NacosInstance } from './instance.ts'
-import { deregister, endUpdate, registerPersistent } from './writes.ts'
+import { deregister, registerPersistent } from './writes.ts'
 
 const REGISTER = 'registerInstance'
 const DEREGISTER = 'deregisterInstance'
@@ -37,19 +36,7 @@ export function changeBatch(request: GrpcRequest): Later<Fields> {
   if (instances.some(({ ephemeral }) => !ephemeral))
     throw fault('instances', 'must all be ephemeral; register each persistent one by itself')
   if (instances.length === 0) return andThen(cancel(request), () => ({ type }))
-  for (const ref of deregisteredBy(request, instances)) endUpdate(request.operations, ref)
   return andThen(replace(request, instances), () => ({ type }))
-}
-
-/** Returns what a batch omits. One that also adds an instance is no deregistration, and may be refused. */
-function deregisteredBy(request: GrpcRequest, batch: readonly NacosInstance[]): InstanceRef[] {
-  const { operations, connection } = request
-  const service = serviceOf(request)
-  const held = operations.connected.heldBy({ ...service.key, connection })
-  if (held.length <= batch.length) return []
-  const kept = new Set(batch.map((one) => refOf(service, one).id))
-  const omitted = held.filter(({ id }) => !kept.has(id))
-  return held.length - omitted.length === kept.size ? omitted : []
 }
 
 export async function changePersistent(request: GrpcRequest): Promise<Fields> {
@@ -70,26 +57,18 @@ function replace(request: GrpcRequest, sent: readonly NacosInstance[]): Later<un
     id: refOf(service, one).id,
     facts: factsOf(service, one),
   }))
-  const { cancelled } = operations.connected.register({
+  return operations.connected.register({
     env,
     service: name,
     connection,
     instances,
     protocol: 'nacos',
   })
-  return untilShipped(operations, cancelled)
 }
 
 function cancel(request: GrpcRequest): Later<unknown> {
   const { operations, connection } = request
-  const held = { ...serviceOf(request).key, connection }
-  for (const ref of operations.connected.heldBy(held)) endUpdate(operations, ref)
-  return untilShipped(operations, operations.connected.cancel(held))
-}
-
-/** The process may end after the answer, so another node must know of the cancel by then. */
-function untilShipped({ instances }: Operations, refs: readonly InstanceRef[]): Later<unknown> {
-  return refs.length > 0 && Promise.all(refs.map((ref) => instances.shipped(ref)))
+  return operations.connected.cancel({ ...serviceOf(request).key, connection, protocol: 'nacos' })
 }
 
 function serviceOf({ body, operations }: GrpcRequest): NacosService {

@@ -6,9 +6,8 @@
  */
 
 import { isIPv6 } from 'node:net'
-import { HOST_NAME_PATTERN, LIMITS, RESERVED_PREFIX } from '@rollcall/protocol'
+import { HOST_NAME_PATTERN, LIMITS } from '@rollcall/protocol'
 import type { InstanceStatus } from '@rollcall/protocol'
-import { refusal } from '../../../http/problem.ts'
 import { foreignFact, type InstanceRef } from '../../../operations/index.ts'
 import { isShortened, originalOf, storedAs, withGroup, type NacosService } from '../names.ts'
 import { fault, flagIn, numberIn, objectIn, textIn } from '../values.ts'
@@ -17,7 +16,7 @@ import type { Metadata } from './metadata.ts'
 
 export const DEFAULT_CLUSTER = 'DEFAULT'
 
-/** Identifies an instance within its service. */
+/** Where an instance of a service is. Only in a batch of gRPC can two differ in the cluster alone. */
 export interface Spot {
   readonly ip: string
   readonly port: number
@@ -96,12 +95,7 @@ export function instanceIn(value: unknown): NacosInstance {
   }
 }
 
-/** Throws `forbidden` for a service of the registry itself. */
 export function refOf({ key: { env, service } }: NacosService, spot: Spot): InstanceRef {
-  if (service.startsWith(RESERVED_PREFIX)) {
-    const message = `Names under "${RESERVED_PREFIX}" are reserved; choose another name for the service.`
-    throw refusal('forbidden', message, { service })
-  }
   const address = `${bare(spot.ip)}:${spot.port}`
   const id = spot.cluster === DEFAULT_CLUSTER ? address : `${address}/${spot.cluster}`
   return { env, service, id: storedAs(spot.copyId ?? id) }

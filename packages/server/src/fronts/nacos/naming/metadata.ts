@@ -11,8 +11,6 @@ export type Metadata = Readonly<Record<string, string>>
 
 /** Has a weight with a fraction. It is metadata, since a patch can change that together with the weight. */
 export const WEIGHT_KEY = 'rollcall.weight'
-/** Marks an override that an update through Nacos' API has set. */
-export const UPDATED_KEY = 'rollcall.enabled'
 
 export interface Beats {
   readonly intervalMs: number

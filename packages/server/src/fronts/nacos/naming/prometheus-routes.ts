@@ -4,7 +4,6 @@
  * @module
  */
 
-import { RESERVED_PREFIX } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { SENTINEL_ENV, type Operations, type ServiceKey } from '../../../operations/index.ts'
@@ -53,7 +52,7 @@ function* hostsOf(
   const offer = offerTo(operations)
   for (const key of services) {
     yield undefined
-    if (key.env === SENTINEL_ENV || key.service.startsWith(RESERVED_PREFIX)) continue
+    if (key.env === SENTINEL_ENV) continue
     const service = serviceAt(instances, key)
     if (!service || service.name !== (name ?? service.name)) continue
     for (const one of instances.snapshot(key).instances) yield hostOf(service, one, offer)

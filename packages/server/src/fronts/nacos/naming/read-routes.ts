@@ -51,10 +51,10 @@ export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void
     api.get(url, { schema }, async (request, reply) => sendPlain(reply, await read(request)))
   }
   get('/v1/ns/instance', async (request) => {
-    const host = await detailOf(request, clock)
+    const host = await detailOf(request)
     return jsonAnswer({ service: host.serviceName, ...host })
   })
-  get('/v2/ns/instance', async (request) => resultAnswer(await detailOf(request, clock)))
+  get('/v2/ns/instance', async (request) => resultAnswer(await detailOf(request)))
   get('/v1/ns/service/list', async (request) => {
     const { count, names } = await pageOf(request, clock)
     return jsonAnswer({ count, doms: names })
@@ -92,12 +92,12 @@ function queryOf(
   return url.length > REMEMBERED_URL_MAX_LENGTH ? query : queries.offer(url, query)
 }
 
-async function detailOf(request: PlainRequest, clock: Clock): Promise<Host> {
+async function detailOf(request: PlainRequest): Promise<Host> {
   const { operations } = request
   const sent = new Parameters(request)
   const [service, spot] = [sentService(operations, sent), sentSpot(sent)]
   lookUpsOf(request, 'nacos').service(service.key)
-  return (await findHost(operations, clock, { service, spot })).host
+  return (await findHost(operations, { service, spot })).host
 }
 
 function pageOf(request: PlainRequest, clock: Clock, usualSize?: number): Later<Page> {

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { RESERVED_PREFIX } from '@rollcall/protocol'
 import { stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
 import type { Operations } from '../../../operations/index.ts'
 import { envOf, groupIn, prefixOf } from '../names.ts'
@@ -39,7 +38,7 @@ export function serviceNames({ instances }: Operations, clock: Clock, sent: Sent
     for (const key of services) {
       yield 1
       const service = serviceAt(instances, key)
-      if (service?.group !== group || key.service.startsWith(RESERVED_PREFIX)) continue
+      if (service?.group !== group) continue
       if (count >= from && names.length < size) names.push(service.name)
       count += 1
     }

@@ -4,26 +4,25 @@
  * @module
  */
 
-import { hasCode } from '@rollcall/protocol'
-import { andThen, type Clock, type Later } from '@rollcall/runtime'
+import { andThen, type Later } from '@rollcall/runtime'
 import type { FastifyInstance, HTTPMethods } from 'fastify'
 import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
-import { directAddress, protocolOf, toWrite, type Operations } from '../../../operations/index.ts'
+import { directAddress, toWrite, type Operations } from '../../../operations/index.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
 import { resultAnswer, shared, textAnswer } from '../answers.ts'
 import { INSTANCE_NOT_FOUND } from '../errors.ts'
 import type { NacosService } from '../names.ts'
 import { Parameters } from '../parameters.ts'
-import { fault, objectIn } from '../values.ts'
-import { findHost, instanceAt, type Found } from './find.ts'
+import { fault, isAbsent, objectIn } from '../values.ts'
+import { findHost, refAt, type Found } from './find.ts'
 import { factsOf, instanceIn, refOf, spotIn, type NacosInstance, type Spot } from './instance.ts'
-import { beatsOf, metadataIn, weightIn } from './metadata.ts'
+import { beatsOf, metadataIn, weightIn, type Metadata } from './metadata.ts'
 import { sentCluster, sentEnabled, sentInstance, sentService, sentSpot } from './sent.ts'
 import { deregister, registerPersistent, setHealth, update, type Writer } from './writes.ts'
 
 type Handle = (request: PlainRequest, sent: Parameters) => Later<PlainAnswer>
-type Change = (request: PlainRequest, sent: Parameters, clock: Clock) => Promise<void>
+type Change = (request: PlainRequest, sent: Parameters) => Promise<void>
 
 const schema = { hide: true }
 
@@ -47,12 +46,13 @@ const CHANGES: readonly (readonly [HTTPMethods[], string, Change])[] = [
   [['DELETE'], '/v3/client/ns/instance', cancel],
   ...['/v1', '/v2'].flatMap((version): typeof CHANGES => [
     [['DELETE'], `${version}/ns/instance`, cancel],
-    [['PUT', 'PATCH'], `${version}/ns/instance`, patch],
+    [['PUT'], `${version}/ns/instance`, updateWith({})],
+    [['PATCH'], `${version}/ns/instance`, updateWith(undefined)],
     [['PUT'], `${version}/ns/health/instance`, report],
   ]),
 ]
 
-export function addWriteRoutes(api: FastifyInstance, clock: Clock): void {
+export function addWriteRoutes(api: FastifyInstance): void {
   for (const [method, url, handle] of FREQUENT) {
     declareFrequent(api, {
       method,
@@ -69,7 +69,7 @@ export function addWriteRoutes(api: FastifyInstance, clock: Clock): void {
       url,
       schema,
       async handler(request, reply) {
-        await change(request, new Parameters(request), clock)
+        await change(request, new Parameters(request))
         return sendPlain(reply, url.startsWith('/v1/') ? OK : OK_RESULT)
       },
     })
@@ -99,12 +99,12 @@ function writerOf({ operations, socket, headers }: PlainRequest): Writer {
 }
 
 function registerEphemeral(
-  { instances }: Operations,
+  operations: Operations,
   service: NacosService,
   instance: NacosInstance,
 ): void {
-  const ref = refOf(service, instance)
-  instances.register({ ref, facts: factsOf(service, instance), protocol: 'nacos' })
+  const ref = refAt(operations, { service, spot: instance }, false)
+  operations.instances.register({ ref, facts: factsOf(service, instance), protocol: 'nacos' })
 }
 
 /** A full beat describes its instance, and registers an unknown one: some clients never register twice. */
@@ -122,25 +122,11 @@ function beat({ operations }: PlainRequest, sent: Parameters): PlainAnswer {
 }
 
 /** Returns the time until the next heartbeat; undefined for an unknown instance. */
-function renew({ instances }: Operations, service: NacosService, spot: Spot): number | undefined {
-  const ref = refOf(service, spot)
-  try {
-    instances.renew(ref)
-  } catch (error) {
-    if (hasCode(error, 'instance_not_found')) return undefined
-    throw error
-  }
-  const content = instanceAt(instances, ref)?.record.content
-  // As in Nacos, a heartbeat makes an instance healthy. A copy has the health of its original.
-  if (
-    !spot.copyId &&
-    content?.status === 'down' &&
-    !content.persistence &&
-    protocolOf(content) === 'nacos'
-  ) {
-    instances.register({ ref, facts: { ...content, status: 'up' }, protocol: 'nacos' })
-  }
-  return beatsOf(content?.metadata ?? {}).intervalMs
+function renew(operations: Operations, service: NacosService, spot: Spot): number | undefined {
+  const ref = refAt(operations, { service, spot })
+  // A copy has the health of its original.
+  const renewed = operations.instances.beat(ref, spot.copyId ? undefined : 'nacos')
+  return renewed && beatsOf(renewed.metadata).intervalMs
 }
 
 function beatAnswerFor(intervalMs: number | undefined): PlainAnswer {
@@ -156,31 +142,30 @@ function cancel({ operations }: PlainRequest, sent: Parameters): Promise<void> {
   return deregister(operations, sentService(operations, sent), sentSpot(sent))
 }
 
-async function patch({ operations }: PlainRequest, sent: Parameters, clock: Clock): Promise<void> {
-  const wanted = {
-    weight: weightIn(sent.get('weight')),
-    enabled: sentEnabled(sent),
-    metadata: metadataIn(sent.get('metadata')),
+/** `absent` stands for omitted metadata. As in Nacos, `PUT` then takes back that of the last update. */
+function updateWith(absent: Metadata | undefined): Change {
+  return async ({ operations }, sent) => {
+    const wanted = {
+      weight: weightIn(sent.get('weight')),
+      enabled: sentEnabled(sent),
+      metadata: isAbsent(sent.get('metadata')) ? absent : metadataIn(sent.get('metadata')),
+    }
+    const { instance } = await findToWrite(operations, sent, 'instances.setAnywhere')
+    await update(operations, instance, wanted)
   }
-  const asking = { sent, clock, operation: 'instances.setAnywhere' }
-  await update(operations, (await findToWrite(operations, asking)).instance, wanted)
 }
 
-async function report(request: PlainRequest, sent: Parameters, clock: Clock): Promise<void> {
+async function report(request: PlainRequest, sent: Parameters): Promise<void> {
   const isHealthy = sent.flag('healthy') ?? sent.flag('valid')
   if (isHealthy === undefined) throw fault('healthy', 'is missing')
-  const asking = { sent, clock, operation: 'persistent.register' }
-  const { instance } = await findToWrite(request.operations, asking)
+  const { instance } = await findToWrite(request.operations, sent, 'persistent.register')
   await setHealth(writerOf(request), instance, isHealthy)
 }
 
 /** Refuses a caller without the right first, which would otherwise get 404. */
-function findToWrite(
-  operations: Operations,
-  { sent, clock, operation }: { sent: Parameters; clock: Clock; operation: string },
-): Later<Found> {
+function findToWrite(operations: Operations, sent: Parameters, operation: string): Later<Found> {
   const [service, spot] = [sentService(operations, sent), sentSpot(sent)]
   const { service: name, env, id } = refOf(service, spot)
   operations.demand(operation, [toWrite(service.key)], { name, env, id })
-  return findHost(operations, clock, { service, spot })
+  return findHost(operations, { service, spot })
 }

@@ -13,8 +13,9 @@ import {
   type ShownInstance,
 } from '../../../operations/index.ts'
 import type { NacosService } from '../names.ts'
-import { factsOf, refOf, type NacosInstance, type Spot } from './instance.ts'
-import { UPDATED_KEY, WEIGHT_KEY, wholeWeight, type Metadata } from './metadata.ts'
+import { refAt } from './find.ts'
+import { factsOf, type NacosInstance, type Spot } from './instance.ts'
+import { WEIGHT_KEY, wholeWeight, type Metadata } from './metadata.ts'
 
 export interface Writer {
   readonly operations: Operations
@@ -26,26 +27,22 @@ export interface Writer {
 export interface Update {
   readonly weight: number | undefined
   readonly enabled: boolean | undefined
-  readonly metadata: Metadata
+  /** Replaces that of the previous update. */
+  readonly metadata: Metadata | undefined
 }
 
-/** Nacos checks a persistent instance this way unless an operator chooses another. */
-const TCP_CHECK = { target: 'tcp', intervalMs: 5_000 }
-
-/** The nodes check it if they may call it. Otherwise it keeps the health that it was given. */
 export async function registerPersistent(
-  { operations: { persistent }, from }: Writer,
+  { operations, from }: Writer,
   service: NacosService,
   instance: NacosInstance,
 ): Promise<void> {
   const { ttlMs: _ttlMs, ...facts } = factsOf(service, instance)
-  const checks = facts.status === 'up' && facts.addresses.length > 0 ? [TCP_CHECK] : []
-  await persistent.register({
-    ref: refOf(service, instance),
-    body: { ...facts, persistent: true, checks },
+  await operations.persistent.register({
+    ref: refAt(operations, { service, spot: instance }, true),
+    body: { ...facts, persistent: true },
     protocol: 'nacos',
     from,
-    areChecksOptional: true,
+    checksPort: true,
   })
 }
 
@@ -79,10 +76,9 @@ export async function deregister(
   service: NacosService,
   spot: Spot,
 ): Promise<void> {
-  const ref = refOf(service, spot)
+  const ref = refAt(operations, { service, spot })
   try {
-    endUpdate(operations, ref)
-    await operations.instances.cancelAnywhere(ref)
+    await operations.instances.cancelAnywhere(ref, undefined, { protocol: 'nacos' })
   } catch (error) {
     if (!hasCode(error, 'instance_not_found')) throw error
   }
@@ -94,34 +90,17 @@ export async function update(
   instance: ShownInstance,
   { weight, enabled, metadata }: Update,
 ): Promise<void> {
-  const pairs: Record<string, string | null> = { ...metadata }
   const whole = weight === undefined ? undefined : wholeWeight(weight)
-  if (whole !== undefined) pairs[WEIGHT_KEY] = whole === weight ? null : String(weight)
   const override = overrideFor(instance, enabled)
-  if (override !== undefined) pairs[UPDATED_KEY] = override && String(enabled)
   await instances.setAnywhere(keyOf(instance), {
-    metadata: pairs,
-    ...(whole !== undefined && { weight: whole }),
+    protocol: 'nacos',
+    overlay: metadata,
+    ...(whole !== undefined && {
+      weight: whole,
+      metadata: { [WEIGHT_KEY]: whole === weight ? null : String(weight) },
+    }),
     ...(override !== undefined && { statusOverride: override }),
   })
-}
-
-/**
- * Lifts the override of an update before a deregistration. A deployment disables an instance and then
- * restarts it, and expects the new process at the same address to get traffic. Any other override holds.
- */
-export function endUpdate({ instances }: Operations, ref: InstanceRef): void {
-  const found = instances.names.instance(ref, ({ service }) => service === ref.service)
-  if (found && !found.homeZone && isOverriddenByUpdate(found))
-    instances.set(keyOf(found), { statusOverride: null })
-}
-
-/** The mark of an update stays in the metadata when an operator sets another override. */
-function isOverriddenByUpdate({ record: { content, override } }: ShownInstance): boolean {
-  const enabled = content.metadata[UPDATED_KEY]
-  if (enabled === undefined || !override) return false
-  const isLater = override.over.at > content.contentVersion.at
-  return !isLater && override.value === (enabled === 'true' ? 'up' : 'out_of_service')
 }
 
 /** Returns undefined if the instance is already as wanted, and null to lift its override. */

@@ -5,7 +5,7 @@
  */
 
 import { isIP } from 'node:net'
-import { isLoopback, MACHINE_SERVICE, RESERVED_PREFIX } from '@rollcall/protocol'
+import { isLoopback, MACHINE_SERVICE, isReserved } from '@rollcall/protocol'
 import type { Slices } from '@rollcall/runtime'
 import {
   effectiveStatus,
@@ -49,8 +49,7 @@ export function servicesOf({ operations: { instances }, query }: Reading): Servi
       instances.elsewhere({ env: NO_ENV, service }).map((found) => ({ env: found.env, service })),
     )
   }
-  const isWanted = ({ service }: ServiceKey): boolean =>
-    prefix.startsWith(RESERVED_PREFIX) || !service.startsWith(RESERVED_PREFIX)
+  const isWanted = ({ service }: ServiceKey): boolean => isReserved(prefix) || !isReserved(service)
   return [...instances.list({ env: env === '*' ? undefined : env, prefix })].filter(isWanted)
 }
 

@@ -1,0 +1,53 @@
+/**
+ * An overlay is metadata that lies over that of the client until the next overlay replaces it. The
+ * fact `overlay` has what is needed to take it back. Pure.
+ *
+ * @module
+ */
+
+import { tryJson } from '@rollcall/runtime'
+
+type Metadata = Readonly<Record<string, string>>
+
+interface Overlaid {
+  readonly metadata: Metadata
+  readonly overlay: string
+}
+
+/** `before` is null for a key that the overlay has added. */
+type Change = readonly [key: string, before: string | null, after: string]
+
+/** Takes back the earlier overlay, except for the keys that something else has written since. */
+export function withOverlay(facts: Overlaid, overlay: Metadata): Overlaid {
+  const pairs = new Map(Object.entries(facts.metadata))
+  for (const [key, before, after] of changesIn(facts.overlay)) {
+    if (pairs.get(key) !== after) continue
+    if (typeof before === 'string') pairs.set(key, before)
+    else pairs.delete(key)
+  }
+  const changes: Change[] = []
+  for (const [key, after] of Object.entries(overlay)) {
+    const before = pairs.get(key) ?? null
+    if (before !== after) changes.push([key, before, after])
+    pairs.set(key, after)
+  }
+  const metadata = Object.fromEntries(pairs)
+  return { metadata, overlay: changes.length > 0 ? JSON.stringify(changes) : '' }
+}
+
+/** Checks a value from a file or from another node. */
+export function isOverlay(value: unknown): boolean {
+  if (value === '') return true
+  const changes = typeof value === 'string' ? tryJson(value) : undefined
+  return Array.isArray(changes) && changes.every(isChange)
+}
+
+function changesIn(overlay: string): readonly Change[] {
+  return overlay === '' ? [] : (JSON.parse(overlay) as Change[])
+}
+
+function isChange(value: unknown): boolean {
+  if (!Array.isArray(value)) return false
+  const [key, before, after] = value as unknown[]
+  return [key, before ?? '', after].every((text) => typeof text === 'string')
+}

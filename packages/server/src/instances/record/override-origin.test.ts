@@ -1,0 +1,65 @@
+import { copyFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { setUpPlane } from '../../testing/index.ts'
+import { encodeMessage, MessageDecoder } from '../replication/message-codec.ts'
+import { FIRST_PEER_VERSION } from '../replication/peer-version.ts'
+import { encodeInstance, InstanceDecoder } from '../warm-start/codec.ts'
+import { setUp } from '../warm-start/testing/set-up.ts'
+import { overrideProtocol, stampThrough } from './override-origin.ts'
+
+const NAME = 'instances-journal-0.ndjson'
+/** Written by release 0.4.0. An update of Nacos disabled both instances; an operator then undrained and drained the second. */
+const FILE = new URL(`../../testing/fourth-release/${NAME}`, import.meta.url).pathname
+const WRITTEN_AT_MS = 1_798_500_660_000
+
+test('the overrides of release 0.4.0 end as they did there', async () => {
+  const { path, clock, node: newNode } = setUp()
+  clock.bendWall(WRITTEN_AT_MS - clock.wallMs())
+  copyFileSync(FILE, path(NAME))
+  const node = newNode()
+  await node.load()
+  const left = []
+  for (const address of ['10.0.0.5:1', '10.0.0.5:2']) {
+    const sent = { env: 'default', service: 'shop', id: address }
+    const ref = node.plane.names.atAddress(sent, { protocol: 'nacos' })
+    await node.plane.cancelAnywhere(ref, undefined, { protocol: 'nacos' })
+    left.push([ref.id, node.entry({ ...ref, zone: 'default' })?.record.override?.value])
+  }
+
+  expect(left).toEqual([
+    ['10.0.0.5:1/None', null],
+    ['10.0.0.5:2/None', 'out_of_service'],
+  ])
+})
+
+test('the files and messages of the first release carry the protocol of an override', () => {
+  const t = setUpPlane()
+  t.register()
+  const key = t.plane.resolve(t.ref())
+  t.plane.set(key, { statusOverride: 'out_of_service', protocol: 'nacos' })
+  const stored = { key, record: t.record() ?? expect.unreachable() }
+  const sent = encodeMessage({ kind: 'zone-write', ...stored }, FIRST_PEER_VERSION)
+  const copies = [
+    new MessageDecoder().decode(sent),
+    new InstanceDecoder().decode(encodeInstance(stored)),
+  ]
+
+  expect(copies.map((copy) => overrideProtocol((copy as typeof stored).record))).toEqual([
+    'nacos',
+    'nacos',
+  ])
+  expect(t.plane.explain(key).sentence).toContain('until it is deregistered with nacos')
+})
+
+test('a deregistration through another protocol leaves the override', async () => {
+  const t = setUpPlane()
+  t.register()
+  t.plane.set(t.ref(), { statusOverride: 'out_of_service', protocol: 'nacos' })
+  await t.plane.cancelAnywhere(t.ref(), undefined, { protocol: 'consul' })
+
+  expect(t.record()?.override?.value).toBe('out_of_service')
+})
+
+test('the origin is a name also on a node with the longest id', () => {
+  expect(stampThrough({ at: 1, by: { node: 'n'.repeat(128), inc: 1 } }).by.node).toHaveLength(128)
+})

@@ -1,0 +1,72 @@
+/**
+ * The cancel whose answer waits for others: the catalog, a peer, or the site that holds the instance.
+ *
+ * @module
+ */
+
+import { SHIP_WAIT_MS } from '../constants.ts'
+import { NO_PEERS } from '../neighbours.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import type { InstanceRef } from '../record/instance-key.ts'
+import type { Guest } from '../table/entry.ts'
+import { find, findGuests, resolve } from '../table/find.ts'
+import { cancel } from './cancel.ts'
+import { cancelledRevision, type PersistentRecords } from './persistent.ts'
+import { checkName } from './register.ts'
+import { liftOwnOverride } from './set.ts'
+import type { CancelContext } from './write-context.ts'
+
+interface Plane {
+  readonly core: PlaneCore
+  readonly persistent: PersistentRecords
+}
+
+/** The instances of other sites that a write means. Throws `forbidden` for a reserved name. */
+export function guestsOf(core: PlaneCore, ref: InstanceRef, context: CancelContext): Guest[] {
+  checkName(ref, context.protocol)
+  return ref.zone === undefined || context.local === true ? [] : findGuests(core, ref)
+}
+
+export async function cancelAnywhere(
+  plane: Plane,
+  ref: InstanceRef,
+  context: CancelContext & { readonly session: number | undefined },
+): Promise<void> {
+  const { core, persistent } = plane
+  const { session, principal } = context
+  const guests = guestsOf(core, ref, context)
+  const cancelGuests = (): Promise<unknown> =>
+    Promise.all(guests.map(async (guest) => core.zones?.writes.cancel(guest, session, principal)))
+  if (guests.some(({ hidden }) => !hidden)) {
+    await cancelGuests()
+    return
+  }
+  // First, since the zone is unknown once the instance is cancelled.
+  const key = resolve(core, ref)
+  const removal = session === undefined ? persistent.undefine(key) : undefined
+  if (removal) await removal
+  // The definition may have had no record yet, or another node may have ended it meanwhile.
+  if (!removal || persistent.recordOf(key).life?.cancelled === false) cancel(core, key, context)
+  liftOwnOverride(core, key, context)
+  // A site that the client has left may be unreachable. The instance lapses there by itself.
+  if (context.local !== true) await Promise.allSettled([shipped(plane, key), cancelGuests()])
+}
+
+export async function shipped({ core, persistent }: Plane, ref: InstanceRef): Promise<void> {
+  const { neighbours, options } = core
+  const entry = find(core, ref)
+  const revision = entry && cancelledRevision(entry.record)
+  if (revision !== undefined) await persistent.undefine(resolve(core, ref), revision)
+  if (!entry || neighbours === NO_PEERS) return
+  await new Promise<void>((done) => {
+    let forget = (): void => {}
+    const stopTimer = options.clock.after(SHIP_WAIT_MS, () => {
+      forget()
+      done()
+    })
+    forget = neighbours.whenShipped(entry, () => {
+      stopTimer()
+      done()
+    })
+  })
+}
