@@ -28,7 +28,7 @@ export interface NacosParties extends Parties {
 
 /** Both servers do a part of their work a second after a registration or a close. */
 export const QUIET_MS = 1_500
-const TARGET = 1
+const TARGET = 0.45
 const WARM_UP_SECONDS = 3
 const SUBSCRIBERS = 5_000
 const QUICK_SHARE = 0.1

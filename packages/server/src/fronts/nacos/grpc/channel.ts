@@ -40,6 +40,10 @@ export interface Receiver {
   drained(): void
   /** The client has ended its stream, or has broken the rule that `fault` names. */
   ended(fault?: string): void
+  /** The client has closed the connection, or the network has. */
+  lost(): void
+  /** Another part of the node has closed the socket. */
+  cutOff(): void
 }
 
 export interface Channel {

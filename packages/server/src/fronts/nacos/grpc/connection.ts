@@ -7,8 +7,9 @@
 
 import type { Socket } from 'node:net'
 import { RegistryError } from '@rollcall/protocol'
-import { tryJson, type Clock, type Later, type Logger } from '@rollcall/runtime'
+import { ownText, type Clock, type Later, type Logger } from '@rollcall/runtime'
 import type { Metrics } from '../../../telemetry/index.ts'
+import { objectIn } from '../values.ts'
 import type { Connection, ConnectionEnd, Fields } from './calls.ts'
 import { CODES, Status, type Channel, type Receiver } from './channel.ts'
 import { encodePush, type Push } from './messages.ts'
@@ -80,10 +81,6 @@ export class ClientConnection implements Connection, Receiver {
     this.openedAtMs = options.clock.wallMs()
     this.socket = socket
     this.#options = options
-    const lose = (): void => this.#close('client')
-    socket.on('end', lose).on('error', lose)
-    // Neither of the two comes first if the node closes it, as for a certificate that has expired.
-    socket.on('close', () => this.#close('reset'))
     this.#channel = options.openChannel(socket, this)
   }
 
@@ -150,7 +147,7 @@ export class ClientConnection implements Connection, Receiver {
   receive(message: Buffer): void {
     try {
       const { type, json } = decodePayload(message)
-      const body = fieldsOf(json)
+      const body = objectIn('body', json.toString())
       if (type === 'ConnectionSetupRequest') this.#setUp(body)
       else if (type !== 'ErrorResponse' && body['resultCode'] !== 500) this.#acknowledge(body)
       this.#hear()
@@ -168,6 +165,10 @@ export class ClientConnection implements Connection, Receiver {
     if (fault !== undefined && this.isOpen) this.#warn(fault)
     if (fault === undefined) this.#close('client', 'left')
     else this.#close('fault')
+  }
+
+  lost(): void {
+    this.#close('client')
   }
 
   /** Calls do not extend the time for the set-up. */
@@ -212,13 +213,6 @@ export class ClientConnection implements Connection, Receiver {
   }
 }
 
-/** Parses the body of a message. Throws `invalid_json`. */
-export function fieldsOf(json: Buffer): Fields {
-  const body = tryJson(json.toString())
-  if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Fields
-  throw new RegistryError('invalid_json', 'The body of the message is not a JSON object.')
-}
-
 function labelsOf(sent: unknown): Connection['labels'] {
   if (typeof sent !== 'object' || sent === null || Array.isArray(sent)) return NO_LABELS
   const labels: [string, string][] = []
@@ -230,8 +224,7 @@ function labelsOf(sent: unknown): Connection['labels'] {
   return Object.fromEntries(labels)
 }
 
-/** Returns a short copy for a log line. A slice would keep all of a long text in memory. */
+/** Returns a short copy for a log line. */
 function cleaned(text: string): string {
-  const short = text.slice(0, LABEL_MAX_LENGTH).replaceAll(/\p{C}/gu, '')
-  return text.length > LABEL_MAX_LENGTH ? Buffer.from(short).toString() : short
+  return ownText(text.slice(0, LABEL_MAX_LENGTH).replaceAll(/\p{C}/gu, ''))
 }

@@ -15,10 +15,11 @@ import { logRefusal } from '../../../http/refusal-log.ts'
 import type { ServiceOrder } from '../../../http/service-order.ts'
 import type { Operations } from '../../../operations/index.ts'
 import { attributionOf, isOverLimit, isRefusal, type Audit } from '../../../security/index.ts'
+import { objectIn } from '../values.ts'
 import { Callers, type CallersOptions } from './callers.ts'
 import type { Fields, GrpcCall, GrpcPart, GrpcPartOptions } from './calls.ts'
 import { CODES, Status } from './channel.ts'
-import { fieldsOf, type ClientConnection } from './connection.ts'
+import type { ClientConnection } from './connection.ts'
 import { encodeFailure, NOT_SET_UP_ANSWER, refuseType, switchNode } from './failures.ts'
 import { encodeAnswer, Message } from './messages.ts'
 import { decodePayload, type Payload } from './payload.ts'
@@ -129,7 +130,8 @@ export class Dispatcher {
     if (admitted instanceof Promise) this.#queueBehind(connection, admitted)
     return andThen(admitted, (operations) => {
       exchange.operations = operations
-      return exchange.served.call.handle({ body: fieldsOf(json), headers, operations, connection })
+      const body = objectIn('body', json.toString())
+      return exchange.served.call.handle({ body, headers, operations, connection })
     })
   }
 

@@ -102,7 +102,7 @@ export class NacosGrpc implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closePort()
     for (const connection of this.#connections) connection.cutOff()
-    for (const socket of this.#sockets.keys()) socket.destroy()
+    for (const [socket, connection] of this.#sockets) if (!connection) socket.destroy()
     this.#cancelTick?.()
     await this.#closed
     for (const part of this.#parts) part.close?.()

@@ -1,102 +1,36 @@
 import { once } from 'node:events'
-import { createServer, type AddressInfo, type Socket } from 'node:net'
-import { Duplex } from 'node:stream'
+import { constants, type ClientHttp2Stream } from 'node:http2'
 import { Client, credentials, Metadata } from '@grpc/grpc-js'
-import { FakeClock } from '@rollcall/runtime/testing'
-import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { setUpChannels, statusOf, withPrefix } from '../../../../testing/echo-channel.ts'
 import { soon } from '../../../../testing/soon.ts'
-import { CALL_PATH, CODES, Status, STREAM_PATH, type Receiver } from '../channel.ts'
-import type { ReaderClock } from './frame-reader.ts'
-import { encodeFrames, words, type Frame } from './frames.ts'
-import { Http2Channel } from './http2-channel.ts'
+import { CALL_PATH, CODES, Status, STREAM_PATH } from '../channel.ts'
 
-const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
-const PATH = Buffer.from([4, CALL_PATH.length, ...Buffer.from(CALL_PATH)])
-const withPrefix = (bytes: Buffer) => Buffer.concat([Buffer.alloc(1), words(bytes.length), bytes])
-const callOn = (id: number): Frame[] => [
-  { type: 1, flags: 4, id, content: PATH },
-  { type: 0, flags: 1, id, content: withPrefix(Buffer.alloc(1)) },
-]
+const DEAF = { initialWindowSize: 0 }
+const SMALL = withPrefix(Buffer.alloc(1))
+const never = () => new Promise<Buffer>(() => {})
+const same = (bytes: Buffer) => bytes
+/** Answers with as many bytes as the request names. */
+const sized = (message: Buffer) => withPrefix(Buffer.alloc(message.readUInt32BE()))
+const write = (stream: ClientHttp2Stream, bytes: Buffer) =>
+  new Promise((resolve) => stream.write(bytes, resolve))
 
-function serve(
-  socket: Socket,
-  call: Receiver['call'] = withPrefix,
-  {
-    backlog = { maxBytes: 2 ** 30, bytes: 0 },
-    clock = new FakeClock(),
-  }: { backlog?: { maxBytes: number; bytes: number }; clock?: ReaderClock } = {},
-) {
-  const ended = () => channel.close(new Status(CODES.unavailable, 'closed'))
-  const receiver = { call, ended, receive() {}, drained() {} }
-  const options = { messageMaxBytes: 2 << 20, backlog, clock }
-  const channel: Http2Channel = new Http2Channel(socket.on('error', ended), receiver, options)
-  return channel
+function askFor(stream: ClientHttp2Stream, bytes: number) {
+  const message = Buffer.alloc(4)
+  message.writeUInt32BE(bytes)
+  return stream.end(withPrefix(message))
 }
-
-/** A client whose frames the test writes itself. */
-function scripted(call?: Receiver['call'], options?: Parameters<typeof serve>[2]) {
-  const got: Frame[] = []
-  const socket = new Duplex({
-    read() {},
-    writableHighWaterMark: 2 ** 30,
-    write(bytes: Buffer, _encoding, done) {
-      for (let at = 0, end = 0; at < bytes.length; at = end) {
-        end = at + 9 + bytes.readUIntBE(at, 3)
-        const [type = 0, flags = 0] = bytes.subarray(at + 3)
-        got.push({
-          type,
-          flags,
-          id: bytes.readUInt32BE(at + 5),
-          content: bytes.subarray(at + 9, end),
-        })
-      }
-      done()
-    },
-  })
-  const channel = serve(socket as Socket, call, options)
-  socket.emit('data', PREFACE)
-  const of = (type: number, id: number) =>
-    got.filter((one) => one.type === type && one.id === id).map(({ content }) => content)
-  return {
-    channel,
-    socket,
-    of,
-    send: (...frames: Frame[]) => socket.emit('data', encodeFrames(frames)),
-    status: (id: number) => /grpc-status.(\d+)/s.exec(of(1, id).join(''))?.[1],
-    tick(count: number) {
-      for (let n = 0; n < count; n += 1) channel.tick()
-    },
-  }
-}
-
-/** The frames of a call with a message of `count` frames. */
-function longCall(id: number, count: number): Frame[] {
-  const bytes = withPrefix(Buffer.alloc(count * 16_384 - 5))
-  const data = Array.from({ length: count }, (_, n) => ({
-    type: 0,
-    flags: Number(n === count - 1),
-    id,
-    content: bytes.subarray(n * 16_384, (n + 1) * 16_384),
-  }))
-  return [{ type: 1, flags: 4, id, content: PATH }, ...data]
-}
-
-const small = () => withPrefix(Buffer.alloc(1))
-const windowOf = (bytes: number) => Buffer.from([0, 4, ...words(bytes)])
 
 test('answers grpc-js beyond the windows and the table of headers', async () => {
-  const server = createServer({ noDelay: true }, (socket) => serve(socket))
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  const at = `127.0.0.1:${(server.address() as AddressInfo).port}`
+  await using s = await setUpChannels()
+  const at = `127.0.0.1:${s.port}`
   const client = new Client(at, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 })
-  const same = (bytes: Buffer) => bytes
   const echo = (bytes: Buffer, note = '') =>
     new Promise((resolve) => {
       const metadata = new Metadata()
       metadata.set('note', note)
       client.makeUnaryRequest(CALL_PATH, same, same, bytes, metadata, (error, answer) =>
-        resolve(error?.code ?? answer?.equals(bytes)),
+        resolve(error?.details ?? answer?.equals(bytes)),
       )
     })
   const notes = Array.from(
@@ -105,158 +39,188 @@ test('answers grpc-js beyond the windows and the table of headers', async () => 
   )
   const all = await Promise.all(notes.map((note) => echo(Buffer.from(note), note)))
   expect(new Set(all)).toEqual(new Set([true]))
-  expect(await echo(Buffer.alloc(3 << 20))).toBe(CODES.exhausted)
+  expect(await echo(Buffer.alloc(3 << 20))).toContain('too large')
   expect(await echo(Buffer.alloc(2 << 20, 'abc'), '~'.repeat(20_000))).toBe(true)
   client.close()
-  await once(server.close(), 'close')
 })
 
-test('stops reading from a client that reads nothing, and limits cancelled calls', async () => {
-  const flood = async (call: Receiver['call'], more: (id: number) => Frame[]) => {
-    let count = 0
-    const socket = new Duplex({ read() {}, write() {} })
-    serve(socket as Socket, (message) => ((count += 1), call(message)))
-    const frames = Array.from({ length: 400 }, (_, n) => [...callOn(n * 2 + 1), ...more(n * 2 + 1)])
-    const open = { type: 8, flags: 0, id: 0, content: words(2 ** 30) }
-    socket.push(Buffer.concat([PREFACE, encodeFrames([open, ...frames.flat()])]))
-    await soon('a call has arrived', () => count > 0)
-    return count
-  }
-  expect(
-    await flood(
-      () => Buffer.alloc(60_000),
-      () => [],
-    ),
-  ).toBeLessThan(5)
-  const cancel = (id: number) => [{ type: 3, flags: 0, id, content: words(8) }]
-  expect(await flood(() => new Promise(() => {}), cancel)).toBe(256)
-})
-
-test('reads split and padded frames, and gives the padding back to the window', () => {
-  const c = scripted()
-  const padding = { type: 0, flags: 8, id: 1, content: Buffer.alloc(256).fill(255, 0, 1) }
-  c.send(
-    { type: 1, flags: 0x28, id: 1, content: Buffer.from([1, 0, 0, 0, 0, 9, 0x20, 0x3f, 0xe1, 0]) },
-    { type: 9, flags: 4, id: 1, content: Buffer.from([0x1f, ...PATH]) },
-    ...Array.from({ length: 2_100 }, () => padding),
-    ...callOn(1).slice(1),
+test('refuses what is not one plain message for a method of Nacos', async () => {
+  await using s = await setUpChannels()
+  const c = await s.join()
+  c.post(STREAM_PATH)
+  const second = c.post()
+  second.write(Buffer.concat([SMALL, SMALL]))
+  const others = ['HEAD', 'GET'].map((method) =>
+    c.session.request({ ':method': method, ':path': CALL_PATH }),
   )
-  expect([c.status(1), c.of(8, 0).length, c.of(8, 1).length]).toEqual(['0', 2, 1])
-})
-
-test('follows the settings of the window, also below zero', () => {
-  const c = scripted(() => Buffer.alloc(100))
-  const set = (...sizes: number[]) => ({
-    type: 4,
-    flags: 0,
-    id: 0,
-    content: Buffer.concat(sizes.map(windowOf)),
-  })
-  const steps = [
-    [set(10), ...callOn(1)],
-    [set(90, 0)],
-    [{ type: 8, flags: 0, id: 1, content: words(15) }],
-    [set(85)],
+  const streams = [
+    second,
+    c.post().end(),
+    c.post().end(SMALL.subarray(0, -1)),
+    c.post().end(Buffer.from([1, 0, 0, 0, 0])),
+    c.post('/other').end(SMALL),
+    c.post(STREAM_PATH),
+    ...others,
+    c.call(),
   ]
-  const sent = steps.map((frames) => (c.send(...frames), Buffer.concat(c.of(0, 1)).length))
-  expect([...sent, c.status(1)]).toEqual([10, 10, 15, 100, '0'])
+  expect(await Promise.all(streams.map(statusOf))).toEqual([13, 13, 13, 12, 12, 12, 12, 12, 0])
+  await soon('the client is told to stop', () => second.closed)
+  expect([c.served.calls.length, c.served.end]).toEqual([1, undefined])
 })
 
-test('answers any number of pings, and takes turns with others also between chunks', () => {
-  let nowMs = 0
-  const c = scripted(small, { clock: { monotonicMs: () => nowMs, after: () => () => {} } })
-  const ping = { type: 6, flags: 0, id: 0, content: words(1, 2) }
-  const flood = Array.from({ length: 4_000 }, () => ping)
-  c.send(...flood)
-  expect([c.of(6, 0).length, c.socket.isPaused()]).toEqual([4_000, false])
-  nowMs = 3
-  c.send(...flood)
-  expect(c.socket.isPaused()).toBe(true)
-})
-
-test('copies little of a large answer for a client that reads nothing', () => {
-  const socket = new Duplex({ read() {}, write() {} })
-  serve(socket as Socket, () => Buffer.alloc(4 << 20))
-  const open = [
-    { type: 4, flags: 0, id: 0, content: windowOf(2 ** 30) },
-    { type: 8, flags: 0, id: 0, content: words(2 ** 30) },
-  ]
-  socket.emit('data', Buffer.concat([PREFACE, encodeFrames([...open, ...callOn(1)])]))
-  expect(Math.round(socket.writableLength / 65_536)).toBe(1)
-})
-
-test('ends a call with a second message at once, and a half-sent message after 30 s', () => {
-  const c = scripted()
-  const data = (id: number, content: Buffer) => ({ type: 0, flags: 0, id, content })
-  c.send(
-    ...callOn(1).slice(0, 1),
-    data(1, small()),
-    data(1, small()),
-    ...longCall(3, 2).slice(0, -1),
-  )
+test('ends a half-sent message after 30 s', async () => {
+  await using s = await setUpChannels()
+  const c = await s.join()
+  const [call, stream] = [c.post(), c.post(STREAM_PATH)]
+  const status = statusOf(call)
+  await write(call, SMALL.subarray(0, 2))
+  await c.arrive()
   c.tick(30)
-  expect([c.status(1), c.status(3)]).toEqual(['13', undefined])
+  await c.arrive()
+  expect(await Promise.race([status, Promise.resolve('open')])).toBe('open')
   c.tick(1)
-  expect(c.status(3)).toBe('4')
-  const content = Buffer.from([4, STREAM_PATH.length, ...Buffer.from(STREAM_PATH)])
-  c.send({ type: 1, flags: 4, id: 5, content })
-  c.tick(40)
-  for (let n = 0; n < 40; n += 1) {
-    c.send(data(5, small().subarray(0, 2)))
-    c.tick(1)
-    c.send(data(5, small().subarray(2)))
+  expect(await status).toBe(CODES.late)
+  await write(stream, SMALL.subarray(0, 2))
+  for (const _ of [1, 2]) {
+    await c.arrive()
+    c.tick(30)
+    await write(stream, Buffer.concat([SMALL.subarray(2), SMALL.subarray(0, 2)]))
   }
-  expect(c.socket.destroyed).toBe(false)
-  c.send(data(5, Buffer.alloc(1)))
+  await c.arrive()
+  expect([c.served.messages.length, c.served.end]).toEqual([2, undefined])
   c.tick(31)
-  expect(c.socket.destroyed).toBe(true)
+  expect(c.served.end).toContain('within 30 s')
 })
 
-test('the requests that wait for an answer count, also when they are cancelled', () => {
-  const c = scripted(() => new Promise(() => {}))
-  for (const id of [1, 3, 5, 7, 9])
-    c.send(...longCall(id, 120), { type: 3, flags: 0, id, content: words(8) })
-  expect([c.status(7), c.status(9)]).toEqual([undefined, '8'])
+test('a connection has 256 open calls, also if it cancels them', async () => {
+  await using s = await setUpChannels(never)
+  const c = await s.join()
+  expect(c.session.remoteSettings.maxConcurrentStreams).toBe(256)
+  const calls = Array.from({ length: 256 }, () => c.call())
+  await soon('all have arrived', () => c.served.calls.length === 256)
+  for (const call of calls) call.close(constants.NGHTTP2_CANCEL)
+  expect(await statusOf(c.call())).toBe(CODES.exhausted)
 })
 
-test('all connections share one budget, which small calls do not need', () => {
-  const backlog = { maxBytes: 1 << 20, bytes: 0 }
-  const deaf = scripted(() => Buffer.alloc(700_000), { backlog })
-  const [slow, good] = [scripted(small, { backlog }), scripted(small, { backlog })]
-  deaf.send(...callOn(1))
-  slow.send(...longCall(1, 40).slice(0, -1))
-  deaf.send(...callOn(3))
-  slow.send(...longCall(3, 2), ...callOn(5))
-  good.send(...longCall(1, 3), ...longCall(3, 10))
-  expect([deaf.status(3), slow.status(3), slow.status(5), good.status(1), good.status(3)]).toEqual([
-    '8',
-    '8',
-    '0',
-    '0',
-    '8',
-  ])
+test('the requests that wait for an answer count, also when they are cancelled', async () => {
+  await using s = await setUpChannels(never, { messageMaxBytes: 100_000 })
+  const c = await s.join()
+  for (const count of [1, 2, 3, 4]) {
+    const call = c.call(99_000)
+    await soon('it has arrived', () => c.served.calls.length === count)
+    call.close(constants.NGHTTP2_CANCEL)
+  }
+  expect(await statusOf(c.call(99_000))).toBe(CODES.exhausted)
+  c.call(4_000)
+  await soon('a small one has arrived', () => c.served.calls.length === 5)
+})
+
+test('holds 16 MiB of unread answers, and still answers small calls', async () => {
+  await using s = await setUpChannels(sized)
+  const c = await s.join(DEAF)
+  const large = [9 << 20, 9 << 20].map((bytes) => askFor(c.post(), bytes))
+  await Promise.all(large.map((call) => once(call, 'response')))
+  expect(await statusOf(askFor(c.post(), 5_000))).toBe(CODES.exhausted)
+  const small = askFor(c.post(), 4_000)
+  await once(small, 'response')
+  c.session.settings({ initialWindowSize: 1 << 20 })
+  expect(await Promise.all([...large, small].map(statusOf))).toEqual([0, 0, 0])
+  await soon('nothing is counted', () => s.backlog.bytes === 0)
+})
+
+test('all connections share one budget, which small calls do not need', async () => {
+  await using s = await setUpChannels(sized, { backlog: { maxBytes: 1 << 20, bytes: 0 } })
+  const [deaf, slow, good] = [await s.join(DEAF), await s.join(), await s.join()]
+  const half = slow.post()
+  await write(half, withPrefix(Buffer.alloc(650_000)).subarray(0, -1))
+  await soon('it is counted', () => s.backlog.bytes > 650_000)
+  await once(askFor(deaf.post(), 700_000), 'response')
+  const calls = [askFor(deaf.post(), 700_000), slow.call(30_000), slow.call(4), good.call(40_000)]
+  expect(await Promise.all(calls.map(statusOf))).toEqual([8, 8, 0, 0])
+  expect(await statusOf(good.call(160_000))).toBe(CODES.exhausted)
   for (const c of [deaf, slow, good]) c.tick(3)
-  expect([deaf, slow, good].map(({ channel }) => channel.isHoarding)).toEqual([true, true, false])
-  slow.send({ type: 3, flags: 0, id: 1, content: words(8) })
-  deaf.channel.close(new Status(CODES.unavailable, 'closed'))
-  expect(backlog.bytes).toBe(0)
+  const hoarding = [deaf, slow, good].map(({ served }) => served.channel.isHoarding)
+  expect(hoarding).toEqual([true, true, false])
+  half.close(constants.NGHTTP2_CANCEL)
+  deaf.served.channel.close(new Status(CODES.unavailable, 'closed'))
+  await soon('nothing is counted', () => s.backlog.bytes === 0)
 })
 
-test('no frames cause an exception', () => {
-  const bytes = fc.uint8Array({ maxLength: 12 }).map((array) => Buffer.from(array))
-  const frame = fc.record({
-    type: fc.nat(10),
-    flags: fc.constantFrom(0, 1, 4, 5, 8, 12, 36, 255),
-    id: fc.constantFrom(0, 1, 1, 2, 3, 5),
-    content: fc.oneof(bytes, fc.constantFrom(PATH, words(1), withPrefix(PATH))),
+test('calls without a message count for the budget, with their headers', async () => {
+  await using s = await setUpChannels()
+  const c = await s.join()
+  const head = { ':method': 'POST', ':path': CALL_PATH, ':authority': 'a'.repeat(3_000) }
+  for (let n = 0; n < 100; n += 1) c.session.request(head).on('error', () => {})
+  await soon('they are counted', () => s.backlog.bytes > 500_000)
+})
+
+test('hands little of a large push to the socket of a client that reads nothing', async () => {
+  await using s = await setUpChannels()
+  const c = await s.join({ initialWindowSize: 2 ** 30 })
+  c.session.setLocalWindowSize(2 ** 30)
+  const stream = c.post(STREAM_PATH)
+  await once(stream, 'response')
+  const { channel, socket } = c.served
+  const push = withPrefix(Buffer.alloc(4 << 20, 'abc'))
+  channel.send(push)
+  expect(channel.isCongested).toBe(true)
+  const pieces: Buffer[] = []
+  let [bytes, mostAhead] = [0, 0]
+  stream.on('data', (piece: Buffer) => {
+    pieces.push(piece)
+    mostAhead = Math.max(mostAhead, socket.bytesWritten - (bytes += piece.length))
   })
-  fc.assert(
-    fc.property(fc.array(frame), fc.nat(200), (frames, cut) => {
-      const socket = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() })
-      serve(socket as Socket)
-      const all = Buffer.concat([PREFACE, encodeFrames([...callOn(1).slice(0, 1), ...frames])])
-      for (const chunk of [all.subarray(0, cut), all.subarray(cut)])
-        expect(() => socket.emit('data', chunk)).not.toThrow()
-    }),
-  )
+  await soon('all has arrived', () => bytes === push.length && !channel.isCongested)
+  expect(Buffer.concat(pieces).equals(push)).toBe(true)
+  expect(mostAhead).toBeLessThan(push.length / 2)
+})
+
+test('lets other connections go first after 2 ms of work, and keeps the order', async () => {
+  let [nowMs, turn] = [0, 0]
+  const turns: number[] = []
+  const call = (message: Buffer) => {
+    nowMs += 3
+    turns.push(turn)
+    setImmediate(() => (turn += 1))
+    return withPrefix(message)
+  }
+  await using s = await setUpChannels(call, { clock: { monotonicMs: () => nowMs } })
+  const c = await s.join()
+  await Promise.all([1, 2, 3, 4].map((bytes) => statusOf(c.call(bytes))))
+  expect(turns).toEqual([0, 1, 2, 3])
+  expect(c.served.calls.map(({ length }) => length)).toEqual([1, 2, 3, 4])
+})
+
+test('ends the stream with its status, and waits for no client', async () => {
+  await using s = await setUpChannels()
+  const statuses = []
+  for (const c of [await s.join(), await s.join(DEAF)]) {
+    const stream = c.post(STREAM_PATH)
+    await once(stream, 'response')
+    statuses.push(statusOf(stream))
+    c.served.channel.send(SMALL)
+    c.served.channel.close(new Status(CODES.unavailable, 'closed'))
+    await once(c.served.socket, 'close')
+  }
+  expect(await Promise.all(statuses)).toEqual([CODES.unavailable, undefined])
+})
+
+type Joined = Awaited<ReturnType<Awaited<ReturnType<typeof setUpChannels>>['join']>>
+
+test.each<[string, string, (c: Joined, stream: ClientHttp2Stream) => unknown]>([
+  ['the end of the stream', 'left', (_, stream) => stream.end()],
+  ['a reset of the stream', 'left', (_, stream) => stream.destroy(new Error('on purpose'))],
+  ['the end of the socket', 'lost', (c) => c.socket.destroy()],
+  ['a reset of the socket', 'lost', (c) => c.socket.resetAndDestroy()],
+  ['GOAWAY with an error', 'lost', (c) => c.session.goaway(constants.NGHTTP2_INTERNAL_ERROR)],
+  ['a close by the node', 'cut off', (c) => c.served.socket.destroy()],
+])('reports %s as "%s"', async (_, end, act) => {
+  await using s = await setUpChannels()
+  const c = await s.join()
+  const stream = c.post(STREAM_PATH)
+  await once(stream, 'response')
+  await c.arrive()
+  act(c, stream)
+  await soon('the socket is closed', () => c.served.socket.closed && c.served.end !== undefined)
+  expect(c.served.end).toBe(end)
 })

@@ -1,130 +1,92 @@
 /**
- * A channel that speaks as much of HTTP/2 as the two methods need.
- * `docs/adr/0047-http2-for-nacos.md` says why it is not that of Node.js.
+ * A channel on `node:http2`, with the limits of bytes and time that Node.js does not have.
  *
  * @module
  */
 
+import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
+import { setImmediate } from 'node:timers'
+import type { Clock } from '@rollcall/runtime'
 import { CALL_PATH, CODES, Status, STREAM_PATH, type Channel, type Receiver } from '../channel.ts'
-import { PREFIX_BYTES } from '../payload.ts'
+import { answerWith, failWith, isOver, PushWriter } from './answers.ts'
 import { BacklogShare, type Backlog } from './backlog.ts'
-import { FrameReader, type ReaderClock } from './frame-reader.ts'
-import { ACK, ANSWER_HEAD, DATA, END_STREAM, GOAWAY, HEADERS, PING } from './frames.ts'
-import { PUSH_PROMISE, RST_STREAM, SETTINGS, TRAILER_OK, trailerOf } from './frames.ts'
-import { WINDOW_UPDATE, words, type Frame } from './frames.ts'
-import { Fault, HeaderReader } from './hpack.ts'
-import { Sender, type Outflow } from './sender.ts'
+import { Inflow } from './inflow.ts'
+import { endSession, openSession, STREAMS_MAX } from './session.ts'
 
 export interface ChannelOptions {
   readonly messageMaxBytes: number
   readonly backlog: Backlog
-  readonly clock: ReaderClock
+  readonly clock: Pick<Clock, 'monotonicMs'>
 }
 
-interface Stream extends Outflow {
-  /** Holds the `length` bytes that are no whole message yet. */
-  bytes: Buffer
-  length: number
-  /** Received since the last window update. */
-  unconfirmed: number
-  /** Whether the client has sent all of its request. */
-  isComplete: boolean
-  /** For how long its current message has been arriving. */
-  ticks: number
+/** A call, or the stream of the connection. */
+interface Flow {
+  readonly stream: ServerHttp2Stream
+  readonly inflow: Inflow
+  /** What Node.js holds for the stream. */
+  readonly ownBytes: number
+  answerBytes: number
+  /** Whether more of its request is expected. */
+  isArriving: boolean
+  refusal: Status | undefined
 }
 
-const STREAMS_MAX = 256
 const WAITING_MAX_BYTES = 16 * 1_024 * 1_024
 /** Of the requests without an answer yet, in messages of the largest size. */
 const HELD_MAX_MESSAGES = 4
 /** Such a message is never refused for room, so that checks and the results of writes get through. */
 const SMALL_BYTES = 4_096
 const ARRIVE_WITHIN_TICKS = 30
-const WINDOW_BYTES = 1_024 * 1_024
-const [MAX_STREAMS, INITIAL_WINDOW, SETTING_BYTES, SETTINGS_MAX] = [3, 4, 6, 32]
-const [NO_ERROR, PROTOCOL_ERROR, REFUSED_STREAM] = [0, 1, 7]
-const OWN_SETTINGS = Buffer.from([
-  0,
-  MAX_STREAMS,
-  ...words(STREAMS_MAX),
-  0,
-  INITIAL_WINDOW,
-  ...words(WINDOW_BYTES),
-])
-const NO_BYTES = Buffer.alloc(0)
+/** After so much work, a connection lets the others go first. */
+const TURN_MS = 2
+/** About what a stream costs inside of Node.js, without its headers. */
+const [STREAM_BYTES, STREAM_MS] = [2_048, 0.05]
 
 const UNKNOWN = new Status(
   CODES.unimplemented,
   'This port has the calls of Nacos, and one stream for each connection.',
 )
 const NOT_ONE = new Status(CODES.internal, 'A call must have exactly one message.')
-const COMPRESSED = new Status(CODES.unimplemented, 'Send the message without compression.')
-const TOO_LARGE = new Status(
-  CODES.exhausted,
-  'The message is too large; send less, or raise limits.catalogBodyMaxBytes.',
-)
 const TOO_MUCH = new Status(
   CODES.exhausted,
   'Too many bytes wait on this node; make fewer large calls at once, and try again.',
 )
+const TOO_MANY = new Status(CODES.exhausted, `Make at most ${STREAMS_MAX} calls at once.`)
 const LATE = new Status(CODES.late, `A message must arrive within ${ARRIVE_WITHIN_TICKS} s.`)
 
 export class Http2Channel implements Channel {
   readonly #socket: Socket
   readonly #receiver: Receiver
-  readonly #maxBytes: number
-  readonly #sender: Sender
+  readonly #options: ChannelOptions
+  readonly #session: ServerHttp2Session
   readonly #share: BacklogShare
-  readonly #headers = new HeaderReader()
-  readonly #streams = new Map<number, Stream>()
-  #pushing: Stream | undefined
-  #lastId = 0
+  readonly #flows = new Set<Flow>()
+  /** These have a message or a refusal, and wait for the next turn of the connection. */
+  readonly #due: Flow[] = []
+  #pushing: Flow | undefined
+  #writer: PushWriter | undefined
   /** Calls without an answer yet. They count after their client has cancelled them. */
   #running = 0
   #runningBytes = 0
   #arrivingBytes = 0
-  #unconfirmed = 0
-  #error = NO_ERROR
+  /** Without pushes, whose bytes all subscribers share. */
+  #unreadBytes = 0
+  #ownBytes = 0
+  #workedMs = 0
+  #isClosed = false
 
-  constructor(
-    socket: Socket,
-    receiver: Receiver,
-    { messageMaxBytes, backlog, clock }: ChannelOptions,
-  ) {
+  constructor(socket: Socket, receiver: Receiver, options: ChannelOptions) {
     this.#socket = socket
     this.#receiver = receiver
-    this.#maxBytes = messageMaxBytes
-    this.#share = new BacklogShare(backlog)
-    this.#sender = new Sender(socket, ({ id }) => this.#streams.delete(id))
-    const reader = new FrameReader(socket, clock)
-    const take = (frame: Frame): void => this.#take(frame)
-    this.#sender.frame({ type: SETTINGS, flags: 0, id: 0, content: OWN_SETTINGS })
-    this.#widen(0, WINDOW_BYTES)
-    socket.on('drain', () => {
-      this.#sender.pumpAll()
-      this.#settle()
-      receiver.drained()
-    })
-    socket.on('data', (chunk: Buffer) => {
-      this.#sender.isBatching = true
-      try {
-        reader.read(chunk, take)
-      } catch (error) {
-        if (!(error instanceof Fault)) throw error
-        this.#error = PROTOCOL_ERROR
-        receiver.ended(error.message)
-      } finally {
-        this.#sender.isBatching = false
-        if (this.#arrivingBytes > 0) this.#compact()
-        this.#settle()
-      }
-    })
-    socket.resume()
+    this.#options = options
+    this.#share = new BacklogShare(options.backlog)
+    this.#session = openSession(socket, receiver)
+    this.#session.on('stream', (stream, headers) => this.#accept(stream, headers))
   }
 
   get isCongested(): boolean {
-    return this.#socket.writableNeedDrain || (this.#pushing?.queue.length ?? 0) > 0
+    return this.#writer?.isCongested ?? false
   }
 
   get isHoarding(): boolean {
@@ -132,223 +94,177 @@ export class Http2Channel implements Channel {
   }
 
   tick(): void {
-    for (const stream of this.#streams.values()) {
-      const isPushing = stream === this.#pushing
-      const isArriving = isPushing ? stream.length > 0 : !stream.isComplete
-      if (!isArriving || (stream.ticks += 1) <= ARRIVE_WITHIN_TICKS) continue
-      if (isPushing) return this.#receiver.ended(LATE.message)
-      this.#refuse(stream, LATE)
+    this.#workedMs = 0
+    for (const flow of this.#flows) {
+      const { inflow, isArriving } = flow
+      if (!isArriving || (flow === this.#pushing && inflow.length === 0)) continue
+      if ((inflow.ticks += 1) > ARRIVE_WITHIN_TICKS) this.#refuse(flow, LATE)
     }
-    this.#settle()
     this.#share.tick()
   }
 
   send(message: Buffer): void {
-    if (this.#pushing) this.#sender.data(this.#pushing, message)
+    this.#writer?.send(message)
   }
 
   close(status: Status): void {
-    if (this.#pushing) this.#sender.headers(this.#pushing.id, trailerOf(status), END_STREAM)
-    this.#sender.frame({ type: GOAWAY, flags: 0, id: 0, content: words(this.#lastId, this.#error) })
-    this.#sender.flush()
-    this.#socket.destroy()
-    this.#settle()
+    if (this.#isClosed) return
+    this.#isClosed = true
+    this.#writer?.end(status)
+    for (const flow of this.#flows) this.#drop(flow)
+    void endSession(this.#session, this.#socket)
   }
 
-  /** Writes what is due, and tells the backlog what is left. */
-  #settle(): void {
-    this.#sender.flush()
-    const waiting = this.#socket.destroyed ? 0 : this.#arrivingBytes + this.#unreadBytes()
-    this.#share.set(waiting + this.#runningBytes)
+  #accept(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
+    // An error closes the stream, or is that of the session.
+    stream.on('error', ignore)
+    if (this.#isClosed || isOver(stream)) return
+    const { ':method': method, ':path': path, ':scheme': scheme = '' } = headers
+    const flow: Flow = {
+      stream,
+      inflow: new Inflow(),
+      ownBytes: STREAM_BYTES + scheme.length + (headers[':authority'] ?? headers.host ?? '').length,
+      answerBytes: 0,
+      isArriving: true,
+      refusal: undefined,
+    }
+    this.#flows.add(flow)
+    this.#ownBytes += flow.ownBytes
+    this.#workedMs += STREAM_MS
+    stream.on('data', (piece: Buffer) => this.#read(flow, piece))
+    stream.on('end', () => this.#complete(flow)).on('close', () => this.#drop(flow))
+    if (method === 'POST' && path === STREAM_PATH && !this.#pushing) {
+      this.#pushing = flow
+      this.#writer = new PushWriter(stream, () => this.#receiver.drained())
+    } else if (method !== 'POST' || path !== CALL_PATH) this.#refuse(flow, UNKNOWN)
+    this.#count()
   }
 
-  /** Without pushes: a connection has one at a time, which it shares with all other subscribers. */
-  #unreadBytes(): number {
-    let bytes = this.#sender.queuedBytes
-    if (bytes > 0) for (const push of this.#pushing?.queue ?? []) bytes -= push.length
-    return bytes
+  #read(flow: Flow, piece: Buffer): void {
+    if (!flow.isArriving) return
+    const { inflow } = flow
+    const wasWhole = inflow.surplus >= 0
+    inflow.add(piece)
+    this.#arrivingBytes += piece.length
+    const refusal = this.#refusalOf(flow)
+    if (refusal) this.#refuse(flow, refusal)
+    else if (flow === this.#pushing && !wasWhole && inflow.surplus >= 0) this.#serve(flow)
+    else this.#count()
   }
 
-  /** Copies the beginnings of messages out of their chunks, which they would keep in memory. */
-  #compact(): void {
-    for (const stream of this.#streams.values()) {
-      const { bytes, length } = stream
-      if (length === 0 || bytes.buffer.byteLength <= length * 2) continue
-      stream.bytes = Buffer.allocUnsafeSlow(length)
-      bytes.copy(stream.bytes, 0, 0, length)
+  #refusalOf(flow: Flow): Status | undefined {
+    const { inflow } = flow
+    const { messageMaxBytes } = this.#options
+    const held = this.#arrivingBytes + this.#runningBytes
+    const hasRoom = held <= messageMaxBytes * HELD_MAX_MESSAGES && this.#share.hasRoom(held)
+    if (inflow.length > SMALL_BYTES && !hasRoom) return TOO_MUCH
+    const hasSecond = flow !== this.#pushing && inflow.surplus > 0
+    return inflow.refusal(messageMaxBytes) ?? (hasSecond ? NOT_ONE : undefined)
+  }
+
+  /** Node.js also reports an end after a reset of the stream, and at the end of the session. */
+  #complete(flow: Flow): void {
+    if (flow === this.#pushing || isOver(flow.stream)) this.#drop(flow)
+    else if (flow.isArriving && flow.inflow.surplus < 0) this.#refuse(flow, NOT_ONE)
+    else if (flow.isArriving) {
+      flow.isArriving = false
+      this.#serve(flow)
     }
   }
 
-  /** Ignores priorities, unknown frames, and GOAWAY, after which the client closes the connection itself. */
-  #take(frame: Frame): void {
-    const { type, flags, id, content } = frame
-    if (!isWellFormed(frame, this.#lastId)) throw new Fault('a frame is not valid')
-    const stream = this.#streams.get(id)
-    if (type === DATA) this.#takeData(stream, frame)
-    else if (type === HEADERS) this.#takeHeaders(stream, frame)
-    else if (type === PING && !(flags & ACK)) this.#sender.frame({ type, flags: ACK, id, content })
-    else if (type === SETTINGS && !(flags & ACK)) this.#takeSettings(content)
-    else if (type === RST_STREAM && stream) this.#drop(stream)
-    else if (type === WINDOW_UPDATE && (stream || id === 0)) {
-      this.#sender.grant(stream, content.readUInt32BE() & 0x7f_ff_ff_ff)
-      this.#receiver.drained()
-    }
+  #refuse(flow: Flow, status: Status): void {
+    this.#stopReading(flow)
+    flow.refusal = status
+    if (flow === this.#pushing) this.#receiver.ended(status.message)
+    else this.#serve(flow)
   }
 
-  #takeSettings(content: Buffer): void {
-    this.#sender.frame({ type: SETTINGS, flags: ACK, id: 0, content: NO_BYTES })
-    // Only the last value holds: the client would refuse data that an earlier one has allowed.
-    for (let at = content.length - SETTING_BYTES; at >= 0; at -= SETTING_BYTES) {
-      if (content.readUInt16BE(at) !== INITIAL_WINDOW) continue
-      this.#sender.setInitialWindow(content.readUInt32BE(at + 2))
-      break
-    }
-    this.#receiver.drained()
+  #serve(flow: Flow): void {
+    if (this.#due.push(flow) === 1) this.#work()
+    else this.#count()
   }
 
-  #takeHeaders(known: Stream | undefined, { id, flags, content }: Frame): void {
-    const path = this.#headers.pathOf(content)
-    if (known) return this.#complete(known)
-    if (id <= this.#lastId) return
-    this.#lastId = id
-    if (Math.max(this.#streams.size, this.#running) >= STREAMS_MAX)
-      return this.#cancel(id, REFUSED_STREAM)
-    const stream = {
-      id,
-      credit: 0,
-      queue: [],
-      trailer: undefined,
-      bytes: NO_BYTES,
-      length: 0,
-      unconfirmed: 0,
-      isComplete: false,
-      ticks: 0,
+  /** A flow stays in the queue during its step, so that no second loop begins. */
+  #work(): void {
+    const { clock } = this.#options
+    for (let flow = this.#due[0]; flow; flow = this.#due[0]) {
+      if (this.#workedMs > TURN_MS) {
+        setImmediate(() => {
+          this.#workedMs = 0
+          this.#work()
+        })
+        break
+      }
+      const startMs = clock.monotonicMs()
+      if (this.#flows.has(flow) && !isOver(flow.stream)) this.#step(flow)
+      this.#due.shift()
+      this.#workedMs += clock.monotonicMs() - startMs
     }
-    this.#streams.set(id, stream)
-    if (path === STREAM_PATH && !this.#pushing) {
-      this.#pushing = stream
-      this.#sender.headers(id, ANSWER_HEAD)
-    } else if (path !== CALL_PATH) return this.#refuse(stream, UNKNOWN)
-    if (flags & END_STREAM) this.#complete(stream)
+    this.#count()
   }
 
-  #takeData(stream: Stream | undefined, { flags, content, paddingBytes = 0 }: Frame): void {
-    if ((this.#unconfirmed += content.length + paddingBytes) > WINDOW_BYTES / 2) {
-      this.#widen(0, this.#unconfirmed)
-      this.#unconfirmed = 0
-    }
-    if (!stream || stream.isComplete) return
-    if ((stream.unconfirmed += content.length + paddingBytes) > WINDOW_BYTES / 2) {
-      this.#widen(stream.id, stream.unconfirmed)
-      stream.unconfirmed = 0
-    }
-    if (content.length > 0) this.#append(stream, content)
-    if (stream.length > SMALL_BYTES) {
-      const held = this.#arrivingBytes + this.#runningBytes
-      if (held > this.#maxBytes * HELD_MAX_MESSAGES || !this.#share.hasRoom(held))
-        return this.#refuse(stream, TOO_MUCH)
-    }
-    while (stream.length >= PREFIX_BYTES && !this.#socket.destroyed) {
-      const { bytes, length } = stream
-      const end = PREFIX_BYTES + bytes.readUInt32BE(1)
-      if (bytes[0] !== 0) return this.#refuse(stream, COMPRESSED)
-      if (end > PREFIX_BYTES + this.#maxBytes) return this.#refuse(stream, TOO_LARGE)
-      if (length > end && stream !== this.#pushing) return this.#refuse(stream, NOT_ONE)
-      if (length < end || stream !== this.#pushing) break
-      stream.ticks = 0
-      this.#keep(stream, length === end ? NO_BYTES : bytes.subarray(end, length))
-      this.#receiver.receive(bytes.subarray(PREFIX_BYTES, end))
-    }
-    if (flags & END_STREAM) this.#complete(stream)
+  #step(flow: Flow): void {
+    if (flow.refusal) return failWith(flow.stream, flow.refusal)
+    const { inflow } = flow
+    this.#arrivingBytes -= inflow.length
+    const message = inflow.take()
+    this.#arrivingBytes += inflow.length
+    if (flow !== this.#pushing) return this.#call(flow, message)
+    this.#receiver.receive(message)
+    const refusal = inflow.refusal(this.#options.messageMaxBytes)
+    if (refusal) this.#refuse(flow, refusal)
+    else if (inflow.surplus >= 0) this.#due.push(flow)
   }
 
-  /** A message in one frame is not copied. The room for a longer one doubles. */
-  #append(stream: Stream, content: Buffer): void {
-    const { bytes, length } = stream
-    if (length === 0) return this.#keep(stream, content)
-    const needed = length + content.length
-    if (needed > bytes.length) stream.bytes = Buffer.concat([bytes.subarray(0, length)], needed * 2)
-    stream.bytes.set(content, length)
-    stream.length = needed
-    this.#arrivingBytes += content.length
+  #call(flow: Flow, message: Buffer): void {
+    const answer = this.#running < STREAMS_MAX ? this.#receiver.call(message) : TOO_MANY
+    if (answer instanceof Promise) void this.#answerLater(flow, answer, message.length)
+    else this.#answer(flow, answer)
   }
 
-  #keep(stream: Stream, bytes: Buffer): void {
-    this.#arrivingBytes += bytes.length - stream.length
-    stream.bytes = bytes
-    stream.length = bytes.length
-  }
-
-  #complete(stream: Stream): void {
-    const { bytes, length, isComplete } = stream
-    if (isComplete) return
-    stream.isComplete = true
-    if (stream === this.#pushing) return this.#receiver.ended()
-    if (length < PREFIX_BYTES || length !== PREFIX_BYTES + bytes.readUInt32BE(1))
-      return this.#refuse(stream, NOT_ONE)
-    this.#keep(stream, NO_BYTES)
-    const answer = this.#receiver.call(bytes.subarray(PREFIX_BYTES, length))
-    if (answer instanceof Promise) void this.#answerLater(stream, answer, length)
-    else this.#answer(stream, answer)
-  }
-
-  async #answerLater(
-    stream: Stream,
-    later: Promise<Buffer | Status>,
-    requestBytes: number,
-  ): Promise<void> {
+  async #answerLater(flow: Flow, later: Promise<Buffer | Status>, bytes: number): Promise<void> {
     this.#running += 1
-    this.#runningBytes += requestBytes
+    this.#runningBytes += bytes
     const answer = await later
     this.#running -= 1
-    this.#runningBytes -= requestBytes
-    if (this.#streams.has(stream.id)) this.#answer(stream, answer)
-    this.#settle()
+    this.#runningBytes -= bytes
+    this.#answer(flow, answer)
+    this.#count()
   }
 
-  #answer(stream: Stream, answer: Buffer | Status): void {
-    if (answer instanceof Status) return this.#refuse(stream, answer)
-    if (answer.length > SMALL_BYTES) {
-      const unread = this.#unreadBytes()
-      if (unread > WAITING_MAX_BYTES || !this.#share.hasRoom(unread))
-        return this.#refuse(stream, TOO_MUCH)
-    }
-    this.#sender.headers(stream.id, ANSWER_HEAD)
-    stream.trailer = TRAILER_OK
-    this.#sender.data(stream, answer)
+  #answer(flow: Flow, answer: Buffer | Status): void {
+    const { stream } = flow
+    if (isOver(stream)) return
+    if (answer instanceof Status) return failWith(stream, answer)
+    const hasRoom = this.#unreadBytes <= WAITING_MAX_BYTES && this.#share.hasRoom(this.#unreadBytes)
+    if (answer.length > SMALL_BYTES && !hasRoom) return failWith(stream, TOO_MUCH)
+    flow.answerBytes = answer.length
+    this.#unreadBytes += answer.length
+    answerWith(stream, answer)
   }
 
-  #refuse(stream: Stream, status: Status): void {
-    if (stream === this.#pushing) throw new Fault(status.message)
-    this.#sender.headers(stream.id, Buffer.concat([ANSWER_HEAD, trailerOf(status)]), END_STREAM)
-    if (!stream.isComplete) this.#cancel(stream.id, NO_ERROR)
-    this.#drop(stream)
+  #stopReading(flow: Flow): void {
+    this.#arrivingBytes -= flow.inflow.length
+    flow.inflow.clear()
+    flow.isArriving = false
   }
 
-  #drop(stream: Stream): void {
-    this.#keep(stream, NO_BYTES)
-    this.#sender.drop(stream)
-    this.#streams.delete(stream.id)
-    if (stream !== this.#pushing) return
-    this.#pushing = undefined
-    this.#receiver.ended()
+  #drop(flow: Flow): void {
+    if (!this.#flows.delete(flow)) return
+    this.#stopReading(flow)
+    this.#unreadBytes -= flow.answerBytes
+    this.#ownBytes -= flow.ownBytes
+    this.#count()
+    // The session reports its own end, with the cause.
+    const hasSession = !this.#isClosed && !this.#session.destroyed && !this.#socket.destroyed
+    if (flow === this.#pushing && hasSession) this.#receiver.ended()
   }
 
-  #cancel(id: number, code: number): void {
-    this.#sender.frame({ type: RST_STREAM, flags: 0, id, content: words(code) })
-  }
-
-  #widen(id: number, bytes: number): void {
-    this.#sender.frame({ type: WINDOW_UPDATE, flags: 0, id, content: words(bytes) })
+  /** Tells the backlog what the connection holds. */
+  #count(): void {
+    const waiting = this.#isClosed ? 0 : this.#arrivingBytes + this.#unreadBytes + this.#ownBytes
+    this.#share.set(waiting + this.#runningBytes)
   }
 }
 
-function isWellFormed({ type, id, content: { length } }: Frame, lastId: number): boolean {
-  if (type === HEADERS) return id % 2 === 1
-  if (type === DATA) return id > 0 && id <= lastId
-  if (type === RST_STREAM) return id > 0 && length === 4
-  if (type === WINDOW_UPDATE) return length === 4
-  if (type === PING) return id === 0 && length === 8
-  if (type !== SETTINGS) return type !== PUSH_PROMISE
-  return id === 0 && length % SETTING_BYTES === 0 && length <= SETTINGS_MAX * SETTING_BYTES
-}
+function ignore(): void {}

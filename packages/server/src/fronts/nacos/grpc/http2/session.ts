@@ -1,0 +1,61 @@
+/**
+ * Starts and ends the session of `node:http2` on a socket, and finds out who has ended it.
+ *
+ * @module
+ */
+
+import { performServerHandshake, type ServerHttp2Session, type ServerOptions } from 'node:http2'
+import type { Socket } from 'node:net'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { Receiver } from '../channel.ts'
+
+export const STREAMS_MAX = 256
+const WINDOW_BYTES = 1_024 * 1_024
+const OPTIONS: ServerOptions = {
+  settings: {
+    maxConcurrentStreams: STREAMS_MAX,
+    initialWindowSize: WINDOW_BYTES,
+    maxHeaderListSize: 65_535,
+  },
+  // In MB. Beyond it, Node.js refuses even the checks of a client that is reading a large list.
+  // The channel has its own limits.
+  maxSessionMemory: 65_535,
+}
+/** Node.js needs three turns of the event loop to write the end of a stream, and TLS adds some. */
+const LAST_TURNS = 8
+const NGHTTP2_BAD_CLIENT_MAGIC = -903
+const NOT_HTTP2 =
+  'the client does not speak gRPC; give it the HTTP port, and the same choice of TLS'
+
+/** A server of `node:http2` would refuse TLS without ALPN, which proxies send. */
+export function openSession(socket: Socket, receiver: Receiver): ServerHttp2Session {
+  const session = performServerHandshake(socket, OPTIONS)
+  session.setLocalWindowSize(WINDOW_BYTES)
+  socket.on('end', () => {
+    // A session that has failed reports its error when the socket has closed.
+    if (session.destroyed) socket.destroy()
+    else receiver.lost()
+  })
+  let isLeaving = false
+  session.on('goaway', () => (isLeaving = true))
+  // The node closes a socket by itself at the end of its certificate, and to make room.
+  session.on('close', () => (isLeaving ? receiver.lost() : receiver.cutOff()))
+  session.on('error', ({ code, errno, message }: NodeJS.ErrnoException) => {
+    if (errno === NGHTTP2_BAD_CLIENT_MAGIC) receiver.ended(NOT_HTTP2)
+    else if (!isFault(code)) receiver.lost()
+    else receiver.ended(`the client has broken a rule of HTTP/2 (${message})`)
+  })
+  return session
+}
+
+/** The other errors are those of the socket, and that of a client that leaves with an error. */
+function isFault(code: string | undefined): boolean {
+  return code?.startsWith('ERR_HTTP2_') === true && code !== 'ERR_HTTP2_SESSION_ERROR'
+}
+
+/** Sends what the socket takes at once. */
+export async function endSession(session: ServerHttp2Session, socket: Socket): Promise<void> {
+  for (let turn = 0; turn < LAST_TURNS && !socket.destroyed; turn += 1) await nextTurn()
+  session.destroy()
+  socket.destroy()
+}
