@@ -5,8 +5,8 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
 import { andThen, type Clock, type Later } from '@rollcall/runtime'
+import { checkComplete, type Operations } from '../../operations/index.ts'
 import { withHeader } from '../shared/shared-body.ts'
 import type { Reading, Watched } from './blocking.ts'
 import { place, type ListState, type Placed } from './content-index.ts'
@@ -28,7 +28,7 @@ interface Got {
   readonly edition: Edition
   /** The state of the plane when the edition was asked for. */
   readonly revision: number
-  readonly gap: string | undefined
+  readonly gap: Operations['instances']['gapToPeers']
 }
 
 export class ListReader implements Watched {
@@ -63,8 +63,9 @@ export class ListReader implements Watched {
     // A client that asks for one service without an index may have nothing else to call.
     else if (query.index !== 0 || service === undefined || edition.size === 0) {
       const { instances } = operations
+      checkComplete(instances)
       // The node may have become complete while it built the list.
-      checkComplete(instances.gapToPeers ?? (instances.revision === revision ? undefined : gap))
+      if (instances.revision !== revision) checkComplete({ gapToPeers: gap })
     }
     return {
       since,
@@ -135,11 +136,4 @@ export class ListReader implements Watched {
 function get(lists: Lists, asked: Asked): Later<Got> {
   const { revision, gapToPeers: gap } = asked.operations.instances
   return andThen(lists.get(asked), (edition) => ({ edition, revision, gap }))
-}
-
-/** Clients keep their list after an error. */
-function checkComplete(gap: string | undefined): void {
-  if (gap === undefined) return
-  const message = `This node may lack instances, because it is ${gap}; ask another node, or try again.`
-  throw new RegistryError('unavailable', message, { details: { reason: gap } })
 }

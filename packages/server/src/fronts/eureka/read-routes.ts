@@ -9,8 +9,7 @@ import { andThen } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
-import { refusal } from '../../http/problem.ts'
-import { inCapitals, toReadSome } from '../../operations/index.ts'
+import { checkComplete, checkStarted, inCapitals, toReadSome } from '../../operations/index.ts'
 import type { AnswerCache } from '../shared/answer-cache.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
 import { Directory, FAR, NEAR, type DirectoryOptions, type Share } from './directory.ts'
@@ -221,12 +220,10 @@ export class EurekaReads implements Disposable {
    */
   #mustBeComplete({ operations }: Request): void {
     const { clock } = this.#options
-    const gap = operations.instances.gapToPeers
-    if (gap === undefined) return
     const deltaAtMs = this.#deltaAtMs.get(operations.caller.address ?? '') ?? -Infinity
-    if (gap === 'isolated' && clock.monotonicMs() - deltaAtMs > RECONCILE_MS) return
-    const message = `This node may lack instances, since it is ${gap}; keep your copy, or ask another node.`
-    throw refusal('unavailable', message)
+    const hasCopy = clock.monotonicMs() - deltaAtMs <= RECONCILE_MS
+    if (hasCopy) checkComplete(operations.instances)
+    else checkStarted(operations.instances)
   }
 
   #hashFor({ sees }: View): string {

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { RegistryError } from '@rollcall/protocol'
 import { COMPLETE_AFTER_MS } from '../constants.ts'
 import type { Neighbours } from '../neighbours.ts'
 
@@ -56,4 +57,32 @@ export function gapOf({ completeness, neighbours, time }: Parts): Gap | undefine
   const forMs = completeness.startingForMs(time.lastMs)
   if (forMs !== undefined) return { reason: 'starting', forMs }
   return neighbours.isolation.isCutOff ? { reason: 'isolated' } : undefined
+}
+
+/** The plane, or its operations. */
+interface Lists {
+  readonly gapToPeers: Gap['reason'] | undefined
+}
+
+/**
+ * Throws `unavailable` while the node may lack instances that its peers have. Call it before a list
+ * that cannot be marked: a client replaces its copy with any list, and keeps it after an error.
+ */
+export function checkComplete({ gapToPeers: reason }: Lists): void {
+  if (reason === undefined) return
+  const message = `This node may lack instances, because it is ${reason}; ask another node, or try again.`
+  throw new RegistryError('unavailable', message, { details: { reason } })
+}
+
+/**
+ * Like `checkComplete`, for a client that may have no copy. A node that is cut off still answers
+ * it, since that node has removed nothing and may be the last one.
+ */
+export function checkStarted(lists: Lists): void {
+  if (!hasStarted(lists)) checkComplete(lists)
+}
+
+/** Whether `checkStarted` would pass. A list that is pushed waits for this. */
+export function hasStarted({ gapToPeers }: Lists): boolean {
+  return gapToPeers !== 'starting'
 }

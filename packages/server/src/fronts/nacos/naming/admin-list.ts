@@ -7,8 +7,7 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { refusal } from '../../../http/problem.ts'
-import type { Operations, ServiceKey } from '../../../operations/index.ts'
+import { checkComplete, type Operations, type ServiceKey } from '../../../operations/index.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { listOf, streamOf } from '../../shared/long-text.ts'
 import { envOf } from '../names.ts'
@@ -25,9 +24,7 @@ export function addAdminList(api: FastifyInstance, clock: Clock): void {
     if (sent.flag('withInstances') !== true) throw notOffered('console')
     const services = instances.list({ env: envOf(sent.get('namespaceId'), instances.place.env) })
     // A mirror would remove the copies of the instances that this node lacks.
-    if (instances.gapToPeers) {
-      throw refusal('unavailable', 'This node may lack instances; ask another node.')
-    }
+    checkComplete(instances)
     return reply.type(JSON_TYPE).send(streamOf(clock, piecesOf(operations, services)))
   })
 }

@@ -5,6 +5,7 @@
  */
 
 import { andThen, type Clock, type Later } from '@rollcall/runtime'
+import { checkStarted } from '../../../operations/index.ts'
 import { lookUpsOfCall } from '../consumers.ts'
 import type { Fields, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
 import { encodeAnswer, type Message } from '../grpc/messages.ts'
@@ -12,7 +13,6 @@ import { serviceIn } from '../names.ts'
 import { flagIn } from '../values.ts'
 import { changeBatch, changeInstance, changePersistent } from './instance-calls.ts'
 import { clustersIn, NacosLists, type ListQuery, type NacosList } from './lists.ts'
-import { mustHaveStarted } from './read-routes.ts'
 import { serviceNames } from './service-list.ts'
 import { Subscriptions } from './subscriptions.ts'
 
@@ -30,7 +30,7 @@ export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcP
     const healthyOnly = flagIn('healthyOnly', body['healthyOnly'] ?? body['healthOnly']) ?? false
     const asked = queryOf(request, body['cluster'], healthyOnly)
     lookUpsOfCall(request).service(asked.service.key)
-    mustHaveStarted(operations)
+    checkStarted(operations.instances)
     return andThen(lists.get(operations, asked), queryAnswer)
   }
 
@@ -40,7 +40,7 @@ export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcP
     if (flagIn('subscribe', body['subscribe']) === true) {
       // Some clients never repeat a subscription, so it stays even if the answer is a refusal.
       subscriptions.add(request, asked)
-      mustHaveStarted(operations)
+      checkStarted(operations.instances)
     } else subscriptions.remove(connection, asked)
     return andThen(lists.get(operations, asked), subscribeAnswer)
   }
@@ -71,7 +71,7 @@ function queryOf(
 
 /** Gateways remove the routes of services that are missing from the list. */
 function listServices({ body, operations }: GrpcRequest, clock: Clock): Later<Fields> {
-  mustHaveStarted(operations)
+  checkStarted(operations.instances)
   const page = serviceNames(operations, clock, body)
   return andThen(page, ({ count, names }) => ({ count, serviceNames: names }))
 }

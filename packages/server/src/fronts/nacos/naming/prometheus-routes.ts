@@ -6,7 +6,12 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { SENTINEL_ENV, type Operations, type ServiceKey } from '../../../operations/index.ts'
+import {
+  checkStarted,
+  SENTINEL_ENV,
+  type Operations,
+  type ServiceKey,
+} from '../../../operations/index.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { listOf, streamOf } from '../../shared/long-text.ts'
 import { lookUpsOf } from '../../shared/look-ups.ts'
@@ -14,7 +19,6 @@ import { envOf, serviceIn } from '../names.ts'
 import { hostOf, serviceAt, type Host } from './host.ts'
 import { bare, inBrackets } from './instance.ts'
 import { offerTo } from './lists.ts'
-import { mustHaveStarted } from './read-routes.ts'
 
 type Params = { readonly namespace?: string; readonly service?: string }
 
@@ -33,7 +37,7 @@ export function addPrometheusRoutes(api: FastifyInstance, clock: Clock): void {
         const lookUps = lookUpsOf(request, 'prometheus')
         if (name === undefined) lookUps.all(env)
         else lookUps.service(serviceIn(instances.place.env, { namespace, serviceName: name }).key)
-        mustHaveStarted(operations)
+        checkStarted(operations.instances)
         // Before the stream, so that a refusal can still be the answer.
         const hosts = hostsOf(operations, instances.list({ env }), name)
         return reply.type(JSON_TYPE).send(streamOf(clock, listOf(hosts, targetOf)))

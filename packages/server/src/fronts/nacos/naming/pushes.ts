@@ -6,7 +6,7 @@
  */
 
 import { Slices, type Clock } from '@rollcall/runtime'
-import type { Operations } from '../../../operations/index.ts'
+import { hasStarted, type Operations } from '../../../operations/index.ts'
 import type { Connection } from '../grpc/calls.ts'
 import { encodePush, type Push } from '../grpc/messages.ts'
 import type { ListQuery, NacosList, NacosLists } from './lists.ts'
@@ -116,7 +116,7 @@ export class Pushes {
     for (const [topic, due] of this.#due) {
       if (this.#running.has(topic)) continue
       const [first] = due
-      if (first?.operations.instances.gapToPeers === 'starting') {
+      if (first && !hasStarted(first.operations.instances)) {
         this.#lookLater()
         break
       }

@@ -9,8 +9,7 @@ import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
 import { Memo } from '../../../http/memo.ts'
-import { refusal } from '../../../http/problem.ts'
-import type { Operations } from '../../../operations/index.ts'
+import { checkStarted } from '../../../operations/index.ts'
 import { acceptsGzip } from '../../shared/gzip.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
 import { lookUpsOf } from '../../shared/look-ups.ts'
@@ -41,7 +40,7 @@ export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void
     const handle = (request: PlainRequest): Later<PlainAnswer> => {
       const query = queries.get(request.url) ?? queryOf(request, form, queries)
       lookUpsOf(request, 'nacos').service(query.service.key)
-      mustHaveStarted(request.operations)
+      checkStarted(request.operations.instances)
       const list = lists.get(request.operations, query)
       return andThen(list, ({ body }) => body.answer(acceptsGzip(request)))
     }
@@ -63,17 +62,6 @@ export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void
     const { count, names } = await pageOf(request, clock, V2_PAGE_SIZE)
     return resultAnswer({ count, services: names })
   })
-}
-
-/**
- * A client replaces its copy with a list, and keeps it after an error. A node that is cut off still
- * answers, since it has removed nothing and may be the last one.
- */
-export function mustHaveStarted({ instances }: Operations): void {
-  if (instances.gapToPeers !== 'starting') return
-  const message =
-    'This node may lack instances, since it is starting; keep your copy, or ask another node.'
-  throw refusal('unavailable', message)
 }
 
 /** Remembers the query by its URL, which a client repeats. */
@@ -102,7 +90,7 @@ async function detailOf(request: PlainRequest): Promise<Host> {
 
 function pageOf(request: PlainRequest, clock: Clock, usualSize?: number): Later<Page> {
   const sent = new Parameters(request)
-  mustHaveStarted(request.operations)
+  checkStarted(request.operations.instances)
   return serviceNames(request.operations, clock, {
     namespace: sent.get('namespaceId'),
     groupName: sent.get('groupName'),

@@ -9,7 +9,8 @@ import { Readable } from 'node:stream'
 import { RegistryError } from '@rollcall/protocol'
 import { compareText, Slices, stepwise, type Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import { placesOf, toReadSome, type LookUps, type ServiceKey } from '../../../operations/index.ts'
+import { checkComplete, placesOf, toReadSome } from '../../../operations/index.ts'
+import type { LookUps, ServiceKey } from '../../../operations/index.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { lookUpsOf } from '../../shared/look-ups.ts'
@@ -35,7 +36,7 @@ export const prometheusRoutes: FastifyPluginAsync<PrometheusOptions> = async (ap
     const reading = { operations, query, hasCatalog, slices: new Slices(clock) }
     const services = query.kind === 'machines' ? undefined : servicesOf(reading)
     if (services) note(lookUpsOf(request, 'prometheus'), reading, services)
-    checkComplete(reading)
+    checkReading(reading)
     const machines = services ? [] : await machinesOf(reading)
     const lists = services?.map((key) => () => instancesOf(reading, key)) ?? [() => machines]
     const chunks = Readable.from(encode(lists, reading, clock), { objectMode: false })
@@ -54,12 +55,8 @@ function note(
   else for (const key of services) lookUps.service(key)
 }
 
-function checkComplete({ operations: { instances, catalog }, query, hasCatalog }: Reading): void {
-  const gap = instances.gapToPeers
-  if (gap) {
-    const message = `This node may lack instances, because it is ${gap}; ask another node, or try again.`
-    throw new RegistryError('unavailable', message, { details: { reason: gap } })
-  }
+function checkReading({ operations: { instances, catalog }, query, hasCatalog }: Reading): void {
+  checkComplete(instances)
   if (hasCatalog && !catalog.readNow()) {
     const message =
       'This node has no view of the catalog, so the targets would lack their namespaces; ask another node, or send catalog=false.'
