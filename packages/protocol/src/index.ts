@@ -293,3 +293,14 @@ export { readSentinelRules } from './sentinel-rules.ts'
 export { signatureOf, signerOf, signerText } from './signer.ts'
 export { nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos-config.ts'
 export type { NacosConfigType } from './nacos-config.ts'
+export {
+  isNacosPublic,
+  NACOS_BEAT_KEYS,
+  NACOS_DEFAULT_GROUP,
+  NACOS_PUBLIC,
+  NACOS_SEPARATOR,
+  NACOS_WEIGHT_MAX,
+  nacosServiceName,
+  withNacosGroup,
+  type GroupAndName,
+} from './nacos-names.ts'

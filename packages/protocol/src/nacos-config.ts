@@ -6,10 +6,9 @@
  */
 
 import { invalidArgument } from './errors.ts'
+import { NACOS_PUBLIC } from './nacos-names.ts'
 
 const NACOS_PREFIX = 'nacos/'
-/** The name of the default namespace in keys. */
-const NACOS_PUBLIC = 'public'
 
 export interface NacosConfigName {
   readonly namespace: string

@@ -6,7 +6,7 @@
  */
 
 import { UndiciSender, type Sender } from '@rollcall/client/http'
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, NACOS_PUBLIC } from '@rollcall/protocol'
 import { LinkedSignal, systemClock as clock } from '@rollcall/runtime'
 import { registrySettings, timeoutOf, wantsJson, type ClientFlags } from '../client-options.ts'
 import type { Context } from '../context.ts'
@@ -98,7 +98,7 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
     if (flags.remove) return await inAll((one) => one.remove())
     const [first, second] = [other, own].map(({ servers }) => servers.map(({ url }) => url).join())
     const part =
-      system === 'nacos' ? `the namespace ${flags.namespace?.join() ?? 'public'} of ` : ''
+      system === 'nacos' ? `the namespace ${flags.namespace?.join() ?? NACOS_PUBLIC} of ` : ''
     report.note(`Mirroring ${part}${first} and ${second}. Ctrl-C stops.`)
     await Promise.all(mirrors.map((one) => one.run({ intervalMs, signal })))
     return true

@@ -6,16 +6,16 @@
  */
 
 import { eachOf } from '@rollcall/client/http'
+import { NACOS_BEAT_KEYS, NACOS_DEFAULT_GROUP, NACOS_SEPARATOR } from '@rollcall/protocol'
+import { nacosServiceName, withNacosGroup, type GroupAndName } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { isAbsent, notUnderstood, type Answer, type Endpoint } from './endpoint.ts'
 import { metadataOf, objectOf, textOf, type Entry } from './side.ts'
 
-const DEFAULT_GROUP = 'DEFAULT_GROUP'
-export const GROUP_SEPARATOR = '@@'
 const ONE_PAGE = { pageNo: '1', pageSize: '1000000' }
 const READS_AT_ONCE = 8
 /** They time the heartbeats of one registration, and a copy has its own. */
-const TIMES = /^preserved\.(?:heart\.beat\.(?:interval|timeout)|ip\.delete\.timeout)$/
+const TIMES: ReadonlySet<string> = new Set(Object.values(NACOS_BEAT_KEYS))
 const WITHOUT_LIST = "With --group, the mirror needs only the API of Nacos' clients."
 
 type Fields = Readonly<Record<string, unknown>>
@@ -79,9 +79,9 @@ export async function readClientLists(
   const hosts: Host[] = []
   const unreadable = new Map<string, string>()
   await eachOf(services, READS_AT_ONCE, async ({ groupName, name }) => {
-    const service = serviceOf(groupName, name)
+    const service = nacosServiceName({ group: groupName, name })
     if (!wants(service)) return true
-    const serviceName = groupName + GROUP_SEPARATOR + name
+    const serviceName = withNacosGroup({ group: groupName, name })
     const query = new URLSearchParams({ namespaceId, groupName, serviceName })
     const answer = await endpoint.send('GET', `/v1/ns/instance/list?${query.toString()}`)
     const listed = objectOf(tryJson(answer.text))['hosts']
@@ -93,15 +93,10 @@ export async function readClientLists(
 }
 
 /** Splits the name that an entry has. */
-export function partsOf(service: string): { readonly group: string; readonly name: string } {
-  const at = service.indexOf(GROUP_SEPARATOR)
-  if (at === -1) return { group: DEFAULT_GROUP, name: service }
-  return { group: service.slice(0, at), name: service.slice(at + GROUP_SEPARATOR.length) }
-}
-
-function serviceOf(group: string, name: string): string {
-  const isPlain = group === DEFAULT_GROUP && !name.includes(GROUP_SEPARATOR)
-  return isPlain ? name : group + GROUP_SEPARATOR + name
+export function partsOf(service: string): GroupAndName {
+  const at = service.indexOf(NACOS_SEPARATOR)
+  if (at === -1) return { group: NACOS_DEFAULT_GROUP, name: service }
+  return { group: service.slice(0, at), name: service.slice(at + NACOS_SEPARATOR.length) }
 }
 
 function askForAll({ endpoint, namespace }: CatalogPlace, path: string): Promise<Answer> {
@@ -117,7 +112,7 @@ function adminListIn(answer: Answer): Catalog {
 
 function hostsOf(item: unknown): Host[] {
   const { groupName, serviceName, clusterMap } = objectOf(item)
-  const service = serviceOf(textOf(groupName), textOf(serviceName))
+  const service = nacosServiceName({ group: textOf(groupName), name: textOf(serviceName) })
   return Object.entries(objectOf(clusterMap)).flatMap(([clusterName, cluster]) =>
     [objectOf(cluster)['hosts'] ?? []]
       .flat()
@@ -136,7 +131,7 @@ function hostOf(service: string, host: Fields): Host {
     // The id of a copy ignores the case of the service, and Nacos does not.
     place: service,
     status: enabled === false ? 'disabled' : healthy === false ? 'unhealthy' : 'healthy',
-    metadata: Object.fromEntries(pairs.filter(([key]) => !TIMES.test(key))),
+    metadata: Object.fromEntries(pairs.filter(([key]) => !TIMES.has(key))),
     fields: { ip, port, clusterName, weight },
   }
 }

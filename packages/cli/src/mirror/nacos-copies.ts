@@ -5,12 +5,12 @@
  * @module
  */
 
+import { NACOS_BEAT_KEYS, NACOS_WEIGHT_MAX, withNacosGroup } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { notUnderstood, type Answer } from './endpoint.ts'
-import { GROUP_SEPARATOR, partsOf, type Catalog, type CatalogPlace } from './nacos-catalog.ts'
+import { partsOf, type Catalog, type CatalogPlace } from './nacos-catalog.ts'
 import { objectOf, textOf, type Entry } from './side.ts'
 
-const WEIGHT_MAX = 10_000
 /** The codes of both versions for a heartbeat of an unknown instance. */
 const UNKNOWN: ReadonlySet<unknown> = new Set([20_404, 21_003])
 const PATHS = { v1: '/v1/ns/instance', v3: '/v3/client/ns/instance' } as const
@@ -33,13 +33,13 @@ export class NacosCopies {
   async put(copy: Entry): Promise<void> {
     const { endpoint, ttlMs } = this.#options
     const form = this.#parametersOf(copy, {
-      weight: String(Math.min(Number(copy.fields['weight']), WEIGHT_MAX)),
+      weight: String(Math.min(Number(copy.fields['weight']), NACOS_WEIGHT_MAX)),
       enabled: String(copy.status !== 'disabled'),
       healthy: String(copy.status !== 'unhealthy'),
       metadata: JSON.stringify({
         ...copy.metadata,
-        'preserved.heart.beat.timeout': String(ttlMs),
-        'preserved.ip.delete.timeout': String(ttlMs),
+        [NACOS_BEAT_KEYS.timeout]: String(ttlMs),
+        [NACOS_BEAT_KEYS.delete]: String(ttlMs),
       }),
     })
     endpoint.check(await endpoint.send('POST', PATHS[this.version], form))
@@ -74,7 +74,7 @@ export class NacosCopies {
     return new URLSearchParams({
       namespaceId: namespace,
       groupName: group,
-      serviceName: this.version === 'v3' ? name : group + GROUP_SEPARATOR + name,
+      serviceName: this.version === 'v3' ? name : withNacosGroup({ group, name }),
       ip: textOf(fields['ip']),
       port: textOf(fields['port']),
       clusterName: textOf(fields['clusterName']),

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, NACOS_PUBLIC } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { Address, System } from './addresses.ts'
 import { ConsulSide } from './consul-side.ts'
@@ -15,8 +15,6 @@ import { NacosFrontSide } from './nacos-front-side.ts'
 import { NacosLogin } from './nacos-login.ts'
 import { NacosSide } from './nacos-side.ts'
 import { readNodes } from './rollcall-nodes.ts'
-
-const PUBLIC = 'public'
 
 export interface SidesOptions extends Pick<MirrorOptions, 'wants' | 'renewMs'> {
   readonly own: Address
@@ -47,21 +45,21 @@ export async function sidesOf(system: System, options: SidesOptions): Promise<Pa
 
 async function nacosSides(options: SidesOptions): Promise<Pair[]> {
   const { own, other, connect, ttlMs, wants, clock } = options
-  const namespaces = [...new Set(options.namespace ?? [PUBLIC])]
+  const namespaces = [...new Set(options.namespace ?? [NACOS_PUBLIC])]
   const groups = options.group && [...new Set(options.group)]
   const login = other.account && new NacosLogin(other.account, clock)
   const [front, native] = [connect(own), options.native()]
   const nacos = connect({ ...other, token: () => login?.token })
-  if (namespaces.length > 1 && namespaces.includes(PUBLIC)) {
+  if (namespaces.length > 1 && namespaces.includes(NACOS_PUBLIC)) {
     const { env } = await readNodes(native)
-    if (env !== PUBLIC && namespaces.includes(env)) {
+    if (env !== NACOS_PUBLIC && namespaces.includes(env)) {
       throw invalidArgument(
-        `The nodes have the env "${env}", so that namespace and "${PUBLIC}" are one in Rollcall. Mirror only one of them, or give the nodes another --env.`,
+        `The nodes have the env "${env}", so that namespace and "${NACOS_PUBLIC}" are one in Rollcall. Mirror only one of them, or give the nodes another --env.`,
       )
     }
   }
   return namespaces.map((namespace) => {
-    const named = (side: string) => (namespace === PUBLIC ? side : `${side} (${namespace})`)
+    const named = (side: string) => (namespace === NACOS_PUBLIC ? side : `${side} (${namespace})`)
     const place = { namespace, groups, ttlMs }
     return {
       rollcall: {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { HEADERS } from '@rollcall/protocol'
+import { HEADERS, isNacosPublic } from '@rollcall/protocol'
 import type { LookUps, Operations } from '../../operations/index.ts'
 import type { GrpcRequest } from './grpc/calls.ts'
 
@@ -17,7 +17,7 @@ export function namedLookUps(
   if (typeof claim === 'string') return operations.lookUps('nacos', claim)
   const app = [label, headers['client-appname'], headers['app']].find(isAppName)
   if (app === undefined) return operations.lookUps('nacos')
-  const names = tenant === '' || tenant === 'public' ? [app] : [app, tenant]
+  const names = isNacosPublic(tenant) ? [app] : [app, tenant]
   const encoded = names.map((name) => encodeURIComponent(Buffer.from(name).toString()))
   return operations.lookUps('nacos', encoded.join('@'))
 }

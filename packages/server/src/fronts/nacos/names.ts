@@ -8,13 +8,13 @@
  */
 
 import { createHash } from 'node:crypto'
-import { escapeName, LIMITS } from '@rollcall/protocol'
+import { escapeName, isNacosPublic, LIMITS, nacosServiceName } from '@rollcall/protocol'
+import { NACOS_DEFAULT_GROUP, NACOS_SEPARATOR, type GroupAndName } from '@rollcall/protocol'
 import type { ServiceKey } from '../../operations/index.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 import { fault, textIn } from './values.ts'
 
-const DEFAULT_GROUP = 'DEFAULT_GROUP'
-const SEPARATOR = '@@'
+export { nacosServiceName as originalOf, withNacosGroup as withGroup } from '@rollcall/protocol'
 
 /** The limits of Nacos. */
 const SERVICE_MAX_LENGTH = 512
@@ -23,12 +23,6 @@ const GROUP_MAX_LENGTH = 128
 const DIGEST_LENGTH = 32
 const KEPT_LENGTH = LIMITS.nameMaxLength - DIGEST_LENGTH - 1
 const DIGEST = /-[0-9a-f]{32}$/
-
-/** As a client spells them. */
-export interface GroupAndName {
-  readonly group: string
-  readonly name: string
-}
 
 export interface NacosService extends GroupAndName {
   readonly key: ServiceKey
@@ -44,14 +38,14 @@ export interface SentService {
 /** Throws `invalid_argument`. */
 export function envOf(namespace: unknown, ownEnv: string): string {
   const text = textIn('namespace', namespace, LIMITS.nameMaxLength)
-  return text === '' || text === 'public' ? ownEnv : nameIn('namespace', text)
+  return isNacosPublic(text) ? ownEnv : nameIn('namespace', text)
 }
 
 /** Throws `invalid_argument`. */
 export function groupIn(sent: unknown): string {
-  const group = textIn('groupName', sent, GROUP_MAX_LENGTH) || DEFAULT_GROUP
+  const group = textIn('groupName', sent, GROUP_MAX_LENGTH) || NACOS_DEFAULT_GROUP
   // Otherwise two pairs of a group and a name would be one service.
-  if (group.includes(SEPARATOR) || group.endsWith('@')) {
+  if (group.includes(NACOS_SEPARATOR) || group.endsWith('@')) {
     throw fault('groupName', 'must neither contain "@@" nor end with "@"')
   }
   return group
@@ -59,38 +53,31 @@ export function groupIn(sent: unknown): string {
 
 /** Throws `invalid_argument`. */
 export function serviceIn(ownEnv: string, sent: SentService): NacosService {
-  const maxLength = GROUP_MAX_LENGTH + SEPARATOR.length + SERVICE_MAX_LENGTH
+  const maxLength = GROUP_MAX_LENGTH + NACOS_SEPARATOR.length + SERVICE_MAX_LENGTH
   const text = textIn('serviceName', sent.serviceName, maxLength)
-  const at = text.indexOf(SEPARATOR)
+  const at = text.indexOf(NACOS_SEPARATOR)
   const group = groupIn(at < 0 ? sent.groupName : text.slice(0, at))
-  const rest = at < 0 ? text : text.slice(at + SEPARATOR.length)
+  const rest = at < 0 ? text : text.slice(at + NACOS_SEPARATOR.length)
   const name = textIn('serviceName', rest, SERVICE_MAX_LENGTH)
   if (name === '') throw fault('serviceName', 'is missing')
-  if (name.includes(SEPARATOR)) throw fault('serviceName', 'must contain "@@" at most once')
-  const service = storedAs(originalOf({ group, name }))
+  if (name.includes(NACOS_SEPARATOR)) throw fault('serviceName', 'must contain "@@" at most once')
+  const service = storedAs(nacosServiceName({ group, name }))
   return { key: { env: envOf(sent.namespace, ownEnv), service }, group, name }
 }
 
-/** Returns the name as the other protocols spell it. */
-export function originalOf(service: GroupAndName): string {
-  return service.group === DEFAULT_GROUP ? service.name : withGroup(service)
-}
-
-/** The reverse of `originalOf`. Returns undefined for a name that no client of Nacos can ask for. */
+/** The reverse of `nacosServiceName`. Returns undefined for a name that no client of Nacos can ask for. */
 export function groupAndNameOf(original: string): GroupAndName | undefined {
-  const [first = '', name, more] = original.split(SEPARATOR)
-  if (name === undefined) return { group: DEFAULT_GROUP, name: first }
-  const isValid = first !== '' && first !== DEFAULT_GROUP && name !== '' && more === undefined
+  const [first = '', name, more] = original.split(NACOS_SEPARATOR)
+  if (name === undefined) return { group: NACOS_DEFAULT_GROUP, name: first }
+  const isValid = first !== '' && first !== NACOS_DEFAULT_GROUP && name !== '' && more === undefined
   return isValid ? { group: first, name } : undefined
-}
-
-export function withGroup({ group, name }: GroupAndName): string {
-  return group + SEPARATOR + name
 }
 
 /** Returns what the stored names of all services of a group start with. */
 export function prefixOf(group: string): string {
-  return group === DEFAULT_GROUP ? '' : escapeName(group + SEPARATOR).slice(0, KEPT_LENGTH)
+  return group === NACOS_DEFAULT_GROUP
+    ? ''
+    : escapeName(group + NACOS_SEPARATOR).slice(0, KEPT_LENGTH)
 }
 
 /** Escapes a name or an id. One that is too long keeps its start, by which rights go, and ends with a digest. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS } from '@rollcall/protocol'
+import { LIMITS, NACOS_BEAT_KEYS, NACOS_WEIGHT_MAX } from '@rollcall/protocol'
 import { fault, isAbsent, numberIn, objectIn } from '../values.ts'
 
 export type Metadata = Readonly<Record<string, string>>
@@ -18,10 +18,6 @@ export interface Beats {
 }
 
 const USUAL_BEATS: Beats = { intervalMs: 5_000, ttlMs: 15_000 }
-const INTERVAL_KEY = 'preserved.heart.beat.interval'
-const TIMEOUT_KEY = 'preserved.heart.beat.timeout'
-const DELETE_KEY = 'preserved.ip.delete.timeout'
-const WEIGHT_MAX = 10_000
 const NONE: Metadata = Object.freeze({})
 
 /** Takes an object, JSON of one, or `a=1,b=2`. Throws `invalid_argument`. */
@@ -45,8 +41,8 @@ export function metadataIn(value: unknown): Metadata {
 /** Throws `invalid_argument`. */
 export function weightIn(value: unknown): number | undefined {
   const weight = numberIn('weight', value)
-  if (weight === undefined || (weight >= 0 && weight <= WEIGHT_MAX)) return weight
-  throw fault('weight', `must be from 0 to ${WEIGHT_MAX}`)
+  if (weight === undefined || (weight >= 0 && weight <= NACOS_WEIGHT_MAX)) return weight
+  throw fault('weight', `must be from 0 to ${NACOS_WEIGHT_MAX}`)
 }
 
 /** Returns the weight for the other protocols. Only 0 takes an instance out of the traffic. */
@@ -62,12 +58,16 @@ export function exactWeight(weight: number, metadata: Metadata): number {
 
 /** An instance ends when Nacos would stop calling it healthy. */
 export function beatsOf(metadata: Metadata): Beats {
-  if ((metadata[INTERVAL_KEY] ?? metadata[TIMEOUT_KEY] ?? metadata[DELETE_KEY]) === undefined) {
+  if (
+    (metadata[NACOS_BEAT_KEYS.interval] ??
+      metadata[NACOS_BEAT_KEYS.timeout] ??
+      metadata[NACOS_BEAT_KEYS.delete]) === undefined
+  ) {
     return USUAL_BEATS
   }
-  const intervalMs = timeIn(metadata[INTERVAL_KEY]) ?? USUAL_BEATS.intervalMs
-  const timeoutMs = timeIn(metadata[TIMEOUT_KEY]) ?? USUAL_BEATS.ttlMs
-  const wantedMs = Math.min(timeoutMs, timeIn(metadata[DELETE_KEY]) ?? timeoutMs)
+  const intervalMs = timeIn(metadata[NACOS_BEAT_KEYS.interval]) ?? USUAL_BEATS.intervalMs
+  const timeoutMs = timeIn(metadata[NACOS_BEAT_KEYS.timeout]) ?? USUAL_BEATS.ttlMs
+  const wantedMs = Math.min(timeoutMs, timeIn(metadata[NACOS_BEAT_KEYS.delete]) ?? timeoutMs)
   const ttlMs = Math.min(Math.max(wantedMs, 2 * intervalMs, LIMITS.ttlMinMs), LIMITS.ttlMaxMs)
   return { intervalMs: Math.min(intervalMs, ttlMs / 2), ttlMs }
 }
