@@ -7,6 +7,7 @@
 
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
 import { answerFailures } from '../shared/answer-failures.ts'
+import { takeAnyBody } from '../shared/body-parsers.ts'
 import { addAgentReads } from './agent-reads.ts'
 import { addAgentRoutes } from './agent-routes.ts'
 import { sendFailure } from './answers.ts'
@@ -26,7 +27,7 @@ export { isConsulUrl, sendFailure as sendConsulFailure } from './answers.ts'
 export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, options) => {
   await app.register(
     async (api) => {
-      takeBytes(api)
+      takeAnyBody(api, 'bytes')
       addHooks(api, options)
       answerFailures(api, {
         ...options,
@@ -51,13 +52,5 @@ function addHooks(api: FastifyInstance, { clock }: ConsulOptions): void {
   indentOnRequest(api, clock)
   api.addHook('onRoute', ({ config }) => {
     if (config?.frequent) config.frequent.needsHooks = (url) => isPretty(url) || hasOddSlashes(url)
-  })
-}
-
-/** Clients send JSON with any content type. Handlers get a buffer, or undefined without a body. */
-function takeBytes(api: FastifyInstance): void {
-  api.removeAllContentTypeParsers()
-  api.addContentTypeParser<Buffer>('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
-    done(null, bytes)
   })
 }

@@ -15,6 +15,7 @@ import type { Operations } from '../../operations/index.ts'
 import { CALLERS, type Caller } from '../../security/index.ts'
 import type { AnswerCache } from '../shared/answer-cache.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
+import { takeAnyBody } from '../shared/body-parsers.ts'
 import { sendEurekaError } from './errors.ts'
 import { addReadRoutes, EurekaReads } from './read-routes.ts'
 import { addWriteRoutes } from './write-routes.ts'
@@ -46,10 +47,7 @@ export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, optio
   const readerOf = (): EurekaReads =>
     (reader ??= new EurekaReads({ ...options, all: options.operationsOf(CALLERS.node) }))
   app.addHook('onClose', async () => reader?.[Symbol.dispose]())
-  app.removeAllContentTypeParsers()
-  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
-    done(null, bytes.toString())
-  })
+  takeAnyBody(app, 'text')
   answerFailures(app, {
     ...options,
     answer: (reply, { failure }) => sendEurekaError(reply, failure),

@@ -16,6 +16,7 @@ import type { Readiness } from '../../http/readiness.ts'
 import type { Operations } from '../../operations/index.ts'
 import type { Caller } from '../../security/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
+import { takeAnyBody } from '../shared/body-parsers.ts'
 import { addConfigRoutes, type ConfigOptions } from './config/routes.ts'
 import { sendNacosError } from './errors.ts'
 import { addAdminList } from './naming/admin-list.ts'
@@ -59,10 +60,7 @@ export const nacosRoutes: FastifyPluginAsync<NacosOptions> = async (app, options
 
 /** Every body is a form, which may have the token. */
 function takeForms(api: FastifyInstance, { admit, operationsOf }: NacosOptions): void {
-  api.removeAllContentTypeParsers()
-  api.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
-    done(null, bytes.toString())
-  })
+  takeAnyBody(api, 'text')
   api.addHook('preValidation', (request, reply, done) => {
     if (!request.hasAwaitedForm) done()
     else {

@@ -6,6 +6,7 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 
 const FLAGS: ReadonlyMap<unknown, boolean> = new Map<unknown, boolean>([
   ...[true, 'true', '1', 'yes', 'on'].map((value) => [value, true] as const),
@@ -16,10 +17,16 @@ export function isAbsent(value: unknown): boolean {
   return value === undefined || value === null || value === ''
 }
 
-/** Returns an empty text for an absent value. */
-export function textIn(field: string, value: unknown, maxLength: number): string {
+/** Takes any text, and returns an empty one for an absent value. */
+export function anyTextIn(field: string, value: unknown): string {
   if (isAbsent(value)) return ''
   if (typeof value !== 'string') throw fault(field, 'must be a text')
+  return value
+}
+
+/** Like `anyTextIn`, for a name. */
+export function textIn(field: string, sent: unknown, maxLength: number): string {
+  const value = anyTextIn(field, sent)
   if (value.length > maxLength) throw fault(field, `must have at most ${maxLength} characters`)
   // Decoders turn invalid bytes into this character, so different names would become one.
   if (value.includes('\uFFFD')) throw fault(field, 'is not valid UTF-8')
@@ -43,7 +50,7 @@ export function numberIn(field: string, value: unknown): number | undefined {
 
 /** Takes an object, or JSON of one. */
 export function objectIn(field: string, value: unknown): Readonly<Record<string, unknown>> {
-  const object = typeof value === 'string' ? parsed(value) : value
+  const object = typeof value === 'string' ? tryJson(value) : value
   const isObject = typeof object === 'object' && object !== null && !Array.isArray(object)
   if (!isObject) throw fault(field, 'must be a JSON object')
   return object as Record<string, unknown>
@@ -51,12 +58,4 @@ export function objectIn(field: string, value: unknown): Readonly<Record<string,
 
 export function fault(field: string, why: string): Error {
   return invalidArgument(`${field} ${why}.`, { field })
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -6,11 +6,12 @@
 
 import { HEADERS, invalidArgument } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
+import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { keyNotFound, type KvCondition, type ReadPoint } from '../../operations/index.ts'
 import type { AnswerCache } from '../shared/answer-cache.ts'
+import { takeAnyBody } from '../shared/body-parsers.ts'
 import { frequentRoute, NO_CONTENT, NOT_MODIFIED, route, SENT } from '../shared/declared-routes.ts'
 import type { PlainRequestTo, RequestTo } from '../shared/declared-routes.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
@@ -40,7 +41,7 @@ const VISIBLE = /^[!-~]{1,128}$/
 const CHECKED = { checksTags: true }
 
 export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options) => {
-  takeBytes(app)
+  takeAnyBody(app, 'bytes')
 
   frequentRoute(app, 'GET /kv/{key}', {
     config: { answers: VALUE_TYPES },
@@ -119,14 +120,6 @@ function conditionOf({
 /** Returns the ETag of a key at this revision; undefined if the key does not exist. */
 function tagOf(modRevision: number): string | undefined {
   return modRevision === 0 ? undefined : `"${modRevision}"`
-}
-
-/** Reads each body as bytes, whatever its content type is. */
-function takeBytes(app: FastifyInstance): void {
-  app.removeAllContentTypeParsers()
-  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
-    done(null, bytes)
-  })
 }
 
 /** Returns the value of a key, from a view that is at `point`. */

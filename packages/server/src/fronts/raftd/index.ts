@@ -31,7 +31,6 @@ export interface RaftdOptions {
 export const raftdRoutes: FastifyPluginAsync<RaftdOptions> = async (app, options) => {
   answerFailures(app, { ...options, answer: fail })
   await app.register(async (keys) => {
-    keys.removeAllContentTypeParsers()
     addKeyRoutes(keys, options.limits.catalogBodyMaxBytes)
   })
   await app.register(async (leases) => {

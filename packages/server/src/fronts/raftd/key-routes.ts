@@ -8,6 +8,7 @@ import { hasCode, invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { keyNotFound } from '../../operations/index.ts'
 import { refusal } from '../../http/problem.ts'
+import { takeAnyBody } from '../shared/body-parsers.ts'
 import { consistencyOf } from './consistency.ts'
 
 /** A key may contain slashes, encoded or not. */
@@ -20,9 +21,7 @@ const METHODS = ['DELETE', 'GET', 'HEAD', 'PUT']
 
 export function addKeyRoutes(api: FastifyInstance, bodyLimit: number): void {
   const schema = { hide: true }
-  api.addContentTypeParser<Buffer>('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
-    done(null, bytes)
-  })
+  takeAnyBody(api, 'bytes')
 
   api.get<KeyRoute>(PATH, { schema }, async (request, reply) => {
     const { catalog } = request.operations

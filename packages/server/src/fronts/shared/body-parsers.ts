@@ -63,6 +63,15 @@ function hasBytes(payload: IncomingMessage): Promise<boolean> {
   ])
 }
 
+/** Replaces the framework's parsers: a handler gets each body in one form, whatever its content type is. */
+export function takeAnyBody(app: FastifyInstance, form: 'bytes' | 'text'): void {
+  app.removeAllContentTypeParsers()
+  // With `parseAs: 'string'`, the framework refuses invalid UTF-8, whose length changes.
+  app.addContentTypeParser<Buffer>('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
+    done(null, form === 'text' ? bytes.toString() : bytes)
+  })
+}
+
 export interface JsonBodies {
   /** Types to parse as JSON; `*` means every type without a parser, and a missing one. */
   readonly types: string | string[]

@@ -9,7 +9,8 @@ import { andThen, stepwise, type Later } from '@rollcall/runtime'
 import { oncePerRights } from '../../../operations/index.ts'
 import type { Connection, Fields, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
 import { encodeAnswer, type Message } from '../grpc/messages.ts'
-import { MISSING_TEXT, nameIn, Publisher, readConfig, removeConfig, textIn } from './configs.ts'
+import { anyTextIn, objectIn } from '../values.ts'
+import { MISSING_TEXT, nameIn, Publisher, readConfig, removeConfig } from './configs.ts'
 import type { ConfigFields } from './configs.ts'
 import { copiesOf, watchersFor, type SentCopy } from './copies.ts'
 import { Listeners } from './listeners.ts'
@@ -33,7 +34,7 @@ export function configCalls(options: GrpcPartOptions): GrpcPart {
       ConfigPublishRequest: {
         answer: 'ConfigPublishResponse',
         handle: async ({ operations, body }) => {
-          const sent = { ...fieldsIn(body['additionMap'] ?? {}), ...body }
+          const sent = { ...objectIn('additionMap', body['additionMap'] ?? {}), ...body }
           try {
             await publisher.publish(operations, sent)
             return {}
@@ -91,10 +92,8 @@ function batchListen({ clock, waiters }: GrpcPartOptions): (request: GrpcRequest
 function sentCopiesIn(contexts: unknown): SentCopy[] {
   if (!Array.isArray(contexts)) throw invalidArgument('configListenContexts must be a list.')
   watchersFor(contexts.length)
-  return contexts.map(fieldsIn).map((sent) => ({ name: nameIn(sent), md5: textIn(sent, 'md5') }))
-}
-
-function fieldsIn(value: unknown): Fields {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Fields
-  throw invalidArgument('additionMap and each of configListenContexts must be an object.')
+  return contexts.map((context) => {
+    const sent = objectIn('each of configListenContexts', context)
+    return { name: nameIn(sent), md5: anyTextIn('md5', sent['md5']) }
+  })
 }

@@ -12,6 +12,7 @@ import { atOnce, type AnswerCache, type Sized } from '../../shared/answer-cache.
 import { areSeparate } from '../../shared/separate-catalogs.ts'
 import type { Slot } from '../../shared/shared-body.ts'
 import { notOffered } from '../refusals.ts'
+import { anyTextIn } from '../values.ts'
 
 /** The fields of a request. Clients send `null` for a missing one. */
 export type Sent = Readonly<Record<string, unknown>>
@@ -38,15 +39,9 @@ export const MISSING_TEXT = 'config data not exist'
 
 const GRAY_FIELDS = ['tag', 'betaIps', 'grayName']
 
-export function textIn(sent: Sent, field: string): string {
-  const value = sent[field] ?? ''
-  if (typeof value === 'string') return value
-  throw invalidArgument(`The ${field} of a configuration must be text.`, { field })
-}
-
 export function nameIn(sent: Sent): ConfigName {
-  const [tenant, group] = [textIn(sent, 'tenant'), textIn(sent, 'group')]
-  return { tenant, group, dataId: textIn(sent, 'dataId') }
+  const part = (field: keyof ConfigName): string => anyTextIn(field, sent[field])
+  return { tenant: part('tenant'), group: part('group'), dataId: part('dataId') }
 }
 
 export function keyOf({ instances }: Operations, { tenant, group, dataId }: ConfigName): string {
@@ -99,8 +94,8 @@ export class Publisher {
   async publish(operations: Operations, sent: Sent): Promise<void> {
     const key = keyIn(operations, sent)
     const result = await operations.catalog.keyTexts.put(key, contentIn(sent), {
-      flags: nacosFlagsOf(key, textIn(sent, 'type')),
-      ifMd5: textIn(sent, 'casMd5') || undefined,
+      flags: nacosFlagsOf(key, anyTextIn('type', sent['type'])),
+      ifMd5: anyTextIn('casMd5', sent['casMd5']) || undefined,
     })
     if (result === 'conflict') {
       const message = `"${key}" has changed, so its MD5 is not the given casMd5; read it again.`
@@ -127,17 +122,17 @@ export async function removeConfig(operations: Operations, sent: Sent): Promise<
 
 /** Refuses a request for a gray release, which would otherwise reach all clients. */
 function keyIn(operations: Operations, sent: Sent): string {
-  if (GRAY_FIELDS.some((field) => textIn(sent, field) !== '')) throw notOffered('gray')
+  if (GRAY_FIELDS.some((field) => anyTextIn(field, sent[field]) !== '')) throw notOffered('gray')
   return keyOf(operations, nameIn(sent))
 }
 
 function contentIn(sent: Sent): Buffer {
-  if (textIn(sent, 'encryptedDataKey') !== '') {
+  if (anyTextIn('encryptedDataKey', sent['encryptedDataKey']) !== '') {
     const message =
       'Rollcall does not store the encryptedDataKey of a configuration, so no client could decrypt it. Publish it under a dataId without "cipher-", and limit who may read its key.'
     throw invalidArgument(message, { field: 'encryptedDataKey' })
   }
-  const content = textIn(sent, 'content')
+  const content = anyTextIn('content', sent['content'])
   if (content !== '') return Buffer.from(content)
   throw invalidArgument('The content of a configuration is missing.', { field: 'content' })
 }
