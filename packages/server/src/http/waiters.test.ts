@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Waiters } from './waiters.ts'
+import { ConnectionWatchers, Waiters } from './waiters.ts'
 
 function setUp() {
   const waiters = new Waiters(20)
@@ -24,4 +24,18 @@ test('the limit is exact while no address has more than half of the places', () 
   leave?.()
   fill('10.0.0.2', 10)
   expect(() => enter('10.0.0.3')).toThrow(/already serves 20 watchers/)
+})
+
+test('the subscriptions of a connection take all their places or none, and give them back', () => {
+  const waiters = new Waiters(3)
+  const watching = { caller: {}, ownLimits: { watch: () => () => {} } }
+  const watchers = new ConnectionWatchers(waiters, 'keys')
+  watchers.growTo(11, watching)
+  expect(waiters.count).toBe(2)
+  expect(() => watchers.growTo(31, watching)).toThrow(/already serves 3 watchers/)
+  expect(waiters.count).toBe(2)
+  watchers.shrinkTo(10)
+  expect(waiters.count).toBe(1)
+  watchers.shrinkTo(0)
+  expect(waiters.count).toBe(0)
 })

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
+import { LIMITS, RegistryError } from '@rollcall/protocol'
 
 /** The operations of a request, as far as they count its watchers. */
 interface Watching {
@@ -14,6 +14,16 @@ interface Watching {
 
 /** The further places for other addresses, while one address has most of the usual ones. */
 const RESERVE_RATIO = 0.1
+
+/** So many subscriptions of one client count as one watcher, for the limits of the node and of a principal. */
+const PER_WATCHER = { services: LIMITS.watchServicesMax, keys: 10 } as const
+
+type Watched = keyof typeof PER_WATCHER
+
+/** Returns the number of watchers that the subscriptions of one client count as. */
+export function watchersFor(watched: Watched, count: number): number {
+  return Math.ceil(count / PER_WATCHER[watched])
+}
 
 export class Waiters {
   readonly #max: number
@@ -75,6 +85,40 @@ export class Waiters {
     if (this.#draining) return
     this.#draining = true
     for (const end of this.#enders) end()
+  }
+}
+
+/** The watchers that the subscriptions of one connection count as. The owner ends that connection when the node stops. */
+export class ConnectionWatchers {
+  readonly #waiters: Pick<Waiters, 'enter'>
+  readonly #watched: Watched
+  /** Each function ends one watcher. */
+  readonly #leaves: (() => void)[] = []
+
+  constructor(waiters: Pick<Waiters, 'enter'>, watched: Watched) {
+    this.#waiters = waiters
+    this.#watched = watched
+  }
+
+  /** Takes all places for so many subscriptions, or none. Throws `too_many_watchers` or `shutting_down`. */
+  growTo(count: number, watching: Watching): void {
+    const before = this.#leaves.length
+    try {
+      while (this.#leaves.length < watchersFor(this.#watched, count))
+        this.#leaves.push(this.#waiters.enter(watching, () => {}))
+    } catch (error) {
+      this.#keep(before)
+      throw error
+    }
+  }
+
+  /** Gives back the places that so many subscriptions do not need. */
+  shrinkTo(count: number): void {
+    this.#keep(watchersFor(this.#watched, count))
+  }
+
+  #keep(watchers: number): void {
+    for (const leave of this.#leaves.splice(watchers)) leave()
   }
 }
 

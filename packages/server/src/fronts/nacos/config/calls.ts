@@ -12,7 +12,7 @@ import { encodeAnswer, type Message } from '../grpc/messages.ts'
 import { anyTextIn, objectIn } from '../values.ts'
 import { MISSING_TEXT, nameIn, Publisher, readConfig, removeConfig } from './configs.ts'
 import type { ConfigFields } from './configs.ts'
-import { copiesOf, watchersFor, type SentCopy } from './copies.ts'
+import { checkListeners, copiesOf, type SentCopy } from './copies.ts'
 import { Listeners } from './listeners.ts'
 import { Notices } from './notices.ts'
 
@@ -91,7 +91,7 @@ function batchListen({ clock, waiters }: GrpcPartOptions): (request: GrpcRequest
 
 function sentCopiesIn(contexts: unknown): SentCopy[] {
   if (!Array.isArray(contexts)) throw invalidArgument('configListenContexts must be a list.')
-  watchersFor(contexts.length)
+  checkListeners(contexts.length)
   return contexts.map((context) => {
     const sent = objectIn('each of configListenContexts', context)
     return { name: nameIn(sent), md5: anyTextIn('md5', sent['md5']) }

@@ -27,15 +27,13 @@ export interface Copies {
 
 /** Of one connection or long poll. Clients open another one after 3,000. */
 const LISTENERS_MAX = 5_000
-/** So many listeners count as one watcher for the limits of the node and of a principal. */
-const LISTENERS_PER_WATCHER = 10
 /** A copy may need the MD5 of a large value. */
 const STEPS_PER_COPY = 32
 
-/** Returns the number of watchers that some listeners count as. Throws `limit_exceeded`. */
-export function watchersFor(listeners: number): number {
-  if (listeners <= LISTENERS_MAX) return Math.ceil(listeners / LISTENERS_PER_WATCHER)
-  throw limitExceeded('listeners of one connection or long poll', LISTENERS_MAX, listeners)
+/** Throws `limit_exceeded`. */
+export function checkListeners(count: number): void {
+  if (count > LISTENERS_MAX)
+    throw limitExceeded('listeners of one connection or long poll', LISTENERS_MAX, count)
 }
 
 /**

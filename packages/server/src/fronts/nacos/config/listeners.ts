@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Waiters } from '../../../http/waiters.ts'
+import { ConnectionWatchers, type Waiters } from '../../../http/waiters.ts'
 import { namedLookUps } from '../consumers.ts'
 import type { GrpcRequest } from '../grpc/calls.ts'
 import type { ConfigName } from './configs.ts'
-import { watchersFor, type Copy } from './copies.ts'
+import { checkListeners, type Copy } from './copies.ts'
 import { subjectOf, type Notices } from './notices.ts'
 
 interface Listener {
@@ -17,13 +17,11 @@ interface Listener {
 }
 
 export class Listeners {
-  readonly #waiters: Waiters
+  readonly #watchers: ConnectionWatchers
   readonly #bySubject = new Map<string, Listener>()
-  /** Each gives back one of the watchers that the listeners count as. */
-  readonly #watchers: (() => void)[] = []
 
   constructor(waiters: Waiters) {
-    this.#waiters = waiters
+    this.#watchers = new ConnectionWatchers(waiters, 'keys')
   }
 
   /** Adds all or none. Clients repeat their listeners. Throws `limit_exceeded` or `too_many_watchers`. */
@@ -34,15 +32,9 @@ export class Listeners {
       const subject = subjectOf(copy.name)
       if (!this.#bySubject.has(subject)) added.set(subject, copy)
     }
-    const watchers = watchersFor(this.#bySubject.size + added.size)
-    try {
-      // The listener of gRPC ends the connections when the node stops.
-      while (this.#watchers.length < watchers)
-        this.#watchers.push(this.#waiters.enter(operations, () => {}))
-    } catch (error) {
-      this.#giveBack()
-      throw error
-    }
+    const count = this.#bySubject.size + added.size
+    checkListeners(count)
+    this.#watchers.growTo(count, operations)
     const tenant = copies[0]?.name.tenant ?? ''
     const lookUps = namedLookUps(operations, headers, {
       label: connection.labels['AppName'],
@@ -69,10 +61,6 @@ export class Listeners {
       listener?.leave()
       listener?.use[Symbol.dispose]()
     }
-    this.#giveBack()
-  }
-
-  #giveBack(): void {
-    for (const leave of this.#watchers.splice(watchersFor(this.#bySubject.size))) leave()
+    this.#watchers.shrinkTo(this.#bySubject.size)
   }
 }

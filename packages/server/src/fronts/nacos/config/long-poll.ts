@@ -9,12 +9,13 @@ import { unescape } from 'node:querystring'
 import { invalidArgument } from '@rollcall/protocol'
 import { stepwise, type Clock } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { watchersFor } from '../../../http/waiters.ts'
 import { waitingOf } from '../../../http/waiting.ts'
 import type { Catalog } from '../../../operations/index.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
 import { Parameters } from '../parameters.ts'
 import { namedLookUps } from '../consumers.ts'
-import { copiesOf, watchersFor, type Copy, type SentCopy } from './copies.ts'
+import { checkListeners, copiesOf, type Copy, type SentCopy } from './copies.ts'
 
 export interface PollOptions {
   readonly clock: Clock
@@ -54,7 +55,7 @@ export async function pollConfigs(
   const waitMs = Math.min(waitMsOf(headers), longestMs)
   const news = await waits.wait<ReadonlySet<Copy>>(
     waitingOf(reply),
-    { waitMs, watchers: watchersFor(copies.length) },
+    { waitMs, watchers: watchersFor('keys', copies.length) },
     (tell) => listen(catalog, copies, tell),
   )
   return namesText([...new Set([...changed, ...(news ?? [])])])
@@ -84,7 +85,7 @@ function listen(
 function sentCopiesIn(field: string): SentCopy[] {
   const text = field.includes(WORD) ? field : unescape(field)
   const lines = text.split(LINE).filter((line) => line.trim() !== '')
-  watchersFor(lines.length)
+  checkListeners(lines.length)
   return lines.map((line) => {
     const [dataId = '', group = '', md5, tenant = '', more] = line.split(WORD, 5)
     if (md5 !== undefined && more === undefined) return { name: { tenant, group, dataId }, md5 }

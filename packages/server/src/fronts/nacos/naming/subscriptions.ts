@@ -7,8 +7,8 @@
  * @module
  */
 
-import { limitExceeded, LIMITS } from '@rollcall/protocol'
-import type { Waiters } from '../../../http/waiters.ts'
+import { limitExceeded } from '@rollcall/protocol'
+import { ConnectionWatchers, type Waiters } from '../../../http/waiters.ts'
 import { serviceKeyText, type Operations } from '../../../operations/index.ts'
 import { lookUpsOfCall } from '../consumers.ts'
 import type { Connection, GrpcRequest } from '../grpc/calls.ts'
@@ -31,8 +31,7 @@ interface FollowedTopic extends Topic {
 
 interface OfConnection {
   readonly byTopic: Map<string, Subscription>
-  /** Each function ends one watcher. As a native watch does, a watcher covers many services. */
-  readonly watchers: (() => void)[]
+  readonly watchers: ConnectionWatchers
 }
 
 const SUBSCRIPTIONS_MAX = 10_000
@@ -76,7 +75,8 @@ export class Subscriptions {
   }
 
   #follow(connection: Connection): OfConnection {
-    const own: OfConnection = { byTopic: new Map(), watchers: [] }
+    const watchers = new ConnectionWatchers(this.#waiters, 'services')
+    const own: OfConnection = { byTopic: new Map(), watchers }
     this.#connections.set(connection, own)
     connection.onClose(() => {
       this.#connections.delete(connection)
@@ -88,9 +88,7 @@ export class Subscriptions {
   #makeRoom({ byTopic: { size }, watchers }: OfConnection, operations: Operations): void {
     if (size === SUBSCRIPTIONS_MAX)
       throw limitExceeded('subscriptions of one connection', SUBSCRIPTIONS_MAX, size + 1)
-    // When the node stops, the listener ends the connection.
-    if (watchersFor(size + 1) > watchers.length)
-      watchers.push(this.#waiters.enter(operations, () => {}))
+    watchers.growTo(size + 1, operations)
   }
 
   #open(query: ListQuery, { instances }: Operations): FollowedTopic {
@@ -112,7 +110,7 @@ export class Subscriptions {
     topic.subscribers.delete(subscription)
     this.#pushes.forget(subscription)
     use[Symbol.dispose]()
-    if (watchersFor(byTopic.size) < watchers.length) watchers.pop()?.()
+    watchers.shrinkTo(byTopic.size)
     if (topic.subscribers.size > 0) return
     topic.unsubscribe()
     this.#topics.delete(topic.id)
@@ -122,8 +120,4 @@ export class Subscriptions {
 /** A key has only one spelling in Nacos. */
 function idOf({ service, clusters }: ListQuery): string {
   return `list ${serviceKeyText(service.key)} ${clusters}`
-}
-
-function watchersFor(subscriptions: number): number {
-  return Math.ceil(subscriptions / LIMITS.watchServicesMax)
 }
