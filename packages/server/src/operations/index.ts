@@ -33,6 +33,7 @@ export { isDefinition, SENTINEL_ENV } from '../bridges/index.ts'
 export type { Heartbeat, ListedMachine, SentinelApp, ShardCounts } from '../bridges/index.ts'
 export type { LookUps, OverdueService, ReadingProtocol, Watched } from '../bridges/index.ts'
 export {
+  changesKey,
   ackOf,
   compareKeys,
   compilePattern,
@@ -58,6 +59,7 @@ export type {
   GroupEntry,
   GroupSpec,
   HolderPlace,
+  CopyState,
   Idempotency,
   KeyedLeaseEntry,
   KeyValue,

@@ -14,6 +14,7 @@ import { kvKey } from '../key-schema.ts'
 import type { MarkedKeys } from '../sessions/marked-keys.ts'
 import type { HeldKey } from '../view/kv-table.ts'
 import type { PackedValue } from '../view/packed-value.ts'
+import { changesKey } from './kv-feed.ts'
 
 /** Clients give up on a read after 3 s. */
 const CONFIRM_WAIT_MS = 2_000
@@ -29,10 +30,13 @@ export interface KeyText {
 }
 
 /**
- * How the copy of a client relates to a key. `unknown`: the copy is no version that this node has.
- * It may be newer than the view, or the client may hash other bytes.
+ * How the copy of a client relates to a key. It is stale unless it is `usable`.
+ *
+ * - `usable`: the present value, or possibly a newer one that the view lacks.
+ * - `older`: an earlier version.
+ * - `other`: no version that the registry has. It may be very old, or the client may hash other bytes.
  */
-export type CopyState = 'same' | 'older' | 'unknown'
+export type CopyState = 'usable' | 'older' | 'other'
 
 export interface TextPut extends Signed {
   /** Default: the key keeps its flags. */
@@ -80,19 +84,25 @@ export class KeyTexts {
     return text
   }
 
-  /** `md5` is empty for a client without a copy. Some clients also send that for an empty value. */
-  stateOf(key: string, md5: string): CopyState {
-    const { kv, history } = this.#core.tables
-    const stored = kvKey(key)
-    if (md5 === '') return kv.get(stored)?.value.length ? 'older' : 'same'
-    if (md5 === this.get(key)?.md5) return 'same'
-    for (const version of history.of(stored).reverse()) {
-      if (version.value === undefined) continue
-      const known = this.#md5OfVersions.get(version) ?? md5Of(version.value)
-      this.#md5OfVersions.set(version, known)
-      if (known === md5) return 'older'
+  /**
+   * Returns a function that tells the present state of a copy. Only this call may hash large values, unless
+   * the key is written. `md5` is empty for a client without a copy; `isConfirmed` is the result of `confirm`.
+   */
+  compare(key: string, md5: string, isConfirmed: boolean): () => CopyState {
+    const judge = (): CopyState => this.#stateOf(key, md5) ?? (isConfirmed ? 'other' : 'usable')
+    let known = { text: this.get(key), state: judge() }
+    return () => {
+      const text = this.get(key)
+      if (text !== known.text) known = { text, state: judge() }
+      return known.state
     }
-    return 'unknown'
+  }
+
+  /** Calls `listener` after each write or delete of exactly this key. Returns a function that unsubscribes. */
+  subscribe(key: string, listener: () => void): () => void {
+    return this.#core.view.feed.subscribe(key, (changes) => {
+      if (changesKey(changes, key)) listener()
+    })
   }
 
   /** Writes nothing if the key has this value and these flags. */
@@ -108,6 +118,22 @@ export class KeyTexts {
     const { failures, hasWritten } = await this.#marked.apply([step], { principal, bearer })
     if (failures.length > 0) return 'conflict'
     return hasWritten ? 'written' : 'unchanged'
+  }
+
+  /** Returns undefined for the MD5 of no version in the view. */
+  #stateOf(key: string, md5: string): CopyState | undefined {
+    const { kv, history } = this.#core.tables
+    const stored = kvKey(key)
+    // Some clients also send no MD5 for an empty value.
+    if (md5 === '') return kv.get(stored)?.value.length ? 'older' : 'usable'
+    if (md5 === this.get(key)?.md5) return 'usable'
+    for (const version of history.of(stored).reverse()) {
+      if (version.value === undefined) continue
+      const known = this.#md5OfVersions.get(version) ?? md5Of(version.value)
+      this.#md5OfVersions.set(version, known)
+      if (known === md5) return 'older'
+    }
+    return undefined
   }
 
   async #confirmWithin(waitMs: number): Promise<boolean> {

@@ -95,6 +95,11 @@ export class KvFeed {
   }
 }
 
+/** Whether exactly this key was written or deleted. A subscription also covers longer keys. */
+export function changesKey({ puts, deletes }: KvChanges, key: string): boolean {
+  return deletes.includes(key) || puts.some((entry) => entry.key === key)
+}
+
 /** Converts an entry of the engine to what users see. */
 export function presentEntry(entry: KeyValue): KeyValue {
   const { key, value, createRevision, modRevision, lease } = entry

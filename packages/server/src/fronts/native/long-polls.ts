@@ -9,6 +9,7 @@ import { hasCode } from '@rollcall/protocol'
 import { andThen } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { waitingOf, type Waiting } from '../../http/waiting.ts'
+import { changesKey } from '../../operations/index.ts'
 import type {
   Instances,
   Kv,
@@ -131,9 +132,8 @@ function hasKeyNews(kv: Kv, poll: KvPoll): boolean {
   return !changes || changes.some((one) => concerns(one, poll))
 }
 
-function concerns({ puts, deletes }: KvChanges, { key }: KvPoll): boolean {
-  if (key === undefined) return true
-  return deletes.includes(key) || puts.some((entry) => entry.key === key)
+function concerns(changes: KvChanges, { key }: KvPoll): boolean {
+  return key === undefined || changesKey(changes, key)
 }
 
 /** Resolves true once there is another leader, or the leader has another value; false on timeout. */

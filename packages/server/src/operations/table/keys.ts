@@ -74,7 +74,8 @@ export const keysAndLeases = {
   keyTexts: {
     confirm: OPEN,
     get: keys.reads(itself),
-    stateOf: keys.reads(itself),
+    compare: keys.reads(itself),
+    subscribe: keys.reads(itself),
     put: keys.writes(itself, {
       audit: ([name], result) =>
         result === 'unchanged' || result === 'conflict' ? [] : [{ name }],

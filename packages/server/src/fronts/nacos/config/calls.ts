@@ -75,15 +75,11 @@ function batchListen({ clock, waiters }: GrpcPartOptions): (request: GrpcRequest
       known.get(connection)?.remove(sent.map(({ name }) => name))
       return { changedConfigs: [] }
     }
-    return andThen(stepwise(clock, copiesOf(operations, sent)), ({ copies, isConfirmed }) => {
+    return andThen(stepwise(clock, copiesOf(operations, sent)), (copies) => {
       if (!connection.isOpen) return { changedConfigs: [] }
       const listeners = known.get(connection) ?? open(connection)
       listeners.add(request, copies, noticesOf(operations))
-      const { keyTexts } = operations.catalog
-      const changed = copies.filter(({ key, md5 }) => {
-        const state = keyTexts.stateOf(key, md5)
-        return state === 'older' || (isConfirmed && state === 'unknown')
-      })
+      const changed = copies.filter(({ state }) => state() !== 'usable')
       return { changedConfigs: changed.map(({ name }) => name) }
     })
   }

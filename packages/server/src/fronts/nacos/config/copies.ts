@@ -6,7 +6,7 @@
 
 import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol'
 import { awaited, type Steps } from '@rollcall/runtime'
-import type { Operations } from '../../../operations/index.ts'
+import type { CopyState, Operations } from '../../../operations/index.ts'
 import { keyOf, type ConfigName } from './configs.ts'
 
 export interface SentCopy {
@@ -17,12 +17,7 @@ export interface SentCopy {
 
 export interface Copy extends SentCopy {
   readonly key: string
-}
-
-export interface Copies {
-  readonly copies: readonly Copy[]
-  /** Whether the view has every answered write. Otherwise a client may be ahead of it. */
-  readonly isConfirmed: boolean
+  readonly state: () => CopyState
 }
 
 /** Of one connection or long poll. Clients open another one after 3,000. */
@@ -39,9 +34,8 @@ export function checkListeners(count: number): void {
 /**
  * Omits the configurations with an invalid name, and those that the caller may not read: a client
  * sends all its listeners at once, and one must not stop the others. Throws if none is left.
- * Afterwards, `get` and `stateOf` are cheap for each copy.
  */
-export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): Steps<Copies> {
+export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): Steps<Copy[]> {
   const { keyTexts } = operations.catalog
   const { rights } = operations.caller
   const isConfirmed = yield* awaited(keyTexts.confirm())
@@ -49,13 +43,11 @@ export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): St
   for (const { name, md5 } of sent) {
     const key = validKeyOf(operations, name)
     if (key !== undefined && rights.allows({ area: 'keys', may: 'read', name: key })) {
-      keyTexts.get(key)
-      keyTexts.stateOf(key, md5)
-      copies.push({ name, md5, key })
+      copies.push({ name, md5, key, state: keyTexts.compare(key, md5, isConfirmed) })
     }
     yield STEPS_PER_COPY
   }
-  if (copies.length > 0) return { copies, isConfirmed }
+  if (copies.length > 0) return copies
   // This throws the reason why the first one was omitted.
   if (sent[0]) keyTexts.get(keyOf(operations, sent[0].name))
   throw invalidArgument('The request names no configuration to listen to.')

@@ -42,15 +42,12 @@ export async function pollConfigs(
   const { operations, headers } = reply.request
   const { catalog } = operations
   const sent = sentCopiesIn(new Parameters(reply.request).required(FIELD))
-  const { copies, isConfirmed } = await stepwise(clock, copiesOf(operations, sent))
+  const copies = await stepwise(clock, copiesOf(operations, sent))
   const consumer = { tenant: copies[0]?.name.tenant ?? '' }
   const keys = copies.map(({ key }) => key)
   using _ = namedLookUps(operations, headers, consumer).watch({ keys })
-  const states = copies.map(({ key, md5 }) => catalog.keyTexts.stateOf(key, md5))
-  const changed = copies.filter(
-    (_copy, at) => states[at] === 'older' || (isConfirmed && states[at] === 'unknown'),
-  )
-  if (states.includes('older')) return namesText(changed)
+  const changed = copies.filter(({ state }) => state() !== 'usable')
+  if (changed.some(({ state }) => state() === 'older')) return namesText(changed)
   const longestMs = changed.length > 0 ? UNKNOWN_WAIT_MS : limits.waitMaxMs
   const waitMs = Math.min(waitMsOf(headers), longestMs)
   const news = await waits.wait<ReadonlySet<Copy>>(
@@ -69,9 +66,8 @@ function listen(
 ): () => void {
   const changed = new Set<Copy>()
   const ends = copies.map((copy) =>
-    kv.subscribe(copy.key, ({ puts, deletes }) => {
-      const isOwn = deletes.includes(copy.key) || puts.some(({ key }) => key === copy.key)
-      if (isOwn && copy.md5 !== (keyTexts.get(copy.key)?.md5 ?? '')) tell(changed.add(copy))
+    keyTexts.subscribe(copy.key, () => {
+      if (copy.md5 !== (keyTexts.get(copy.key)?.md5 ?? '')) tell(changed.add(copy))
     }),
   )
   // After a restore, the client polls again at once, and that poll compares all its copies.

@@ -59,10 +59,9 @@ export class Notices {
   }
 
   #open(subject: string, copy: Copy): Topic {
-    const { kv } = this.#catalog
+    const { kv, keyTexts } = this.#catalog
     const ends = [
-      kv.subscribe(copy.key, ({ puts, deletes }) => {
-        if (!deletes.includes(copy.key) && !puts.some(({ key }) => key === copy.key)) return
+      keyTexts.subscribe(copy.key, () => {
         // A client may have read a value that is changed back before its notice is sent.
         topic.md5 = undefined
         this.#schedule(topic)
