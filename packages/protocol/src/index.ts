@@ -291,7 +291,7 @@ export {
 } from './sentinel-fields.ts'
 export { readSentinelRules } from './sentinel-rules.ts'
 export { signatureOf, signerOf, signerText } from './signer.ts'
-export { nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos-config.ts'
+export { NACOS_HISTORY, nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos-config.ts'
 export type { NacosConfigType } from './nacos-config.ts'
 export {
   isNacosPublic,

@@ -9,6 +9,8 @@ import { invalidArgument } from './errors.ts'
 import { NACOS_PUBLIC } from './nacos-names.ts'
 
 const NACOS_PREFIX = 'nacos/'
+/** Configurations have a history, as in Nacos, unless a rule says otherwise. */
+export const NACOS_HISTORY = { prefix: NACOS_PREFIX, versions: 20 } as const
 
 export interface NacosConfigName {
   readonly namespace: string

@@ -3,6 +3,7 @@ import { withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/
 import type { Counter, Metrics } from '../telemetry/index.ts'
 import { ringLimitsFor } from './collections/change-ring.ts'
 import type { Commit, CommitResult, Engine } from './engine.ts'
+import type { RetentionRule } from './history/history-table.ts'
 import { READ_WAIT_MS, WRITE_WAIT_MS } from './limits.ts'
 import { checkLongKeys } from './kv/long-keys.ts'
 import { checkRevision, shuttingDown, unavailable } from './refusals.ts'
@@ -61,6 +62,8 @@ export interface CatalogOptions {
   readonly hasPrincipals?: boolean | undefined
   /** Says which spellings are one hostname. Default: none are. */
   readonly foldName?: FoldName
+  /** The history of the keys that no stored rule covers. It must be the same on all nodes. Default: none. */
+  readonly defaultHistory?: readonly RetentionRule[]
   /** Throws for the properties of an `agent-rule` that an agent would refuse. */
   readonly checkAgentRule?: (properties: Readonly<Record<string, string>>) => void
   /** Returns Sentinel's rules as they are stored. Throws for one that a client would ignore. */

@@ -25,9 +25,6 @@ export const HISTORY_LIMITS = {
   bytesEach: 1_024,
 } as const
 
-/** The configurations of Nacos have a history, as in Nacos, unless a rule says otherwise. */
-export const DEFAULT_HISTORY = { prefix: 'nacos/', versions: 20 } as const
-
 export const SENTINEL_RULE_LIMITS = {
   /** Of one kind of one application, as stored. They are one value. */
   bytes: KV_LIMITS.valueBytes,

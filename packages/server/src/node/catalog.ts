@@ -13,6 +13,7 @@ import {
   decodePem,
   foldName,
   invalidArgument,
+  NACOS_HISTORY,
   readSentinelRules,
   RegistryError,
 } from '@rollcall/protocol'
@@ -94,6 +95,7 @@ export class NodeCatalog implements AsyncDisposable {
       rootName: config.rootName,
       hasPrincipals: config.access !== undefined,
       foldName,
+      defaultHistory: [NACOS_HISTORY],
       checkAgentRule,
       readSentinelRules,
       engine,

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { seededRandom, start, systemClock } from '@rollcall/runtime'
+import { seededRandom, start, systemClock, type Clock } from '@rollcall/runtime'
 import { freeNacosPorts } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { loadConfig, type Flags } from '../config/index.ts'
@@ -11,7 +11,7 @@ import { soon } from '../testing/soon.ts'
 import { grpcPortRisks } from './checks/access.ts'
 import { RegistryNode } from './node.ts'
 
-function nodeWith(flags: Flags) {
+function nodeWith(flags: Flags, clock: Clock = systemClock) {
   const given = {
     flags: { engine: 'memory', ...flags },
     env: {},
@@ -20,7 +20,7 @@ function nodeWith(flags: Flags) {
   }
   const { config } = loadConfig(given)
   const { log, lines } = recordingLog()
-  const node = new RegistryNode({ config, clock: systemClock, random: seededRandom(1), log })
+  const node = new RegistryNode({ config, clock, random: seededRandom(1), log })
   return { node, config, lines }
 }
 
@@ -43,6 +43,26 @@ test('a node serves gRPC, and sends its clients away when it stops', async () =>
   }
   await client.nextPush('ConnectResetRequest')
   await expect(NacosClient.connect({ port })).rejects.toThrow('closed')
+})
+
+test('a node keeps the history of configurations, and the time of lists after its clock was ahead', async () => {
+  const data = mkdtempSync(join(tmpdir(), 'rollcall-nacos-'))
+  onTestFinished(() => rmSync(data, { recursive: true, force: true }))
+  const http = `127.0.0.1:${(await freeNacosPorts()).http}`
+  const read = async (path: string) =>
+    (await (await fetch(`http://${http}${path}`)).json()) as Record<string, unknown>
+  const times: number[] = []
+  for (const aheadMs of [8 * 3_600_000, 0]) {
+    const clock = { ...systemClock, wallMs: () => systemClock.wallMs() + aheadMs }
+    const { node, lines } = nodeWith({ data, http }, clock)
+    await using _running = start(node)
+    await soon('the node is ready', () => lines.some((line) => line.startsWith('info: ready')))
+    times.push(Number((await read('/nacos/v1/ns/instance/list?serviceName=web'))['lastRefTime']))
+    expect(await read('/registry/v1/kv-retention')).toMatchObject({
+      defaults: [{ prefix: 'nacos/', versions: 20 }],
+    })
+  }
+  expect(times[1]).toBeGreaterThan(times[0] ?? Infinity)
 })
 
 test('a reachable address needs a token, and an unexpected port is a risk', () => {

@@ -1,12 +1,18 @@
 import type { KeyValue } from '../engine.ts'
 import { FAMILY, kvKey, parseHistoryKey, SENTINEL_RULES_PREFIX } from '../key-schema.ts'
-import { DEFAULT_HISTORY, HISTORY_LIMITS, SENTINEL_RULE_LIMITS } from '../limits.ts'
+import { HISTORY_LIMITS, SENTINEL_RULE_LIMITS } from '../limits.ts'
 import { packValue } from '../view/packed-value.ts'
 import type { Reducer } from '../view/reducer.ts'
 import { decodeRule, decodeVersion, revisionOf } from './history-record.ts'
 import type { StoredVersion } from './versions.ts'
 
-const DEFAULT_PREFIX = kvKey(DEFAULT_HISTORY.prefix)
+/** Keeps so many earlier versions of each user's key below a prefix. */
+export interface RetentionRule {
+  readonly prefix: string
+  readonly versions: number
+}
+
+type Rules = ReadonlyMap<string, number>
 
 /**
  * The rules of the history, and the versions of each subject. A subject is a stored key of another
@@ -16,8 +22,14 @@ export class HistoryTable implements Reducer {
   readonly family = FAMILY.history
   /** The number of earlier versions to keep, by prefix of stored keys. */
   readonly rules = new Map<string, number>()
+  /** Like `rules`, for the subjects that no rule covers. They are not stored. */
+  readonly defaults: Rules
   readonly #bySubject = new Map<string, Map<string, StoredVersion>>()
   #bytes = 0
+
+  constructor(defaults: readonly RetentionRule[]) {
+    this.defaults = new Map(defaults.map(({ prefix, versions }) => [kvKey(prefix), versions]))
+  }
 
   /** Of all versions, as the limit counts them. */
   get bytes(): number {
@@ -27,18 +39,13 @@ export class HistoryTable implements Reducer {
   /** Returns how many earlier versions of a subject are kept. The longest prefix decides. */
   keptOf(subject: string): number {
     if (subject.startsWith(SENTINEL_RULES_PREFIX)) return SENTINEL_RULE_LIMITS.versions
-    let longest = ''
-    for (const prefix of this.rules.keys()) {
-      if (prefix.length > longest.length && subject.startsWith(prefix)) longest = prefix
-    }
-    const byDefault = subject.startsWith(DEFAULT_PREFIX) ? DEFAULT_HISTORY.versions : 0
-    return this.rules.get(longest) ?? byDefault
+    return keptBy(this.rules, subject) ?? keptBy(this.defaults, subject) ?? 0
   }
 
   /** Whether a key with this prefix may have a history. */
   mayKeepBelow(prefix: string): boolean {
     const meets = (rule: string): boolean => rule.startsWith(prefix) || prefix.startsWith(rule)
-    return meets(DEFAULT_PREFIX) || [...this.rules.keys()].some(meets)
+    return [...this.defaults.keys(), ...this.rules.keys()].some(meets)
   }
 
   subjects(): Iterable<string> {
@@ -89,4 +96,13 @@ export class HistoryTable implements Reducer {
     versions?.delete(key)
     if (versions?.size === 0) this.#bySubject.delete(place.subject)
   }
+}
+
+/** Returns the number of the longest prefix of a subject; undefined if it has none of the prefixes. */
+export function keptBy(rules: Rules, subject: string): number | undefined {
+  let longest = ''
+  for (const prefix of rules.keys()) {
+    if (prefix.length > longest.length && subject.startsWith(prefix)) longest = prefix
+  }
+  return rules.get(longest)
 }

@@ -2,9 +2,10 @@ import { invalidArgument } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
-import { DEFAULT_HISTORY, HISTORY_LIMITS, KV_LIMITS } from '../limits.ts'
+import { HISTORY_LIMITS, KV_LIMITS } from '../limits.ts'
 import { checkKey, checkText } from '../refusals.ts'
 import type { History } from './history.ts'
+import { keptBy, type RetentionRule } from './history-table.ts'
 import type { Version } from './versions.ts'
 import type { Bearer } from './history-record.ts'
 
@@ -26,11 +27,6 @@ export interface KeyHistory {
   readonly changed: LastChange | undefined
   /** The newest first. */
   readonly versions: readonly Version[]
-}
-
-interface RetentionRule {
-  readonly prefix: string
-  readonly versions: number
 }
 
 export interface Retention {
@@ -62,14 +58,14 @@ export class KvHistory {
   }
 
   retention(): Retention {
-    const { rules, bytes } = this.#core.tables.history
-    const ofKeys = [...rules]
-      .filter(([prefix]) => prefix.startsWith(KV_PREFIX))
-      .sort(([left], [right]) => compareKeys(left, right))
-      .map(([prefix, versions]) => ({ prefix: userKey(prefix), versions }))
-    const isCovered = ofKeys.some(({ prefix }) => DEFAULT_HISTORY.prefix.startsWith(prefix))
-    const defaults = isCovered ? [] : [DEFAULT_HISTORY]
-    return { rules: ofKeys, defaults, bytes, maxBytes: HISTORY_LIMITS.bytes }
+    const { rules, defaults, bytes } = this.#core.tables.history
+    const uncovered = [...defaults].filter(([prefix]) => keptBy(rules, prefix) === undefined)
+    return {
+      rules: ofKeys(rules),
+      defaults: ofKeys(uncovered),
+      bytes,
+      maxBytes: HISTORY_LIMITS.bytes,
+    }
   }
 
   /** Keeps so many earlier versions of each key below a prefix. 0 excludes it from a shorter one. */
@@ -101,4 +97,12 @@ export class KvHistory {
     const { atMs, isKnown } = this.#core.view.times.of(modRevision)
     return { atMs, source: isKnown ? 'node' : 'unknown' }
   }
+}
+
+/** Returns the rules for the users' keys, in the order of their prefixes. */
+function ofKeys(rules: Iterable<readonly [string, number]>): RetentionRule[] {
+  return [...rules]
+    .filter(([prefix]) => prefix.startsWith(KV_PREFIX))
+    .sort(([left], [right]) => compareKeys(left, right))
+    .map(([prefix, versions]) => ({ prefix: userKey(prefix), versions }))
 }

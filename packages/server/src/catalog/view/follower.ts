@@ -18,6 +18,7 @@ import {
 } from '@rollcall/runtime'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { Batch, Engine } from '../engine.ts'
+import type { RetentionRule } from '../history/history-table.ts'
 import type { FoldName } from '../machines/host-index.ts'
 import type { Freshness } from './freshness.ts'
 import { ViewTables } from './tables.ts'
@@ -38,6 +39,7 @@ export interface FollowerOptions {
   readonly metrics: Metrics
   readonly onLooked?: () => void
   readonly foldName?: FoldName
+  readonly defaultHistory?: readonly RetentionRule[]
 }
 
 export class ViewFollower implements Actor {
@@ -93,7 +95,7 @@ export class ViewFollower implements Actor {
   async #build(why: RestartReason | 'start', signal: AbortSignal): Promise<void> {
     const { engine, view, clock, log, metrics } = this.#options
     const startedMs = clock.monotonicMs()
-    const tables = new ViewTables(clock, this.#options.foldName)
+    const tables = new ViewTables(clock, this.#options.foldName, this.#options.defaultHistory)
     if (view.isBuilt) tables.kv.earlier = view.tables.kv
     const slices = new Slices(clock)
     let entries = 0

@@ -4,7 +4,7 @@ import { ElectionTable } from '../elections/election-table.ts'
 import type { Change, KeyValue } from '../engine.ts'
 import { DrainTable } from '../groups/drains.ts'
 import { GroupTable } from '../groups/group-table.ts'
-import { HistoryTable } from '../history/history-table.ts'
+import { HistoryTable, type RetentionRule } from '../history/history-table.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
 import { OwnerTable } from '../leases/lease-owners.ts'
 import { LeaseTable } from '../leases/lease-table.ts'
@@ -43,7 +43,7 @@ export class ViewTables {
   readonly sentinel = new SentinelTable()
   readonly sentinelRules = new RuleTable()
   readonly definitions = new DefinitionTable()
-  readonly history = new HistoryTable()
+  readonly history: HistoryTable
   readonly sessions = new SessionTable()
   readonly marks: MarkTable
   readonly usage: UsageTable = new UsageTable(this)
@@ -54,7 +54,12 @@ export class ViewTables {
    * With a clock, the index of searches updates itself in the background after `openSearch`.
    * Without a clock, only searches update it. Without `foldName`, a hostname has one spelling.
    */
-  constructor(clock?: Clock, foldName: FoldName = (name) => name) {
+  constructor(
+    clock?: Clock,
+    foldName: FoldName = (name) => name,
+    defaultHistory: readonly RetentionRule[] = [],
+  ) {
+    this.history = new HistoryTable(defaultHistory)
     this.hosts = new HostIndex(foldName)
     this.search = new SearchIndex(clock)
     this.marks = new MarkTable(this.kv, this.sessions, clock)
