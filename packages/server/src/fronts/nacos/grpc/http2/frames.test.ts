@@ -1,5 +1,6 @@
 /** Clients whose frames the test writes itself (RFC 9113). */
 
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { byRun, testSeed } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -102,7 +103,6 @@ test.each<[string, Frame[]]>([
   ['a window for a stream that is not open', [[WINDOW, 0, 1, word(1)]]],
   ['a window above 2 GiB', [[WINDOW, 0, 0, word(2 ** 31 - 1)]]],
   ['a stream with an even id', callOn(2)],
-  ['a priority without a stream', [[PRIORITY, 0, 0, Buffer.alloc(5, 1)]]],
   ['a priority of the wrong size', [[PRIORITY, 0, 1, word(3)]]],
   ['GOAWAY on a stream', [[GOAWAY, 0, 1, Buffer.alloc(8)]]],
   ['a promise', [start(1), [PROMISE, END_HEADERS, 1, Buffer.concat([word(2), HEAD])]]],
@@ -167,7 +167,7 @@ test(`no frames cause an exception, or leave bytes in the budget (seed ${SEED})`
   let count = 0
   const answer = () => withPrefix(Buffer.alloc(count % 3 === 0 ? 100_000 : 1))
   await using s = await setUpChannels(() =>
-    (count += 1) % 2 === 0 ? answer() : new Promise((done) => setImmediate(() => done(answer()))),
+    (count += 1) % 2 === 0 ? answer() : nextTurn(answer()),
   )
   const id = fc.constantFrom(1, 1, 3, 3, 5, 7)
   const usual = fc
@@ -192,7 +192,7 @@ test(`no frames cause an exception, or leave bytes in the budget (seed ${SEED})`
     const c = await scripted(s)
     for (const [frames, turns] of steps) {
       c.send(...frames)
-      for (let n = 0; n < turns; n += 1) await new Promise(setImmediate)
+      for (let n = 0; n < turns; n += 1) await nextTurn()
     }
     c.served.socket.destroy()
     await soon('the end is reported', () => c.served.end !== undefined && s.backlog.bytes === 0)

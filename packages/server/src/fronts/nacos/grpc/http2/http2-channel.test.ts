@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { constants, type ClientHttp2Stream } from 'node:http2'
+import { setImmediate } from 'node:timers'
 import { Client, credentials, Metadata } from '@grpc/grpc-js'
 import { expect, test } from 'vitest'
 import { setUpChannels, statusOf, withPrefix } from '../../../../testing/echo-channel.ts'
