@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { connect as connectHttp2 } from 'node:http2'
 import { connect } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 import { createAuthority } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { parseTlsFiles } from '../../../security/index.ts'
@@ -210,4 +211,27 @@ test('knows a client by its certificate, and refuses one without TLS', async () 
   const client = await s.grpc.connect({ tls: { ca: authority.ca, cert: own.cert, key: own.key } })
   expect(await client.ask('EchoRequest')).toMatchObject({ principal: 'pay' })
   await expect(s.grpc.connect()).rejects.toThrow('accepts only TLS')
+})
+
+test('on a port with TLS, sees the death of any client, and needs no ALPN', async () => {
+  const authority = await createAuthority('Test')
+  const { cert, key } = await authority.server()
+  const file = (text: string) => ({ option: '', path: '', text })
+  const current = parseTlsFiles({ cert: file(cert), key: file(key) })
+  await using s = await setUp({ tls: { files: { current, onChange() {} }, allowsPlain: true } })
+  for (const client of [await s.join(), await s.join({ tls: { ca: authority.ca } })])
+    client.destroy()
+  await soon('the deaths are seen', () => s.ends.length === 2)
+  expect(s.ends).toEqual(['lost', 'lost'])
+
+  const at = { host: '127.0.0.1', port: s.grpc.port, ca: authority.ca }
+  const session = connectHttp2('https://127.0.0.1', { createConnection: () => connectTls(at) })
+  const call = session.request({ ':method': 'POST', ':path': CALL_PATH })
+  const [answer] = await once(call.end(encodePayload('ServerCheckRequest', ['{}'])), 'data')
+  expect(String(answer)).toContain('ServerCheckResponse')
+  session.destroy()
+  for (const socket of [connect(at), connectTls(at)]) {
+    socket.on('error', () => {}).write('GET /nacos/ HTTP/1.1\r\nHost: a\r\n\r\n')
+    await soon('a client of HTTP/1 is closed', () => socket.resume().closed)
+  }
 })

@@ -120,10 +120,6 @@ test.each<[string, Frame[]]>([
   ['a header of HTTP/1', callWith('connection', 'close')],
   ['a wrong length', callWith('content-length', '3')],
   ['too many headers', callOn(1, Buffer.concat([HEAD, Buffer.alloc(200, 0x90)]))],
-  [
-    'a message in thousands of frames',
-    [start(1), ...times(2_000, () => [[DATA, 0, 1, Buffer.of(0, 0, 1)]])],
-  ],
 ])('refuses %s', async (_, frames) => {
   await using s = await setUpChannels()
   const c = await scripted(s)
@@ -159,6 +155,21 @@ test('stops a client that cancels calls as fast as it opens them', async () => {
   c.send(...times(2_500, (id) => [...callOn(id), [RESET, 0, id, word(8)]]))
   await soon('it is sent away', () => c.of(GOAWAY).length > 0 || c.socket.closed)
   expect(c.served.calls.length).toBeLessThan(2_500)
+})
+
+test('takes a message byte by byte, and ends a flood of such frames', async () => {
+  await using s = await setUpChannels()
+  const c = await scripted(s)
+  const crumbs = times(20_000, () => [[DATA, 0, 1, Buffer.of(1)]])
+  c.send(start(1), [DATA, 0, 1, Buffer.from([0, ...word(1 << 20)])])
+  for (const count of [1, 2]) {
+    c.served.channel.tick()
+    c.socket.write(encode([...crumbs, [PING, 0, 0, Buffer.alloc(8)]]))
+    await soon('they are read', () => c.of(PING).length === count)
+  }
+  c.socket.write(encode(crumbs))
+  await soon('it is closed', () => c.served.socket.closed)
+  expect(c.served.end).toContain('small frames')
 })
 
 const SEED = testSeed()

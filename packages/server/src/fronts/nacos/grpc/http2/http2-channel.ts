@@ -42,6 +42,8 @@ const ARRIVE_WITHIN_TICKS = 30
 const TURN_MS = 2
 /** About what a stream costs inside of Node.js, without its headers. */
 const [STREAM_BYTES, STREAM_MS] = [2_048, 0.05]
+/** Of small frames in a tick, without those that begin a message. Each takes about 2 µs. */
+const [CRUMBS_MAX, CRUMB_BYTES] = [30_000, 1_024]
 
 const UNKNOWN = new Status(
   CODES.unimplemented,
@@ -74,6 +76,7 @@ export class Http2Channel implements Channel {
   #unreadBytes = 0
   #ownBytes = 0
   #workedMs = 0
+  #crumbs = 0
   #isClosed = false
 
   constructor(socket: Socket, receiver: Receiver, options: ChannelOptions) {
@@ -95,6 +98,7 @@ export class Http2Channel implements Channel {
 
   tick(): void {
     this.#workedMs = 0
+    this.#crumbs = 0
     for (const flow of this.#flows) {
       const { inflow, isArriving } = flow
       if (!isArriving || (flow === this.#pushing && inflow.length === 0)) continue
@@ -141,8 +145,10 @@ export class Http2Channel implements Channel {
   }
 
   #read(flow: Flow, piece: Buffer): void {
-    if (!flow.isArriving) return
-    const { inflow } = flow
+    const { inflow, isArriving } = flow
+    const isCrumb = piece.length < CRUMB_BYTES && (inflow.length > 0 || !isArriving)
+    if (isCrumb && (this.#crumbs += 1) > CRUMBS_MAX) return this.#stopFlood()
+    if (!isArriving) return
     const wasWhole = inflow.surplus >= 0
     inflow.add(piece)
     this.#arrivingBytes += piece.length
@@ -150,6 +156,12 @@ export class Http2Channel implements Channel {
     if (refusal) this.#refuse(flow, refusal)
     else if (flow === this.#pushing && !wasWhole && inflow.surplus >= 0) this.#serve(flow)
     else this.#count()
+  }
+
+  /** Node.js reads up to 2 MiB of a socket before it serves others, and only this stops it. */
+  #stopFlood(): void {
+    this.#receiver.ended(`the client has sent more than ${CRUMBS_MAX} small frames in a second`)
+    this.#session.destroy()
   }
 
   #refusalOf(flow: Flow): Status | undefined {

@@ -8,16 +8,12 @@ import { CODES, Status } from '../channel.ts'
 import { PREFIX_BYTES } from '../payload.ts'
 
 const NO_BYTES = Buffer.alloc(0)
-/** A piece costs as much time as some thousand bytes, and Node.js reads 2 MiB before it serves others. */
-const FREE_PIECES = 1_024
-const PIECE_MIN_BYTES = 256
 
 const COMPRESSED = new Status(CODES.unimplemented, 'Send the message without compression.')
 const TOO_LARGE = new Status(
   CODES.exhausted,
   'The message is too large; send less, or raise limits.catalogBodyMaxBytes.',
 )
-const TOO_FINE = new Status(CODES.exhausted, 'Send the message in larger frames.')
 
 export class Inflow {
   /** The number of bytes that are not taken yet. */
@@ -25,7 +21,6 @@ export class Inflow {
   /** For how long the first message has been arriving. */
   ticks = 0
   #bytes = NO_BYTES
-  #pieces = 0
 
   /** The bytes beyond the first message. Negative while that is not whole. */
   get surplus(): number {
@@ -42,16 +37,13 @@ export class Inflow {
     }
     this.#bytes.set(piece, this.length)
     this.length = needed
-    this.#pieces += 1
   }
 
   /** Returns why the first message is not acceptable, as soon as that is known. */
   refusal(messageMaxBytes: number): Status | undefined {
     if (this.length < PREFIX_BYTES) return undefined
     if (this.#bytes[0] !== 0) return COMPRESSED
-    if (this.#messageBytes() > messageMaxBytes) return TOO_LARGE
-    const isFine = this.#pieces > FREE_PIECES + this.length / PIECE_MIN_BYTES
-    return isFine && this.surplus < 0 ? TOO_FINE : undefined
+    return this.#messageBytes() > messageMaxBytes ? TOO_LARGE : undefined
   }
 
   /** Removes the first message, which must be whole, and returns it without its prefix. */
@@ -60,7 +52,6 @@ export class Inflow {
     const message = this.#bytes.subarray(PREFIX_BYTES, end)
     this.length -= end
     this.#bytes = this.length === 0 ? NO_BYTES : this.#bytes.subarray(end)
-    this.#pieces = 0
     this.ticks = 0
     return message
   }
