@@ -13,6 +13,7 @@ import type { Clock, Later } from '@rollcall/runtime'
 import type { CatchUp } from './catch-up.ts'
 import { isLikeOthers, isWorkingLong, mayWorkLong } from './long-requests.ts'
 import { writeLong, type LongWire } from './long-wire.ts'
+import { isParserFull, takeHooks, type ParserHooks } from './parser-hooks.ts'
 import { parsePlainHead, type PlainHead } from './plain-head.ts'
 import { failNext, latestAnswer } from './request-order.ts'
 import type { ServiceOrder } from './service-order.ts'
@@ -33,6 +34,8 @@ export interface FastConnectionOptions {
   readonly accept: (head: PlainHead, socket: Socket) => Respond | undefined
   /** Gives the socket to the HTTP server, which adds a listener for its data. */
   readonly attachParser: (socket: Socket) => void
+  /** Whether the parser gets each connection for good, at its first bytes. */
+  readonly isParserAlone: boolean
   /** Takes over a paused connection that starts with TLS. Omitted inside of TLS. */
   readonly acceptTls?: (socket: Socket) => void
   readonly catchUp: CatchUp
@@ -71,8 +74,8 @@ interface Unfinished {
 export class FastConnection {
   readonly #socket: Socket
   readonly #options: FastConnectionOptions
-  #parse: ((bytes: Buffer) => void) | undefined
-  #endParser: (() => void) | undefined
+  #hasParser = false
+  #hooks: ParserHooks | undefined
   /** The rest of the request that the parser is reading. */
   #parserBytes = 0
   #unfinished: Unfinished | undefined
@@ -124,7 +127,7 @@ export class FastConnection {
         this.#whenSettled = resolve
         this.#socket.once('close', resolve)
       })
-    } else if (!this.#parse) this.#socket.destroySoon()
+    } else if (!this.#hasParser) this.#socket.destroySoon()
   }
 
   readonly cutOff = (): void => {
@@ -160,7 +163,7 @@ export class FastConnection {
     this.#isLast = true
     // The parser reports an incomplete request.
     this.#stopWaitingForBody()
-    if (this.#endParser) this.#endParser()
+    if (this.#hooks) this.#hooks.end()
     else if (!this.#isBusy) this.#socket.destroySoon()
   }
 
@@ -173,17 +176,25 @@ export class FastConnection {
         this.#options.acceptTls(this.#socket)
         return
       }
+      if (this.#options.isParserAlone) return this.#leaveToParser(chunk)
       // Traffic extends the timeout by itself, and setting it again would cost a timer.
       this.#socket.setTimeout(KEEP_ALIVE_MS)
     }
     this.#take(chunk)
   }
 
+  #leaveToParser(first: Buffer): void {
+    this.release()
+    this.#hasParser = true
+    this.#socket.pause().unshift(first)
+    this.#options.attachParser(this.#socket)
+    this.#socket.resume()
+  }
+
   #take(chunk: Buffer, waited: Waited = 'nothing'): void {
-    const socket: Socket & { readonly _paused?: boolean } = this.#socket
+    const socket = this.#socket
     for (let bytes = chunk; socket.writable && !this.#isReleased;) {
-      // The HTTP server sets `_paused` while its answers pile up, and accepts no bytes then.
-      if (socket.isPaused() || socket._paused === true) {
+      if (socket.isPaused() || isParserFull(socket)) {
         socket.pause().unshift(bytes)
         return
       }
@@ -363,26 +374,24 @@ export class FastConnection {
     if (this.#socket.destroyed) return taken
     // The parser may destroy the socket, together with an answer that waits.
     if (this.#socket.writableCorked > 0) writeBatch()
-    this.#parse ??= this.#attachParser()
-    this.#parse(bytes.subarray(0, taken))
+    this.#hooks ??= this.#attachParser()
+    this.#hooks.parse(bytes.subarray(0, taken))
     return taken
   }
 
   /** From now on, the HTTP server handles the errors and the timeouts of the socket. */
-  #attachParser(): (bytes: Buffer) => void {
+  #attachParser(): ParserHooks {
     const socket = this.#socket
     this.#removeListeners()
     this.#options.attachParser(socket)
-    const parse = socket.listeners('data').at(-1) as (bytes: Buffer) => void
-    // Adding a listener stops the parser from reading from the system directly.
-    socket.off('data', parse).on('data', this.#onData)
-    this.#endParser = socket.listeners('end').at(-1) as () => void
-    socket.off('end', this.#endParser)
-    return parse
+    this.#hasParser = true
+    const hooks = takeHooks(socket)
+    socket.on('data', this.#onData)
+    return hooks
   }
 
   #isParserIdle(): boolean {
     // An answer counts as destroyed once it is sent and has left its connection.
-    return !this.#parse || latestAnswer(this.#socket)?.destroyed === true
+    return !this.#hasParser || latestAnswer(this.#socket)?.destroyed === true
   }
 }

@@ -19,6 +19,7 @@ import { plainOf } from './client-connections.ts'
 import type { ConnectionRoom, Use } from './connection-room.ts'
 import { FastConnection, KEEP_ALIVE_MS, type FastConnectionOptions } from './fast-connection.ts'
 import { isUploadingLong, isWorkingLong } from './long-requests.ts'
+import { detachParser, findOtherInternals } from './parser-hooks.ts'
 import { PROBLEM_TYPE, problemOf, refusal } from './problem.ts'
 import { logRefusal } from './refusal-log.ts'
 import { inOrder } from './request-order.ts'
@@ -109,11 +110,10 @@ function takeConnections(
   options: HttpServerOptions & { readonly catchUp: CatchUp },
 ): void {
   const { tls, room, order, clock } = options
-  const [parse] = server.listeners('connection')
-  server.removeAllListeners('connection')
+  const parse = detachParser(server)
   const attachParser = (socket: Socket) => {
     endAfterAnswer(socket, clock)
-    parse?.call(server, socket)
+    parse(socket)
   }
   /** By the socket of the port, also for a connection inside of TLS. */
   const connections = new Map<Duplex, FastConnection>()
@@ -126,7 +126,7 @@ function takeConnections(
       connection.closed()
     })
   }
-  const inside = { ...options, attachParser }
+  const inside = { ...options, attachParser, isParserAlone: !suitsFastPath(options) }
   const secure = new TlsConnections(options, {
     node: (socket) => {
       ofNodes.add(plainOf(socket))
@@ -172,6 +172,14 @@ function takeConnections(
     for (const acceptor of options.peers) acceptor.cutOff()
     closeAll()
   }
+}
+
+function suitsFastPath({ log }: HttpServerOptions): boolean {
+  const difference = findOtherInternals()
+  if (difference === undefined) return true
+  const reason = `The HTTP server of Node.js ${process.version} is not as expected: ${difference}. Requests are slower; use Node.js 20, 22 or 24.`
+  log.warn({ reason }, 'serving HTTP without the fast path')
+  return false
 }
 
 /** Gives the connection to its acceptor. Returns false if it is refused. */
