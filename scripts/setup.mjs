@@ -3,7 +3,7 @@
  * Installs the packages and builds the project. Takes a moment if everything is up to date.
  *
  * `npm start` and tests with real processes run it first; `node scripts/setup.mjs` runs it alone.
- * `node scripts/setup.mjs etcd chromium` only downloads these programs.
+ * `node scripts/setup.mjs etcd chromium` only downloads these programs; `node-22` is one too.
  *
  * @module
  */
@@ -17,6 +17,7 @@ import {
   isSameNode,
   stampFor,
 } from './installed-packages.mjs'
+import { NODES, nodeOf, prefixOf } from './node-versions.mjs'
 import { ROOT, StepFailure, runStep } from './run-step.mjs'
 
 /** The files that each program has after its download. */
@@ -70,14 +71,32 @@ export { setUp as setup }
  */
 export function fetchProgram(name) {
   if (PROGRAMS[name].every((file) => existsSync(resolve(ROOT, '.cache/debian', name, file)))) return
+  tryStep({
+    name,
+    doing: 'downloading its packages with apt (nothing is installed)',
+    command: process.execPath,
+    args: ['node_modules/tsx/dist/cli.mjs', `scripts/debian/${name}.ts`],
+    advice: `This step needs Debian with working package sources. The tests that need ${name} will fail.`,
+  })
+}
+
+/** @param {import('./node-versions.mjs').NodeName} name */
+function fetchNode(name) {
+  if (existsSync(nodeOf(name))) return
+  const wanted = name.replace('node-', 'nodejs=')
+  tryStep({
+    name,
+    doing: 'downloading it from conda-forge into .cache/',
+    command: 'micromamba',
+    args: ['create', '-y', '-q', '-p', prefixOf(name), '-c', 'conda-forge', wanted],
+    advice: `This step needs micromamba on the PATH. The tests on ${name} will fail.`,
+  })
+}
+
+/** @param {import('./run-step.mjs').Step} step */
+function tryStep(step) {
   try {
-    runStep({
-      name,
-      doing: 'downloading its packages with apt (nothing is installed)',
-      command: process.execPath,
-      args: ['node_modules/tsx/dist/cli.mjs', `scripts/debian/${name}.ts`],
-      advice: `This step needs Debian with working package sources. The tests that need ${name} will fail.`,
-    })
+    runStep(step)
   } catch (error) {
     if (!(error instanceof StepFailure)) throw error
   }
@@ -145,6 +164,7 @@ if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.u
     if (names.length === 0) setUp()
     for (const name of /** @type {const} */ (['etcd', 'chromium']))
       if (names.includes(name)) fetchProgram(name)
+    for (const name of NODES) if (names.includes(name)) fetchNode(name)
   } catch (error) {
     if (!(error instanceof StepFailure)) throw error
     process.exitCode = 1

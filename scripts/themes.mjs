@@ -7,6 +7,7 @@
  * @module
  */
 import { availableParallelism } from 'node:os'
+import { NODES } from './node-versions.mjs'
 
 /**
  * @typedef {object} Theme
@@ -15,7 +16,7 @@ import { availableParallelism } from 'node:os'
  * @property {string} stage The themes of one stage run at the same time.
  * @property {'check' | 'tests'} kind A check counts as one, tests count one by one.
  * @property {readonly string[]} args What Node runs.
- * @property {readonly ('etcd' | 'chromium')[]} [needs] The programs that its tests start.
+ * @property {readonly ('etcd' | 'chromium' | import('./node-versions.mjs').NodeName)[]} [needs] The programs that its tests start.
  */
 
 /**
@@ -48,6 +49,26 @@ const tests = (name, group, ...options) => ({
     ...options,
   ],
 })
+
+/** The code of these files depends on how Node.js reads HTTP/1 and HTTP/2. */
+const ON_EACH_NODE = [
+  'http/fast-connection.property',
+  'http/http-server',
+  'http/parser-hooks',
+  'http/request-order',
+  'fronts/frequent-calls',
+  'fronts/nacos/grpc/',
+].map((path) => `packages/server/src/${path}`)
+
+/**
+ * @param {import('./node-versions.mjs').NodeName} name
+ * @returns {Theme}
+ */
+function onNode(name) {
+  const { args, ...theme } = tests(name, 'nodes', '--maxWorkers=1', ...ON_EACH_NODE)
+  const ofUnit = args.map((arg) => (arg.startsWith('--project=') ? '--project=unit' : arg))
+  return { ...theme, stage: 'nodes', needs: [name], args: ['scripts/on-node.mjs', name, ...ofUnit] }
+}
 
 /**
  * Returns the path of the report of a theme.
@@ -91,12 +112,13 @@ export const THEMES = [
   { ...tests('simulator', 'simulator'), stage: 'unit' },
   // These tests mostly wait, while the other two mostly compute.
   { ...tests('etcd', 'etcd', workers(2)), stage: 'unit', needs: ['etcd'] },
+  ...NODES.map(onNode),
   { ...tests('process', 'process', workers(2)), needs: ['etcd', 'chromium'] },
   tests('alone', 'process'),
 ]
 
 /** `types` has checked the source of `build`, which adds the declarations of each package. */
-const LONG_ONLY = ['unused', 'build', 'alone']
+const LONG_ONLY = ['unused', 'build', ...NODES, 'alone']
 
 /**
  * Returns the themes of a run.

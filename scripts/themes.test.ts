@@ -22,7 +22,17 @@ test('selects all themes without a name', () => {
 
 test('the long run has the slow checks and all themes of tests', () => {
   const names = themesOf('long').map(({ name }) => name)
-  expect(names).toEqual(['unused', 'build', 'unit', 'simulator', 'etcd', 'process', 'alone'])
+  const nodes = ['node-20', 'node-22', 'node-24']
+  expect(names).toEqual([
+    'unused',
+    'build',
+    'unit',
+    'simulator',
+    'etcd',
+    ...nodes,
+    'process',
+    'alone',
+  ])
 })
 
 test('selects themes by name or group, in their fixed order', () => {
