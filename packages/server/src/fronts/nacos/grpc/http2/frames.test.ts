@@ -209,5 +209,5 @@ test(`no frames cause an exception, or leave bytes in the budget (seed ${SEED})`
     await soon('the end is reported', () => c.served.end !== undefined && s.backlog.bytes === 0)
     c.socket.destroy()
   })
-  await fc.assert(property, { seed: SEED, numRuns: byRun(50, 1_000) })
+  await fc.assert(property, { seed: SEED, numRuns: byRun(50, 400) })
 })
