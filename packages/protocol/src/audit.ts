@@ -9,13 +9,6 @@ import { SUBJECT_FIELDS } from './subject.ts'
 
 export const AUDIT_LINES_MAX = 10_000
 
-export const REFUSAL_CODES: readonly string[] = ['forbidden', 'unauthenticated']
-
-/** Whether the code of an error, or the result of a line, means that the caller lacked a right. */
-export function isRefusalCode(code: string): boolean {
-  return REFUSAL_CODES.includes(code)
-}
-
 const text = (description: string) => Type.Optional(Type.String({ description }))
 
 export const AuditLine = Type.Object({

@@ -123,3 +123,10 @@ export function settingExceeded(
   const message = `The limit for ${what} is ${limit}, and this request needs ${actual}. Raise ${setting} in the configuration of the nodes.`
   return new RegistryError('limit_exceeded', message, { details })
 }
+
+export const REFUSAL_CODES: readonly string[] = ['forbidden', 'unauthenticated']
+
+/** Whether the code of an error, or the result of a line, means that the caller lacked a right. */
+export function isRefusalCode(code: string): boolean {
+  return REFUSAL_CODES.includes(code)
+}

@@ -51,7 +51,6 @@ export {
 } from './check.ts'
 export { durationMsOf } from './duration.ts'
 export { AUDIT_AREAS, AUDIT_LINES_MAX, AuditLine, type AuditArea } from './audit.ts'
-export { isRefusalCode, REFUSAL_CODES } from './audit.ts'
 export type { AuditFilter, AuditPage, AuditQuery, ClusterAuditQuery } from './audit.ts'
 export { CHECKS, Diagnosis, Risk, type CheckName } from './diagnosis.ts'
 export { ElectionList, ElectionSummary, ElectionView, Leader } from './election.ts'
@@ -64,6 +63,8 @@ export {
   settingExceeded,
   type ErrorCode,
   type ErrorDetails,
+  isRefusalCode,
+  REFUSAL_CODES,
 } from './errors.ts'
 export {
   escapeName,
