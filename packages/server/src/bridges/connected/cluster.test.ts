@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { InstancePlane } from '../../instances/index.ts'
 import { keyOf } from '../../instances/table/digest.ts'
@@ -64,6 +65,8 @@ test('a deregistration is answered when another node has it', async () => {
   const connection = n1.connect().register(['a'])
   await run(500)
   const answered = Promise.resolve(connection.cancel()).then(() => [n2.ids(), n3.ids()])
+  // An answer that did not wait comes now, before the network has moved.
+  await setImmediate()
   await run(500)
   expect(await answered).toContainEqual([])
 })

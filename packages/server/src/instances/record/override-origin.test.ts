@@ -51,14 +51,18 @@ test('the files and messages of the first release carry the protocol of an overr
   expect(t.plane.explain(key).sentence).toContain('until it is deregistered with nacos')
 })
 
-test('a deregistration through another protocol leaves the override', async () => {
-  const t = setUpPlane()
-  t.register()
-  t.plane.set(t.ref(), { statusOverride: 'out_of_service', protocol: 'nacos' })
-  await t.plane.cancelAnywhere(t.ref(), undefined, { protocol: 'consul' })
+test.each([[['nacos']], [[undefined, 'consul']]] as const)(
+  'a deregistration through another protocol leaves the override of %j',
+  async (protocols) => {
+    const t = setUpPlane()
+    t.register()
+    for (const protocol of protocols)
+      t.plane.set(t.ref(), { statusOverride: 'out_of_service', protocol })
+    await t.plane.cancelAnywhere(t.ref(), undefined, { protocol: 'consul' })
 
-  expect(t.record()?.override?.value).toBe('out_of_service')
-})
+    expect(t.record()?.override?.value).toBe('out_of_service')
+  },
+)
 
 test('the origin is a name also on a node with the longest id', () => {
   expect(stampThrough({ at: 1, by: { node: 'n'.repeat(128), inc: 1 } }).by.node).toHaveLength(128)
