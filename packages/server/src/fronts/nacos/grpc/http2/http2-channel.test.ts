@@ -155,7 +155,7 @@ test('calls without a message count for the budget, with their headers', async (
   await soon('they are counted', () => s.backlog.bytes > 500_000)
 })
 
-test('hands little of a large push to the socket of a client that reads nothing', async () => {
+test('hands a large push to the socket in pieces, whatever the window', async () => {
   await using s = await setUpChannels()
   const c = await s.join({ initialWindowSize: 2 ** 30 })
   c.session.setLocalWindowSize(2 ** 30)
