@@ -39,7 +39,7 @@ beforeAll(async () => {
   site = await Site.open()
   // Clients choose any node that answers. So they start with the one that is killed later.
   await site.startNodes('r1')
-  await putConfig('orders.properties', 'greeting=hello')
+  await site.putConfig('orders.properties', 'greeting=hello')
   const startDubbo = async () => ({
     provider: await programs.startDubbo(site, 'provider'),
     consumer: await programs.startDubbo(site, 'consumer'),
@@ -64,24 +64,8 @@ beforeEach(({ onTestFailed }) => {
 
 afterAll(() => site[Symbol.asyncDispose]())
 
-const putConfig = (dataId: string, content: string) =>
-  site.rollcall('kv', 'put', `nacos/public/DEFAULT_GROUP/${dataId}`, content)
-
-/** Makes a call of nacos-client, and returns its result. */
-const call = (host: Host, ...words: readonly string[]) =>
-  site.ask(host, `/${words.map(encodeURIComponent).join('/')}`)
-
-/** Makes a call of nacos-client that must succeed. */
-async function make(host: Host, ...words: readonly string[]): Promise<void> {
-  expect(await call(host, ...words)).toMatch(/^(ok|true)$/)
-}
-
-/** Returns all that a listener of a client has got so far. */
-function received(host: Client, kind: 'list' | 'config', name: string): string[] {
-  const start = `${kind} ${name} `
-  const lines = running[host].stdout.filter((line) => line.startsWith(start))
-  return lines.map((line) => line.slice(start.length))
-}
+const received = (host: Client, kind: 'list' | 'config', name: string) =>
+  programs.receivedBy(running[host], kind, name)
 
 const receives = (host: Client, [kind, name]: ['list' | 'config', string], expected: unknown) =>
   becomes(async () => received(host, kind, name).at(-1), expected)
@@ -94,46 +78,46 @@ async function calls(from: Host, service: string): Promise<string[]> {
 
 describe.each(CLIENTS)('the client on %s', (host) => {
   test('registers an instance, and gets it back as it was sent', async () => {
-    await make(host, 'subscribe', 'single')
-    await make(host, 'register', 'single', '80')
+    await site.make(host, 'subscribe', 'single')
+    await site.make(host, 'register', 'single', '80')
     await receives(host, ['list', 'single'], `${host}:80`)
-    expect(await call(host, 'describe', 'single')).toBe('east 0.5 true {city=杭州}')
-    expect((await call(host, 'services', 'DEFAULT_GROUP')).split(',')).toContain('single')
-    await make(host, 'deregister', 'single', '80')
+    expect(await site.call(host, 'describe', 'single')).toBe('east 0.5 true {city=杭州}')
+    expect((await site.call(host, 'services', 'DEFAULT_GROUP')).split(',')).toContain('single')
+    await site.make(host, 'deregister', 'single', '80')
     await receives(host, ['list', 'single'], '')
   })
 
   test('replaces a batch, and deregisters from it until it is empty', async () => {
-    await make(host, 'subscribe', 'batch')
-    await make(host, 'batch', 'batch', '1,2')
+    await site.make(host, 'subscribe', 'batch')
+    await site.make(host, 'batch', 'batch', '1,2')
     await receives(host, ['list', 'batch'], `${host}:1,${host}:2`)
-    await make(host, 'batch', 'batch', '2,3')
-    await make(host, 'deregister', 'batch', '2')
+    await site.make(host, 'batch', 'batch', '2,3')
+    await site.make(host, 'deregister', 'batch', '2')
     await receives(host, ['list', 'batch'], `${host}:3`)
-    await make(host, 'deregister', 'batch', '3')
+    await site.make(host, 'deregister', 'batch', '3')
     await receives(host, ['list', 'batch'], '')
   })
 
   test('registers and deregisters a persistent instance', async () => {
-    await make(host, 'persist', 'archive', '8080')
-    await becomes(() => call(host, 'list', 'archive'), `${host}:8080`)
-    expect(await call(host, 'describe', 'archive')).toBe('east 0.5 false {city=杭州}')
-    await make(host, 'unpersist', 'archive', '8080')
+    await site.make(host, 'persist', 'archive', '8080')
+    await becomes(() => site.call(host, 'list', 'archive'), `${host}:8080`)
+    expect(await site.call(host, 'describe', 'archive')).toBe('east 0.5 false {city=杭州}')
+    await site.make(host, 'unpersist', 'archive', '8080')
     await becomes(() => site.instances('archive'), [])
   })
 
   test('publishes with a condition, and its listener gets every kind of change', async () => {
     const md5 = createHash('md5').update('你好').digest('hex')
-    expect(await call(host, 'get', host)).toBe('null')
-    await make(host, 'listen', host)
-    await make(host, 'publish', host, '你好')
+    expect(await site.call(host, 'get', host)).toBe('null')
+    await site.make(host, 'listen', host)
+    await site.make(host, 'publish', host, '你好')
     await receives(host, ['config', host], '你好')
-    await make(host, 'cas', host, 'second', md5)
-    expect(await call(host, 'cas', host, 'too late', md5)).toBe('false')
+    await site.make(host, 'cas', host, 'second', md5)
+    expect(await site.call(host, 'cas', host, 'too late', md5)).toBe('false')
     expect(await site.rollcall('kv', 'get', `nacos/public/DEFAULT_GROUP/${host}`)).toBe('second')
-    await putConfig(host, 'native')
+    await site.putConfig(host, 'native')
     await receives(host, ['config', host], 'native')
-    await make(host, 'remove', host)
+    await site.make(host, 'remove', host)
     await receives(host, ['config', host], 'null')
   })
 })
@@ -141,11 +125,12 @@ describe.each(CLIENTS)('the client on %s', (host) => {
 describe('with three nodes', () => {
   beforeAll(async () => {
     for (const host of CLIENTS) {
-      await make(host, 'register', 'stock', '8080')
-      await make(host, 'batch', 'workers', '1,2')
-      await make(host, 'persist', 'database', '8080')
-      await make(host, 'listen', 'orders.properties')
-      for (const service of [...Object.keys(STEADY), 'news']) await make(host, 'subscribe', service)
+      await site.make(host, 'register', 'stock', '8080')
+      await site.make(host, 'batch', 'workers', '1,2')
+      await site.make(host, 'persist', 'database', '8080')
+      await site.make(host, 'listen', 'orders.properties')
+      for (const service of [...Object.keys(STEADY), 'news'])
+        await site.make(host, 'subscribe', service)
     }
   })
 
@@ -175,14 +160,14 @@ describe('with three nodes', () => {
 
   test('Spring reads its configuration, and follows a change', async () => {
     expect(await site.ask('spring', '/greeting')).toBe('hello')
-    await make('java-2', 'publish', 'orders.properties', 'greeting=welcome')
+    await site.make('java-2', 'publish', 'orders.properties', 'greeting=welcome')
     await becomes(() => site.ask('spring', '/greeting'), 'welcome')
   })
 
   test('Sentinel follows the rules of its Nacos data source', async () => {
-    await putConfig('orders-flow-rules', '[{"resource": "/greeting", "count": 0}]')
+    await site.putConfig('orders-flow-rules', '[{"resource": "/greeting", "count": 0}]')
     await becomes(() => site.ask('spring', '/greeting'), expect.stringContaining('Blocked'))
-    await putConfig('orders-flow-rules', '[]')
+    await site.putConfig('orders-flow-rules', '[]')
     await becomes(() => site.ask('spring', '/greeting'), 'welcome')
   })
 
@@ -201,10 +186,10 @@ describe('with three nodes', () => {
 
   test('a client logs in, registers and publishes at a node that takes only TLS', async () => {
     const client = await programs.startTlsClient(site, await site.startTlsNode())
-    await make('tls', 'register', 'secret', '443')
-    await make('tls', 'publish', 'secret', 'safe')
-    expect(await call('tls', 'list', 'secret')).toBe('tls:443')
-    expect(await call('tls', 'get', 'secret')).toBe('safe')
+    await site.make('tls', 'register', 'secret', '443')
+    await site.make('tls', 'publish', 'secret', 'safe')
+    expect(await site.call('tls', 'list', 'secret')).toBe('tls:443')
+    expect(await site.call('tls', 'get', 'secret')).toBe('safe')
     await stop(client, 'SIGKILL')
   })
 })
@@ -234,7 +219,7 @@ describe('through failures of the nodes', () => {
     const port = (changes += 1)
     const dubboCalls = running.consumer.stdout.filter(isAnswer).length
     await site.put('/v1/agent/service/register', { Name: 'news', Address: 'desk', Port: port })
-    await putConfig('orders.properties', `greeting=${port}`)
+    await site.putConfig('orders.properties', `greeting=${port}`)
     for (const host of CLIENTS) {
       await receives(host, ['list', 'news'], `desk:${port}`)
       await receives(host, ['config', 'orders.properties'], `greeting=${port}`)

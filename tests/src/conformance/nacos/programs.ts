@@ -4,10 +4,13 @@
  * @module
  */
 
+import { createHash } from 'node:crypto'
+import { cp, mkdir, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { FROM_SOURCE, type Child } from '@rollcall/runtime/testing'
+import { FROM_SOURCE, ROOT, type Child } from '@rollcall/runtime/testing'
 import { buildJava } from '../../../../bench/src/tools/maven.ts'
-import { NODES, TOKEN, type Host, type Site } from './site.ts'
+import { cached, pythonPackage, run } from '../programs.ts'
+import { NODES, TOKEN, type Host, type OldSpring, type Sdk, type Site } from './site.ts'
 
 type Settings = Readonly<Record<string, string>>
 
@@ -23,30 +26,92 @@ interface JavaProgram {
 const JVM = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData', '-Xmx128m']
 const ADDRESSES = NODES.map((node) => `${node}:8848`)
 const RELEASES = { 2: '2.5.1', 3: '3.2.1' } as const
+/** Their `nacos-client` is 1.4.2, 2.2.0 and 2.2.1. */
+const OLD_RELEASES: Readonly<Record<OldSpring, Settings>> = {
+  'spring-2021-1': { alibaba: '2021.0.1.0', cloud: '2021.0.1', boot: '2.6.3' },
+  'spring-2021-5': { alibaba: '2021.0.5.0', cloud: '2021.0.5', boot: '2.6.13' },
+  'spring-2022': { alibaba: '2022.0.0.0', cloud: '2022.0.0', boot: '3.0.2' },
+}
+const PYTHON_RELEASES = { 'python-0': '0.1.17', 'python-1': '1.0.0' } as const
+/** Each leaves the program `client` in its folder. */
+const BUILDS = {
+  rust: 'cargo build --quiet && cp "$CARGO_TARGET_DIR/debug/client" .',
+  go: 'go mod tidy && go build -trimpath',
+} as const
 const LOGIN = { username: 'any', password: TOKEN }
+const REGISTRY = { 'server-addr': ADDRESSES.join(), ...LOGIN }
+const SHOP_BUILD = ['../migrated/spring', '-Pnacos'] as const
 
 const pairs = (prefix: string, settings: Settings): string[] =>
   Object.entries(settings).map(([name, value]) => `${prefix}${name}=${value}`)
 
 /** Starts the application that also runs on Eureka and Consul, with Spring Cloud Alibaba's starters. */
 export function startSpring(site: Site): Promise<Child> {
-  const registry = { 'server-addr': ADDRESSES.join(), ...LOGIN }
-  const rules = { ...registry, 'data-id': 'orders-flow-rules', 'rule-type': 'flow' }
+  const rules = { ...REGISTRY, 'data-id': 'orders-flow-rules', 'rule-type': 'flow' }
+  const main = [
+    ...shop('orders'),
+    ...pairs('--spring.cloud.sentinel.', { 'transport.dashboard': 'r3:8848', eager: 'true' }),
+    ...pairs('--spring.cloud.sentinel.datasource.flow.nacos.', rules),
+  ]
+  return startJava(site, { host: 'spring', build: SHOP_BUILD, main })
+}
+
+/** Starts that application with an earlier release, as a service with the name of its machine. */
+export function startOldSpring(site: Site, host: OldSpring): Promise<Child> {
+  const build = [...SHOP_BUILD, ...pairs('-D', OLD_RELEASES[host])] as const
+  return startJava(site, {
+    host,
+    build,
+    main: [...shop(host), '--spring.cloud.sentinel.enabled=false'],
+  })
+}
+
+function shop(name: string): string[] {
   const settings = {
-    'application.name': 'orders',
+    'application.name': name,
     'config.import': 'nacos:orders.properties',
     // Otherwise the balancer keeps a list for 35 s, which would hide a wrong one.
     'cloud.loadbalancer.cache.enabled': 'false',
-    'cloud.sentinel.transport.dashboard': 'r3:8848',
-    'cloud.sentinel.eager': 'true',
   }
-  const args = [
-    ...pairs('--spring.', settings),
-    ...pairs('--spring.cloud.nacos.', registry),
-    ...pairs('--spring.cloud.sentinel.datasource.flow.nacos.', rules),
-  ]
-  const build = ['../migrated/spring', '-Pnacos'] as const
-  return startJava(site, { host: 'spring', build, main: ['shop.Shop', ...args] })
+  return ['shop.Shop', ...pairs('--spring.', settings), ...pairs('--spring.cloud.nacos.', REGISTRY)]
+}
+
+/** Starts the program in `rust/`, `go/` or `python/`. */
+export async function startNacosSdk(site: Site, host: Sdk): Promise<Child> {
+  const home = site.homeOf(host)
+  await mkdir(home)
+  const program =
+    host === 'rust' || host === 'go'
+      ? [await compile(host)]
+      : [
+          `PYTHONPATH=${await pythonPackage(`nacos-sdk-python==${PYTHON_RELEASES[host]}`)}`,
+          'python3',
+          join(import.meta.dirname, 'python/client.py'),
+        ]
+  const command = ['env', `--chdir=${home}`, ...program, ADDRESSES.join(), TOKEN, host]
+  return untilStarted(site.on(host).start(command, { HOME: home }))
+}
+
+/** Returns all that a listener of a client has printed so far. */
+export function receivedBy({ stdout }: Child, kind: 'list' | 'config', name: string): string[] {
+  const start = `${kind} ${name} `
+  return stdout.filter((line) => line.startsWith(start)).map((line) => line.slice(start.length))
+}
+
+/** Returns the path of the program. Builds only if its files have changed. */
+async function compile(language: keyof typeof BUILDS): Promise<string> {
+  const source = join(import.meta.dirname, language)
+  const hash = createHash('sha256')
+  for (const name of (await readdir(source)).sort()) hash.update(await readFile(join(source, name)))
+  const folder = await cached(
+    `${language}/nacos-${hash.digest('hex').slice(0, 12)}`,
+    async (cwd) => {
+      await cp(source, cwd, { recursive: true })
+      const env = { CARGO_TARGET_DIR: join(ROOT, '.cache/cargo') }
+      await run(['sh', '-c', BUILDS[language]], { cwd, env })
+    },
+  )
+  return join(folder, 'client')
 }
 
 /** The registry is also Dubbo's centre for configuration and metadata, as by default. */
@@ -99,11 +164,16 @@ async function startJava(site: Site, { host, build, system, main }: JavaProgram)
   const classPath = await buildJava(join(import.meta.dirname, source), options)
   const properties = pairs('-D', {
     // Nacos, Dubbo and Sentinel write their logs and snapshots below the home folder.
-    'user.home': site.path(`home-of-${host}`),
+    'user.home': site.homeOf(host),
     'org.slf4j.simpleLogger.defaultLogLevel': 'warn',
     ...system,
   })
-  const child = site.on(host).start(['java', ...JVM, ...properties, '-cp', classPath, ...main])
+  return untilStarted(
+    site.on(host).start(['java', ...JVM, ...properties, '-cp', classPath, ...main]),
+  )
+}
+
+async function untilStarted(child: Child): Promise<Child> {
   const hasStarted = (line: string) => /^started$|Started Shop/.test(line) || undefined
   await child.line('that it runs', hasStarted, 300_000)
   return child

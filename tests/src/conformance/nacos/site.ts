@@ -8,19 +8,26 @@
 import { createHash } from 'node:crypto'
 import type { Cluster, Instance } from '@rollcall/protocol'
 import { createAuthority, until, type Child } from '@rollcall/runtime/testing'
+import { expect } from 'vitest'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { Lan } from '../lan.ts'
 import { rollcall, stop } from '../machine.ts'
 import { becomes } from '../steps.ts'
-import { Switch } from '../switch.ts'
+import { innerPid, Switch } from '../switch.ts'
 
 export const NODES = ['r1', 'r2', 'r3'] as const
 /** The machines whose address gives them their rights. */
 const TOKENLESS = ['provider', 'consumer'] as const
-const HOSTS = [...NODES, ...TOKENLESS, 'spring', 'java-2', 'java-3', 'sdk', 'tls', 'desk'] as const
+export const SDKS = ['rust', 'go', 'python-0', 'python-1'] as const
+export const OLD_SPRINGS = ['spring-2021-1', 'spring-2021-5', 'spring-2022'] as const
+const OTHERS = ['spring', 'java-2', 'java-3', 'sdk', 'tls', 'desk'] as const
+const HOSTS = [...NODES, ...TOKENLESS, ...OTHERS, ...SDKS, ...OLD_SPRINGS] as const
 
 export type Node = (typeof NODES)[number]
+export type Sdk = (typeof SDKS)[number]
+export type OldSpring = (typeof OLD_SPRINGS)[number]
 export type Host = (typeof HOSTS)[number]
+type Env = Readonly<Record<string, string>>
 
 /** That of the applications. It may write services and configurations, and no more. */
 export const TOKEN = 'the-token-of-the-shop'
@@ -55,12 +62,20 @@ export class Site extends Lan<Host> {
 
   /** Waits until they listen. */
   async startNodes(...ids: readonly Node[]): Promise<void> {
-    const start = async (id: Node) => {
-      const joins = id === 'r1' ? [] : ['--join', `${this.on('r1').address}:8848`]
-      const raft = ['--raft', `${this.on(id).address}:7071`]
-      this.#nodes.set(id, await this.#startServer(id, [...raft, ...joins]))
+    await Promise.all(ids.map((id) => this.#startNode(id)))
+  }
+
+  /** Starts a node whose clock is eight hours ahead. Returns a function that corrects the clock. */
+  async startAhead(id: Node): Promise<() => Promise<unknown>> {
+    const preload = new URL('./clock-ahead.mjs', import.meta.url).href
+    const child = await this.#startNode(id, { NODE_OPTIONS: `--import=${preload}` })
+    return () => {
+      process.kill(innerPid(child), 'SIGURG')
+      return child.line(
+        'that its clock is right',
+        (line) => line.includes('clock is right') || undefined,
+      )
     }
-    await Promise.all(ids.map(start))
   }
 
   async stopNodes(signal: NodeJS.Signals, ...ids: readonly Node[]): Promise<void> {
@@ -94,6 +109,25 @@ export class Site extends Lan<Host> {
     return this.on('desk').get(`http://${host}:8080${path}`, ['--max-time', '30'])
   }
 
+  /** Makes a call of the client of Nacos on a machine, and returns its result. */
+  call(host: Host, ...words: readonly string[]): Promise<string> {
+    return this.ask(host, `/${words.map(encodeURIComponent).join('/')}`)
+  }
+
+  /** Makes such a call, which must succeed. */
+  async make(host: Host, ...words: readonly string[]): Promise<void> {
+    expect(await this.call(host, ...words)).toMatch(/^(ok|true)$/)
+  }
+
+  async putConfig(dataId: string, content: string): Promise<void> {
+    await this.rollcall('kv', 'put', `nacos/public/DEFAULT_GROUP/${dataId}`, content)
+  }
+
+  /** Returns the folder in which the client on a machine writes its logs and snapshots. */
+  homeOf(host: Host): string {
+    return this.path(`home-of-${host}`)
+  }
+
   /** Returns the JSON at a path of a node. */
   async read<Answer>(path: string, node: Node = 'r3'): Promise<Answer> {
     const options = [...AS_ROOT, '--fail', '--header', 'Accept: application/json']
@@ -122,12 +156,20 @@ export class Site extends Lan<Host> {
     return child.stdout.join('\n')
   }
 
-  async #startServer(id: Host, options: readonly string[]): Promise<Child> {
+  async #startNode(id: Node, env: Env = {}): Promise<Child> {
+    const joins = id === 'r1' ? [] : ['--join', `${this.on('r1').address}:8848`]
+    const raft = ['--raft', `${this.on(id).address}:7071`]
+    const child = await this.#startServer(id, [...raft, ...joins], env)
+    this.#nodes.set(id, child)
+    return child
+  }
+
+  async #startServer(id: Host, options: readonly string[], env: Env = {}): Promise<Child> {
     const { address } = this.on(id)
     const ports = ['--http', `${address}:8848`, '--nacos-grpc', `${address}:9848`]
     const files = ['--data', this.path(id), '--access', this.path('access.yaml')]
     const command = rollcall('server', '--id', id, ...ports, ...files, ...options)
-    const child = this.on(id).start(command, SECRETS)
+    const child = this.on(id).start(command, { ...SECRETS, ...env })
     await child.line('where it listens', (line) => line.startsWith('listening') || undefined)
     return child
   }
