@@ -203,6 +203,8 @@ const NACOS_NAMING = [
   ]),
   services.writes(`POST,DELETE /nacos/v3/client/ns/instance?${AT_WEB}`),
   services.reads(`GET /nacos/v3/client/ns/instance/list?${AT_WEB}`),
+  // No id has this address, so the node searches for it.
+  services.reads(`GET /nacos/v1/ns/instance?${AT_WEB}1`, { outcome: 404 }),
   services.reads('GET /nacos/v1/ns/operator/servers'),
   services.reads('GET /nacos/v3/admin/ns/service/list?withInstances=true'),
   ...['', '/namespaceId/{env}', '/namespaceId/{env}/service/{service}'].map((path) =>

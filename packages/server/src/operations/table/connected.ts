@@ -31,5 +31,4 @@ export const connected = {
     audit: ([{ service: name, env }], cancelled) => cancelled?.map(instance) ?? [{ name, env }],
     signs: 0,
   }),
-  heldBy: services.renews(service),
 } satisfies Rules<Planes['connected']>
