@@ -24,7 +24,7 @@ const KEPT_FOR_MS = 40_000
 /** After a reconnect, Rust's SDK takes up to a minute to listen to its configurations again. */
 const RECEIVED_WITHIN_MS = 120_000
 /** Rust's SDK has lower levels for a message that it cannot read or does not know. */
-const ERROR = /\bERROR\b|can not convert|unknown payload/
+const ERROR = /\bERROR\b|can not convert|unknown server request/
 /** Go's SDK complains that the folder of its cache does not exist yet. */
 const OF_CACHE = /disk_cache\.go/
 
