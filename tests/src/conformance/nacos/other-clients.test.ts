@@ -23,6 +23,8 @@ const STOCK = SDKS.map((host) => `${host}:8080`)
 const KEPT_FOR_MS = 40_000
 /** After a reconnect, Rust's SDK takes up to a minute to listen to its configurations again. */
 const RECEIVED_WITHIN_MS = 120_000
+/** Less than the minute after which a client that has dropped a push asks for the list. */
+const PUSHED_WITHIN_MS = 30_000
 /** Rust's SDK has lower levels for a message that it cannot read or does not know. */
 const ERROR = /\bERROR\b|can not convert|unknown server request/
 /** Go's SDK complains that the folder of its cache does not exist yet. */
@@ -81,7 +83,8 @@ describe.each(SDKS)('the SDK on %s', (host) => {
     await site.make(host, 'subscribe', 'news')
     await receives(host, ['list', 'news'], 'desk:1')
     await announce(2)
-    await receives(host, ['list', 'news'], 'desk:2')
+    const last = async () => receivedBy(running[host], 'list', 'news').at(-1)
+    await becomes(last, 'desk:2', PUSHED_WITHIN_MS)
   })
 
   test('publishes and removes a configuration, and knows a missing one', async () => {
