@@ -183,7 +183,7 @@ export class PersistentInstances implements Actor {
     const { outcome, stored } = await definitions.put(key, definition, options)
     const verdict = verdictIn(persistent.recordOf(key), stored)
     const { instance } = publish(this.#options, stored, verdict)
-    if (request.checksPort && definition.checks) this.#drainAsRegistered(stored, earlier, request)
+    if (request.checksPort === true) this.#drainAsRegistered(stored, earlier, request)
     return { created: outcome === 'created', isRenewal: outcome === 'same', instance }
   }
 
@@ -215,13 +215,16 @@ export class PersistentInstances implements Actor {
   ): void {
     const { instances } = this.#options
     const record = instances.persistent.recordOf(place)
-    const [isOff, wasOff] = [definition, before].map((one) => one?.status === 'out_of_service')
+    const [isDrained, wasDrained] = [definition, before].map(
+      (one) => one?.checks !== undefined && one.status === 'out_of_service',
+    )
     const own = overrideProtocol(record) === protocol ? statusOverride(record) : undefined
     const set = (value: 'out_of_service' | null): unknown =>
       instances.set(place, { statusOverride: value, protocol }, { principal })
     // The override `up` has enabled an instance without checks, and would hide their results.
-    if (own === 'up' || (wasOff && !isOff && own)) set(null)
-    else if (isOff && (!wasOff || !before?.checks || !record.override)) set('out_of_service')
+    const hidesChecks = own === 'up' && definition.checks !== undefined
+    if (hidesChecks || (wasDrained && !isDrained && own)) set(null)
+    else if (isDrained && (!wasDrained || !record.override)) set('out_of_service')
   }
 
   /** A new definition would drop a patch that the keeper has not stored yet. */

@@ -3,7 +3,7 @@ import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { setUpNacosGrpc } from '../../../testing/nacos-harness.ts'
 import { scriptedTargets } from '../../../testing/persistent-harness.ts'
-import { ORDERS, setUpNacos } from '../testing/calls.ts'
+import { formOf, ORDERS, setUpNacos } from '../testing/calls.ts'
 
 const BEAT = 'PUT /v1/ns/instance/beat'
 const UPDATE = 'PUT /v1/ns/instance'
@@ -135,6 +135,16 @@ test('a persistent instance that is registered as disabled is checked, also when
     counts.push((await t.hosts()).length)
   }
   expect(counts).toEqual([1, 0, 1])
+})
+
+test('a registration that the nodes may not check enables what a checked one has disabled', async () => {
+  await using t = await setUpChecked()
+  await t.enter({ ...t.near, enabled: false })
+  await t.ask(`POST /nacos/v1/ns/instance?${formOf(t.near)}`, {
+    headers: { 'x-forwarded-for': '10.0.0.9' },
+  })
+
+  expect(await t.hosts()).toMatchObject([{ healthy: true }])
 })
 
 test('a registration brings checks to an instance that was stored without them and enabled', async () => {
