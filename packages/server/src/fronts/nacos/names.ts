@@ -67,8 +67,9 @@ export function serviceIn(ownEnv: string, sent: SentService): NacosService {
 
 /** The reverse of `nacosServiceName`. Returns undefined for a name that no client of Nacos can ask for. */
 export function groupAndNameOf(original: string): GroupAndName | undefined {
-  const [first = '', name, more] = original.split(NACOS_SEPARATOR)
-  if (name === undefined) return { group: NACOS_DEFAULT_GROUP, name: first }
+  // A list of services calls this for each of them, and `split` is slow.
+  if (!original.includes(NACOS_SEPARATOR)) return { group: NACOS_DEFAULT_GROUP, name: original }
+  const [first = '', name = '', more] = original.split(NACOS_SEPARATOR)
   const isValid = first !== '' && first !== NACOS_DEFAULT_GROUP && name !== '' && more === undefined
   return isValid ? { group: first, name } : undefined
 }
