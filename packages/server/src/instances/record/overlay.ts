@@ -1,6 +1,6 @@
 /**
- * An overlay is metadata that lies over that of the client until the next overlay replaces it. The
- * fact `overlay` has what is needed to take it back. Pure.
+ * An overlay is metadata that an update adds to that of the client, and that the next overlay replaces.
+ * The fact `overlay` lists the keys that it has changed, with their earlier values. Pure.
  *
  * @module
  */

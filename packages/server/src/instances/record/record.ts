@@ -46,7 +46,7 @@ export interface Content extends Facts {
 /** The decision of an operator for a whole service. Stored under the reserved id `POLICY_ID`. */
 export type ProtectionPolicy = 'protection_ended' | 'protection_forbidden'
 
-/** The decision of an operator. It survives the end of a life and new registrations; null removes it. `override-origin.ts` has an exception. */
+/** The decision of an operator. It survives the end of a life and new registrations, unless `liftOwnOverride` ends it; null removes it. */
 export interface Override {
   readonly over: Stamp
   readonly value: InstanceStatus | ProtectionPolicy | null

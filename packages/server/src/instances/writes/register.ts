@@ -91,7 +91,7 @@ export function checkLimits(core: PlaneCore, { ref, facts }: RegisterRequest): v
   checkRoom(core, find(core, ref))
 }
 
-/** Makes an instance `up` that is `down` by its own word, and that this protocol has registered. */
+/** Makes an instance `up` if a client of this protocol has registered it as `down`. Returns whether it did. */
 export function revive(core: PlaneCore, entry: Entry, protocol: Protocol): boolean {
   const { content } = entry.record
   if (content?.status !== 'down' || content.persistence || protocolOf(content) !== protocol)
