@@ -68,7 +68,7 @@ const rows = [
   ]),
   mayImport('fronts', server('fronts'), [
     '^packages/server/src/operations/index\\.ts$',
-    '^packages/server/src/http/[^/]+$',
+    `${server('http')}(?!peers/|members/)`,
     security,
     telemetry,
     pkg('runtime'),

@@ -41,7 +41,7 @@ export const ONLY_LONG: readonly string[] = [
   'packages/agent/src/run-agent.test.ts',
   'packages/client/src/http/lost-answers.test.ts',
   ...filesIn('packages/server/src/engines/lmdb', 'disk-full folder restore-crash'),
-  ...filesIn('packages/server/src/http', 'members/tunnel stalled-handshakes'),
+  ...filesIn('packages/server/src/http', 'members/tunnel connections/stalled-handshakes'),
   'packages/server/test/cluster/directed.test.ts',
   'tests/src/routine/',
   ...filesIn(

@@ -52,10 +52,10 @@ const tests = (name, group, ...options) => ({
 
 /** The code of these files depends on how Node.js reads HTTP/1 and HTTP/2. */
 const ON_EACH_NODE = [
-  'http/fast-connection.property',
+  'http/fast-path/fast-connection.property',
   'http/http-server',
-  'http/parser-hooks',
-  'http/request-order',
+  'http/fast-path/parser-hooks',
+  'http/order/request-order',
   'fronts/frequent-calls',
   'fronts/nacos/grpc/',
 ].map((path) => `packages/server/src/${path}`)

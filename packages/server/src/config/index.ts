@@ -5,7 +5,7 @@
  */
 
 export type { Environment } from './env-layer.ts'
-export { backupEveryMs } from './backup-schema.ts'
+export { backupEveryMs } from './options/backup.ts'
 export { changedOptions } from './changed-options.ts'
 export { CONFIG_FILE_OPTION, FIELDS } from './fields.ts'
 export { readConfigFile } from './file-layer.ts'
@@ -14,5 +14,5 @@ export type { Flags } from './flag-layer.ts'
 export { loadConfig, type LoadedConfig } from './load-config.ts'
 export { configEntries, printConfig } from './print-config.ts'
 export type { Config } from './schema.ts'
-export { NO_RESOLVER } from './dns-schema.ts'
-export { stopDelayMs } from './stop-schema.ts'
+export { NO_RESOLVER } from './options/dns.ts'
+export { stopDelayMs } from './options/stop.ts'

@@ -6,13 +6,13 @@
 
 import { Value } from 'typebox/value'
 import { parseNetwork } from '../security/networks.ts'
-import { parseDomain, parseResolver } from './dns-schema.ts'
-import { parseEtcdUrl } from './etcd-schema.ts'
+import { parseDomain, parseResolver } from './options/dns.ts'
+import { parseEtcdUrl } from './options/etcd.ts'
 import { SECRET_MASK, type ConfigField } from './fields.ts'
 import { shown, type RawSetting } from './layer.ts'
 import { parseListenAddress, parsePeerAddress } from './listen-address.ts'
 import { parseOrigin } from './origin.ts'
-import { parseZoneRule } from './zone-schema.ts'
+import { parseZoneRule } from './options/zone.ts'
 
 export type ConfigValue = string | number | boolean | readonly string[]
 

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto'
 import { gunzipSync } from 'node:zlib'
 import { expect, test, vi } from 'vitest'
 import { accessText, as, setUpApp, type Answer, type AppHarness } from '../testing/index.ts'
-import { Piece } from './shared/pieces.ts'
-import { SharedBody } from './shared/shared-body.ts'
+import { Piece } from './shared/answers/pieces.ts'
+import { SharedBody } from './shared/answers/shared-body.ts'
 
 const GZIP = { headers: { 'accept-encoding': 'gzip' } }
 const CONFIG = 'dataId=app&group=G'

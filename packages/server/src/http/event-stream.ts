@@ -5,8 +5,8 @@
  */
 
 import type { FastifyReply } from 'fastify'
-import { whenExpired } from './expiries.ts'
-import { waitOnPurpose } from './request-order.ts'
+import { whenExpired } from './callers/expiries.ts'
+import { waitOnPurpose } from './order/request-order.ts'
 
 /** How often a stream sends a `ping`, so that the client detects a dead connection. */
 export const PING_MS = 15_000

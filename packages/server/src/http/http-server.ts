@@ -14,21 +14,29 @@ import {
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { HEADERS, type RegistryError } from '@rollcall/protocol'
-import { CatchUp } from './catch-up.ts'
-import { plainOf } from './client-connections.ts'
-import type { ConnectionRoom, Use } from './connection-room.ts'
-import { FastConnection, KEEP_ALIVE_MS, type FastConnectionOptions } from './fast-connection.ts'
+import { CatchUp } from './order/catch-up.ts'
+import { plainOf } from './connections/client-connections.ts'
+import type { ConnectionRoom, Use } from './connections/connection-room.ts'
+import {
+  FastConnection,
+  KEEP_ALIVE_MS,
+  type FastConnectionOptions,
+} from './fast-path/fast-connection.ts'
 import { isUploadingLong, isWorkingLong } from './long-requests.ts'
-import { detachParser, findOtherInternals } from './parser-hooks.ts'
+import { detachParser, findOtherInternals } from './fast-path/parser-hooks.ts'
 import { PROBLEM_TYPE, problemOf, refusal } from './problem.ts'
-import { logRefusal } from './refusal-log.ts'
-import { inOrder } from './request-order.ts'
-import type { ServiceOrder } from './service-order.ts'
-import { TlsConnections, type TlsConnectionsOptions } from './tls-connections.ts'
-import { refusalOfRequest, refusalOfUpgrade } from './transport-rule.ts'
-import { endAfterAnswer, expectEarlyAnswer, inviteBodyWhenRead } from './unread-bodies.ts'
-import { upgradesOnlyAt, type PeerAcceptor } from './upgrades.ts'
-import { answerText, UPLOAD_STUCK, type AnswerWireError } from './wire-errors.ts'
+import { logRefusal } from './callers/refusal-log.ts'
+import { inOrder } from './order/request-order.ts'
+import type { ServiceOrder } from './order/service-order.ts'
+import { TlsConnections, type TlsConnectionsOptions } from './connections/tls-connections.ts'
+import { refusalOfRequest, refusalOfUpgrade } from './callers/transport-rule.ts'
+import {
+  endAfterAnswer,
+  expectEarlyAnswer,
+  inviteBodyWhenRead,
+} from './connections/unread-bodies.ts'
+import { upgradesOnlyAt, type PeerAcceptor } from './connections/upgrades.ts'
+import { answerText, UPLOAD_STUCK, type AnswerWireError } from './connections/wire-errors.ts'
 
 /** Enough for the longest URL: a poll of 1,500 apps with names of 40 characters. */
 const HEADERS_MAX_BYTES = 131_072

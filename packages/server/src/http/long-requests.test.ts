@@ -9,7 +9,7 @@ import {
   mayUploadLong,
   mayWorkLong,
 } from './long-requests.ts'
-import { answerWireErrors } from './wire-errors.ts'
+import { answerWireErrors } from './connections/wire-errors.ts'
 
 /** A socket that records whether it was destroyed. */
 function connection() {

@@ -5,8 +5,8 @@
  */
 
 import type { FastifyReply } from 'fastify'
-import { whenExpired } from './expiries.ts'
-import { waitOnPurpose } from './request-order.ts'
+import { whenExpired } from './callers/expiries.ts'
+import { waitOnPurpose } from './order/request-order.ts'
 import { whenGone } from './when-gone.ts'
 
 /** Without an error, the request answers with what it has. With one, it throws that error. */

@@ -23,7 +23,7 @@ import {
   type PeerTransportOptions,
   type WsPeerTransport,
 } from '../http/peers/index.ts'
-import type { PeerAcceptor } from '../http/upgrades.ts'
+import type { PeerAcceptor } from '../http/connections/upgrades.ts'
 import type { Readiness } from '../http/readiness.ts'
 import {
   ClusterStatusView,

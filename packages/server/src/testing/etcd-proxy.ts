@@ -16,7 +16,7 @@ import {
   type handleUnaryCall,
   type ServiceError,
 } from '@grpc/grpc-js'
-import { METHODS } from '../engines/etcd/methods.ts'
+import { METHODS } from '../engines/etcd/client/methods.ts'
 
 /** What to do with a call. */
 export type Passage =

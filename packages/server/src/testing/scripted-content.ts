@@ -15,7 +15,7 @@ import {
   type RangeRequest,
   type RequestOp,
   type TxnRequest,
-} from '../engines/etcd/messages.ts'
+} from '../engines/etcd/client/messages.ts'
 
 export interface ScriptedEvent {
   readonly type: number

@@ -15,8 +15,13 @@ import {
   type ServiceDefinition,
   type UntypedHandleCall,
 } from '@grpc/grpc-js'
-import type { LeaseTtl, RangeRequest, TxnRequest, WatchRequest } from '../engines/etcd/messages.ts'
-import { definition } from '../engines/etcd/methods.ts'
+import type {
+  LeaseTtl,
+  RangeRequest,
+  TxnRequest,
+  WatchRequest,
+} from '../engines/etcd/client/messages.ts'
+import { definition } from '../engines/etcd/client/methods.ts'
 import { numberOf, ScriptedContent } from './scripted-content.ts'
 
 const SERVICES = ['KV', 'Watch', 'Lease', 'Cluster', 'Maintenance', 'Auth'] as const

@@ -10,7 +10,7 @@ import type { AssignmentQuery, Checkpoint, MemberAt } from '../../../client/src/
 import type { WorkParts } from '../../../client/src/work/work.ts'
 import { leaseNotFound } from '../../src/catalog/engine/lease-terms.ts'
 import type { Catalog } from '../../src/catalog/index.ts'
-import { assignmentView } from '../../src/fronts/native/group-answers.ts'
+import { assignmentView } from '../../src/fronts/native/coordination/group-answers.ts'
 import type { SimProcess } from '../../src/testing/simulation/sim-process.ts'
 import type { Network, Route } from './network.ts'
 import type { GroupNode } from './node.ts'

@@ -9,7 +9,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { KeyValue } from '../../catalog/engine.ts'
 import { publicLease, type Keyspace } from './keyspace.ts'
-import type { EtcdKeyValue } from './messages.ts'
+import type { EtcdKeyValue } from './client/messages.ts'
 
 export interface Generation {
   readonly number: number

@@ -5,13 +5,13 @@
  */
 
 export { EtcdEngine, openEtcdEngine, type EtcdEngineOptions } from './engine.ts'
-export type { EtcdAccess } from './etcd-client.ts'
+export type { EtcdAccess } from './client/etcd-client.ts'
 export { AnyMember } from './member/any-member.ts'
 export { MemberLook, type MemberFacts } from './member/member-look.ts'
 export { isRunningAt } from './member/raft-api.ts'
 export { recoverCatalog } from './member/recover-catalog.ts'
 export { nameOf } from './member-name.ts'
-export type { EtcdMember } from './messages.ts'
+export type { EtcdMember } from './client/messages.ts'
 export {
   readCluster,
   readHistory,
@@ -19,7 +19,7 @@ export {
   type MemberHistory,
 } from './member/cluster-identity.ts'
 export { hasStableName, Membership, stableName, type Candidate } from './member/membership.ts'
-export { EtcdFailure, unlessFailed } from './etcd-failure.ts'
+export { EtcdFailure, unlessFailed } from './client/etcd-failure.ts'
 export { findEtcd } from './member/find-etcd.ts'
 export { assertMayJoin, assertMayLaunch, launchProblem } from './member/version-check.ts'
 export { isUntested } from './member/releases.ts'

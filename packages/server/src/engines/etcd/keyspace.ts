@@ -13,7 +13,7 @@
  * @module
  */
 
-import type { KeySpan } from './messages.ts'
+import type { KeySpan } from './client/messages.ts'
 
 const GENERATION_DIGITS = 10
 /** The lower bits of a lease id in etcd are the public id, the upper bits are the generation. */

@@ -14,7 +14,7 @@ import { etcdOfFile, runEtcdEngine } from '../../testing/etcd-engines.ts'
 import { EtcdProxy, type ProxiedCall, type Passage } from '../../testing/etcd-proxy.ts'
 import { askEtcd } from '../../testing/etcd-members.ts'
 import type { EtcdEngine } from './index.ts'
-import { METHODS } from './methods.ts'
+import { METHODS } from './client/methods.ts'
 
 const never = new AbortController().signal
 /** Longer than any timeout. */

@@ -10,8 +10,8 @@
 
 import type { RegistryError } from '@rollcall/protocol/errors'
 import { invariant, type Clock, type Logger } from '@rollcall/runtime'
-import type { EtcdClient } from './etcd-client.ts'
-import { asRefusal, EtcdFailure, outcomeUnknown, unavailable } from './etcd-failure.ts'
+import type { EtcdClient } from './client/etcd-client.ts'
+import { asRefusal, EtcdFailure, outcomeUnknown, unavailable } from './client/etcd-failure.ts'
 import {
   decodeGeneration,
   encodeGeneration,
@@ -20,8 +20,8 @@ import {
   type Place,
 } from './generation.ts'
 import type { Keyspace } from './keyspace.ts'
-import { RESULT, TARGET, type EtcdKeyValue, type TxnResponse } from './messages.ts'
-import { METHODS } from './methods.ts'
+import { RESULT, TARGET, type EtcdKeyValue, type TxnResponse } from './client/messages.ts'
+import { METHODS } from './client/methods.ts'
 
 /** Attempts to take the lane while other nodes change the same keys. */
 const TRIES = 10

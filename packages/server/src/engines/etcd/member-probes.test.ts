@@ -3,7 +3,7 @@ import { onTestFinished, test } from 'vitest'
 import { ScriptedEtcd } from '../../testing/scripted-etcd.ts'
 import { soon } from '../../testing/soon.ts'
 import { MemberProbes } from './member-probes.ts'
-import type { EtcdMember } from './messages.ts'
+import type { EtcdMember } from './client/messages.ts'
 
 /** Starts a member that identifies itself, and returns its row of the list of members. */
 async function startMember(ID: string) {

@@ -10,11 +10,11 @@
 
 import type { Actor, Clock } from '@rollcall/runtime'
 import type { EngineMember } from '../../catalog/engine.ts'
-import { Endpoint, type EtcdTls } from './endpoint.ts'
-import { EtcdFailure } from './etcd-failure.ts'
-import type { EtcdMember } from './messages.ts'
+import { Endpoint, type EtcdTls } from './client/endpoint.ts'
+import { EtcdFailure } from './client/etcd-failure.ts'
+import type { EtcdMember } from './client/messages.ts'
 import { nameOf } from './member-name.ts'
-import { METHODS } from './methods.ts'
+import { METHODS } from './client/methods.ts'
 
 const ASK_EVERY_MS = 1_000
 const ANSWER_WITHIN_MS = 1_000

@@ -7,7 +7,7 @@
 import { checkRange, snapshotPages, takePage } from '../../catalog/engine/page.ts'
 import { RANGE_BYTES } from '../../catalog/engine/limits.ts'
 import type { KeyValue, Lease, Range, RangeQuery, Snapshot } from '../../catalog/engine.ts'
-import type { EtcdClient } from './etcd-client.ts'
+import type { EtcdClient } from './client/etcd-client.ts'
 import { toEntry, toLogical, type Generation, type Place } from './generation.ts'
 import {
   RESULT,
@@ -16,8 +16,8 @@ import {
   type KeySpan,
   type RangeRequest,
   type RangeResponse,
-} from './messages.ts'
-import { METHODS } from './methods.ts'
+} from './client/messages.ts'
+import { METHODS } from './client/methods.ts'
 import type { LocalState } from './local-state.ts'
 
 /** Size of the first chunk, before the size of the entries is known. */

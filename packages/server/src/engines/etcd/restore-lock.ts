@@ -9,11 +9,11 @@ import { hasCode } from '@rollcall/protocol/errors'
 import { invariant, pause, type Clock, type Random } from '@rollcall/runtime'
 import { drawLeaseId } from '../../catalog/engine/lease-terms.ts'
 import { restoring } from '../../catalog/engine/refusals.ts'
-import type { EtcdClient } from './etcd-client.ts'
-import { EtcdFailure } from './etcd-failure.ts'
+import type { EtcdClient } from './client/etcd-client.ts'
+import { EtcdFailure } from './client/etcd-failure.ts'
 import type { Keyspace } from './keyspace.ts'
-import { RESULT, TARGET, type CompareRequest, type Int64 } from './messages.ts'
-import { METHODS } from './methods.ts'
+import { RESULT, TARGET, type CompareRequest, type Int64 } from './client/messages.ts'
+import { METHODS } from './client/methods.ts'
 
 const TTL_S = 30
 const RENEW_EVERY_MS = 5_000

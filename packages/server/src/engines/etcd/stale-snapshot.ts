@@ -6,9 +6,9 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Snapshot } from '../../catalog/engine.ts'
-import type { EtcdClient } from './etcd-client.ts'
+import type { EtcdClient } from './client/etcd-client.ts'
 import { decodeGeneration, toLogical, type Place } from './generation.ts'
-import { METHODS } from './methods.ts'
+import { METHODS } from './client/methods.ts'
 import { Reader } from './reader.ts'
 import type { LocalState } from './local-state.ts'
 

@@ -14,8 +14,8 @@ import type { Clock } from '@rollcall/runtime'
 import type { Batch, Change } from '../../catalog/engine.ts'
 import { shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Delivered } from './delivered.ts'
-import type { EtcdClient } from './etcd-client.ts'
-import { cancellationOf, EtcdFailure, failureOf } from './etcd-failure.ts'
+import type { EtcdClient } from './client/etcd-client.ts'
+import { cancellationOf, EtcdFailure, failureOf } from './client/etcd-failure.ts'
 import {
   decodeGeneration,
   generationChanged,
@@ -23,8 +23,8 @@ import {
   toLogical,
   type Place,
 } from './generation.ts'
-import { EVENT, type WatchResponse } from './messages.ts'
-import { METHODS } from './methods.ts'
+import { EVENT, type WatchResponse } from './client/messages.ts'
+import { METHODS } from './client/methods.ts'
 import type { LocalState } from './local-state.ts'
 
 /** Failures in a row before the watch ends with an error. */

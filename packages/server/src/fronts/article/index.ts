@@ -8,7 +8,7 @@
 import { DISCOVERY_SERVICE, originalName, RegistryError } from '@rollcall/protocol'
 import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
-import { URGENT } from '../../http/urgent-routes.ts'
+import { URGENT } from '../../http/order/urgent-routes.ts'
 import {
   effectiveStatus,
   type Instances,
@@ -16,10 +16,10 @@ import {
   type ShownInstance,
 } from '../../operations/index.ts'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
-import { takeAsJson } from '../shared/body-parsers.ts'
-import { streamByName } from '../shared/by-name.ts'
-import { messageOf } from '../shared/foreign-names.ts'
-import { LongText } from '../shared/long-text.ts'
+import { takeAsJson } from '../shared/requests/body-parsers.ts'
+import { streamByName } from '../shared/answers/by-name.ts'
+import { messageOf } from '../shared/requests/foreign-names.ts'
+import { LongText } from '../shared/answers/long-text.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
 import { encodeTimes, lastChangeOf, type Seen } from '../shared/nanoseconds.ts'
 import { declareFrequent, sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'

@@ -6,7 +6,7 @@
 
 import { DISCOVERY_SERVICE, invalidArgument, isObject, LIMITS } from '@rollcall/protocol'
 import type { FactsRequest, InstanceKey, ServiceKey, WriteContext } from '../../operations/index.ts'
-import { nameIn } from '../shared/foreign-names.ts'
+import { nameIn } from '../shared/requests/foreign-names.ts'
 
 /** The name under which the original's nodes find each other. */
 export const OWN_APP = 'Kavin.discovery'

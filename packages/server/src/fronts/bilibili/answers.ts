@@ -9,9 +9,9 @@ import { invalidArgument } from '@rollcall/protocol'
 import type { Later } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { sendPlain, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
-import { acceptsGzip, VARY } from '../shared/gzip.ts'
+import { acceptsGzip, VARY } from '../shared/answers/gzip.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
-import type { Encoded } from '../shared/service-bodies.ts'
+import type { Encoded } from '../shared/answers/service-bodies.ts'
 import { OK } from './codes.ts'
 
 type Asked = Pick<PlainRequest, 'url' | 'headers'>

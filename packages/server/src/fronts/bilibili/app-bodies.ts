@@ -15,11 +15,11 @@ import type {
   ServiceSnapshot,
   ShownInstance,
 } from '../../operations/index.ts'
-import { atOnce, type AnswerCache } from '../shared/answer-cache.ts'
-import { nameAsJson } from '../shared/foreign-names.ts'
-import { LongText } from '../shared/long-text.ts'
-import { Encoded, type ServiceBodies } from '../shared/service-bodies.ts'
-import type { Slot } from '../shared/shared-body.ts'
+import { atOnce, type AnswerCache } from '../shared/answers/answer-cache.ts'
+import { nameAsJson } from '../shared/requests/foreign-names.ts'
+import { LongText } from '../shared/answers/long-text.ts'
+import { Encoded, type ServiceBodies } from '../shared/answers/service-bodies.ts'
+import type { Slot } from '../shared/answers/shared-body.ts'
 import { envelope, OK_HEADERS } from './answers.ts'
 import { OK } from './codes.ts'
 import { encodeInstance, statusOf, type ShownAs } from './instances.ts'

@@ -11,7 +11,7 @@ import {
   type Instances,
   type ShownInstance,
 } from '../../operations/index.ts'
-import { nameAsJson } from '../shared/foreign-names.ts'
+import { nameAsJson } from '../shared/requests/foreign-names.ts'
 import { encodeTimes, lastChangeOf, type Seen } from '../shared/nanoseconds.ts'
 import { membersOf, textOf } from './json-texts.ts'
 import type { Parameters } from './parameters.ts'

@@ -9,7 +9,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
 import { Memo } from '../../http/memo.ts'
 import { refusal } from '../../http/problem.ts'
-import { nameIn } from '../shared/foreign-names.ts'
+import { nameIn } from '../shared/requests/foreign-names.ts'
 import { itemsOf, membersOf, textOf } from './json-texts.ts'
 
 export interface Sources {

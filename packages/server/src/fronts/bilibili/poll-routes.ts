@@ -6,7 +6,7 @@
 
 import { invalidArgument, LIMITS, originalName } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { waitOnPurpose } from '../../http/request-order.ts'
+import { waitOnPurpose } from '../../http/order/request-order.ts'
 import { sendPlain } from '../../http/frequent-calls.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
 import { send, sharedAnswerOf } from './answers.ts'

@@ -13,7 +13,7 @@ import {
   type Instances,
   type ShownInstance,
 } from '../../operations/index.ts'
-import { streamByName } from '../shared/by-name.ts'
+import { streamByName } from '../shared/answers/by-name.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
 import { Memo } from '../../http/memo.ts'

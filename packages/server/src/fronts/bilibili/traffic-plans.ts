@@ -7,7 +7,7 @@
 
 import { escapeName, invalidArgument, isObject, parseJsonText } from '@rollcall/protocol'
 import { serviceKeyText, type ServiceKey } from '../../operations/index.ts'
-import { faultOfName } from '../shared/foreign-names.ts'
+import { faultOfName } from '../shared/requests/foreign-names.ts'
 
 /** A plan in the form that clients receive. */
 export interface TrafficPlan {

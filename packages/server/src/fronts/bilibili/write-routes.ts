@@ -9,7 +9,7 @@
 
 import { hasCode, invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
-import { URGENT } from '../../http/urgent-routes.ts'
+import { URGENT } from '../../http/order/urgent-routes.ts'
 import {
   toWrite,
   type InstanceKey,

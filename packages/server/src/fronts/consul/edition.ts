@@ -6,8 +6,8 @@
  */
 
 import type { Steps } from '@rollcall/runtime'
-import { Piece } from '../shared/pieces.ts'
-import { PLAIN_MAX_BYTES, SharedBody, type Slot } from '../shared/shared-body.ts'
+import { Piece } from '../shared/answers/pieces.ts'
+import { PLAIN_MAX_BYTES, SharedBody, type Slot } from '../shared/answers/shared-body.ts'
 import { indexedAnswer } from './answers.ts'
 import { stateOf, type ListState } from './content-index.ts'
 import type { List } from './list.ts'

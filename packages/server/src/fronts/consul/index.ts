@@ -7,7 +7,7 @@
 
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
 import { answerFailures } from '../shared/answer-failures.ts'
-import { takeAnyBody } from '../shared/body-parsers.ts'
+import { takeAnyBody } from '../shared/requests/body-parsers.ts'
 import { addAgentReads } from './agent-reads.ts'
 import { addAgentRoutes } from './agent-routes.ts'
 import { sendFailure } from './answers.ts'

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib'
 import { inLine, Slices, start } from '@rollcall/runtime'
 import { expect, test, vi } from 'vitest'
 import { accessText, as, setUpApp, type Answer, type AppHarness } from '../../testing/index.ts'
-import { SWEEP_EVERY_MS } from '../shared/answer-cache.ts'
+import { SWEEP_EVERY_MS } from '../shared/answers/answer-cache.ts'
 import { ENDS_PER_TURN } from '../shared/poll-waits.ts'
 
 const LOCK_FLAGS = '3304740253564472344'

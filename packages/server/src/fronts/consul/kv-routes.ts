@@ -10,11 +10,16 @@ import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import type { Catalog, KeyStep } from '../../operations/index.ts'
-import { atOnce, type AnswerCache, type Sized, type Wanted } from '../shared/answer-cache.ts'
-import { collected, listOf } from '../shared/long-text.ts'
-import { lengthOf, piecesOf } from '../shared/pieces.ts'
+import {
+  atOnce,
+  type AnswerCache,
+  type Sized,
+  type Wanted,
+} from '../shared/answers/answer-cache.ts'
+import { collected, listOf } from '../shared/answers/long-text.ts'
+import { lengthOf, piecesOf } from '../shared/answers/pieces.ts'
 import { checkShared } from '../shared/separate-catalogs.ts'
-import { SharedBody, type Slot } from '../shared/shared-body.ts'
+import { SharedBody, type Slot } from '../shared/answers/shared-body.ts'
 import { indexedAnswer, indexHeaders, textAnswer } from './answers.ts'
 import { declareRead, type CatalogRead, type Named } from './catalog-reads.ts'
 import { keyJson, missingKey, NO, NO_BYTES, unsignedOf, YES } from './kv-shapes.ts'

@@ -7,7 +7,7 @@
 
 import { andThen, type Clock, type Later } from '@rollcall/runtime'
 import { checkComplete, type Operations } from '../../operations/index.ts'
-import { withHeader } from '../shared/shared-body.ts'
+import { withHeader } from '../shared/answers/shared-body.ts'
 import type { Reading, Watched } from './blocking.ts'
 import { place, type ListState, type Placed } from './content-index.ts'
 import type { Edition } from './edition.ts'

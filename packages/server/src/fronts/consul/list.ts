@@ -8,7 +8,7 @@
 import { RegistryError } from '@rollcall/protocol'
 import { compareText, type Steps } from '@rollcall/runtime'
 import type { ShownInstance } from '../../operations/index.ts'
-import { sorted } from '../shared/sorted.ts'
+import { sorted } from '../shared/answers/sorted.ts'
 import type { ListForm } from './list-forms.ts'
 import { isLocal, ListMembers } from './list-members.ts'
 import type { Admit, Change, LiveRecord, Source } from './list-members.ts'

@@ -7,8 +7,8 @@
 
 import { createHash } from 'node:crypto'
 import { andThen, stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
-import type { AnswerCache } from '../shared/answer-cache.ts'
-import type { Slot } from '../shared/shared-body.ts'
+import type { AnswerCache } from '../shared/answers/answer-cache.ts'
+import type { Slot } from '../shared/answers/shared-body.ts'
 import { editionOf, SHORT_SIZE_MAX, type Edition } from './edition.ts'
 import { ListForm } from './list-forms.ts'
 import { named, type Source } from './list-members.ts'

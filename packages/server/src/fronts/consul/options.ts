@@ -1,6 +1,6 @@
 import type { Clock } from '@rollcall/runtime'
 import type { Readiness } from '../../http/readiness.ts'
-import type { AnswerCache } from '../shared/answer-cache.ts'
+import type { AnswerCache } from '../shared/answers/answer-cache.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 
 /** What the route files of this front get from the server. */

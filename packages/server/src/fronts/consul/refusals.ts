@@ -6,7 +6,7 @@
  */
 
 import type { FastifyInstance } from 'fastify'
-import { startOfPath } from '../../http/audit-refusal.ts'
+import { startOfPath } from '../../http/callers/audit-refusal.ts'
 import { unsupported } from './answers.ts'
 
 /** The start of the path below `/v1`, the feature, and what to do instead. */

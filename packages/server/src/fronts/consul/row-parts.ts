@@ -10,8 +10,8 @@
 
 import { hash } from 'node:crypto'
 import { compareText, countOfFirst, type Steps } from '@rollcall/runtime'
-import { Piece } from '../shared/pieces.ts'
-import { sorted } from '../shared/sorted.ts'
+import { Piece } from '../shared/answers/pieces.ts'
+import { sorted } from '../shared/answers/sorted.ts'
 
 export interface KeptRow {
   readonly key: string

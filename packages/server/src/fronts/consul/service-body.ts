@@ -6,7 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { Registration, ServiceFacts, WantedCheck } from '../../operations/index.ts'
-import { nameIn } from '../shared/foreign-names.ts'
+import { nameIn } from '../shared/requests/foreign-names.ts'
 import { unsupported } from './answers.ts'
 import { checkIn, isEmpty, textIn } from './check-body.ts'
 import type { Fields } from './fields.ts'

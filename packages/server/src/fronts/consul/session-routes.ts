@@ -7,7 +7,7 @@
 import { invalidArgument } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { URGENT } from '../../http/urgent-routes.ts'
+import { URGENT } from '../../http/order/urgent-routes.ts'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import {
@@ -18,9 +18,9 @@ import {
   type Session,
 } from '../../operations/index.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
-import { collected, listOf } from '../shared/long-text.ts'
+import { collected, listOf } from '../shared/answers/long-text.ts'
 import { mustShareCatalog } from '../shared/separate-catalogs.ts'
-import { SharedBody, type Slot } from '../shared/shared-body.ts'
+import { SharedBody, type Slot } from '../shared/answers/shared-body.ts'
 import { viewerOf } from '../shared/viewer-of.ts'
 import { agentOf, ownNodeName } from './agent.ts'
 import { indexedAnswer, textAnswer, unsupported } from './answers.ts'

@@ -9,7 +9,7 @@ import { lookup } from 'node:dns/promises'
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Server } from 'node:net'
 import { isSystemError, withoutRepeats, type Clock } from '@rollcall/runtime'
-import { listenFailure, type ListenAt } from '../../http/listener.ts'
+import { listenFailure, type ListenAt } from '../../http/connections/listener.ts'
 import { Responder, type ResponderOptions } from './responder.ts'
 import { TcpConnections } from './tcp-connections.ts'
 

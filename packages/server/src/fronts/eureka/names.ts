@@ -6,7 +6,7 @@
 
 import { createHash } from 'node:crypto'
 import { RESERVED_PREFIX } from '@rollcall/protocol'
-import { faultOfName, nameIn } from '../shared/foreign-names.ts'
+import { faultOfName, nameIn } from '../shared/requests/foreign-names.ts'
 
 /** Together with a digest, it fits into a name. */
 const KEPT_OF_ID = 95

@@ -6,7 +6,7 @@
 
 import { invalidArgument, reservedName, type InstanceStatus } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
-import { URGENT } from '../../http/urgent-routes.ts'
+import { URGENT } from '../../http/order/urgent-routes.ts'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'

@@ -7,16 +7,16 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { inSlices, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { URGENT } from '../../http/urgent-routes.ts'
+import { URGENT } from '../../http/order/urgent-routes.ts'
 import { reportedIps, type Operations, type ShownInstance } from '../../operations/index.ts'
-import { FormFields } from '../shared/form-fields.ts'
-import { listOf } from '../shared/long-text.ts'
+import { FormFields } from '../shared/requests/form-fields.ts'
+import { listOf } from '../shared/answers/long-text.ts'
 import { sendData, sendDone, sendPieces } from './answers.ts'
 import { Body, propertiesOf } from './bodies.ts'
 import { nsOf, pathOf } from './ns.ts'
 import { readReport } from './report.ts'
 import { isLater, presentReport, reportsOf, type ReportJson } from './reports.ts'
-import { asMachine, hostnameOf, resourceOf } from './rows.ts'
+import { asMachine, hostnameOf, resourceOf } from './resources/rows.ts'
 
 const schema = { hide: true }
 

@@ -7,7 +7,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
-import { FormFields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/requests/form-fields.ts'
 import { sendData } from './answers.ts'
 import { Body } from './bodies.ts'
 import {

@@ -7,10 +7,10 @@
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { NamespaceKind, Namespaces, NamespaceTree } from '../../operations/index.ts'
-import { FormFields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/requests/form-fields.ts'
 import { sendData, sendDone } from './answers.ts'
-import { copied } from './completed.ts'
-import { firstGroups } from './groups.ts'
+import { copied } from './resources/completed.ts'
+import { firstGroups } from './people/groups.ts'
 import { nsOf, pathOf } from './ns.ts'
 import { saying } from './words.ts'
 

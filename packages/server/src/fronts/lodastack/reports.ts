@@ -7,7 +7,7 @@
 import { MACHINE_SERVICE } from '@rollcall/protocol'
 import { inSlices, type Clock } from '@rollcall/runtime'
 import { reportedIps, type Operations, type ShownInstance } from '../../operations/index.ts'
-import { fixedInstance } from '../shared/fixed-instance.ts'
+import { fixedInstance } from '../shared/answers/fixed-instance.ts'
 import { nsOf } from './ns.ts'
 
 /** A report in the format of the protocol. */

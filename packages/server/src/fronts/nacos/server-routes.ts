@@ -5,8 +5,8 @@
  */
 
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { URGENT } from '../../http/urgent-routes.ts'
-import { credentialsOf } from '../../http/credentials.ts'
+import { URGENT } from '../../http/order/urgent-routes.ts'
+import { credentialsOf } from '../../http/callers/credentials.ts'
 import { sendPlain } from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'
 import type { Readiness } from '../../http/readiness.ts'

@@ -18,10 +18,14 @@ import type {
   Queues,
   ServiceKey,
 } from '../../operations/index.ts'
-import type { InstanceFilter } from '../shared/instance-filter.ts'
+import type { InstanceFilter } from '../shared/requests/instance-filter.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
-import { sameInstances, type ServiceBodies, type ServiceBody } from '../shared/service-bodies.ts'
-import { revisionOf } from './present-election.ts'
+import {
+  sameInstances,
+  type ServiceBodies,
+  type ServiceBody,
+} from '../shared/answers/service-bodies.ts'
+import { revisionOf } from './coordination/present-election.ts'
 
 interface Poll<State> {
   /** The state that the client has; undefined if it has none. */

@@ -9,7 +9,7 @@ import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { toOperate } from '../../operations/index.ts'
-import { takeAsJson } from '../shared/body-parsers.ts'
+import { takeAsJson } from '../shared/requests/body-parsers.ts'
 import { notACluster } from '../shared/not-a-cluster.ts'
 
 const FIELDS = ['httpAddr', 'raftAddr', 'id']

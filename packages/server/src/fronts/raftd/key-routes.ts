@@ -8,7 +8,7 @@ import { hasCode, invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { keyNotFound } from '../../operations/index.ts'
 import { refusal } from '../../http/problem.ts'
-import { takeAnyBody } from '../shared/body-parsers.ts'
+import { takeAnyBody } from '../shared/requests/body-parsers.ts'
 import { consistencyOf } from './consistency.ts'
 
 /** A key may contain slashes, encoded or not. */
@@ -57,7 +57,7 @@ function keyOf({ params }: FastifyRequest<KeyRoute>): string {
   return key
 }
 
-/** Rejects other methods here, since `shared/methods.ts` skips hidden wildcard routes. */
+/** Rejects other methods here, since `shared/requests/methods.ts` skips hidden wildcard routes. */
 function refuseOtherMethods(api: FastifyInstance): void {
   api.route({
     method: api.supportedMethods.filter((method) => !METHODS.includes(method)),

@@ -6,8 +6,8 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { URGENT } from '../../http/urgent-routes.ts'
-import { FormFields } from '../shared/form-fields.ts'
+import { URGENT } from '../../http/order/urgent-routes.ts'
+import { FormFields } from '../shared/requests/form-fields.ts'
 import { jsonOf } from './values.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { ownerOf } from '../../security/index.ts'

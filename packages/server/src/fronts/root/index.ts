@@ -5,7 +5,7 @@
  */
 
 import type { FastifyPluginAsync } from 'fastify'
-import { URGENT } from '../../http/urgent-routes.ts'
+import { URGENT } from '../../http/order/urgent-routes.ts'
 import type { NodeMetrics } from '../../telemetry/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { route, WithStatus } from '../shared/declared-routes.ts'

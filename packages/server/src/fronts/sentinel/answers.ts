@@ -11,7 +11,7 @@ import type { FastifyReply } from 'fastify'
 import type { ListedMachine, SentinelApp, SentinelDirectory } from '../../operations/index.ts'
 import type { Failed } from '../shared/answer-failures.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
-import { listOf, streamOf } from '../shared/long-text.ts'
+import { listOf, streamOf } from '../shared/answers/long-text.ts'
 
 /** The code of invalid requests. */
 const INVALID = -1

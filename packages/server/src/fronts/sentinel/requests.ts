@@ -9,8 +9,8 @@ import { isIP } from 'node:net'
 import { escapeName, invalidArgument, isName, LIMITS, isReserved } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
 import type { Heartbeat } from '../../operations/index.ts'
-import { faultOfName } from '../shared/foreign-names.ts'
-import { FormFields } from '../shared/form-fields.ts'
+import { faultOfName } from '../shared/requests/foreign-names.ts'
+import { FormFields } from '../shared/requests/form-fields.ts'
 
 const INTEGER = /^-?\d{1,9}$/
 const PORT_MAX = 65_535

@@ -11,10 +11,10 @@ import type { Logger } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { RestoreAnswer, SubtreeAnswer } from '../../operations/index.ts'
 import { backupUpload } from './backup-upload.ts'
-import { acceptsGzip, VARY } from './gzip.ts'
+import { acceptsGzip, VARY } from './answers/gzip.ts'
 import { isLikeOthers, mayUploadLong, mayWorkLong } from '../../http/long-requests.ts'
-import { waitOnPurpose } from '../../http/request-order.ts'
-import { requesterOf } from '../../http/requester.ts'
+import { waitOnPurpose } from '../../http/order/request-order.ts'
+import { requesterOf } from '../../http/callers/requester.ts'
 
 /** Prefers speed over size, as for all bodies. */
 const GZIP = { level: 3 }

@@ -6,7 +6,7 @@
  */
 
 import { inLine, type Clock } from '@rollcall/runtime'
-import type { ServiceOrder } from '../../http/service-order.ts'
+import type { ServiceOrder } from '../../http/order/service-order.ts'
 import { shuttingDown, type Waiters } from '../../http/waiters.ts'
 import type { Waiting } from '../../http/waiting.ts'
 

@@ -5,9 +5,9 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import { Endpoint } from '../endpoint.ts'
-import { EtcdFailure } from '../etcd-failure.ts'
-import type { Method } from '../methods.ts'
+import { Endpoint } from '../client/endpoint.ts'
+import { EtcdFailure } from '../client/etcd-failure.ts'
+import type { Method } from '../client/methods.ts'
 import type { Ask } from './membership.ts'
 
 /** Longer than an election. */

@@ -8,8 +8,8 @@
 import { invariant } from '@rollcall/runtime'
 import { decodeGeneration } from '../generation.ts'
 import { Keyspace } from '../keyspace.ts'
-import { RESULT, TARGET, type EtcdMember } from '../messages.ts'
-import { METHODS } from '../methods.ts'
+import { RESULT, TARGET, type EtcdMember } from '../client/messages.ts'
+import { METHODS } from '../client/methods.ts'
 import type { Ask } from './membership.ts'
 
 export interface ClusterIdentity {

@@ -5,16 +5,16 @@
  */
 
 import { untilAborted, type Actor, type Clock, type Logger } from '@rollcall/runtime'
-import { Endpoint } from '../endpoint.ts'
-import { EtcdFailure } from '../etcd-failure.ts'
+import { Endpoint } from '../client/endpoint.ts'
+import { EtcdFailure } from '../client/etcd-failure.ts'
 import {
   ALARM_TYPE,
   ALARM_ACTION,
   type Alarm,
   type EtcdMember,
   type MemberStatus,
-} from '../messages.ts'
-import { METHODS, type Method } from '../methods.ts'
+} from '../client/messages.ts'
+import { METHODS, type Method } from '../client/methods.ts'
 import { HistoryBudget } from './history-budget.ts'
 import { isTurnOf } from './turns.ts'
 

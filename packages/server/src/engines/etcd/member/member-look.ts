@@ -6,9 +6,9 @@
 
 import { join } from 'node:path'
 import type { Clock } from '@rollcall/runtime'
-import { unlessFailed } from '../etcd-failure.ts'
-import type { EtcdMember } from '../messages.ts'
-import { METHODS } from '../methods.ts'
+import { unlessFailed } from '../client/etcd-failure.ts'
+import type { EtcdMember } from '../client/messages.ts'
+import { METHODS } from '../client/methods.ts'
 import { AnyMember } from './any-member.ts'
 import { METRICS_NAME, PEER_NAME } from './client-socket.ts'
 import { readHistory, type MemberHistory } from './cluster-identity.ts'

@@ -12,10 +12,10 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { EtcdFailure, unavailable } from '../etcd-failure.ts'
-import type { EtcdMember, RequestOp } from '../messages.ts'
+import { EtcdFailure, unavailable } from '../client/etcd-failure.ts'
+import type { EtcdMember, RequestOp } from '../client/messages.ts'
 import { nameOf } from '../member-name.ts'
-import { METHODS, type Method } from '../methods.ts'
+import { METHODS, type Method } from '../client/methods.ts'
 import type { InitialMember } from './etcd-arguments.ts'
 
 /** More voters make writes slower, and do not make the cluster safer. */

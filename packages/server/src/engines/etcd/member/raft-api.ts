@@ -8,7 +8,7 @@ import { once } from 'node:events'
 import { get as getPlain, type Agent, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { text } from 'node:stream/consumers'
-import type { EtcdMember } from '../messages.ts'
+import type { EtcdMember } from '../client/messages.ts'
 
 const ANSWER_WITHIN_MS = 2_000
 

@@ -10,7 +10,7 @@ import { Agent as SecureAgent } from 'node:https'
 import { LinkedSignal, type Actor, type Clock } from '@rollcall/runtime'
 import type { EngineMember } from '../../../catalog/engine.ts'
 import { presentMember } from '../member-probes.ts'
-import type { EtcdMember } from '../messages.ts'
+import type { EtcdMember } from '../client/messages.ts'
 import { isRunningAt, type RaftTls } from './raft-api.ts'
 
 const ASK_EVERY_MS = 1_000

@@ -10,9 +10,9 @@
 
 import { firstRevision } from '../../../catalog/engine/first-revision.ts'
 import { openEtcdEngine } from '../engine.ts'
-import { asRefusal } from '../etcd-failure.ts'
+import { asRefusal } from '../client/etcd-failure.ts'
 import { Keyspace } from '../keyspace.ts'
-import { METHODS } from '../methods.ts'
+import { METHODS } from '../client/methods.ts'
 import { AnyMember } from './any-member.ts'
 import type { MoveCatalogOptions } from './move-catalog.ts'
 

@@ -5,9 +5,9 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import { Endpoint } from '../endpoint.ts'
-import { unlessFailed } from '../etcd-failure.ts'
-import { METHODS } from '../methods.ts'
+import { Endpoint } from '../client/endpoint.ts'
+import { unlessFailed } from '../client/etcd-failure.ts'
+import { METHODS } from '../client/methods.ts'
 
 const ASK_EVERY_MS = 50
 const ANSWER_WITHIN_MS = 1_000

@@ -8,9 +8,9 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import type { Later } from '@rollcall/runtime'
-import { senderOf } from '../../../http/audit-refusal.ts'
-import { certificateNamesOf } from '../../../http/client-connections.ts'
-import { OpenCallers, type OpenCallersOptions } from '../../../http/open-callers.ts'
+import { senderOf } from '../../../http/callers/audit-refusal.ts'
+import { certificateNamesOf } from '../../../http/connections/client-connections.ts'
+import { OpenCallers, type OpenCallersOptions } from '../../../http/callers/open-callers.ts'
 import type { Operations } from '../../../operations/index.ts'
 import { Unverified, type Caller, type Credentials } from '../../../security/index.ts'
 import type { GrpcPartOptions, GrpcRequest } from './calls.ts'

@@ -9,7 +9,7 @@ import type { Waiters } from '../../../http/waiters.ts'
 import type { Operations } from '../../../operations/index.ts'
 import type { Caller } from '../../../security/index.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
-import type { AnswerCache } from '../../shared/answer-cache.ts'
+import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
 import type { Message, Push } from './messages.ts'
 
 export type Fields = Readonly<Record<string, unknown>>

@@ -13,7 +13,7 @@ import {
   type ServiceKey,
 } from '../../../operations/index.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
-import { listOf, streamOf } from '../../shared/long-text.ts'
+import { listOf, streamOf } from '../../shared/answers/long-text.ts'
 import { lookUpsOf } from '../../shared/look-ups.ts'
 import { envOf, serviceIn } from '../names.ts'
 import { hostOf, serviceAt, type Host } from './host.ts'

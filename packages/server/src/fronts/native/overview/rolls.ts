@@ -14,7 +14,7 @@ import {
   type ServiceKey,
   type ShownInstance,
 } from '../../../operations/index.ts'
-import { presentProtection } from '../../shared/present-instance.ts'
+import { presentProtection } from '../../shared/answers/present-instance.ts'
 
 const WARNINGS_MAX = 100
 const NOTE_LENGTH = 200

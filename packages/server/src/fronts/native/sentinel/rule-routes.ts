@@ -8,7 +8,7 @@ import type { SentinelRules } from '@rollcall/protocol'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import type { RulesWritten } from '../../../operations/index.ts'
 import { route } from '../../shared/declared-routes.ts'
-import { idempotencyOf } from '../../shared/idempotency-key.ts'
+import { idempotencyOf } from '../idempotency-key.ts'
 import { mustShareRules } from '../../shared/separate-catalogs.ts'
 import { readable, tellWritten } from '../catalog-reads.ts'
 

@@ -6,7 +6,7 @@
  */
 
 import type { Catalog, KeyValue } from '../../../operations/index.ts'
-import { presentEntry } from '../../shared/present-entry.ts'
+import { presentEntry } from '../kv/present-entry.ts'
 import type { PagedTopic } from './topic-source.ts'
 import { pageFrame } from './kv-frames.ts'
 import type { PrefixSet } from './prefix-set.ts'

@@ -6,7 +6,7 @@
 
 import type { NsEvent } from '@rollcall/protocol'
 import type { NamespaceChange, NamespaceChanges } from '../../../operations/index.ts'
-import { presentNamespace, presentResource } from '../../shared/present-resources.ts'
+import { presentNamespace, presentResource } from '../resources/present-resources.ts'
 import { frame } from '../../../http/event-stream.ts'
 import { withRevision } from './frames.ts'
 import type { TopicFrame } from './topic.ts'

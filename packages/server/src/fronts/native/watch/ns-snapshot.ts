@@ -10,7 +10,7 @@
 
 import type { NsSnapshotEvent } from '@rollcall/protocol'
 import type { Catalog, Namespace, Resource } from '../../../operations/index.ts'
-import { presentNamespace, presentResource } from '../../shared/present-resources.ts'
+import { presentNamespace, presentResource } from '../resources/present-resources.ts'
 import type { PagedTopic } from './topic-source.ts'
 import { frame } from '../../../http/event-stream.ts'
 import { withRevision } from './frames.ts'

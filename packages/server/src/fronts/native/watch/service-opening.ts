@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ServiceBody } from '../../shared/service-bodies.ts'
+import type { ServiceBody } from '../../shared/answers/service-bodies.ts'
 import type { Opening, Topic, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 

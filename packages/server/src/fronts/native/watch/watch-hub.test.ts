@@ -1,9 +1,9 @@
 import { PassThrough } from 'node:stream'
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../../testing/index.ts'
-import { instanceFilter } from '../../shared/instance-filter.ts'
-import { AnswerCache } from '../../shared/answer-cache.ts'
-import { ServiceBodies } from '../../shared/service-bodies.ts'
+import { instanceFilter } from '../../shared/requests/instance-filter.ts'
+import { AnswerCache } from '../../shared/answers/answer-cache.ts'
+import { ServiceBodies } from '../../shared/answers/service-bodies.ts'
 import { WatchHub } from './watch-hub.ts'
 import { WatchStream } from './watch-stream.ts'
 

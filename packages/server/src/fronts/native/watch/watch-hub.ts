@@ -13,8 +13,8 @@ import {
   type ServiceKey,
 } from '../../../operations/index.ts'
 import { frame, PING_MS } from '../../../http/event-stream.ts'
-import type { InstanceFilter } from '../../shared/instance-filter.ts'
-import type { ServiceBodies } from '../../shared/service-bodies.ts'
+import type { InstanceFilter } from '../../shared/requests/instance-filter.ts'
+import type { ServiceBodies } from '../../shared/answers/service-bodies.ts'
 import type { TopicSource } from './topic-source.ts'
 import { CatalogTopic } from './catalog-topic.ts'
 import { KvSource } from './kv-source.ts'

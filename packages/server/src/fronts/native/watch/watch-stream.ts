@@ -11,7 +11,7 @@
 import type { Writable } from 'node:stream'
 import type { ResyncEvent, ResyncReason, WatchPart } from '@rollcall/protocol'
 import { frame, idLine, PREAMBLE } from '../../../http/event-stream.ts'
-import { LONG_BYTES } from '../../../http/unread-answers.ts'
+import { LONG_BYTES } from '../../../http/connections/unread-answers.ts'
 import type { Opening, Topic, TopicFrame } from './topic.ts'
 import { NOTHING_ID } from './watch-id.ts'
 

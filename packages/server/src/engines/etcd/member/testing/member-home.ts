@@ -12,8 +12,8 @@ import { freePort, until } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
 import { etcdProgram, ETCD_VERSIONS, type EtcdRelease } from '../../../../testing/etcd-members.ts'
 import { recordingLog } from '../../../../testing/recording-log.ts'
-import { Endpoint } from '../../endpoint.ts'
-import { METHODS, type Method } from '../../methods.ts'
+import { Endpoint } from '../../client/endpoint.ts'
+import { METHODS, type Method } from '../../client/methods.ts'
 import { OwnMember, type OwnMemberOptions } from '../own-member.ts'
 
 export const RELEASES = Object.keys(ETCD_VERSIONS) as EtcdRelease[]

@@ -1,0 +1,108 @@
+/**
+ * The options of DNS.
+ *
+ * @module
+ */
+
+import { isIP } from 'node:net'
+import { Type } from 'typebox'
+import { limit, notes, type LimitNotes } from '../field-notes.ts'
+import { formatListenAddress, LISTEN_ADDRESS_FORM, parseListenAddress } from '../listen-address.ts'
+
+/** The value of `dnsResolver` with which a node asks no other server. */
+export const NO_RESOLVER = 'none'
+
+const DOMAINS_MAX = 16
+const RESOLVERS_MAX = 4
+const DNS_PORT = 53
+/** Leaves room for the target of an SRV record with an IPv6 address. */
+const DOMAIN = /^(?=.{1,128}$)[a-z\d-]{1,63}(\.[a-z\d-]{1,63})*$/
+
+const RATE: LimitNotes & { readonly defaultText: string } = {
+  description:
+    'DNS queries that one IP address may send in a second, separately over UDP and TCP. A resolver that forwards for many machines is one address.',
+  placeholder: 'COUNT',
+  defaultText: '10000 for other machines, and no limit on loopback',
+  unit: 'queries a second',
+  raising: 'One client can use more of the CPU, and forged queries cause more traffic.',
+  lowering: 'Queries of a busy resolver are dropped or refused.',
+}
+
+export const DNS_FIELDS = {
+  dns: Type.Optional(
+    Type.String({
+      ...notes({
+        description:
+          'Address at which this node answers DNS queries for services and machines, over UDP and TCP. Queries carry no token, so any address other than loopback needs `access` or `insecure`.',
+        placeholder: 'HOST:PORT',
+        form: LISTEN_ADDRESS_FORM,
+        defaultText: 'none',
+        changing: 'Resolvers have to use the new address.',
+      }),
+    }),
+  ),
+  dnsDomain: Type.Array(Type.String(), {
+    default: ['rollcall'],
+    minItems: 1,
+    maxItems: DOMAINS_MAX,
+    ...notes({
+      description: 'Domains of the names in DNS, such as `rollcall,consul`.',
+      placeholder: 'DOMAIN,…',
+      form: `a list, or a text separated by commas, of 1 to ${DOMAINS_MAX} domains, each at most 128 of a-z 0-9 - .`,
+      defaultText: 'rollcall',
+      changing: 'Queries for a removed domain are refused.',
+    }),
+  }),
+  dnsTtl: limit(
+    0,
+    {
+      description: 'Seconds for which resolvers may keep a DNS answer, also a negative one.',
+      placeholder: 'SECONDS',
+      unit: 'seconds',
+      raising: 'Clients use an instance for that long after it has failed.',
+      lowering: 'Resolvers send more queries.',
+    },
+    { minimum: 0, maximum: 86_400 },
+  ),
+  dnsRate: Type.Optional(Type.Integer({ minimum: 1, maximum: 10_000_000, ...RATE })),
+  dnsAnswers: limit(
+    100,
+    {
+      description:
+        'Records in one DNS answer. A name with more gets a new random choice for each query.',
+      placeholder: 'COUNT',
+      unit: 'records',
+      raising:
+        'BIND rejects an answer with more than 100 records, unless its `max-records-per-type` is raised too.',
+      lowering:
+        'A load balancer sees only some instances of a larger service, and others at each query.',
+    },
+    { maximum: 4_096 },
+  ),
+  dnsResolver: Type.Array(Type.String(), {
+    default: [],
+    maxItems: RESOLVERS_MAX,
+    ...notes({
+      description:
+        'DNS servers that the node asks for the addresses of instances that have a host name. With `none`, it asks no server, and answers the host name as a CNAME.',
+      placeholder: 'IP[:PORT],…',
+      form: `none, or a list or a text separated by commas of at most ${RESOLVERS_MAX} IP addresses with an optional port, such as 10.0.0.2 or [fd00::2]:5353`,
+      defaultText: 'the name servers of the machine',
+      changing: 'Clients get the addresses that the new servers know.',
+    }),
+  }),
+}
+
+/** Returns the domain in lower case and without outer dots; undefined if it is not valid. */
+export function parseDomain(text: string): string | undefined {
+  const domain = text.toLowerCase().replace(/^\.|\.$/g, '')
+  return DOMAIN.test(domain) ? domain : undefined
+}
+
+/** Returns `IP:PORT` or `NO_RESOLVER`; undefined for any other text. */
+export function parseResolver(text: string): string | undefined {
+  if (text === NO_RESOLVER) return text
+  const address = isIP(text) === 0 ? parseListenAddress(text) : { host: text, port: DNS_PORT }
+  const isValid = address && address.port > 0 && isIP(address.host) !== 0 && !text.includes('%')
+  return isValid ? formatListenAddress(address) : undefined
+}

@@ -1,0 +1,88 @@
+/**
+ * Limits the number of keys on a lease. etcd has no such limit, and counting requires a list of all
+ * keys. So each lease is counted once, and again only after as many puts as it had space for.
+ *
+ * @module
+ */
+
+import { limitExceeded } from '@rollcall/protocol/errors'
+import { LEASE_KEYS_LIMIT } from '../../../catalog/engine/limits.ts'
+import type { Commit } from '../../../catalog/engine.ts'
+import type { EtcdClient } from '../client/etcd-client.ts'
+import type { Place } from '../generation.ts'
+import { etcdLease } from '../keyspace.ts'
+import { METHODS } from '../client/methods.ts'
+
+/** Leases whose space is remembered. Others are counted again. */
+const REMEMBERED = 100_000
+
+export class LeaseKeyLimit {
+  readonly #client: EtcdClient
+  /** A lower bound of the keys that the lease can still take, by its id in etcd. */
+  readonly #free = new Map<string, number>()
+
+  constructor(client: EtcdClient) {
+    this.#client = client
+  }
+
+  /** A new lease has no keys. */
+  granted(lease: string): void {
+    this.#remember(lease, LEASE_KEYS_LIMIT)
+  }
+
+  forget(lease: string): void {
+    this.#free.delete(lease)
+  }
+
+  /** Whether the commit uses no leases, so `take` is not needed. */
+  isFree({ then, otherwise = [] }: Commit): boolean {
+    return ![...then, ...otherwise].some((operation) => leaseOf(operation) !== undefined)
+  }
+
+  /** Rejects with `limit_exceeded` if the commit would attach too many keys to a lease. */
+  async take(place: Place, { then, otherwise = [] }: Commit): Promise<void> {
+    const keysOf = new Map<number, Set<string>>()
+    for (const operation of [...then, ...otherwise]) {
+      const lease = leaseOf(operation)
+      if (lease === undefined || operation.kind !== 'put') continue
+      const keys = keysOf.get(lease) ?? new Set()
+      keysOf.set(lease, keys.add(operation.key))
+    }
+    for (const [id, keys] of keysOf) await this.#takeOf(place, id, keys)
+  }
+
+  async #takeOf(place: Place, id: number, keys: ReadonlySet<string>): Promise<void> {
+    const lease = etcdLease(place.generation.number, id)
+    const free = this.#free.get(lease)
+    if (free !== undefined && free >= keys.size) {
+      this.#remember(lease, free - keys.size)
+      return
+    }
+    const state = await this.#client.read(METHODS.timeToLive, { ID: lease, keys: true })
+    // A missing lease is reported by etcd later.
+    if (Number(state.TTL) < 0) return
+    const held = this.#heldBy(place, state.keys)
+    const added = [...keys].filter((key) => !held.has(key)).length
+    if (held.size + added > LEASE_KEYS_LIMIT) {
+      throw limitExceeded('keys on one lease', LEASE_KEYS_LIMIT, held.size + added)
+    }
+    this.#remember(lease, LEASE_KEYS_LIMIT - held.size - added)
+  }
+
+  /** Excludes the record of the lease, which is attached to it, too. */
+  #heldBy({ keyspace, generation }: Place, stored: readonly Buffer[]): ReadonlySet<string> {
+    return new Set(stored.flatMap((key) => keyspace.keyOf(generation.number, key) ?? []))
+  }
+
+  #remember(lease: string, free: number): void {
+    this.#free.delete(lease)
+    this.#free.set(lease, free)
+    if (this.#free.size <= REMEMBERED) return
+    const [oldest] = this.#free.keys()
+    if (oldest !== undefined) this.#free.delete(oldest)
+  }
+}
+
+function leaseOf(operation: Commit['then'][number]): number | undefined {
+  return operation.kind === 'put' ? operation.lease : undefined
+}

@@ -1,0 +1,77 @@
+/**
+ * Reads with a majority which leases exist, and under which leader.
+ *
+ * A successful renewal is not enough: a leader that is cut off continues to renew leases until it
+ * notices, and a new leader renews leases that its predecessor has ended, until it has read that. A
+ * later read with a majority in the same term excludes both.
+ *
+ * @module
+ */
+
+import { chunksOf, invariant, type Clock } from '@rollcall/runtime'
+import { SharedQuestion } from '../../../catalog/engine/shared-question.ts'
+import type { EtcdClient } from '../client/etcd-client.ts'
+import { METHODS } from '../client/methods.ts'
+
+/** Keys in one request. */
+const TOGETHER = 100
+/** Shorter than most ttls. */
+const READ_WITHIN_MS = 1_000
+
+export interface LeaseSeen {
+  readonly isThere: boolean
+  /** The term of the leader. */
+  readonly term: string
+}
+
+export interface LeaseReaderOptions {
+  readonly client: EtcdClient
+  readonly clock: Clock
+}
+
+type Lookup = (record: Buffer) => LeaseSeen
+
+/** Concurrent callers share one read. */
+export class LeaseReader {
+  readonly #client: EtcdClient
+  readonly #question: SharedQuestion<Lookup>
+  /** The records for the next read. */
+  #records = new Map<string, Buffer>()
+
+  constructor({ client, clock }: LeaseReaderOptions) {
+    this.#client = client
+    this.#question = new SharedQuestion(() => this.#ask(), clock)
+  }
+
+  /**
+   * Reads the record of a lease, with a read that starts after this call. Rejects with a
+   * `RegistryError`.
+   */
+  async see(record: Buffer): Promise<LeaseSeen> {
+    this.#records.set(record.toString(), record)
+    const lookup = await this.#question.ask()
+    return lookup(record)
+  }
+
+  async #ask(): Promise<Lookup> {
+    const records = this.#records
+    this.#records = new Map()
+    const all = [...records.values()]
+    const seen = new Map<string, LeaseSeen>()
+    for (const some of chunksOf(all, TOGETHER)) {
+      const success = some.map((key) => ({ request_range: { key, count_only: true } }))
+      const request = { compare: [], success }
+      const { header, responses } = await this.#client.read(METHODS.txn, request, READ_WITHIN_MS)
+      const term = header?.raft_term ?? ''
+      for (const [at, key] of some.entries()) {
+        const isThere = responses[at]?.response_range?.count === '1'
+        seen.set(key.toString(), { isThere, term })
+      }
+    }
+    return (record) => {
+      const found = seen.get(record.toString())
+      invariant(found !== undefined, 'a shared read contains the records of all callers')
+      return found
+    }
+  }
+}

@@ -1,0 +1,61 @@
+/**
+ * Groups say who receives an alarm. They grant nothing: their `items` are only stored.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol'
+import { OWN_TYPES, type Operations, type Properties } from '../../../operations/index.ts'
+import type { FormFields } from '../../shared/requests/form-fields.ts'
+import { itemsOf } from '../comma-list.ts'
+import { DEVELOPERS, groupName, OPERATORS } from '../ns.ts'
+
+/** Every namespace has these groups. They are empty until they have a record. */
+export const STANDARD_GROUPS: readonly string[] = [DEVELOPERS, OPERATORS]
+
+/** The event service puts these names into a URL without an escape, and in front of a mail domain. */
+const USERNAME = /^[^\s,&#%+;?\p{C}]{1,128}$/u
+
+export interface Group {
+  readonly gname: string
+  readonly managers: readonly string[]
+  readonly members: readonly string[]
+  readonly items: readonly string[]
+}
+
+export function groupOf(
+  gname: string,
+  { managers = '', members = '', items = '' }: Properties = {},
+): Group {
+  return { gname, managers: itemsOf(managers), members: itemsOf(members), items: itemsOf(items) }
+}
+
+/** Reads a username, which has no case. Throws `invalid_argument`. */
+export function usernameOf(text: string, field: string): string {
+  if (USERNAME.test(text)) return text.toLowerCase()
+  const rule = '1 to 128 characters without spaces and any of , & # % + ; ?'
+  throw invalidArgument(`${field} has an invalid username; use ${rule}.`, { field })
+}
+
+/** Reads a list of users, and returns it as it is stored. Throws `invalid_argument`. */
+export function usersIn(fields: FormFields, field: string): string {
+  return itemsOf(fields.text(field).toLowerCase())
+    .map((name) => usernameOf(name, field))
+    .join(',')
+}
+
+/** Returns the groups of a new namespace. Without `ops`, a principal with a token manages its own. */
+export function firstGroups(
+  ns: string,
+  fields: FormFields,
+  { by, principal }: Operations['caller'],
+): ReadonlyMap<string, readonly Properties[]> {
+  const creator = by === 'token' && principal !== 'root' ? principal.toLowerCase() : ''
+  const groups = [
+    { name: OPERATORS, managers: usersIn(fields, 'ops') || creator },
+    { name: DEVELOPERS, managers: usersIn(fields, 'devs') },
+  ]
+    .filter(({ managers }) => managers !== '')
+    .map((group) => ({ ...group, gname: groupName(ns, group.name) }))
+  return new Map(groups.length > 0 ? [[OWN_TYPES.group, groups]] : [])
+}

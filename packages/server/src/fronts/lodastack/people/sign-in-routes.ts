@@ -1,0 +1,77 @@
+/**
+ * Sign-in and `/perm/check`, which answer from the principals of the node. There are no sessions: the
+ * password is the token of the principal, and the client sends it back as `AuthToken`.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { principalsOf, Unverified, type Authorize, type Caller } from '../../../security/index.ts'
+import { FormFields } from '../../shared/requests/form-fields.ts'
+import { sendData } from '../answers.ts'
+import { pathOf } from '../ns.ts'
+
+export interface SignInOptions {
+  readonly authorize: Authorize
+}
+
+const schema = { hide: true }
+
+export function addSignInRoutes(api: FastifyInstance, options: SignInOptions): void {
+  api.post('/user/signin', { schema }, async (request, reply) =>
+    sendData(reply, await signIn(request, options)),
+  )
+
+  api.get('/user/signout', { schema }, ({ operations }, reply) =>
+    sendData(reply, { user: operations.caller.principal, token: '' }),
+  )
+
+  api.route({
+    method: ['GET', 'POST', 'PUT', 'DELETE'],
+    url: '/perm/check',
+    schema,
+    handler: ({ method, headers, operations }, reply) => {
+      const name = pathOf(String(headers['ns'] ?? ''), operations.catalog.namespaces, 'NS')
+      const may = method === 'GET' || method === 'HEAD' ? 'read' : 'write'
+      operations.demand('lodastack.check', [{ area: 'namespaces', may, name }])
+      return sendData(reply, operations.caller.principal)
+    },
+  })
+}
+
+async function signIn(
+  request: FastifyRequest,
+  { authorize }: SignInOptions,
+): Promise<{ readonly user: string; readonly token: string }> {
+  const fields = new FormFields(request)
+  const [user, token] = [fields.text('username').toLowerCase(), fields.text('password')]
+  const refusal = new RegistryError(
+    'unauthenticated',
+    'The sign-in failed; send the name of a principal as username, and its token as password.',
+  )
+  if (user === '' || token === '') throw refusal
+  const caller = await callerOf(token, request, authorize).catch((error: unknown) => {
+    throw error instanceof RegistryError ? refusal : error
+  })
+  // The node allows everything. The client must not keep a password that it has typed out of habit.
+  if (caller.by === 'nothing') return { user, token: caller.principal }
+  if (!principalsOf(caller).some((name) => name.toLowerCase() === user)) throw refusal
+  return { user, token }
+}
+
+async function callerOf(
+  token: string,
+  { operations }: FastifyRequest,
+  authorize: Authorize,
+): Promise<Caller> {
+  const { address } = operations.caller
+  const credentials = { path: '', authorizationHeader: `Bearer ${token}`, address }
+  try {
+    return authorize(credentials)
+  } catch (error) {
+    if (!(error instanceof Unverified)) throw error
+    await error.verify()
+    return authorize(credentials)
+  }
+}

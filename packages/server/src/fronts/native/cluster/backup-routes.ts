@@ -1,0 +1,52 @@
+/**
+ * Backup and restore of the catalog as one file.
+ *
+ * @module
+ */
+
+import { BACKUP_TYPE, invalidArgument } from '@rollcall/protocol'
+import type { Logger } from '@rollcall/runtime'
+import type { FastifyPluginAsync } from 'fastify'
+import { restoreFrom, sendBackup, takeStreams } from '../../shared/backup-exchange.ts'
+import { route, SENT } from '../../shared/declared-routes.ts'
+import { tellWritten } from '../catalog-reads.ts'
+
+export interface BackupRoutesOptions {
+  readonly limits: { readonly restoreBodyMaxBytes: number }
+  readonly log: Logger
+}
+
+export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app, options) => {
+  takeStreams(app)
+
+  route(app, 'GET /backup', {
+    config: { answers: [BACKUP_TYPE, 'application/octet-stream', 'application/json'] },
+    handle: async (request, reply) => {
+      await sendBackup({ ...options, mayBeStale: request.query.stale === '1' }, request, reply)
+      return SENT
+    },
+  })
+
+  route(app, 'POST /restore', {
+    bodyLimit: options.limits.restoreBodyMaxBytes,
+    handle: async (request, reply) => {
+      const { ns, dryRun, consulServices } = request.query
+      const [isDryRun, withConsulServices] = [dryRun === '1', consulServices === '1']
+      if (withConsulServices && ns !== undefined) {
+        const message =
+          'A subtree has no services of Consul. Omit them, or restore the whole catalog.'
+        throw invalidArgument(message, { field: 'consulServices' })
+      }
+      const how = { reply, isDryRun, withConsulServices, ns }
+      const answer = await restoreFrom(options, request, how)
+      tellWritten(reply, answer)
+      const { isBehind: _isBehind, ...body } = answer
+      return body
+    },
+  })
+
+  route(app, 'GET /restore', ({ operations }) => {
+    const { state, generation, progress, error } = operations.catalog.backups.status()
+    return { state, generation, progress: progress ?? null, ...(error && { error }) }
+  })
+}

@@ -1,0 +1,113 @@
+/**
+ * The leader and the members of the catalog. An engine of one machine leads itself and has no other
+ * members, and an external etcd manages its own. Then the routes that change members answer with
+ * `not_a_cluster`.
+ *
+ * @module
+ */
+
+import type { FastifyPluginAsync } from 'fastify'
+import {
+  toOperate,
+  type CatalogMembers,
+  type ClusterView,
+  type Operations,
+  type EngineCluster,
+} from '../../../operations/index.ts'
+import { route, WithStatus } from '../../shared/declared-routes.ts'
+import { notACluster } from '../../shared/not-a-cluster.ts'
+import { refusal } from '../../../http/problem.ts'
+import { isNode } from '../../../http/connections/node-connections.ts'
+import type { Readiness } from '../../../http/readiness.ts'
+
+const NODES_ONLY =
+  'Only a node with the cluster secret can add a member; start the new node with --raft, --join and --cluster-secret.'
+
+export interface CatalogClusterRoutesOptions {
+  readonly node: string
+  readonly readiness: Readiness
+}
+
+export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOptions> = async (
+  app,
+  options,
+) => {
+  const { node, readiness } = options
+
+  route(app, 'GET /cluster/leader', ({ operations }) => {
+    operations.demand('catalog.status', [toOperate('read')])
+    const { catalog, catalogMembers } = operations
+    const { cluster: etcd } = catalog.status()
+    if (!etcd)
+      return {
+        leader: node,
+        http: httpOf(operations.cluster, node),
+        memberId: null,
+        self: true,
+        term: 0,
+      }
+    const { memberId, name } = leaderOf(etcd)
+    const { term } = etcd
+    // The members of an external etcd are not nodes, and every node accepts writes.
+    if (!catalogMembers || name === undefined) {
+      return { leader: null, http: null, memberId, self: false, term }
+    }
+    return {
+      leader: name,
+      http: httpOf(operations.cluster, name),
+      memberId,
+      self: name === node,
+      term,
+    }
+  })
+
+  await app.register(async (ready) => {
+    ready.addHook('onRequest', (_request, _reply, done) => {
+      readiness.check()
+      done()
+    })
+
+    route(ready, 'POST /cluster/leader/transfer', async ({ operations, body }) => ({
+      leader: await membersOf(operations, 'transfer').transfer(body.to),
+    }))
+
+    route(ready, 'POST /cluster/members', async ({ operations, body: { id, raft }, raw }) => {
+      const members = membersOf(operations, 'add')
+      if (members.isSecretRequired && !isNode(raw)) throw refusal('forbidden', NODES_ONLY)
+      return new WithStatus(201, await members.add({ id, raft }))
+    })
+
+    route(ready, 'POST /cluster/members/{id}/promote', async ({ operations, params }) => {
+      await membersOf(operations, 'promote').promote(params.id)
+      return {}
+    })
+
+    route(ready, 'POST /cluster/members/recover', async ({ operations }) => {
+      await membersOf(operations, 'recover').recover()
+      return new WithStatus(202, {})
+    })
+  })
+}
+
+/** The name is missing if the user of an external etcd may not read the leader. */
+function leaderOf({ leader, members }: EngineCluster): {
+  readonly memberId: string | null
+  readonly name?: string | undefined
+} {
+  if (leader === undefined) {
+    throw refusal('quorum_lost', 'The catalog has no leader at the moment; retry shortly.')
+  }
+  return { memberId: leader, name: members.find(({ id }) => id === leader)?.name }
+}
+
+function httpOf(cluster: ClusterView, id: string): string | null {
+  const node = cluster.members().find((member) => member.id === id)
+  return node ? `${node.scheme}://${node.address}` : null
+}
+
+function membersOf(operations: Operations, method: keyof CatalogMembers): CatalogMembers {
+  const { catalog, catalogMembers } = operations
+  operations.demand(`catalogMembers.${method}`, [toOperate('write')])
+  if (!catalogMembers) throw notACluster(catalog)
+  return catalogMembers
+}

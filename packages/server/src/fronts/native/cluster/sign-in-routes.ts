@@ -1,0 +1,38 @@
+/**
+ * Tells browsers and commands where people sign in. The node takes no part in the sign-in itself.
+ *
+ * @module
+ */
+
+import type { FastifyPluginAsync, FastifyRequest } from 'fastify'
+import { credentialsOf } from '../../../http/callers/credentials.ts'
+import { unlessRefused, type Authorize, type SignIn } from '../../../security/index.ts'
+import { route } from '../../shared/declared-routes.ts'
+
+export interface SignInOptions {
+  readonly authorize: Authorize
+  readonly issuers?: { readonly signIns: readonly SignIn[] } | undefined
+}
+
+export const signInRoutes: FastifyPluginAsync<SignInOptions> = async (
+  app,
+  { issuers, authorize },
+) => {
+  route(app, 'GET /sign-in', (request) => ({
+    issuers: (issuers?.signIns ?? []).map(({ name, url, client, audiences, scope }) => ({
+      name,
+      url,
+      client,
+      audiences: [...audiences],
+      ...(scope !== undefined && { scope }),
+    })),
+    ...(needsToken(request, authorize) && { needsToken: true }),
+  }))
+}
+
+/** Judges no token, since a refusal here gets no line in the audit log. */
+function needsToken(request: FastifyRequest, authorize: Authorize): boolean {
+  const credentials = credentialsOf(request, '', request.raw.socket)
+  if (credentials.authorizationHeader !== undefined) return false
+  return unlessRefused(() => authorize(credentials)) === undefined
+}

@@ -1,0 +1,113 @@
+/**
+ * The members of worker groups: join, leave, and the shards that they work on.
+ *
+ * @module
+ */
+
+import type { FastifyPluginAsync, FastifyReply } from 'fastify'
+import { waitOnPurpose } from '../../../http/order/request-order.ts'
+import { waitingOf } from '../../../http/waiting.ts'
+import type { Assignment, Membership } from '../../../operations/index.ts'
+import { NO_CONTENT, NOT_MODIFIED, route, WithStatus } from '../../shared/declared-routes.ts'
+import { idempotencyOf } from '../idempotency-key.ts'
+import type { PollWaits } from '../../shared/poll-waits.ts'
+import { tellWritten } from '../catalog-reads.ts'
+import { assignmentView } from './group-answers.ts'
+import { parseWait } from '../wait.ts'
+
+export interface MemberRoutesOptions {
+  readonly waits: PollWaits
+  readonly limits: { readonly waitMaxMs: number }
+}
+
+const NEW_MEMBER = { weight: 1, capacity: 1_000, labels: {} } as const
+
+export const groupMemberRoutes: FastifyPluginAsync<MemberRoutesOptions> = async (app, options) => {
+  route(app, 'PUT /groups/{name}/members/{member}', async (request, reply) => {
+    const { members } = request.operations.catalog.groups
+    const { name: group, member } = request.params
+    const joining = { ...NEW_MEMBER, ...request.body, group, member }
+    const written = await members.join({ ...joining, idempotency: idempotencyOf(request) })
+    tellWritten(reply, written)
+    const joined = { group, member, inc: written.inc }
+    return written.created ? new WithStatus(201, joined) : joined
+  })
+
+  route(app, 'PATCH /groups/{name}/members/{member}', async (request, reply) => {
+    const { members } = request.operations.catalog.groups
+    const { name: group, member } = request.params
+    const idempotency = idempotencyOf(request)
+    tellWritten(reply, await members.edit({ group, member }, request.body, { idempotency }))
+    return NO_CONTENT
+  })
+
+  route(app, 'DELETE /groups/{name}/members/{member}', async (request, reply) => {
+    const { members } = request.operations.catalog.groups
+    const { name: group, member } = request.params
+    const { inc, returns } = request.query
+    const how = { returns: returns && returns === 'true' }
+    tellWritten(reply, await members.leave({ group, member, inc }, how))
+    return NO_CONTENT
+  })
+
+  route(app, 'GET /groups/{name}/members/{member}/assignment', async (request, reply) => {
+    const { name: group, member } = request.params
+    const { inc, after = -1, wait } = request.query
+    const waitMs = parseWait(wait, options.limits.waitMaxMs)
+    if (waitMs > 0) waitOnPurpose(reply.raw)
+    // An older view would not contain the membership.
+    await request.operations.catalog.readable({ minRevision: inc })
+    const poll = { membership: { group, member, inc }, after, waitMs }
+    const assignment = await nextAssignment(options.waits, reply, poll)
+    return assignment ? assignmentView(assignment) : NOT_MODIFIED
+  })
+
+  route(app, 'POST /groups/{name}/members/{member}/ack', async ({ operations, params, body }) => {
+    const { name: group, member } = params
+    const { inc, generation } = body
+    await operations.catalog.readable({ minRevision: inc })
+    await operations.catalog.groups.reports.acknowledge({ group, member, inc }, generation)
+    return NO_CONTENT
+  })
+
+  route(app, 'PUT /groups/{name}/members/{member}/report', async ({ operations, params, body }) => {
+    const { name: group, member } = params
+    const { inc, ...report } = body
+    await operations.catalog.readable({ minRevision: inc })
+    await operations.catalog.groups.reports.report({ group, member, inc }, report)
+    return NO_CONTENT
+  })
+}
+
+interface AssignmentPoll {
+  readonly membership: Membership
+  readonly waitMs: number
+  readonly after: number
+}
+
+/** Resolves with a later assignment, or undefined if there is none in time. Throws `lease_lost`. */
+async function nextAssignment(
+  waits: PollWaits,
+  reply: FastifyReply,
+  { membership, after, waitMs }: AssignmentPoll,
+): Promise<Assignment | undefined> {
+  const { groups } = reply.request.operations.catalog
+  const look = (): Assignment | undefined => groups.members.assignmentAfter(membership, after)
+  const first = look()
+  if (first || waitMs === 0) return first
+  await waits.wait<true>(waitingOf(reply), waitMs, (tell) =>
+    groups.subscribe(membership.group, () => {
+      if (isOver(look)) tell(true)
+    }),
+  )
+  return look()
+}
+
+/** Whether there is something to answer: an assignment, or the error that `look` throws. */
+function isOver(look: () => Assignment | undefined): boolean {
+  try {
+    return look() !== undefined
+  } catch {
+    return true
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * Elections as server-sent events: the current leader, and each later one.
+ *
+ * An event contains the whole state, so a slow client only gets the latest one.
+ *
+ * @module
+ */
+
+import { HEADERS } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { Leaders } from '../../../operations/index.ts'
+import {
+  BYE,
+  frame,
+  idLine,
+  openEventStream,
+  PING_MS,
+  PREAMBLE,
+} from '../../../http/event-stream.ts'
+import type { Waiters } from '../../../http/waiters.ts'
+import { whenGone } from '../../../http/when-gone.ts'
+import { presentElection } from './present-election.ts'
+
+export interface LeaderStreamsOptions {
+  readonly node: string
+  readonly clock: Clock
+  readonly waiters: Waiters
+}
+
+export class LeaderStreams {
+  readonly #leaders: Leaders
+  readonly #options: LeaderStreamsOptions
+
+  constructor(leaders: Leaders, options: LeaderStreamsOptions) {
+    this.#leaders = leaders
+    this.#options = options
+  }
+
+  /** Answers with a stream. Throws `too_many_watchers`, `shutting_down`. */
+  open(name: string, request: FastifyRequest, reply: FastifyReply): void {
+    const { node, clock, waiters } = this.#options
+    const { raw } = reply
+    const leave = waiters.enter(request.operations, () => {
+      raw.end(BYE)
+    })
+    openEventStream(reply, { [HEADERS.node]: node })
+    raw.write(PREAMBLE)
+    let sent = request.headers['last-event-id']
+    const send = () => {
+      // `drain` follows.
+      if (raw.writableNeedDrain) return
+      const election = presentElection(name, this.#leaders.queue(name))
+      const id = String(election.revision)
+      if (id === sent) return
+      sent = id
+      raw.write(Buffer.concat([idLine(id), frame('leader', election)]))
+    }
+    const pingLater = () =>
+      clock.after(PING_MS, () => {
+        if (!raw.writableNeedDrain) raw.write(frame('ping', { t: clock.wallMs() }))
+        cancelPing = pingLater()
+      })
+    let cancelPing = pingLater()
+    const unsubscribe = this.#leaders.subscribe(name, send)
+    raw.on('drain', send)
+    whenGone(request.raw, raw, () => {
+      leave()
+      cancelPing()
+      unsubscribe()
+    })
+    send()
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * Explains why clients can or cannot see an instance, now and earlier.
+ *
+ * @module
+ */
+
+import { consumersText } from '@rollcall/protocol'
+import type { FastifyPluginAsync } from 'fastify'
+import { route } from '../../shared/declared-routes.ts'
+import { presentInDetail } from '../../shared/answers/present-instance.ts'
+
+export interface ExplainRoutesOptions {
+  readonly node: string
+}
+
+export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (app, options) => {
+  const { node } = options
+
+  route(app, 'GET /services/{service}/overdue', ({ operations, params, query }) =>
+    operations.overdue.of({ ...params, env: query.env ?? operations.instances.place.env }),
+  )
+
+  route(app, 'GET /explain', async ({ operations, query }) => {
+    const { instances, consumers } = operations
+    const { service, env = instances.place.env } = query
+    const [askedBy, heartbeats] = await Promise.all([
+      consumers.askingFor({ env, service }),
+      operations.overdue.of({ ...query, env }),
+    ])
+    const explained = instances.explain({ ...query, env, overdue: heartbeats })
+    const { verdict, sentence, instance, overdue, elsewhere, similar, history } = explained
+    const asking = askedBy ? ` It is asked for by ${consumersText(askedBy)}.` : ''
+    return {
+      verdict,
+      sentence: sentence + asking,
+      askedBy,
+      ...(instance && { instance: presentInDetail(instance) }),
+      ...(overdue && { overdue }),
+      elsewhere: [...elsewhere],
+      ...(similar.length > 0 && { similar: [...similar] }),
+      history: history.map(({ atMs, event, detail }) => ({
+        at: atMs,
+        event,
+        node,
+        ...(detail !== undefined && { detail }),
+      })),
+      node,
+    }
+  })
+
+  route(app, 'GET /services/{service}/timeline', async ({ operations, params, query }) => {
+    const { instances } = operations
+    const { env = instances.place.env, at, since } = query
+    return { ...(await instances.lookBack({ ...params, env, at, since })), node }
+  })
+}

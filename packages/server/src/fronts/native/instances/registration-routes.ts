@@ -1,0 +1,90 @@
+/**
+ * Registrations in bulk.
+ *
+ * @module
+ */
+
+import {
+  LIMITS,
+  RegistryError,
+  limitExceeded,
+  type RegistrationItem,
+  type RegistrationResult,
+} from '@rollcall/protocol'
+import type { Logger } from '@rollcall/runtime'
+import type { FastifyPluginAsync } from 'fastify'
+import { problemOf } from '../../../http/problem.ts'
+import { logRefusal } from '../../../http/callers/refusal-log.ts'
+import {
+  directAddress,
+  isDefinition,
+  toWrite,
+  toWriteSome,
+  type Registered,
+} from '../../../operations/index.ts'
+import { route, type RequestTo } from '../../shared/declared-routes.ts'
+import { presentInstance } from '../../shared/answers/present-instance.ts'
+
+type Request = RequestTo<'PUT /instances'>
+
+export const registrationRoutes: FastifyPluginAsync<{ readonly log: Logger }> = async (
+  app,
+  { log },
+) => {
+  route(app, 'PUT /instances', async (request) => {
+    const items = request.body.instances
+    if (items.length > LIMITS.registrationsMax) {
+      throw limitExceeded('registrations in one request', LIMITS.registrationsMax, items.length)
+    }
+    const { operations } = request
+    const { place } = operations.instances
+    const needs = items.map(({ service, env = place.env }) => toWrite({ service, env }))
+    operations.demand('instances.register', needs.length > 0 ? needs : [toWriteSome('services')])
+    const refusal = (error: unknown): RegistrationResult => {
+      if (!(error instanceof RegistryError)) throw error
+      logRefusal(log, request.raw, error)
+      const problem = problemOf(error)
+      return { status: problem.status, problem }
+    }
+    const results: RegistrationResult[] = []
+    const defining: Promise<unknown>[] = []
+    for (const [at, item] of items.entries()) {
+      if (isDefinition(item)) {
+        const defined = define(request, item).catch(refusal)
+        defining.push(defined.then((result) => (results[at] = result)))
+        continue
+      }
+      try {
+        results[at] = register(request, item)
+      } catch (error) {
+        results[at] = refusal(error)
+      }
+    }
+    await Promise.all(defining)
+    const refused = results.filter(({ problem }) => problem).length
+    if (refused > 0) await operations.ownLimits.delayRefusal()
+    return { refused, results }
+  })
+}
+
+function register(request: Request, item: RegistrationItem): RegistrationResult {
+  const { instances } = request.operations
+  const { service, id, env = instances.place.env, zone, session } = item
+  const ref = { env, service, zone, id }
+  return resultOf(request, instances.register({ ref, facts: item, session, protocol: 'native' }))
+}
+
+async function define(request: Request, item: RegistrationItem): Promise<RegistrationResult> {
+  const { instances, persistent } = request.operations
+  const { service, id, env = instances.place.env, zone, ...body } = item
+  const from = directAddress(request.socket.remoteAddress, request.headers)
+  const ref = { env, service, zone, id }
+  return resultOf(request, await persistent.register({ ref, body, from, protocol: 'native' }))
+}
+
+function resultOf(request: Request, { created, instance }: Registered): RegistrationResult {
+  const status = created ? 201 : 200
+  const contentVersion = instance.record.content.contentVersion.at
+  if (request.query.full !== '1') return { status, contentVersion }
+  return { status, contentVersion, instance: presentInstance(instance) }
+}

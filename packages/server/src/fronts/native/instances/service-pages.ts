@@ -1,0 +1,69 @@
+/**
+ * The list of services, page by page.
+ *
+ * @module
+ */
+
+import {
+  LIMITS,
+  invalidArgument,
+  isName,
+  limitExceeded,
+  type ServiceList,
+  formOfPattern,
+  NAME_PATTERN,
+} from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
+import type { Instances, ServiceKey, ServiceSummary } from '../../../operations/index.ts'
+import { presentProtection } from '../../shared/answers/present-instance.ts'
+
+/** Returns one page; `next` is the cursor of the following one. Throws `invalid_argument`, `limit_exceeded`. */
+export function pageOf(
+  instances: Instances,
+  query: QueryOf<'GET /services'>,
+  pageMax: number,
+): ServiceList {
+  const { prefix, limit = Math.min(LIMITS.pageDefault, pageMax), cursor } = query
+  if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
+  const env = query.env === '*' ? undefined : (query.env ?? instances.place.env)
+  if (env !== undefined && !isName(env)) {
+    const reason = `must be * or ${formOfPattern(NAME_PATTERN)}`
+    throw invalidArgument(`The query parameter "env" ${reason}.`, { field: 'query.env', reason })
+  }
+  const after = cursor === undefined ? undefined : parseCursor(cursor, env)
+  const services: ServiceList['services'] = []
+  for (const summary of instances.list({ env, prefix, after })) {
+    const last = services.at(-1)
+    if (services.length === limit && last) return { services, next: formatCursor(last) }
+    services.push(present(summary))
+  }
+  return { services, next: null }
+}
+
+function present(summary: ServiceSummary): ServiceList['services'][number] {
+  const { service, env, instanceCount, upCount, zones, revision } = summary
+  return {
+    service,
+    env,
+    instanceCount,
+    upCount,
+    zones: Object.fromEntries(zones),
+    revision,
+    protected: presentProtection(summary.protected),
+  }
+}
+
+/** A cursor contains the last service of the previous page. */
+function formatCursor({ env, service }: ServiceKey): string {
+  return Buffer.from(`${env} ${service}`).toString('base64url')
+}
+
+function parseCursor(cursor: string, listedEnv: string | undefined): ServiceKey {
+  const [env = '', service = '', ...rest] = Buffer.from(cursor, 'base64url').toString().split(' ')
+  const isOurs = isName(env) && isName(service) && rest.length === 0
+  if (!isOurs || (listedEnv !== undefined && env !== listedEnv)) {
+    const message = 'The cursor does not belong to this list; omit it to start from the first page.'
+    throw invalidArgument(message, { field: 'cursor' })
+  }
+  return { env, service }
+}

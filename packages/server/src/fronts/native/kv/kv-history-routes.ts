@@ -1,0 +1,68 @@
+/**
+ * The last versions of a key, and the prefixes below which they are kept.
+ *
+ * @module
+ */
+
+import { RegistryError, type KvChange, type KvVersion } from '@rollcall/protocol'
+import type { FastifyPluginAsync } from 'fastify'
+import type { LastChange, Version } from '../../../operations/index.ts'
+import { route } from '../../shared/declared-routes.ts'
+import { readable, tellWritten } from '../catalog-reads.ts'
+
+export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
+  route(app, 'GET /kv-history/{key}', async (request, reply) => {
+    await readable(request, reply)
+    const key = request.params['*']
+    const { revision } = request.query
+    const { versions, changed, ...facts } = request.operations.catalog.kvHistory.of(key)
+    const history = { ...facts, ...(changed && { changed: presentChange(changed) }) }
+    if (revision === undefined) return { key, ...history, versions: versions.map(present) }
+    const version = versions.find((one) => one.revision === revision)
+    if (!version) throw versionNotFound(key, revision)
+    return { key, ...history, versions: [{ ...present(version), ...valueOf(version) }] }
+  })
+
+  route(app, 'GET /kv-retention', async (request, reply) => {
+    await readable(request, reply)
+    return request.operations.catalog.kvHistory.retention()
+  })
+
+  route(app, 'PUT /kv-retention', async ({ operations, query: { prefix }, body }, reply) => {
+    tellWritten(reply, await operations.catalog.kvHistory.keep(prefix, body.versions))
+    return { prefix, versions: body.versions }
+  })
+
+  route(app, 'DELETE /kv-retention', async ({ operations, query }, reply) => {
+    const written = await operations.catalog.kvHistory.forget(query.prefix)
+    tellWritten(reply, written)
+    return { deleted: Number(written.deleted) }
+  })
+}
+
+function present({ revision, atMs, principal, bearer, bytes, value }: Version): KvVersion {
+  return {
+    revision,
+    ...(atMs !== undefined && { at: atMs }),
+    ...(principal !== undefined && { principal }),
+    ...bearer,
+    deleted: bytes === undefined,
+    bytes: bytes ?? 0,
+    hasValue: value !== undefined,
+  }
+}
+
+function presentChange({ atMs, source, principal, bearer }: LastChange): KvChange {
+  return { at: atMs, source, ...(principal !== undefined && { principal }), ...bearer }
+}
+
+function valueOf({ value }: Version): Pick<KvVersion, 'valueBase64'> {
+  if (value === undefined) return {}
+  const bytes = typeof value === 'string' ? Buffer.from(value, 'latin1') : Buffer.from(value)
+  return { valueBase64: bytes.toString('base64') }
+}
+
+function versionNotFound(key: string, revision: number): RegistryError {
+  const message = `The history of "${key}" has no version with the revision ${revision}; list its versions.`
+  return new RegistryError('key_not_found', message, { details: { key, revision } })
+}

@@ -1,0 +1,110 @@
+/**
+ * The keys below a prefix, page by page.
+ *
+ * @module
+ */
+
+import {
+  LIMITS,
+  invalidArgument,
+  limitExceeded,
+  type KvEntry,
+  type KvList,
+} from '@rollcall/protocol'
+import type { Later, Steps } from '@rollcall/runtime'
+import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import { compareKeys, type Kv } from '../../../operations/index.ts'
+import { atOnce, type AnswerCache } from '../../shared/answers/answer-cache.ts'
+import { JSON_HEADERS } from '../../shared/json-type.ts'
+import { Piece, piecesOf } from '../../shared/answers/pieces.ts'
+import { presentEntry } from './present-entry.ts'
+import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
+import { viewerOf } from '../../shared/viewer-of.ts'
+
+interface KvPageQuery {
+  readonly prefix?: string | undefined
+  readonly limit?: number | undefined
+  readonly cursor?: string | undefined
+  readonly keysOnly?: boolean | undefined
+  readonly separator?: string | undefined
+  readonly contains?: string | undefined
+}
+
+/** A page ends with the value that exceeds this size, even if `limit` allows more entries. */
+const PAGE_MAX_BYTES = 4 * 1_024 * 1_024
+
+/** After more revisions, encoding a page again is cheaper than a search for its changes. */
+const REVISIONS_MAX = 256
+const HEAD = { status: 200, headers: JSON_HEADERS }
+
+interface Page extends SharedBody {
+  readonly revision: number
+  /** Whether it describes a session, which may change without its keys. */
+  readonly hasSessions: boolean
+}
+
+/** Returns one page of a view at `revision`. Throws `invalid_argument`, `limit_exceeded`. */
+export function kvPageAnswer(
+  { answers, limits }: { readonly answers: AnswerCache; readonly limits: { pageMax: number } },
+  request: Pick<PlainRequest, 'operations' | 'headers'>,
+  { query, revision }: { readonly query: KvPageQuery; readonly revision: number },
+): Later<PlainAnswer> {
+  const { operations } = request
+  const { kv } = operations.catalog
+  const { prefix = '', limit, cursor, keysOnly, separator, contains } = query
+  const isSame = (before: Page): boolean =>
+    !before.hasSessions &&
+    revision - before.revision <= REVISIONS_MAX &&
+    kv.changesSince(prefix, before.revision)?.length === 0
+  const make = (slot: Slot, before: Page | undefined): Steps<Page> => {
+    // The revision ends the text, so a write of another key leaves the other pieces as they are.
+    const page = before && isSame(before) ? undefined : kvPageOf(kv, query, limits.pageMax)
+    const pieces = page ? piecesOf(JSON.stringify(page).slice(0, -1)) : before?.pieces.slice(0, -1)
+    const body = new SharedBody(slot, HEAD, [
+      ...(pieces ?? []),
+      new Piece(`,"revision":${revision}}`),
+    ])
+    const hasSessions = page?.entries.some(({ session }) => session !== undefined) === true
+    // A client that reads all keys must not displace the other answers.
+    return atOnce(Object.assign(body, { revision, hasSessions, isBrief: cursor !== undefined }))
+  }
+  const asked = JSON.stringify([prefix, limit, cursor, keysOnly, separator, contains])
+  const id = `native keys ${viewerOf(operations)}${asked}`
+  return answers.answer({ id, version: () => revision, make }, request)
+}
+
+/** `next` is the cursor of the following page. */
+function kvPageOf(kv: Kv, query: KvPageQuery, pageMax: number): Omit<KvList, 'revision'> {
+  const { prefix = '', limit = Math.min(LIMITS.pageDefault, pageMax), cursor } = query
+  if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
+  const after = cursor === undefined ? undefined : parseCursor(cursor, prefix)
+  const { separator, contains } = query
+  const found = kv.list({ prefix, after, limit, separator, contains })
+  const entries: KvEntry[] = []
+  let bytes = 0
+  for (const entry of found.entries) {
+    const shown = presentEntry(entry, query.keysOnly)
+    if (entry.flags !== undefined) shown.flags = entry.flags
+    if (entry.session) shown.session = entry.session
+    entries.push(shown)
+    if (query.keysOnly !== true) bytes += entry.value.length
+    if (bytes > PAGE_MAX_BYTES) break
+  }
+  const isCut = entries.length < found.entries.length
+  const last = isCut ? entries.at(-1)?.key : found.last
+  const folders = found.folders.filter((folder) => compareKeys(folder, last ?? '') <= 0)
+  const next = (found.more || isCut) && last !== undefined ? formatCursor(last) : null
+  return { entries, ...(separator !== undefined && { folders }), next }
+}
+
+/** A cursor contains the last key or folder of the previous page. */
+function formatCursor(key: string): string {
+  return Buffer.from(key).toString('base64url')
+}
+
+function parseCursor(cursor: string, prefix: string): string {
+  const key = Buffer.from(cursor, 'base64url').toString()
+  if (key.startsWith(prefix) && formatCursor(key) === cursor) return key
+  const message = 'The cursor does not belong to this list; omit it to start from the first page.'
+  throw invalidArgument(message, { field: 'cursor' })
+}

@@ -1,0 +1,84 @@
+/**
+ * Namespaces: reading the tree, and creating, changing and deleting a namespace.
+ *
+ * @module
+ */
+
+import { API_BASE, NamespacePatch } from '@rollcall/protocol'
+import type { Namespace, NamespaceTree } from '@rollcall/protocol'
+import type { FastifyPluginAsync, FastifyReply } from 'fastify'
+import { Type } from 'typebox'
+import { NO_CONTENT, route, WithStatus, type RequestTo } from '../../shared/declared-routes.ts'
+import { idempotencyOf } from '../idempotency-key.ts'
+import { presentNamespace, presentTree } from './present-resources.ts'
+import { readable, tellWritten } from '../catalog-reads.ts'
+
+/** Unlike lodastack's protocol, this API lets an empty leaf get a child. */
+const mayBranch = (): boolean => true
+
+export const namespaceRoutes: FastifyPluginAsync = async (app) => {
+  route(app, 'GET /namespaces', (request, reply) => read('', request, reply))
+  route(app, 'GET /namespaces/{path}', (request, reply) =>
+    read(request.params['*'], request, reply),
+  )
+  route(app, 'POST /namespaces', (request, reply) => create('', request, reply))
+  route(app, 'POST /namespaces/{path}', (request, reply) =>
+    create(request.params['*'], request, reply),
+  )
+
+  route(app, 'PATCH /namespaces/{path}', async (request, reply) => {
+    const { operations, params, body } = request
+    const options = { idempotency: idempotencyOf(request), mayBranch }
+    const written = await operations.catalog.namespaces.change(params['*'], body, options)
+    tellWritten(reply, written)
+    return presentNamespace(written.namespace)
+  })
+
+  route(app, 'DELETE /namespaces/{path}', async (request, reply) => {
+    const options = { idempotency: idempotencyOf(request) }
+    tellWritten(
+      reply,
+      await request.operations.catalog.namespaces.delete(request.params['*'], options),
+    )
+    return NO_CONTENT
+  })
+
+  // These two never succeed, so they are not declared. The catalog rejects a change of the root
+  // with an error that explains why.
+  const schema = { hide: true, querystring: Type.Object({}, { additionalProperties: false }) }
+  app.patch<{ Body: NamespacePatch }>(
+    '/namespaces',
+    { schema: { ...schema, body: NamespacePatch } },
+    (request) =>
+      request.operations.catalog.namespaces.change('', request.body, {
+        idempotency: idempotencyOf(request),
+      }),
+  )
+  app.delete('/namespaces', { schema }, (request) =>
+    request.operations.catalog.namespaces.delete('', { idempotency: idempotencyOf(request) }),
+  )
+}
+
+async function read(
+  path: string,
+  request: RequestTo<'GET /namespaces'>,
+  reply: FastifyReply,
+): Promise<NamespaceTree> {
+  await readable(request, reply)
+  const { depth = 1 } = request.query
+  return presentTree(request.operations.catalog.namespaces.tree(path, depth))
+}
+
+async function create(
+  parent: string,
+  request: RequestTo<'POST /namespaces'>,
+  reply: FastifyReply,
+): Promise<WithStatus<201, Namespace>> {
+  const { namespaces } = request.operations.catalog
+  const idempotency = idempotencyOf(request)
+  const written = await namespaces.create(parent, request.body, { idempotency, mayBranch })
+  tellWritten(reply, written)
+  const namespace = presentNamespace(written.namespace)
+  void reply.header('location', `${API_BASE}/namespaces/${encodeURI(namespace.path)}`)
+  return new WithStatus(201, namespace)
+}

@@ -1,0 +1,122 @@
+/**
+ * Resources, one at a time and as lists.
+ *
+ * @module
+ */
+
+import { API_BASE, RegistryError, type Resource, type ResourceRows } from '@rollcall/protocol'
+import type { FastifyPluginAsync } from 'fastify'
+import type { ResourceWritten } from '../../../operations/index.ts'
+import { NO_CONTENT, route, WithStatus, type RequestTo } from '../../shared/declared-routes.ts'
+import { idempotencyOf } from '../idempotency-key.ts'
+import { presentResource } from './present-resources.ts'
+import { readable, tellWritten } from '../catalog-reads.ts'
+import { nextOf, pageOf } from '../cursors.ts'
+
+export interface ResourceRoutesOptions {
+  readonly limits: { readonly pageMax: number }
+}
+
+export const resourceRoutes: FastifyPluginAsync<ResourceRoutesOptions> = async (app, options) => {
+  const { limits } = options
+
+  route(app, 'GET /resources/{type}', async (request, reply) => {
+    const { resources } = request.operations.catalog
+    const { ns = '', ...query } = request.query
+    const { type } = request.params
+    const template = isTemplate(query.template)
+    await readable(request, reply)
+    const list = ['resources', type, ns, template]
+    const page = resources.list({ type, ns, template, ...pageOf(query, list, limits.pageMax) })
+    return { resources: page.resources.map(presentResource), next: nextOf(page.next, list) }
+  })
+
+  route(app, 'POST /resources/{type}', async (request, reply) => {
+    const { resources } = request.operations.catalog
+    const { ns, template } = request.query
+    const { type } = request.params
+    const place = { type, ns, template: isTemplate(template) }
+    const idempotency = idempotencyOf(request)
+    const written = await resources.add(place, request.body, { idempotency })
+    tellWritten(reply, written)
+    const resource = presentResource(onlyOne(written))
+    void reply.header('location', locationOf(resource, place))
+    return new WithStatus(201, resource)
+  })
+
+  route(app, 'GET /resources/{type}/{id}', async (request, reply) => {
+    const { resources } = request.operations.catalog
+    const { type, id, ns, template } = targetOf(request)
+    await readable(request, reply)
+    const rows = resources.byId(type, id, { ns, template })
+    if (rows.length === 0) throw resourceNotFound({ type, id, ns })
+    return oneOrAll(rows, ns)
+  })
+
+  route(app, 'PATCH /resources/{type}/{id}', async (request, reply) => {
+    const { resources } = request.operations.catalog
+    const { properties, ifRevision } = request.body
+    const idempotency = idempotencyOf(request)
+    const target = targetOf(request)
+    const written = await resources.merge(target, properties, { ifRevision, idempotency })
+    tellWritten(reply, written)
+    return oneOrAll(written.resources, target.ns)
+  })
+
+  route(app, 'DELETE /resources/{type}/{id}', async (request, reply) => {
+    const { resources } = request.operations.catalog
+    const idempotency = idempotencyOf(request)
+    tellWritten(reply, await resources.delete(targetOf(request), { idempotency }))
+    return NO_CONTENT
+  })
+}
+
+export function isTemplate(template: string | undefined): boolean {
+  return template === '1'
+}
+
+type Targeted = RequestTo<'DELETE /resources/{type}/{id}'>
+
+function targetOf({ params: { type, id }, query: { ns, template } }: Targeted) {
+  return { type, id, ns, template: isTemplate(template) }
+}
+
+interface Place {
+  readonly ns: string
+  readonly template: boolean
+}
+
+function locationOf({ type, id }: Resource, { ns, template }: Place): string {
+  const [ofType, ofId, ofPlace] = [type, id, ns].map(encodeURIComponent)
+  return `${API_BASE}/resources/${ofType}/${ofId}?ns=${ofPlace}${template ? '&template=1' : ''}`
+}
+
+type Rows = ResourceWritten['resources']
+
+function oneOrAll(rows: Rows, ns: string | undefined): Resource | ResourceRows {
+  const presented = rows.map(presentResource).sort(byPlace)
+  const [first] = presented
+  return ns !== undefined && first ? first : { resources: presented }
+}
+
+function byPlace(one: Resource, other: Resource): number {
+  return one.ns < other.ns ? -1 : 1
+}
+
+function onlyOne({ resources: [resource] }: ResourceWritten): Rows[number] {
+  if (!resource) throw new Error('The catalog added a resource but returned none.')
+  return resource
+}
+
+interface Missing {
+  readonly type: string
+  readonly id: string
+  readonly ns: string | undefined
+}
+
+function resourceNotFound({ type, id, ns }: Missing): RegistryError {
+  const where = ns === undefined ? '' : ` in the namespace "${ns}"`
+  const message = `There is no ${type} "${id}"${where}; it may have moved, so search for it.`
+  const details = { type, id, ...(ns !== undefined && { ns }) }
+  return new RegistryError('resource_not_found', message, { details })
+}

@@ -1,0 +1,73 @@
+/**
+ * Search for resources by their properties.
+ *
+ * @module
+ */
+
+import { invalidArgument, parseCondition } from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
+import type { Clock } from '@rollcall/runtime'
+import type { FastifyPluginAsync } from 'fastify'
+import { whenGone } from '../../../http/when-gone.ts'
+import type { SearchQuery as Sought } from '../../../operations/index.ts'
+import { route, SENT } from '../../shared/declared-routes.ts'
+import { JSON_TYPE } from '../../shared/json-type.ts'
+import { readable } from '../catalog-reads.ts'
+import { nextOf, pageOf } from '../cursors.ts'
+import { encodeAnswer } from './search-answer.ts'
+
+export interface SearchRoutesOptions {
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  readonly limits: { readonly pageMax: number }
+}
+
+export const searchRoutes: FastifyPluginAsync<SearchRoutesOptions> = async (app, options) => {
+  const { clock, limits } = options
+
+  route(app, 'GET /search', async (request, reply): Promise<typeof SENT> => {
+    const sought = soughtBy(request.query)
+    const { type, ns, key, value, mode } = sought
+    const list = ['search', type, ns, key, value, mode, ...[request.query.where ?? []].flat()]
+    const page = pageOf(request.query, list, limits.pageMax)
+    await readable(request, reply)
+    const ending = { aborted: false }
+    const stopWaiting = whenGone(request.raw, reply.raw, () => {
+      ending.aborted = true
+    })
+    const startedMs = clock.monotonicMs()
+    try {
+      const found = await request.operations.catalog.search({ ...sought, ...page }, ending)
+      const answer = encodeAnswer({
+        hits: found.hits,
+        next: nextOf(found.next, list),
+        tookMs: Math.round((clock.monotonicMs() - startedMs) * 1_000) / 1_000,
+        scanned: found.scanned,
+      })
+      void reply.type(JSON_TYPE).send(answer)
+      return SENT
+    } finally {
+      stopWaiting()
+    }
+  })
+}
+
+/** Reads the search from a query. Throws `invalid_argument`. */
+function soughtBy(query: QueryOf<'GET /search'>): Omit<Sought, 'after' | 'limit'> {
+  const { type, ns = '', q, key, mode = 'exact' } = query
+  const and = [query.where ?? []]
+    .flat()
+    .map((text) => ({ mode: 'exact' as const, ...parseCondition(text) }))
+  const [first, ...others] = and
+  if (first && (q ?? key ?? query.value ?? query.mode) === undefined) {
+    return { type, ns, ...first, and: others }
+  }
+  const isAny = q !== undefined && key === undefined && query.value === undefined
+  const isOfKey = q === undefined && key !== undefined && query.value !== undefined
+  const value = q ?? query.value
+  if (value === undefined || (!isAny && !isOfKey)) {
+    const message =
+      'Send either "q" to search every property, or "key" and "value" to search one, or only "where".'
+    throw invalidArgument(message, { field: 'query' })
+  }
+  return { type, ns, key, value, mode, and }
+}

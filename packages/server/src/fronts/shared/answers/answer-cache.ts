@@ -1,0 +1,181 @@
+/**
+ * The encoded answers of all fronts, and what the fronts keep to encode the next ones. A value is made
+ * once for each state, however many requests ask for it. ADR 48 has the reasons.
+ *
+ * @module
+ */
+
+import {
+  andThen,
+  stepwise,
+  type Actor,
+  type Clock,
+  type Later,
+  type Steps,
+} from '@rollcall/runtime'
+import { LRUCache } from 'lru-cache'
+import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import { acceptsGzip } from './gzip.ts'
+import type { SharedBody, Slot } from './shared-body.ts'
+
+const MAX_BYTES = 256 * 1_024 * 1_024
+/** A value that is not read between two sweeps is dropped. No blocking query waits longer. */
+export const SWEEP_EVERY_MS = 600_000
+/** An estimate for the objects of an entry. */
+const ENTRY_BYTES = 2_048
+
+export interface Sized {
+  readonly heldBytes: number
+  /** Whether it lives only until the next full collection after its last use. */
+  readonly isBrief?: boolean
+}
+
+/** Undefined identifies no state, so the value is not kept. */
+type Version = number | string | undefined
+
+export interface Wanted<Value extends Sized> {
+  /**
+   * Starts with the name of the front, and contains all that the value depends on except the state.
+   * It contains the rights of the caller, unless `version` throws for a caller that may not read it.
+   */
+  readonly id: string
+  /** Identifies the current state. The first step of `make` follows without a pause. */
+  version(): Version
+  /** Calls with one id never overlap. The result may contain changes after the version. */
+  make(slot: Slot, before: Value | undefined): Steps<Value>
+}
+
+interface Entry {
+  readonly version: Version
+  readonly value: Sized | WeakRef<Sized>
+  /** The number of sweeps before its last read. */
+  readAt: number
+}
+
+interface Making {
+  readonly version: Version
+  readonly value: Promise<Sized>
+  /** Requests that came after a further change share the next value. */
+  next?: Promise<Sized>
+  latest: Wanted<Sized>
+}
+
+export class AnswerCache implements Actor {
+  readonly #entries: LRUCache<string, Entry>
+  readonly #making = new Map<string, Making>()
+  readonly #clock: Clock
+  #sweeps = 0
+
+  constructor(clock: Clock, maxBytes: number = MAX_BYTES) {
+    this.#clock = clock
+    this.#entries = new LRUCache({ maxSize: maxBytes })
+  }
+
+  get heldBytes(): number {
+    return this.#entries.calculatedSize
+  }
+
+  /** Returns a value with all changes up to now: at once, unless it takes more than a slice to make. */
+  get<Value extends Sized>(wanted: Wanted<Value>): Later<Value> {
+    const { id } = wanted
+    const version = wanted.version()
+    const clock = this.#clock
+    if (version === undefined) return stepwise(clock, wanted.make({ clock }, undefined))
+    const entry = this.#read(id)
+    const before = valueOf(entry) as Value | undefined
+    if (before && entry?.version === version) return before
+    const making = this.#making.get(id)
+    if (making) return this.#join(making, wanted, version) as Promise<Value>
+    const made = stepwise(clock, wanted.make(this.#slotOf(id), before))
+    const keep = (value: Value): Value => {
+      this.#store(id, value, version)
+      return value
+    }
+    if (!(made instanceof Promise)) return keep(made)
+    const value = made.then(keep).finally(() => this.#making.delete(id))
+    this.#making.set(id, { version, value, latest: wanted })
+    return value
+  }
+
+  /** Returns the current body as an answer, compressed if the client accepts that. */
+  answer<Body extends SharedBody>(
+    wanted: Wanted<Body>,
+    request: Pick<PlainRequest, 'headers'>,
+  ): Later<PlainAnswer> {
+    return andThen(this.get(wanted), (body) => body.answer(acceptsGzip(request)))
+  }
+
+  /** Returns the last value with this id, whatever its state is. */
+  last(id: string): Sized | undefined {
+    return valueOf(this.#read(id))
+  }
+
+  /** Keeps a value for `last`, or drops it. */
+  keep(id: string, value: Sized | undefined): void {
+    if (value) this.#store(id, value, undefined)
+    else this.#entries.delete(id)
+  }
+
+  /** Drops the values that no request reads. */
+  async run(signal: AbortSignal): Promise<void> {
+    while (await this.#clock.sleep(SWEEP_EVERY_MS, signal))
+      await stepwise(this.#clock, this.#sweep())
+  }
+
+  #read(id: string): Entry | undefined {
+    const entry = this.#entries.get(id)
+    if (entry) entry.readAt = this.#sweeps
+    return entry
+  }
+
+  #join(making: Making, wanted: Wanted<Sized>, version: Version): Promise<Sized> {
+    if (making.version === version) return making.value
+    making.latest = wanted
+    const again = (): Later<Sized> => this.get(making.latest)
+    return (making.next ??= making.value.then(again, again))
+  }
+
+  /** A method of its own, so that the slot does not keep the request in memory. */
+  #slotOf(id: string): Slot {
+    const resized = (): void => {
+      const entry = this.#entries.peek(id)
+      const value = valueOf(entry)
+      if (value) this.#store(id, value, entry?.version)
+    }
+    return { clock: this.#clock, resized }
+  }
+
+  #store(id: string, made: Sized, version: Version): void {
+    // A huge value would displace most others.
+    const isBrief = made.isBrief === true || made.heldBytes > this.#entries.maxSize / 2
+    // Clients choose the ids, and a filter may be as long as a URL.
+    const size = ENTRY_BYTES + 2 * id.length + (isBrief ? 0 : Math.ceil(made.heldBytes))
+    const value = isBrief ? new WeakRef(made) : made
+    this.#entries.set(id, { version, value, readAt: this.#sweeps }, { size })
+  }
+
+  *#sweep(): Steps {
+    this.#sweeps += 1
+    for (;;) {
+      const [oldest] = this.#entries.rvalues()
+      if (!oldest || oldest.readAt >= this.#sweeps - 1) break
+      this.#entries.pop()
+      yield 1
+    }
+  }
+}
+
+/** Returns the bytes that the cache may hold on a node with this limit of its heap. */
+export function budgetFor(heapMaxBytes: number): number {
+  return Math.min(MAX_BYTES, Math.floor(heapMaxBytes / 8))
+}
+
+/** For `make`, if the work needs no pause. */
+export function* atOnce<Value>(value: Value): Steps<Value> {
+  yield 1
+  return value
+}
+
+function valueOf(entry: Entry | undefined): Sized | undefined {
+  return entry?.value instanceof WeakRef ? entry.value.deref() : entry?.value
+}

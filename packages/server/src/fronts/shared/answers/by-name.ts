@@ -1,0 +1,66 @@
+/**
+ * All instances of the node by service name, for protocols with a request for everything.
+ * The answer is a stream, so it is never whole in memory.
+ *
+ * @module
+ */
+
+import type { Readable } from 'node:stream'
+import type { Clock } from '@rollcall/runtime'
+import {
+  SENTINEL_ENV,
+  type Instances,
+  type ServiceKey,
+  type ShownInstance,
+} from '../../../operations/index.ts'
+import { nameAsJson } from '../requests/foreign-names.ts'
+import { listOf, streamOf } from './long-text.ts'
+import { lastChangeOf } from '../nanoseconds.ts'
+
+export interface ByName {
+  readonly clock: Clock
+  /** The text before and after the object of lists. */
+  readonly before: string
+  readonly after: string
+  /** JSON of one instance; `latest` is its service's last change, in nanoseconds. */
+  readonly encode: (shown: ShownInstance, latest: bigint) => string
+}
+
+/**
+ * Streams `{name: [instance…]}`. Services of the same name in several envs share a list. Omits the
+ * machines of Sentinel clients, whose addresses do not accept the requests of the service.
+ */
+export function streamByName(instances: Instances, byName: ByName): Readable {
+  // Before the stream, so that a refusal can still be the answer.
+  const services = instances.list({})
+  return streamOf(byName.clock, piecesOf(instances, services, byName))
+}
+
+function* piecesOf(
+  instances: Instances,
+  services: Iterable<ServiceKey>,
+  { before, after, encode }: ByName,
+): Iterable<string> {
+  const named = new Map<string, ServiceKey[]>()
+  for (const { env, service } of services) {
+    if (env !== SENTINEL_ENV) named.set(service, [...(named.get(service) ?? []), { env, service }])
+    yield ''
+  }
+  // Of the start of each service, so that the time claims no change that its list lacks.
+  let latest = 0n
+  function* inServices(keys: readonly ServiceKey[]): Iterable<ShownInstance> {
+    for (const key of keys) {
+      const snapshot = instances.snapshot(key)
+      latest = lastChangeOf(snapshot)
+      yield* snapshot.instances
+    }
+  }
+  let separator = ''
+  yield `${before}{`
+  for (const [name, keys] of named) {
+    yield `${separator}${nameAsJson(name)}:`
+    yield* listOf(inServices(keys), (shown) => encode(shown, latest))
+    separator = ','
+  }
+  yield `}${after}`
+}

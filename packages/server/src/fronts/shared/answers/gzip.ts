@@ -1,0 +1,101 @@
+/**
+ * Compresses answers for clients that accept it, and decompresses the bodies of requests.
+ *
+ * @module
+ */
+
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
+import { Readable } from 'node:stream'
+import { gunzip, gzip, gzipSync } from 'node:zlib'
+import { promisify } from 'node:util'
+import { invalidArgument, limitExceeded } from '@rollcall/protocol'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import type { PlainAnswer } from '../../../http/frequent-calls.ts'
+import { hasNoBody } from '../requests/body-parsers.ts'
+import { JSON_TYPE } from '../json-type.ts'
+
+/** Smaller answers fit into a packet or two without compression. */
+export const GZIP_MIN_BYTES = 1_024
+/** Prefers speed over size: bodies change often, and compression delays other requests. */
+const LEVEL = { level: 3 }
+
+/** The `Vary` of compressed answers. Answers to browsers also depend on the origin of the page. */
+export const VARY = 'accept-encoding, origin'
+
+const gzipAsync = promisify(gzip)
+const gunzipAsync = promisify(gunzip)
+
+export function acceptsGzip({ headers }: Pick<IncomingMessage, 'headers'>): boolean {
+  const accepted = headers['accept-encoding']
+  return typeof accepted === 'string' && /\bgzip\b(?!\s*;\s*q=0(\.0+)?\s*(,|$))/.test(accepted)
+}
+
+/** Does for an answer of the fast path what `gzipAnswers` does for the routes. */
+export function compress(answer: PlainAnswer, asked: IncomingHttpHeaders): PlainAnswer {
+  const { body = '' } = answer
+  return isToCompress(answer, asked) ? withGzip(answer, gzipSync(body, LEVEL)) : answer
+}
+
+function isToCompress({ headers, body = '' }: PlainAnswer, asked: IncomingHttpHeaders): boolean {
+  if (body.length < GZIP_MIN_BYTES || !acceptsGzip({ headers: asked })) return false
+  return headers['content-encoding'] === undefined && isText(body, headers['content-type'])
+}
+
+function withGzip({ status, headers }: PlainAnswer, body: Buffer): PlainAnswer {
+  return { status, headers: { ...headers, 'content-encoding': 'gzip', vary: VARY }, body }
+}
+
+/** Compresses text answers that their routes have not compressed. */
+export function gzipAnswers(app: FastifyInstance): void {
+  app.addHook('onSend', async (request, reply, payload) => {
+    const type = reply.getHeader('content-type')
+    if (!isText(payload, type) || payload.length < GZIP_MIN_BYTES) return payload
+    if (!acceptsGzip(request) || reply.hasHeader('content-encoding')) return payload
+    const compressed = await gzipAsync(payload, LEVEL)
+    void reply.header('content-encoding', 'gzip').header('vary', VARY)
+    return compressed
+  })
+}
+
+/** Decompresses bodies before they are parsed. The limit of the route holds before and after that. */
+export function gunzipBodies(app: FastifyInstance): void {
+  app.addHook('preParsing', async (request, _reply, payload) => {
+    const { headers } = request
+    const isPlain = !/^(?:x-)?gzip$/i.test(headers['content-encoding'] ?? '') || hasNoBody(headers)
+    const isLeft = isPlain || request.is404 || request.routeOptions.config.streamsBody === true
+    return isLeft ? payload : gunzipped(request, payload)
+  })
+}
+
+async function gunzipped(request: FastifyRequest, payload: Readable): Promise<Readable> {
+  const { bodyLimit } = request.routeOptions
+  const tooLarge = () => limitExceeded('request body bytes', bodyLimit, bodyLimit + 1)
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of payload.iterator({ destroyOnReturn: false })) {
+    bytes += (chunk as Buffer).length
+    if (bytes > bodyLimit) throw tooLarge()
+    chunks.push(chunk as Buffer)
+  }
+  const plain = await gunzipAsync(Buffer.concat(chunks), { maxOutputLength: bodyLimit }).catch(
+    (error: unknown) => {
+      if (error instanceof RangeError) throw tooLarge()
+      throw invalidArgument('The body is not valid gzip; compress it, or omit "Content-Encoding".')
+    },
+  )
+  request.raw.headers['content-length'] = String(plain.length)
+  return Readable.from([plain], { objectMode: false })
+}
+
+/** Matches text, and JSON as bytes. All other bytes are stored values, which are sent unchanged. */
+function isText(payload: unknown, type: unknown): payload is string | Buffer {
+  if (typeof payload === 'string') return true
+  return Buffer.isBuffer(payload) && type === JSON_TYPE
+}
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Whether the route gets its body as it was sent, such as a stream that it decompresses itself. */
+    streamsBody?: boolean
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * The JSON form of instances and of protection.
+ *
+ * @module
+ */
+
+import { signerOf, type Instance, type Protected } from '@rollcall/protocol'
+import {
+  aliasesOf,
+  checksOf,
+  effectiveStatus,
+  protocolOf,
+  registrantOf,
+  statusOverride,
+  statusReason,
+  type ProtectionState,
+  type ShownInstance,
+} from '../../../operations/index.ts'
+
+/** Presents an instance for the native API. */
+export function presentInstance(shown: ShownInstance): Instance {
+  const { service, zone, id, record, revision, heldSinceMs, homeZone } = shown
+  const { content, life } = record
+  const override = statusOverride(record)
+  const reason = statusReason(record)
+  const protocol = protocolOf(content)
+  const aliases = aliasesOf(service.name, content.foreign)
+  return {
+    service: service.name,
+    env: service.env,
+    zone,
+    id,
+    hostname: content.hostname,
+    addresses: [...content.addresses],
+    version: content.version,
+    weight: content.weight,
+    tags: [...content.tags],
+    metadata: content.metadata,
+    status: effectiveStatus(record),
+    ...(reason !== '' && { statusReason: reason }),
+    ...(override !== undefined && { statusOverride: override }),
+    ...(content.persistence && { persistent: true }),
+    ...(content.connection !== 0 && { connected: true }),
+    ...(protocol !== undefined && { protocol }),
+    ...(aliases.length > 0 && { aliases: [...aliases] }),
+    ...(content.persistence?.checks && { checkStates: checksOf(content.persistence) }),
+    ttlMs: content.ttlMs,
+    registeredAt: content.registeredAtMs,
+    upSince: content.upSinceMs,
+    home: life.home.node,
+    contentVersion: content.contentVersion.at,
+    revision,
+    ...(heldSinceMs > 0 && { heldSince: heldSinceMs }),
+    ...(homeZone && { homeZone: homeZone.zone }),
+    ...(homeZone?.state === 'unreachable' && { unreachableSince: homeZone.unreachableSinceMs }),
+  }
+}
+
+/** Adds what lists omit. `lastRenewedAtMs` is known only to the home node. */
+export function presentInDetail(shown: ShownInstance, lastRenewedAtMs?: number): Instance {
+  const { principal, address } = registrantOf(shown.record.content)
+  const registeredBy = { ...(principal && signerOf(principal)), ...(address && { address }) }
+  return {
+    ...presentInstance(shown),
+    ...((principal ?? address) !== undefined && { registeredBy }),
+    ...(lastRenewedAtMs !== undefined && { lastRenewedAt: lastRenewedAtMs }),
+  }
+}
+
+export function presentProtection(state: ProtectionState | null): Protected {
+  if (state === null) return null
+  const { reason, sinceMs, held, endsAtMs } = state
+  return { reason, since: sinceMs, held, endsAt: endsAtMs }
+}

@@ -1,0 +1,160 @@
+/**
+ * One text for many clients. All get the same answer object, which is compressed when the first of them
+ * accepts that. A long answer is sent piece by piece, so a slow client holds a reference, not a copy.
+ *
+ * @module
+ */
+
+import { andThen, Slices, stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
+import type { LongBody, PlainAnswer } from '../../../http/frequent-calls.ts'
+import { GZIP_MIN_BYTES, VARY } from './gzip.ts'
+import { collected } from './long-text.ts'
+import { gzipOf, joined, lengthOf, type Piece } from './pieces.ts'
+
+/** A longer text that is compressed already is decompressed for each client that needs that. */
+export const PLAIN_MAX_BYTES = 16 * 1_024 * 1_024
+/** A longer answer has `parts`. */
+const JOINED_MAX_BYTES = 256 * 1_024
+/** Shorter pieces are written together, since each write is a call of the system. */
+const CHUNK_MIN_BYTES = 16_384
+/** Compressing this many bytes counts as one step of a slice. */
+const STEP_BYTES = 256
+
+/** The place of a body in the cache. */
+export interface Slot {
+  readonly clock: Clock
+  /** Counts the bytes of the body again. Absent for a body that the cache does not keep. */
+  readonly resized?: () => void
+}
+
+export interface Head extends Pick<PlainAnswer, 'status' | 'headers'> {
+  /** A shorter text is sent plain to all clients. Default: `GZIP_MIN_BYTES`. */
+  readonly gzipMinBytes?: number
+}
+
+export class SharedBody {
+  readonly pieces: readonly Piece[]
+  readonly #slot: Slot
+  readonly #head: Head
+  readonly #length: number
+  #plain: Later<PlainAnswer> | undefined
+  #gzip: Later<PlainAnswer> | undefined
+  #heldBytes: number
+  #joinedBytes = 0
+
+  constructor(slot: Slot, head: Head, pieces: readonly Piece[]) {
+    this.pieces = pieces
+    this.#slot = slot
+    this.#head = head
+    this.#length = lengthOf(pieces)
+    this.#heldBytes = this.#count()
+  }
+
+  get heldBytes(): number {
+    return this.#heldBytes
+  }
+
+  answer(takesGzip: boolean): Later<PlainAnswer> {
+    const { clock } = this.#slot
+    if (takesGzip && this.#length >= (this.#head.gzipMinBytes ?? GZIP_MIN_BYTES)) {
+      this.#gzip ??= andThen(stepwise(clock, this.#compressed()), (made) => (this.#gzip = made))
+      return this.#gzip
+    }
+    this.#plain ??= andThen(stepwise(clock, this.#uncompressed()), (made) => (this.#plain = made))
+    return this.#plain
+  }
+
+  *#compressed(): Steps<PlainAnswer> {
+    for (const piece of this.pieces) {
+      const steps = piece.isPacked ? 1 : piece.length / STEP_BYTES
+      piece.packed()
+      yield steps
+    }
+    const headers = { vary: VARY, ...this.#head.headers, 'content-encoding': 'gzip' }
+    return this.#answerOf(gzipOf(this.pieces, this.#length), headers)
+  }
+
+  *#uncompressed(): Steps<PlainAnswer> {
+    const { status, headers } = this.#head
+    if (this.#length === 0) return { status, headers, isShared: true }
+    if (this.#length > PLAIN_MAX_BYTES) {
+      const parts = this.#partsOf(this.pieces, (piece) => piece.read())
+      return { status, headers, parts, isShared: true }
+    }
+    const buffers: Buffer[] = []
+    for (const piece of this.pieces) {
+      buffers.push(piece.plain())
+      yield piece.isPacked ? piece.length / STEP_BYTES : 1
+    }
+    return this.#answerOf(buffers, headers)
+  }
+
+  #answerOf(buffers: readonly Buffer[], headers: PlainAnswer['headers']): PlainAnswer {
+    const { status } = this.#head
+    const length = lengthOf(buffers)
+    const isShort = length <= JOINED_MAX_BYTES
+    // The fast path keeps another copy with its head.
+    if (isShort) this.#joinedBytes += buffers.length > 1 ? 2 * length : length
+    this.#heldBytes = this.#count()
+    this.#slot.resized?.()
+    if (!isShort) {
+      return { status, headers, parts: this.#partsOf(buffers, (bytes) => bytes), isShared: true }
+    }
+    const body = buffers.length > 1 ? joined(buffers) : (buffers[0] as Buffer)
+    return { status, headers, body, isShared: true }
+  }
+
+  #count(): number {
+    return this.pieces.reduce((sum, piece) => sum + piece.heldBytes, this.#joinedBytes)
+  }
+
+  #partsOf<Item extends Piece | Buffer>(items: readonly Item[], read: Read<Item>): LongBody {
+    return { length: lengthOf(items), chunks: () => this.#chunksOf(items, read) }
+  }
+
+  /** A fast client accepts each write at once, so waiting for the socket would not end the turn. */
+  async *#chunksOf<Item>(items: readonly Item[], read: Read<Item>): AsyncGenerator<Buffer> {
+    const slices = new Slices(this.#slot.clock)
+    const held: Buffer[] = []
+    for (const item of items) {
+      const bytes = read(item)
+      const isLong = bytes.length >= CHUNK_MIN_BYTES
+      if (!isLong) held.push(bytes)
+      if (lengthOf(held) >= (isLong ? 1 : CHUNK_MIN_BYTES)) yield Buffer.concat(held.splice(0))
+      if (isLong) yield bytes
+      if (slices.isOver(bytes.length)) await slices.pause()
+    }
+    if (held.length > 0) yield Buffer.concat(held)
+  }
+}
+
+type Read<Item> = (item: Item) => Buffer
+
+/** Returns the answer to one request, in parts if it is long. `texts` must not change. */
+export function ownAnswer(
+  { clock, takesGzip }: { readonly clock: Clock; readonly takesGzip: boolean },
+  head: Head,
+  texts: Iterable<string>,
+): Later<PlainAnswer> {
+  return andThen(stepwise(clock, collected(texts)), (text) =>
+    new SharedBody({ clock }, head, text.pieces()).answer(takesGzip),
+  )
+}
+
+/** The last result of `withHeader` for each shared answer. */
+const variants = new WeakMap<PlainAnswer, PlainAnswer>()
+
+/** Returns the same body with a header that not all its clients get. Those that get it share the result. */
+export function withHeader(
+  answer: Later<PlainAnswer>,
+  name: string,
+  value: string | number,
+): Later<PlainAnswer> {
+  return andThen(answer, (shared) => {
+    const last = variants.get(shared)
+    if (last?.headers[name] === value) return last
+    const variant = { ...shared, headers: { ...shared.headers, [name]: value } }
+    variants.set(shared, variant)
+    return variant
+  })
+}

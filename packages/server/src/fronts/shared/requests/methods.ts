@@ -1,0 +1,88 @@
+/**
+ * Answers 405 instead of 404 if a path exists but does not support the method.
+ *
+ * Routes for all unsupported methods would slow the start of a node. So a hook answers the requests
+ * that match no route. A method gets a route only where it would match another path, as
+ * `DELETE /leases/keepalive` matches `/leases/:id`.
+ *
+ * @module
+ */
+
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { refusal } from '../../../http/problem.ts'
+
+/** Call it before the first route, and the function that it returns after the last one. */
+export function refuseOtherMethods(app: FastifyInstance): () => void {
+  const methodsByUrl = new Map<string, Set<string>>()
+  const sharedWith = new Map<string, string>()
+  let isCollecting = true
+  let patterns: readonly (readonly [string, RegExp])[] | undefined
+  const allowedAt = (url: string): readonly string[] =>
+    [url, sharedWith.get(url) ?? ''].flatMap((one) => [...(methodsByUrl.get(one) ?? [])]).sort()
+  app.addHook('onRoute', ({ url, method, schema, config, prefix }) => {
+    // The wildcard route of the documentation matches any file; a missing file is 404.
+    if (!isCollecting || (url.includes('*') && schema?.hide === true)) return
+    const methods = methodsByUrl.get(url) ?? new Set()
+    methodsByUrl.set(url, methods)
+    for (const name of [method].flat()) methods.add(name)
+    const shared = config?.sharesPathWith
+    if (shared !== undefined) sharedWith.set(url, `${prefix}${shared}`)
+  })
+  // Before the body is parsed, since an error about the body would mislead.
+  app.addHook('onRequest', (request, reply, done) => {
+    if (request.is404) {
+      patterns ??= patternsOf([...methodsByUrl.keys()])
+      const [url] = patterns.find(([, pattern]) => pattern.test(request.url)) ?? []
+      const allowed = url === undefined ? undefined : allowedAt(url)
+      if (allowed && !allowed.includes(request.method)) refuse(request, reply, allowed)
+    }
+    done()
+  })
+  return () => {
+    isCollecting = false
+    const misled = [...methodsByUrl.keys()].map((url) => {
+      const allowed = allowedAt(url)
+      const isMisled = (method: string): boolean =>
+        !allowed.includes(method) && app.findRoute({ method, url }) !== null
+      return { url, allowed, method: app.supportedMethods.filter(isMisled) }
+    })
+    for (const { url, allowed, method } of misled) {
+      if (method.length === 0) continue
+      app.route({
+        url,
+        method,
+        schema: { hide: true },
+        onRequest: (request, reply) => refuse(request, reply, allowed),
+        handler: () => {},
+      })
+    }
+  }
+}
+
+function refuse(request: FastifyRequest, reply: FastifyReply, allowed: readonly string[]): never {
+  const allow = allowed.join(', ')
+  void reply.header('allow', allow)
+  throw refusal('method_not_allowed', `This path does not support ${request.method}; use ${allow}.`)
+}
+
+/** In the order of the router: a fixed name before a parameter, and that before a wildcard. */
+function patternsOf(urls: readonly string[]): (readonly [string, RegExp])[] {
+  // `}` and `~` sort after all characters of fixed names.
+  const rankOf = (url: string): string => url.replaceAll(/:\w+/g, '}').replace('*', '~')
+  return urls
+    .toSorted((one, other) => (rankOf(one) < rankOf(other) ? -1 : 1))
+    .map((url) => {
+      const path = url.replaceAll('.', '\\.').replace('*', '[^?]*').replaceAll(/:\w+/g, '[^/?]*')
+      return [url, new RegExp(`^${path}(?:\\?|$)`)]
+    })
+}
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /**
+     * A path with a parameter that also matches this path. Requests with other methods go to that
+     * path, so that the parameter may have any value.
+     */
+    sharesPathWith?: string
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Collects what identifies the sender of a request, for the fast path and the routes alike.
+ *
+ * @module
+ */
+
+import type { IncomingHttpHeaders } from 'node:http'
+import type { Socket } from 'node:net'
+import type { Credentials } from '../../security/index.ts'
+import { certificateNamesOf } from '../connections/client-connections.ts'
+import { formField, queryOf } from '../form-field.ts'
+
+export interface Head {
+  readonly method: string
+  readonly url: string
+  readonly headers: IncomingHttpHeaders
+  /** Text, once a form has arrived. */
+  readonly body?: unknown
+}
+
+const BASIC = /^Basic +(\S+) *$/i
+
+/** `path` is that of the matching route: another spelling of a URL must not bypass a check. */
+export function credentialsOf(request: Head, path: string, socket: Socket): Credentials {
+  const { method, headers } = request
+  const token = foreignToken(path, request)
+  return {
+    method,
+    path,
+    authorizationHeader: token ? `Bearer ${token}` : headers.authorization,
+    certificateNames: certificateNamesOf(socket),
+    address: socket.remoteAddress,
+    forwardedFor: headers['x-forwarded-for']?.toString(),
+  }
+}
+
+/** Whether the caller is known only when the body has arrived. */
+export function awaitsForm(request: Head, path: string): boolean {
+  const { method, headers } = request
+  if (!hasTokenInForm(path) || method === 'GET' || method === 'HEAD') return false
+  return headers.authorization === undefined && nacosTokenInHead(request) === undefined
+}
+
+/** Whether the clients of a route may send their token in a form. */
+export function hasTokenInForm(path: string): boolean {
+  return path.startsWith('/nacos/')
+}
+
+/** Returns the token that the clients of another protocol send in their own way, only on its routes. */
+function foreignToken(path: string, request: Head): string | undefined {
+  const { url, headers, body } = request
+  const { authorization } = headers
+  if (path.startsWith('/eureka/')) return passwordOf(authorization)
+  if (path.startsWith('/v1/')) {
+    return tokenIn(queryOf(url), 'token') ?? headers['x-consul-token']?.toString()
+  }
+  if (hasTokenInForm(path)) {
+    const isLeft = authorization === undefined && typeof body === 'string'
+    return nacosTokenInHead(request) ?? (isLeft ? nacosTokenIn(body) : undefined)
+  }
+  const isLodastack = authorization === undefined && path.startsWith('/api/v1/')
+  return isLodastack ? headers['authtoken']?.toString() : undefined
+}
+
+function passwordOf(authorization: string | undefined): string | undefined {
+  if (authorization === undefined) return undefined
+  const pair = Buffer.from(BASIC.exec(authorization)?.[1] ?? '', 'base64').toString()
+  return pair.includes(':') ? pair.slice(pair.indexOf(':') + 1) : undefined
+}
+
+function nacosTokenInHead({ url, headers }: Head): string | undefined {
+  const token = nacosTokenIn(queryOf(url)) ?? (headers['accesstoken'] || headers['password'])
+  return token?.toString() || undefined
+}
+
+function nacosTokenIn(form: string): string | undefined {
+  return tokenIn(form, 'accessToken') ?? tokenIn(form, 'password')
+}
+
+/** No token has a space, so a plus sign is one that the client has not encoded. */
+function tokenIn(form: string, name: string): string | undefined {
+  return formField(form, name)?.replaceAll(' ', '+') || undefined
+}

@@ -1,0 +1,81 @@
+/**
+ * Follows the callers of open requests and connections, and reports when a token expires, or when an
+ * identity or its rights have changed. Their clients connect again, and get what they may have now.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import type { Authorize, Caller, Credentials, TokenUses } from '../../security/index.ts'
+import { Expiries, type ExpiryClock } from './expiries.ts'
+
+export interface OpenCaller {
+  readonly credentials: Credentials
+  readonly caller: Caller
+  readonly onChange: () => void
+  readonly onExpiry: () => void
+}
+
+export interface OpenCallersOptions {
+  readonly authorize: Authorize
+  /** These two report when `authorize` may have other answers. */
+  readonly accessFile?: { onChange(listener: () => void): void } | undefined
+  readonly issuers?: { onChange(listener: () => void): void } | undefined
+  readonly tokenUses?: TokenUses | undefined
+  readonly clock: ExpiryClock
+}
+
+export class OpenCallers {
+  readonly #options: OpenCallersOptions
+  readonly #expiries: Expiries
+  /** Each has the function that cancels its expiry, if it has one. */
+  readonly #open = new Map<OpenCaller, (() => void) | undefined>()
+
+  constructor(options: OpenCallersOptions) {
+    this.#options = options
+    this.#expiries = new Expiries(options.clock)
+    for (const source of [options.accessFile, options.issuers]) {
+      source?.onChange(() => {
+        this.#review()
+      })
+    }
+  }
+
+  /** The token counts as in use until the result is called, once. */
+  add(open: OpenCaller): () => void {
+    const { tokenHash, address, endsAtMs } = open.caller
+    const release =
+      tokenHash === undefined ? undefined : this.#options.tokenUses?.hold(tokenHash, address)
+    this.#endAt(open, endsAtMs)
+    return () => {
+      release?.()
+      this.#open.get(open)?.()
+      this.#open.delete(open)
+    }
+  }
+
+  #review(): void {
+    for (const open of this.#open.keys()) {
+      const now = this.#callerOf(open.credentials)
+      const { principal, rights } = open.caller
+      const isUnchanged = now?.principal === principal && now.rights.digest === rights.digest
+      // The token may have another date.
+      if (isUnchanged) this.#endAt(open, now.endsAtMs)
+      else open.onChange()
+    }
+  }
+
+  #endAt(open: OpenCaller, atMs: number | undefined): void {
+    this.#open.get(open)?.()
+    this.#open.set(open, atMs === undefined ? undefined : this.#expiries.add(atMs, open.onExpiry))
+  }
+
+  #callerOf(credentials: Credentials): Caller | undefined {
+    try {
+      return this.#options.authorize(credentials)
+    } catch (error) {
+      if (error instanceof RegistryError) return undefined
+      throw error
+    }
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * TLS connections of clients. They share no authority and no session with those of nodes.
+ *
+ * @module
+ */
+
+import { randomBytes } from 'node:crypto'
+import type { Socket } from 'node:net'
+import { createServer, type Server, type TLSSocket } from 'node:tls'
+import type { Logger } from '@rollcall/runtime'
+import { endOfChain, isIssuedBy, namesOf, type TlsFiles } from '../../security/index.ts'
+import { Expiries, type ExpiryClock } from '../callers/expiries.ts'
+
+/** How a node with `--tls-cert` serves its clients. */
+export interface ClientTls {
+  readonly files: { readonly current: TlsFiles; onChange(listener: () => void): void }
+  readonly allowsPlain: boolean
+}
+
+export interface ClientConnectionsOptions {
+  readonly files: ClientTls['files']
+  readonly handshakeWithinMs: number
+  /** The names of the protocols that the handshake offers (ALPN). */
+  readonly protocols?: string[]
+  readonly clock: ExpiryClock
+  readonly log: Logger
+}
+
+const DISTRUST =
+  'a client must trust the authority of --tls-cert and use one of its names, and a node must run release 0.3.0 or later'
+
+const TICKET_KEYS_BYTES = 48
+
+const namesBySocket = new WeakMap<Socket, readonly string[]>()
+
+/** The names of the certificate of a connection; undefined unless a client authority has issued it. */
+export function certificateNamesOf(socket: Socket): readonly string[] | undefined {
+  return namesBySocket.get(socket)
+}
+
+/** Returns the socket that the port has accepted: the given one, or the one around its TLS. */
+export function plainOf(socket: Socket & { readonly _parent?: Socket | null }): Socket {
+  return socket._parent ?? socket
+}
+
+/** A closed connection has no address, unless it was read before, as `accept` does. */
+function addressOf(socket: Socket): string | undefined {
+  return socket.remoteAddress ?? plainOf(socket).remoteAddress
+}
+
+export class ClientConnections {
+  readonly #options: ClientConnectionsOptions
+  readonly #serve: (socket: Socket) => void
+  /** The connections with a verified certificate. */
+  readonly #certified = new Set<TLSSocket>()
+  readonly #expiries: Expiries
+  #server: Server
+
+  /** Passes each connection to `serve` after its handshake. */
+  constructor(options: ClientConnectionsOptions, serve: (socket: Socket) => void) {
+    const { files } = options
+    this.#options = options
+    this.#serve = serve
+    this.#expiries = new Expiries(options.clock)
+    let used = files.current
+    this.#server = this.#createServer(used)
+    files.onChange(() => {
+      for (const socket of this.#certified) if (!this.#isTrusted(socket, used)) socket.destroy()
+      used = files.current
+      // A new server resumes no session, which would keep the verdict of the old authorities.
+      this.#server = this.#createServer(used)
+    })
+  }
+
+  /** Takes over a paused connection that starts with TLS. */
+  accept(socket: Socket): void {
+    if (socket.remoteAddress === undefined) socket.destroy()
+    else this.#server.emit('connection', socket)
+  }
+
+  #createServer(files: TlsFiles): Server {
+    const { handshakeWithinMs: handshakeTimeout, protocols: ALPNProtocols, log } = this.#options
+    const requestCert = files.authorities.length > 0
+    const options = { ...files.context, requestCert, rejectUnauthorized: false, handshakeTimeout }
+    const server = createServer({ ...options, ALPNProtocols }, (socket) => {
+      this.#admit(socket, files)
+    })
+    return server.on('tlsClientError', (error: Error & { readonly reason?: string }, socket) => {
+      const reason = `The TLS handshake failed (${error.reason ?? error.message}); ${DISTRUST}.`
+      log.warn({ reason, from: addressOf(socket) }, 'refused a connection')
+      socket.destroy()
+    })
+  }
+
+  #admit(socket: TLSSocket, files: TlsFiles): void {
+    // The identity of a connection never changes.
+    socket.disableRenegotiation()
+    socket.allowHalfOpen = true
+    // A resumed session without a certificate counts as authorized, and has no names.
+    const names = socket.authorized ? namesOf(socket.getPeerCertificate()) : []
+    // The files may have changed during the handshake.
+    if (names.length > 0 && this.#isTrusted(socket, files)) {
+      const nowMs = this.#options.clock.wallMs()
+      const endMs = endOfChain(socket.getPeerCertificate(true), nowMs)
+      // Nothing checks the dates when a session is resumed.
+      if (endMs <= nowMs) return this.#expire(socket)
+      namesBySocket.set(socket, names)
+      this.#certified.add(socket)
+      const cancel = this.#expiries.add(endMs, () => this.#expire(socket))
+      socket.once('close', () => {
+        cancel()
+        this.#certified.delete(socket)
+      })
+    }
+    this.#serve(socket)
+  }
+
+  /** New keys end all sessions, so the client has to show its current certificate. */
+  #expire(socket: TLSSocket): void {
+    this.#server.setTicketKeys(randomBytes(TICKET_KEYS_BYTES))
+    socket.destroy()
+  }
+
+  /** Whether a certificate that was verified with the files `earlier` still has its authority. */
+  #isTrusted(socket: TLSSocket, earlier: TlsFiles): boolean {
+    const { authorities } = this.#options.files.current
+    const hasAll = earlier.authorities.every((old) =>
+      authorities.some(({ fingerprint256 }) => fingerprint256 === old.fingerprint256),
+    )
+    return hasAll || (!socket.destroyed && isIssuedBy(socket.getPeerCertificate(true), authorities))
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * TLS connections of other nodes, on the port of the clients. Both ends have a certificate of the
+ * authority of their cluster, which proves the cluster secret (`security/certificate.ts`). The requests
+ * are handled like all others.
+ *
+ * @module
+ */
+
+import type { IncomingMessage } from 'node:http'
+import type { Socket } from 'node:net'
+import { createServer, type Server, type TLSSocket } from 'node:tls'
+import { RegistryError } from '@rollcall/protocol'
+import type { Logger } from '@rollcall/runtime'
+import { TLS_REASONS, tlsBetweenNodes, type NodeCertificate } from '../../security/index.ts'
+
+export interface NodeConnectionsOptions {
+  /** Returns the certificate of this node. Undefined: the node has no cluster secret. */
+  readonly certificate?: (() => Promise<NodeCertificate>) | undefined
+  readonly handshakeWithinMs: number
+  readonly log: Logger
+}
+
+/** Alerts of TLS from which the other node concludes the reason (`security/tls.ts`). */
+const ALERTS = { access_denied: 49, unknown_ca: 48 } as const
+
+const NO_SECRET =
+  'the connection uses TLS, which nodes with a --cluster-secret do, and this node has none; if the other end is a client, use http:// instead of https://, or set --tls-cert'
+const NO_CERTIFICATE =
+  'the connection uses TLS without the certificate of a node; clients must use http:// instead of https://, unless the node has --tls-cert'
+/** Usually because it does not trust the certificate of this node, which the other end reports. */
+const ENDED =
+  'the other end closed the connection during the TLS handshake; if it is a node, start both with the same --cluster-secret; if it is a client, use http:// instead of https://, or set --tls-cert'
+const STALLED = 'the TLS handshake was not complete in time; check the network between the nodes'
+
+/** Verified by a server that trusts only the authority of the cluster. A client can be `authorized` too. */
+const verified = new WeakSet<Socket>()
+
+/** Whether a request comes from a node that has proved the cluster secret with its certificate. */
+export function isNode({ socket }: Pick<IncomingMessage, 'socket'>): boolean {
+  return verified.has(socket)
+}
+
+export class NodeConnections {
+  readonly #options: NodeConnectionsOptions
+  readonly #serve: (socket: Socket) => void
+  #server: Promise<Server> | undefined
+
+  /** Passes each connection to `serve` after its handshake. */
+  constructor(options: NodeConnectionsOptions, serve: (socket: Socket) => void) {
+    this.#options = options
+    this.#serve = serve
+  }
+
+  /** Takes over a paused connection that starts with TLS. */
+  accept(socket: Socket): void {
+    const { certificate } = this.#options
+    if (certificate) void this.#shakeHands(socket, certificate)
+    else this.#refuse(socket, 'access_denied', NO_SECRET)
+  }
+
+  async #shakeHands(
+    socket: Socket,
+    certificate: NonNullable<NodeConnectionsOptions['certificate']>,
+  ): Promise<void> {
+    this.#server ??= certificate().then((own) => this.#createServer(own))
+    try {
+      const server = await this.#server
+      if (!socket.destroyed) server.emit('connection', socket)
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      this.#refuse(socket, 'unknown_ca', error.message)
+    }
+  }
+
+  #createServer(certificate: NodeCertificate): Server {
+    const server = createServer(
+      {
+        ...tlsBetweenNodes(certificate),
+        requestCert: true,
+        handshakeTimeout: this.#options.handshakeWithinMs,
+      },
+      (socket) => {
+        socket.allowHalfOpen = true
+        verified.add(socket)
+        this.#serve(socket)
+      },
+    )
+    server.on('tlsClientError', (error, socket) => {
+      this.#report(socket, reasonOf(error, socket))
+      // Node.js only reports a handshake that has timed out.
+      socket.destroy()
+    })
+    return server
+  }
+
+  #refuse(socket: Socket, alert: keyof typeof ALERTS, reason: string): void {
+    this.#report(socket, reason)
+    // A record with a fatal alert, in the version with which each handshake starts.
+    socket.write(Buffer.from([0x15, 3, 1, 0, 2, 2, ALERTS[alert]]))
+    socket.destroySoon()
+  }
+
+  #report({ remoteAddress: from }: Socket, reason: string): void {
+    this.#options.log.warn({ reason, from }, 'refused a peer connection')
+  }
+}
+
+function reasonOf(error: NodeJS.ErrnoException, socket: TLSSocket): string {
+  if (error.code === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE') return NO_CERTIFICATE
+  if (error.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') return STALLED
+  // Node.js sets this property when it rejects the certificate of the other end.
+  return socket.authorizationError ? TLS_REASONS.other_secret : ENDED
+}
