@@ -34,11 +34,11 @@ export { AppMachines } from './sentinel/app-machines.ts'
 export { RuleDelivery, type DeliveryOptions } from './sentinel/delivery.ts'
 export type { Resolve, Resolved } from './locations/host-addresses.ts'
 export { hostAndPortOf, placesOf, secondFamilyOf } from './locations/host-and-port.ts'
-export type { HostAndPort, Place } from './locations/host-and-port.ts'
+export type { HostAndPort, ListenPlace } from './locations/host-and-port.ts'
 export { hostsOfMachine, Locations, machineNameOf } from './locations/locations.ts'
-export type { ServiceFacts, WantedCheck } from './local-ids/definition.ts'
-export { TRUST_PROXY, UNIQUE_IDS } from './local-ids/ids.ts'
-export { LocalIds, type Writer } from './local-ids/local-ids.ts'
+export type { ServiceFacts, WantedCheck } from './consul/definition.ts'
+export { TRUST_PROXY, UNIQUE_IDS } from './consul/ids.ts'
+export { LocalIds, type Writer } from './consul/local-ids.ts'
 export {
   isMadeByAgent,
   MAINTENANCE_CHECK,
@@ -48,21 +48,16 @@ export {
   NODE_CHECKS,
   NODE_MAINTENANCE_KEY,
   type MaintenanceKey,
-} from './local-ids/maintenance.ts'
-export { CatalogWriter, type CatalogEntry } from './consul-nodes/catalog-writer.ts'
-export { ConsulNodes } from './consul-nodes/consul-nodes.ts'
-export {
-  nodeFieldsOf,
-  nodeOfAgent,
-  takenOver,
-  type NodeFields,
-} from './consul-nodes/node-record.ts'
-export { tiesFor, type WantedTies } from './consul-nodes/ties.ts'
+} from './consul/maintenance.ts'
+export { CatalogWriter, type CatalogEntry } from './consul/catalog-writer.ts'
+export { ConsulNodes } from './consul/consul-nodes.ts'
+export { nodeFieldsOf, nodeOfAgent, takenOver, type NodeFields } from './consul/node-record.ts'
+export { tiesFor, type WantedTies } from './consul/ties.ts'
 export type { Account, Growth } from './limits/account.ts'
 export { Limits, type LimitsOptions, type OwnLimits } from './limits/limits.ts'
 export { idOf as sentinelIdOf } from './sentinel/machine.ts'
-export { Registrar } from './local-ids/registrar.ts'
-export type { Indexed } from './local-ids/registration-index.ts'
+export { Registrar } from './consul/registrar.ts'
+export type { Indexed } from './consul/registration-index.ts'
 export {
   isNode,
   NODE_ID,
@@ -71,7 +66,7 @@ export {
   type Agent,
   type KeptCheck,
   type Registration,
-} from './local-ids/registration.ts'
+} from './consul/registration.ts'
 export { hasEarlierRelease } from './releases.ts'
 export { ConnectedInstances, type ConnectedRequest } from './connected/connected-instances.ts'
 export type { Heap } from './memory/live-memory.ts'

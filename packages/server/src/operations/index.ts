@@ -140,7 +140,7 @@ export {
   placesOf,
   secondFamilyOf,
   type HostAndPort,
-  type Place,
+  type ListenPlace,
 } from '../bridges/index.ts'
 export {
   isMadeByAgent,

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
 import { markedProtocol, type InstancePlane, type ShownInstance } from '../../instances/index.ts'
-import { checksOfNode } from '../consul-nodes/node-checks.ts'
+import { checksOfNode } from '../consul/node-checks.ts'
 import { calledStates, withChangeTimes, reportedIn } from './check-states.ts'
 import { editsIn, factsOf, recordFacts } from './listing.ts'
 import type { Verdict } from './verdict.ts'

@@ -44,7 +44,7 @@ export interface KnownAddresses extends Pick<Resolved, 'addresses'> {
   readonly updated: Promise<void> | undefined
 }
 
-interface Entry {
+interface ResolvedName {
   addresses?: readonly string[] | undefined
   resolvedAtMs: number
   failedAtMs: number
@@ -52,14 +52,21 @@ interface Entry {
   updated?: Promise<void> | undefined
 }
 
-const NEW: Entry = { resolvedAtMs: -Infinity, failedAtMs: -Infinity, freshUntilMs: -Infinity }
+const NEW: ResolvedName = {
+  resolvedAtMs: -Infinity,
+  failedAtMs: -Infinity,
+  freshUntilMs: -Infinity,
+}
 
 export class HostAddresses {
   readonly #resolve: Resolve | undefined
   readonly #clock: Clock
   readonly #log: Logger
   /** With `max`, the library would allocate all places at once. */
-  readonly #entries = new LRUCache<string, Entry>({ maxSize: NAMES_MAX, sizeCalculation: () => 1 })
+  readonly #entries = new LRUCache<string, ResolvedName>({
+    maxSize: NAMES_MAX,
+    sizeCalculation: () => 1,
+  })
   #lookups = 0
 
   constructor({ resolve, clock, log }: HostAddressesOptions) {
@@ -85,7 +92,7 @@ export class HostAddresses {
   }
 
   /** Never rejects. */
-  async #lookUp(entry: Entry, name: string, resolving: Promise<Resolved>): Promise<void> {
+  async #lookUp(entry: ResolvedName, name: string, resolving: Promise<Resolved>): Promise<void> {
     entry.freshUntilMs = Infinity
     this.#lookups += 1
     let keepMs = KEEP_MIN_MS
@@ -104,7 +111,7 @@ export class HostAddresses {
     entry.freshUntilMs = this.#clock.monotonicMs() + keepMs
   }
 
-  #offerToWait(entry: Entry, ended: Promise<void>): void {
+  #offerToWait(entry: ResolvedName, ended: Promise<void>): void {
     entry.updated = new Promise((resolve) => {
       const end = (): void => {
         entry.updated = undefined

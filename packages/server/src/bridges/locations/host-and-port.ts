@@ -6,7 +6,7 @@
 
 import { isIP } from 'node:net'
 import { HOST_NAME_PATTERN, isLoopback, type Whereabouts } from '@rollcall/protocol'
-import { addressIn, registrationIn } from '../local-ids/registration.ts'
+import { addressIn, registrationIn } from '../consul/registration.ts'
 
 const ADDRESS = /^([^:]+):\/\/(?:\[(.*?)\]|([^:]+)):(\d+)/
 const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
@@ -20,7 +20,7 @@ export interface HostAndPort {
   readonly port: number
 }
 
-export type Place =
+export type ListenPlace =
   | HostAndPort
   | { readonly scheme: ''; readonly host: string; readonly port?: never }
 
@@ -31,7 +31,7 @@ export type Place =
 export function placesOf(
   { addresses, hostname }: Pick<Whereabouts, 'addresses' | 'hostname'>,
   offered: readonly string[] = addresses,
-): Place[] {
+): ListenPlace[] {
   if (addresses.length > 0) return offered.flatMap((address) => splitAddress(address) ?? [])
   const isHost = HOST_NAME.test(hostname) || isIP(hostname) !== 0
   return isHost && !isLoopback(hostname) ? [{ scheme: '', host: hostname }] : []

@@ -25,7 +25,7 @@ import {
 } from '@rollcall/runtime'
 import type { InstancePlane, ServiceKey, ShownInstance } from '../../instances/index.ts'
 import { AddressIndex, type IndexedInstances } from './address-index.ts'
-import { placesOf, type HostAndPort, type Place } from './host-and-port.ts'
+import { placesOf, type HostAndPort, type ListenPlace } from './host-and-port.ts'
 import { HostAddresses, type Resolve } from './host-addresses.ts'
 
 export interface Machine {
@@ -144,7 +144,7 @@ export function hostsOfMachine(facts: Readonly<Record<string, string>>): string[
 
 function* withPlace(
   instances: Iterable<ShownInstance>,
-  fits: (place: Place) => boolean,
+  fits: (place: ListenPlace) => boolean,
 ): Steps<ShownInstance[]> {
   const found: ShownInstance[] = []
   for (const instance of instances) {

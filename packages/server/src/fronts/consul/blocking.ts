@@ -16,16 +16,16 @@ import type { Query } from './query.ts'
  */
 export const UNPLACED_WAIT_MS = 250
 
-export interface Reading {
+export interface BlockingResult {
   /** With the headers of its index. No getter: V8 would keep the request until a full collection. */
   answer(): Later<PlainAnswer>
   /** How the result relates to the index of the query. `unplaced`: the client may be ahead of this node. */
   readonly since: 'same' | 'changed' | 'unplaced'
 }
 
-export interface Watched {
+export interface BlockingRead {
   /** Runs once at the start and after each wake-up, so it must be cheap if nothing has changed. */
-  read(): Reading
+  read(): BlockingResult
   /** Calls `wake` after each change that may matter, never during this call. Returns a function that unsubscribes. */
   listen(wake: () => void): () => void
 }
@@ -37,7 +37,7 @@ export interface Watched {
 export async function answerBlocking(
   waiting: Waiting,
   { waits, limits, clock }: Pick<ConsulOptions, 'waits' | 'limits' | 'clock'>,
-  { query, ...watched }: Watched & { readonly query: Pick<Query, 'index' | 'waitMs'> },
+  { query, ...watched }: BlockingRead & { readonly query: Pick<Query, 'index' | 'waitMs'> },
 ): Promise<PlainAnswer> {
   const startMs = clock.monotonicMs()
   const waitMs = query.index === 0 ? 0 : Math.min(query.waitMs, limits.waitMaxMs)
@@ -60,7 +60,7 @@ export async function answerBlocking(
 }
 
 /** An error must not reach the feed of changes. The next read throws it to the request. */
-function isStill(watched: Watched, since: Reading['since']): boolean {
+function isStill(watched: BlockingRead, since: BlockingResult['since']): boolean {
   try {
     return watched.read().since === since
   } catch {

@@ -24,7 +24,7 @@ import {
   statusOverride,
   type MaintenanceKey,
   type NodeFields,
-  type Place,
+  type ListenPlace,
   type Registration,
   type ShownInstance,
 } from '../../operations/index.ts'
@@ -78,7 +78,7 @@ export interface ConsulEntry {
 export interface EntryOptions {
   readonly datacenter: string
   /** Where an instance of another protocol listens. */
-  readonly place?: Place | undefined
+  readonly place?: ListenPlace | undefined
 }
 
 type CheckState = Pick<ConsulCheck, 'CheckID' | 'Name' | 'Status'> & Partial<ConsulCheck>
@@ -131,12 +131,12 @@ export function entryOfAgent(node: NodeFields, datacenter: string): ConsulEntry 
   return { Node: nodeOf({ id: NODE_ID, ...node }, datacenter), Service: NO_SERVICE, Checks }
 }
 
-export function registrationOf(id: string, content: Content, place?: Place): Registration {
+export function registrationOf(id: string, content: Content, place?: ListenPlace): Registration {
   return registrationIn(content.foreign) ?? asIf(id, place)
 }
 
 /** The registration that an instance of another protocol would have. */
-function asIf(stored: string, place: Place | undefined): Registration {
+function asIf(stored: string, place: ListenPlace | undefined): Registration {
   const id = originalName(stored)
   const address = place?.host ?? ''
   return {

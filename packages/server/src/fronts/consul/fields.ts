@@ -33,7 +33,7 @@ export function jsonIn(body: unknown): unknown {
 }
 
 /** Each method returns undefined for a field that is not set, and throws `invalid_argument` for another type. */
-export class Fields {
+export class BodyFields {
   /** By the folded key. */
   readonly #fields = new Map<string, Field>()
   readonly #path: string
@@ -97,14 +97,14 @@ export class Fields {
     return this.#typed(name, 'an object of strings', fits)
   }
 
-  object(name: string): Fields | undefined {
+  object(name: string): BodyFields | undefined {
     const value = this.raw(name)
-    return value === undefined ? undefined : new Fields(value, this.#nameOf(name))
+    return value === undefined ? undefined : new BodyFields(value, this.#nameOf(name))
   }
 
-  objects(name: string): Fields[] | undefined {
+  objects(name: string): BodyFields[] | undefined {
     const list = this.#typed(name, 'a list', (value): value is unknown[] => Array.isArray(value))
-    return list?.map((value, at) => new Fields(value, `${this.#nameOf(name)}[${at}]`))
+    return list?.map((value, at) => new BodyFields(value, `${this.#nameOf(name)}[${at}]`))
   }
 
   /** Refuses the first field that no method has read. */

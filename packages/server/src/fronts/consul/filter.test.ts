@@ -2,7 +2,7 @@ import { RegistryError } from '@rollcall/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { compileFilter } from './filter.ts'
-import { HEALTH_SHAPE } from './shapes.ts'
+import { HEALTH_SHAPE } from './filter-shapes.ts'
 
 const ENTRY = {
   Node: { Node: 'host-1', Meta: null },

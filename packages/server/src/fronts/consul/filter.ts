@@ -106,17 +106,17 @@ function comparison(shape: Shape, asked: Asked): Test {
 }
 
 function textComparison({ kind, value: wanted, budget }: Asked): Test {
-  if (kind === 'contains') return (value) => textOf(value).includes(wanted)
-  if (kind !== 'matches') return (value) => textOf(value) === wanted
+  if (kind === 'contains') return (value) => comparedText(value).includes(wanted)
+  if (kind !== 'matches') return (value) => comparedText(value) === wanted
   const pattern = compilePattern(wanted, 'filter')
   return (value) => {
-    budget.steps += pattern.size * textOf(value).length
-    if (budget.steps <= PATTERN_STEPS_MAX) return pattern.find(textOf(value))
+    budget.steps += pattern.size * comparedText(value).length
+    if (budget.steps <= PATTERN_STEPS_MAX) return pattern.find(comparedText(value))
     throw limitExceeded('filter pattern steps', PATTERN_STEPS_MAX, budget.steps)
   }
 }
 
-function textOf(value: unknown): string {
+function comparedText(value: unknown): string {
   return typeof value === 'string' ? value : ''
 }
 

@@ -10,8 +10,6 @@ import { DATACENTER } from '../shared/datacenter.ts'
 import { unsupported } from './answers.ts'
 import { durationMsOf } from './durations.ts'
 
-export { DATACENTER }
-
 const WAIT_DEFAULT_MS = 300_000
 const WAIT_MAX_MS = 600_000
 const TRUE = /^(?:|1|t|T|true|True|TRUE)$/

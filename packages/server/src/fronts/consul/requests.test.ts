@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { durationMsOf } from './durations.ts'
-import { Fields, jsonIn } from './fields.ts'
+import { BodyFields, jsonIn } from './fields.ts'
 
 describe('a duration', () => {
   test.each([
@@ -20,7 +20,7 @@ describe('a duration', () => {
 })
 
 describe('a body', () => {
-  const fieldsOf = (json: string) => new Fields(jsonIn(Buffer.from(json)))
+  const fieldsOf = (json: string) => new BodyFields(jsonIn(Buffer.from(json)))
 
   test('has keys in any case, and null for what is not set', () => {
     const fields = fieldsOf('{"name":"a","lock_delay":2e9,"Args":null,"META":{"Key":"b"}}')

@@ -7,13 +7,14 @@
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
 import { toReadSome, type Operations } from '../../operations/index.ts'
+import { DATACENTER } from '../shared/datacenter.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
 import { serversOf, type Server } from '../shared/servers.ts'
 import { ownNodeName } from './agent.ts'
 import { unsupported } from './answers.ts'
-import { toList } from './list-members.ts'
+import { toList } from './lists/list-members.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
-import { DATACENTER, Query } from './query.ts'
+import { Query } from './query.ts'
 
 /** The release of Consul whose API this is. Clients choose features by it; Nomad needs this one. */
 const CONSUL_VERSION = '1.8.0'

@@ -6,7 +6,7 @@
  */
 
 import { Memo } from '../../http/memo.ts'
-import type { Place } from '../../operations/index.ts'
+import type { ListenPlace } from '../../operations/index.ts'
 import { fold } from './names.ts'
 import {
   encodeRecord,
@@ -38,7 +38,7 @@ export class EncodedEndpoint {
   readonly #ttl: number
   #last: (Srv & EncodedRecord) | undefined
 
-  constructor({ scheme, port }: Place, host: Host, ttl: number) {
+  constructor({ scheme, port }: ListenPlace, host: Host, ttl: number) {
     this.scheme = fold(scheme)
     this.host = host
     this.place = `${host.text} ${port}`
@@ -60,7 +60,7 @@ export class EncodedEndpoint {
 }
 
 /** Returns undefined for a host that DNS cannot express. */
-export type EndpointOf = (place: Place) => EncodedEndpoint | undefined
+export type EndpointOf = (place: ListenPlace) => EncodedEndpoint | undefined
 
 export function createEndpoints(ttl: number): EndpointOf {
   const known = new Memo<EncodedEndpoint>(ENDPOINTS_MAX)

@@ -6,7 +6,7 @@
 
 import type { InstanceStatus, Whereabouts } from '@rollcall/protocol'
 import type { AnswerOf } from '@rollcall/protocol/api'
-import type { Place } from '../../../operations/index.ts'
+import type { ListenPlace } from '../../../operations/index.ts'
 
 export type TargetGroup = AnswerOf<'GET /prometheus/targets'>['body'][number]
 type Pairs = Readonly<Record<string, string>>
@@ -30,7 +30,7 @@ const META = '__meta_rollcall_'
 /** Uses the first place with HTTP, or else the first. Undefined without a place or a port. */
 export function groupOf(
   subject: Subject,
-  places: readonly Place[],
+  places: readonly ListenPlace[],
   givenPort: number | undefined,
 ): TargetGroup | undefined {
   const place = places.find((one) => /^https?$/i.test(one.scheme)) ?? places[0]

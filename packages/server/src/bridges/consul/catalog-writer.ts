@@ -1,0 +1,177 @@
+/**
+ * The writes of a caller that names the node itself, as in Consul's `catalog/register`.
+ *
+ * In Consul, an agent undoes within a minute what such a caller writes over its own node, services
+ * and checks. Tools rely on that, and write back whole entries to change one tag. Nothing would undo
+ * it here, so these parts of a request have no effect.
+ *
+ * @module
+ */
+
+import { isDeepStrictEqual } from 'node:util'
+import { invalidArgument } from '@rollcall/protocol'
+import { chunksOf } from '@rollcall/runtime'
+import type { WantedCheck } from './definition.ts'
+import { isOfAgent, isService } from './ids.ts'
+import type { LocalIds, Writer } from './local-ids.ts'
+import { isMadeByAgent } from './maintenance.ts'
+import { Registrar, type RegistrationChange, type ServiceRegistration } from './registrar.ts'
+import type { Indexed } from './registration-index.ts'
+import { NODE_ID, type Registration } from './registration.ts'
+import { nodeFieldsOf, nodeKeyOf, withNode, type NodeFields } from './node-record.ts'
+import { nodeTie } from './ties.ts'
+
+export interface CatalogEntry extends Pick<ServiceRegistration, 'from'> {
+  readonly node: NodeFields
+  /** Whether a node that exists keeps its address and metadata. */
+  readonly keepsNode: boolean
+  readonly service?: Pick<ServiceRegistration, 'service' | 'facts'> & {
+    readonly kept: Omit<Registration, keyof NodeFields>
+  }
+  /** By the id of their service. Those of the node are under `NODE_ID`. */
+  readonly checks: ReadonlyMap<string, readonly WantedCheck[]>
+}
+
+const WRITES_AT_ONCE = 100
+
+type Write = (more: Pick<RegistrationChange, 'isDryRun'>) => Promise<unknown>
+
+export class CatalogWriter {
+  readonly #shared: LocalIds
+  readonly #writer: Writer
+  readonly #registrar: Registrar
+
+  constructor(shared: LocalIds, writer: Writer) {
+    this.#shared = shared
+    this.#writer = writer
+    this.#registrar = new Registrar(shared, writer)
+  }
+
+  async register(entry: CatalogEntry): Promise<void> {
+    const stored = this.#shared.index.nodeNamed(entry.node.node)
+    const known = stored ?? this.#registrar.resolver.firstOn(entry.node.node)
+    const node = this.#nodeFor(entry, known)
+    const isMoved = !!known && !isDeepStrictEqual(node, nodeFieldsOf(known.registration))
+    const isBare = !entry.service && entry.checks.size === 0
+    const writesNode = isBare || entry.checks.has(NODE_ID) || (isMoved && !!stored)
+    const writes = [
+      ...(writesNode ? [this.#nodeWrite(entry, node, known)] : []),
+      ...this.#checkWrites(entry),
+    ]
+    // A refusal of any part must change nothing. The service is written first, so only the others
+    // need a dry run.
+    if (entry.service || writes.length > 1)
+      for (const write of writes) await write({ isDryRun: true })
+    await this.#registerService(entry, node)
+    for (const write of writes) await write({})
+    if (isMoved || isBare) await this.#spread(node)
+  }
+
+  /** The node stays when its last service ends, if the caller may write nodes. */
+  async deregisterService(name: string, id: string): Promise<void> {
+    const old = this.#registrar.resolver.firstOn(name, id)
+    await this.#registrar.deregister({ node: name, by: 'id', id })
+    const isEmpty = this.#shared.index.find('node', name).size === 0
+    if (!old || isOfAgent(old) || !isEmpty) return
+    if (!this.#mayWriteNode(name) || !this.#shared.canStoreNodes) return
+    const node = { ...nodeFieldsOf(old.registration), via: 'catalog' } as const
+    await this.#registrar.changeNode(node, { from: undefined })
+  }
+
+  /** Ends the node, and those of its services and sessions that the caller may end. */
+  async deregisterNode(name: string): Promise<void> {
+    await this.#registrar.deregister({ node: name })
+    await this.#writer.endSessions(nodeTie(name))
+  }
+
+  #nodeFor({ node, keepsNode }: CatalogEntry, known: Indexed | undefined): NodeFields {
+    if (!known && node.nodeAddress === undefined) {
+      throw invalidArgument('Must provide the Address of the node.', { field: 'Address' })
+    }
+    if (!known) return node
+    const old = nodeFieldsOf(known.registration)
+    if (keepsNode || node.nodeAddress === undefined || isOfAgent(known)) return old
+    // Teams put their services on a node that they may not write, and need not repeat its metadata.
+    const isGuest = !isService(known) && !this.#mayWriteNode(node.node)
+    return isGuest && node.nodeAddress === old.nodeAddress ? old : node
+  }
+
+  #nodeWrite({ checks, from }: CatalogEntry, node: NodeFields, known: Indexed | undefined): Write {
+    const via = known && isOfAgent(known) ? {} : ({ via: 'catalog' } as const)
+    const added = notOfAgent(checks.get(NODE_ID) ?? [], known)
+    const edit = (old: Registration): Registration => withNode(old, node)
+    return (more) => this.#registrar.changeNode({ ...node, ...via }, { added, edit, from, ...more })
+  }
+
+  /** For the checks of other services than that of the request. */
+  #checkWrites({ node: { node }, service, checks, from }: CatalogEntry): Write[] {
+    const ids = [...checks.keys()].filter((id) => id !== NODE_ID && id !== service?.kept.id)
+    return ids.map((id) => {
+      const found = this.#registrar.resolver.toWrite('persistent.register', { node, by: 'id', id })
+      if (!found[0]) {
+        const message = 'Invalid check: the node has no service with its ServiceID; add Service.'
+        throw invalidArgument(message, { field: 'Check' })
+      }
+      const added = notOfAgent(checks.get(id) ?? [], found[0])
+      return (more) => this.#registrar.changeAll(found, { added, from, ...more })
+    })
+  }
+
+  async #registerService(entry: CatalogEntry, node: NodeFields): Promise<void> {
+    if (!entry.service) return
+    const {
+      from,
+      service: { kept, service, facts },
+    } = entry
+    const checks = entry.checks.get(kept.id) ?? []
+    const old = this.#registrar.resolver.firstOn(node.node, kept.id)
+    if (old && isOfAgent(old)) {
+      const tags = old.registration.tagOverride === true ? facts.tags : undefined
+      await this.#registrar.changeAll([old], { added: notOfAgent(checks, old), tags, from })
+      return
+    }
+    // The address of an agent may be loopback, where the clients of this service would not find it.
+    const sent = entry.keepsNode ? undefined : entry.node.nodeAddress
+    const address = kept.address ?? (sent === (node.nodeAddress ?? node.node) ? undefined : sent)
+    const at = address === undefined ? undefined : { address }
+    // A spread that new fields follow is slow in Node 20, and the order of the fields is stored.
+    const onNode = Object.assign({}, kept, at, node)
+    const registration = Object.assign(onNode, { via: 'catalog' } as const)
+    await this.#registrar.register({
+      service,
+      facts,
+      registration,
+      checks,
+      replacesChecks: false,
+      from,
+    })
+  }
+
+  /** Gives the services of the node its new address and metadata, if the caller may write them. */
+  async #spread(node: NodeFields): Promise<void> {
+    const outdated = [...this.#shared.index.find('node', node.node)].filter(
+      (one) =>
+        !isOfAgent(one) &&
+        !isDeepStrictEqual(nodeFieldsOf(one.registration), node) &&
+        this.#registrar.resolver.writable.among(one),
+    )
+    const edit = (old: Registration): Registration => withNode(old, node)
+    for (const some of chunksOf(outdated, WRITES_AT_ONCE)) {
+      await this.#registrar.changeAll(some, { edit, from: undefined })
+    }
+  }
+
+  #mayWriteNode(name: string): boolean {
+    return this.#writer.may('write', nodeKeyOf(this.#writer.instances.place, name))
+  }
+}
+
+/** Omits the checks that the agent of a registration runs or times itself. */
+function notOfAgent(
+  checks: readonly WantedCheck[],
+  old: Indexed | undefined,
+): readonly WantedCheck[] {
+  if (!old || !isOfAgent(old)) return checks
+  const own = (old.registration.checks ?? []).filter(({ type }) => type).map(({ id }) => id)
+  return checks.filter(({ kept: { id } }) => !own.includes(id) && !isMadeByAgent(id))
+}

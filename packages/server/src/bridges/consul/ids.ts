@@ -1,0 +1,158 @@
+/**
+ * Which instance a caller means by an id, and which instances a registration replaces. Pure.
+ * `docs/adr/0036-consul-ids-and-agents.md` has the reasons.
+ *
+ * @module
+ */
+
+import { isIP } from 'node:net'
+import { escapeName, isName } from '@rollcall/protocol'
+import { digestOf } from '../../security/index.ts'
+import { inBoth, type Indexed, type RegistrationIndex } from './registration-index.ts'
+import {
+  addressIn,
+  agentIn,
+  hostIn,
+  isNode,
+  type Agent,
+  type Registration,
+} from './registration.ts'
+
+/** The index, and the registrations in it that exist for the caller. */
+export interface Finder {
+  readonly index: Pick<RegistrationIndex, 'find'>
+  readonly among: (indexed: Indexed) => boolean
+}
+
+export interface LocalId {
+  readonly agent: Agent
+  readonly by: 'id' | 'check'
+  readonly id: string
+}
+
+/** `gone`: the caller had the id, and only others have it now. */
+export type Meant = Indexed | 'unknown' | 'gone' | 'ambiguous'
+
+export interface Arrival {
+  /** The stored name. */
+  readonly service: string
+  readonly registration: Registration
+  readonly nowMs: number
+}
+
+export const TRUST_PROXY =
+  'let the proxy send X-Forwarded-For, and list it in --trusted-proxies of the nodes'
+export const UNIQUE_IDS = `Give each instance its own id; in Spring, set spring.cloud.consul.discovery.instance-id. Behind a proxy, you can instead ${TRUST_PROXY}.`
+
+const AGENTS_MAX = 8
+/** A replica that has never been up may still be starting for so long. */
+const STARTING_MS = 60_000
+
+/** Returns the registrations with this id that came from the caller, or else those on its host. */
+export function ownedBy({ index, among }: Finder, { agent, by, id }: LocalId): Indexed[] {
+  const on = (place: 'node' | 'host'): Indexed[] =>
+    inBoth(index.find(by, id), index.find(place, agent.name)).filter(isOfAgent).filter(among)
+  const own = on('node')
+  return own.length > 0 ? own : on('host')
+}
+
+/** For a caller that owns nothing with the id, such as the script of an operator. */
+export function meantByOther({ index, among }: Finder, { agent, by, id }: LocalId): Meant {
+  const [first, second] = firstOfAgents(index.find(by, id), 2, among)
+  if (!first) return 'unknown'
+  const { agents = [] } = first.registration
+  if (agents === true) return 'ambiguous'
+  if (agents.includes(agent.name)) return 'gone'
+  return second ? 'ambiguous' : first
+}
+
+/** Returns what the registration would replace. */
+export function replacedBy({ index, among }: Finder, registration: Registration): Indexed[] {
+  const holders = index.find('id', registration.id)
+  const agent = agentIn(registration)
+  const onNode = inBoth(holders, index.find('node', agent ?? registration.node)).filter(among)
+  if (agent === undefined) return onNode
+  const own = onNode.filter((old) => agentIn(old.registration) === agent)
+  const atSamePlace = inBoth(holders, index.find('host', hostIn(registration))).filter(
+    (old) => isOfAgent(old) && among(old) && old.registration.port === registration.port,
+  )
+  return [...new Set([...own, ...atSamePlace])]
+}
+
+/** Returns the id under which a registration is stored: `ID:HOST`, unless that is taken or too long. */
+export function storedIdOf(
+  { index }: Finder,
+  arrival: Arrival,
+  replaced: readonly Indexed[],
+): string {
+  const { service, registration } = arrival
+  const { id, via, port = 0 } = registration
+  const host = hostIn(registration)
+  const neighbours = inBoth(index.find('id', id), index.find('host', host)).filter(
+    ({ key }) => key.service === service,
+  )
+  const kept = neighbours.find((old) => replaced.includes(old))
+  if (kept) return kept.key.id
+  const place = isIP(host) === 6 ? host.replaceAll(':', '-') : host
+  const suffix = neighbours.length === 0 ? '' : `:${via === 'catalog' ? via : port}`
+  const text = `${id}:${place}${suffix}`
+  const isTaken = neighbours.some(({ key }) => key.id === escapeName(text))
+  if (!isTaken && !place.includes(':') && !text.includes('\uFFFD') && isName(escapeName(text)))
+    return escapeName(text)
+  const digest = digestOf([id, host, suffix, registration.node]).slice(0, 16)
+  return `${id.slice(0, 100).replaceAll(/[^\w-]/g, '-')}:${digest}`
+}
+
+/**
+ * Returns the registrations that share an id with this one, and the `agents` that all of them must
+ * have. Where there are many, earlier registrations have updated the others.
+ */
+export function sharersOf(
+  { index, among }: Finder,
+  registration: Registration,
+): { readonly sharers: readonly Indexed[]; readonly agents: Registration['agents'] } {
+  if (registration.via === 'catalog' || isNode(registration))
+    return { sharers: [], agents: undefined }
+  const sets = (registration.checks ?? []).map(({ id }) => index.find('check', id))
+  sets.push(index.find('id', registration.id))
+  const sharers = [...new Set(sets.flatMap((set) => firstOfAgents(set, 2 * AGENTS_MAX, among)))]
+  const names = new Set<string>()
+  for (const one of [registration, ...sharers.map((sharer) => sharer.registration)]) {
+    const { agents = [] } = one
+    if (agents === true) return { sharers, agents }
+    for (const name of [agentIn(one) ?? '', ...agents]) names.add(name)
+  }
+  if (names.size === 1) return { sharers: [], agents: undefined }
+  return { sharers, agents: names.size > AGENTS_MAX || [...names].sort() }
+}
+
+export function isOfAgent({ registration }: Indexed): boolean {
+  return registration.via !== 'catalog'
+}
+
+export function isService({ registration }: Indexed): boolean {
+  return !isNode(registration)
+}
+
+/** Whether a registration that would be replaced may be another replica behind the same proxy or NAT. */
+export function mayBeReplica({ key, instance, registration }: Indexed, arrival: Arrival): boolean {
+  const agent = agentIn(arrival.registration)
+  if (agent === undefined || agentIn(registration) !== agent) return false
+  if (key.service !== arrival.service || !registration.checks) return false
+  if (addressIn(registration) === addressIn(arrival.registration)) return false
+  const { status, upSinceMs, registeredAtMs } = instance.record.content
+  return status !== 'down' || (upSinceMs === 0 && arrival.nowMs - registeredAtMs < STARTING_MS)
+}
+
+/** Omits nodes, whose checks are never meant by a caller on another machine. */
+function firstOfAgents(
+  set: ReadonlySet<Indexed>,
+  count: number,
+  among: Finder['among'],
+): Indexed[] {
+  const found: Indexed[] = []
+  for (const one of set) {
+    if (isOfAgent(one) && isService(one) && among(one) && found.push(one) === count) break
+  }
+  return found
+}

@@ -1,0 +1,357 @@
+/**
+ * The writes of one caller to registrations with local ids.
+ *
+ * @module
+ */
+
+import { isDeepStrictEqual } from 'node:util'
+import { RegistryError } from '@rollcall/protocol'
+import { checkNewName, type InstanceKey, type Registering } from '../../instances/index.ts'
+import type { PersistentRequest } from '../checks/persistent-instances.ts'
+import type { Report } from '../checks/reports.ts'
+import { isNeedless, nodeKeyOf } from './node-record.ts'
+import {
+  checksIn,
+  definitionOf,
+  merged,
+  type ServiceFacts,
+  type WantedCheck,
+} from './definition.ts'
+import {
+  isOfAgent,
+  isService,
+  mayBeReplica,
+  replacedBy,
+  sharersOf,
+  storedIdOf,
+  UNIQUE_IDS,
+} from './ids.ts'
+import type { LocalId } from './ids.ts'
+import type { LocalIds, Writer } from './local-ids.ts'
+import { beginMaintenance, endMaintenance, maintenanceOf } from './maintenance.ts'
+import { isCheckOfNode, MAINTENANCE_KEY, NODE_MAINTENANCE_KEY } from './maintenance.ts'
+import type { MaintenanceKey } from './maintenance.ts'
+import type { Indexed } from './registration-index.ts'
+import { addressIn, agentIn, foreignOf, isNode, NODE_ID } from './registration.ts'
+import type { Agent, Registration } from './registration.ts'
+import { Resolver, type AskedRegistrations } from './resolver.ts'
+
+export interface ServiceRegistration {
+  /** The stored name. */
+  readonly service: string
+  readonly facts: ServiceFacts
+  readonly registration: Registration
+  readonly checks: readonly WantedCheck[]
+  /** Otherwise, earlier checks with other ids stay. */
+  readonly replacesChecks: boolean
+  /** See `directAddress`. */
+  readonly from: string | undefined
+}
+
+export interface RegistrationChange extends Pick<ServiceRegistration, 'from'> {
+  readonly added?: readonly WantedCheck[]
+  /** The id of a check. */
+  readonly removed?: string
+  readonly tags?: ServiceFacts['tags']
+  /** Returns the new registration for the current one. */
+  readonly edit?: (registration: Registration) => Registration
+  /** Only rejects if the change would. */
+  readonly isDryRun?: boolean
+}
+
+type Stored = Omit<ServiceRegistration, 'service' | 'replacesChecks'> &
+  Pick<Registering, 'protocol'> &
+  Pick<PersistentRequest, 'keepsOrigin'> &
+  Pick<RegistrationChange, 'isDryRun'>
+
+/** By then, the registrations of the same moment on other nodes have arrived. */
+const REVIEW_AFTER_MS = 1_000
+
+export class Registrar {
+  readonly resolver: Resolver
+  readonly #shared: LocalIds
+  readonly #writer: Writer
+
+  constructor(shared: LocalIds, writer: Writer) {
+    this.resolver = new Resolver(shared.index, writer)
+    this.#shared = shared
+    this.#writer = writer
+  }
+
+  async register(wanted: ServiceRegistration): Promise<void> {
+    const { service, registration } = wanted
+    const { env } = this.#writer.instances.place
+    this.#writer.demand('persistent.register', { env, service, id: registration.id })
+    checkNewName(wanted)
+    if (NODE_MAINTENANCE_KEY in (wanted.facts.metadata ?? {}) && !this.#writer.may('write')) {
+      const message = `The key "${NODE_MAINTENANCE_KEY}" puts a whole node into maintenance, which needs the right to write all services; omit it from Meta.`
+      throw new RegistryError('invalid_argument', message)
+    }
+    await this.#shared.inTurn(registration.id, () => this.#register(wanted))
+  }
+
+  async deregister(target: AskedRegistrations): Promise<void> {
+    const found = this.resolver.toWrite('instances.cancelAnywhere', target)
+    await this.#eachInTurn(found, async (current) => {
+      // An earlier update of their `agents` may have failed.
+      await this.#updateSharers(current.registration)
+      await this.#cancel(current)
+    })
+  }
+
+  /** Returns false if the target is unknown. */
+  change(target: AskedRegistrations, change: RegistrationChange): Promise<boolean> {
+    return this.changeAll(this.resolver.toWrite('persistent.register', target), change)
+  }
+
+  /** Returns false if all have ended before their turn. */
+  changeAll(all: readonly Indexed[], change: RegistrationChange): Promise<boolean> {
+    return this.#eachInTurn(all, (current) => this.#change(current, change))
+  }
+
+  /** Changes the registration of a node itself. Without one, it changes `initial` and stores that. */
+  async changeNode(initial: Omit<Registration, 'id'>, change: RegistrationChange): Promise<void> {
+    const fresh = { id: NODE_ID, ...initial }
+    const key = nodeKeyOf(this.#writer.instances.place, fresh.node)
+    this.#writer.demand('persistent.register', { env: key.env, service: key.service, id: key.id })
+    await this.#shared.inTurn(turnOf(fresh), async () => {
+      const known = this.#shared.index.nodeNamed(fresh.node)
+      if (known) {
+        await this.#change(known, change)
+        return
+      }
+      if (!this.#shared.canStoreNodes) {
+        const message =
+          'Nodes without a service, and their checks, need release 0.4.0 on all nodes; finish the upgrade.'
+        throw new RegistryError('invalid_argument', message)
+      }
+      const { added: checks = [], edit, ...others } = change
+      const registration = edit?.(fresh) ?? fresh
+      await this.#store(key, { protocol: 'consul', facts: {}, registration, checks, ...others })
+      await this.#writer.instances.shipped(key)
+    })
+  }
+
+  /** `unknown` also stands for a check that the nodes call. */
+  report(agent: Agent, report: Report): 'done' | 'unknown' | 'ambiguous' {
+    const asked = { agent, by: 'check', id: report.key } as const
+    const meant = this.resolver.meantToWrite('persistent.report', asked)
+    if (typeof meant === 'string') return meant === 'ambiguous' ? meant : 'unknown'
+    const outcome = this.#writer.persistent.report(meant.key, report)
+    return outcome === 'unknown' || outcome === 'called' ? 'unknown' : 'done'
+  }
+
+  /** Without a reason, it ends the maintenance. Returns false if the service is unknown. */
+  async maintain(asked: LocalId, reason: string | undefined): Promise<boolean> {
+    const found = this.resolver.toWrite('instances.set', asked)
+    await this.#maintain(found, MAINTENANCE_KEY, reason)
+    return found.length > 0
+  }
+
+  /**
+   * The same for a node and all services of its agent. Clients apply it to the whole node, so it needs
+   * the right for all services that have registered from there.
+   */
+  async maintainNode(ofAgent: Omit<Registration, 'id'>, reason: string | undefined): Promise<void> {
+    const { index } = this.#shared
+    const { node } = ofAgent
+    this.#writer.demandSome('instances.set', node)
+    const writable = (): Indexed[] =>
+      [...index.find('node', node)].filter(isOfAgent).filter(this.resolver.writable.among)
+    if (reason === undefined) {
+      await this.#maintain(writable().filter(hasNodeMaintenance), NODE_MAINTENANCE_KEY, reason)
+      await Promise.all(
+        writable()
+          .filter(isNeedless)
+          .map((one) => this.#cancel(one)),
+      )
+      return
+    }
+    for (const one of index.find('node', node)) {
+      if (isService(one) && one.registration.via === undefined)
+        this.#writer.demand('instances.set', one.key)
+    }
+    if (writable().length === 0) await this.changeNode(ofAgent, { from: undefined })
+    await this.#maintain(writable(), NODE_MAINTENANCE_KEY, reason)
+  }
+
+  async #change({ key, registration: old }: Indexed, change: RegistrationChange): Promise<void> {
+    const { added = [], removed, tags, edit, from, isDryRun = false } = change
+    const body = this.#writer.persistent.bodyOf(key)
+    if (!body) throw new RegistryError('not_ready', 'This node lacks the definition; retry.')
+    const before = checksIn(body, old).filter(({ kept }) => kept.id !== removed)
+    const [registration, checks] = [edit?.(old) ?? old, merged(before, added)]
+    const facts = tags ? { ...body, tags } : body
+    const keepsOrigin = added.every(({ called }) => !called)
+    await this.#store(key, { facts, registration, checks, from, keepsOrigin, isDryRun })
+    if (isDryRun) return
+    await this.#updateSharers({ ...registration, checks: keptOf(checks) })
+    const changed = this.#shared.index.at(key)
+    if (changed && isNeedless(changed)) await this.#cancel(changed)
+  }
+
+  async #register(wanted: ServiceRegistration): Promise<void> {
+    const { instances, persistent } = this.#writer
+    const { writable } = this.resolver
+    const { service } = wanted
+    const arrival = {
+      service,
+      registration: wanted.registration,
+      nowMs: this.#shared.clock.wallMs(),
+    }
+    const replaced = replacedBy(writable, wanted.registration)
+    const replica = replaced.find((old) => mayBeReplica(old, arrival))
+    if (replica) await this.#refuseBeside(replica)
+    const id = storedIdOf(writable, arrival, replaced)
+    const same = replaced.find(({ key }) => key.service === service && key.id === id)
+    const key = same?.key ?? { env: instances.place.env, zone: instances.place.zone, service, id }
+    const stays = replaced.find((old) => isSamePlace(old.registration, wanted.registration))
+    const keeps = stays && !wanted.replacesChecks
+    const before = keeps ? checksIn(persistent.bodyOf(stays.key), stays.registration) : []
+    const checks = merged(before, wanted.checks)
+    const checked = Object.assign({}, wanted.registration, { checks: keptOf(checks) })
+    const { agents } = sharersOf(writable, checked)
+    const registration = agents ? { ...checked, agents } : checked
+    const { facts, from } = wanted
+    const stored = { protocol: 'consul', facts, registration, checks, from } as const
+    const hasMoved = same !== undefined && !isSameNode(same.registration, registration)
+    const inherited = same && !hasMoved ? [] : this.#maintenanceFor(registration, replaced)
+    if (hasMoved && hasNodeMaintenance(same)) {
+      // Before the move, so that no reader sees the maintenance of the old node on the new one.
+      await this.#store(key, { ...stored, isDryRun: true })
+      instances.set(key, endMaintenance(NODE_MAINTENANCE_KEY, same.instance))
+    }
+    await this.#store(key, stored)
+    for (const [kind, reason] of inherited) instances.set(key, beginMaintenance(kind, reason))
+    await Promise.all(replaced.filter((old) => old !== same).map((old) => this.#cancel(old)))
+    await this.#updateSharers(registration)
+    if (same) return
+    this.#reviewLater(key)
+    // The next call of the client may reach another node.
+    await instances.shipped(key)
+  }
+
+  async #store(
+    key: InstanceKey,
+    { facts, registration, checks, from, protocol, keepsOrigin, isDryRun }: Stored,
+  ): Promise<void> {
+    const { persistent } = this.#writer
+    const ofNode = checks.find(({ kept }) => isCheckOfNode(kept.id))?.kept.id
+    if (ofNode !== undefined && !isNode(registration) && !this.#writer.may('write')) {
+      const message = `Clients apply a check "${ofNode}" to all services of its node, which needs the right to write all services; choose another id.`
+      throw new RegistryError('invalid_argument', message)
+    }
+    const body = definitionOf(facts, registration, checks)
+    const request = { ref: key, body, from, protocol, keepsOrigin }
+    if (isDryRun === true) {
+      await persistent.validate(request)
+      return
+    }
+    await persistent.register(request)
+    for (const { kept, result } of checks) {
+      if (result) persistent.report(key, { key: kept.id, ...result })
+    }
+  }
+
+  /** Returns false if all have ended before their turn. */
+  async #eachInTurn(
+    all: readonly Indexed[],
+    change: (current: Indexed) => Promise<void>,
+  ): Promise<boolean> {
+    const changes = all.map(({ key, registration }) =>
+      this.#shared.inTurn(turnOf(registration), async () => {
+        const current = this.#shared.index.at(key)
+        if (current) await change(current)
+        return current !== undefined
+      }),
+    )
+    return (await Promise.all(changes)).includes(true)
+  }
+
+  /** A drain outlives its instance, but maintenance ends with the service. */
+  #cancel({ key }: Indexed): Promise<void> {
+    return this.#writer.instances.cancelAnywhere(key, undefined, { protocol: 'consul' })
+  }
+
+  async #maintain(
+    all: readonly Indexed[],
+    kind: MaintenanceKey,
+    reason: string | undefined,
+  ): Promise<void> {
+    const { instances } = this.#writer
+    for (const { key, instance } of all) {
+      const isOver = reason === undefined
+      instances.set(key, isOver ? endMaintenance(kind, instance) : beginMaintenance(kind, reason))
+    }
+    await Promise.all(all.map(({ key }) => instances.shipped(key)))
+  }
+
+  /** An instance keeps the maintenance of the service that it replaces, and takes that of its node. */
+  #maintenanceFor(
+    registration: Registration,
+    [old]: readonly Indexed[],
+  ): ReturnType<typeof maintenanceOf> {
+    const own = old ? maintenanceOf(old.instance) : []
+    if (old && isSameNode(old.registration, registration)) return own
+    const { node } = registration
+    const neighbour = this.resolver.firstOn(node) ?? this.#shared.index.nodeNamed(node)
+    const ofNode = neighbour ? maintenanceOf(neighbour.instance) : []
+    return [
+      ...own.filter(([kind]) => kind === MAINTENANCE_KEY),
+      ...ofNode.filter(([kind]) => kind === NODE_MAINTENANCE_KEY),
+    ]
+  }
+
+  /** Sets `isContested` on the first replica, so that the refused one cannot deregister it. */
+  async #refuseBeside(first: Indexed): Promise<never> {
+    await this.#replace(first, { isContested: true })
+    const message = `An instance with another address and working checks has this id, and was registered from the same address, as behind a proxy or NAT. ${UNIQUE_IDS} To move an instance, remove it with "rollcall cancel" first.`
+    throw new RegistryError('already_exists', message)
+  }
+
+  /** Replicas that register at the same time on different nodes do not see each other at first. */
+  #reviewLater(key: InstanceKey): void {
+    const review = (): void => {
+      const registration = this.#shared.index.at(key)?.registration
+      if (!registration) return
+      this.#updateSharers(registration).catch((error: unknown) => {
+        // The next registration or deregistration with this id repeats it.
+        if (!(error instanceof RegistryError)) throw error
+      })
+    }
+    this.#shared.clock.after(REVIEW_AFTER_MS, review, 'background')
+  }
+
+  async #updateSharers(registration: Registration): Promise<void> {
+    const { sharers, agents } = sharersOf(this.resolver.writable, registration)
+    const outdated = sharers.filter((one) => !isDeepStrictEqual(one.registration.agents, agents))
+    await Promise.all(outdated.map((one) => this.#replace(one, { agents })))
+  }
+
+  #replace({ key, foreign: before, registration }: Indexed, fields: object): Promise<void> {
+    const after = foreignOf({ ...registration, ...fields })
+    return this.#writer.persistent.replaceForeign(key, { before, after })
+  }
+}
+
+/** The changes of one service id, or of one node, run in turn. */
+function turnOf(registration: Registration): string {
+  return isNode(registration) ? `\0${registration.node.toLowerCase()}` : registration.id
+}
+
+function keptOf(checks: readonly WantedCheck[]): NonNullable<Registration['checks']> {
+  return checks.map(({ kept }) => kept)
+}
+
+function isSamePlace(left: Registration, right: Registration): boolean {
+  const isSameAgent = agentIn(left) === agentIn(right)
+  return isSameAgent && (left.via === 'catalog' || addressIn(left) === addressIn(right))
+}
+
+function isSameNode(left: Registration, right: Registration): boolean {
+  return left.node === right.node && left.via === right.via
+}
+
+function hasNodeMaintenance({ instance }: Indexed): boolean {
+  return NODE_MAINTENANCE_KEY in instance.record.content.metadata
+}

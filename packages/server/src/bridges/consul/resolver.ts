@@ -1,0 +1,136 @@
+/**
+ * Finds the registrations that a caller means. An id is resolved among those that the caller may write,
+ * so two teams on one machine can use the same id. The caller is refused only if none of them has it.
+ *
+ * @module
+ */
+
+import { invalidArgument, RegistryError, signerOf } from '@rollcall/protocol'
+import { registrantOf } from '../../instances/index.ts'
+import { isOfAgent, isService, meantByOther, ownedBy, UNIQUE_IDS } from './ids.ts'
+import type { LocalId, Finder, Meant } from './ids.ts'
+import type { GuardedOperation, Writer } from './local-ids.ts'
+import { inBoth, type Indexed, type RegistrationIndex } from './registration-index.ts'
+import type { Agent } from './registration.ts'
+
+/** An id on a node that the caller names. Without an id: all registrations of the node. */
+export interface OnNode extends Partial<Pick<LocalId, 'by' | 'id'>> {
+  readonly node: string
+}
+
+export type AskedRegistrations = LocalId | OnNode
+
+export class Resolver {
+  readonly writable: Finder
+  readonly #index: RegistrationIndex
+  readonly #writer: Writer
+
+  constructor(index: RegistrationIndex, writer: Writer) {
+    this.#index = index
+    this.#writer = writer
+    this.writable = { index, among: ({ key }) => writer.may('write', key) }
+  }
+
+  /** For a read. Throws if the id is ambiguous. */
+  find(asked: LocalId): Indexed | undefined {
+    this.#writer.demandSome('instances.list', asked.id)
+    const own = this.#meant(this.writable, asked)
+    const meant = own === 'unknown' ? this.#meant(this.#readable, asked) : own
+    if (meant === 'ambiguous') throw ambiguous()
+    return typeof meant === 'string' ? undefined : meant
+  }
+
+  /** What the caller may read of the registrations of an agent. Those that it may write come last. */
+  ofAgent({ name }: Agent): Indexed[] {
+    this.#writer.demandSome('instances.list', '')
+    const all = this.#onNode({ node: name }).filter(isOfAgent).filter(this.#readable.among)
+    const { among } = this.writable
+    return [...all.filter((one) => !among(one)), ...all.filter(among)]
+  }
+
+  /** A service on a node that the caller may write: that with the id, or without an id any. */
+  firstOn(node: string, id?: string): Indexed | undefined {
+    const all =
+      id === undefined ? this.#index.find('node', node) : this.#onNode({ node, by: 'id', id })
+    for (const one of all) if (isService(one) && this.writable.among(one)) return one
+    return undefined
+  }
+
+  /** The registration that describes a node to the caller: that of the node itself, or else the oldest. */
+  describing(node: string): Indexed | undefined {
+    const rankOf = (one: Indexed): number =>
+      isService(one) ? one.instance.record.content.registeredAtMs : 0
+    const all = this.#onNode({ node }).filter(this.#readable.among)
+    return all.sort((left, right) => rankOf(left) - rankOf(right))[0]
+  }
+
+  /** The registration with this check on a node. Those that the caller may write come first. */
+  withCheck(node: string, id: string): Indexed | undefined {
+    const all = this.#onNode({ node, by: 'check', id })
+    return all.find(this.writable.among) ?? all.find(this.#readable.among)
+  }
+
+  /** For a write. Throws if the id is ambiguous, or means only what the caller may not write. */
+  toWrite(step: GuardedOperation, target: AskedRegistrations): Indexed[] {
+    if ('node' in target) return this.#toWriteOnNode(step, target)
+    const meant = this.meantToWrite(step, target)
+    if (meant === 'ambiguous') throw ambiguous()
+    if (typeof meant === 'string') return []
+    const isAlive = meant.instance.record.content.status !== 'down'
+    if (target.by === 'id' && meant.registration.isContested === true && isAlive) throw ambiguous()
+    return [meant]
+  }
+
+  /** Throws `not_ready` if the instance may be missing on this node. */
+  meantToWrite(step: GuardedOperation, asked: LocalId): Meant {
+    this.#writer.demandSome(step, asked.id)
+    const meant = this.#meant(this.writable, asked)
+    if (meant !== 'unknown') return meant
+    const foreign = this.#meant({ index: this.#index, among: () => true }, asked)
+    if (typeof foreign !== 'string') this.#writer.demand(step, foreign.key)
+    return meant
+  }
+
+  get #readable(): Finder {
+    return { index: this.#index, among: ({ key }) => this.#writer.may('read', key) }
+  }
+
+  #toWriteOnNode(step: GuardedOperation, target: OnNode): Indexed[] {
+    this.#writer.demandSome(step, target.id ?? target.node)
+    const all = this.#onNode(target)
+    if (all.length === 0) this.#checkComplete()
+    const own = all.filter(this.writable.among)
+    if (own.length === 0 && all[0]) this.#writer.demand(step, all[0].key)
+    return own
+  }
+
+  #onNode({ node, by, id = '' }: OnNode): Indexed[] {
+    const all = this.#index.find('node', node)
+    return by === undefined ? [...all] : inBoth(all, this.#index.find(by, id))
+  }
+
+  /** A caller that may write the services of several teams means first what it has registered itself. */
+  #meant(finder: Finder, asked: LocalId): Meant {
+    const owned = ownedBy(finder, asked)
+    const isOwn = ({ instance }: Indexed): boolean =>
+      signerOf(registrantOf(instance.record.content).principal ?? '').principal ===
+      this.#writer.principal
+    const [first, second] = owned.length > 1 && owned.some(isOwn) ? owned.filter(isOwn) : owned
+    if (first) return second ? 'ambiguous' : first
+    this.#checkComplete()
+    return meantByOther(finder, asked)
+  }
+
+  #checkComplete(): void {
+    if (this.#writer.instances.gapToPeers === undefined) return
+    const message =
+      'This node may lack instances that other nodes have; retry, or ask another node.'
+    throw new RegistryError('not_ready', message)
+  }
+}
+
+function ambiguous(): RegistryError {
+  return invalidArgument(
+    `Several instances have or had this id, and the address of the caller does not select one. ${UNIQUE_IDS} An operator can name the Node in /v1/catalog/deregister, or use "rollcall drain" and "rollcall cancel".`,
+  )
+}

@@ -1,0 +1,89 @@
+/**
+ * Ends the sessions whose check has failed or was removed, or whose machine is gone.
+ *
+ * @module
+ */
+
+import { Slices, type Clock, type Logger } from '@rollcall/runtime'
+import { type Catalog, type Session } from '../../catalog/index.ts'
+import { isLive, type InstanceKey, type InstancePlane } from '../../instances/index.ts'
+import { NODE_CHECKS } from './maintenance.ts'
+import type { RegistrationIndex } from './registration-index.ts'
+import type { Write } from './liveness.ts'
+import { parseTie, stateIn, type Tie } from './ties.ts'
+
+export interface SessionEndsOptions {
+  readonly instances: Pick<InstancePlane, 'persistent' | 'gapToPeers'>
+  readonly catalog: Pick<Catalog, 'sessions' | 'definitions'>
+  readonly index: RegistrationIndex
+  readonly clock: Clock
+  readonly log: Logger
+}
+
+export class SessionEnds {
+  readonly #options: SessionEndsOptions
+  /** The sessions with a broken tie at the last look. */
+  #suspects: ReadonlySet<string> = new Set()
+
+  constructor(options: SessionEndsOptions) {
+    this.#options = options
+  }
+
+  /**
+   * Returns the writes that end the sessions with a broken tie. The tie must be broken at two looks in a
+   * row: a new session can reach this node before the report that made its check pass.
+   */
+  async look(): Promise<Write[]> {
+    const { catalog, clock } = this.#options
+    const slices = new Slices(clock)
+    const broken = new Map<string, string>()
+    for (const [text, ids] of catalog.sessions.byTie()) {
+      const tie = parseTie(text)
+      if (tie && this.#isBroken(tie)) for (const id of ids) broken.set(id, text)
+      if (slices.isOver()) await slices.pause()
+    }
+    const before = this.#suspects
+    this.#suspects = new Set(broken.keys())
+    return [...broken].flatMap(([id, tie]) => (before.has(id) ? [() => this.#end(id, tie)] : []))
+  }
+
+  async #end(id: string, tie: string): Promise<void> {
+    const { catalog, log } = this.#options
+    if (await catalog.sessions.destroy(id)) log.info({ id, tie }, 'ended a session with its check')
+  }
+
+  /** The sessions that live until a client or an operator ends them. */
+  endless(): Promise<Session[]> {
+    const { catalog, index } = this.#options
+    const canEnd = (text: string): boolean => {
+      const tie = parseTie(text)
+      if (tie?.kind !== 'alive') return tie?.kind === 'check'
+      return index.nodeNamed(tie.node)?.registration.machine !== undefined
+    }
+    return catalog.sessions.withoutTtl(({ ties = [] }) => !ties.some(canEnd))
+  }
+
+  #isBroken(tie: Tie): boolean {
+    const { catalog, index } = this.#options
+    if (tie.kind === 'node') return false
+    if (tie.kind !== 'check') {
+      const node = index.nodeNamed(tie.node)
+      return node !== undefined && this.#hasFailed(node.key, NODE_CHECKS.alive)
+    }
+    const { checks = [], reported = [] } = catalog.definitions.get(tie.key)?.definition ?? {}
+    const exists = [...checks, ...reported].some(({ key }) => key === tie.check)
+    return !exists || this.#hasFailed(tie.key, tie.check)
+  }
+
+  /**
+   * Only the home of the instance decides, since other nodes may have an old state. A check without a
+   * result has not failed: it may only have lost its state in a restart of all nodes.
+   */
+  #hasFailed(key: InstanceKey, check: string): boolean {
+    const { persistent, gapToPeers } = this.#options.instances
+    const record = persistent.recordOf(key)
+    const state = isLive(record) ? stateIn(record, check) : undefined
+    const isFailed = state?.status === 'critical' || state?.isLapsed === true
+    return isFailed && gapToPeers === undefined && persistent.renewalsOf(key).isHome
+  }
+}

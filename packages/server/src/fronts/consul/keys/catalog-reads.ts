@@ -1,0 +1,120 @@
+/**
+ * Reads of keys and sessions: how fresh they are, and when they block.
+ *
+ * @module
+ */
+
+import type { Clock, Later } from '@rollcall/runtime'
+import type { FastifyInstance } from 'fastify'
+import {
+  declareFrequent,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../../http/frequent-calls.ts'
+import type { Waiting } from '../../../http/waiting.ts'
+import type { Catalog, Watched } from '../../../operations/index.ts'
+import { lookUpsOf } from '../../shared/look-ups.ts'
+import { answerBlocking, type BlockingResult } from '../blocking.ts'
+import { HIDDEN, type ConsulOptions } from '../options.ts'
+import { Query } from '../query.ts'
+
+const CUT_OFF_LOOK_MS = 2_000
+
+/** The rest of the path names a key or a session. */
+export interface Named {
+  readonly Params: { readonly '*'?: string }
+}
+
+export interface CatalogRead {
+  /** The keys for which a blocking query waits. */
+  readonly watched?: Watched
+  /** The revision of the last change of the result. */
+  index(): number
+  /** A list may be newer than `index`, and then has its own. */
+  answer(index: number): PlainAnswer | Promise<PlainAnswer>
+  /** See `Watched`. */
+  listen(wake: () => void): () => void
+}
+
+type ReadOf = (request: PlainRequest<Named>, query: Query) => CatalogRead
+
+/** Returns undefined if the view can be read at once. Without `stale`, it has all answered writes. */
+export function fresh(catalog: Catalog, query: Query): Promise<unknown> | undefined {
+  const isStrict = needsQuorum(catalog, query)
+  if (!isStrict && catalog.readNow()) return catalog.marked.agree()
+  const consistency = isStrict ? 'linearizable' : 'view'
+  return catalog.readable({ consistency }).then(() => catalog.marked.agree())
+}
+
+function needsQuorum(catalog: Catalog, query: Query): boolean {
+  return query.has('consistent') || (!query.has('stale') && catalog.isShared)
+}
+
+/** Calls `fail` if the node loses its cluster. Otherwise the holder of a lock would not notice it. */
+function onCutOff(catalog: Catalog, clock: Clock, fail: (error: unknown) => void): () => void {
+  const look = (): void => {
+    cancel = clock.after(CUT_OFF_LOOK_MS, look)
+    if (catalog.readNow()?.staleMs === undefined) return
+    catalog.readable({ consistency: 'linearizable' }).catch(fail)
+  }
+  let cancel = clock.after(CUT_OFF_LOOK_MS, look)
+  return () => {
+    cancel()
+  }
+}
+
+export function declareRead(
+  api: FastifyInstance,
+  options: ConsulOptions,
+  { url, readOf }: { readonly url: string; readonly readOf: ReadOf },
+): void {
+  declareFrequent<Named>(api, {
+    method: 'GET',
+    url,
+    schema: HIDDEN,
+    handle: (request, wait) => {
+      const query = new Query(request)
+      const read = readOf(request, query)
+      if (query.index !== 0) return readChanged(options, { request, query, read }, wait())
+      const answer = (): Later<PlainAnswer> => read.answer(read.index())
+      return fresh(request.operations.catalog, query)?.then(answer) ?? answer()
+    },
+  })
+}
+
+async function readChanged(
+  options: ConsulOptions,
+  { request, query, read }: { request: PlainRequest<Named>; query: Query; read: CatalogRead },
+  waiting: Waiting,
+): Promise<PlainAnswer> {
+  const { catalog } = request.operations
+  using _ = read.watched && lookUpsOf(request, 'consul').watch(read.watched)
+  await fresh(catalog, query)
+  const failures: unknown[] = []
+  return await answerBlocking(waiting, options, {
+    query,
+    read: () => {
+      if (failures.length > 0) throw failures[0]
+      return readingOf(catalog, read, query.index)
+    },
+    listen: (wake) => {
+      const ends = [read.listen(wake)]
+      const fail = (error: unknown): void => {
+        failures.push(error)
+        wake()
+      }
+      if (needsQuorum(catalog, query)) ends.push(onCutOff(catalog, options.clock, fail))
+      return () => {
+        for (const end of ends) end()
+      }
+    },
+  })
+}
+
+function readingOf(catalog: Catalog, read: CatalogRead, known: number): BlockingResult {
+  const index = read.index()
+  // An empty catalog may be at revision 0, and an index is at least 1.
+  const isAhead = known > Math.max(index, catalog.readNow()?.revision ?? 0)
+  const unchanged = isAhead ? 'unplaced' : 'same'
+  return { since: index > known ? 'changed' : unchanged, answer: () => read.answer(index) }
+}

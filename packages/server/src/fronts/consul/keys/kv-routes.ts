@@ -1,0 +1,197 @@
+/**
+ * `/v1/kv`: the same keys as in the native API.
+ *
+ * @module
+ */
+
+import { hasCode, invalidArgument } from '@rollcall/protocol'
+import type { Steps } from '@rollcall/runtime'
+import type { FastifyInstance } from 'fastify'
+import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
+import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import type { Catalog, KeyStep } from '../../../operations/index.ts'
+import { atOnce, type AnswerCache, type Sized, type Wanted } from '../../shared/answers/answer-cache.ts'
+import { collected, listOf } from '../../shared/answers/long-text.ts'
+import { lengthOf, piecesOf } from '../../shared/answers/pieces.ts'
+import { checkShared } from '../../shared/separate-catalogs.ts'
+import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
+import { indexedAnswer, indexHeaders, textAnswer } from '../answers.ts'
+import { declareRead, type CatalogRead, type Named } from './catalog-reads.ts'
+import { keyJson, missingKey, NO, NO_BYTES, unsignedOf, YES } from './kv-shapes.ts'
+import { HIDDEN, type ConsulOptions } from '../options.ts'
+import { Query } from '../query.ts'
+
+const PATH = '/kv/*'
+/** A shorter value is cheaper to encode again than to keep, and its answer is not compressed. */
+const SHARED_MIN_BYTES = 512
+
+/** A browser must not run a value as a page. */
+const RAW_HEADERS = {
+  'content-type': 'text/plain',
+  'x-content-type-options': 'nosniff',
+  'content-security-policy': 'sandbox',
+}
+
+/** A read of a key or of a prefix. */
+interface Asked {
+  readonly request: PlainRequest<Named>
+  readonly key: string
+  readonly query: Query
+}
+
+export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void {
+  declareRead(api, options, {
+    url: PATH,
+    readOf: (request, query) => {
+      const read = query.has('keys') || query.has('recurse') ? listRead : keyRead
+      return read(options.answers, { request, key: request.params['*'] ?? '', query })
+    },
+  })
+  declareFrequent<Named>(api, {
+    method: 'PUT',
+    url: PATH,
+    schema: HIDDEN,
+    bodyLimit: options.limits.catalogBodyMaxBytes,
+    // As in Consul, a value stays compressed.
+    config: { streamsBody: true },
+    takes: 'bytes',
+    handle: put,
+  })
+  api.delete<Named>(PATH, { schema: HIDDEN }, async (request, reply) =>
+    sendPlain(reply, await remove(request)),
+  )
+}
+
+function keyRead(answers: AnswerCache, { request, key, query }: Asked): CatalogRead {
+  if (key === '') throw missingKey()
+  const { catalog } = request.operations
+  const { marked } = catalog
+  return {
+    watched: { keys: [key] },
+    index: () => marked.changedAt(key),
+    answer: (index) => {
+      const entry = marked.get(key)
+      if (!entry) return notFound(index)
+      if (query.has('raw')) {
+        const { buffer, byteOffset, byteLength } = entry.value
+        const body = Buffer.from(buffer, byteOffset, byteLength)
+        return { status: 200, headers: { ...RAW_HEADERS, ...indexHeaders(index) }, body }
+      }
+      if (entry.value.length < SHARED_MIN_BYTES) return indexedAnswer(index, `[${keyJson(entry)}]`)
+      const make = (slot: Slot): Steps<SharedBody> =>
+        atOnce(new SharedBody(slot, indexedAnswer(index, ''), piecesOf(`[${keyJson(entry)}]`)))
+      return answers.answer({ id: `consul key ${key}`, version: () => index, make }, request)
+    },
+    listen: (wake) => listenBelow(catalog, key, wake),
+  }
+}
+
+function listRead(answers: AnswerCache, { request, key: prefix, query }: Asked): CatalogRead {
+  const { catalog, caller } = request.operations
+  const { marked } = catalog
+  // Consul also takes the second spelling.
+  const given = query.text('separator') || query.text('seperator')
+  const separator = query.has('keys') ? given : undefined
+  const id = `consul keys ${caller.rights.digest}${JSON.stringify([prefix, separator])}`
+  // Finding the index walks over all keys of the list, so its watchers share that too.
+  const indexed: Wanted<Sized & { readonly index: number }> = {
+    id: `${id} index`,
+    version: () => catalog.readNow()?.revision,
+    make: () => atOnce({ index: marked.changedBelow(prefix), heldBytes: 0 }),
+  }
+  const index = (): number => (answers.get(indexed) as { readonly index: number }).index
+  const make = (slot: Slot): Steps<SharedBody> =>
+    listBody(slot, marked, { prefix, separator, index: index() })
+  return {
+    watched: { prefixes: [prefix] },
+    index,
+    answer: () => answers.answer({ id, version: index, make }, request),
+    listen: (wake) => listenBelow(catalog, marked.watchedFor(prefix), wake),
+  }
+}
+
+/** `separator` is undefined for a list with values. */
+function* listBody(
+  slot: Slot,
+  marked: Catalog['marked'],
+  list: { readonly prefix: string; readonly separator: string | undefined; readonly index: number },
+): Steps<SharedBody> {
+  const { prefix, separator, index } = list
+  const text = yield* collected(
+    separator === undefined
+      ? listOf(marked.list(prefix), keyJson)
+      : listOf(marked.names(prefix, separator), (name) => JSON.stringify(name)),
+  )
+  const pieces = text.pieces()
+  const isFound = lengthOf(pieces) > '[]'.length || (separator !== undefined && prefix === '')
+  const head = isFound ? indexedAnswer(index, '') : notFound(index)
+  return new SharedBody(slot, head, isFound ? pieces : [])
+}
+
+function listenBelow({ kv }: Catalog, prefix: string, wake: () => void): () => void {
+  const ends = [kv.subscribe(prefix, wake), kv.onRestart(wake)]
+  return () => {
+    for (const end of ends) end()
+  }
+}
+
+function notFound(index: number): PlainAnswer {
+  return { status: 404, headers: indexHeaders(index) }
+}
+
+async function put(request: PlainRequest<Named>): Promise<PlainAnswer> {
+  const { catalog } = request.operations
+  const query = new Query(request)
+  const key = request.params['*'] ?? ''
+  if (key === '') throw missingKey()
+  const condition = oneOf(query, ['cas', 'acquire', 'release'])
+  const value = Buffer.isBuffer(request.body) ? request.body : NO_BYTES
+  const flags = query.has('flags') ? unsignedOf('flags', query.text('flags')) : '0'
+  if (condition === undefined) {
+    await catalog.marked.put(key, { value, flags })
+    return YES
+  }
+  if (condition === 'cas') {
+    return tried(catalog, { kind: 'put', key, value, flags, ifRevision: casOf(query) })
+  }
+  const session = query.text(condition)
+  if (session === '') return textAnswer(500, 'missing session')
+  if (condition === 'acquire') checkShared(request.operations)
+  return tried(catalog, { kind: condition, key, value, flags, session })
+}
+
+async function remove(request: PlainRequest<Named>): Promise<PlainAnswer> {
+  const { catalog } = request.operations
+  const query = new Query(request)
+  const key = request.params['*'] ?? ''
+  const how = oneOf(query, ['recurse', 'cas'])
+  if (how === 'recurse') {
+    if (key === '') return tried(catalog, { kind: 'deletePrefix', key })
+    await catalog.kv.deletePrefix(key)
+    return YES
+  }
+  if (key === '') throw missingKey()
+  if (how === 'cas') return tried(catalog, { kind: 'delete', key, ifRevision: casOf(query) })
+  await catalog.kv.delete(key).catch((error: unknown) => {
+    if (!hasCode(error, 'key_not_found')) throw error
+  })
+  return YES
+}
+
+async function tried({ marked }: Catalog, step: KeyStep): Promise<PlainAnswer> {
+  const [failure] = (await marked.apply([step])).failures
+  if (!failure) return YES
+  // Clients look for these words, and then create a new session.
+  const isEnded = failure.reason === 'session' && 'session' in step
+  return isEnded ? textAnswer(500, `invalid session ${JSON.stringify(step.session)}`) : NO
+}
+
+function casOf(query: Query): number {
+  return Number(unsignedOf('cas', query.text('cas')))
+}
+
+function oneOf<Name extends string>(query: Query, names: readonly Name[]): Name | undefined {
+  const given = names.filter((name) => query.has(name))
+  if (given.length <= 1) return given[0]
+  throw invalidArgument(`Conflicting flags: ${given.join(' and ')}; send only one.`)
+}

@@ -1,0 +1,34 @@
+/**
+ * Keys as Consul's JSON. It is written as text, since flags have more digits than a number holds.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol'
+import type { PlainAnswer } from '../../../http/frequent-calls.ts'
+import type { MarkedKey } from '../../../operations/index.ts'
+import { base64Of } from '../../shared/base64.ts'
+import { JSON_TYPE } from '../../shared/json-type.ts'
+
+export const NO_BYTES = new Uint8Array()
+
+const headers = { 'content-type': JSON_TYPE }
+export const YES: PlainAnswer = { status: 200, headers, body: 'true', isShared: true }
+export const NO: PlainAnswer = { status: 200, headers, body: 'false', isShared: true }
+
+export function keyJson(entry: MarkedKey): string {
+  const { key, value, flags, lockCount, holder, createRevision, modRevision } = entry
+  const bytes = value.length === 0 ? 'null' : `"${base64Of(value)}"`
+  const session = holder === undefined ? '' : `"Session":${JSON.stringify(holder)},`
+  return `{"LockIndex":${lockCount},"Key":${JSON.stringify(key)},"Flags":${flags},"Value":${bytes},${session}"CreateIndex":${createRevision},"ModifyIndex":${modRevision}}`
+}
+
+/** Returns an unsigned number of 64 bits without leading zeros. Throws `invalid_argument`. */
+export function unsignedOf(field: string, text: string): string {
+  if (/^\d{1,64}$/.test(text) && BigInt(text) < 2n ** 64n) return String(BigInt(text))
+  throw invalidArgument(`${field} must be an integer from 0 to 2^64 - 1.`, { field })
+}
+
+export function missingKey(): Error {
+  return invalidArgument('Missing key name', { field: 'key' })
+}

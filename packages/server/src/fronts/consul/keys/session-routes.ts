@@ -1,0 +1,179 @@
+/**
+ * `/v1/session`. The note of a session is the JSON of its fields in Consul's form.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol'
+import type { Steps } from '@rollcall/runtime'
+import type { FastifyInstance } from 'fastify'
+import { URGENT } from '../../../http/order/urgent-routes.ts'
+import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
+import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import {
+  NODE_CHECKS,
+  noteFields,
+  type NewSession,
+  type Operations,
+  type Session,
+} from '../../../operations/index.ts'
+import { jsonAnswer } from '../../shared/json-type.ts'
+import { collected, listOf } from '../../shared/answers/long-text.ts'
+import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
+import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
+import { viewerOf } from '../../shared/viewer-of.ts'
+import { agentOf, ownNodeName } from '../agent.ts'
+import { indexedAnswer, textAnswer, unsupported } from '../answers.ts'
+import { declareRead, type Named } from './catalog-reads.ts'
+import { textIn } from '../registrations/check-body.ts'
+import { BodyFields, jsonIn } from '../fields.ts'
+import { YES } from './kv-shapes.ts'
+import { HIDDEN, type ConsulOptions } from '../options.ts'
+import { Query } from '../query.ts'
+
+const TTL_MIN_MS = 10_000
+const TTL_MAX_MS = 86_400_000
+/** Consul ends a session after twice its TTL, and clients such as Patroni count on that. */
+const TTL_FACTOR = 2
+const DELAY_DEFAULT_MS = 15_000
+const DELAY_MAX_MS = 60_000
+/** A smaller number is a lock delay in seconds, not in nanoseconds. */
+const DELAY_SECONDS_END = 1_000
+
+type Sessions = Operations['catalog']['sessions']
+/** Returns the pieces of a list in JSON. */
+type Find = (sessions: Sessions, request: PlainRequest<Named>) => Iterable<string>
+
+export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): void {
+  const shared = { schema: HIDDEN, preHandler: mustShareCatalog }
+  api.put('/session/create', shared, async (request, reply) => {
+    const { catalog, caller } = checked(request)
+    const { principals } = caller
+    const { id } = await catalog.sessions.create({ ...newSessionOf(request), principals })
+    return sendPlain(reply, jsonAnswer({ ID: id }))
+  })
+  api.put<Named>('/session/destroy/*', { schema: HIDDEN }, async (request, reply) => {
+    await checked(request).catalog.sessions.destroy(nameIn(request, 'session'))
+    return sendPlain(reply, YES)
+  })
+  const url = '/session/renew/*'
+  declareFrequent<Named>(api, {
+    method: 'PUT',
+    url,
+    schema: HIDDEN,
+    config: URGENT,
+    takes: 'bytes',
+    handle: renew,
+  })
+
+  const addRead = (path: string, find: Find): void => {
+    declareRead(api, options, {
+      url: `/session/${path}`,
+      readOf: (request, query) => {
+        if (query.text('filter') !== '') throw unsupported('a filter of sessions', 'omit it')
+        const { catalog, caller } = request.operations
+        const { sessions } = catalog
+        const id = `consul sessions ${viewerOf(request.operations)} ${path} ${request.params['*']}`
+        const index = (): number => sessions.changedAt()
+        // Whether a limited caller sees a session may depend on the keys that it holds.
+        const version = caller.rights.isAll ? index : () => catalog.readNow()?.revision
+        function* make(slot: Slot): Steps<SharedBody> {
+          const head = indexedAnswer(index(), '')
+          return new SharedBody(slot, head, (yield* collected(find(sessions, request))).pieces())
+        }
+        return {
+          index,
+          answer: () => options.answers.answer({ id, version, make }, request),
+          listen: (wake) => sessions.subscribe(wake),
+        }
+      },
+    })
+  }
+  addRead('list', (sessions) => listOf(sessions.list(), encode))
+  addRead('info/*', (sessions, request) =>
+    listOf([sessions.get(nameIn(request, 'session'))], encode),
+  )
+  addRead('node/*', (sessions, request) => {
+    const name = nameIn(request, 'node name').toLowerCase()
+    return listOf(sessions.list(), (one) => (one?.node.toLowerCase() === name ? encode(one) : ''))
+  })
+}
+
+function encode(session: Session | undefined): string {
+  return session ? JSON.stringify(present(session)) : ''
+}
+
+async function renew(request: PlainRequest<Named>): Promise<PlainAnswer> {
+  const id = nameIn(request, 'session')
+  const session = await checked(request).catalog.sessions.renew(id)
+  return session ? jsonAnswer([present(session)]) : textAnswer(404, `Session id '${id}' not found`)
+}
+
+/** Refuses a query that names another data centre or namespace. */
+function checked(request: PlainRequest): Operations {
+  void new Query(request)
+  return request.operations
+}
+
+function nameIn({ params }: PlainRequest<Named>, what: string): string {
+  const name = params['*'] ?? ''
+  if (name === '') throw invalidArgument(`Missing ${what}`)
+  return name
+}
+
+function present({ id, note, createRevision }: Session): Readonly<Record<string, unknown>> {
+  return { ID: id, ...noteFields(note), CreateIndex: createRevision, ModifyIndex: createRevision }
+}
+
+function newSessionOf(request: PlainRequest): NewSession {
+  const fields = new BodyFields(jsonIn(request.body))
+  const atEnd = fields.text('Behavior') || 'release'
+  if (atEnd !== 'release' && atEnd !== 'delete') {
+    throw invalidArgument('Invalid Behavior setting; use "release" or "delete".')
+  }
+  const TTL = fields.text('TTL') ?? ''
+  const ttlMs = fields.durationMs('TTL') ?? 0
+  if (ttlMs !== 0 && (ttlMs < TTL_MIN_MS || ttlMs > TTL_MAX_MS)) {
+    throw invalidArgument(`Invalid Session TTL '${TTL}', must be between [10s=24h0m0s]`)
+  }
+  const delayMs = delayMsOf(fields)
+  const [node, { ids: checks, ...ofChecks }] = [textIn(fields, 'Node'), checksOf(fields)]
+  const shown = {
+    Name: fields.text('Name') ?? '',
+    Node: node ?? ownNodeName(request),
+    LockDelay: delayMs * 1e6,
+    Behavior: atEnd,
+    TTL,
+    ...ofChecks,
+  }
+  return {
+    atEnd,
+    ttlMs: ttlMs === 0 ? undefined : ttlMs * TTL_FACTOR,
+    lockDelayMs: Math.min(delayMs, DELAY_MAX_MS),
+    note: JSON.stringify(shown),
+    ties: request.operations.tiesFor({ agent: agentOf(request), node, checks }),
+  }
+}
+
+function delayMsOf(fields: BodyFields): number {
+  const given = fields.raw('LockDelay')
+  const isSeconds = typeof given === 'number' && given >= 0 && given < DELAY_SECONDS_END
+  return isSeconds ? given * 1_000 : (fields.durationMs('LockDelay') ?? DELAY_DEFAULT_MS)
+}
+
+/** Returns the fields to show, and the `ids` of all checks. Clients before Consul 1.7 send `Checks`. */
+function checksOf(fields: BodyFields): {
+  readonly ids: string[]
+  readonly [field: string]: unknown
+} {
+  const old = fields.texts('Checks')
+  const NodeChecks = fields.texts('NodeChecks') ?? (old?.length === 0 ? [] : [NODE_CHECKS.alive])
+  const ofServices = (fields.objects('ServiceChecks') ?? []).map((one) => one.text('ID') ?? '')
+  const hasOld = old?.some((id) => id !== NODE_CHECKS.alive) === true
+  return {
+    ids: [...(old ?? []), ...NodeChecks, ...ofServices],
+    ...(hasOld && { Checks: old }),
+    NodeChecks,
+    ServiceChecks: ofServices.length > 0 ? ofServices.map((ID) => ({ ID, Namespace: '' })) : null,
+  }
+}

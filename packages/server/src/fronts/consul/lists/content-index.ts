@@ -1,0 +1,54 @@
+/**
+ * The index of a list of instances. Nodes share no counter, so its low bits are a hash of the list,
+ * which every node can compare, and its high bits only make it grow. ADR 35 has the reasons.
+ *
+ * @module
+ */
+
+import { hash } from 'node:crypto'
+import type { BlockingResult } from '../blocking.ts'
+
+const HASHES = 2 ** 22
+const TICKS = 2 ** 31
+const EPOCH_MS = Date.UTC(2_020, 0)
+
+/** One state of a list on this node. */
+export interface ListState {
+  readonly digest: string
+  readonly index: number
+}
+
+/** Returns `before` if the content is the same. A tick is a second, or a change if those are more frequent. */
+export function listStateOf(
+  content: string | Buffer,
+  wallMs: number,
+  before?: ListState,
+): ListState {
+  const digest = hash('sha1', content)
+  if (digest === before?.digest) return before
+  const tick = Math.max(Math.floor((wallMs - EPOCH_MS) / 1_000), tickOf(before?.index ?? 0) + 1)
+  return { digest, index: indexOf(tick, Number.parseInt(digest.slice(0, 8), 16)) }
+}
+
+export interface Placed extends Pick<BlockingResult, 'since'> {
+  /** For the answer: that of the client if its list is the same, otherwise a greater one. */
+  readonly index: number
+}
+
+/** `hasChanged`: the list has changed during this request, whatever its hash says. */
+export function place(asked: number, { index }: ListState, hasChanged: boolean = false): Placed {
+  const isSame = asked >= HASHES && asked % HASHES === index % HASHES
+  if (isSame && !hasChanged) return { since: 'same', index: asked }
+  if (tickOf(asked) < tickOf(index)) return { since: 'changed', index }
+  // No index is greater than the last tick. A lower one makes the client start over.
+  const next = tickOf(asked) + 1 < TICKS ? indexOf(tickOf(asked) + 1, index) : index
+  return { since: hasChanged ? 'changed' : 'unplaced', index: next }
+}
+
+function tickOf(index: number): number {
+  return Math.floor(index / HASHES)
+}
+
+function indexOf(tick: number, hashed: number): number {
+  return Math.max(1, tick % TICKS) * HASHES + (hashed % HASHES)
+}

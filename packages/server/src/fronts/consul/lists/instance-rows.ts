@@ -1,0 +1,172 @@
+/**
+ * An instance in the forms of the catalog and of the health API. They contain nothing that differs
+ * between nodes, since the index is a hash of them. A list keeps the rows, but never these objects.
+ *
+ * @module
+ */
+
+import { hash } from 'node:crypto'
+import {
+  NODE_ID,
+  placesOf,
+  wallMsOf,
+  type NodeFields,
+  type ShownInstance,
+} from '../../../operations/index.ts'
+import {
+  entryOf,
+  entryOfAgent,
+  registrationOf,
+  type ConsulCheck,
+  type ConsulEntry,
+} from '../entry.ts'
+import { DATACENTER } from '../../shared/datacenter.ts'
+
+/** An item of a list. */
+export interface ListRow {
+  /** Orders the list, which has each key once. */
+  readonly key: string
+  readonly json: string
+  /** Changes the index like `json`, but is not sent. */
+  readonly unsent?: string
+  /** For `near`, and to choose among rows with one key. */
+  readonly of?: InstanceRows
+}
+
+/** Most nodes exist only through their instances, and have no time of their own. */
+const NODE_INDEXES = { CreateIndex: 1, ModifyIndex: 1 }
+/** Nothing is part of a mesh. */
+const NO_PROXY = { MeshGateway: {}, Expose: {} }
+const NO_MESH = { Proxy: NO_PROXY, Connect: {} }
+
+interface Placement extends Pick<InstanceRows, 'zone' | 'rank'> {
+  /** Distinguishes instances with the same node and id. */
+  readonly key: string
+  readonly indexes: typeof NODE_INDEXES
+}
+
+export class InstanceRows {
+  readonly zone: string
+  readonly entry: ConsulEntry
+  /** Among the registrations that describe one node, the lowest decides: the node's own, or the oldest. */
+  readonly rank: number
+  readonly #key: string
+  readonly #indexes: typeof NODE_INDEXES
+
+  private constructor(entry: ConsulEntry, { zone, rank, key, indexes }: Placement) {
+    this.entry = entry
+    this.zone = zone
+    this.rank = rank
+    this.#key = key
+    this.#indexes = indexes
+  }
+
+  /** `record` is a current or an earlier one of the instance. */
+  static of(instance: ShownInstance, record: ShownInstance['record']): InstanceRows {
+    const { zone, id, service } = instance
+    const [place] = placesOf(record.content)
+    const then = { service, zone, id, record, revision: 0, heldSinceMs: 0 }
+    const entry = entryOf(then, { datacenter: DATACENTER, place })
+    const { registeredAtMs, contentVersion } = record.content
+    const overriddenAtMs = record.override ? wallMsOf(record.override.over) : 0
+    const indexes = {
+      CreateIndex: registeredAtMs,
+      ModifyIndex: Math.max(registeredAtMs, wallMsOf(contentVersion), overriddenAtMs),
+    }
+    const rank = entry.Service.ID === NODE_ID ? 0 : registeredAtMs
+    const key = `\0${service.name}\0${zone}\0${id}`
+    return new InstanceRows(entry, { zone, rank, key, indexes })
+  }
+
+  /** A node that has no registration. Any registration on it decides in its place. */
+  static ofAgent(node: NodeFields, zone: string): InstanceRows {
+    const placement = { zone, rank: Number.MAX_SAFE_INTEGER, key: '', indexes: NODE_INDEXES }
+    return new InstanceRows(entryOfAgent(node, DATACENTER), placement)
+  }
+
+  get isNode(): boolean {
+    return this.entry.Service.ID === NODE_ID
+  }
+
+  get health(): ListRow {
+    const { Node, Service, Checks } = this.entry
+    return this.#row(Service.ID, {
+      Node: joined(Node, NODE_INDEXES),
+      Service: this.service,
+      Checks: Checks.map((check) => this.#indexed(check)),
+    })
+  }
+
+  get catalog(): ListRow {
+    return this.#row(this.entry.Service.ID, this.flat)
+  }
+
+  get node(): ListRow {
+    const { Node } = this.entry
+    const key = Node.Node.toLowerCase()
+    return { key, json: JSON.stringify(joined(Node, NODE_INDEXES)), of: this }
+  }
+
+  /** The instances of one node have the same row for the check of that node. */
+  checkRow(check: ConsulCheck): ListRow {
+    return this.#row(check.CheckID, this.#indexed(check), check.ServiceID === '')
+  }
+
+  /** Changes with the registration, but not with its health. */
+  get fingerprint(): number {
+    const digest = hash('sha1', JSON.stringify([this.entry.Node, this.entry.Service]))
+    return Number.parseInt(digest.slice(0, 8), 16)
+  }
+
+  get service(): object {
+    return Object.assign(joined(this.entry.Service, NO_MESH), this.#indexes)
+  }
+
+  /** The form of `/v1/catalog/service`. */
+  get flat(): object {
+    const { Node, Service } = this.entry
+    return {
+      ID: Node.ID,
+      Node: Node.Node,
+      Address: Node.Address,
+      Datacenter: Node.Datacenter,
+      TaggedAddresses: Node.TaggedAddresses,
+      NodeMeta: Node.Meta,
+      ServiceKind: '',
+      ServiceID: Service.ID,
+      ServiceName: Service.Service,
+      ServiceTags: Service.Tags,
+      ServiceAddress: Service.Address,
+      ServiceTaggedAddresses: Service.TaggedAddresses,
+      ServiceWeights: Service.Weights,
+      ServiceMeta: Service.Meta,
+      ServicePort: Service.Port,
+      ServiceEnableTagOverride: Service.EnableTagOverride,
+      ServiceProxy: NO_PROXY,
+      ServiceConnect: {},
+      ...this.#indexes,
+    }
+  }
+
+  #indexed(check: ConsulCheck): object {
+    return joined(check, check.ServiceID === '' ? NODE_INDEXES : this.#indexes)
+  }
+
+  #row(id: string, value: object, isOfNode: boolean = false): ListRow {
+    const key = `${this.entry.Node.Node}\0${id}`.toLowerCase() + (isOfNode ? '' : this.#key)
+    return { key, json: JSON.stringify(value), of: this }
+  }
+}
+
+/** Returns the name of the node in lower case, without making the whole entry. */
+export function nodeNameOf({ id }: ShownInstance, { content }: ShownInstance['record']): string {
+  return registrationOf(id, content, placesOf(content)[0]).node.toLowerCase()
+}
+
+/**
+ * A literal that starts with a spread and has further fields gets a new hidden class each time in
+ * Node.js 20. Those stay in memory until a full collection: 280 MB for 100,000 instances.
+ */
+function joined(first: object, second: object): object {
+  return Object.assign({}, first, second)
+}

@@ -1,0 +1,174 @@
+/**
+ * The lists that clients have asked for. A list is brought up to date when it is read. Its rows have an
+ * entry of their own in the cache, which only a change uses, so they are dropped before its answer is.
+ *
+ * @module
+ */
+
+import { createHash } from 'node:crypto'
+import { andThen, stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
+import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
+import type { Slot } from '../../shared/answers/shared-body.ts'
+import { editionOf, SHORT_SIZE_MAX, type Edition } from './edition.ts'
+import { ListForm } from './list-forms.ts'
+import { named, type ListSource } from './list-members.ts'
+import { ListRows, LOCAL_BYTES, type Local, type Offered } from './list-rows.ts'
+
+/** Updates with more instances run one after the other, since each needs megabytes. */
+const LONG_UPDATE = 10_000
+const SLOW_UPDATE_MS = 5
+const REST_PER_UPDATE = 10
+/** Each watcher gets the whole list again, so a longer list rests longer. */
+const SIZE_PER_REST_MS = 10_000
+export const REST_MAX_MS = 1_000
+
+export interface ListRequest extends ListSource {
+  /** Equal for all requests that share a list. */
+  readonly id: string
+}
+
+interface Making {
+  readonly wanted: ListRequest
+  readonly offered: Offered | undefined
+  readonly slot: Slot
+}
+
+class Current {
+  readonly edition: Edition
+  readonly local: readonly Local[]
+  /** See `stampOf`. */
+  readonly stamp: string
+  /** Blocking queries do not update the list before this monotonic time. */
+  restsUntilMs = 0
+  /** Whether the rest also holds for queries that are already waiting. */
+  isLarge = false
+
+  constructor(edition: Edition, local: readonly Local[], stamp: string) {
+    this.edition = edition
+    this.local = local
+    this.stamp = stamp
+  }
+
+  get heldBytes(): number {
+    return this.edition.body.heldBytes + LOCAL_BYTES * this.local.length
+  }
+}
+
+export class ListCache {
+  readonly #answers: AnswerCache
+  readonly #clock: Clock
+  #lastLongUpdate: Promise<void> = Promise.resolve()
+
+  constructor({ answers, clock }: { readonly answers: AnswerCache; readonly clock: Clock }) {
+    this.#answers = answers
+    this.#clock = clock
+  }
+
+  /**
+   * Returns an edition with all changes up to now. Throws, or rejects with, `forbidden`,
+   * `unauthenticated`, `invalid_argument` and `limit_exceeded`.
+   */
+  get(wanted: ListRequest): Later<Edition> {
+    return andThen(this.#current(wanted), ({ edition, local }) => {
+      if (local.length === 0) return edition
+      const { caller, locations } = wanted.operations
+      const offered: Offered = ({ instance, record }) =>
+        locations.offered({ id: instance.id, facts: record.content }, caller.address)
+      // All callers that are offered the same addresses share a list.
+      return andThen(stepwise(this.#clock, digestOfOmitted(local, offered)), (omitted) => {
+        if (omitted === undefined) return edition
+        const own = this.#current({ ...wanted, id: wanted.id + omitted }, offered)
+        return andThen(own, (current) => current.edition)
+      })
+    })
+  }
+
+  /**
+   * Returns how long a blocking query should wait before it reads, so that watchers of a long list
+   * cannot keep the node busy.
+   */
+  restMsOf(wanted: ListRequest, query: 'new' | 'waiting'): number {
+    const last = this.#answers.last(wanted.id) as Current | undefined
+    if (!last || (query === 'waiting' && !last.isLarge)) return 0
+    const leftMs = Math.ceil(last.restsUntilMs - this.#clock.monotonicMs())
+    return leftMs > 0 && last.stamp !== stampOf(wanted) ? leftMs : 0
+  }
+
+  #current(wanted: ListRequest, offered?: Offered): Later<Current> {
+    const current = this.#answers.get<Current>({
+      id: wanted.id,
+      version: () => wanted.operations.instances.revision,
+      make: (slot, before) => this.#make({ wanted, offered, slot }, before),
+    })
+    if (!(current instanceof Promise)) return current
+    return current.then((slow) => Object.assign(slow, { isLarge: true }))
+  }
+
+  *#make({ wanted, offered, slot }: Making, before: Current | undefined): Steps<Current> {
+    const stamp = stampOf(wanted)
+    if (before?.stamp === stamp) return before
+    const startMs = this.#clock.monotonicMs()
+    const id = `${wanted.id} rows`
+    const list = (this.#answers.last(id) as ListRows | undefined) ?? listFor(wanted)
+    // An update that fails leaves the list unusable.
+    this.#answers.keep(id, undefined)
+    yield* this.#update(list, wanted, offered)
+    const edition = yield* editionOf(list, slot, before?.edition)
+    this.#answers.keep(id, list)
+    const nowMs = this.#clock.monotonicMs()
+    const restMs = restMsAfter(nowMs - startMs, edition, before?.edition)
+    const current = new Current(edition, list.local, stamp)
+    current.restsUntilMs = restMs > 0 ? nowMs + restMs : (before?.restsUntilMs ?? 0)
+    current.isLarge = restMs === 0 && before?.isLarge === true
+    return current
+  }
+
+  *#update(list: ListRows, wanted: ListRequest, offered: Offered | undefined): Steps {
+    let leave: (() => void) | undefined
+    const admit = (count: number): Promise<void> | undefined => {
+      if (count <= LONG_UPDATE || leave) return undefined
+      const before = this.#lastLongUpdate
+      this.#lastLongUpdate = new Promise((resolve) => (leave = resolve))
+      return before
+    }
+    try {
+      yield* list.update(wanted, admit, offered)
+    } finally {
+      leave?.()
+    }
+  }
+}
+
+function listFor({ selection, operations }: ListRequest): ListRows {
+  // A copy, since a slice of the URL would keep the URL in memory, and with it a token.
+  return new ListRows(new ListForm(structuredClone(selection), operations.instances.place.zone))
+}
+
+/** Changes with the services of a list, so that a change of another service costs no update. */
+function stampOf({ operations, service }: ListRequest): string {
+  const { instances } = operations
+  if (service === undefined) return String(instances.revision)
+  return named(operations, service)
+    .map((key) => `${key.service} ${instances.revisionOf(key)}`)
+    .join()
+}
+
+function restMsAfter(updateMs: number, edition: Edition, before: Edition | undefined): number {
+  const ofUpdate = updateMs > SLOW_UPDATE_MS ? REST_PER_UPDATE * updateMs : 0
+  const isSentAgain = edition !== before && edition.size > SHORT_SIZE_MAX
+  const ofSending = isSentAgain ? edition.size / SIZE_PER_REST_MS : 0
+  return Math.min(Math.max(ofUpdate, ofSending), REST_MAX_MS)
+}
+
+/** Returns undefined if the caller is offered all addresses. */
+function* digestOfOmitted(all: readonly Local[], offered: Offered): Steps<string | undefined> {
+  let digest: ReturnType<typeof createHash> | undefined
+  for (const local of all) {
+    const { service, zone, id } = local.instance
+    if (offered(local) !== local.record.content.addresses) {
+      digest = (digest ?? createHash('sha1')).update(`${service.name} ${zone} ${id},`)
+    }
+    yield 1
+  }
+  return digest?.digest('hex')
+}

@@ -1,0 +1,235 @@
+/**
+ * What each list of the catalog and of the health API contains. Pure.
+ *
+ * @module
+ */
+
+import { CHECK_STATUSES, invalidArgument } from '@rollcall/protocol'
+import type { NodeFields } from '../../../operations/index.ts'
+import type { ConsulCheck } from '../entry.ts'
+import { compileFilter, type Filter, type Shape } from '../filter.ts'
+import { InstanceRows, type ListRow } from './instance-rows.ts'
+import type { KeptRow } from './row-parts.ts'
+import {
+  CATALOG_SHAPE,
+  CHECK_SHAPE,
+  HEALTH_SHAPE,
+  NODE_SHAPE,
+  SERVICE_SHAPE,
+} from '../filter-shapes.ts'
+
+/** All that a list depends on, except the instances and the caller. */
+export interface Selection {
+  readonly path: ListPath
+  /** The rest of the path: a service, a node or a state. */
+  readonly name: string
+  readonly tags: readonly string[]
+  readonly isPassing: boolean
+  /** As `key:value`. */
+  readonly nodeMeta: readonly string[]
+  readonly filter: string
+  readonly near: string
+  /** The node of a list of one node, if it exists without a registration: a server, or the caller's. */
+  readonly agent?: NodeFields | undefined
+}
+
+interface Kind {
+  /** What the rest of the path names. */
+  readonly names?: 'service' | 'node' | 'state'
+  readonly shape: Shape
+  /** Whether it also has nodes without a service. */
+  readonly hasNodes?: true
+  rowsOf(one: InstanceRows, filter: Filter, name: string): ListRow[]
+  /** Returns the text before and after the items. Default: an array. */
+  frame?(heads: readonly string[]): Frame
+}
+
+type Frame = readonly [start: string, end: string]
+
+/** The JSON of rows, in the order of an answer. */
+export interface Arranged {
+  /** Those that belong to the frame. */
+  readonly heads: string[]
+  /** With `near`, one group for each distance. */
+  readonly groups: string[][]
+}
+
+/** In the catalog of one node, the key of each service starts so. Lower keys belong to the frame. */
+const ITEM = ' '
+
+export type ListPath = keyof typeof KINDS
+
+const KINDS = {
+  '/health/service': {
+    names: 'service',
+    shape: HEALTH_SHAPE,
+    rowsOf: (one, filter) => (filter.matches(one.entry) ? [one.health] : []),
+  },
+  '/health/checks': {
+    names: 'service',
+    shape: CHECK_SHAPE,
+    rowsOf: (one, filter) =>
+      checksOf(one, (check) => check.ServiceID !== '' && filter.matches(check)),
+  },
+  '/health/node': {
+    names: 'node',
+    hasNodes: true,
+    shape: CHECK_SHAPE,
+    rowsOf: (one, filter) => checksOf(one, (check) => filter.matches(check)),
+  },
+  '/health/state': {
+    names: 'state',
+    hasNodes: true,
+    shape: CHECK_SHAPE,
+    rowsOf: (one, filter, state) =>
+      checksOf(
+        one,
+        (check) => (state === 'any' || check.Status === state) && filter.matches(check),
+      ),
+  },
+  '/catalog/service': {
+    names: 'service',
+    shape: CATALOG_SHAPE,
+    rowsOf: (one, filter) => (isInCatalog(one, filter) ? [one.catalog] : []),
+  },
+  '/catalog/services': {
+    shape: CATALOG_SHAPE,
+    // `Summaries` makes one row of all those of a service.
+    rowsOf: (of, filter) => (isInCatalog(of, filter) ? [{ key: '', json: '', of }] : []),
+    frame: () => ['{', '}'],
+  },
+  '/catalog/nodes': {
+    hasNodes: true,
+    shape: NODE_SHAPE,
+    rowsOf: (one, filter) => (filter.matches(one.entry.Node) ? [one.node] : []),
+  },
+  '/catalog/node': {
+    names: 'node',
+    hasNodes: true,
+    shape: SERVICE_SHAPE,
+    rowsOf: (one, filter) => ofNode(one, filter, (id) => `${JSON.stringify(id)}:`),
+    frame: ([node]) => (node ? [`{"Node":${node},"Services":{`, '}}'] : ['null', '']),
+  },
+  '/catalog/node-services': {
+    names: 'node',
+    hasNodes: true,
+    shape: SERVICE_SHAPE,
+    // A node without any service has `null`, unless there is a filter. A second row starts the list.
+    rowsOf: (one, filter) => [
+      ...ofNode(one, filter, () => ''),
+      ...(!one.isNode || !filter.isEmpty ? [{ key: '\0', json: '[' }] : []),
+    ],
+    frame: ([node = 'null', start]) => [
+      `{"Node":${node},"Services":${start ?? 'null'}`,
+      start ? ']}' : '}',
+    ],
+  },
+} as const satisfies Record<string, Kind>
+
+export const LIST_KINDS: Readonly<Record<ListPath, Kind>> = KINDS
+
+export class ListForm {
+  readonly #selection: Selection
+  readonly #kind: Kind
+  readonly #filter: Filter
+  readonly #zone: string
+  /** Empty if the order does not depend on it. */
+  readonly #near: string
+
+  /** `zone` is that of this node. Throws `invalid_argument` and `limit_exceeded`. */
+  constructor(selection: Selection, zone: string) {
+    const { path, name, filter } = selection
+    this.#selection = selection
+    this.#kind = KINDS[path]
+    this.#filter = compileFilter(filter, this.#kind.shape)
+    this.#zone = zone
+    this.#near = this.#kind.frame ? '' : selection.near.toLowerCase()
+    if (this.#kind.names === 'state' && !['any', ...CHECK_STATUSES].includes(name)) {
+      throw invalidArgument(`The state must be any, ${CHECK_STATUSES.join(', ')}.`)
+    }
+  }
+
+  get isSummary(): boolean {
+    return this.#selection.path === '/catalog/services'
+  }
+
+  /** Whether it may omit most of the instances that it is made from. */
+  get isSelective(): boolean {
+    const { name, tags, isPassing, nodeMeta, filter } = this.#selection
+    const isOfState = this.#kind.names === 'state' && name !== 'any'
+    return isOfState || isPassing || tags.length + nodeMeta.length + filter.length > 0
+  }
+
+  /** The order for `near` depends on the zone of the node, and the rows of services have more than their text. */
+  get isHashedAsSent(): boolean {
+    return this.#selection.near === '' && !this.isSummary
+  }
+
+  /** Begins a round of calls of `rowsOf`, which share the limit of the filter. */
+  begin(): void {
+    this.#filter.reset()
+  }
+
+  rowsOf(one: InstanceRows): ListRow[] {
+    const { name, tags, isPassing, nodeMeta } = this.#selection
+    const { Node, Service, Checks } = one.entry
+    const isSelected =
+      (!one.isNode || this.#kind.hasNodes === true) &&
+      (this.#kind.names !== 'node' || Node.Node.toLowerCase() === name.toLowerCase()) &&
+      (!isPassing || Checks.every(({ Status }) => Status === 'passing')) &&
+      tags.every((tag) => Service.Tags.some((own) => own.toLowerCase() === tag.toLowerCase())) &&
+      nodeMeta.every((pair) => hasPair(Node.Meta ?? {}, pair))
+    return isSelected ? this.#kind.rowsOf(one, this.#filter, name) : []
+  }
+
+  rowsOfAgent(): ListRow[] {
+    const { agent } = this.#selection
+    return agent ? this.rowsOf(InstanceRows.ofAgent(agent, this.#zone)) : []
+  }
+
+  /** Returns what a list must keep of a row. */
+  kept({ key, json, unsent = '', of }: ListRow, count: number): KeptRow {
+    const placed = this.#near === '' ? undefined : of
+    const isNear = placed?.entry.Node.Node.toLowerCase() === this.#near
+    const zone = placed?.zone ?? ''
+    return { key, rank: of?.rank ?? 0, json, unsent, zone, isNear, count, hash: 0 }
+  }
+
+  /** Takes ordered rows. `zone` is that of the node of `near`, if the list has it. */
+  arranged(rows: readonly KeptRow[], zone: string = this.#zone): Arranged {
+    const hasHeads = this.#kind.names === 'node' && this.#kind.frame !== undefined
+    const arranged: Arranged = { heads: [], groups: [[], [], []] }
+    for (const row of rows) {
+      const distance = this.#near === '' || row.isNear ? 0 : 1 + Number(row.zone !== zone)
+      if (hasHeads && row.key < ITEM) arranged.heads.push(row.json)
+      else arranged.groups[distance]?.push(row.json)
+    }
+    return arranged
+  }
+
+  frame(heads: readonly string[]): Frame {
+    return this.#kind.frame?.(heads) ?? ['[', ']']
+  }
+}
+
+function hasPair(meta: Readonly<Record<string, string>>, pair: string): boolean {
+  const [key = '', ...value] = pair.split(':')
+  return meta[key] === value.join(':')
+}
+
+function checksOf(one: InstanceRows, fits: (check: ConsulCheck) => boolean): ListRow[] {
+  return one.entry.Checks.filter(fits).map((check) => one.checkRow(check))
+}
+
+function isInCatalog(one: InstanceRows, filter: Filter): boolean {
+  return filter.isEmpty || filter.matches(one.flat)
+}
+
+/** The node comes first, also if the filter leaves none of its services. */
+function ofNode(of: InstanceRows, filter: Filter, before: (id: string) => string): ListRow[] {
+  const { Service } = of.entry
+  const node = { key: '', json: of.node.json, of }
+  if (of.isNode || !filter.matches(Service)) return [node]
+  const json = before(Service.ID) + JSON.stringify(of.service)
+  return [node, { key: ITEM + Service.ID, json, of }]
+}

@@ -1,0 +1,193 @@
+/**
+ * The instances that have rows in a list, each with the record that its rows were made from. Records
+ * are immutable, so the rows can be made again when they must be removed.
+ *
+ * @module
+ */
+
+import { crc32 } from 'node:zlib'
+import { CONSUL_NODE_SERVICE, isLoopbackAddress, isReserved } from '@rollcall/protocol'
+import type { Steps } from '@rollcall/runtime'
+import { hasAlias, inCapitals, toReadSome } from '../../../operations/index.ts'
+import type { Operations, ServiceKey, ShownInstance } from '../../../operations/index.ts'
+import type { Need } from '../../../security/index.ts'
+import { LIST_KINDS, type Selection } from './list-forms.ts'
+import { nodeNameOf } from './instance-rows.ts'
+
+export type LiveRecord = ShownInstance['record']
+
+export interface MemberChange {
+  readonly instance: ShownInstance
+  /** Its record when its service was read. Undefined if the list must no longer show it. */
+  readonly record: LiveRecord | undefined
+}
+
+/** What a list is made from. */
+export interface ListSource {
+  /** Of any caller with the rights of the list. */
+  readonly operations: Operations
+  readonly selection: Selection
+  /** The stored name, for a list of one service. */
+  readonly service: string | undefined
+}
+
+/** Called now and then with the number of changes so far. May throw, or delay the search. */
+export type Admit = (count: number) => Promise<void> | undefined
+
+type Members = Map<ShownInstance, LiveRecord | undefined>
+
+/** Measured. */
+const SERVICE_BYTES = 250
+const MEMBER_BYTES = 50
+/** The node of an instance whose address depends on the caller. */
+const ANY_NODE = -1
+/** Hashes of the names of nodes. Each list of one node looks at all instances once. */
+const NODES = new WeakMap<LiveRecord, number>()
+
+export class ListMembers {
+  readonly #byService = new Map<string, Members>()
+  #count = 0
+  /** The list has all changes of the plane up to this revision. */
+  #revision = -1
+
+  get isNew(): boolean {
+    return this.#revision < 0
+  }
+
+  get count(): number {
+    return this.#count
+  }
+
+  get heldBytes(): number {
+    return SERVICE_BYTES * this.#byService.size + MEMBER_BYTES * this.#count
+  }
+
+  recordOf(instance: ShownInstance): LiveRecord | undefined {
+    return this.#byService.get(instance.service.name)?.get(instance)
+  }
+
+  has(instance: ShownInstance): boolean {
+    return this.#byService.get(instance.service.name)?.has(instance) === true
+  }
+
+  /** A member without rows has no record. */
+  set(instance: ShownInstance, record: LiveRecord | undefined): void {
+    const { name } = instance.service
+    const members: Members = this.#byService.get(name) ?? new Map()
+    if (!members.has(instance)) this.#count += 1
+    this.#byService.set(name, members.set(instance, record))
+  }
+
+  delete(instance: ShownInstance): void {
+    const { name } = instance.service
+    const members = this.#byService.get(name)
+    if (members?.delete(instance) === true) this.#count -= 1
+    if (members?.size === 0) this.#byService.delete(name)
+  }
+
+  /** Returns the changes since the last call. */
+  *changesIn(source: ListSource, admit: Admit): Steps<MemberChange[]> {
+    const { instances: plane } = source.operations
+    const { path, name } = source.selection
+    const node = LIST_KINDS[path].names === 'node' ? hashOf(name.toLowerCase()) : undefined
+    const [since, services] = [this.#revision, this.#servicesToRead(source)]
+    this.#revision = plane.revision
+    const changes: MemberChange[] = []
+    for (const service of services) {
+      yield admit(changes.length) ?? 1
+      const key = { env: plane.place.env, service }
+      const isHidden = isReserved(service) && service !== CONSUL_NODE_SERVICE
+      const revision = isHidden ? undefined : plane.revisionOf(key)
+      const members = this.#byService.get(service)
+      // A service that was dropped and created again may have no revision yet.
+      if (revision === undefined || revision === 0 ? !members : revision <= since) continue
+      // Each service is read at one moment, so a list never lacks both an instance and its successor.
+      const instances = revision === undefined ? [] : instancesOf(source, key)
+      const records = instances.map(({ record }) => record)
+      let stayed = 0
+      for (let at = 0; at < instances.length; at += 1) {
+        const instance = instances[at] as ShownInstance
+        const isMember = members?.has(instance) === true
+        stayed += Number(isMember)
+        if (instance.revision > since) {
+          const record = records[at] as LiveRecord
+          if (isMember || mayBeOn(node, instance, record)) changes.push({ instance, record })
+        }
+        if (at % 64 === 63) yield admit(changes.length) ?? 64
+      }
+      yield instances.length % 64
+      if (members && stayed < members.size) yield* addGone(changes, members.keys(), instances)
+    }
+    return changes
+  }
+
+  /** Returns the services that may have changed. A new list makes a call that needs its right. */
+  #servicesToRead({ operations, service }: ListSource): Iterable<string> {
+    const { instances } = operations
+    const namesOf = (keys: Iterable<ServiceKey>): string[] =>
+      [...keys].filter(({ env }) => env === instances.place.env).map((key) => key.service)
+    const known = this.#byService.keys()
+    if (service !== undefined) return new Set([...known, ...namesOf(named(operations, service))])
+    const changed = this.isNew ? undefined : instances.changedSince(this.#revision)
+    if (changed) return new Set(namesOf(changed))
+    operations.demand('instances.serviceKeys', [toList(operations)])
+    return new Set([...known, ...namesOf(instances.serviceKeys())])
+  }
+}
+
+/** Returns the services that have a name or alias. Throws `forbidden` and `unauthenticated`. */
+export function named({ instances }: Operations, service: string): ServiceKey[] {
+  const key = { env: instances.place.env, service }
+  // Services of other protocols are stored in lower case.
+  if (instances.readable(key.env)?.(service.toLowerCase()) === false) instances.revisionOf(key)
+  const { names } = instances
+  return names.inAnyCase(key).concat(names.withAlias(key))
+}
+
+/** The right that a list of all services needs. */
+export function toList({ instances }: Operations): Need {
+  return { ...toReadSome('services'), env: instances.place.env }
+}
+
+/** Consul returns the address of its own registrations to everybody. */
+export function isLocal({ content: { addresses, foreign } }: LiveRecord): boolean {
+  return !foreign.startsWith('consul ') && addresses.some(isLoopbackAddress)
+}
+
+function instancesOf({ operations, service: asked }: ListSource, key: ServiceKey): ShownInstance[] {
+  const all = [...operations.instances.snapshot(key).instances]
+  const isWhole = asked === undefined || inCapitals(asked) === inCapitals(key.service)
+  return isWhole ? all : all.filter((one) => hasAlias(one, asked))
+}
+
+/** A quick test. If it fails, the instance has no row in the list of the node with this hash. */
+function mayBeOn(node: number | undefined, instance: ShownInstance, record: LiveRecord): boolean {
+  if (node === undefined) return true
+  let own = NODES.get(record)
+  if (own === undefined) {
+    own = isLocal(record) ? ANY_NODE : hashOf(nodeNameOf(instance, record))
+    NODES.set(record, own)
+  }
+  return own === ANY_NODE || own === node
+}
+
+/** Fits into a small integer, which takes no memory of its own. */
+function hashOf(name: string): number {
+  return crc32(name) >>> 2
+}
+
+function* addGone(
+  changes: MemberChange[],
+  members: Iterable<ShownInstance>,
+  instances: readonly ShownInstance[],
+): Steps {
+  const present = new Set<ShownInstance>()
+  for (const instance of instances) {
+    present.add(instance)
+    yield 1
+  }
+  for (const instance of members) {
+    if (!present.has(instance)) changes.push({ instance, record: undefined })
+    yield 1
+  }
+}

@@ -1,0 +1,139 @@
+/**
+ * Follows a list for one request. While a long list is being updated, the request keeps the edition
+ * that it has, and is woken when the next one is complete.
+ *
+ * @module
+ */
+
+import { andThen, type Clock, type Later } from '@rollcall/runtime'
+import { checkComplete, type Operations } from '../../../operations/index.ts'
+import { withHeader } from '../../shared/answers/shared-body.ts'
+import type { BlockingResult, BlockingRead } from '../blocking.ts'
+import { place, type ListState, type Placed } from './content-index.ts'
+import type { Edition } from './edition.ts'
+import type { ListCache, ListRequest } from './list-cache.ts'
+import type { Query } from '../query.ts'
+
+export interface ListQuery extends ListRequest {
+  readonly query: Query
+  readonly takesGzip: boolean
+}
+
+export interface Caches {
+  readonly lists: ListCache
+  readonly clock: Clock
+}
+
+interface Got {
+  readonly edition: Edition
+  /** The state of the plane when the edition was asked for. */
+  readonly revision: number
+  readonly gap: Operations['instances']['gapToPeers']
+}
+
+export class ListReader implements BlockingRead {
+  readonly #caches: Caches
+  readonly #asked: ListQuery
+  #got: Got
+  /** The state that the client has, once this request has seen it. */
+  #known: ListState | undefined
+  #wake: (() => void) | undefined
+  #isUpdating = false
+  #failure: { readonly error: unknown } | undefined
+  #cancelRest: (() => void) | undefined
+  #hasRested = false
+
+  private constructor(caches: Caches, asked: ListQuery, got: Got) {
+    this.#caches = caches
+    this.#asked = asked
+    this.#got = got
+  }
+
+  /** Fails as `ListCache.get` does. */
+  static open(caches: Caches, asked: ListQuery): Later<ListReader> {
+    return andThen(get(caches.lists, asked), (got) => new ListReader(caches, asked, got))
+  }
+
+  /** Reads the edition that it has. Throws `unavailable`. */
+  current(): BlockingResult {
+    const { operations, query, service, takesGzip } = this.#asked
+    const { edition, revision, gap } = this.#got
+    const { since, index } = this.#place()
+    if (since === 'same') this.#known = edition.state
+    // A client that asks for one service without an index may have nothing else to call.
+    else if (query.index !== 0 || service === undefined || edition.size === 0) {
+      const { instances } = operations
+      checkComplete(instances)
+      // The node may have become complete while it built the list.
+      if (instances.revision !== revision) checkComplete({ gapToPeers: gap })
+    }
+    return {
+      since,
+      answer: () => {
+        const answer = edition.body.answer(takesGzip)
+        const isOwn = index !== edition.state.index
+        return isOwn ? withHeader(answer, 'x-consul-index', index) : answer
+      },
+    }
+  }
+
+  read(): BlockingResult {
+    if (this.#failure) throw this.#failure.error
+    // Once a list is new to the client, further changes do not delay the answer.
+    if (this.#place().since !== 'changed') this.#update()
+    return this.current()
+  }
+
+  listen(wake: () => void): () => void {
+    const { operations, service } = this.#asked
+    const stop = operations.instances.names.listen(service, wake)
+    this.#wake = wake
+    return () => {
+      this.#wake = undefined
+      stop()
+    }
+  }
+
+  close(): void {
+    this.#cancelRest?.()
+  }
+
+  #place(): Placed {
+    const { state } = this.#got.edition
+    return place(this.#asked.query.index, state, this.#known && this.#known.digest !== state.digest)
+  }
+
+  #update(): void {
+    const { lists, clock } = this.#caches
+    const isCurrent = this.#got.revision === this.#asked.operations.instances.revision
+    if (isCurrent || this.#isUpdating || this.#cancelRest) return
+    const restMs = this.#hasRested ? 0 : lists.restMsOf(this.#asked, 'waiting')
+    this.#hasRested = restMs > 0
+    if (restMs > 0) {
+      this.#cancelRest = clock.after(restMs, () => {
+        this.#cancelRest = undefined
+        this.#wake?.()
+      })
+      return
+    }
+    const got = get(lists, this.#asked)
+    if (got instanceof Promise) void this.#await(got)
+    else this.#got = got
+  }
+
+  async #await(got: Promise<Got>): Promise<void> {
+    this.#isUpdating = true
+    try {
+      this.#got = await got
+    } catch (error) {
+      this.#failure = { error }
+    }
+    this.#isUpdating = false
+    this.#wake?.()
+  }
+}
+
+function get(lists: ListCache, asked: ListQuery): Later<Got> {
+  const { revision, gapToPeers: gap } = asked.operations.instances
+  return andThen(lists.get(asked), (edition) => ({ edition, revision, gap }))
+}

@@ -1,0 +1,111 @@
+/**
+ * The reads of the catalog and of the health API.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol'
+import { andThen, pause } from '@rollcall/runtime'
+import type { FastifyInstance } from 'fastify'
+import {
+  declareFrequent,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../../http/frequent-calls.ts'
+import type { Waiting } from '../../../http/waiting.ts'
+import type { ServiceKey } from '../../../operations/index.ts'
+import { nameIn } from '../../shared/requests/foreign-names.ts'
+import { acceptsGzip } from '../../shared/answers/gzip.ts'
+import { lookUpsOf } from '../../shared/look-ups.ts'
+import { agentNamed } from '../agent.ts'
+import { indexedAnswer } from '../answers.ts'
+import { answerBlocking } from '../blocking.ts'
+import { LIST_KINDS, type ListPath } from './list-forms.ts'
+import { toList } from './list-members.ts'
+import { ListReader, type ListQuery, type Caches } from './list-reader.ts'
+import { ListCache } from './list-cache.ts'
+import { HIDDEN, type ConsulOptions } from '../options.ts'
+import { Query } from '../query.ts'
+
+/** A caller without rights takes none of the places of watchers, so its wait is short. */
+export const BLIND_WAIT_MS = 2_000
+const NO_SERVICES = { ...indexedAnswer(1, '{}'), isShared: true }
+
+interface Named {
+  readonly Params: { readonly '*'?: string }
+}
+
+export function addListRoutes(api: FastifyInstance, options: ConsulOptions): void {
+  const caches = { ...options, lists: new ListCache(options) }
+
+  for (const path of Object.keys(LIST_KINDS) as ListPath[]) {
+    declareFrequent<Named>(api, {
+      method: 'GET',
+      url: LIST_KINDS[path].names ? `${path}/*` : path,
+      schema: HIDDEN,
+      handle(request, wait) {
+        const asked = askedIn(request, path)
+        for (const key of servicesIn(asked)) lookUpsOf(request, 'consul').service(key)
+        if (asked.query.index !== 0) return readChanged(caches, { request, asked }, wait())
+        if (isBlind(asked)) return NO_SERVICES
+        return andThen(ListReader.open(caches, asked), (reader) => reader.current().answer())
+      },
+    })
+  }
+}
+
+async function readChanged(
+  options: ConsulOptions & Caches,
+  { request, asked }: { readonly request: PlainRequest<Named>; readonly asked: ListQuery },
+  waiting: Waiting,
+): Promise<PlainAnswer> {
+  using _ = lookUpsOf(request, 'consul').watch({ services: servicesIn(asked) })
+  const { index, waitMs } = asked.query
+  const restMs = Math.min(
+    waitMs,
+    isBlind(asked) ? BLIND_WAIT_MS : options.lists.restMsOf(asked, 'new'),
+  )
+  if (restMs > 0) await pause(options.clock, restMs)
+  if (isBlind(asked)) return NO_SERVICES
+  const reader = await ListReader.open(options, asked)
+  // A client that has left in the meantime must not take the place of a watcher.
+  const leftMs = request.socket.destroyed ? 0 : waitMs - restMs
+  return await answerBlocking(waiting, options, {
+    query: { index, waitMs: leftMs },
+    read: () => reader.read(),
+    listen: (wake) => reader.listen(wake),
+  }).finally(() => reader.close())
+}
+
+function isBlind({ selection, operations }: ListQuery): boolean {
+  return (
+    selection.path === '/catalog/services' && !operations.caller.rights.allows(toList(operations))
+  )
+}
+
+/** As in Consul, only the lists of the instances of a service know `tag`, and one of them `passing`. */
+function askedIn(request: PlainRequest<Named>, path: ListPath): ListQuery {
+  const query = new Query(request)
+  const { names } = LIST_KINDS[path]
+  const name = request.params['*'] ?? ''
+  if (names && name === '') throw invalidArgument(`Missing ${names} name; add it to the path.`)
+  const selection = {
+    path,
+    name,
+    tags: path.endsWith('/service') ? query.all('tag') : [],
+    isPassing: path === '/health/service' && query.flag('passing'),
+    nodeMeta: names === 'node' ? [] : query.all('node-meta'),
+    filter: query.text('filter'),
+    near: query.text('near'),
+    agent: names === 'node' ? agentNamed(request, name) : undefined,
+  }
+  const service = names === 'service' ? nameIn('The name of the service', name) : undefined
+  const { operations } = request
+  const id = `consul ${operations.caller.rights.digest}${JSON.stringify(selection)}`
+  return { id, operations, selection, service, query, takesGzip: acceptsGzip(request) }
+}
+
+/** The lists that name no service have no addresses of instances, or only those of one node. */
+function servicesIn({ operations, service }: ListQuery): ServiceKey[] {
+  return service === undefined ? [] : [{ env: operations.instances.place.env, service }]
+}

@@ -1,0 +1,189 @@
+/**
+ * The writes of the agent API: services, checks and maintenance.
+ *
+ * @module
+ */
+
+import { invalidArgument, type CheckStatus } from '@rollcall/protocol'
+import type { FastifyInstance } from 'fastify'
+import {
+  declareFrequent,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../../http/frequent-calls.ts'
+import { isMadeByAgent, NODE_CHECKS, nodeOfAgent, PROXY } from '../../../operations/index.ts'
+import { takenOver, TRUST_PROXY, UNIQUE_IDS } from '../../../operations/index.ts'
+import type { Agent, NodeFields, Registration } from '../../../operations/index.ts'
+import { agentOf, senderOf } from '../agent.ts'
+import { DONE, textAnswer, unsupported } from '../answers.ts'
+import { checkIn, invalidCheck, statusIn, textIn } from './check-body.ts'
+import { BodyFields, jsonIn } from '../fields.ts'
+import { HIDDEN } from '../options.ts'
+import { Query } from '../query.ts'
+import { checksIn, refuseNamespaces, serviceIn } from './service-body.ts'
+
+/** The rest of the path is an id, which may contain slashes. */
+export interface WithId {
+  readonly Params: { readonly '*': string }
+}
+type Request = PlainRequest<WithId>
+type Handler = (request: Request) => PlainAnswer | Promise<PlainAnswer>
+
+/** The limit of Consul for a request. */
+export const BODY_MAX_BYTES = 512 * 1_024
+
+const HANDLERS: Readonly<Record<string, Handler>> = {
+  'service/register': registerService,
+  'service/deregister/*': deregisterService,
+  'service/maintenance/*': maintainService,
+  maintenance: maintainNode,
+  'check/register': registerCheck,
+  'check/deregister/*': deregisterCheck,
+  'check/pass/*': reportAs('passing'),
+  'check/warn/*': reportAs('warning'),
+  'check/fail/*': reportAs('critical'),
+  'check/update/*': updateCheck,
+}
+
+/** A report is the heartbeat of a TTL check. */
+const REPORT = /^check\/(?:pass|warn|fail|update)\//
+
+export function addAgentRoutes(api: FastifyInstance): void {
+  for (const [path, handler] of Object.entries(HANDLERS)) {
+    declareFrequent<WithId>(api, {
+      method: 'PUT',
+      url: `/agent/${path}`,
+      schema: HIDDEN,
+      config: { isUrgent: REPORT.test(path) },
+      takes: 'bytes',
+      bodyLimit: BODY_MAX_BYTES,
+      handle: handler,
+    })
+  }
+}
+
+async function registerService(request: Request): Promise<PlainAnswer> {
+  const replacesChecks = new Query(request).flag('replace-existing-checks')
+  const fields = bodyOf(request)
+  const { kept, service, facts } = serviceIn(fields, 'Name')
+  const checks = checksIn(fields, kept.id)
+  fields.refuseUnread()
+  const registration = Object.assign({}, kept, nodeOf(agentOf(request), kept.address))
+  const wanted = { service, facts, registration, checks, replacesChecks, from: senderOf(request) }
+  await request.operations.localIds.register(wanted)
+  return DONE
+}
+
+async function deregisterService(request: Request): Promise<PlainAnswer> {
+  await request.operations.localIds.deregister({
+    agent: agentOf(request),
+    by: 'id',
+    id: idIn(request),
+  })
+  return DONE
+}
+
+async function maintainService(request: Request): Promise<PlainAnswer> {
+  const [reason, id] = [reasonIn(request), idIn(request)]
+  const asked = { agent: agentOf(request), by: 'id', id } as const
+  if (await request.operations.localIds.maintain(asked, reason)) return DONE
+  return textAnswer(404, `No service registered with ID ${JSON.stringify(id)}`)
+}
+
+async function maintainNode(request: Request): Promise<PlainAnswer> {
+  const reason = reasonIn(request)
+  await request.operations.localIds.maintainNode(ownNode(request), reason)
+  return DONE
+}
+
+async function registerCheck(request: Request): Promise<PlainAnswer> {
+  const fields = bodyOf(request)
+  refuseNamespaces(fields)
+  const [name, serviceId] = [textIn(fields, 'Name'), textIn(fields, 'ServiceID')]
+  if (name === undefined) throw invalidArgument('Missing check name; set Name.')
+  const check = checkIn(fields, textIn(fields, 'ID') ?? name)
+  if (!check) throw invalidCheck('set HTTP, TCP, GRPC or TTL')
+  const { localIds } = request.operations
+  const change = { added: [check], from: senderOf(request) }
+  if (serviceId === undefined) {
+    if (isMadeByAgent(check.kept.id)) throw invalidCheck('its ID is reserved; choose another')
+    const node = ownNode(request)
+    await localIds.changeNode(node, { ...change, edit: (old) => takenOver(old, node) })
+    return DONE
+  }
+  const asked = { agent: agentOf(request), by: 'id', id: serviceId } as const
+  if (await localIds.change(asked, change)) return DONE
+  return textAnswer(404, `ServiceID ${JSON.stringify(serviceId)} does not exist`)
+}
+
+async function deregisterCheck(request: Request): Promise<PlainAnswer> {
+  const id = idIn(request)
+  if (isMadeByAgent(id) && id !== NODE_CHECKS.alive) {
+    throw unsupported('the removal of a check of maintenance', 'end it with ?enable=false')
+  }
+  const asked = { agent: agentOf(request), by: 'check', id } as const
+  await request.operations.localIds.change(asked, { removed: id, from: senderOf(request) })
+  return DONE
+}
+
+function reportAs(status: CheckStatus): Handler {
+  return (request) => report(request, { status, note: new Query(request).text('note') })
+}
+
+function updateCheck(request: Request): PlainAnswer {
+  const fields = bodyOf(request)
+  const status = statusIn(fields)
+  if (!status) throw invalidArgument('Invalid check status; use passing, warning or critical.')
+  return report(request, { status, note: fields.text('Output') ?? '' })
+}
+
+/** Every release of Spring registers again after 500, and some clients look for these words. */
+function report(
+  request: Request,
+  { status, note }: { status: CheckStatus; note: string },
+): PlainAnswer {
+  const key = request.params['*']
+  const outcome = request.operations.localIds.report(agentOf(request), { key, status, note })
+  if (outcome === 'done') return DONE
+  const why = outcome === 'ambiguous' ? `Several instances have or had this id. ${UNIQUE_IDS} ` : ''
+  return textAnswer(500, `${why}CheckID ${JSON.stringify(key)} does not have associated TTL`)
+}
+
+function ownNode(request: Request): NodeFields {
+  const agent = agentOf(request)
+  if (agent.name !== PROXY) return nodeOfAgent(agent)
+  throw invalidArgument(
+    `Behind a proxy, the node of the caller is unknown; name a service, or ${TRUST_PROXY}.`,
+  )
+}
+
+function nodeOf(
+  agent: Agent,
+  ofService: string | undefined,
+): NodeFields & Pick<Registration, 'via'> {
+  if (agent.address !== undefined) return nodeOfAgent(agent)
+  if (ofService !== undefined) return { node: ofService, via: 'proxy' }
+  throw invalidArgument(
+    `Behind a proxy, the address of the caller is unknown; set Address, or ${TRUST_PROXY}.`,
+  )
+}
+
+function bodyOf({ body }: Request): BodyFields {
+  const fields = new BodyFields(jsonIn(body))
+  // An agent uses this token to repeat the registration at its servers.
+  fields.raw('Token')
+  return fields
+}
+
+function idIn({ params }: Request): string {
+  if (params['*'] === '') throw invalidArgument('Missing ID; append it to the path.')
+  return params['*']
+}
+
+/** Returns undefined if the maintenance shall end. */
+function reasonIn(request: Request): string | undefined {
+  const query = new Query(request)
+  if (query.text('enable') === '')
+    throw invalidArgument('Missing value for enable; add true or false.')
+  return query.flag('enable') ? query.text('reason') : undefined
+}
