@@ -93,7 +93,7 @@ export interface ServerModule {
     },
   ): Promise<CertificateAndKey>
   /** The host names and IP addresses of a certificate. */
-  hostsOf(certificate: X509Certificate): string[]
+  certifiedHostsOf(certificate: X509Certificate): string[]
   /** Rejects with `invalid_argument`, which has the `problems` of a readable file in its details. */
   readAccessFile(path: string): Promise<AccessFile>
   /** `file` is a result of `readAccessFile`. */

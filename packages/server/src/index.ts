@@ -8,7 +8,7 @@ export { loadConfig, type Config } from './config/index.ts'
 export { readAccessFile } from './node/access.ts'
 export { bearerOfToken } from './node/issuers/without-node.ts'
 export { bearerOf, claimRuleText } from './security/index.ts'
-export { createAuthority, hostsOf, issueWith } from './security/index.ts'
+export { createAuthority, certifiedHostsOf, issueWith } from './security/index.ts'
 export { describeNeed, hashToken, type AccessList, type Need } from './security/index.ts'
 export { RegistryNode, type NodeOptions } from './node/node.ts'
 export {

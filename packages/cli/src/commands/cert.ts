@@ -95,7 +95,7 @@ async function renew(job: Job): Promise<Done> {
     flags: { add = [], remove = [] },
   } = job
   const [old] = await folder.certificates(NODE_CERT)
-  const before = (await job.context.loadServer()).hostsOf(old)
+  const before = (await job.context.loadServer()).certifiedHostsOf(old)
   const unknown = remove.find((name) => !before.includes(name))
   if (unknown !== undefined) {
     throw invalidArgument(

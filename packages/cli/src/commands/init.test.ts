@@ -42,7 +42,7 @@ test('writes files that only their owner reads, which a node accepts, and overwr
     raft: '0.0.0.0:7071',
     tlsClientCa: '/etc/rollcall/ca.crt',
   })
-  expect(server.hostsOf(certificate('config/tls.crt'))).toEqual([
+  expect(server.certifiedHostsOf(certificate('config/tls.crt'))).toEqual([
     'node1',
     'node2',
     '10.0.0.3',
@@ -139,7 +139,7 @@ test('renews with the same names, and replaces the authority without a moment of
   const key = read('config/tls.key')
   await rollcall('cert renew --add lb --remove localhost --valid 30d')
   const renewed = certificate('config/tls.crt')
-  expect(server.hostsOf(renewed)).toEqual(['a', 'b', 'fd00::1', 'lb'])
+  expect(server.certifiedHostsOf(renewed)).toEqual(['a', 'b', 'fd00::1', 'lb'])
   expect(Date.parse(renewed.validTo) - Date.parse(renewed.validFrom)).toBe(31 * 86_400_000)
   expect(read('config/tls.key')).not.toBe(key)
   const { out } = await rollcall('cert issue --json spiffe://example.org/pay')

@@ -50,7 +50,7 @@ export const NO_ACCESS = {
   hashToken: notForThis,
   createAuthority: notForThis,
   issueWith: notForThis,
-  hostsOf: notForThis,
+  certifiedHostsOf: notForThis,
   describeNeed: notForThis,
 }
 

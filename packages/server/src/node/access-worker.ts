@@ -6,7 +6,7 @@
 
 import { parentPort, workerData } from 'node:worker_threads'
 import { RegistryError } from '@rollcall/protocol'
-import { readAccessContent } from '../security/access-file.ts'
+import { readAccessContent } from '../security/file/access-file.ts'
 import type { AccessSource, WorkerAnswer } from './access-thread.ts'
 
 function answerTo({ path, text, bytes }: AccessSource): WorkerAnswer {

@@ -10,7 +10,7 @@ import type { Clock } from '@rollcall/runtime'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
-import { CallRule, hostOf, type CallSettings } from '../security/index.ts'
+import { CallRule, hostOfAddress, type CallSettings } from '../security/index.ts'
 
 export interface CallParts {
   readonly config: Config
@@ -53,7 +53,7 @@ function listenersOf({ config, catalog, cluster }: CallParts): CallSettings['reg
     ...[config.raft, config.dns, config.nacosGrpc].filter((address) => address !== undefined),
   ]
   const listeners = addresses.map((text) => ({
-    host: hostOf(text),
+    host: hostOfAddress(text),
     port: Number(/:(\d+)$/.exec(text)?.[1]),
   }))
   return [config.http, ...listeners]

@@ -5,7 +5,7 @@
  */
 
 import type { Config } from '../config/index.ts'
-import { hostOf, issueCertificate, type NodeCertificate } from '../security/index.ts'
+import { hostOfAddress, issueCertificate, type NodeCertificate } from '../security/index.ts'
 
 /**
  * Returns a function that issues the certificate at its first call, since most nodes need none, and
@@ -17,7 +17,7 @@ export function certificateSource(
   const { http, advertise, raft, clusterSecret, oldClusterSecret } = config
   if (clusterSecret === undefined) return undefined
   const others = [advertise, raft].flatMap((address) =>
-    address === undefined ? [] : hostOf(address),
+    address === undefined ? [] : hostOfAddress(address),
   )
   const hosts = new Set([http.host, ...others])
   let certificate: Promise<NodeCertificate> | undefined

@@ -6,7 +6,7 @@
 
 import { formatListenAddress, parseListenAddress, type Config } from '../config/index.ts'
 import type { DnsOptions } from '../fronts/dns/index.ts'
-import { createAuthorize, hostOf } from '../security/index.ts'
+import { createAuthorize, hostOfAddress } from '../security/index.ts'
 import type { AccessFile } from './access.ts'
 
 export interface DnsParts extends Pick<
@@ -25,7 +25,8 @@ export async function openDns(parts: DnsParts): Promise<AsyncDisposable | undefi
   const listenAt = config.dns === undefined ? undefined : parseListenAddress(config.dns)
   if (!listenAt) return undefined
   const { serveDns } = await import('../fronts/dns/index.ts')
-  const advertised = config.advertise === undefined ? config.http.host : hostOf(config.advertise)
+  const advertised =
+    config.advertise === undefined ? config.http.host : hostOfAddress(config.advertise)
   const server = await serveDns({
     ...parts,
     listenAt,

@@ -8,7 +8,13 @@ import { decodePem, invalidArgument } from '@rollcall/protocol'
 import { FollowedFiles, readFiles, type FollowedFilesOptions } from '@rollcall/runtime/files'
 import type { Clock, Logger, Reloads } from '@rollcall/runtime'
 import type { Config } from '../config/index.ts'
-import { faultOf, hostsOf, lackedBy, parseTlsFiles, type TlsFiles } from '../security/index.ts'
+import {
+  servingFaultOf,
+  certifiedHostsOf,
+  uncoveredHosts,
+  parseTlsFiles,
+  type TlsFiles,
+} from '../security/index.ts'
 
 export type TlsPaths = Partial<Pick<Config, 'tlsCert' | 'tlsKey' | 'tlsClientCa'>>
 
@@ -46,7 +52,7 @@ export async function openTlsFiles(
 
 /** Returns why no client could connect with these files now, as a sentence. */
 export function faultText(paths: TlsPaths, files: TlsFiles, nowMs: number): string | undefined {
-  const fault = faultOf(files, nowMs)
+  const fault = servingFaultOf(files, nowMs)
   const path = fault?.option === '--tls-cert' ? paths.tlsCert : paths.tlsClientCa
   return fault && `Cannot use ${fault.option} ${path}: ${fault.problem}.`
 }
@@ -59,9 +65,12 @@ function admitted(
 ): ServedTls {
   const nowMs = clock.wallMs()
   const fault = faultText(paths, next, nowMs)
-  if (fault !== undefined && !faultOf(current, nowMs)) throw invalidArgument(fault)
+  if (fault !== undefined && !servingFaultOf(current, nowMs)) throw invalidArgument(fault)
   const earlier = current.lost && current.lost.untilMs > nowMs ? current.lost.names : []
-  const names = lackedBy(next.certificate, [...earlier, ...hostsOf(current.certificate)])
+  const names = uncoveredHosts(next.certificate, [
+    ...earlier,
+    ...certifiedHostsOf(current.certificate),
+  ])
   if (names.length === 0) return next
   log.warn({ names }, 'the new certificate lacks names that the old one had')
   return { ...next, lost: { names, untilMs: nowMs + LOST_FOR_MS } }

@@ -7,7 +7,7 @@
 import { isLoopback } from '@rollcall/protocol'
 import { isDeepStrictEqual } from 'node:util'
 import { FIELDS, type Config, type LoadedConfig } from '../config/index.ts'
-import { hostOf, reachableHostOf, usesTls } from '../security/index.ts'
+import { hostOfAddress, reachableHostOf, usesTls } from '../security/index.ts'
 
 /** Returns why an option has no effect, or undefined if it has one. */
 type Rule = (config: Config) => string | undefined
@@ -49,8 +49,9 @@ const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
     tlsAllowPlain && tlsCert === undefined ? 'it needs --tls-cert' : undefined,
   insecure: (config) => {
     const { insecure, http, raft, token, dns } = config
-    const isMemberOpen = raft !== undefined && !isLoopback(hostOf(raft)) && !usesTls(config)
-    const isDnsOpen = dns !== undefined && !isLoopback(hostOf(dns)) && config.access === undefined
+    const isMemberOpen = raft !== undefined && !isLoopback(hostOfAddress(raft)) && !usesTls(config)
+    const isDnsOpen =
+      dns !== undefined && !isLoopback(hostOfAddress(dns)) && config.access === undefined
     if (!insecure || isMemberOpen || isDnsOpen) return undefined
     if (token !== undefined) return 'the node has a token, which clients still need'
     if (config.access !== undefined) return 'the access file still decides what clients may do'

@@ -8,11 +8,11 @@
 
 import { timingSafeEqual } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol'
-import { ANONYMOUS, type AccessList, type OwnedToken, type Principal } from './access-list.ts'
+import { ANONYMOUS, type AccessList, type OwnedToken } from './file/access-list.ts'
 import { CALLERS, type Caller } from './caller.ts'
-import type { IssuedTokens } from './issued-tokens.ts'
+import type { IssuedTokens } from './bearers/issued-tokens.ts'
 import { clientAddress, forwardedMachine, networksOf } from './networks.ts'
-import { dateWords } from './static-tokens.ts'
+import { dateWords } from './file/static-tokens.ts'
 import type { TokenUses } from './token-uses.ts'
 
 /** The paths at which gateways ask Nacos whether it is alive and ready. */
@@ -90,7 +90,7 @@ export function createAuthorize(token: string | undefined, options: AccessOption
       throw unauthenticated(name === undefined ? NO_TOKEN : unknownCertificate(name), address)
     }
     const listed = list?.byToken(shown)
-    if (listed) return holderOf(listed, address, options)
+    if (listed) return callerWith(listed, address, options)
     if (root && isSame(Buffer.from(shown), root)) return at(address, CALLERS.root)
     if (!list) throw unauthenticated(WRONG_TOKEN, address)
     throw issued?.unverified(shown, list, address) ?? unauthenticated(UNKNOWN_TOKEN, address)
@@ -114,7 +114,7 @@ function unknownCertificate(name: string): string {
 }
 
 /** The refusal of an expired token has its `principal` and its name, `token`, in `details`. */
-function holderOf(
+function callerWith(
   { principal: { name, rights }, hash, name: tokenName, endsAtMs }: OwnedToken,
   address: string | undefined,
   { clock, uses }: AccessOptions,
@@ -142,19 +142,13 @@ function withoutToken(
   address: string | undefined,
 ): Caller | undefined {
   const certified = certificateNames && list.byCertificate(certificateNames)
-  if (certified) return callerOf(certified, 'certificate', address)
+  if (certified)
+    return { principal: certified.name, by: 'certificate', rights: certified.rights, address }
   const local = list.networks.find(address)
-  if (local) return callerOf(local, 'network', address)
-  const anonymous = list.principals.get(ANONYMOUS)
-  return anonymous?.rights.isNone === false ? callerOf(anonymous, 'nothing', address) : undefined
-}
-
-function callerOf(
-  { name, rights }: Principal,
-  by: Caller['by'],
-  address: string | undefined,
-): Caller {
-  return { principal: name, by, rights, address }
+  if (local) return { principal: local.name, by: 'network', rights: local.rights, address }
+  const rights = list.principals.get(ANONYMOUS)?.rights
+  if (!rights || rights.isNone) return undefined
+  return { principal: ANONYMOUS, by: 'nothing', rights, address }
 }
 
 function at(address: string | undefined, { principal, by, rights }: Caller): Caller {

@@ -4,57 +4,36 @@
  * @module
  */
 
-export { indexAccess, parseAccessFile, type AccessContent } from './access-file.ts'
-export { hashToken, type AccessList, type OwnedToken, type Principal } from './access-list.ts'
-export { dateWords, idOfToken, stateOfToken, type StaticToken } from './static-tokens.ts'
-export { TokenUses, type TokenNote } from './token-uses.ts'
-export { bearerOf, isPrintable, namesIn, type Bearer } from './bearer.ts'
-export { claimRuleText } from './claims.ts'
-export { isProtectedUrl, type Issuer, type SignIn } from './issuer-entries.ts'
-export { IssuedTokens, Unverified, type Verified } from './issued-tokens.ts'
-export { describeNeed } from './describe-need.ts'
-export { isOverLimit, overLimit, type Excess, type PrincipalLimits } from './principal-limits.ts'
-export type { Need, Rights } from './rights.ts'
-export { createAuthorize, NACOS_PROBES, type Authorize, type Credentials } from './authorize.ts'
-export { createBrowserRule, isFromBrowser, type AdmitBrowser } from './browser-rule.ts'
-export { CALLERS, ownerOf, principalsOf, type Caller } from './caller.ts'
-export { isLongSecret, issueCertificate, type NodeCertificate } from './certificate.ts'
-export { endOfChain, isIssuedBy, namesOf } from './client-certificate.ts'
+export type { Need } from '@rollcall/protocol'
+export { indexAccess, parseAccessFile, type AccessContent } from './file/access-file.ts'
+export { hashToken, type AccessList, type OwnedToken, type Principal } from './file/access-list.ts'
+export { isProtectedUrl, type Issuer, type SignIn } from './file/issuer-entries.ts'
 export {
-  NODE_PROTOCOL,
-  TLS_REASONS,
-  tlsBetweenNodes,
-  tlsFailureOf,
-  tlsReasonOf,
-  tlsToNode,
-  type TlsFailure,
-} from './tls.ts'
-export { digestOf } from './rights.ts'
-export { parseTlsFiles, type TlsFiles } from './tls-files.ts'
-export {
-  assertSafeToListen,
-  hostOf,
-  mayAdmitPeers,
-  reachableHostOf,
-  usesTls,
-} from './listen-rule.ts'
-export {
-  attributionOf,
-  Audit,
-  isChange,
-  isRefusal,
-  unlessRefused,
-  type AuditEvent,
-  type AuditSubject,
-  type AuditWriter,
-} from './audit.ts'
+  isOverLimit,
+  overLimit,
+  type Excess,
+  type PrincipalLimits,
+} from './file/principal-limits.ts'
+export { dateWords, idOfToken, stateOfToken, type StaticToken } from './file/static-tokens.ts'
+export { attributionOf, Audit, isChange, isRefusal, unlessRefused } from './audit.ts'
+export type { AuditEvent, AuditSubject, AuditWriter } from './audit.ts'
 export { AUDIT_DEFAULT_LIMIT, type AuditPlace, type AuditSearch, type FoundLine } from './audit.ts'
-export {
-  CallRule,
-  directAddress,
-  isLoopbackIp,
-  type CallOrigin,
-  type CallSettings,
-} from './call-rule.ts'
-export { createAuthority, issueWith } from './own-authority.ts'
-export { faultOf, hostsOf, lackedBy } from './tls-renewal.ts'
+export { createAuthorize, NACOS_PROBES, type Authorize, type Credentials } from './authorize.ts'
+export { bearerOf, isPrintable, subjectNamesOf, type Bearer } from './bearers/bearer.ts'
+export { claimRuleText } from './bearers/claims.ts'
+export { IssuedTokens, Unverified, type Verified } from './bearers/issued-tokens.ts'
+export { createBrowserRule, isFromBrowser, type AdmitBrowser } from './browser-rule.ts'
+export { CallRule, directAddress, isLoopbackIp } from './call-rule.ts'
+export type { CallOrigin, CallSettings } from './call-rule.ts'
+export { CALLERS, ownerOf, principalsOf, type Caller } from './caller.ts'
+export { assertSafeToListen, mayAdmitPeers, usesTls } from './listen-rule.ts'
+export { hostOfAddress, reachableHostOf } from './listen-rule.ts'
+export { describeNeed, digestOf, type Rights } from './rights.ts'
+export { isLongSecret, issueCertificate, type NodeCertificate } from './tls/between-nodes.ts'
+export { NODE_PROTOCOL, tlsBetweenNodes, tlsToNode } from './tls/between-nodes.ts'
+export { TLS_REASONS, tlsFailureOf, tlsReasonOf, type TlsFailure } from './tls/between-nodes.ts'
+export { clientNamesOf, endOfChain, isIssuedBy } from './tls/client-certificate.ts'
+export { createAuthority, issueWith } from './tls/own-authority.ts'
+export { parseTlsFiles, type TlsFiles } from './tls/tls-files.ts'
+export { certifiedHostsOf, servingFaultOf, uncoveredHosts } from './tls/tls-files.ts'
+export { TokenUses, type TokenNote } from './token-uses.ts'

@@ -6,7 +6,7 @@
  */
 
 import { invalidArgument, isLoopback } from '@rollcall/protocol'
-import { assertLongSecret } from './certificate.ts'
+import { assertLongSecret } from './tls/between-nodes.ts'
 
 /** The part of the configuration that the rule checks. */
 export interface ListenChoice {
@@ -51,7 +51,7 @@ export function assertSafeToListen(choice: ListenChoice): void {
     const message = `Refusing to start with --old-cluster-secret but without a different --cluster-secret. Set the new secret with --cluster-secret, or omit --old-cluster-secret.`
     throw invalidArgument(message, details)
   }
-  const [option] = clusterOptions(choice)
+  const option = clusterOption(choice)
   if (option !== undefined && !mayAdmitPeers(choice)) {
     const message = `Refusing to start with ${isMissing(choice.token) ? '--access' : '--token'} and ${option} but without --cluster-secret: nodes do not accept the token from each other. Set the same --cluster-secret on every node.`
     throw invalidArgument(message, details)
@@ -64,7 +64,7 @@ export function assertSafeToListen(choice: ListenChoice): void {
   assertSafeDns(choice)
   assertWholeTls(choice)
   if (usesTls(choice)) assertLongSecret(clusterSecret)
-  else if (raft !== undefined && !isLoopback(hostOf(raft)) && !insecure) {
+  else if (raft !== undefined && !isLoopback(hostOfAddress(raft)) && !insecure) {
     const message = `Refusing to run a member of etcd on ${raft}, which other machines can reach: set a secret with --cluster-secret, or allow everyone with --insecure.`
     throw invalidArgument(message, details)
   }
@@ -75,12 +75,13 @@ export function reachableHostOf({
   http,
   nacosGrpc,
 }: Pick<ListenChoice, 'http' | 'nacosGrpc'>): string | undefined {
-  const hosts = nacosGrpc === undefined ? [http.host] : [http.host, hostOf(nacosGrpc)]
+  const hosts = nacosGrpc === undefined ? [http.host] : [http.host, hostOfAddress(nacosGrpc)]
   return hosts.find((host) => !isLoopback(host))
 }
 
 function assertSafeDns({ dns, access, insecure }: ListenChoice): void {
-  if (dns === undefined || isLoopback(hostOf(dns)) || access !== undefined || insecure) return
+  if (dns === undefined || isLoopback(hostOfAddress(dns)) || access !== undefined || insecure)
+    return
   throw invalidArgument(
     `Refusing to answer DNS queries on ${dns}, which other machines can reach: queries carry no token, so name the networks that may ask with --access, or allow everyone with --insecure.`,
   )
@@ -94,7 +95,7 @@ function assertWholeTls(choice: ListenChoice): void {
       `Refusing to start with ${given} but without --tls-cert: the node would not use TLS. Name the certificate of the node with --tls-cert.`,
     )
   }
-  const [option] = clusterOptions(choice)
+  const option = clusterOption(choice)
   if (option !== undefined && isTlsOnly(choice) && isMissing(clusterSecret)) {
     throw invalidArgument(
       `Refusing to start with --tls-cert and ${option} but without --cluster-secret, from which nodes derive the certificates for each other. Set the same --cluster-secret on every node.`,
@@ -116,17 +117,15 @@ function isTlsOnly({ tlsCert, tlsAllowPlain }: ListenChoice): boolean {
 }
 
 /** Returns the host of `HOST:PORT`; an IPv6 address without its brackets. */
-export function hostOf(address: string): string {
+export function hostOfAddress(address: string): string {
   return address.replace(/:\d+$/, '').replace(/^\[|\]$/g, '')
 }
 
-/** Returns the options that connect the node to others. */
-function clusterOptions({ peers = [], raft, join = [] }: ListenChoice): string[] {
-  return [
-    ...(peers.length > 0 ? ['--peers'] : []),
-    ...(raft === undefined ? [] : ['--raft']),
-    ...(join.length > 0 ? ['--join'] : []),
-  ]
+/** Returns the first of the options that connect the node to others. */
+function clusterOption({ peers = [], raft, join = [] }: ListenChoice): string | undefined {
+  if (peers.length > 0) return '--peers'
+  if (raft !== undefined) return '--raft'
+  return join.length > 0 ? '--join' : undefined
 }
 
 /**

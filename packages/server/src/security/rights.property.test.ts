@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { escapeName, type AccessRule } from '@rollcall/protocol'
-import { Policy, Rights, type Need } from './rights.ts'
+import { escapeName, type AccessRule, type Need } from '@rollcall/protocol'
+import { Policy, Rights } from './rights.ts'
 
 /** All texts of up to four letters, which is one more than the longest prefix. */
 const NAMES = [0, 1, 2, 3].reduce(

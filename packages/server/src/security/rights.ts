@@ -6,9 +6,8 @@
  */
 
 import { createHash } from 'node:crypto'
-import { Policy as BarePolicy, Rights as BareRights, type AccessRule } from '@rollcall/protocol'
-
-export type { Need } from '@rollcall/protocol'
+import { Policy as BarePolicy, Rights as BareRights } from '@rollcall/protocol'
+import type { AccessRule, Area, Need } from '@rollcall/protocol'
 
 export class Policy extends BarePolicy {
   /** Equal for equal rules. */
@@ -32,8 +31,28 @@ export class Rights extends BareRights {
   }
 }
 
-/** The SHA-256 of a text, or of the JSON of another value. */
+/** Returns the SHA-256 of a text or of bytes, or of the JSON of another value. */
 export function digestOf(value: unknown): string {
-  const text = typeof value === 'string' ? value : JSON.stringify(value)
-  return createHash('sha256').update(text).digest('hex')
+  const isRaw = typeof value === 'string' || value instanceof Uint8Array
+  const input = isRaw ? value : JSON.stringify(value)
+  return createHash('sha256').update(input).digest('hex')
+}
+
+const NOUNS: Readonly<Partial<Record<Area, string>>> = {
+  services: 'service',
+  keys: 'key',
+  namespaces: 'namespace',
+  coordination: 'lock, election or group',
+  sentinel: 'Sentinel app',
+}
+
+/** Says which right a call needs, in words that complete "may …" or "may not …". */
+export function describeNeed({ area, may, name, env, below }: Need): string {
+  const noun = NOUNS[area]
+  if (noun === undefined) return `${may} in the area ${area}`
+  const quoted = JSON.stringify(name)
+  const inEnv = env === undefined ? '' : ` in env ${JSON.stringify(env)}`
+  if (below === undefined) return `${may} the ${noun} ${quoted}${inEnv}`
+  const start = area === 'namespaces' ? ` from ${quoted} down` : ` that starts with ${quoted}`
+  return `${may} ${below === 'all' ? 'every' : 'any'} ${noun}${name === '' ? '' : start}${inEnv}`
 }

@@ -6,10 +6,10 @@
  */
 
 import type { TokenView } from '@rollcall/protocol'
-import type { AccessList } from './access-list.ts'
+import type { AccessList } from './file/access-list.ts'
 
 type Sighting = NonNullable<TokenView['lastUse']>
-type Kind = 'use' | 'refusal'
+type SightingKind = 'use' | 'refusal'
 
 /** It is stored and sent to other nodes as JSON. */
 export interface TokenNote {
@@ -26,7 +26,7 @@ export interface TokenUsesOptions {
   readonly clock: { wallMs(): number }
 }
 
-const KINDS: readonly Kind[] = ['use', 'refusal']
+const KINDS: readonly SightingKind[] = ['use', 'refusal']
 const MINUTE_MS = 60_000
 
 export class TokenUses {
@@ -50,7 +50,7 @@ export class TokenUses {
     return this.#notes
   }
 
-  note(hash: string, kind: Kind, address: string | undefined): void {
+  note(hash: string, kind: SightingKind, address: string | undefined): void {
     const note = this.#notes.get(hash)
     if (!note) return
     const { node, clock } = this.#options
@@ -102,7 +102,7 @@ export class TokenUses {
   }
 
   /** Returns whether it is news. */
-  #set(note: TokenNote, kind: Kind, sighting: Sighting): boolean {
+  #set(note: TokenNote, kind: SightingKind, sighting: Sighting): boolean {
     const isNews = minuteOf(note[kind]) !== minuteOf(sighting)
     note[kind] = sighting
     if (isNews) this.version += 1

@@ -18,7 +18,7 @@ import type {
   Tenancy,
 } from '../../instances/index.ts'
 import { CALLERS } from '../../security/index.ts'
-import { CONNECTED_TTL_MS, Keeper, type ClientConnection, type Hold } from './keeper.ts'
+import { CONNECTED_TTL_MS, HoldKeeper, type ClientConnection, type Hold } from './keeper.ts'
 
 export interface ConnectedOptions {
   readonly instances: InstancePlane
@@ -44,7 +44,7 @@ export interface ConnectedChanges {
 export class ConnectedInstances implements Actor {
   readonly #instances: InstancePlane
   readonly #records: ConnectedRecords
-  readonly #keeper: Keeper
+  readonly #keeper: HoldKeeper
   readonly #clock: Clock
   /** The holds of each open connection, by service. */
   readonly #holds = new Map<ClientConnection, Map<string, readonly Hold[]>>()
@@ -53,7 +53,7 @@ export class ConnectedInstances implements Actor {
     this.#clock = clock
     this.#instances = instances
     this.#records = new ConnectedRecords(instances.core)
-    this.#keeper = new Keeper({ instances, records: this.#records, clock })
+    this.#keeper = new HoldKeeper({ instances, records: this.#records, clock })
   }
 
   /** After `signal` aborts, nothing is renewed or cancelled any more. */

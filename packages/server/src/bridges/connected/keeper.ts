@@ -59,7 +59,7 @@ const HAND_OVER_MS = 1_000
 /** A sweep queues so many holds at a time, so that the end of a connection does not wait for it. */
 const VISITS_AT_ONCE = 256
 
-export class Keeper {
+export class HoldKeeper {
   readonly #options: KeeperOptions
   readonly #byName = new Map<string, Hold[]>()
   /** The holds to visit next. */

@@ -7,9 +7,9 @@
 import type { LimitUse } from '@rollcall/protocol'
 import { overLimit } from '../../security/index.ts'
 import type { Excess, PrincipalLimits, Rights } from '../../security/index.ts'
-import { Bucket } from './bucket.ts'
 
-type UseName = LimitUse['limit']
+/** The name of a limit in the access file, or of a share. */
+export type UseName = LimitUse['limit']
 
 /** What a call adds to the sizes and counts of a principal. */
 export type Growth = Partial<Record<Exclude<UseName, 'writesPerSecond' | 'watchers'>, number>>
@@ -82,5 +82,30 @@ export class Account {
     if (second !== last.second)
       this.#recent = { second, writes: 0, before: second === last.second + 1 ? last.writes : 0 }
     return this.#recent
+  }
+}
+
+/** A token bucket that holds the tokens of one second, and may go into debt. */
+class Bucket {
+  readonly #perSecond: number
+  readonly #debtMaxMs: number
+  /** The time at which the bucket is full again. */
+  #fullAtMs = Number.NEGATIVE_INFINITY
+
+  constructor(perSecond: number, debtMaxMs: number) {
+    this.#perSecond = perSecond
+    this.#debtMaxMs = debtMaxMs
+  }
+
+  /** Returns the time until the bucket has a token. */
+  waitMs(nowMs: number): number {
+    // Rounding drops the error of the sums.
+    const waitMs = Math.round(this.#fullAtMs - nowMs - 1_000 + 1_000 / this.#perSecond)
+    return Math.max(0, waitMs)
+  }
+
+  take(tokens: number, nowMs: number): void {
+    const fullAtMs = Math.max(this.#fullAtMs, nowMs) + (tokens * 1_000) / this.#perSecond
+    this.#fullAtMs = Math.min(fullAtMs, nowMs + 1_000 + this.#debtMaxMs)
   }
 }

@@ -10,9 +10,9 @@ import { pause, type Clock } from '@rollcall/runtime'
 import { GROUP_LIMITS, type Catalog } from '../../catalog/index.ts'
 import { InstanceCounts, type InstancePlane } from '../../instances/index.ts'
 import { principalsOf, type AccessList, type Caller } from '../../security/index.ts'
-import { Account, type Growth } from './account.ts'
+import { Account, type Growth, type UseName } from './account.ts'
 import {
-  AREA_OF,
+  STOCK_AREAS,
   sharedLimitsOf,
   shareOf,
   type NodeLimits,
@@ -40,11 +40,10 @@ export interface OwnLimits {
   delayRefusal(): Promise<void>
 }
 
-type UseName = LimitUse['limit']
-type StockName = keyof typeof AREA_OF
+type StockName = keyof typeof STOCK_AREAS
 type Ceiling = { readonly max: number; readonly isShare?: true }
 
-const STOCK_NAMES = Object.keys(AREA_OF) as readonly StockName[]
+const STOCK_NAMES = Object.keys(STOCK_AREAS) as readonly StockName[]
 const RETRY_AFTER_MS: Readonly<Partial<Record<UseName, number>>> = {
   watchers: 5_000,
   searches: 1_000,
@@ -66,7 +65,7 @@ export class Limits {
     this.instances = new InstanceCounts(instances.core)
     this.#shared = sharedLimitsOf(options.ofNode)
     for (const name of STOCK_NAMES) {
-      this.#stocks.set(name, new Stock(AREA_OF[name], this.#sourceOf(name), clock))
+      this.#stocks.set(name, new Stock(STOCK_AREAS[name], this.#sourceOf(name), clock))
     }
     if (!access) return
     this.#follow(access.current)

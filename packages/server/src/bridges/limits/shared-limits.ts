@@ -23,7 +23,7 @@ export type SharedLimit =
   | { readonly each: number }
 
 /** The area whose rules say for which principals an amount counts. The others count by their caller. */
-export const AREA_OF = {
+export const STOCK_AREAS = {
   instances: 'services',
   keyBytes: 'keys',
   persistentInstances: 'services',

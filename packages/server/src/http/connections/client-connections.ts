@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
 import type { Logger } from '@rollcall/runtime'
-import { endOfChain, isIssuedBy, namesOf, type TlsFiles } from '../../security/index.ts'
+import { endOfChain, isIssuedBy, clientNamesOf, type TlsFiles } from '../../security/index.ts'
 import { Expiries, type ExpiryClock } from '../callers/expiries.ts'
 
 /** How a node with `--tls-cert` serves its clients. */
@@ -97,7 +97,7 @@ export class ClientConnections {
     socket.disableRenegotiation()
     socket.allowHalfOpen = true
     // A resumed session without a certificate counts as authorized, and has no names.
-    const names = socket.authorized ? namesOf(socket.getPeerCertificate()) : []
+    const names = socket.authorized ? clientNamesOf(socket.getPeerCertificate()) : []
     // The files may have changed during the handshake.
     if (names.length > 0 && this.#isTrusted(socket, files)) {
       const nowMs = this.#options.clock.wallMs()

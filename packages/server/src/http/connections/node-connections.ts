@@ -1,6 +1,6 @@
 /**
  * TLS connections of other nodes, on the port of the clients. Both ends have a certificate of the
- * authority of their cluster, which proves the cluster secret (`security/certificate.ts`). The requests
+ * authority of their cluster, which proves the cluster secret (`security/tls/between-nodes.ts`). The requests
  * are handled like all others.
  *
  * @module
@@ -20,7 +20,7 @@ export interface NodeConnectionsOptions {
   readonly log: Logger
 }
 
-/** Alerts of TLS from which the other node concludes the reason (`security/tls.ts`). */
+/** Alerts of TLS from which the other node concludes the reason (`security/tls/between-nodes.ts`). */
 const ALERTS = { access_denied: 49, unknown_ca: 48 } as const
 
 const NO_SECRET =

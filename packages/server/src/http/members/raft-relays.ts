@@ -15,7 +15,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { connect as connectSecurely } from 'node:tls'
 import type { Logger } from '@rollcall/runtime'
-import { hostOf, tlsBetweenNodes, type NodeCertificate } from '../../security/index.ts'
+import { hostOfAddress, tlsBetweenNodes, type NodeCertificate } from '../../security/index.ts'
 import { joinSockets } from './join-sockets.ts'
 
 export interface RaftRelaysOptions {
@@ -78,7 +78,7 @@ export class RaftRelays implements Disposable {
 
   #dial(address: string): Socket {
     const { certificate, handshakeWithinMs = HANDSHAKE_WITHIN_MS } = this.#options
-    const to = { host: hostOf(address), port: Number(address.replace(/^.*:/, '')) }
+    const to = { host: hostOfAddress(address), port: Number(address.replace(/^.*:/, '')) }
     if (!certificate) return connect(to).setNoDelay()
     const socket = connectSecurely({ ...to, ...tlsBetweenNodes(certificate) })
     socket.setTimeout(handshakeWithinMs, () => socket.destroy())

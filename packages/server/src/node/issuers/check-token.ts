@@ -8,7 +8,7 @@
 import { LIMITS, RegistryError } from '@rollcall/protocol'
 import { createLocalJWKSet, decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose'
 import type { JWTPayload, JWTVerifyOptions } from 'jose'
-import { isPrintable, namesIn, type Issuer, type Verified } from '../../security/index.ts'
+import { isPrintable, subjectNamesOf, type Issuer, type Verified } from '../../security/index.ts'
 import type { KeySet } from './key-set.ts'
 
 interface Checking {
@@ -174,7 +174,7 @@ function expired(claims: JWTPayload, checking: Checking): RegistryError {
 
 function detailsOf(claims: JWTPayload, { issuer }: Checking): RegistryError['details'] {
   if (!isPrintable(claims.sub)) return {}
-  const { subject, user } = namesIn(issuer.name, claims)
+  const { subject, user } = subjectNamesOf(issuer.name, claims)
   return { subject, ...(user !== undefined && { user }) }
 }
 

@@ -14,9 +14,9 @@ import { keySetOf, type KeySet } from './key-set.ts'
 
 /** Kubernetes refuses a request for its keys that accepts only JSON. */
 const ACCEPT = 'application/json, application/jwk-set+json'
-export type Metadata = NonNullable<SignIn['metadata']>
+export type DiscoveryDocument = NonNullable<SignIn['metadata']>
 
-export interface Asking {
+export interface FetchOptions {
   readonly clock: Clock
   readonly signal: AbortSignal
 }
@@ -25,9 +25,9 @@ const ANSWER_WITHIN_MS = 5_000
 const ANSWER_MAX_BYTES = 1_024 * 1_024
 
 /** Rejects with a `RegistryError`. */
-export async function discover(url: string, asking: Asking): Promise<Metadata> {
+export async function discover(url: string, asking: FetchOptions): Promise<DiscoveryDocument> {
   const address = `${url.replace(/\/$/, '')}/.well-known/openid-configuration`
-  const metadata = (await getJson(address, asking)) as Metadata | null | undefined
+  const metadata = (await getJson(address, asking)) as DiscoveryDocument | null | undefined
   const issuer = metadata?.['issuer']
   if (metadata && issuer === url) return metadata
   if (typeof issuer !== 'string') throw invalidArgument(`${address} is no discovery document.`)
@@ -37,7 +37,11 @@ export async function discover(url: string, asking: Asking): Promise<Metadata> {
 }
 
 /** Rejects with a `RegistryError`. */
-export async function fetchKeys(url: string, metadata: Metadata, asking: Asking): Promise<KeySet> {
+export async function fetchKeys(
+  url: string,
+  metadata: DiscoveryDocument,
+  asking: FetchOptions,
+): Promise<KeySet> {
   const address = metadata['jwks_uri']
   if (typeof address !== 'string' || !mayCall(address, url))
     throw invalidArgument(`The discovery document of ${url} has no "jwks_uri" with https://.`)
@@ -50,7 +54,7 @@ function mayCall(address: string, issuer: string): boolean {
   return isProtectedUrl(address) && (isLocal(issuer) || !isLocal(address))
 }
 
-async function getJson(address: string, { clock, signal }: Asking): Promise<unknown> {
+async function getJson(address: string, { clock, signal }: FetchOptions): Promise<unknown> {
   using limited = new LinkedSignal(signal)
   limited.limit(clock, ANSWER_WITHIN_MS, new Error(`no answer within ${ANSWER_WITHIN_MS} ms`))
   try {

@@ -11,7 +11,7 @@ import type { Actor, Clock, Logger, Reloads } from '@rollcall/runtime'
 import { FollowedFiles } from '@rollcall/runtime/files'
 import type { Issuer } from '../../security/index.ts'
 import { discover, fetchKeys } from './discovery.ts'
-import { KeptKeys, type Published } from './kept-keys.ts'
+import { KeptKeys, type PublishedKeys } from './kept-keys.ts'
 import { keySetOf, type KeySet } from './key-set.ts'
 
 export interface IssuerKeysOptions {
@@ -19,7 +19,7 @@ export interface IssuerKeysOptions {
   readonly issuer: Issuer
   /** The data folder. Without it, nothing is kept on disk. */
   readonly folder: string | undefined
-  readonly onChange: (earlier: Published) => void
+  readonly onChange: (earlier: PublishedKeys) => void
   readonly reloads?: Reloads | undefined
   readonly clock: Clock
   readonly log: Logger
@@ -34,7 +34,7 @@ const NO_KEYS: KeySet = []
 
 export class IssuerKeys implements Actor {
   readonly issuer: Issuer
-  current: Published = { keys: NO_KEYS, metadata: undefined }
+  current: PublishedKeys = { keys: NO_KEYS, metadata: undefined }
   /** Resolves when `current` has what the disk and the file of keys have. */
   opened: Promise<void> = Promise.resolve()
   /** Why the last request to the issuer has failed. */
@@ -120,14 +120,14 @@ export class IssuerKeys implements Actor {
     }
   }
 
-  #ask(known: Published['metadata']): Promise<boolean> {
+  #ask(known: PublishedKeys['metadata']): Promise<boolean> {
     this.#asking = this.#fetch(known).finally(() => {
       this.#asking = undefined
     })
     return this.#asking
   }
 
-  async #fetch(known: Published['metadata']): Promise<boolean> {
+  async #fetch(known: PublishedKeys['metadata']): Promise<boolean> {
     const { clock, log } = this.#options
     const { name: issuer, url, keys: path } = this.issuer
     const asking = { clock, signal: this.#signal }
@@ -148,7 +148,7 @@ export class IssuerKeys implements Actor {
     }
   }
 
-  #use(next: Published): void {
+  #use(next: PublishedKeys): void {
     const earlier = this.current
     if (JSON.stringify(next) !== JSON.stringify(earlier)) {
       this.current = next

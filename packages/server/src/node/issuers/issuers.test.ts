@@ -9,7 +9,7 @@ import { ChangingAccess } from '../../testing/access.ts'
 import { newKey, TestIssuer } from '../../testing/issuer.ts'
 import { soon } from '../../testing/soon.ts'
 import { Issuers } from './issuers.ts'
-import { Turns } from './turns.ts'
+import { CheckQueue } from './check-queue.ts'
 
 const DISCOVERY = '/.well-known/openid-configuration'
 const LOGOUT = 'http://schemas.openid.net/event/backchannel-logout'
@@ -305,7 +305,7 @@ test('an issuer with another url inherits neither tokens nor keys', async () => 
 })
 
 test('a client with a flood of tokens waits for itself, and is refused beyond a limit', async () => {
-  const turns = new Turns()
+  const turns = new CheckQueue()
   const order: string[] = []
   const run = (client: string) => turns.run(client, async () => order.push(client))
   const flood = Array.from({ length: 2_003 }, () => run('flood'))

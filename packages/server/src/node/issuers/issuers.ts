@@ -12,9 +12,9 @@ import type { AccessList, Issuer, SignIn, Verified } from '../../security/index.
 import type * as Checks from './check-token.ts'
 import { groupPathRisks } from './group-paths.ts'
 import { IssuerKeys, type IssuerKeysOptions } from './issuer-keys.ts'
-import type { Published } from './kept-keys.ts'
+import type { PublishedKeys } from './kept-keys.ts'
 import { withdrawnIds } from './key-set.ts'
-import { Turns } from './turns.ts'
+import { CheckQueue } from './check-queue.ts'
 
 export interface IssuersOptions extends Omit<IssuerKeysOptions, 'issuer' | 'onChange'> {
   readonly access:
@@ -34,7 +34,7 @@ export class Issuers implements Actor {
   /** By the JSON of the entry in the file. */
   readonly #followed = new Map<string, { readonly keys: IssuerKeys; stop(): void }>()
   readonly #listeners: (() => void)[] = []
-  readonly #turns = new Turns()
+  readonly #checkQueue = new CheckQueue()
   #checks: Promise<typeof Checks> | undefined
   #risksOfFile: readonly string[] = []
   #looking = 0
@@ -112,7 +112,9 @@ export class Issuers implements Actor {
       const sources = issuersOf(token, this.#all)
       await Promise.all(sources.map(({ opened }) => opened))
       const used = sources.map(({ issuer, current: { keys } }) => ({ issuer, keys }))
-      const verified = await this.#turns.run(address, () => checkToken(token, used, clock.wallMs()))
+      const verified = await this.#checkQueue.run(address, () =>
+        checkToken(token, used, clock.wallMs()),
+      )
       // A result counts only for the current file and keys.
       const isCurrent = (source: IssuerKeys, at: number): boolean =>
         source.current.keys === used[at]?.keys && this.#all.includes(source)
@@ -153,7 +155,7 @@ export class Issuers implements Actor {
 
   #keysOf(issuer: Issuer): IssuerKeys {
     const base = dirname(this.#options.config.access ?? '')
-    const onChange = (earlier: Published): void => {
+    const onChange = (earlier: PublishedKeys): void => {
       const ids = withdrawnIds(earlier.keys, keys.current.keys)
       const isWithdrawn = ({ issuer: name, keyId }: Verified): boolean =>
         name === issuer.name && (keyId === undefined || ids.has(keyId))

@@ -9,12 +9,12 @@ import { dirname, join } from 'node:path'
 import { RegistryError } from '@rollcall/protocol'
 import { isSystemError, Serial, tryJson } from '@rollcall/runtime'
 import { digestOf, type Issuer } from '../../security/index.ts'
-import type { Metadata } from './discovery.ts'
+import type { DiscoveryDocument } from './discovery.ts'
 import { keySetOf, type KeySet } from './key-set.ts'
 
-export interface Published {
+export interface PublishedKeys {
   readonly keys: KeySet
-  readonly metadata: Metadata | undefined
+  readonly metadata: DiscoveryDocument | undefined
 }
 
 export class KeptKeys {
@@ -30,10 +30,10 @@ export class KeptKeys {
   }
 
   /** Returns undefined for a missing or damaged file, which the next write replaces. */
-  async read(): Promise<Published | undefined> {
+  async read(): Promise<PublishedKeys | undefined> {
     try {
       this.#onDisk = await readFile(this.#path, 'utf8')
-      const stored = tryJson(this.#onDisk) as Partial<Published> | undefined
+      const stored = tryJson(this.#onDisk) as Partial<PublishedKeys> | undefined
       return { keys: keySetOf(stored, this.#path), metadata: stored?.metadata }
     } catch (error) {
       if (isSystemError(error) || error instanceof RegistryError) return undefined
@@ -41,7 +41,7 @@ export class KeptKeys {
     }
   }
 
-  write(published: Published): Promise<void> {
+  write(published: PublishedKeys): Promise<void> {
     return this.#writes.run(async () => {
       const text = JSON.stringify(published)
       if (text === this.#onDisk) return

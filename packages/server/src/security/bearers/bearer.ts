@@ -5,10 +5,10 @@
  */
 
 import { RegistryError, signatureOf } from '@rollcall/protocol'
-import type { AccessList, Principal } from './access-list.ts'
-import { CALLERS, type Caller } from './caller.ts'
+import type { AccessList, Principal } from '../file/access-list.ts'
+import { CALLERS, type Caller } from '../caller.ts'
 import { valuesAt, type Claims } from './claims.ts'
-import { Rights } from './rights.ts'
+import { Rights } from '../rights.ts'
 
 /** A caller without its address. It has no `principals` if its claims match none. */
 export type Bearer = Pick<Caller, 'principal' | 'rights'> & {
@@ -34,7 +34,7 @@ export function isPrintable(claim: unknown): claim is string {
 }
 
 /** `issuer` is its name in the file. */
-export function namesIn(
+export function subjectNamesOf(
   issuer: string,
   claims: Claims,
 ): { readonly subject: string; readonly user: string | undefined } {
@@ -46,7 +46,7 @@ export function namesIn(
 export function bearerOf(list: AccessList, issuer: string, claims: Claims): Bearer {
   const matches = list.claims.match(issuer, withoutUnverified(claims))
   const principal = matches[0]?.name ?? CALLERS.anonymous.principal
-  const { subject: id, user } = namesIn(issuer, claims)
+  const { subject: id, user } = subjectNamesOf(issuer, claims)
   return {
     principal,
     principals: matches.map(({ name }) => name),

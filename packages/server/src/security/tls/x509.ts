@@ -4,13 +4,13 @@
  * @module
  */
 
-import { KeyObject, randomBytes, webcrypto } from 'node:crypto'
+import { createPublicKey, KeyObject, randomBytes, webcrypto } from 'node:crypto'
 import { isIP } from 'node:net'
 import type * as X509 from '@peculiar/x509'
 
-export const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
+const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 
-export interface Holder {
+export interface CertificateContent {
   readonly subject: string
   readonly publicKey: webcrypto.CryptoKey
   readonly notBefore: Date
@@ -20,7 +20,7 @@ export interface Holder {
   readonly hosts?: readonly string[]
 }
 
-export interface Issuer {
+export interface Signer {
   readonly subject: string
   readonly keys: webcrypto.CryptoKeyPair
 }
@@ -29,13 +29,24 @@ export function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
   return webcrypto.subtle.generateKey(ECDSA, true, ['sign', 'verify'])
 }
 
+/** Returns a private key with its public key, in the form that `certify` signs with. */
+export async function pairOf(key: KeyObject): Promise<webcrypto.CryptoKeyPair> {
+  const { subtle } = webcrypto
+  const open = createPublicKey(key).export({ type: 'spki', format: 'der' })
+  const secret = key.export({ type: 'pkcs8', format: 'der' })
+  return {
+    publicKey: await subtle.importKey('spki', open, ECDSA, true, ['verify']),
+    privateKey: await subtle.importKey('pkcs8', secret, ECDSA, false, ['sign']),
+  }
+}
+
 /** Returns a private key as PEM. */
 export function keyText(key: webcrypto.CryptoKey): string {
   return KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }).toString()
 }
 
 /** Returns a certificate as PEM. */
-export async function certify(holder: Holder, issuer: Issuer): Promise<string> {
+export async function certify(holder: CertificateContent, issuer: Signer): Promise<string> {
   const { subject, publicKey, notBefore, notAfter } = holder
   // The library needs this polyfill.
   await import('reflect-metadata')
@@ -63,7 +74,7 @@ export async function certify(holder: Holder, issuer: Issuer): Promise<string> {
   return certificate.toString('pem')
 }
 
-function usesOf(x509: typeof X509, { uses, hosts = [] }: Holder): X509.Extension[] {
+function usesOf(x509: typeof X509, { uses, hosts = [] }: CertificateContent): X509.Extension[] {
   if (uses === 'authority') {
     return [
       // Go counts the authority of a new cluster secret against this length; OpenSSL does not.

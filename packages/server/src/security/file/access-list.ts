@@ -4,12 +4,12 @@
  * @module
  */
 
-import { CALLERS } from './caller.ts'
-import { ClaimIndex, type ClaimRule } from './claims.ts'
+import { CALLERS } from '../caller.ts'
+import { ClaimIndex, type ClaimRule } from '../bearers/claims.ts'
 import type { Issuer } from './issuer-entries.ts'
-import { Networks } from './networks.ts'
+import { Networks } from '../networks.ts'
 import type { PrincipalLimits } from './principal-limits.ts'
-import { digestOf, type Rights } from './rights.ts'
+import { digestOf, type Rights } from '../rights.ts'
 import { digestFormOf, type StaticToken } from './static-tokens.ts'
 
 export interface Principal {
@@ -68,7 +68,7 @@ export class AccessList {
     const by = (field: 'certificates' | 'networks') =>
       new Map(principals.flatMap((one) => one[field].map((text) => [text, one] as const)))
     this.principals = new Map(principals.map((one) => [one.name, one]))
-    this.digest = digestOf([...principals.map(textOf).sort(), ...issuers])
+    this.digest = digestOf([...principals.map(digestTextOf).sort(), ...issuers])
     this.networks = new Networks(by('networks'))
     this.tokens = new Map(
       principals.flatMap((principal) =>
@@ -84,7 +84,7 @@ export class AccessList {
     return [...names].flatMap((name): PrincipalChange[] => {
       const [before, after] = [earlier.principals.get(name), this.principals.get(name)]
       if (!before || !after) return [{ name, action: after ? 'add' : 'remove' }]
-      return textOf(before) === textOf(after) ? [] : [{ name, action: 'change' }]
+      return digestTextOf(before) === digestTextOf(after) ? [] : [{ name, action: 'change' }]
     })
   }
 
@@ -106,7 +106,7 @@ export class AccessList {
   }
 }
 
-function textOf(principal: Principal): string {
+function digestTextOf(principal: Principal): string {
   const tokens = principal.tokens.map(digestFormOf)
   // A file without claims has the same digest on the nodes of earlier releases.
   const claims = principal.claims.length > 0 ? principal.claims : undefined

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { issueCertificate } from './index.ts'
+import { issueCertificate } from '../index.ts'
 
 const SECRET = 'a secret that only the tests use'
 

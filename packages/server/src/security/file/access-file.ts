@@ -4,15 +4,14 @@
  * @module
  */
 
-import { createHash } from 'node:crypto'
 import { AREAS, isName, LEVELS, storedName, type AccessRule, type Area } from '@rollcall/protocol'
 import { YamlReader, type Item } from '@rollcall/protocol/yaml'
 import { AccessList, ANONYMOUS, type Principal } from './access-list.ts'
-import { BUILT_IN_POLICIES, CALLERS } from './caller.ts'
+import { BUILT_IN_POLICIES, CALLERS } from '../caller.ts'
 import { readClaimRules, readIssuers, type Issuer } from './issuer-entries.ts'
-import { parseNetwork } from './networks.ts'
+import { parseNetwork } from '../networks.ts'
 import { readLimits } from './principal-limits.ts'
-import { Policy, Rights } from './rights.ts'
+import { digestOf, Policy, Rights } from '../rights.ts'
 import { readTokens } from './static-tokens.ts'
 
 const RESERVED: readonly string[] = [CALLERS.root.principal, CALLERS.node.principal]
@@ -58,13 +57,11 @@ export function parseAccessFile(path: string, text: string, bytes?: Uint8Array):
 /** Throws `invalid_argument` with the problems and their lines. No message contains a token. */
 export function readAccessContent(path: string, text: string, bytes?: Uint8Array): AccessContent {
   const yaml = new YamlReader(path, text)
-  // The parser misreads the text after a syntax error, which would add false problems.
   const reader = new AccessReader(yaml)
+  // The parser misreads the text after a syntax error, which would add false problems.
   const principals = yaml.problems.length === 0 ? reader.read() : []
   yaml.demandNoProblems('The access file')
-  const sha256 = createHash('sha256')
-    .update(bytes ?? text)
-    .digest('hex')
+  const sha256 = digestOf(bytes ?? text)
   const [policies, unusedPolicies] = [[...reader.policies], [...reader.unusedPolicies]]
   return { policies, principals, issuers: reader.issuers, unusedPolicies, sha256 }
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseAccessFile } from './access-file.ts'
 import { hashToken } from './access-list.ts'
-import { createAuthorize, type Credentials } from './authorize.ts'
+import { createAuthorize, type Credentials } from '../authorize.ts'
 
 const FILE = `
 principals:

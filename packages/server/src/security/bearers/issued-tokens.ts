@@ -7,9 +7,9 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import { ownText } from '@rollcall/runtime/own-text'
-import type { AccessList } from './access-list.ts'
+import type { AccessList } from '../file/access-list.ts'
 import { bearerOf, withoutPrincipal, type Bearer } from './bearer.ts'
-import type { Caller } from './caller.ts'
+import type { Caller } from '../caller.ts'
 import type { Claims } from './claims.ts'
 
 export interface Verified {
@@ -27,7 +27,7 @@ export interface IssuedTokensOptions {
   readonly clock: { wallMs(): number }
 }
 
-interface Entry extends Verified {
+interface CachedToken extends Verified {
   readonly token: string
   /** The version of the file from which `bearer` follows. */
   list: AccessList | undefined
@@ -59,7 +59,7 @@ export class Unverified extends RegistryError {
 export class IssuedTokens {
   readonly #options: IssuedTokensOptions
   /** The oldest first. */
-  readonly #entries = new Map<string, Entry>()
+  readonly #entries = new Map<string, CachedToken>()
   /** Requests with the same new token share one check. */
   readonly #verifying = new Map<string, Promise<void>>()
   #characters = 0
@@ -107,7 +107,7 @@ export class IssuedTokens {
     return verifying
   }
 
-  #add(entry: Entry): void {
+  #add(entry: CachedToken): void {
     const key = entry.token.slice(-KEY_LENGTH)
     this.#remove(key)
     this.#entries.set(key, entry)

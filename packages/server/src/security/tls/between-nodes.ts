@@ -1,5 +1,5 @@
 /**
- * The certificates with which nodes identify each other.
+ * TLS between nodes: their certificates, the settings of both ends, and the reasons why it fails.
  *
  * Each node derives the same authority from the cluster secret, and issues its own certificate. So a
  * certificate of this authority proves the secret, and no node has to distribute certificates.
@@ -11,10 +11,10 @@
  * @module
  */
 
-import { createECDH, scrypt, webcrypto } from 'node:crypto'
+import { createECDH, createPrivateKey, scrypt, type webcrypto } from 'node:crypto'
 import { promisify } from 'node:util'
 import { invalidArgument } from '@rollcall/protocol'
-import { certify, ECDSA, generateKeys, keyText } from './x509.ts'
+import { certify, generateKeys, keyText, pairOf } from './x509.ts'
 
 /** The certificate of a node, as PEM. */
 export interface NodeCertificate {
@@ -40,7 +40,9 @@ const NAME = 'CN=Rollcall cluster'
 /** The order of the curve P-256. */
 const ORDER = 0xffffffff_00000000_ffffffff_ffffffff_bce6faad_a7179e84_f3b9cac2_fc632551n
 
-/** Clocks of machines differ, and the secret, not the time, ends a certificate. */
+const derive = promisify<string, string, number, typeof COST, Buffer>(scrypt)
+
+/** The dates never matter: clocks of machines differ, and a new secret ends the old certificates. */
 const VALIDITY = { notBefore: new Date('2020-01-01'), notAfter: new Date('2120-01-01') }
 
 /**
@@ -98,21 +100,71 @@ async function deriveKeys(secret: string): Promise<webcrypto.CryptoKeyPair> {
   curve.setPrivateKey(d)
   // An uncompressed point: a byte for its form, then both coordinates.
   const point = curve.getPublicKey()
-  const open = {
+  const key = {
     kty: 'EC',
     crv: 'P-256',
-    x: base64url(point.subarray(1, 33)),
-    y: base64url(point.subarray(33)),
-  } as const
-  const { subtle } = webcrypto
-  return {
-    publicKey: await subtle.importKey('jwk', open, ECDSA, true, ['verify']),
-    privateKey: await subtle.importKey('jwk', { ...open, d: base64url(d) }, ECDSA, false, ['sign']),
+    x: point.toString('base64url', 1, 33),
+    y: point.toString('base64url', 33),
+    d: d.toString('base64url'),
   }
+  return await pairOf(createPrivateKey({ key, format: 'jwk' }))
 }
 
-const derive = promisify<string, string, number, typeof COST, Buffer>(scrypt)
+/**
+ * Returns the options with which both ends verify each other. Only the authority matters, not the
+ * name: every node has the secret, and can issue a certificate for every name.
+ */
+export function tlsBetweenNodes({ ca, cert, key }: NodeCertificate) {
+  return {
+    ca,
+    cert,
+    key,
+    rejectUnauthorized: true,
+    minVersion: 'TLSv1.3',
+    checkServerIdentity: () => undefined,
+  } as const
+}
 
-function base64url(bytes: Buffer): string {
-  return bytes.toString('base64url')
+/** A node offers this protocol (ALPN) to get the certificate for nodes. No host name contains it. */
+export const NODE_PROTOCOL = 'rollcall-node/1'
+
+/** Returns the options for a connection to the HTTP port of another node. */
+export function tlsToNode(certificate: NodeCertificate) {
+  return { ...tlsBetweenNodes(certificate), ALPNProtocols: [NODE_PROTOCOL] }
+}
+
+const TLS_FAILURES = ['no_tls', 'no_secret', 'other_secret'] as const
+/** Why TLS between two nodes fails, apart from lost connections. */
+export type TlsFailure = (typeof TLS_FAILURES)[number]
+
+/** The reason and its remedy, from the perspective of the node that dials. */
+export const TLS_REASONS: Readonly<Record<TlsFailure, string>> = {
+  no_tls:
+    'the other node does not support TLS, which this node uses; upgrade the other node to this release first',
+  no_secret:
+    'the other node has no --cluster-secret and this node has one; start the other node with the same secret',
+  other_secret:
+    'the two nodes have different values of --cluster-secret; start both with the same secret',
+}
+
+/** Node.js reports errors of OpenSSL by their code or only by their text, depending on the moment. */
+const FAILURES: Readonly<Record<TlsFailure, RegExp>> = {
+  // An older release answers in plain HTTP.
+  no_tls: /wrong.version.number|packet.length.too.long/i,
+  no_secret: /alert.access.denied/i,
+  other_secret:
+    /alert.unknown.ca|SELF_SIGNED_CERT_IN_CHAIN|UNABLE_TO_VERIFY_LEAF_SIGNATURE|UNABLE_TO_GET_ISSUER_CERT/i,
+}
+
+/** Classifies the error of an outgoing connection. Returns undefined if TLS is not the cause. */
+export function tlsFailureOf(error: unknown): TlsFailure | undefined {
+  if (!(error instanceof Error)) return undefined
+  const text = `${(error as NodeJS.ErrnoException).code ?? ''} ${error.message}`
+  return TLS_FAILURES.find((failure) => FAILURES[failure].test(text))
+}
+
+/** Returns the reason of such an error, with its remedy. */
+export function tlsReasonOf(error: unknown): string | undefined {
+  const failure = tlsFailureOf(error)
+  return failure && TLS_REASONS[failure]
 }

@@ -6,7 +6,7 @@
 
 import { isLoopback, isName } from '@rollcall/protocol'
 import type { Item, YamlReader } from '@rollcall/protocol/yaml'
-import type { Claim, ClaimRule } from './claims.ts'
+import type { Claim, ClaimRule } from '../bearers/claims.ts'
 
 export interface Issuer {
   readonly name: string

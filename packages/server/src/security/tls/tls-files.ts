@@ -1,10 +1,12 @@
 /**
- * Reads the certificate, the key and the client authorities with which a node serves TLS to clients.
+ * Reads the certificate, the key and the client authorities with which a node serves TLS to clients,
+ * and decides whether new files may replace those in use.
  *
  * @module
  */
 
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto'
+import { isIP } from 'node:net'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import { invalidArgument, type RegistryError } from '@rollcall/protocol'
 
@@ -41,11 +43,13 @@ const ENCRYPTED = /-----BEGIN ENCRYPTED PRIVATE KEY-----|^Proc-Type: 4,ENCRYPTED
 const DER = /^0[^]{0,8}\p{Cc}/u
 /** OpenSSL's setting "trusted for the authentication of clients", which follows a certificate. */
 const TRUSTED_FOR_CLIENTS = Buffer.from('300c300a06082b06010505070302', 'hex')
+/** The extended key usages "authentication of servers" and "any". */
+const SERVER_USES = new Set(['1.3.6.1.5.5.7.3.1', '2.5.29.37.0'])
 
 /** Throws `invalid_argument` with the option and the path of a file that is unusable. */
 export function parseTlsFiles({ cert, key, clientCa }: PemFiles): TlsFiles {
   const found = certificatesOf(cert)
-  const privateKey = keyOf(key)
+  const privateKey = privateKeyIn(key)
   const certificate = found.find((each) => each.checkPrivateKey(privateKey))
   if (!certificate) {
     const problem = `its key does not belong to a certificate in ${cert.path}; use the files of one pair`
@@ -71,6 +75,53 @@ export function parseTlsFiles({ cert, key, clientCa }: PemFiles): TlsFiles {
   }
 }
 
+export interface TlsFault {
+  readonly option: '--tls-cert' | '--tls-client-ca'
+  /** Completes "Cannot use FILE: …". */
+  readonly problem: string
+}
+
+/** Returns why no client could connect with these files now. */
+export function servingFaultOf(files: TlsFiles, nowMs: number): TlsFault | undefined {
+  const { certificate, beginsMs, expiresMs, authoritiesExpireMs = Infinity } = files
+  const option = '--tls-cert'
+  if (expiresMs <= nowMs) return { option, problem: `it expired at ${timeOf(expiresMs)}; renew it` }
+  if (beginsMs > nowMs) {
+    return {
+      option,
+      problem: `it is valid only from ${timeOf(beginsMs)}; wait, or check the clocks`,
+    }
+  }
+  // Node.js returns undefined for a certificate that names no uses, which allows all.
+  const uses = certificate.keyUsage as readonly string[] | undefined
+  if (uses?.some((use) => SERVER_USES.has(use)) === false) {
+    return { option, problem: 'it is not for servers; use one with the key usage serverAuth' }
+  }
+  if (authoritiesExpireMs > nowMs) return undefined
+  const problem = `its last authority expired at ${timeOf(authoritiesExpireMs)}; add a valid one`
+  return { option: '--tls-client-ca', problem }
+}
+
+/** Returns the host names and IP addresses of a certificate. */
+export function certifiedHostsOf({ subjectAltName = '' }: X509Certificate): string[] {
+  const hosts = subjectAltName
+    .split(', ')
+    .flatMap((entry) => /^(?:DNS|IP Address):(.+)$/.exec(entry)?.[1] ?? [])
+  // OpenSSL writes an IPv6 address in capitals, and with all zeros.
+  return hosts.map((host) =>
+    isIP(host) === 6 ? new URL(`http://[${host}]`).hostname.slice(1, -1) : host,
+  )
+}
+
+/** Returns those of the hosts for which a certificate is not valid. */
+export function uncoveredHosts(certificate: X509Certificate, hosts: readonly string[]): string[] {
+  const own = new Set(certifiedHostsOf(certificate))
+  const isCovered = (host: string): boolean =>
+    own.has(host) ||
+    (isIP(host) === 0 && certificate.checkHost(host, { subject: 'never' }) !== undefined)
+  return hosts.filter((host) => !isCovered(host))
+}
+
 function certificatesOf(file: PemFile): X509Certificate[] {
   const blocks = blocksOf(file, BEGIN_CERTIFICATE)
   if (blocks.length === 0) throw missing(file, 'certificate', 'x509')
@@ -81,7 +132,7 @@ function certificatesOf(file: PemFile): X509Certificate[] {
   )
 }
 
-function keyOf(file: PemFile): KeyObject {
+function privateKeyIn(file: PemFile): KeyObject {
   if (ENCRYPTED.test(file.text)) {
     throw unusable(file, 'its key is encrypted; remove the passphrase with "openssl pkey"')
   }
@@ -110,6 +161,10 @@ function asAnchor({ raw }: X509Certificate): string {
 
 function expiryOf({ validTo }: X509Certificate): number {
   return Date.parse(validTo)
+}
+
+function timeOf(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 }
 
 function attempt<T>(file: PemFile, problem: string, read: () => T): T {

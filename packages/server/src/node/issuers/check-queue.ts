@@ -12,7 +12,7 @@ const AT_ONCE = 2
 const WAITING_OF_CLIENT_MAX = 2_000
 const WAITING_MAX = 10_000
 
-export class Turns {
+export class CheckQueue {
   /** By the address of the client. The first one is next. */
   readonly #waiting = new Map<string, (() => void)[]>()
   #count = 0

@@ -1,6 +1,6 @@
 import { isName, signatureOf, signerOf } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { parseAccessFile } from './access-file.ts'
+import { parseAccessFile } from '../file/access-file.ts'
 import { bearerOf, withoutPrincipal } from './bearer.ts'
 import { claimRuleText } from './claims.ts'
 

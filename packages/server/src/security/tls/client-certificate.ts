@@ -10,7 +10,10 @@ import type { DetailedPeerCertificate, PeerCertificate } from 'node:tls'
 const CHAIN_MAX_LENGTH = 10
 
 /** Returns the DNS and URI names of a certificate, then its common names. */
-export function namesOf({ subjectaltname = '', subject }: Partial<PeerCertificate>): string[] {
+export function clientNamesOf({
+  subjectaltname = '',
+  subject,
+}: Partial<PeerCertificate>): string[] {
   // Node.js writes a name with special characters as JSON, and escapes its commas.
   const alternatives = subjectaltname.split(', ').flatMap((entry) => {
     const [, name] = /^(?:DNS|URI):(.+)$/.exec(entry) ?? []

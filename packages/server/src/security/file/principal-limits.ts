@@ -27,14 +27,14 @@ export interface Excess {
   readonly retryAfterMs?: number
 }
 
-interface Kind {
+interface LimitSyntax {
   readonly parse: (text: string) => number | undefined
   readonly form: string
 }
 
 const UNITS: Readonly<Record<string, number>> = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 }
 
-const KINDS: Readonly<Record<LimitName, Kind>> = {
+const SYNTAX: Readonly<Record<LimitName, LimitSyntax>> = {
   instances: { parse: countIn, form: 'a whole number' },
   keyBytes: { parse: bytesIn, form: 'a whole number of bytes, KiB, MiB or GiB, such as 100MiB' },
   writesPerSecond: {
@@ -73,7 +73,7 @@ const CODES: Readonly<Partial<Record<Excess['what'], ErrorCode>>> = {
 export function readLimits(yaml: YamlReader, item: Item): PrincipalLimits | undefined {
   const fields = yaml.fields(item, '"limits"', LIMIT_NAMES)
   const entries = LIMIT_NAMES.filter((name) => !fields[name].isMissing).map((name) => {
-    const { parse, form } = KINDS[name]
+    const { parse, form } = SYNTAX[name]
     return [name, yaml.text(fields[name], parse, `"${name}" must be ${form}`) ?? 0] as const
   })
   return entries.length > 0 ? Object.fromEntries(entries) : undefined

@@ -4,14 +4,8 @@
  * @module
  */
 
-import {
-  createPublicKey,
-  randomBytes,
-  webcrypto,
-  type KeyObject,
-  type X509Certificate,
-} from 'node:crypto'
-import { certify, ECDSA, generateKeys, keyText, type Holder } from './x509.ts'
+import { randomBytes, type KeyObject, type X509Certificate } from 'node:crypto'
+import { certify, generateKeys, keyText, pairOf, type CertificateContent } from './x509.ts'
 
 /** As PEM. */
 export interface CertificateAndKey {
@@ -29,7 +23,7 @@ export interface Lifespan {
   readonly forMs: number
 }
 
-export interface WantedCertificate extends Lifespan {
+export interface CertificateRequest extends Lifespan {
   readonly use: 'serverAuth' | 'clientAuth'
   /** Host names, IP addresses and URIs. */
   readonly names: readonly string[]
@@ -50,7 +44,7 @@ export async function createAuthority({ nowMs, forMs }: Lifespan): Promise<Certi
 /** The certificate has a new key, and expires with the authority at the latest. */
 export async function issueWith(
   authority: Authority,
-  { use, names, nowMs, forMs }: WantedCertificate,
+  { use, names, nowMs, forMs }: CertificateRequest,
 ): Promise<CertificateAndKey> {
   const { publicKey, privateKey } = await generateKeys()
   const endMs = Math.min(nowMs + forMs, Date.parse(authority.certificate.validTo))
@@ -62,16 +56,6 @@ export async function issueWith(
   return { cert: `${cert}\n`, key: keyText(privateKey) }
 }
 
-function datesOf(nowMs: number, endMs: number): Pick<Holder, 'notBefore' | 'notAfter'> {
+function datesOf(nowMs: number, endMs: number): Pick<CertificateContent, 'notBefore' | 'notAfter'> {
   return { notBefore: new Date(nowMs - BACKDATED_MS), notAfter: new Date(endMs) }
-}
-
-async function pairOf(key: KeyObject): Promise<webcrypto.CryptoKeyPair> {
-  const { subtle } = webcrypto
-  const open = createPublicKey(key).export({ type: 'spki', format: 'der' })
-  const secret = key.export({ type: 'pkcs8', format: 'der' })
-  return {
-    publicKey: await subtle.importKey('spki', open, ECDSA, true, ['verify']),
-    privateKey: await subtle.importKey('pkcs8', secret, ECDSA, false, ['sign']),
-  }
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { parseAccessFile } from './access-file.ts'
 import { hashToken } from './access-list.ts'
-import { createAuthorize } from './authorize.ts'
-import { digestOf } from './rights.ts'
+import { createAuthorize } from '../authorize.ts'
+import { digestOf } from '../rights.ts'
 
 const HASH = hashToken('one')
 const fileWith = (tokens: string) =>
