@@ -37,7 +37,8 @@ export const ONLY_LONG: readonly string[] = [
   ),
   'tests/src/crossing/neighbours.test.ts',
   // Faults and operations in real time.
-  ...filesIn('packages/cli/src/commands', 'group-scale leader lease-run work'),
+  ...filesIn('packages/cli/src/commands/coordination', 'group-scale leader work'),
+  'packages/cli/src/commands/keys/lease-run.test.ts',
   'packages/agent/src/run-agent.test.ts',
   'packages/client/src/http/lost-answers.test.ts',
   ...filesIn('packages/server/src/engines/lmdb', 'disk-full folder restore-crash'),
@@ -58,7 +59,7 @@ export const ONLY_LONG: readonly string[] = [
      nacos-connections one-owner robustness secret-rotation`,
   ),
   // The package `inventory` and the dashboard have the same imports.
-  'packages/cli/src/commands/resource-import.test.ts',
+  'packages/cli/src/commands/resources/resource-import.test.ts',
   // Real processes for what unit tests and the simulator show in one process.
   ...filesIn(
     'tests/src',

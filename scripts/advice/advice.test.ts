@@ -114,7 +114,7 @@ test.each([
   ['<a href="manual/docs/backup.html">', 'there is no docs/backup.md'],
   ['a [subtree](../backup.md)', 'there is no docs/backup.md'],
 ])('finds the fault in: %s', (text, fault) => {
-  const line = { file: 'packages/cli/src/check-options.ts', text }
+  const line = { file: 'packages/cli/src/commands/register/check-options.ts', text }
   expect([
     ...commandFaults(line),
     ...optionFaults(line),

@@ -4,10 +4,11 @@
  * @module
  */
 
+import { networkInterfaces } from 'node:os'
 import { CheckRunner, planCheck, type Prober, type ProbeRules } from '@rollcall/checks'
 import type { Registration } from '@rollcall/client'
+import { isLoopback } from '@rollcall/protocol'
 import type { Clock, Random } from '@rollcall/runtime'
-import { refusalOfOtherMachines } from './own-machine.ts'
 import type { Offer } from './registrations.ts'
 
 export interface CheckedOffersOptions {
@@ -66,4 +67,21 @@ export class CheckedOffers {
   close(): void {
     this.#runner.close()
   }
+}
+
+/**
+ * Returns why a check of a resource must not call an address. The known addresses of the machine
+ * omit those of internal interfaces, on which a listener may be bound too.
+ */
+function refusalOfOtherMachines(known: readonly string[]): (ip: string) => string | undefined {
+  return (ip) =>
+    isLoopback(ip) || known.includes(ip) || isOfInterface(ip)
+      ? undefined
+      : 'a rule from the registry can only check this machine'
+}
+
+function isOfInterface(ip: string): boolean {
+  return Object.values(networkInterfaces()).some((all) =>
+    all?.some(({ address }) => address === ip),
+  )
 }

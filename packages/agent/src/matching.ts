@@ -5,8 +5,8 @@
  */
 
 import type { AgentRule, Conditions } from '@rollcall/protocol/agent-rules'
-import type { Container } from './containers.ts'
-import type { ListeningSocket } from './socket-scanner.ts'
+import type { Container } from './survey/containers.ts'
+import type { ListeningSocket } from './survey/socket-scanner.ts'
 
 /** Shorter starts of an id could be names, such as `db`. */
 const CONTAINER_ID = /^[\da-f]{12,64}$/

@@ -1,7 +1,7 @@
-import { ADDRESS_PATTERN, LIMITS, isName } from '@rollcall/protocol'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { ListeningSocket } from './socket-scanner.ts'
+import { ADDRESS_PATTERN, LIMITS, isName } from '@rollcall/protocol'
+import type { ListeningSocket } from './survey/socket-scanner.ts'
 import { MACHINE, registrationsOf, socketOn, surveyOf } from './testing/surveys.ts'
 
 function servicesOf(sockets: readonly ListeningSocket[], machine = MACHINE) {

@@ -15,11 +15,11 @@ import {
   type Check,
 } from '@rollcall/protocol'
 import type { AgentRule } from '@rollcall/protocol/agent-rules'
-import type { MachineFacts } from './machine-facts.ts'
 import { ruleFor } from './matching.ts'
 import { cutToBytes } from './plain-text.ts'
 import { serviceName, toName } from './service-name.ts'
-import type { ListeningSocket, SocketScan } from './socket-scanner.ts'
+import type { MachineFacts } from './survey/machine-facts.ts'
+import type { ListeningSocket, SocketScan } from './survey/socket-scanner.ts'
 
 /** The result of one survey of a machine. */
 export interface Survey {

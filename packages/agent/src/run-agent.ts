@@ -28,7 +28,7 @@ import { machineId, type Naming, type Survey } from './registrations.ts'
 import type { FormatTable } from './report.ts'
 import { openRuleFile, type RuleFile } from './rule-file.ts'
 import { SelfRegistration } from './self-registration.ts'
-import { machineSurveyor } from './surveyor.ts'
+import { machineSurveyor } from './survey/surveyor.ts'
 
 export interface AgentOptions extends TlsOptions {
   /** Registry nodes, such as `http://127.0.0.1:7070`; at least one. */

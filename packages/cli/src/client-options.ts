@@ -9,9 +9,9 @@ import type { ClientOptions, RollcallClient, TlsOptions } from '@rollcall/client
 import { invalidArgument, serverUrl, storedName } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { Context, Environment } from './context.ts'
-import { parseDuration } from './durations.ts'
-import { lineLog } from './line-log.ts'
-import { printer, type Print } from './output.ts'
+import { lineLog } from './io/line-log.ts'
+import { printer, type Print } from './io/output.ts'
+import { parseDuration } from './options/durations.ts'
 import { present } from './present.ts'
 
 const DEFAULT_SERVER = 'http://127.0.0.1:7070'

@@ -1,7 +1,7 @@
-import { accessText } from '@rollcall/server/testing'
-import * as server from '@rollcall/server'
 import { expect, test } from 'vitest'
-import { lineLog } from './line-log.ts'
+import * as server from '@rollcall/server'
+import { accessText } from '@rollcall/server/testing'
+import { lineLog } from './io/line-log.ts'
 import { openRegistry } from './testing/registry.ts'
 import { run } from './testing/run.ts'
 

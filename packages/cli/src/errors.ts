@@ -7,7 +7,7 @@
 import { CommanderError } from 'commander'
 import { withShownNames, type RegistryError } from '@rollcall/protocol'
 import { inCommandTerms } from './command-terms.ts'
-import { jsonLine } from './output.ts'
+import { jsonLine } from './io/output.ts'
 
 export const EXIT = { done: 0, failed: 1, wrongUsage: 2, notFound: 3 } as const
 
@@ -77,4 +77,17 @@ function bugText(error: unknown): string {
     return `This is a bug in rollcall. It threw a value that is not an error: ${String(error)}`
   if ('syscall' in error) return error.message
   return `This is a bug in rollcall. ${error.stack ?? error.message}`
+}
+
+/** Runs `work`, and throws `interrupted` instead of its error if the signal has aborted. */
+export async function unlessInterrupted<Result>(
+  signal: AbortSignal,
+  interrupted: RegistryError,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  try {
+    return await work()
+  } catch (error) {
+    throw signal.aborted ? interrupted : error
+  }
 }

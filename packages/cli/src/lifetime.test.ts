@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream'
 import { expect, test } from 'vitest'
 import { Reloads } from '@rollcall/runtime'
 import { FakeClock, until } from '@rollcall/runtime/testing'
-import { openLifetime, type Daemon } from './lifetime.ts'
+import { endWithNpx, openLifetime, type Daemon } from './lifetime.ts'
 
 function setUp({ parentPipe, ...daemon }: Daemon & { parentPipe?: PassThrough } = {}) {
   const clock = new FakeClock()
@@ -127,4 +127,29 @@ test('ends when the reader of the output is gone', () => {
   const { reader, lifetime } = setUp()
   reader.abort()
   expect(lifetime.signal.aborted).toBe(true)
+})
+
+async function endOfParent(env: Readonly<Record<string, string>>) {
+  const clock = new FakeClock()
+  const signals: string[] = []
+  const process = {
+    pid: 7,
+    ppid: 6,
+    kill: (pid: number, name: string) => signals.push(`${pid} ${name}`),
+  }
+  endWithNpx(process, env, clock)
+  await clock.advance(5_000)
+  expect(signals).toEqual([])
+  process.ppid = 1
+  await clock.advance(5_000)
+  return signals
+}
+
+test('a command that npx started ends with npx', async () => {
+  expect(await endOfParent({ npm_lifecycle_event: 'npx' })).toEqual(['7 SIGTERM'])
+})
+
+test('other commands outlive their parent', async () => {
+  expect(await endOfParent({})).toEqual([])
+  expect(await endOfParent({ npm_lifecycle_event: 'start' })).toEqual([])
 })

@@ -8,6 +8,7 @@
 import type { EventEmitter } from 'node:events'
 import type { Readable } from 'node:stream'
 import type { Clock, Reloads } from '@rollcall/runtime'
+import type { Environment } from './context.ts'
 
 /** Disposing removes the signal handlers. */
 export interface Lifetime extends Disposable {
@@ -113,4 +114,28 @@ function endWith(pipe: Readable, end: () => void): () => void {
     // An open pipe would keep the process alive.
     pipe.destroy()
   }
+}
+
+const PARENT_CHECK_EVERY_MS = 500
+
+/** The part of `process` that is used. */
+export interface OwnProcess {
+  readonly pid: number
+  /** Changes when the parent ends. */
+  readonly ppid: number
+  kill(pid: number, signal: NodeJS.Signals): void
+}
+
+/**
+ * Sends SIGTERM to this process when its parent ends, if `npx` started it. A signal for `npx` does
+ * not reach the command, which would keep running in the background.
+ */
+export function endWithNpx(process: OwnProcess, env: Environment, clock: Clock): void {
+  if (env['npm_lifecycle_event'] !== 'npx') return
+  const parent = process.ppid
+  const check = () => {
+    if (process.ppid === parent) clock.after(PARENT_CHECK_EVERY_MS, check, 'background')
+    else process.kill(process.pid, 'SIGTERM')
+  }
+  clock.after(PARENT_CHECK_EVERY_MS, check, 'background')
 }

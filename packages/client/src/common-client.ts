@@ -25,38 +25,37 @@ import {
   type RegisterBody,
   type RegistrationItem,
   type RegistrationsAnswer,
+  type SearchAnswer,
+  type SearchHit,
   type ServiceConsumers,
   type ServiceDependencies,
   type ServiceList,
   type ServiceSummary,
   type ServiceTimeline,
-  type SearchAnswer,
-  type SearchHit,
   type ServiceView,
 } from '@rollcall/protocol'
 import type { WriteOptions } from './catalog/catalog-calls.ts'
-import { Calls } from './http/calls.ts'
 import type { CommonOptions } from './client-parts.ts'
 import { Elections } from './coordination/elections.ts'
-import { Groups } from './work/groups.ts'
 import { Holders } from './coordination/holders.ts'
-import type { HttpTransport } from './http/http-transport.ts'
-import { Kv } from './kv/kv.ts'
 import { Leases } from './coordination/leases.ts'
 import { Locks } from './coordination/locks.ts'
-import { Namespaces } from './resources/namespaces.ts'
+import { Calls } from './http/calls.ts'
+import type { HttpTransport } from './http/http-transport.ts'
 import { everyPage, type PageQuery } from './http/pages.ts'
 import { defined, filterQuery, type Filters, type InstanceAt, type Where } from './http/paths.ts'
-import { pathTo } from './http/routes.ts'
-import { OVERVIEW, type OverviewEvent } from './services/overview.ts'
 import { follow, type WatchOptions } from './http/reconnecting.ts'
-import { readPrincipals } from './principals.ts'
+import { pathTo } from './http/routes.ts'
+import { Kv } from './kv/kv.ts'
+import { sendTxn, type Txn, type TxnAnswer } from './kv/txn.ts'
+import { Namespaces } from './resources/namespaces.ts'
 import { ResourceTypes } from './resources/resource-types.ts'
 import { Resources } from './resources/resources.ts'
 import { everyHit, search, type SearchQuery } from './resources/search.ts'
-import { sendTxn, type Txn, type TxnAnswer } from './kv/txn.ts'
+import { OVERVIEW, type OverviewEvent } from './services/overview.ts'
 import { ServiceViews } from './services/service-views.ts'
 import { watch, type WatchEvent, type WatchQuery } from './services/watch.ts'
+import { Groups } from './work/groups.ts'
 
 export interface ServiceQuery extends Filters {
   readonly env?: string
@@ -369,4 +368,12 @@ export class CommonClient implements AsyncDisposable {
   #where(at: { readonly env?: string | undefined; readonly zone?: string | undefined }) {
     return { env: at.env ?? this.#env, zone: at.zone ?? this.#zone }
   }
+}
+
+/** Joins the pages from `cursor` on. A node that has failed for one page makes the list incomplete. */
+async function readPrincipals(calls: Calls, cursor?: string): Promise<PrincipalList> {
+  const { next, ...page } = (await calls.send('GET /principals', { query: { cursor } })).body
+  if (next === null) return page
+  const rest = await readPrincipals(calls, next)
+  return { ...(page.complete ? rest : page), principals: page.principals.concat(rest.principals) }
 }

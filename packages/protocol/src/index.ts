@@ -4,26 +4,32 @@
  * @module
  */
 
-export { AREAS, LEVELS, type AccessRule, type Area, type Level } from './access.ts'
-export { AgentRuleList } from './agent-rule-list.ts'
-export { Policy, Rights, type Decision, type Need } from './rights.ts'
+export { AREAS, LEVELS, type AccessRule, type Area, type Level } from './access/rights.ts'
+export { AgentRuleList } from './resources/resource.ts'
+export { Policy, Rights, type Decision, type Need } from './access/rights.ts'
 export {
   LIMIT_NAMES,
   LimitUse,
   SHARE_NAMES,
   type LimitName,
   type ShareName,
-} from './principal-limits.ts'
-export type { SignInIssuer, SignInIssuers } from './sign-in.ts'
-export { Identity } from './whoami.ts'
+} from './access/principal-limits.ts'
+export type { SignInIssuer, SignInIssuers } from './access/sign-in.ts'
+export { Identity } from './access/whoami.ts'
 export { API_BASE, BACKUP_TYPE, CONSUMER_MAX_LENGTH, HEADERS, NO_CONSUMER } from './headers.ts'
-export { Consumer, ConsumerSummary, Coverage, KeyWatchers, Neighbour } from './consumers.ts'
-export { ServiceConsumers, ServiceDependencies } from './consumers.ts'
-export { PrincipalList, PrincipalView, TokenView } from './principals.ts'
-export { tokenDateMsOf, tokenDateText } from './token-dates.ts'
-export { consumersText } from './consumers-text.ts'
-export { RestoreAnswer, RestoreStatus, SubtreeChange } from './backup.ts'
-export { restoreEffects, restoreWarnings, STALE_BACKUP } from './restore-text.ts'
+export {
+  Consumer,
+  ConsumerSummary,
+  Coverage,
+  KeyWatchers,
+  Neighbour,
+} from './services/consumers.ts'
+export { ServiceConsumers, ServiceDependencies } from './services/consumers.ts'
+export { PrincipalList, PrincipalView, TokenView } from './access/principals.ts'
+export { tokenDateMsOf, tokenDateText } from './text/times.ts'
+export { consumersText } from './services/consumers-text.ts'
+export { RestoreAnswer, RestoreStatus, SubtreeChange } from './cluster/backup.ts'
+export { restoreEffects, restoreWarnings, STALE_BACKUP } from './cluster/restore-text.ts'
 export {
   CatalogAdmission,
   CatalogMember,
@@ -37,9 +43,9 @@ export {
   NewLeader,
   OwnMemberView,
   type EtcdRole,
-} from './cluster.ts'
+} from './cluster/cluster.ts'
 /** @public The SDK's bundled types refer to it. */
-export type { CatalogState } from './cluster.ts'
+export type { CatalogState } from './cluster/cluster.ts'
 export {
   Check,
   CHECK_DEFAULTS,
@@ -48,12 +54,12 @@ export {
   hasOwnHost,
   shownTarget,
   type Endpoint,
-} from './check.ts'
-export { durationMsOf } from './duration.ts'
-export { AUDIT_AREAS, AUDIT_LINES_MAX, AuditLine, type AuditArea } from './audit.ts'
-export type { AuditFilter, AuditPage, AuditQuery, ClusterAuditQuery } from './audit.ts'
-export { CHECKS, Diagnosis, Risk, type CheckName } from './diagnosis.ts'
-export { ElectionList, ElectionSummary, ElectionView, Leader } from './election.ts'
+} from './services/check.ts'
+export { durationMsOf } from './text/times.ts'
+export { AUDIT_AREAS, AUDIT_LINES_MAX, AuditLine, type AuditArea } from './access/audit.ts'
+export type { AuditFilter, AuditPage, AuditQuery, ClusterAuditQuery } from './access/audit.ts'
+export { CHECKS, Diagnosis, Risk, type CheckName } from './cluster/diagnosis.ts'
+export { ElectionList, ElectionSummary, ElectionView, Leader } from './coordination/election.ts'
 export {
   ERROR_CODES,
   RegistryError,
@@ -75,8 +81,14 @@ export {
   storedName,
   withShownNames,
 } from './escaped-names.ts'
-export { EVENT_WORDS, Explanation, HISTORY_EVENTS, SimilarName, VERDICTS } from './explain.ts'
-export type { HistoryEventName, Verdict } from './explain.ts'
+export {
+  EVENT_WORDS,
+  Explanation,
+  HISTORY_EVENTS,
+  SimilarName,
+  VERDICTS,
+} from './services/explain.ts'
+export type { HistoryEventName, Verdict } from './services/explain.ts'
 export {
   AckBody,
   AssignmentView,
@@ -92,8 +104,8 @@ export {
   ShardView,
   ReportBody,
   ShardFailure,
-} from './group.ts'
-export { FAILURE_LIMITS } from './group-limits.ts'
+} from './coordination/group.ts'
+export { FAILURE_LIMITS } from './limits.ts'
 export {
   droppedSettings,
   GROUP_DEFAULTS,
@@ -101,15 +113,20 @@ export {
   settingTexts,
   shellWord,
   type SettingChange,
-} from './group-setting-texts.ts'
-export { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody, InstanceRef } from './heartbeat.ts'
-export { Holder, HolderKind, HolderList, HeldKey, HeldKeyList, SessionView } from './holder.ts'
+} from './coordination/group-setting-texts.ts'
+export {
+  HeartbeatItem,
+  HeartbeatsAnswer,
+  HeartbeatsBody,
+  InstanceRef,
+} from './services/heartbeat.ts'
+export { Holder, HolderKind, HolderList, HeldKey, HeldKeyList, SessionView } from './keys/holder.ts'
 export {
   RegistrationItem,
   RegistrationResult,
   RegistrationsAnswer,
   RegistrationsBody,
-} from './registrations.ts'
+} from './services/registrations.ts'
 export {
   CHECK_STATUSES,
   type CheckStatus,
@@ -122,7 +139,7 @@ export {
   Name,
   PatchBody,
   RegisterBody,
-} from './instance.ts'
+} from './services/instance.ts'
 export {
   KeySession,
   KvChange,
@@ -134,7 +151,7 @@ export {
   KvRetention,
   KvRetentionRule,
   KvVersion,
-} from './kv.ts'
+} from './keys/kv.ts'
 export {
   GrantAnswer,
   GrantBody,
@@ -143,7 +160,7 @@ export {
   LeaseSummary,
   LeaseView,
   RenewedLease,
-} from './lease.ts'
+} from './keys/lease.ts'
 export { LIMITS, NAME_MAX_LENGTH, PAGE_MAX, WATCH_SERVICES_MAX } from './limits.ts'
 export {
   AcquireBody,
@@ -153,7 +170,7 @@ export {
   LockSummary,
   LockView,
   QueuedLock,
-} from './lock.ts'
+} from './coordination/lock.ts'
 export {
   ADDRESS_PATTERN,
   CHECKS_METADATA_KEY,
@@ -170,8 +187,8 @@ export {
   isReserved,
   reservedName,
 } from './names.ts'
-export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './forms.ts'
-export { isObject, mismatchOf } from './mismatch.ts'
+export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './text/forms.ts'
+export { isObject, mismatchOf } from './text/mismatch.ts'
 export {
   KIND_WORDS,
   Namespace,
@@ -179,7 +196,7 @@ export {
   NamespaceTree,
   NewNamespace,
   type NamespaceKind,
-} from './namespace.ts'
+} from './resources/namespace.ts'
 export {
   isLoopback,
   isLoopbackAddress,
@@ -187,19 +204,30 @@ export {
   reachableAddresses,
   statedMachine,
   type Whereabouts,
-} from './reach.ts'
-export { OverdueInstance, OverdueList } from './overdue.ts'
-export { checkPorts } from './ports.ts'
+} from './services/reach.ts'
+export { OverdueInstance, OverdueList } from './services/overdue.ts'
+export { checkPorts } from './services/ports.ts'
 export { NotReady, Problem } from './problem.ts'
-export { ALARM, BUILT_IN_FIELDS, COLLECT, incompleteOf, withDerived } from './built-in-fields.ts'
+export {
+  ALARM,
+  BUILT_IN_FIELDS,
+  COLLECT,
+  incompleteOf,
+  withDerived,
+} from './resources/built-in-fields.ts'
 export {
   addedFaults,
   faultsText,
   fieldFaults,
   IS_MISSING,
   isFieldRequired,
-} from './field-faults.ts'
-export { ResourceField, ResourceType, ResourceTypeList, TypeBody } from './resource-type.ts'
+} from './resources/field-faults.ts'
+export {
+  ResourceField,
+  ResourceType,
+  ResourceTypeList,
+  TypeBody,
+} from './resources/resource-type.ts'
 export {
   BatchAnswer,
   BatchCheck,
@@ -213,15 +241,15 @@ export {
   ResourceRows,
   TransferAnswer,
   TransferBody,
-} from './resource.ts'
-export { SearchAnswer, SearchHit } from './search.ts'
+} from './resources/resource.ts'
+export { SearchAnswer, SearchHit } from './resources/search.ts'
 export {
   formatCondition,
   parseCondition,
   SEARCH_MODES,
   type SearchCondition,
   type SearchMode,
-} from './search-conditions.ts'
+} from './resources/search-conditions.ts'
 export {
   PROTECTION_ACTIONS,
   Protected,
@@ -230,12 +258,12 @@ export {
   ServiceSummary,
   ServiceView,
   type ProtectionAction,
-} from './service.ts'
-export { serverUrl } from './server-url.ts'
-export { parseJsonText, withFlagsAsText } from './json-text.ts'
-export { certificateBlocks, decodePem, decodeText } from './text-file.ts'
-export { ServiceTimeline, TimelineEvent } from './timeline.ts'
-export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './txn.ts'
+} from './services/service.ts'
+export { serverUrl } from './text/server-url.ts'
+export { parseJsonText, withFlagsAsText } from './text/json-text.ts'
+export { certificateBlocks, decodePem, decodeText } from './text/text-file.ts'
+export { ServiceTimeline, TimelineEvent } from './services/timeline.ts'
+export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './keys/txn.ts'
 export {
   ChangeEvent,
   KvEvent,
@@ -252,7 +280,7 @@ export {
   type ResyncReason,
   type WatchPart,
 } from './watch.ts'
-export { ZoneView } from './zone.ts'
+export { ZoneView } from './cluster/cluster.ts'
 export {
   FoundInstances,
   type CatalogEvent,
@@ -265,7 +293,7 @@ export {
   type RollState,
   type ServiceRoll,
   type WarnedInstance,
-} from './overview.ts'
+} from './cluster/overview.ts'
 export {
   isGatewayKind,
   SENTINEL_RULE_KINDS,
@@ -282,18 +310,18 @@ export {
   type DeliveryState,
   type SentinelRule,
   type SentinelRuleKind,
-} from './sentinel.ts'
-export { closest } from './closest.ts'
+} from './sentinel/sentinel.ts'
+export { closest } from './text/closest.ts'
 export {
   appliesTo,
   SENTINEL_RULE_FIELDS,
   type SentinelField,
   type SentinelFields,
-} from './sentinel-fields.ts'
-export { readSentinelRules } from './sentinel-rules.ts'
-export { signatureOf, signerOf, signerText } from './signer.ts'
-export { NACOS_HISTORY, nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos-config.ts'
-export type { NacosConfigType } from './nacos-config.ts'
+} from './sentinel/fields.ts'
+export { readSentinelRules } from './sentinel/rules.ts'
+export { signatureOf, signerOf, signerText } from './access/signer.ts'
+export { NACOS_HISTORY, nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos/config.ts'
+export type { NacosConfigType } from './nacos/config.ts'
 export {
   isNacosPublic,
   NACOS_BEAT_KEYS,
@@ -304,4 +332,4 @@ export {
   nacosServiceName,
   withNacosGroup,
   type GroupAndName,
-} from './nacos-names.ts'
+} from './nacos/names.ts'

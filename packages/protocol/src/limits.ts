@@ -86,3 +86,12 @@ export const LIMITS = {
   /** How long a read waits for its minimum revision. */
   minRevisionWaitMs: 5_000,
 } as const
+
+/** How many errors of failing shards a worker group keeps. It counts all failing shards. */
+export const FAILURE_LIMITS = {
+  /** The shards with their errors in the report of a member. */
+  perMember: 20,
+  /** Those in the answer for a group. */
+  perGroup: 100,
+  errorCharacters: 300,
+} as const

@@ -5,11 +5,11 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { Instance } from './instance.ts'
-import { KvEntry, Revision } from './kv.ts'
-import { Namespace } from './namespace.ts'
-import { Resource } from './resource.ts'
-import { Protected } from './service.ts'
+import { KvEntry, Revision } from './keys/kv.ts'
+import { Namespace } from './resources/namespace.ts'
+import { Resource } from './resources/resource.ts'
+import { Instance } from './services/instance.ts'
+import { Protected } from './services/service.ts'
 
 /** Why a watcher no longer sees an instance. `filtered`: it no longer matches the filter. */
 export const REMOVAL_REASONS = ['cancelled', 'evicted', 'hidden', 'filtered'] as const

@@ -30,7 +30,7 @@ const OWNERS: readonly (readonly [start: string, commands: readonly string[]])[]
   ['packages/dashboard/src/model/import', ['resource import']],
   ['packages/dashboard/', ['']],
   ['packages/server/src/node/members/recovery.ts', ['server', 'members recover']],
-  ['packages/protocol/src/group-setting-texts.ts', ['group set']],
+  ['packages/protocol/src/coordination/group-setting-texts.ts', ['group set']],
   ['packages/cli/src/raftd.ts', ['server']],
 ]
 

@@ -3,8 +3,8 @@ import { rmSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
-import { procReader } from '../proc-reader.ts'
-import { ProcessReader } from '../process-facts.ts'
+import { procReader } from '../survey/proc-reader.ts'
+import { ProcessReader } from '../survey/process-facts.ts'
 import { ProcTree } from '../testing/proc-tree.ts'
 
 const FILES: Readonly<Record<string, string>> = {

@@ -5,7 +5,7 @@
  */
 
 import { posix } from 'node:path'
-import type { ProcReader } from '../proc-reader.ts'
+import type { ProcReader } from '../survey/proc-reader.ts'
 
 /** The limit of the kernel, and the same for the folders in a path. */
 const LINKS_MAX = 40

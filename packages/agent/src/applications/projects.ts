@@ -5,7 +5,7 @@
  */
 
 import { posix } from 'node:path'
-import { fieldOf, parseJson } from '../json-fields.ts'
+import { fieldOf, parseJson } from '../survey/json-fields.ts'
 import type { ProcessFiles } from './process-files.ts'
 import { firstSpecific, isLauncher, isSpecific, joined, withRole, withoutVersion } from './words.ts'
 

@@ -5,9 +5,9 @@
  */
 
 import type { Registration } from '@rollcall/client'
-import type { MachineFacts } from '../machine-facts.ts'
 import { offersOf, type Survey } from '../registrations.ts'
-import type { ListeningSocket } from '../socket-scanner.ts'
+import type { MachineFacts } from '../survey/machine-facts.ts'
+import type { ListeningSocket } from '../survey/socket-scanner.ts'
 
 /** A machine with an IPv4 and an IPv6 address. */
 export const MACHINE: MachineFacts = {

@@ -10,7 +10,7 @@ import { registryNames } from '../completion/registry-names.ts'
 import { COMPLETE, SCRIPTS } from '../completion/scripts.ts'
 import { insertion, shellWords } from '../completion/shell-words.ts'
 import type { CommandContext } from '../context.ts'
-import { plainText } from '../output.ts'
+import { plainText } from '../io/output.ts'
 
 const HELP = `
 The shell then completes commands, options and files. It also completes the names of services,

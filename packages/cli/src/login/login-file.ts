@@ -11,7 +11,7 @@ import { dirname, join } from 'node:path'
 import { isLogin, type Login } from '@rollcall/client/sign-in'
 import { isSystemError, systemClock, tryJson, unlessMissing } from '@rollcall/runtime'
 import type { Environment } from '../context.ts'
-import { WholeFile } from '../whole-file.ts'
+import { WholeFile } from '../io/whole-file.ts'
 
 export interface StoredLogin extends Login {
   readonly servers: readonly string[]

@@ -10,7 +10,7 @@ import { invalidArgument, NACOS_PUBLIC } from '@rollcall/protocol'
 import { LinkedSignal, systemClock as clock } from '@rollcall/runtime'
 import { registrySettings, timeoutOf, wantsJson, type ClientFlags } from '../client-options.ts'
 import type { Context } from '../context.ts'
-import { lineLog } from '../line-log.ts'
+import { lineLog } from '../io/line-log.ts'
 import { loginToken } from '../login/login-token.ts'
 import {
   otherAddress,

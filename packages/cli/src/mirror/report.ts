@@ -5,7 +5,7 @@
  */
 
 import type { Io } from '../context.ts'
-import { jsonLine, plainText } from '../output.ts'
+import { jsonLine, plainText } from '../io/output.ts'
 import type { Step } from './planner.ts'
 import type { Reading } from './side.ts'
 

@@ -7,10 +7,16 @@
 import { isUtf8 } from 'node:buffer'
 import { decodeText, invalidArgument, LIMITS, nacosFlagsOf, nacosKey } from '@rollcall/protocol'
 import { decodeYaml, YamlReader } from '@rollcall/protocol/yaml'
+import { demandNoProblems, type FileKey } from '../commands/keys/key-file.ts'
 import { isRegistryError } from '../errors.ts'
-import { demandNoProblems, type FileKey } from '../key-file.ts'
-import { isOfTheSystem, layoutOf, METADATA_FILE, rootOf } from './layout.ts'
-import type { Configuration, Skipped } from './layout.ts'
+import {
+  isOfTheSystem,
+  layoutOf,
+  METADATA_FILE,
+  rootOf,
+  type Configuration,
+  type Skipped,
+} from './layout.ts'
 import { filesIn, type ZippedFile } from './zip.ts'
 
 const METADATA_MAX_BYTES = 16 * 1_024 * 1_024

@@ -8,8 +8,8 @@
 import { CommanderError, type Command } from 'commander'
 import { RegistryError } from '@rollcall/protocol'
 import { isGroup } from '../command-path.ts'
-import { durationText } from '../durations.ts'
 import { isRegistryError } from '../errors.ts'
+import { durationText } from './durations.ts'
 import { GLOBAL_OPTIONS, isGlobal, type Located } from './global-options.ts'
 
 /** Options by the fields that they set, where the names differ by more than a final `Ms`. */

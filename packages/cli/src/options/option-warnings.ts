@@ -11,7 +11,7 @@ import type { Command, Option } from 'commander'
 import { setIn, type RegistryFlags } from '../client-options.ts'
 import { commandsBelow } from '../command-path.ts'
 import type { Environment } from '../context.ts'
-import { unitWarning } from '../durations.ts'
+import { unitWarning } from './durations.ts'
 import { placeWarning, sourceWarning } from './place-options.ts'
 
 /** One occurrence of an option on the command line. A switch has no text. */

@@ -5,7 +5,7 @@
  */
 
 import { systemClock, type Logger } from '@rollcall/runtime'
-import { formatDuration } from '../durations.ts'
+import { formatDuration } from '../options/durations.ts'
 import type { ProcessRow } from './process-table.ts'
 import { TERMINATE, type Delivery, type ProcessTree } from './process-tree.ts'
 

@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import { parseDuration } from '../durations.ts'
+import { parseDuration } from '../options/durations.ts'
 
 export interface HeldFlags {
   readonly ttl?: number

@@ -7,9 +7,9 @@
 import { EventEmitter } from 'node:events'
 import { Readable } from 'node:stream'
 import type { Context, Environment } from '../context.ts'
+import { readAll } from '../io/input-file.ts'
 import type { Lifetime } from '../lifetime.ts'
 import { runProgram } from '../program.ts'
-import { readAll } from '../read-all.ts'
 import type { ServerModule } from '../server-module.ts'
 
 /** A running command line. */

@@ -8,6 +8,8 @@
  * @module
  */
 
+import { hostname } from 'node:os'
+import process from 'node:process'
 import { RegistryError, hasCode } from '@rollcall/protocol'
 import {
   Backoff,
@@ -18,10 +20,10 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
+import { drawDigits } from '../catalog/idempotency-key.ts'
 import type { CommonClient } from '../common-client.ts'
-import { LeaseKeeper } from './lease-keeper.ts'
-import { ownName } from './own-name.ts'
 import { isRegistryError, mayPass } from '../http/problems.ts'
+import { LeaseKeeper } from './lease-keeper.ts'
 
 const DEFAULT_TTL_MS = 15_000
 /** How long one request waits in the queue. */
@@ -208,4 +210,9 @@ async function checkToken(
       if (!isRegistryError(error)) throw error
     }
   }
+}
+
+/** Returns a name for this process and one purpose: host, process id and some random characters. */
+export function ownName(random: Random): string {
+  return `${hostname()}:${process.pid}:${drawDigits(random)}`
 }

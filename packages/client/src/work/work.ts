@@ -10,8 +10,7 @@
 
 import type { GroupSettings, MemberBody } from '@rollcall/protocol'
 import { withoutRepeats } from '@rollcall/runtime'
-import { ownName } from '../coordination/own-name.ts'
-import { isEndOfLease } from '../coordination/while-first.ts'
+import { isEndOfLease, ownName } from '../coordination/while-first.ts'
 import { isRegistryError, mayPass } from '../http/problems.ts'
 import { ensureGroup } from './ensure-group.ts'
 import { Member } from './member.ts'

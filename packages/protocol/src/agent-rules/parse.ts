@@ -5,7 +5,7 @@
  */
 
 import { invalidArgument } from '../errors.ts'
-import { YamlReader } from '../yaml-reader.ts'
+import { YamlReader } from '../text/yaml-reader.ts'
 import { readRule, RULE_KEYS } from './read-rule.ts'
 import { RULE_LIMITS, type AgentRule } from './rule.ts'
 import { Values } from './values.ts'

@@ -5,11 +5,11 @@
  */
 
 import { isMap } from 'yaml'
-import { endpointOf, hasOwnHost } from '../check.ts'
 import { RegistryError } from '../errors.ts'
 import { LIMITS } from '../limits.ts'
-import { isLoopback } from '../reach.ts'
-import type { Item } from '../yaml-reader.ts'
+import { endpointOf, hasOwnHost } from '../services/check.ts'
+import { isLoopback } from '../services/reach.ts'
+import type { Item } from '../text/yaml-reader.ts'
 import { RULE_LIMITS, type RuleCheck } from './rule.ts'
 import { present, type Values } from './values.ts'
 

@@ -6,7 +6,7 @@
 
 import { LIMITS } from '../limits.ts'
 import { isName, RESERVED_PREFIX } from '../names.ts'
-import type { Item } from '../yaml-reader.ts'
+import type { Item } from '../text/yaml-reader.ts'
 import { readCheck } from './read-check.ts'
 import { RULE_LIMITS, TEXT_CONDITIONS, type AgentRule, type Conditions } from './rule.ts'
 import { present, type Values } from './values.ts'

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Check } from '../check.ts'
+import type { Check } from '../services/check.ts'
 
 export const RULE_LIMITS = {
   rulesInFile: 1_000,

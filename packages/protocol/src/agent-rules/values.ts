@@ -6,8 +6,8 @@
  */
 
 import { isScalar } from 'yaml'
-import { durationMsOf } from '../duration.ts'
-import type { Item, YamlReader } from '../yaml-reader.ts'
+import { durationMsOf } from '../text/times.ts'
+import type { Item, YamlReader } from '../text/yaml-reader.ts'
 
 type Range = readonly [minimum: number, maximum: number]
 

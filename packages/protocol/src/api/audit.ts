@@ -1,7 +1,7 @@
 import { Type } from 'typebox'
-import { AUDIT_AREAS, AUDIT_LINES_MAX, AuditAnswer, AuditPage } from '../audit.ts'
-import { Name } from '../instance.ts'
+import { AUDIT_AREAS, AUDIT_LINES_MAX, AuditAnswer, AuditPage } from '../access/audit.ts'
 import { LIMITS, PAGE_MAX } from '../limits.ts'
+import { Name } from '../services/instance.ts'
 import type { Routes } from './route.ts'
 
 /** The end of the year 9999, after which ISO 8601 needs more digits. */

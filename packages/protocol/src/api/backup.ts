@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { RestoreAnswer, RestoreStatus } from '../backup.ts'
+import { RestoreAnswer, RestoreStatus } from '../cluster/backup.ts'
 import { BACKUP_TYPE } from '../headers.ts'
 import { switchFor } from './parameters.ts'
 import { media, type Routes } from './route.ts'

@@ -1,11 +1,17 @@
 import { Type } from 'typebox'
-import { CatalogAdmission, Cluster, ClusterLeader } from '../cluster.ts'
-import { MemberList, MemberRemoval, NewLeader } from '../cluster.ts'
-import { Diagnosis } from '../diagnosis.ts'
-import { Name } from '../instance.ts'
-import { PrincipalPage } from '../principals.ts'
-import { SignInIssuers } from '../sign-in.ts'
-import { Identity } from '../whoami.ts'
+import { PrincipalPage } from '../access/principals.ts'
+import { SignInIssuers } from '../access/sign-in.ts'
+import { Identity } from '../access/whoami.ts'
+import {
+  CatalogAdmission,
+  Cluster,
+  ClusterLeader,
+  MemberList,
+  MemberRemoval,
+  NewLeader,
+} from '../cluster/cluster.ts'
+import { Diagnosis } from '../cluster/diagnosis.ts'
+import { Name } from '../services/instance.ts'
 import { AUDIT_ROUTES } from './audit.ts'
 import { PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'

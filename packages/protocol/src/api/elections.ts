@@ -1,8 +1,15 @@
 import { Type } from 'typebox'
-import { CampaignAnswer, CampaignBody, ElectionList, ElectionView } from '../election.ts'
-import { ProclaimAnswer, ProclaimBody, ResignBody } from '../election.ts'
-import { Name } from '../instance.ts'
-import { Revision } from '../kv.ts'
+import {
+  CampaignAnswer,
+  CampaignBody,
+  ElectionList,
+  ElectionView,
+  ProclaimAnswer,
+  ProclaimBody,
+  ResignBody,
+} from '../coordination/election.ts'
+import { Revision } from '../keys/kv.ts'
+import { Name } from '../services/instance.ts'
 import { FRESHNESS, QUEUE_LIST, waitFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 

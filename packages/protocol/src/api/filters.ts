@@ -4,10 +4,17 @@
  * @module
  */
 
-import { Type, type TObject, type TOptional, type TProperties } from 'typebox'
-import type { TArray, TSchema, TUnion } from 'typebox'
-import { InstanceStatus, Name } from '../instance.ts'
+import {
+  Type,
+  type TArray,
+  type TObject,
+  type TOptional,
+  type TProperties,
+  type TSchema,
+  type TUnion,
+} from 'typebox'
 import { LIMITS } from '../limits.ts'
+import { InstanceStatus, Name } from '../services/instance.ts'
 
 export const Tag = Type.String({ minLength: 1, maxLength: LIMITS.tagMaxLength })
 

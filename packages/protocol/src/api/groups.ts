@@ -1,9 +1,22 @@
 import { Type } from 'typebox'
-import { AckBody, AssignmentView, CheckpointBody, CheckpointView, GroupList } from '../group.ts'
-import { GroupSettings, GroupView, Incarnation, JoinedMember, MemberBody } from '../group.ts'
-import { MemberPatch, Received, ReportBody, ShardList } from '../group.ts'
-import { Name } from '../instance.ts'
-import { Revision } from '../kv.ts'
+import {
+  AckBody,
+  AssignmentView,
+  CheckpointBody,
+  CheckpointView,
+  GroupList,
+  GroupSettings,
+  GroupView,
+  Incarnation,
+  JoinedMember,
+  MemberBody,
+  MemberPatch,
+  Received,
+  ReportBody,
+  ShardList,
+} from '../coordination/group.ts'
+import { Revision } from '../keys/kv.ts'
+import { Name } from '../services/instance.ts'
 import { FRESHNESS, NamePrefix, PAGING, waitFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 

@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
-import { EndedHolders, HeldKeyList, HolderKind, HolderList, SessionView } from '../holder.ts'
-import { Name } from '../instance.ts'
+import { EndedHolders, HeldKeyList, HolderKind, HolderList, SessionView } from '../keys/holder.ts'
+import { Name } from '../services/instance.ts'
 import { FRESHNESS, NamePrefix, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
 

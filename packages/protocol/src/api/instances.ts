@@ -1,9 +1,9 @@
 import { Type } from 'typebox'
-import { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody } from '../heartbeat.ts'
-import { Instance, Name, PatchBody, RegisterBody, Session } from '../instance.ts'
+import { FoundInstances } from '../cluster/overview.ts'
 import { LIMITS } from '../limits.ts'
-import { FoundInstances } from '../overview.ts'
-import { RegistrationsAnswer, RegistrationsBody } from '../registrations.ts'
+import { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody } from '../services/heartbeat.ts'
+import { Instance, Name, PatchBody, RegisterBody, Session } from '../services/instance.ts'
+import { RegistrationsAnswer, RegistrationsBody } from '../services/registrations.ts'
 import { switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 

@@ -1,8 +1,18 @@
 import { Type } from 'typebox'
-import { KeyWatchers } from '../consumers.ts'
-import { Key, KvDeleted, KvHistory, KvList, KvPutAnswer, KvRetention } from '../kv.ts'
-import { KvRetentionBody, KvRetentionRule, LeaseId, Revision } from '../kv.ts'
-import { TxnAnswer, TxnBody } from '../txn.ts'
+import {
+  Key,
+  KvDeleted,
+  KvHistory,
+  KvList,
+  KvPutAnswer,
+  KvRetention,
+  KvRetentionBody,
+  KvRetentionRule,
+  LeaseId,
+  Revision,
+} from '../keys/kv.ts'
+import { TxnAnswer, TxnBody } from '../keys/txn.ts'
+import { KeyWatchers } from '../services/consumers.ts'
 import { CallersLimit, FRESHNESS, PAGING, switchFor, waitFor } from './parameters.ts'
 import { media, type Routes } from './route.ts'
 

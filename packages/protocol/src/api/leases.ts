@@ -1,6 +1,13 @@
 import { Type } from 'typebox'
-import { GrantAnswer, GrantBody, KeepAliveAnswer, KeepAliveBody } from '../lease.ts'
-import { LeaseList, LeaseView, RenewedLease } from '../lease.ts'
+import {
+  GrantAnswer,
+  GrantBody,
+  KeepAliveAnswer,
+  KeepAliveBody,
+  LeaseList,
+  LeaseView,
+  RenewedLease,
+} from '../keys/lease.ts'
 import { LEASE_ID_PATTERN } from '../names.ts'
 import { FRESHNESS, NamePrefix, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'

@@ -1,7 +1,15 @@
 import { Type } from 'typebox'
-import { Name } from '../instance.ts'
-import { AcquireBody, CheckAnswer, CheckBody, HeldLock } from '../lock.ts'
-import { LockList, LockView, QueuedLock, ReleaseBody } from '../lock.ts'
+import {
+  AcquireBody,
+  CheckAnswer,
+  CheckBody,
+  HeldLock,
+  LockList,
+  LockView,
+  QueuedLock,
+  ReleaseBody,
+} from '../coordination/lock.ts'
+import { Name } from '../services/instance.ts'
 import { FRESHNESS, QUEUE_LIST, waitFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 

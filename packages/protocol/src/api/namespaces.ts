@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { Namespace, NamespacePatch, NamespaceTree, NewNamespace } from '../namespace.ts'
+import { Namespace, NamespacePatch, NamespaceTree, NewNamespace } from '../resources/namespace.ts'
 import { FRESHNESS } from './parameters.ts'
 import type { Routes } from './route.ts'
 

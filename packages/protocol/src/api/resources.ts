@@ -1,12 +1,25 @@
 import { Type, type TString } from 'typebox'
-import { AgentRuleList } from '../agent-rule-list.ts'
-import { Name } from '../instance.ts'
-import { ResourceType, ResourceTypeList, TypeBody } from '../resource-type.ts'
-import { BatchAnswer, BatchBody, BatchCheck, NewResource, PlacementAnswer } from '../resource.ts'
-import { PlacementBody, ReplaceAnswer, ReplaceBody, Resource, ResourceList } from '../resource.ts'
-import { ResourcePatch, ResourceRows, TransferAnswer, TransferBody } from '../resource.ts'
-import { SEARCH_MODES } from '../search-conditions.ts'
-import { SearchAnswer } from '../search.ts'
+import { ResourceType, ResourceTypeList, TypeBody } from '../resources/resource-type.ts'
+import {
+  AgentRuleList,
+  BatchAnswer,
+  BatchBody,
+  BatchCheck,
+  NewResource,
+  PlacementAnswer,
+  PlacementBody,
+  ReplaceAnswer,
+  ReplaceBody,
+  Resource,
+  ResourceList,
+  ResourcePatch,
+  ResourceRows,
+  TransferAnswer,
+  TransferBody,
+} from '../resources/resource.ts'
+import { SEARCH_MODES } from '../resources/search-conditions.ts'
+import { SearchAnswer } from '../resources/search.ts'
+import { Name } from '../services/instance.ts'
 import { FRESHNESS, PAGING, switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 

@@ -5,7 +5,7 @@
  */
 
 import type { TObject, TProperties, TSchema } from 'typebox'
-import type { Area, Level } from '../access.ts'
+import type { Area, Level } from '../access/rights.ts'
 import type { ErrorCode } from '../errors.ts'
 
 /** A body that is not JSON. `Parsed` is the form in which a handler receives it. */

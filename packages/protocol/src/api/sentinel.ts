@@ -1,9 +1,18 @@
 import { Type, type TInteger, type TOptional } from 'typebox'
-import { Name } from '../instance.ts'
-import { SENTINEL_RULE_KINDS, SentinelAdoptBody, SentinelAdoption } from '../sentinel.ts'
-import { SentinelApp, SentinelAppList, SentinelMetrics, SentinelResources } from '../sentinel.ts'
-import { SentinelRollbackBody, SentinelRules, SentinelRulesBody } from '../sentinel.ts'
-import { SentinelRulesHistory } from '../sentinel.ts'
+import {
+  SENTINEL_RULE_KINDS,
+  SentinelAdoptBody,
+  SentinelAdoption,
+  SentinelApp,
+  SentinelAppList,
+  SentinelMetrics,
+  SentinelResources,
+  SentinelRollbackBody,
+  SentinelRules,
+  SentinelRulesBody,
+  SentinelRulesHistory,
+} from '../sentinel/sentinel.ts'
+import { Name } from '../services/instance.ts'
 import { FRESHNESS, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
 

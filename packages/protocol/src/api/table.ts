@@ -16,12 +16,11 @@ import { LEASE_ROUTES } from './leases.ts'
 import { LOCK_ROUTES } from './locks.ts'
 import { NAMESPACE_ROUTES } from './namespaces.ts'
 import { NODE_ROUTES } from './node.ts'
-import { OVERVIEW_ROUTES } from './overview.ts'
 import { RESOURCE_ROUTES } from './resources.ts'
+import type { Route } from './route.ts'
 import { SENTINEL_ROUTES } from './sentinel.ts'
 import { SERVICE_ROUTES } from './services.ts'
-import { WATCH_ROUTES } from './watch.ts'
-import type { Route } from './route.ts'
+import { OVERVIEW_ROUTES, WATCH_ROUTES } from './watch.ts'
 
 /** The sections of the reference, in the order in which their examples run. */
 const SECTIONS = {

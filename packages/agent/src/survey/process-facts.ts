@@ -1,0 +1,188 @@
+/**
+ * Reads the facts of a process from its folder in `/proc`.
+ *
+ * @module
+ */
+
+import { basename } from 'node:path'
+import { applicationName, nameOfContainer, type Started } from '../applications/application-name.ts'
+import { valueOf } from '../applications/operands.ts'
+import { ProcessFiles } from '../applications/process-files.ts'
+import { oneLine } from '../plain-text.ts'
+import { processName } from '../service-name.ts'
+import { commandText } from './command-line.ts'
+import { containerAt, containerOf, type Container } from './containers.ts'
+import { parseCgroup } from './proc-cgroup.ts'
+import type { ProcReader } from './proc-reader.ts'
+
+/** The facts of a process, without those that cannot be read. */
+export interface ProcessFacts {
+  readonly pid: number
+  /** The complete name, even if the kernel has shortened it. */
+  readonly name: string
+  /** The application that an interpreter runs, such as `orders`; for other programs, `name`. */
+  readonly application: string
+  /** The file name of its program, such as `python3.11`. */
+  readonly executable?: string
+  /** All arguments, joined by spaces, with their secrets. Only for matching: never publish it. */
+  readonly commandLine?: string
+  /**
+   * The file name of its program, or its command line with masked secrets, if arguments are
+   * published.
+   */
+  readonly command?: string
+  /** The effective user, by name if `/etc/passwd` contains it. */
+  readonly user?: string
+  /** Its systemd service, with the suffix: `orders.service`. */
+  readonly unit?: string
+  readonly container?: Container
+}
+
+/** Splits the text of `/proc/<pid>/cmdline`, in which a zero byte ends each argument. */
+export function parseCmdline(text: string): string[] {
+  const args = text.split('\0')
+  // A process that overwrites its arguments with a title leaves zero bytes at the end.
+  while (args.at(-1) === '') args.pop()
+  return args
+}
+
+/** Reads the effective uid from the text of `/proc/<pid>/status`. */
+export function parseEffectiveUid(text: string): number | undefined {
+  const uid = /^Uid:\t\d+\t(\d+)/m.exec(text)?.[1]
+  return uid === undefined ? undefined : Number(uid)
+}
+
+/** Reads the name that the kernel has for a process; undefined when it has ended. */
+export function readKernelName(proc: ProcReader, pid: number): string | undefined {
+  const text = proc.text(`${pid}/comm`)
+  return text?.endsWith('\n') ? text.slice(0, -1) : text
+}
+
+/**
+ * Reads the file name of the program of a process, without its folders, which may contain the names
+ * of users and customers.
+ */
+function readProgram(proc: ProcReader, pid: number): string | undefined {
+  const path = proc.link(`${pid}/exe`)
+  // The kernel appends this after the file was replaced, for example by an update.
+  return path === undefined ? undefined : basename(path.replace(/ \(deleted\)$/, ''))
+}
+
+export interface ProcessReaderOptions {
+  readonly proc: ProcReader
+  /** Reads below `/var`, where container runtimes keep their state. */
+  readonly state: ProcReader
+  /** True to publish the complete command line instead of the program only. */
+  readonly withArguments: boolean
+}
+
+/** What is decided once for a process, so that it stays the same when its files are removed. */
+interface Identity {
+  /** Distinguishes the process from a later one with its pid, and from a program that replaces it. */
+  readonly key: string
+  readonly application: string | undefined
+  readonly container: Container | undefined
+}
+
+/** Listens on the machine for a port that a container of Docker publishes. */
+const DOCKER_PROXY = 'docker-proxy'
+
+/** Reads the facts of processes, and remembers the name of each application. */
+export class ProcessReader {
+  readonly #options: ProcessReaderOptions
+  readonly #identities = new Map<number, Identity>()
+  readonly #postponed = new Set<number>()
+
+  constructor(options: ProcessReaderOptions) {
+    this.#options = options
+  }
+
+  /** Returns undefined when the process has ended, or has to be read again at the next scan. */
+  read(pid: number, users: ReadonlyMap<number, string>): ProcessFacts | undefined {
+    const { proc, withArguments } = this.#options
+    const kernelName = readKernelName(proc, pid)
+    if (kernelName === undefined) return undefined
+    const args = parseCmdline(proc.text(`${pid}/cmdline`) ?? '')
+    const executable = readProgram(proc, pid)
+    const uid = parseEffectiveUid(proc.text(`${pid}/status`) ?? '')
+    const command = withArguments ? args : executable === undefined ? [] : [executable]
+    const { unit, containerId } = parseCgroup(proc.text(`${pid}/cgroup`) ?? '')
+    const name = processName(kernelName, { title: args[0], program: executable })
+    const identity = this.#identify(pid, { name, executable, args, unit }, containerId)
+    if (identity === undefined) return undefined
+    const { application = name, container } = identity
+    return {
+      pid,
+      name,
+      application,
+      ...(executable !== undefined && { executable }),
+      ...(args.length > 0 && { commandLine: args.join(' ') }),
+      ...(command.length > 0 && { command: commandText(command) }),
+      ...(uid !== undefined && { user: oneLine(userName(uid, users)) }),
+      ...(unit !== undefined && { unit }),
+      ...(container !== undefined && { container }),
+    }
+  }
+
+  /** Forgets all processes except these. */
+  keep(pids: ReadonlySet<number>): void {
+    for (const pid of this.#identities.keys()) if (!pids.has(pid)) this.#identities.delete(pid)
+    for (const pid of this.#postponed) if (!pids.has(pid)) this.#postponed.delete(pid)
+  }
+
+  #identify(
+    pid: number,
+    started: Omit<Started, 'files' | 'containerName'>,
+    containerId: string | undefined,
+  ): Identity | undefined {
+    const { proc, state } = this.#options
+    const key = `${readOrigin(proc, pid).startTime} ${started.executable}`
+    const known = this.#identities.get(pid)
+    if (known?.key === key) return known
+    let identity: Identity
+    if (started.name === DOCKER_PROXY) {
+      const address = valueOf(started.args, '-container-ip')
+      const container = address === undefined ? undefined : containerAt(state, address)
+      // Docker starts the proxy before it records that the container runs.
+      if (container === undefined && !this.#postponed.delete(pid)) {
+        this.#postponed.add(pid)
+        return undefined
+      }
+      identity = { key, container, application: nameOfContainer(container?.name) }
+    } else {
+      const container = containerId === undefined ? undefined : containerOf(state, containerId)
+      const files = new ProcessFiles(proc, pid)
+      const application = applicationName({ ...started, files, containerName: container?.name })
+      identity = { key, container, application }
+    }
+    this.#identities.set(pid, identity)
+    return identity
+  }
+}
+
+/** Reads the parent and the start time of a process from `/proc/<pid>/stat`. */
+export function readOrigin(proc: ProcReader, pid: number): { parent: number; startTime: number } {
+  const text = proc.text(`${pid}/stat`) ?? ''
+  // The name before these fields, in parentheses, may contain any character.
+  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')
+  return { parent: Number(fields[1] ?? 0), startTime: Number(fields[19] ?? 0) }
+}
+
+/**
+ * Maps uids to names, with the first name of a uid, like the C library. Accounts of a directory
+ * service are not in `/etc/passwd`, and are shown by their uid.
+ */
+export function parsePasswd(text: string): ReadonlyMap<number, string> {
+  const names = new Map<number, string>()
+  for (const line of text.split('\n')) {
+    const [name, , uid] = line.split(':')
+    if (name === undefined || uid === undefined || name === '' || !/^\d+$/.test(uid)) continue
+    if (!names.has(Number(uid))) names.set(Number(uid), name)
+  }
+  return names
+}
+
+/** Returns the name of a user, or the uid if the name is unknown. */
+export function userName(uid: number, names: ReadonlyMap<number, string>): string {
+  return names.get(uid) ?? String(uid)
+}

@@ -1,0 +1,44 @@
+/**
+ * Surveys the machine on which the agent runs.
+ *
+ * @module
+ */
+
+import type { Survey } from '../registrations.ts'
+import { readMachineFacts } from './machine-facts.ts'
+import { procReader } from './proc-reader.ts'
+import { parsePasswd } from './process-facts.ts'
+import { SocketScanner } from './socket-scanner.ts'
+
+export interface SurveyorOptions {
+  /** Yields to other work. Awaited regularly while thousands of links are read. */
+  readonly breathe: () => Promise<void>
+  /** Replaces the hostname of the system. */
+  readonly hostname?: string | undefined
+  /** True to read the arguments of processes. */
+  readonly withArguments: boolean
+}
+
+/** Returns a function that surveys this machine. Calls must not overlap. */
+export function machineSurveyor({
+  breathe,
+  hostname,
+  withArguments,
+}: SurveyorOptions): () => Promise<Survey> {
+  const etc = procReader('/etc')
+  const proc = procReader()
+  const osRelease = etc.text('os-release')
+  const users = () => parsePasswd(etc.text('passwd') ?? '')
+  const scanner = new SocketScanner({
+    proc,
+    state: procReader('/var'),
+    users,
+    breathe,
+    withArguments,
+  })
+  return async () => {
+    const facts = readMachineFacts(osRelease)
+    const machine = hostname === undefined ? facts : { ...facts, hostname }
+    return { machine, scan: await scanner.scan() }
+  }
+}

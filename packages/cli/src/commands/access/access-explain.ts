@@ -1,0 +1,147 @@
+/**
+ * `rollcall access explain`: says which rule of an access file decides a request.
+ *
+ * @module
+ */
+
+import { Argument, type Command } from 'commander'
+import {
+  AREAS,
+  DISCOVERY_SERVICE,
+  invalidArgument,
+  shownName,
+  storedName,
+  withShownNames,
+  type AccessRule,
+  type Area,
+  type Decision,
+  type Need,
+} from '@rollcall/protocol'
+import { registrySettings, wantsJson } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { EXIT } from '../../errors.ts'
+import { jsonLine } from '../../io/output.ts'
+import type { AccessFile } from '../../server-module.ts'
+import { bearerIn, bearerSentence } from './explained-bearer.ts'
+
+interface Flags {
+  readonly env?: string
+  readonly prefix?: true
+  readonly json?: true
+}
+
+type Arguments = [file: string, principal: string, may: Need['may'], area: Area, name?: string]
+
+const WITHOUT_NAMES: readonly Area[] = ['metrics', 'operator']
+
+const HELP = `
+A JWT is checked as a node would, with the keys of its issuer. Claims need no issuer:
+'{"issuer": "company", "groups": ["payments"]}'.
+
+Exits with 0 if the request is allowed, and with 1 if it is refused.`
+
+export function addAccessExplain(access: Command, context: CommandContext): void {
+  const command = access
+    .command('explain')
+    .description('say which rule of an access file allows or refuses a request')
+    .argument('<file>', 'the access file')
+    .argument(
+      '<principal>',
+      'who makes the request: a principal, @FILE with a JWT, or claims as JSON',
+    )
+    .addArgument(new Argument('<may>', 'what it does').choices(['read', 'write']))
+    .addArgument(new Argument('<area>', 'the area of the name').choices(AREAS))
+    .argument('[name]', 'a service, key, namespace, lock or other name; default: all names')
+    .option('--env <ENV>', 'the env of a service (env: ROLLCALL_ENV, default: default)')
+    .option('--prefix', 'ask for all names that start with the name, as a prefix delete does')
+    .option('--json', 'print JSON (env: ROLLCALL_JSON)')
+    .addHelpText('after', HELP)
+  command.action(async () => {
+    const [path, who, ...asked] = command.processedArgs as Arguments
+    const flags = command.opts<Flags>()
+    const need = needOf(asked, flags, context)
+    const server = await context.loadServer()
+    const file = await server.readAccessFile(path)
+    const { out } = context.io
+    const isJson = flags.json ?? wantsJson(context.env)
+    const bearer = await bearerIn(who, { path, file }, server)
+    if (bearer && 'refusal' in bearer) {
+      context.exitWith(EXIT.failed)
+      return out(isJson ? jsonLine({ allowed: false, ...bearer, ...need }) : bearer.refusal)
+    }
+    const verdicts = (bearer?.principals ?? [who]).map((principal) => ({
+      principal,
+      ...decide(file, principal, need),
+    }))
+    const deciding = verdicts.find(({ isAllowed }) => isAllowed) ?? verdicts[0]
+    const { isAllowed: allowed = false, principal = null, rule = null } = deciding ?? {}
+    if (!allowed) context.exitWith(EXIT.failed)
+    if (isJson) {
+      const named = bearer && { subject: bearer.subject.id, principals: bearer.principals }
+      return out(jsonLine({ allowed, principal, ...named, ...need, rule }))
+    }
+    if (bearer) out([bearerSentence(bearer), ...bearer.caveats].join(' '))
+    const wanted = withShownNames(server.describeNeed(need))
+    for (const verdict of verdicts) {
+      out(`"${verdict.principal}" ${verdict.isAllowed ? 'may' : 'may not'} ${wanted}.`)
+      out(reasonOf(verdict, need))
+    }
+    for (const claims of file.principals.get(who)?.claims ?? [])
+      out(`A token with these claims is "${who}": ${server.claimRuleText(claims)}`)
+  })
+}
+
+function reasonOf({ isAllowed, rule }: Decision, { below }: Need): string {
+  if (rule) return `This rule of the policy "${rule.policy}" decides: ${ruleText(rule)}`
+  if (isAllowed) return 'It is built in, and has all rights.'
+  return `No rule of its policies matches${below ? ' all of them' : ''}.`
+}
+
+function needOf(
+  [may, area, name]: readonly [Need['may'], Area, (string | undefined)?],
+  flags: Flags,
+  context: CommandContext,
+): Need {
+  if (flags.env !== undefined && area !== 'services') {
+    context.warn('--env has no effect, since only services have an env.')
+  }
+  if (WITHOUT_NAMES.includes(area)) {
+    if (name === undefined) return { area, may, name: '' }
+    throw invalidArgument(`The area ${area} has no names; omit "${name}".`)
+  }
+  const { env = 'default' } = registrySettings(flags, context.env)
+  const text = area === 'services' ? storedName(name ?? '') : (name ?? '')
+  return {
+    area,
+    may,
+    name: area === 'namespaces' ? text.replaceAll(/^\/|\/$/g, '') : text,
+    ...(area === 'services' && { env }),
+    ...((flags.prefix ?? name === undefined) && { below: 'all' }),
+  }
+}
+
+function decide({ principals }: AccessFile, principal: string, need: Need): Decision {
+  if (principal === 'root') return { isAllowed: true, rule: undefined }
+  const rights = principals.get(principal)?.rights
+  // The right to read any service includes the addresses of the nodes.
+  const isNodes =
+    need.area === 'services' &&
+    need.may === 'read' &&
+    need.name === DISCOVERY_SERVICE &&
+    !need.below
+  if (rights)
+    return rights.decide(
+      isNodes ? { area: 'services', may: 'read', name: '', below: 'some' } : need,
+    )
+  if (principal === 'anonymous') return { isAllowed: false, rule: undefined }
+  const names = [...principals.keys()]
+  const known = names.length > 0 && names.length <= 20 ? `; use one of ${names.join(', ')}` : ''
+  throw invalidArgument(`The access file has no principal "${principal}"${known}.`)
+}
+
+/** As in the file. */
+function ruleText({ area, prefix, env, may }: AccessRule): string {
+  const quoted = `'${(area === 'services' ? shownName(prefix) : prefix).replaceAll("'", "''")}'`
+  const named = WITHOUT_NAMES.includes(area) ? '' : `, prefix: ${quoted}`
+  return `{ area: ${area}${named}${env === undefined ? '' : `, env: ${shownName(env)}`}, may: ${may} }`
+}

@@ -1,0 +1,77 @@
+/**
+ * `rollcall access tokens`: lists the tokens of the access file, with their last use in the cluster.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import {
+  hasCode,
+  invalidArgument,
+  RegistryError,
+  tokenDateText,
+  type TokenView,
+} from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { tableLines, timeText, withUsed } from '../../io/output.ts'
+
+interface Flags extends ClientFlags {
+  readonly principal?: string
+}
+
+type Listed = TokenView & { readonly principal: string }
+
+const HEADINGS = ['PRINCIPAL', 'NAME', 'HASH', 'EXPIRES', 'LAST USE', 'FROM', 'NODE']
+const REMARKS = { valid: '', expiring: ' (soon)', expired: ' (expired)' } as const
+
+const HELP = `
+The node asks all others, and an open watch counts as a use now. "not since" is the time from which
+all nodes have taken notes. A warning names each node that did not answer: then remove no token.
+LAST REFUSAL shows that a client has sent a token after its date.`
+
+export function addAccessTokens(access: Command, context: CommandContext): void {
+  const command = access
+    .command('tokens')
+    .description('list the tokens of the access file, with their last use in the cluster')
+    .option('--principal <NAME>', 'only the tokens of this principal')
+    .addHelpText('after', HELP)
+  withClientOptions(command).action(async (flags: Flags) => {
+    await using connection = await connect(flags, context)
+    const { principals, ...coverage } = await connection.client.principals().catch(explain)
+    const chosen = principals.filter(({ name }) => name === (flags.principal ?? name))
+    if (flags.principal !== undefined && chosen.length === 0) {
+      throw invalidArgument(`The access file of the node has no principal "${flags.principal}".`)
+    }
+    const tokens = chosen.flatMap(({ name: principal, tokens: own }) =>
+      own.map((token) => ({ principal, ...token })),
+    )
+    connection.print({ tokens, ...coverage }, () =>
+      tokens.length === 0
+        ? ['No token is listed in an access file of the node.']
+        : tableLines(...withUsed(HEADINGS, ['LAST REFUSAL'], tokens.map(rowOf)), context.io),
+    )
+    if (!connection.json) for (const caveat of coverage.caveats) context.warn(caveat)
+  })
+}
+
+function rowOf(token: Listed): string[] {
+  const { principal, name = '-', id, expiresAt, state, lastUse, lastRefusal, unusedSince } = token
+  const unused = unusedSince === undefined ? 'unknown' : `not since ${timeText(unusedSince)}`
+  return [
+    principal,
+    name,
+    id,
+    expiresAt === undefined ? '-' : tokenDateText(expiresAt) + REMARKS[state],
+    lastUse ? timeText(lastUse.at) : unused,
+    lastUse?.address ?? '-',
+    lastUse?.node ?? '-',
+    lastRefusal ? `${timeText(lastRefusal.at)} from ${lastRefusal.address ?? '-'}` : '-',
+  ]
+}
+
+function explain(error: unknown): never {
+  if (!hasCode(error, 'route_not_found')) throw error
+  const message = 'The node is older than this command, and notes no uses of tokens; update it.'
+  throw new RegistryError('unavailable', message, { cause: error })
+}

@@ -1,0 +1,121 @@
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import type { Diagnosis } from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
+import type { ServerModule } from '../../server-module.ts'
+import { NO_ACCESS, run } from '../../testing/run.ts'
+import { refusal, standIn, type Answer } from '../../testing/stand-in.ts'
+
+const RISKS: Diagnosis['risks'] = [
+  { check: 'disk', message: 'The disk is full; free some space.' },
+  { check: 'peers', message: 'n2 is lost; start it.' },
+]
+
+function diagnosis(more: Partial<Diagnosis> = {}): Answer {
+  const checks: Diagnosis['checks'] = ['files', 'disk', 'peers']
+  const body = { node: 'n1', nowMs: systemClock.wallMs(), checks, risks: [], ...more }
+  return { status: 200, body }
+}
+
+/** Answers each request by closing the connection. */
+function deadEnd() {
+  return standIn(() => (response) => response.destroy())
+}
+
+test('reports how many checks found no risk', async () => {
+  await using registry = await standIn(() => diagnosis())
+  const { code, out } = await run(['doctor', '--server', registry.url])
+  expect([code, out]).toEqual([0, ['No risks found in 5 checks.']])
+  expect(registry.seen[0]).toMatchObject({ method: 'GET', path: '/registry/v1/doctor' })
+})
+
+test('prints a line for each risk and exits with 1, unless all of them are ignored', async () => {
+  await using registry = await standIn(() => diagnosis({ risks: RISKS }))
+  const argv = ['doctor', '--server', registry.url]
+  expect(await run(argv)).toMatchObject({
+    code: 1,
+    out: ['n1: The disk is full; free some space.', 'n1: n2 is lost; start it.'],
+  })
+  expect(await run([...argv, '--ignore', 'disk,peers'])).toMatchObject({
+    code: 0,
+    out: ['No risks found in 3 checks.'],
+  })
+  const { code, text } = await run([...argv, '--json', '--ignore', 'disk'])
+  expect([code, JSON.parse(text)]).toEqual([1, { checks: 4, risks: [{ node: 'n1', ...RISKS[1] }] }])
+})
+
+test('rejects an unknown check', async () => {
+  const { code, err } = await run(['doctor', '--ignore', 'disc'])
+  expect([code, err]).toEqual([2, [expect.stringMatching(/^--ignore must be .*, not "disc"\.$/)]])
+})
+
+test('asks each server, and compares its clock with that of this machine', async () => {
+  const nowMs = systemClock.wallMs() - 600_000
+  await using first = await standIn(() => diagnosis())
+  await using second = await standIn(() => diagnosis({ node: 'n2', nowMs }))
+  await using old = await standIn(() => refusal(404, 'route_not_found'))
+  await using silent = await deadEnd()
+  const server = [first, second, old, silent].map(({ url }) => url).join(',')
+  const { code, out } = await run(['doctor', '--server', server])
+  expect([code, out]).toEqual([
+    1,
+    [
+      'The clock of n2 is 10 m behind the clock of this machine; synchronize both, for example with NTP.',
+      `The node at ${old.url} is older than this command and cannot check itself; update it.`,
+      expect.stringMatching(
+        /^No registry server answered; .* Start the node, or correct --server\.$/,
+      ),
+    ],
+  ])
+})
+
+test('checks the given configuration if no node answers', async () => {
+  await using silent = await deadEnd()
+  const given: unknown[] = []
+  const server: ServerModule = {
+    ...NO_ACCESS,
+    serverOptions: [],
+    runServer: () => Promise.reject(new Error('not for this')),
+    printConfig: () => Promise.reject(new Error('not for this')),
+    checkConfig: (sources) => {
+      given.push(sources)
+      return Promise.resolve({ checks: ['disk'], risks: RISKS.slice(0, 1) })
+    },
+  }
+  const argv = ['doctor', '--server', silent.url]
+  expect((await run(argv, { server })).out).toHaveLength(1)
+  const { code, out } = await run([...argv, '--data', './n1'], { server })
+  expect([code, out.slice(1)]).toEqual([1, ['The disk is full; free some space.']])
+  expect(given).toMatchObject([{ flags: { data: './n1', config: undefined }, env: {} }])
+})
+
+test('reports a certificate of the server that expires soon', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'rollcall-doctor-'))
+  onTestFinished(() => {
+    rmSync(folder, { recursive: true, force: true })
+  })
+  const [key, cert] = [join(folder, 'key.pem'), join(folder, 'cert.pem')]
+  const kind = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '2']
+  const files = ['-keyout', key, '-out', cert, '-subj', '/CN=localhost']
+  execFileSync('openssl', ['req', '-x509', ...kind, ...files], { stdio: 'pipe' })
+  const server = createServer({ key: readFileSync(key), cert: readFileSync(cert) })
+  await new Promise<void>((resolve) => {
+    server.listen(0, '127.0.0.1', resolve)
+  })
+  onTestFinished(() => {
+    server.closeAllConnections()
+    server.close()
+  })
+  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const { out } = await run(['doctor', '--server', url])
+  expect(out).toEqual([
+    expect.stringMatching(/^The certificate of https:.* expires on \d{4}-\d\d-\d\d; replace it\.$/),
+    // The client does not trust its issuer.
+    expect.stringMatching(/^No registry server answered/),
+  ])
+})

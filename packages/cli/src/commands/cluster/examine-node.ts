@@ -1,0 +1,108 @@
+/**
+ * Asks a node for its risks, and checks what only a client can see: whether the node answers, its
+ * clock, and the certificate of an `https` server.
+ *
+ * @module
+ */
+
+import { once } from 'node:events'
+import { connect as connectTls } from 'node:tls'
+import type { RollcallClient } from '@rollcall/client'
+import { hasCode, type Diagnosis, type Risk } from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
+import { inCommandTerms } from '../../command-terms.ts'
+import { isRegistryError } from '../../errors.ts'
+import { formatDuration } from '../../options/durations.ts'
+
+/** The check whether the node answers. */
+export const ANSWER = 'answer'
+
+export interface Examined {
+  readonly checks: readonly string[]
+  readonly risks: readonly {
+    /** The node that has found the risk; null for this client. */
+    readonly node: string | null
+    readonly check: string
+    readonly message: string
+  }[]
+}
+
+const CLOCKS_APART_MS = 60_000
+const WARN_BEFORE_MS = 30 * 86_400_000
+const CONNECT_WITHIN_MS = 3_000
+
+/** `url`: the only server of the client. */
+export async function examineNode(client: RollcallClient, url: string): Promise<Examined> {
+  const certificate = await examineCertificate(url)
+  const sentMs = systemClock.wallMs()
+  try {
+    const diagnosis = await client.diagnose()
+    const { node, checks, risks } = diagnosis
+    const nowMs = (sentMs + systemClock.wallMs()) / 2
+    return {
+      checks: [ANSWER, 'clocks', ...certificate.checks, ...checks],
+      risks: [
+        ...certificate.risks,
+        ...clockRisks(diagnosis, nowMs).map((risk) => ({ node: null, ...risk })),
+        ...risks.map((risk) => ({ node, ...risk })),
+      ],
+    }
+  } catch (error) {
+    if (!isRegistryError(error)) throw error
+    if (error.code === 'invalid_argument') throw error
+    const message = inCommandTerms(silenceText(error, url))
+    const risk = { node: null, check: ANSWER, message }
+    return {
+      checks: [ANSWER, ...certificate.checks],
+      risks: [...certificate.risks, risk],
+    }
+  }
+}
+
+function silenceText(error: Error, url: string): string {
+  if (hasCode(error, 'route_not_found')) {
+    return `The node at ${url} is older than this command and cannot check itself; update it.`
+  }
+  const hasAdvice = url.startsWith('https:') && isRegistryError(error) && 'advice' in error.details
+  if (hasAdvice || !hasCode(error, 'unavailable')) return error.message
+  return `${error.message} Start the node, or correct --server.`
+}
+
+function clockRisks({ node, nowMs }: Diagnosis, ownMs: number): Risk[] {
+  const apartMs = Math.round((nowMs - ownMs) / 1_000) * 1_000
+  if (Math.abs(apartMs) <= CLOCKS_APART_MS) return []
+  const side = apartMs > 0 ? 'ahead of' : 'behind'
+  const message = `The clock of ${node} is ${formatDuration(Math.abs(apartMs))} ${side} the clock of this machine; synchronize both, for example with NTP.`
+  return [{ check: 'clocks', message }]
+}
+
+async function examineCertificate(url: string): Promise<Examined> {
+  const expiresMs = url.startsWith('https:') ? await expiryOf(new URL(url)) : undefined
+  if (expiresMs === undefined) return { checks: [], risks: [] }
+  const check = 'certificates'
+  const nowMs = systemClock.wallMs()
+  if (expiresMs - nowMs > WARN_BEFORE_MS) return { checks: [check], risks: [] }
+  const verb = expiresMs <= nowMs ? 'expired' : 'expires'
+  const day = new Date(expiresMs).toISOString().slice(0, 10)
+  const message = `The certificate of ${url} ${verb} on ${day}; replace it.`
+  return { checks: [check], risks: [{ node: null, check, message }] }
+}
+
+/** Reads an invalid certificate too. Returns undefined if the server does not answer. */
+async function expiryOf({ hostname, port }: URL): Promise<number | undefined> {
+  const host = hostname.replace(/^\[|\]$/g, '')
+  const socket = connectTls({ host, port: Number(port || 443), rejectUnauthorized: false })
+  try {
+    const signal = AbortSignal.timeout(CONNECT_WITHIN_MS)
+    await once(socket, 'secureConnect', { signal })
+    const expiresMs = Date.parse(socket.getPeerCertificate().valid_to)
+    // Otherwise the node would log a failed handshake.
+    await once(socket.end(), 'finish', { signal })
+    return expiresMs
+  } catch {
+    // The request to the node reports the failure.
+    return undefined
+  } finally {
+    socket.destroy()
+  }
+}

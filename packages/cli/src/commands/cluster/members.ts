@@ -1,0 +1,194 @@
+/**
+ * `rollcall members`: lists the nodes of the cluster, and changes which of them store the catalog.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { RollcallClient } from '@rollcall/client'
+import { RegistryError, type Member, type ZoneView } from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext, Io } from '../../context.ts'
+import { tableLines } from '../../io/output.ts'
+import { formatDuration } from '../../options/durations.ts'
+
+const HEADINGS = [
+  'ID',
+  'ADDRESS',
+  'ZONE',
+  'STATE',
+  'LAST HEARD',
+  'UNSENT',
+  'DELAY',
+  'IN SYNC',
+  'CLOCK OFFSET',
+]
+
+const ZONE_HEADINGS = ['ZONE', 'STATE', 'DELAY', 'INSTANCES', 'SERVICES', 'VIA', 'NODES']
+
+const COLUMNS = `
+UNSENT counts the changes of instances that wait to be sent to a node, and DELAY is
+the age of the oldest. IN SYNC says whether it has the same instances as this node;
+a short "no" is normal under load. CLOCK OFFSET is how far its clock is ahead.
+CATALOG is its role in storing keys and namespaces: the leader orders all writes, a
+follower has a copy and a vote, and a learner still catches up.`
+
+const SEPARATE =
+  'Each node has its own keys and leases. Start the nodes with --raft and --join to share one catalog.'
+
+export function addMembers(program: Command, context: CommandContext): void {
+  const list = program
+    .command('members')
+    .description('list the nodes of the cluster, as the node that answers sees them')
+    .addHelpText('after', COLUMNS)
+  withClientOptions(list).action(async (flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const { members, zones, sharedCatalog } = await connection.client.members()
+    connection.print({ members, zones, sharedCatalog }, () => [
+      ...tableLines(...tableOf(members), context.io),
+      ...zoneLines(zones ?? [], context.io),
+    ])
+    if (sharedCatalog === false)
+      connection.log.warn({ reason: SEPARATE }, 'the nodes do not share a catalog')
+  })
+  const remove = list
+    .command('remove')
+    .description('remove a node that will not return to the cluster')
+    .argument('<id>')
+  withClientOptions(remove).action(async (id: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const { planes } = await connection.client.removeMember(id)
+    const isLeaving = planes.length > 0
+    connection.print(
+      { removed: id, leaving: isLeaving },
+      isLeaving ? `${id} is alive and was told to leave.` : `Removed ${id}.`,
+    )
+  })
+  addRemoveZone(list, context)
+  addTransfer(list, context)
+  addRecover(list, context)
+}
+
+function addRemoveZone(list: Command, context: CommandContext): void {
+  const remove = list
+    .command('remove-zone')
+    .description('remove a zone that was shut down for good, with its instances')
+    .argument('<zone>')
+  withClientOptions(remove).action(async (zone: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    await connection.client.removeZone(zone)
+    connection.print({ removed: zone }, `Removed zone ${zone}.`)
+  })
+}
+
+function addTransfer(list: Command, context: CommandContext): void {
+  const transfer = list
+    .command('transfer')
+    .description('transfer the leadership of the catalog, for example before maintenance')
+    .argument('[id]', 'the new leader; by default any other member')
+  withClientOptions(transfer).action(async (id: string | undefined, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const leader = await connection.client.transferLeadership(id)
+    connection.print({ leader }, `${leader} leads the catalog.`)
+  })
+}
+
+function zoneLines(zones: readonly ZoneView[], io: Io): string[] {
+  const rows = zones.map(({ zone, state, lagMs, instances, services, via, nodes }) => [
+    zone,
+    state,
+    lagMs === null ? '-' : formatDuration(lagMs),
+    String(instances),
+    services.join(',') || '-',
+    via ?? '-',
+    nodes.map(({ http }) => http.replace('http://', '')).join(',') || '-',
+  ])
+  return rows.length > 0 ? ['', ...tableLines(ZONE_HEADINGS, rows, io)] : []
+}
+
+/** Only nodes with members of the catalog have a value in the last column. */
+function tableOf(members: readonly Member[]): [readonly string[], readonly (readonly string[])[]] {
+  const rows = members.map(rowOf)
+  if (members.every(({ planes }) => planes.catalog === null)) return [HEADINGS, rows]
+  const withCatalog = rows.map((row, at) => [...row, catalogText(members[at]?.planes.catalog)])
+  return [[...HEADINGS, 'CATALOG'], withCatalog]
+}
+
+function catalogText(member: Member['planes']['catalog'] | undefined): string {
+  if (!member) return '-'
+  return member.state === 'failed' ? 'failed' : member.role
+}
+
+function rowOf({ id, http, zone, self, stopped, planes }: Member): string[] {
+  const { state, replacedBy, outbox, lag, digestEqual, clockOffsetMs } = planes.instances
+  const shownState = replacedBy === undefined ? state : 'replaced'
+  const address = http.replace('http://', '') || '-'
+  if (stopped) return [id, address, zone, 'stopped', '-', '-', '-', '-', '-']
+  const place = [id, address, zone, shownState]
+  // These values describe peers; the node that answers has none for itself.
+  if (self) return [...place, 'this node', '-', '-', '-', '-']
+  return [
+    ...place,
+    heardText(planes.instances),
+    String(outbox),
+    formatDuration(lag),
+    digestText(digestEqual),
+    offsetText(clockOffsetMs),
+  ]
+}
+
+function heardText({ state, lastHeardMs }: Member['planes']['instances']): string {
+  if (lastHeardMs !== null) return `${formatDuration(lastHeardMs)} ago`
+  // Nodes ignore a removed member.
+  return state === 'removed' ? '-' : 'never'
+}
+
+function digestText(isEqual: boolean | null): string {
+  if (isEqual === null) return '-'
+  return isEqual ? 'yes' : 'no'
+}
+
+/** A plus means that the clock is ahead of that of the node that answers. */
+function offsetText(offsetMs: number | null): string {
+  if (offsetMs === null) return '-'
+  return `${offsetMs < 0 ? '-' : '+'}${formatDuration(Math.abs(offsetMs))}`
+}
+
+const CONSEQUENCES = [
+  'This makes the node that answers the only member of the catalog. Use it only if a majority of the members is lost for good.',
+  'Writes that this node has not received are gone, and all locks and leaderships end. Start every node that still has its data first: the command then names the one with the newest writes.',
+  'To continue, add --force.',
+]
+/** The node copies its whole catalog. */
+const RECOVERS_WITHIN_MS = 300_000
+const ASK_EVERY_MS = 250
+
+/** Continues the catalog with one node, and waits until it accepts writes. */
+function addRecover(list: Command, context: CommandContext): void {
+  const recover = list
+    .command('recover')
+    .description('continue the catalog with one node after a majority of its members is lost')
+    .option('--force', 'do it; without this option, the command only prints the consequences')
+  withClientOptions(recover).action(async (flags: ClientFlags & { readonly force?: true }) => {
+    if (flags.force !== true) throw new RegistryError('invalid_argument', CONSEQUENCES.join('\n'))
+    await using connection = await connect(flags, context)
+    await connection.client.recoverCatalog()
+    await untilWritable(connection.client)
+    const done = 'The catalog accepts writes again. Other nodes join it when they run.'
+    connection.print({ recovering: true }, done)
+  })
+}
+
+async function untilWritable(client: Pick<RollcallClient, 'cluster'>): Promise<void> {
+  const untilMs = systemClock.monotonicMs() + RECOVERS_WITHIN_MS
+  for (;;) {
+    const { state, member } = (await client.cluster()).catalog ?? {}
+    if (state === 'ok' && (member?.state ?? 'running') === 'running') return
+    if (systemClock.monotonicMs() > untilMs) {
+      const reason = member?.reason ?? 'See the log of the node.'
+      throw new RegistryError('unavailable', `The recovery has not ended yet. ${reason}`)
+    }
+    await systemClock.sleep(ASK_EVERY_MS, new AbortController().signal)
+  }
+}

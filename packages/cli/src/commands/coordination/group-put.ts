@@ -1,0 +1,149 @@
+/**
+ * `rollcall group put` and `rollcall group set`: all settings of a worker group, or single ones.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { Groups } from '@rollcall/client'
+import {
+  droppedSettings,
+  hasCode,
+  invalidArgument,
+  settingTexts,
+  shellWord,
+  type GroupSettings,
+  type GroupView,
+} from '@rollcall/protocol'
+import {
+  connect,
+  registrySettings,
+  withClientOptions,
+  type ClientFlags,
+} from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { parseDuration } from '../../options/durations.ts'
+import { present } from '../../present.ts'
+import {
+  elasticOf,
+  hasElastic,
+  settingsOf,
+  withElastic,
+  withSource,
+  type ElasticFlags,
+  type SourceFlags,
+} from './group-settings.ts'
+
+interface Flags extends ClientFlags, SourceFlags, ElasticFlags {
+  /** False: `--no-elastic`. */
+  readonly elastic?: boolean
+  /** False: `--no-affinity`. */
+  readonly affinity?: string | false
+  readonly grace?: number
+  readonly debounce?: number
+}
+
+/** Each lost race means that another client has succeeded. */
+const ATTEMPTS = 20
+
+export function addPut(group: Command, context: CommandContext): void {
+  const command = group
+    .command('put')
+    .description('create a group, or replace all its settings')
+    .argument('<name>')
+  withClientOptions(withSettings(command)).action(async (name: string, flags: Flags) => {
+    const { source, ...others } = givenIn(flags, context)
+    if (!source) throw invalidArgument('Say what the shards are, for example with --count 6.')
+    const settings = { source, ...others, ...present({ elastic: elasticOf(flags) }) }
+    await using connection = await connect(flags, context)
+    const { groups } = connection.client
+    const view = await untilWon(async () => {
+      const before = await current(groups, name).catch(unlessMissing)
+      const written = await groups.put(name, settings, { ifRevision: before?.revision ?? 0 })
+      const dropped = before ? droppedSettings(before.settings, settings) : []
+      if (dropped.length > 0) {
+        const reason = `${dropped.join(', ')}. "rollcall group set" changes single settings, and keeps the others.`
+        connection.log.warn({ group: name, dropped, reason }, 'dropped settings of the group')
+      }
+      return written
+    })
+    const text = `Group ${name} has ${view.shards} shards. Start members with: rollcall work ${shellWord(name)} -- COMMAND {shard}`
+    connection.print(view, text)
+  })
+}
+
+export function addSet(group: Command, context: CommandContext): void {
+  const command = group
+    .command('set')
+    .description('change single settings of a group, and keep the others')
+    .argument('<name>')
+  withSettings(command)
+    .option('--no-affinity', 'any member may get any shard')
+    .option('--no-elastic', 'ask for no number of members')
+  withClientOptions(command).action(async (name: string, flags: Flags) => {
+    const given = givenIn(flags, context)
+    if (flags.elastic === false && hasElastic(flags)) {
+      throw invalidArgument('Use either --no-elastic or the options for the number of members.')
+    }
+    const removes = flags.affinity === false || flags.elastic === false
+    if (Object.keys(given).length === 0 && !removes && !hasElastic(flags)) {
+      throw invalidArgument('Say what to change, for example with --count 6 or --grace 30s.')
+    }
+    await using connection = await connect(flags, context)
+    const { groups } = connection.client
+    const view = await untilWon(async () => {
+      const { settings, revision } = await current(groups, name)
+      const next = {
+        ...settings,
+        ...given,
+        ...present({ elastic: elasticOf(flags, settings.elastic) }),
+      }
+      if (flags.elastic === false) delete next.elastic
+      if (flags.affinity === false) delete next.affinity
+      return groups.put(name, next, { ifRevision: revision })
+    })
+    const text = `Group ${name} has ${view.shards} shards. Settings: ${settingTexts(view.settings).join(', ')}`
+    connection.print(view, text)
+  })
+}
+
+function withSettings(command: Command): Command {
+  withSource(command)
+    .option('--affinity <LABEL>', 'shards with a label go to members with the same value')
+    .option(
+      '--grace <DURATION>',
+      'how long the shards of a lost or restarting member wait for its return',
+      (text) => parseDuration(text, '--grace'),
+    )
+    .option('--debounce <DURATION>', 'how long changes are collected before shards move', (text) =>
+      parseDuration(text, '--debounce'),
+    )
+  return withElastic(command)
+}
+
+function givenIn(flags: Flags, context: CommandContext): Partial<GroupSettings> {
+  const { grace: graceMs, debounce: debounceMs } = flags
+  const affinity = flags.affinity === false ? undefined : flags.affinity
+  const { env } = registrySettings(flags, context.env)
+  return { ...settingsOf(flags, env), ...present({ affinity, graceMs, debounceMs }) }
+}
+
+function current(groups: Groups, name: string): Promise<GroupView> {
+  return groups.get(name, { consistency: 'linearizable' })
+}
+
+/** Repeats a read and a write if another client has written in between. */
+async function untilWon(change: () => Promise<GroupView>): Promise<GroupView> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await change()
+    } catch (error) {
+      if (!hasCode(error, 'revision_conflict') || attempt === ATTEMPTS) throw error
+    }
+  }
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (!hasCode(error, 'group_not_found')) throw error
+  return undefined
+}

@@ -1,0 +1,217 @@
+/**
+ * `rollcall group scale`: passes the number of members that a group should have to a command.
+ *
+ * @module
+ */
+
+import { createHash } from 'node:crypto'
+import type { Command } from 'commander'
+import type { OwnLead } from '@rollcall/client'
+import { invalidArgument, LIMITS, RegistryError, shellWord } from '@rollcall/protocol'
+import {
+  Backoff,
+  LinkedSignal,
+  systemClock,
+  systemRandom,
+  withoutRepeats,
+  type Logger,
+} from '@rollcall/runtime'
+import {
+  connect,
+  withClientOptions,
+  type ClientFlags,
+  type Connection,
+} from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { jsonLine } from '../../io/output.ts'
+import { checkDuration, formatDuration, parseDuration } from '../../options/durations.ts'
+import { present } from '../../present.ts'
+import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-options.ts'
+import { Supervisor } from '../../supervisor/supervisor.ts'
+
+interface Flags extends ClientFlags, HeldFlags {
+  readonly runTimeout?: number
+}
+
+interface Job extends Connection {
+  readonly group: string
+  readonly words: readonly string[]
+  readonly flags: Flags
+  readonly io: CommandContext['io']
+  readonly supervisor: Supervisor
+}
+
+const PLACEHOLDER = '{desired}'
+const READ_EVERY_MS = 1_000
+const RETRY = { firstMs: 1_000, maxMs: 30_000 }
+const RUN_TIMEOUT_MS = 300_000
+const RUN_TIMEOUT_RANGE_MS = [100, 86_400_000] as const
+
+const HELP = `
+In the arguments of COMMAND, {desired} stands for the number, also within a word. The group needs
+the settings of "rollcall group set --shards-per-member N --max-members N".
+
+Start it on several machines: one of them runs COMMAND, at first, whenever the number changes, and
+when another one starts or returns. ROLLCALL_LEADER_TOKEN holds the fencing token. If COMMAND fails
+or exceeds --run-timeout, another machine takes over, or this one tries again within 30 s, with the
+newest number.
+${HELD_HELP}`
+
+export function addScale(group: Command, context: CommandContext): void {
+  const command = group
+    .command('scale')
+    .description('run a command whenever a group should have another number of members')
+    .argument('<name>')
+    .argument('<command...>', 'after --, with {desired} in its arguments')
+    .option('--run-timeout <DURATION>', 'stop COMMAND after this time; default: 5m', (text) =>
+      parseDuration(text, '--run-timeout'),
+    )
+    .addHelpText('after', HELP)
+  const ttl = 'how long the others wait if this machine fails'
+  withClientOptions(withHeldOptions(command, ttl)).action(
+    async (name: string, words: readonly string[], flags: Flags) => {
+      checkDuration('--run-timeout', flags.runTimeout, RUN_TIMEOUT_RANGE_MS)
+      if (!words.some((word) => word.includes(PLACEHOLDER))) {
+        throw invalidArgument(
+          'Put {desired} where the command takes the number, as in: kubectl scale deployment/fetchers --replicas={desired}',
+        )
+      }
+      await using connection = await connect(flags, context)
+      using supervisor = new Supervisor(context, { log: connection.log, graceMs: flags.grace })
+      const job = { ...connection, group: name, words, flags, io: context.io, supervisor }
+      context.exitWith(await new Scaler(job).run())
+    },
+  )
+}
+
+class Scaler {
+  readonly #job: Job
+  readonly #backoff = new Backoff({ ...RETRY, random: systemRandom })
+  readonly #quietLog: Logger
+  /** A program that has started once may be missing only for a moment, as during its upgrade. */
+  #hasStarted = false
+
+  constructor(job: Job) {
+    this.#job = job
+    this.#quietLog = withoutRepeats(job.log, systemClock)
+  }
+
+  /** Runs until a signal, or until the command turns out to be mistyped. Returns the exit code. */
+  async run(): Promise<number> {
+    const { client, group, flags, supervisor } = this.#job
+    const signal = supervisor.stopping
+    const options = { signal, ...present({ ttlMs: flags.ttl }) }
+    try {
+      await this.#checkGroup(signal)
+      while (supervisor.stopCode === undefined) {
+        const code = await client.lead(electionOf(group), (held) => this.#follow(held), options)
+        if (code !== undefined) return code
+        // Without the lead, so that a machine on which the command works can take over.
+        await systemClock.sleep(this.#backoff.nextMs(), signal)
+      }
+    } catch (error) {
+      if (supervisor.stopCode === undefined) throw error
+    }
+    return supervisor.stopCode
+  }
+
+  /** Waits for the registry. Throws if the group cannot be scaled. */
+  async #checkGroup(signal: AbortSignal): Promise<void> {
+    const { mayPass } = await import('@rollcall/client')
+    do {
+      try {
+        await this.#read(signal)
+        return
+      } catch (error) {
+        if (signal.aborted || !mayPass(error)) throw error
+        this.#noteUnread(error)
+      }
+    } while (await systemClock.sleep(READ_EVERY_MS, signal))
+  }
+
+  /** Applies each number until the lead ends or the command fails. Returns a code to exit with. */
+  async #follow(held: OwnLead): Promise<number | undefined> {
+    const { group, log, io, json, supervisor } = this.#job
+    const { signal } = held
+    let applied: number | undefined
+    let newestToken = held.token
+    do {
+      const [desired, token] = await Promise.all([
+        this.#read(signal),
+        this.#newestToken(signal),
+      ]).catch((error: unknown) => {
+        if (!signal.aborted) this.#noteUnread(error)
+        return [null, 0] as const
+      })
+      // A copy that joins may have been suspended, while its command applied an older number.
+      if (token > newestToken) [applied, newestToken] = [undefined, token]
+      if (desired === null || desired === applied || !held.isLeading) continue
+      const { code, isMissing, failure } = await this.#apply(desired, held)
+      if (signal.aborted || supervisor.stopCode !== undefined) break
+      if (failure !== undefined && isMissing && !this.#hasStarted) {
+        io.err(failure)
+        return code
+      }
+      if (failure !== undefined) {
+        log.warn({ group, desired, reason: failure }, `could not scale to ${desired}, retrying`)
+        break
+      }
+      applied = desired
+      this.#backoff.reset()
+      // Standard output belongs to the command.
+      io.err(json ? jsonLine({ group, desired }) : `Scaled ${group} to ${desired}.`)
+    } while (await systemClock.sleep(READ_EVERY_MS, signal))
+    return undefined
+  }
+
+  async #apply(desired: number, { signal, lost, marginMs, token }: OwnLead) {
+    const { words, flags, supervisor } = this.#job
+    const { runTimeout = RUN_TIMEOUT_MS } = flags
+    const late = `The command has not ended within ${formatDuration(runTimeout)}. --run-timeout sets this time.`
+    using limited = new LinkedSignal(signal)
+    limited.limit(systemClock, runTimeout, new Error(late))
+    const { code, startError, isMissing } = await supervisor.run(
+      words.map((word) => word.replaceAll(PLACEHOLDER, String(desired))),
+      {
+        held: { signal: limited.signal, lost, marginMs },
+        env: { ROLLCALL_LEADER_TOKEN: String(token) },
+        onStart: () => (this.#hasStarted = true),
+        onExit: () => limited.lift(),
+      },
+    )
+    const ending = code === 0 ? undefined : `The command ended with ${code}.`
+    // A command may answer SIGTERM with 0, without having done its work.
+    return { code, isMissing, failure: limited.signal.aborted ? late : (startError ?? ending) }
+  }
+
+  /** Returns null while the group has no number. A node that lags would return an older one. */
+  async #read(signal: AbortSignal): Promise<number | null> {
+    const { client, group } = this.#job
+    const view = await client.groups.get(group, { consistency: 'linearizable', signal })
+    if (view.settings.elastic) return view.desiredMembers
+    throw invalidArgument(
+      `The group "${group}" does not say how many members it needs. Run, for example: rollcall group set ${shellWord(group)} --shards-per-member 10 --max-members 5`,
+    )
+  }
+
+  /** Of the copy that has joined the election last. */
+  async #newestToken(signal: AbortSignal): Promise<number> {
+    const { client, group } = this.#job
+    const { queue } = await client.elections.get(electionOf(group), { signal })
+    return queue.at(-1)?.token ?? 0
+  }
+
+  #noteUnread(error: unknown): void {
+    if (!(error instanceof RegistryError)) throw error
+    const facts = { group: this.#job.group, reason: error.message }
+    this.#quietLog.warn(facts, 'could not read the number of members, waiting')
+  }
+}
+
+/** Begins like the group, so that a right for a prefix covers both. */
+function electionOf(group: string): string {
+  const name = `${group}:scale`
+  if (name.length <= LIMITS.nameMaxLength) return name
+  const end = `:${createHash('sha256').update(group).digest('hex').slice(0, 8)}:scale`
+  return group.slice(0, LIMITS.nameMaxLength - end.length) + end
+}

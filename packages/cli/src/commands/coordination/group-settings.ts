@@ -1,0 +1,100 @@
+/**
+ * The options that define the shards of a worker group, and how many members it should have.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import { invalidArgument, storedName, type GroupSettings } from '@rollcall/protocol'
+import { checkDuration, parseDuration } from '../../options/durations.ts'
+import { wholeNumber } from '../../options/numbers.ts'
+import { present } from '../../present.ts'
+
+export interface SourceFlags {
+  readonly count?: number
+  readonly service?: string
+  readonly machines?: string
+  readonly sentinel?: string
+}
+
+export interface ElasticFlags {
+  readonly shardsPerMember?: number
+  readonly minMembers?: number
+  readonly maxMembers?: number
+  readonly cooldown?: number
+}
+
+type Elastic = GroupSettings['elastic']
+
+const COOLDOWN_MAX_MS = 86_400_000
+
+export function withSource(command: Command): Command {
+  return command
+    .option('--count <N>', 'shards named 0 to N-1', wholeNumber('--count'))
+    .option('--service <NAME>', 'a shard for each live instance of a service in --env')
+    .option('--machines <NAMESPACE>', 'a shard for each machine below a namespace')
+    .option('--sentinel <APP>', 'a shard for each machine of a Sentinel application; *: of all')
+}
+
+/**
+ * Returns undefined without such an option. `env` is that of a service. Throws `invalid_argument`
+ * for more than one.
+ */
+export function settingsOf(flags: SourceFlags, env?: string): GroupSettings | undefined {
+  const { count, service, machines, sentinel } = flags
+  const sources = [
+    ...(count === undefined ? [] : [{ count }]),
+    ...(service === undefined ? [] : [{ service: storedName(service), ...present({ env }) }]),
+    ...(machines === undefined ? [] : [{ machines }]),
+    ...(sentinel === undefined
+      ? []
+      : [{ sentinel: sentinel === '*' ? sentinel : storedName(sentinel) }]),
+  ]
+  const [source, ...others] = sources
+  if (others.length === 0) return source && { source }
+  throw invalidArgument('Use only one of --count, --service, --machines and --sentinel.')
+}
+
+export function withElastic(command: Command): Command {
+  return command
+    .option(
+      '--shards-per-member <N>',
+      'ask for one member for each N shards; see "group scale"',
+      wholeNumber('--shards-per-member'),
+    )
+    .option('--min-members <N>', 'ask for at least N; default: 1', wholeNumber('--min-members'))
+    .option('--max-members <N>', 'ask for at most N', wholeNumber('--max-members'))
+    .option(
+      '--cooldown <DURATION>',
+      'ask for fewer only when they were enough for this time; default: 5m',
+      (text) => parseDuration(text, '--cooldown'),
+    )
+}
+
+export function hasElastic({
+  shardsPerMember,
+  minMembers,
+  maxMembers,
+  cooldown,
+}: ElasticFlags): boolean {
+  return (shardsPerMember ?? minMembers ?? maxMembers ?? cooldown) !== undefined
+}
+
+/** Returns `before` with the changes of the options. Throws `invalid_argument` if they do not fit. */
+export function elasticOf(flags: ElasticFlags, before?: Elastic): Elastic {
+  if (!hasElastic(flags)) return before
+  const {
+    shardsPerMember = before?.shardsPerMember,
+    minMembers: min = before?.min ?? 1,
+    maxMembers: max = before?.max,
+    cooldown: cooldownMs = before?.cooldownMs,
+  } = flags
+  if (!shardsPerMember || !max) {
+    throw invalidArgument(
+      'An elastic group needs both --shards-per-member and --max-members, each at least 1.',
+    )
+  }
+  if (min > max) throw invalidArgument(`--min-members ${min} must not exceed --max-members ${max}.`)
+  checkDuration('--cooldown', cooldownMs, [0, COOLDOWN_MAX_MS])
+  return { shardsPerMember, min, max, ...present({ cooldownMs }) }
+}

@@ -1,0 +1,63 @@
+/**
+ * `rollcall leader`: keeps one copy of a command running among several machines.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { OwnLead } from '@rollcall/client'
+import { Backoff, systemClock, systemRandom } from '@rollcall/runtime'
+import { withClientOptions } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { present } from '../../present.ts'
+import { setHeldAction, type HeldJob } from '../../supervisor/held-action.ts'
+import { HELD_HELP, withHeldOptions } from '../../supervisor/held-options.ts'
+
+interface Flags {
+  readonly value?: string
+}
+
+const RESTART = { firstMs: 1_000, maxMs: 60_000 }
+
+const HELP = `
+Start it on several machines: one of them runs COMMAND, and the others wait. ROLLCALL_LEADER_TOKEN
+holds the fencing token in the environment of COMMAND. It is greater than the tokens of all earlier
+leaders. When the lead is lost, this process stops COMMAND and waits again.
+${HELD_HELP}
+
+If COMMAND ends with 0, cannot be started, or ends after a signal to this process, this process
+resigns and exits with the same code. If COMMAND fails, this process resigns, and campaigns again
+after up to a minute.`
+
+export function addLeader(program: Command, context: CommandContext): void {
+  const command = program
+    .command('leader')
+    .description('run a command on one of several machines')
+    .argument('<name>', 'the name of the election')
+    .argument('<command...>', 'after --, with its arguments')
+    .option('--value <TEXT>', 'publish this while COMMAND runs, such as its address')
+    .addHelpText('after', HELP)
+  const ttl = 'how long the others wait if this machine fails'
+  setHeldAction(withClientOptions(withHeldOptions(command, ttl)), context, runWhileLeading)
+}
+
+async function runWhileLeading(job: HeldJob<Flags>, { io }: CommandContext): Promise<number> {
+  const { name, words, flags, client, log, supervisor } = job
+  const options = { ...job.options, ...present({ value: flags.value }) }
+  const backoff = new Backoff({ ...RESTART, random: systemRandom })
+  const term = async (held: OwnLead) => {
+    const startedMs = systemClock.monotonicMs()
+    const env = { ROLLCALL_LEADER_TOKEN: String(held.token) }
+    const exit = await supervisor.run(words, { held, env })
+    if (systemClock.monotonicMs() - startedMs > RESTART.maxMs) backoff.reset()
+    return exit
+  }
+  for (;;) {
+    const { code = 0, startError } = (await client.lead(name, term, options)) ?? {}
+    if (startError !== undefined) io.err(startError)
+    if (code === 0 || startError !== undefined || supervisor.stopCode !== undefined) return code
+    const waitMs = backoff.nextMs()
+    log.warn({ code, waitMs: Math.ceil(waitMs) }, 'the command failed, campaigning again')
+    await systemClock.sleep(waitMs, options.signal)
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * `rollcall work`: takes part in a worker group, and keeps one process for each shard of this member.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { OwnShard, WorkShard } from '@rollcall/client'
+import { invalidArgument, type GroupSettings } from '@rollcall/protocol'
+import { LinkedSignal, untilAborted } from '@rollcall/runtime'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext, Environment } from '../../context.ts'
+import { collect } from '../../options/filters.ts'
+import { wholeNumber } from '../../options/numbers.ts'
+import { propertiesOf } from '../../options/properties.ts'
+import { present } from '../../present.ts'
+import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-options.ts'
+import { Supervisor } from '../../supervisor/supervisor.ts'
+import { CheckpointLines } from './checkpoint-lines.ts'
+import {
+  elasticOf,
+  settingsOf,
+  withElastic,
+  withSource,
+  type ElasticFlags,
+  type SourceFlags,
+} from './group-settings.ts'
+
+interface Flags extends ClientFlags, HeldFlags, SourceFlags, ElasticFlags {
+  readonly member?: string
+  readonly weight?: number
+  readonly capacity?: number
+  readonly label?: readonly string[]
+}
+
+const HELP = `
+In the arguments of COMMAND, {shard} stands for the id of the shard, and {payload} for what the
+group says about it, such as the address of an instance. The environment has both, as
+ROLLCALL_SHARD and ROLLCALL_SHARD_PAYLOAD, and the fencing token as ROLLCALL_SHARD_TOKEN.
+
+Each line that COMMAND writes to file descriptor 3 (echo 42 >&3) is saved as the checkpoint of the
+shard. The next run, on any member, finds the last one in ROLLCALL_SHARD_CHECKPOINT.
+
+A command that ends is started again after a pause, and \`rollcall group get GROUP\` shows its failures.
+When its shard goes to another member, it is stopped; the other member begins only then.
+${HELD_HELP}
+
+If the group does not exist, --count, --service, --machines or --sentinel creates it, with
+--shards-per-member and the other options for its number of members. All envs share a group, so
+give the group of each env a name of its own.`
+
+export function addWork(program: Command, context: CommandContext): void {
+  const command = program
+    .command('work')
+    .description('run a command for each shard that a worker group assigns to this process')
+    .argument('<group>', 'the name of the group')
+    .argument('<command...>', 'after --, with its arguments')
+    .option('--member <NAME>', 'a fixed name, to get the same shards again after a restart')
+    .option('--weight <N>', 'the part of the shards; default: 1', wholeNumber('--weight'))
+    .option('--capacity <N>', 'the most shards; default: 1000', wholeNumber('--capacity'))
+    .option('--label <KEY=VALUE>', 'a label, for groups with an affinity; repeatable', collect)
+    .addHelpText('after', HELP)
+  const ttl = 'how long the shards have no owner if this machine fails'
+  withClientOptions(withHeldOptions(withElastic(withSource(command)), ttl)).action(
+    async (group: string, words: readonly string[], flags: Flags) => {
+      context.exitWith(await runWorker(group, words, { ...context, flags }))
+    },
+  )
+}
+
+async function runWorker(
+  group: string,
+  words: readonly string[],
+  context: CommandContext & { readonly flags: Flags },
+): Promise<number> {
+  const { flags } = context
+  await using connection = await connect(flags, context)
+  const { client, log } = connection
+  using supervisor = new Supervisor(context, { log, graceMs: flags.grace, stopsWith: 'SIGTERM' })
+  using stop = new LinkedSignal(supervisor.stopping)
+  const { member: name, weight, capacity, label } = flags
+  const labels = label && propertiesOf(label)
+  let exitCode = 0
+  // A program that is the same for all shards, and has never started, is a mistake in the line.
+  let mayBeMistyped = filledIn(words, { id: '', payload: '' })[0] === words[0]
+  const run = async (shard: WorkShard, held: OwnShard): Promise<void> => {
+    await using lines = new CheckpointLines((line) => held.save(line), log)
+    const { code, startError, isMissing } = await supervisor.run(filledIn(words, shard), {
+      held,
+      env: variablesOf(shard, held),
+      readReports: lines.read,
+      onStart: () => (mayBeMistyped = false),
+    })
+    if (isMissing && mayBeMistyped) {
+      if (!stop.signal.aborted) context.io.err(startError ?? '')
+      exitCode = code
+      stop.abort()
+    } else if (supervisor.stopCode !== undefined) await untilAborted(held.signal)
+    else if (code !== 0) throw new Error(startError ?? `The command ended with ${code}.`)
+  }
+  await client.work(group, {
+    ...present({ settings: newGroupOf(flags), ttlMs: flags.ttl }),
+    member: present({ name, weight, capacity, labels }),
+    signal: stop.signal,
+    run,
+  })
+  return supervisor.stopCode ?? exitCode
+}
+
+function newGroupOf(flags: Flags): GroupSettings | undefined {
+  const [settings, elastic] = [settingsOf(flags), elasticOf(flags)]
+  if (!elastic) return settings
+  if (settings) return { ...settings, elastic }
+  throw invalidArgument(
+    '--shards-per-member is for a new group, so add its shards, such as --count 6. "rollcall group set" changes a group that exists.',
+  )
+}
+
+/** One pass, so that a placeholder in an id or a payload stays text. */
+function filledIn(words: readonly string[], { id, payload = '' }: WorkShard): string[] {
+  return words.map((word) =>
+    word.replaceAll(/\{shard\}|\{payload\}/g, (found) => (found === '{shard}' ? id : payload)),
+  )
+}
+
+function variablesOf({ id, payload = '' }: WorkShard, own: OwnShard): Environment {
+  const checkpoint = new TextDecoder().decode(own.checkpoint)
+  return {
+    ROLLCALL_SHARD: id,
+    ROLLCALL_SHARD_PAYLOAD: payload,
+    ROLLCALL_SHARD_TOKEN: String(own.token),
+    // The SDK may have saved bytes that no variable can hold.
+    ROLLCALL_SHARD_CHECKPOINT: checkpoint.includes('\0') ? '' : checkpoint,
+  }
+}

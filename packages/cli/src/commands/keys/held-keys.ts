@@ -1,0 +1,91 @@
+/**
+ * What commands say about the keys that sessions hold.
+ *
+ * @module
+ */
+
+import type { RollcallClient } from '@rollcall/client'
+import type { KeySession, HeldKey } from '@rollcall/protocol'
+import type { CommandContext } from '../../context.ts'
+import { isRegistryError } from '../../errors.ts'
+import { commonFolder } from './key-file.ts'
+
+/** A write that a command is about to make. With `deletePrefix`, `key` is a prefix. */
+export interface KeyWrite {
+  readonly key: string
+  readonly does: 'put' | 'delete' | 'deletePrefix'
+}
+
+const WARNINGS_MAX = 10
+const PUT = 'It keeps its lock, but its client may rely on the value.'
+const DELETE = 'A delete frees the lock at once, possibly before its client has stopped.'
+
+/** `session 6f1c… "patroni" on db-1` */
+export function sessionText({ id, name, node }: KeySession): string {
+  const named = name ? ` ${JSON.stringify(name)}` : ''
+  return `session ${id}${named}${node ? ` on ${JSON.stringify(node)}` : ''}`
+}
+
+export function heldSentence({ key, session }: HeldKey): string {
+  return `The ${sessionText(session)} holds the key ${JSON.stringify(key)}.`
+}
+
+export function warningOf(held: HeldKey, does: KeyWrite['does']): string {
+  return `${heldSentence(held)} ${does === 'put' ? PUT : DELETE}`
+}
+
+/** Returns undefined if no session holds the key. A key sorts first among those with its prefix. */
+export async function heldKey(client: RollcallClient, key: string): Promise<HeldKey | undefined> {
+  const { keys } = await client.holders.keys({ prefix: key, limit: 1 })
+  return keys.find((held) => held.key === key)
+}
+
+/**
+ * Runs a read for a hint, which must not fail its command. A node before 0.4.0 lacks the route, and
+ * the request of the command itself reports every other fault better.
+ */
+export async function ifAnswered<T>(read: Promise<T>): Promise<T | undefined> {
+  try {
+    return await read
+  } catch (error) {
+    if (!isRegistryError(error)) throw error
+    return undefined
+  }
+}
+
+/** Call it before the writes, since a delete leaves no trace of the holder. */
+export async function warnOfHeldKeys(
+  client: RollcallClient,
+  writes: readonly KeyWrite[],
+  { warn }: Pick<CommandContext, 'warn'>,
+): Promise<void> {
+  const warnings = (await ifAnswered(warningsOf(client, writes))) ?? []
+  for (const warning of warnings.slice(0, WARNINGS_MAX)) warn(warning)
+  if (warnings.length > WARNINGS_MAX) warn('Sessions hold more of these keys; see: rollcall locks')
+}
+
+async function warningsOf(client: RollcallClient, writes: readonly KeyWrite[]): Promise<string[]> {
+  const ofKey = new Map(writes.map(({ key, does }) => [key, does]))
+  const prefixes = writes.filter(({ does }) => does === 'deletePrefix')
+  const warnings: string[] = []
+  for await (const held of candidates(client, writes)) {
+    const does = prefixes.find(({ key }) => held.key.startsWith(key))?.does ?? ofKey.get(held.key)
+    if (does) warnings.push(warningOf(held, does))
+    if (warnings.length > WARNINGS_MAX) break
+  }
+  return warnings
+}
+
+async function* candidates(
+  client: RollcallClient,
+  writes: readonly KeyWrite[],
+): AsyncIterable<HeldKey> {
+  const [first] = writes
+  if (!first) return
+  if (writes.length > 1) yield* client.holders.everyKey({ prefix: commonFolder(writes) })
+  else if (first.does === 'deletePrefix') yield* client.holders.everyKey({ prefix: first.key })
+  else {
+    const held = await heldKey(client, first.key)
+    if (held) yield held
+  }
+}

@@ -1,0 +1,170 @@
+/**
+ * `rollcall holders` and `rollcall session`: who holds what, and the sessions of Consul's clients.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import {
+  hasCode,
+  RegistryError,
+  type Holder,
+  type HolderKind,
+  type SessionView,
+} from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { allOf } from '../../io/input-file.ts'
+import { tableLines } from '../../io/output.ts'
+import { formatDuration } from '../../options/durations.ts'
+import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
+import { present } from '../../present.ts'
+import { addEnding, type Ending } from './end-holders.ts'
+import { sessionText } from './held-keys.ts'
+
+type ReadFlags = ClientFlags & FreshnessFlags
+
+type ListFlags = ReadFlags & { name?: string; owner?: string; count?: boolean }
+
+interface OwnerCount {
+  readonly owner: string | null
+  readonly kind: HolderKind
+  readonly count: number
+}
+
+interface Listing {
+  /** Default: both kinds. */
+  readonly kind?: HolderKind
+  readonly headings: readonly string[]
+  readonly rowOf: (holder: Holder) => string[]
+}
+
+const HOLDERS: Listing = {
+  headings: ['KIND', 'ID', 'NAME', 'OWNER', 'TTL', 'HOLDS'],
+  rowOf: (one) => [one.kind, one.id, one.name || '-', one.owner ?? '-', ttlOf(one), holdsOf(one)],
+}
+
+const SESSIONS: Listing = {
+  kind: 'session',
+  headings: ['ID', 'NAME', 'NODE', 'OWNER', 'TTL', 'BEHAVIOR', 'KEYS'],
+  rowOf: (one) => [
+    one.id,
+    ...[one.name, one.node, one.owner].map((text) => text || '-'),
+    ttlOf(one),
+    one.atEnd,
+    holdsOf(one),
+  ],
+}
+
+const END_HELP = `
+The keys of a session are released or deleted, as after Consul's session/destroy. Other clients can acquire them
+after the lock delay of the session, possibly before its own client has stopped.`
+
+export function addHolders(program: Command, context: CommandContext): void {
+  const command = program
+    .command('holders')
+    .description('list leases and sessions with what they hold')
+  addListing(command, HOLDERS, context)
+}
+
+export function addSession(program: Command, context: CommandContext): void {
+  const session = program
+    .command('session')
+    .description("show and end the sessions of Consul's clients")
+  addListing(session.command('list').description('list sessions, by name'), SESSIONS, context)
+  addGet(session, context)
+  addEnd(session, context)
+}
+
+function addListing(command: Command, listing: Listing, context: CommandContext): void {
+  const { kind, headings, rowOf } = listing
+  command
+    .option('--name <PREFIX>', 'only those whose name starts with PREFIX')
+    .option('--owner <NAME>', 'only those of this principal, or subject of an issuer')
+    .option('--count', 'print how many each owner has')
+  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
+    await using connection = await connect(flags, context)
+    const query = {
+      ...freshnessOf(flags),
+      ...present({ name: flags.name, owner: flags.owner, kind }),
+    }
+    const holders = await allOf(connection.client.holders.every(query)).catch(withOldNode)
+    if (flags.count) {
+      const counts = countsOf(holders)
+      const rows = counts.map((one) => [one.owner ?? '-', one.kind, String(one.count)])
+      connection.print({ counts }, () => tableLines(['OWNER', 'KIND', 'COUNT'], rows, context.io))
+      return
+    }
+    connection.print(kind ? { sessions: holders } : { holders }, () =>
+      tableLines(headings, holders.map(rowOf), context.io),
+    )
+  })
+}
+
+function addGet(session: Command, context: CommandContext): void {
+  const command = session
+    .command('get')
+    .description('show a session with all its keys')
+    .argument('<id>')
+  withClientOptions(withFreshness(command)).action(async (id: string, flags: ReadFlags) => {
+    await using connection = await connect(flags, context)
+    const { holders } = connection.client
+    const view = await holders.session(id, freshnessOf(flags)).catch(withOldNode)
+    const keys = (await allOf(holders.everyKey({ session: id, ...freshnessOf(flags) }))).map(
+      ({ key }) => key,
+    )
+    connection.print({ ...view, keys }, () => [...sentencesOf(view), ...keys])
+  })
+}
+
+function addEnd(session: Command, context: CommandContext): void {
+  const command = session
+    .command('end')
+    .description('end sessions, which lose their locks')
+    .argument('[id...]')
+    .addHelpText('after', END_HELP)
+  const endOne: Ending<string>['endOne'] = async (connection, id) => {
+    await connection.client.holders.endSession(id).catch(withOldNode)
+    connection.print({ ended: id }, `Ended session ${id}.`)
+  }
+  addEnding(command, { kind: 'session', endOne }, context)
+}
+
+/** The largest first. */
+function countsOf(holders: readonly Holder[]): OwnerCount[] {
+  const counts = new Map<string, OwnerCount>()
+  for (const { kind, owner = null } of holders) {
+    const key = JSON.stringify([kind, owner])
+    counts.set(key, { owner, kind, count: (counts.get(key)?.count ?? 0) + 1 })
+  }
+  return [...counts.values()].sort((left, right) => right.count - left.count)
+}
+
+function sentencesOf(view: SessionView): string[] {
+  const { owner, remainingMs, atEnd, lockDelayMs } = view
+  const life =
+    remainingMs === undefined
+      ? 'has no ttl, and lives until it is ended'
+      : `has a ttl of ${ttlOf(view)}, and ends in ${formatDuration(Math.round(remainingMs / 1_000) * 1_000)} unless it is renewed`
+  const delay = lockDelayMs > 0 ? `, with a lock delay of ${formatDuration(lockDelayMs)}` : ''
+  return [
+    `The ${sessionText(view)}${owner ? ` of ${owner}` : ''} ${life}.`,
+    `Its end ${atEnd}s its keys${delay}.`,
+  ]
+}
+
+function ttlOf({ ttlMs }: Holder): string {
+  return ttlMs === undefined ? 'none' : formatDuration(ttlMs)
+}
+
+function holdsOf({ holds, holdsMore }: Holder): string {
+  const names = holds.map(({ kind, name }) => (kind === 'key' ? name : `${kind} ${name}`))
+  return `${names.join(', ') || '-'}${holdsMore ? ' and more' : ''}`
+}
+
+function withOldNode(error: unknown): never {
+  if (!hasCode(error, 'route_not_found')) throw error
+  const message =
+    "This node runs a release before 0.4.0, which shows sessions only in Consul's API. Upgrade it, or name a newer node in --server."
+  throw new RegistryError('precondition_failed', message)
+}

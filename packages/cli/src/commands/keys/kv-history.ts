@@ -1,0 +1,194 @@
+/**
+ * `rollcall kv history`, `kv rollback` and `kv retention`: the earlier versions of keys.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import {
+  RegistryError,
+  shellWord,
+  signerText,
+  type KvHistory,
+  type KvVersion,
+} from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { jsonLine, tableLines, timeText } from '../../io/output.ts'
+import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
+import { wholeNumber } from '../../options/numbers.ts'
+import { localTime } from '../../options/times.ts'
+import { present } from '../../present.ts'
+import { heldKey, ifAnswered, warningOf } from './held-keys.ts'
+import { historyAdvice } from './lost-values.ts'
+import { base64Of, printValue } from './value-text.ts'
+
+interface HistoryFlags extends ClientFlags, FreshnessFlags {
+  readonly revision?: number
+}
+
+interface RollbackFlags extends ClientFlags {
+  readonly to?: number
+  readonly ifRevision?: number
+}
+
+const HEADINGS = ['REVISION', 'TIME', 'PRINCIPAL', 'BYTES', 'STATE']
+const DEFAULT_VERSIONS = 10
+const MIB = 1_024 * 1_024
+
+export function addKvHistory(kv: Command, context: CommandContext): void {
+  addHistory(kv, context)
+  addRollback(kv, context)
+  const retention = kv.command('retention').description('choose the keys that have a history')
+  addSet(retention, context)
+  addList(retention, context)
+  addDelete(retention, context)
+}
+
+function addHistory(kv: Command, context: CommandContext): void {
+  const command = kv
+    .command('history')
+    .description('show when a key last changed and its last versions, or print one')
+    .argument('<key>')
+    .option(
+      '--revision <REVISION>',
+      'print the value of this version, byte for byte',
+      wholeNumber('--revision'),
+    )
+  withClientOptions(withFreshness(command)).action(async (key: string, flags: HistoryFlags) => {
+    await using connection = await connect(flags, context)
+    const { client, json } = connection
+    const { io } = context
+    if (flags.revision === undefined) {
+      const history = await client.kv.history(key, freshnessOf(flags))
+      return connection.print(history, () => {
+        const table = tableLines(HEADINGS, rowsOf(history), io)
+        // A script gets one line for each version.
+        return io.isTerminal ? [...table, ...unrecordedChange(history)] : table
+      })
+    }
+    const { value, ...version } = await client.kv.version(key, flags.revision, freshnessOf(flags))
+    if (json) io.out(jsonLine({ ...version, valueBase64: value && base64Of(value) }))
+    else if (value) await printValue(value, io)
+    else
+      throw missing(`Revision ${version.revision} of "${key}" has no value: ${stateOf(version)}.`)
+  })
+}
+
+function rowsOf(history: KvHistory): string[][] {
+  const { key, keeps, modRevision, versions } = history
+  if (keeps === 0) {
+    const state = modRevision === 0 ? 'does not exist, and has' : 'has'
+    const sentences = [`"${key}" ${state} no history.`, ...unrecordedChange(history)]
+    throw missing([...sentences, historyAdvice(key)].join('\n'))
+  }
+  if (versions.length === 0) throw missing(`There is no key "${key}", and no version of it.`)
+  return versions.map((version, index) => [
+    String(version.revision),
+    version.at === undefined ? '-' : timeText(version.at),
+    signerText(version) ?? '-',
+    version.deleted ? '-' : String(version.bytes),
+    index === 0 && modRevision > 0 ? 'current' : stateOf(version),
+  ])
+}
+
+/** Says what the node knows about a last change that no version has recorded. */
+function unrecordedChange({ key, changed }: KvHistory): string[] {
+  if (!changed || changed.source === 'history') return []
+  const time = localTime(changed.at)
+  return [
+    changed.source === 'node'
+      ? `It last changed at ${time}.`
+      : `It last changed before ${time}; this node does not remember when.`,
+    `If the nodes keep an audit log, this shows who changed it: rollcall audit --name ${shellWord(key)}`,
+  ]
+}
+
+function stateOf({ deleted, hasValue }: KvVersion): string {
+  if (deleted) return 'deleted'
+  return hasValue ? 'earlier' : 'not kept'
+}
+
+function addRollback(kv: Command, context: CommandContext): void {
+  const command = kv
+    .command('rollback')
+    .description('bring back an earlier value of a key, as a new write')
+    .argument('<key>')
+    .option(
+      '--to <REVISION>',
+      'a version from "kv history"; default: the value before the last change',
+      wholeNumber('--to'),
+    )
+    .option(
+      '--if-revision <REVISION>',
+      'only if the key has this revision; 0: only if it does not exist',
+      wholeNumber('--if-revision'),
+    )
+  withClientOptions(command).action(async (key: string, flags: RollbackFlags) => {
+    await using connection = await connect(flags, context)
+    const { to, ifRevision } = flags
+    const held = await ifAnswered(heldKey(connection.client, key))
+    const answer = await connection.client.kv.rollback(key, present({ to, ifRevision }))
+    if (held) context.warn(warningOf(held, answer.deleted ? 'delete' : 'put'))
+    const done = answer.deleted
+      ? `Deleted ${key}, as revision ${answer.to} did.`
+      : `Set ${key} to its value of revision ${answer.to}. It is now at revision ${answer.revision}.`
+    connection.print(answer, done)
+  })
+}
+
+function addSet(retention: Command, context: CommandContext): void {
+  const command = retention
+    .command('set')
+    .description('keep earlier versions of the keys with a prefix')
+    .argument('<prefix>', "'' for all keys")
+    .option(
+      '--versions <N>',
+      'for each key, up to 100; 0 excludes the prefix from a shorter one',
+      wholeNumber('--versions'),
+      DEFAULT_VERSIONS,
+    )
+  withClientOptions(command).action(
+    async (prefix: string, flags: ClientFlags & { readonly versions: number }) => {
+      await using connection = await connect(flags, context)
+      const rule = await connection.client.kv.retention.set(prefix, flags.versions)
+      const kept = rule.versions === 1 ? '1 earlier version' : `${rule.versions} earlier versions`
+      const done = `Each key that starts with "${prefix}" keeps ${kept}.`
+      connection.print(rule, done)
+    },
+  )
+}
+
+function addList(retention: Command, context: CommandContext): void {
+  const command = retention.command('list').description('list the prefixes that have a history')
+  withClientOptions(command).action(async (flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const { io } = context
+    const answer = await connection.client.kv.retention.list()
+    const rows = answer.rules.map(({ prefix, versions }) => [prefix || "''", String(versions)])
+    const size = `The history takes ${(answer.bytes / MIB).toFixed(1)} of ${answer.maxBytes / MIB} MiB.`
+    const table = tableLines(['PREFIX', 'VERSIONS'], rows, io)
+    const defaults = (answer.defaults ?? []).map(
+      ({ prefix, versions }) =>
+        `Without a rule, each key that starts with "${prefix}" keeps ${versions} earlier versions.`,
+    )
+    connection.print(answer, () => [...table, ...defaults, size])
+  })
+}
+
+function addDelete(retention: Command, context: CommandContext): void {
+  const command = retention
+    .command('delete')
+    .description('remove the rule of a prefix, and the versions that it kept')
+    .argument('<prefix>')
+  withClientOptions(command).action(async (prefix: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const answer = await connection.client.kv.retention.delete(prefix)
+    if (!answer.deleted) throw missing(`"${prefix}" has no rule; see: rollcall kv retention list`)
+    connection.print(answer, `Removed the rule of "${prefix}".`)
+  })
+}
+
+function missing(message: string): RegistryError {
+  return new RegistryError('key_not_found', message)
+}

@@ -1,0 +1,242 @@
+/**
+ * `rollcall kv`: keys and values.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { ListedKey } from '@rollcall/client'
+import { LIMITS, RegistryError, invalidArgument } from '@rollcall/protocol'
+import {
+  connect,
+  withClientOptions,
+  type ClientFlags,
+  type Connection,
+} from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { isRegistryError } from '../../errors.ts'
+import { jsonLine, tableLines, withUsed } from '../../io/output.ts'
+import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
+import { leaseId, wholeNumber } from '../../options/numbers.ts'
+import { present } from '../../present.ts'
+import { addKvWatchers } from '../services/consumers.ts'
+import { heldKey, heldSentence, ifAnswered, warnOfHeldKeys, type KeyWrite } from './held-keys.ts'
+import { addKvExport, keyCount } from './kv-export.ts'
+import { addKvHistory } from './kv-history.ts'
+import { addKvImport } from './kv-import.ts'
+import { addKvWatch } from './kv-watch.ts'
+import { noteOfLostValues } from './lost-values.ts'
+import { base64Of, printValue } from './value-text.ts'
+
+const PREFIX_LIMIT = 'keys by prefix in one commit'
+/** Even the longest keys then fit into a transaction. */
+const PART_MAX_KEYS = 200
+
+interface PutFlags extends ClientFlags {
+  readonly ifRevision?: number
+  readonly lease?: number
+}
+
+interface DeleteFlags extends ClientFlags {
+  readonly ifRevision?: number
+  readonly prefix?: string
+  readonly inParts?: true
+}
+
+interface ListFlags extends ClientFlags, FreshnessFlags {
+  readonly prefix?: string
+  readonly keysOnly?: true
+}
+
+const HEADINGS = ['KEY', 'BYTES', 'REVISION', 'CREATED', 'LEASE']
+
+export function addKv(program: Command, context: CommandContext): void {
+  const kv = program.command('kv').description('read, write and watch keys')
+  addGet(kv, context)
+  addPut(kv, context)
+  addDelete(kv, context)
+  addList(kv, context)
+  addKvWatch(kv, context)
+  addKvWatchers(kv, context)
+  addKvHistory(kv, context)
+  addKvExport(kv, context)
+  addKvImport(kv, context)
+}
+
+function addGet(kv: Command, context: CommandContext): void {
+  const command = kv
+    .command('get')
+    .description('print the value of a key, byte for byte')
+    .argument('<key>')
+  withClientOptions(withFreshness(command)).action(
+    async (key: string, flags: ClientFlags & FreshnessFlags) => {
+      await using connection = await connect(flags, context)
+      const entry = await connection.client.kv.get(key, freshnessOf(flags))
+      if (!entry) throw keyNotFound(key)
+      const held = entry.session && (await ifAnswered(heldKey(connection.client, key)))
+      if (connection.json) context.io.out(jsonLine(jsonOf({ ...entry, ...held })))
+      else {
+        if (held) context.io.err(heldSentence(held))
+        await printValue(entry.value, context.io)
+      }
+    },
+  )
+}
+
+function addPut(kv: Command, context: CommandContext): void {
+  const command = kv
+    .command('put')
+    .description('set a key')
+    .argument('<key>')
+    .argument('[value]', 'text; default: the bytes of standard input')
+    .option(
+      '--if-revision <REVISION>',
+      'only if the key has this revision; 0: only if it does not exist',
+      wholeNumber('--if-revision'),
+    )
+    .option('--lease <ID>', 'delete the key when this lease ends', leaseId)
+  withClientOptions(command).action(
+    async (key: string, text: string | undefined, flags: PutFlags) => {
+      const value = text ?? (await context.readInput(LIMITS.kvValueMaxBytes))
+      await using connection = await connect(flags, context)
+      const { ifRevision, lease } = flags
+      const note = await beforeWrite(connection, { key, does: 'put' }, context)
+      const answer = await connection.client.kv.put(key, value, present({ ifRevision, lease }))
+      const done = answer.created ? 'Created' : 'Changed'
+      connection.print(answer, `${done} ${key} at revision ${answer.modRevision}.`)
+      note()
+    },
+  )
+}
+
+function addDelete(kv: Command, context: CommandContext): void {
+  const command = kv
+    .command('delete')
+    .description('delete a key, or all keys with a prefix')
+    .argument('[key]')
+    .option(
+      '--if-revision <REVISION>',
+      'only if the key has this revision',
+      wholeNumber('--if-revision'),
+    )
+    .option('--prefix <PREFIX>', 'delete every key that starts with PREFIX, up to 10,000')
+    .option('--in-parts', 'with --prefix, delete more than 10,000 keys, in several writes')
+  withClientOptions(command).action(async (key: string | undefined, flags: DeleteFlags) => {
+    const { prefix, ifRevision } = flags
+    if (prefix !== undefined) {
+      if (key !== undefined || ifRevision !== undefined) throw wrongDelete()
+      await deletePrefix(prefix, flags, context)
+    } else if (key === undefined || flags.inParts) throw wrongDelete()
+    else await deleteKey(key, flags, context)
+  })
+}
+
+async function deleteKey(key: string, flags: DeleteFlags, context: CommandContext): Promise<void> {
+  await using connection = await connect(flags, context)
+  const { ifRevision } = flags
+  const note = await beforeWrite(connection, { key, does: 'delete' }, context)
+  const { deleted, revision } = await connection.client.kv.delete(key, present({ ifRevision }))
+  if (!deleted) throw keyNotFound(key)
+  connection.print({ deleted: 1, revision }, `Deleted ${key}.`)
+  note()
+}
+
+async function deletePrefix(
+  prefix: string,
+  flags: DeleteFlags,
+  context: CommandContext,
+): Promise<void> {
+  await using connection = await connect(flags, context)
+  const note = await beforeWrite(connection, { key: prefix, does: 'deletePrefix' }, context)
+  const answer = await connection.client.kv.deletePrefix(prefix).catch((error: unknown) => {
+    const isTooMany = isRegistryError(error) && error.details?.['what'] === PREFIX_LIMIT
+    if (!isTooMany) throw error
+    if (flags.inParts) return deleteInParts(connection.client, prefix)
+    const message = `Too many keys start with "${prefix}" for one write; add --in-parts to delete them in several.`
+    throw new RegistryError(error.code, message, present({ details: error.details }))
+  })
+  connection.print(answer, `Deleted ${keyCount(answer.deleted)}.`)
+  note()
+}
+
+/** Makes one pass in byte order, so keys that are added meanwhile may remain. */
+async function deleteInParts(
+  client: Connection['client'],
+  prefix: string,
+): Promise<{ readonly deleted: number; readonly revision: number }> {
+  let [deleted, revision] = [0, 0]
+  const keys: string[] = []
+  const deletePart = async (): Promise<void> => {
+    const then = keys.splice(0).map((key) => ({ delete: { key } }))
+    revision = (await client.txn({ then })).revision
+    deleted += then.length
+  }
+  for await (const { key } of client.kv.every({ prefix, keysOnly: true })) {
+    if (keys.push(key) === PART_MAX_KEYS) await deletePart()
+  }
+  if (keys.length > 0) await deletePart()
+  return { deleted, revision }
+}
+
+/** Returns the function to call after the write. */
+async function beforeWrite(
+  connection: Connection,
+  write: KeyWrite,
+  context: CommandContext,
+): Promise<() => void> {
+  await warnOfHeldKeys(connection.client, [write], context)
+  return await noteOfLostValues(connection, [write], context)
+}
+
+function addList(kv: Command, context: CommandContext): void {
+  const command = kv
+    .command('list')
+    .description('list keys in byte order')
+    .option('--prefix <PREFIX>', 'only keys that start with PREFIX')
+    .option('--keys-only', 'print only the keys, one per line')
+  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
+    await using connection = await connect(flags, context)
+    const { prefix, keysOnly } = flags
+    const query = { ...freshnessOf(flags), ...present({ prefix, keysOnly }) }
+    const found = connection.client.kv.every(query)
+    const { out } = context.io
+    if (connection.json) {
+      const entries: object[] = []
+      for await (const entry of found) entries.push(jsonOf(entry))
+      out(jsonLine({ entries }))
+    } else if (keysOnly === true) for await (const { key } of found) out(key)
+    else {
+      const rows: string[][] = []
+      for await (const entry of found) rows.push(rowOf(entry))
+      for (const line of tableLines(...withUsed(HEADINGS, ['SESSION', 'HOLDER'], rows), context.io))
+        out(line)
+    }
+  })
+}
+
+function rowOf({ key, value, modRevision, createRevision, lease, session }: ListedKey): string[] {
+  return [
+    key,
+    String(value?.length ?? 0),
+    String(modRevision),
+    String(createRevision),
+    lease === undefined ? '-' : String(lease),
+    session?.id ?? '-',
+    session?.name || '-',
+  ]
+}
+
+/** Encodes the value as the HTTP API does. */
+function jsonOf({ value, ...entry }: ListedKey): object {
+  return value === undefined ? entry : { ...entry, valueBase64: base64Of(value) }
+}
+
+function keyNotFound(key: string): RegistryError {
+  return new RegistryError('key_not_found', `There is no key "${key}".`, { details: { key } })
+}
+
+function wrongDelete(): RegistryError {
+  return invalidArgument(
+    'Name one key without --in-parts, or use --prefix without a key and without --if-revision.',
+  )
+}

@@ -1,0 +1,93 @@
+/**
+ * `rollcall lease run`: runs a command that holds a lease, and stops it when the lease is lost.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { LeaseKeeper, RollcallClient } from '@rollcall/client'
+import { invalidArgument } from '@rollcall/protocol'
+import { start } from '@rollcall/runtime'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { parseDuration } from '../../options/durations.ts'
+import { present } from '../../present.ts'
+import { HELD_HELP, withGrace } from '../../supervisor/held-options.ts'
+import { Supervisor } from '../../supervisor/supervisor.ts'
+
+interface Flags extends ClientFlags {
+  readonly ttl: number
+  readonly name?: string
+  readonly put?: readonly Pair[]
+  readonly grace?: number
+}
+
+interface Pair {
+  readonly key: string
+  readonly value: string
+}
+
+const HELP = `
+ROLLCALL_LEASE holds the id of the lease in the environment of COMMAND.
+${HELD_HELP}
+
+The exit code is that of COMMAND (127: command not found; 128 plus the signal number: ended by
+a signal), or 1 if the lease was lost.`
+
+export function addLeaseRun(lease: Command, context: CommandContext): void {
+  const command = lease
+    .command('run')
+    .description('run a command that holds a lease; revoke the lease at the end')
+    .argument('<command...>', 'after --, with its arguments')
+    .requiredOption('--ttl <DURATION>', 'how long the lease lives without a renewal', (text) =>
+      parseDuration(text, '--ttl'),
+    )
+    .option('--name <NAME>', 'a name to find the lease by')
+    .option(
+      '--put <KEY=VALUE>',
+      'put a key that is deleted with the lease; may be repeated',
+      collectPair,
+    )
+    .passThroughOptions()
+    .addHelpText('after', HELP)
+  withClientOptions(withGrace(command)).action(async (words: readonly string[], flags: Flags) => {
+    context.exitWith(await runWithLease(words, flags, context))
+  })
+}
+
+async function runWithLease(
+  words: readonly string[],
+  flags: Flags,
+  context: CommandContext,
+): Promise<number> {
+  await using connection = await connect(flags, context)
+  const { client, log } = connection
+  using supervisor = new Supervisor(context, { log, graceMs: flags.grace, isInteractive: true })
+  const { LeaseKeeper: Keeper } = await import('@rollcall/client')
+  const request = { ttlMs: flags.ttl, ...present({ name: flags.name }) }
+  const keeper = await Keeper.grant(request, { client, log })
+  await using _ = start(keeper)
+  await putAll(client, keeper, flags.put ?? [])
+  keeper.check()
+  keeper.lost.throwIfAborted()
+  const env = { ROLLCALL_LEASE: String(keeper.id) }
+  const { code, startError } = await supervisor.run(words, { held: keeper, env })
+  if (startError !== undefined) context.io.err(startError)
+  keeper.lost.throwIfAborted()
+  return code
+}
+
+async function putAll(
+  client: RollcallClient,
+  { id }: LeaseKeeper,
+  pairs: readonly Pair[],
+): Promise<void> {
+  if (pairs.length === 0) return
+  await client.txn({ then: pairs.map((pair) => ({ put: { ...pair, lease: id } })) })
+}
+
+function collectPair(text: string, before: readonly Pair[] = []): readonly Pair[] {
+  const at = text.indexOf('=')
+  if (at < 1) throw invalidArgument(`--put must be KEY=VALUE, not "${text}".`)
+  return [...before, { key: text.slice(0, at), value: text.slice(at + 1) }]
+}

@@ -1,0 +1,148 @@
+/**
+ * `rollcall lease`: grants, lists, renews and revokes leases.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import { RegistryError, type LeaseSummary, type LeaseView } from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { tableLines } from '../../io/output.ts'
+import { formatDuration, parseDuration } from '../../options/durations.ts'
+import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
+import { leaseId } from '../../options/numbers.ts'
+import { present } from '../../present.ts'
+import { addEnding, type Ending } from './end-holders.ts'
+import { ifAnswered } from './held-keys.ts'
+import { addLeaseRun } from './lease-run.ts'
+
+interface GrantFlags extends ClientFlags {
+  readonly ttl: number
+  readonly name?: string
+}
+
+interface ListFlags extends ClientFlags, FreshnessFlags {
+  readonly name?: string
+}
+
+const HEADINGS = ['ID', 'NAME', 'KIND', 'TTL', 'STATE']
+const SESSIONS_TOO = 'There are also sessions, which can hold keys; see: rollcall holders'
+
+export function addLease(program: Command, context: CommandContext): void {
+  const lease = program
+    .command('lease')
+    .description('manage leases and the keys that end with them')
+  addGrant(lease, context)
+  addGet(lease, context)
+  addList(lease, context)
+  addKeepAlive(lease, context)
+  addRevoke(lease, context)
+  addLeaseRun(lease, context)
+}
+
+function addGrant(lease: Command, context: CommandContext): void {
+  const command = lease
+    .command('grant')
+    .description('grant a lease and print its id')
+    .requiredOption('--ttl <DURATION>', 'how long the lease lives without a renewal', parseTtl)
+    .option('--name <NAME>', 'a name to find the lease by')
+  withClientOptions(command).action(async (flags: GrantFlags) => {
+    await using connection = await connect(flags, context)
+    const { ttl, name } = flags
+    const granted = await connection.client.leases.grant({ ttlMs: ttl, ...present({ name }) })
+    if (granted.ttlMs !== ttl) {
+      context.warn(
+        `The lease has a ttl of ${formatDuration(granted.ttlMs)}, since the registry rounds --ttl up.`,
+      )
+    }
+    // Only the id, so that a script can use the output as it is.
+    connection.print(granted, String(granted.id))
+  })
+}
+
+function addGet(lease: Command, context: CommandContext): void {
+  const command = lease
+    .command('get')
+    .description('show a lease with its keys')
+    .argument('<id>', '', leaseId)
+  withClientOptions(withFreshness(command)).action(
+    async (id: number, flags: ClientFlags & FreshnessFlags) => {
+      await using connection = await connect(flags, context)
+      const view = await connection.client.leases.get(id, freshnessOf(flags))
+      connection.print(view, () => linesOf(view))
+    },
+  )
+}
+
+function addList(lease: Command, context: CommandContext): void {
+  const command = lease
+    .command('list')
+    .description('list leases, by name')
+    .option('--name <PREFIX>', 'only leases whose name starts with PREFIX')
+  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
+    await using connection = await connect(flags, context)
+    const query = { ...freshnessOf(flags), ...present({ name: flags.name }) }
+    const leases: LeaseSummary[] = []
+    for await (const each of connection.client.leases.every(query)) leases.push(each)
+    connection.print({ leases }, () => tableLines(HEADINGS, leases.map(rowOf), context.io))
+    if (connection.json) return
+    const read = connection.client.holders.list({ ...query, kind: 'session', limit: 1 })
+    if ((await ifAnswered(read))?.holders.length) context.io.err(SESSIONS_TOO)
+  })
+}
+
+function addKeepAlive(lease: Command, context: CommandContext): void {
+  const command = lease
+    .command('keepalive')
+    .description('renew leases once, for their full ttl')
+    .argument('<id...>', '', collectIds)
+  withClientOptions(command).action(async (ids: readonly number[], flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const answer = await connection.client.leases.keepAliveMany(ids)
+    connection.print(answer, () =>
+      answer.renewed.map(
+        ({ id, ttlMs }) => `Lease ${id} lives for another ${formatDuration(ttlMs)}.`,
+      ),
+    )
+    if (answer.missing.length > 0) throw leasesNotFound(answer.missing)
+  })
+}
+
+function addRevoke(lease: Command, context: CommandContext): void {
+  const command = lease
+    .command('revoke')
+    .description('end leases and delete their keys')
+    .argument('[id...]', '', collectIds)
+  const endOne: Ending<number>['endOne'] = async (connection, id) => {
+    await connection.client.leases.revoke(id)
+    connection.print({ revoked: id }, `Revoked lease ${id}.`)
+  }
+  addEnding(command, { kind: 'lease', endOne }, context)
+}
+
+function linesOf({ id, name, kind, ttlMs, remainingMs, state, keys }: LeaseView): string[] {
+  const named = name === '' ? '' : ` "${name}"`
+  const left = formatDuration(Math.round(remainingMs / 1_000) * 1_000)
+  return [
+    `Lease ${id}${named} (${kind}, ${state}): ${left} of ${formatDuration(ttlMs)} left.`,
+    ...keys,
+  ]
+}
+
+function rowOf({ id, name, kind, ttlMs, state }: LeaseSummary): string[] {
+  return [String(id), name || '-', kind, formatDuration(ttlMs), state]
+}
+
+function collectIds(text: string, before: readonly number[] = []): readonly number[] {
+  return [...before, leaseId(text)]
+}
+
+function parseTtl(text: string): number {
+  return parseDuration(text, '--ttl')
+}
+
+function leasesNotFound(ids: readonly number[]): RegistryError {
+  const message = `There is no lease ${ids.join(', ')}; run "rollcall lease grant" for a new one.`
+  return new RegistryError('lease_not_found', message, { details: { ids } })
+}

@@ -1,0 +1,45 @@
+/**
+ * Tells a person at a terminal that a write has replaced a value without a history.
+ *
+ * @module
+ */
+
+import { shellWord } from '@rollcall/protocol'
+import type { Connection } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { ifAnswered, type KeyWrite } from './held-keys.ts'
+
+/** Each costs two requests, and one key is enough for the note. */
+const CHECKED_MAX = 5
+
+/** Call it before the writes, and call its result when they are done. */
+export async function noteOfLostValues(
+  { client, json }: Connection,
+  writes: readonly KeyWrite[],
+  { io, warn }: Pick<CommandContext, 'io' | 'warn'>,
+): Promise<() => void> {
+  const key = json || !io.isTerminal ? undefined : await ifAnswered(unsavedKey(client, writes))
+  return () => {
+    if (key === undefined) return
+    warn(`"${key}" has no history, so its earlier value is gone. ${historyAdvice(key)}`)
+  }
+}
+
+/** Advises a history for the folder of a key, or for the key itself if it is in none. */
+export function historyAdvice(key: string): string {
+  const prefix = key.slice(0, key.lastIndexOf('/') + 1) || key
+  return `To keep versions from now on, run: rollcall kv retention set ${shellWord(prefix)}`
+}
+
+async function unsavedKey(
+  { kv }: Connection['client'],
+  writes: readonly KeyWrite[],
+): Promise<string | undefined> {
+  for (const { key, does } of writes.slice(0, CHECKED_MAX)) {
+    const [first] = (await kv.list({ prefix: key, limit: 1, keysOnly: true })).entries
+    if (!first || (does !== 'deletePrefix' && first.key !== key)) continue
+    // A history would not keep a value with a lease either.
+    if (first.lease === undefined && (await kv.history(first.key)).keeps === 0) return first.key
+  }
+  return undefined
+}

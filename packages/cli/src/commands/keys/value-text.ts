@@ -1,0 +1,33 @@
+/**
+ * Formats the values of keys.
+ *
+ * @module
+ */
+
+import type { Io } from '../../context.ts'
+
+const LINE_END = 0x0a
+const TEXT_MAX_LENGTH = 256
+const UTF8 = new TextDecoder('utf-8', { fatal: true })
+
+/** Returns short text in quotes, and the length of anything else. */
+export function valueText(value: Uint8Array): string {
+  try {
+    const text = UTF8.decode(value)
+    if (text.length <= TEXT_MAX_LENGTH) return JSON.stringify(text)
+  } catch {
+    // Not text.
+  }
+  return value.length === 1 ? '1 byte' : `${value.length} bytes`
+}
+
+/** Prints a value byte for byte. In a terminal it ends the last line, for the prompt that follows. */
+export async function printValue(value: Uint8Array, io: Io): Promise<void> {
+  await io.bytes(value)
+  const isOpen = value.length > 0 && value.at(-1) !== LINE_END
+  if (io.isTerminal && isOpen) await io.bytes(Uint8Array.of(LINE_END))
+}
+
+export function base64Of({ buffer, byteOffset, byteLength }: Uint8Array): string {
+  return Buffer.from(buffer, byteOffset, byteLength).toString('base64')
+}

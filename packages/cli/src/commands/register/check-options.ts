@@ -1,0 +1,115 @@
+/**
+ * The options of `register` that describe checks.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { CommandCheck } from '@rollcall/checks'
+import {
+  endpointOf,
+  hasOwnHost,
+  HOST_NAME_PATTERN,
+  invalidArgument,
+  LIMITS,
+  type Check,
+} from '@rollcall/protocol'
+import { checkDuration, parseDuration } from '../../options/durations.ts'
+import { collect } from '../../options/filters.ts'
+import { wholeNumber } from '../../options/numbers.ts'
+import { present } from '../../present.ts'
+
+const COMMAND = 'command:'
+
+export type AnyCheck = Check | CommandCheck
+
+export interface CheckFlags {
+  readonly port?: number
+  readonly address?: readonly string[]
+  readonly check?: readonly string[]
+  readonly checkInterval?: number
+  readonly checkTimeout?: number
+  readonly checkFailures?: number
+  readonly checkSuccesses?: number
+  readonly checkHost?: string
+  readonly checkSkipVerify?: boolean
+}
+
+export function withChecks(command: Command): Command {
+  return command
+    .option(
+      '--check <CHECK>',
+      'the instance is up while this passes: tcp, http:/PATH, grpc, a URL or command:SCRIPT; may be repeated; default with --port and COMMAND: tcp',
+      collect,
+    )
+    .option(
+      '--check-interval <DURATION>',
+      'the time between two checks, default 2s; with --persistent 10s',
+      (text) => parseDuration(text, '--check-interval'),
+    )
+    .option('--check-timeout <DURATION>', 'how long a check may take, default 3s', (text) =>
+      parseDuration(text, '--check-timeout'),
+    )
+    .option(
+      '--check-failures <COUNT>',
+      'failures in a row that set down, default 2',
+      threshold('--check-failures'),
+    )
+    .option(
+      '--check-successes <COUNT>',
+      'successes in a row that set up again, default 1',
+      threshold('--check-successes'),
+    )
+    .option('--check-host <NAME>', 'the name for the Host header and the certificate of a check')
+    .option('--check-skip-verify', 'let a check accept any certificate')
+}
+
+/** `fallback` is the target without `--check`. Throws `invalid_argument`. */
+export function checksOf(flags: CheckFlags, fallback?: string): AnyCheck[] {
+  const { checkIntervalMinMs, checkIntervalMaxMs, checkTimeoutMinMs, checkTimeoutMaxMs } = LIMITS
+  checkDuration('--check-interval', flags.checkInterval, [checkIntervalMinMs, checkIntervalMaxMs])
+  checkDuration('--check-timeout', flags.checkTimeout, [checkTimeoutMinMs, checkTimeoutMaxMs])
+  const timing = present({
+    intervalMs: flags.checkInterval,
+    timeoutMs: flags.checkTimeout,
+    failures: flags.checkFailures,
+    successes: flags.checkSuccesses,
+  })
+  const tls = present({ host: flags.checkHost, skipVerify: flags.checkSkipVerify })
+  const texts = flags.check ?? (fallback === undefined ? [] : [fallback])
+  if (texts.length === 0 && Object.keys({ ...timing, ...tls }).length > 0) {
+    throw invalidArgument('The options --check-… describe a check. Add one, such as --check tcp.')
+  }
+  if (texts.length > LIMITS.checksMax) {
+    throw invalidArgument(`--check may be given at most ${LIMITS.checksMax} times.`)
+  }
+  if (tls.host !== undefined && !new RegExp(HOST_NAME_PATTERN).test(tls.host)) {
+    throw invalidArgument(`--check-host must be a name such as shop.example, not "${tls.host}".`)
+  }
+  return texts.map((text) => {
+    if (text.startsWith(COMMAND)) return { ...shellCheck(text.slice(COMMAND.length)), ...timing }
+    checkTarget(text, flags)
+    return { target: text, ...timing, ...tls }
+  })
+}
+
+function checkTarget(target: string, { port, address = [] }: CheckFlags): void {
+  const hasAddress = port !== undefined || address.length > 0
+  // The host of `--port` is not known yet, and does not matter for the form.
+  endpointOf(target, (port === undefined ? address[0] : undefined) ?? 'tcp://localhost:1')
+  if (hasAddress || hasOwnHost(target)) return
+  throw invalidArgument(`--check ${target} needs --port or --address.`)
+}
+
+function shellCheck(script: string): CommandCheck {
+  if (script.trim() !== '') return { command: ['sh', '-c', script], label: 'of --check' }
+  throw invalidArgument(`--check ${COMMAND} needs a script, such as "${COMMAND}pg_isready -q".`)
+}
+
+function threshold(option: string) {
+  return (text: string): number => {
+    const count = wholeNumber(option)(text)
+    if (count >= 1 && count <= LIMITS.checkThresholdMax) return count
+    throw invalidArgument(`${option} must be from 1 to ${LIMITS.checkThresholdMax}.`)
+  }
+}

@@ -1,0 +1,185 @@
+/**
+ * What `rollcall register` does with its arguments: it keeps an instance listed until it is
+ * interrupted, or as long as a program runs.
+ *
+ * @module
+ */
+
+import process from 'node:process'
+import { Prober } from '@rollcall/checks'
+import type { Registration } from '@rollcall/client'
+import {
+  IdClaims,
+  checkNames,
+  endpointOf,
+  idsWithPort,
+  withOwnMetadata,
+  type Host,
+  type IdClaim,
+  type IdClaimOptions,
+  type OwnPort,
+} from '@rollcall/client/self-registration'
+import {
+  CHECKS_METADATA_KEY,
+  checksText,
+  shownName,
+  withShownNames,
+  type Instance,
+  type RegistryError,
+} from '@rollcall/protocol'
+import {
+  LinkedSignal,
+  systemClock,
+  together,
+  untilAborted,
+  type Clock,
+  type Random,
+} from '@rollcall/runtime'
+import type { Connection } from '../../client-options.ts'
+import type { CommandContext, Io } from '../../context.ts'
+import { jsonLine } from '../../io/output.ts'
+import { formatDuration } from '../../options/durations.ts'
+import type { AnyCheck } from './check-options.ts'
+import { HealthCheck } from './health-check.ts'
+import { followProgram, type ListedProgram } from './listed-program.ts'
+
+export interface Wanted {
+  readonly service: string
+  readonly id: string | undefined
+  /** Without the address of `port`. */
+  readonly body: Registration['body']
+  readonly port: number | undefined
+  /** They all have the same timing. */
+  readonly checks: readonly AnyCheck[]
+}
+
+export interface Surroundings extends Pick<Connection, 'client' | 'log' | 'json'> {
+  readonly io: Pick<Io, 'out' | 'err'>
+  readonly messageOf: CommandContext['messageOf']
+  readonly host: Host
+  readonly clock: Clock
+  readonly random: Random
+}
+
+/** Runs until `signal` aborts. Throws if the registry rejects the instance, or it gets a successor. */
+export async function keepRegistered(
+  wanted: Wanted,
+  around: Surroundings,
+  signal: AbortSignal,
+): Promise<void> {
+  using ending = new LinkedSignal(signal)
+  let rejection: RegistryError | undefined
+  const opened = open(wanted, around, {
+    onLost: (error) => {
+      rejection = error
+      ending.abort()
+    },
+  })
+  const { claims, claim, port } = opened
+  const offer = (...ofPort: readonly string[]) => {
+    const { body } = wanted
+    claim.offer({ ...body, addresses: [...body.addresses, ...ofPort] }, { isReady: true })
+  }
+  const follow = async (stopping: AbortSignal) => {
+    if (port) {
+      const found = await port.find()
+      offer(found ?? port.onCard)
+      const address = found ?? (await port.findLater(around.clock, stopping))
+      if (address !== undefined) offer(address)
+    } else offer()
+    await untilAborted(stopping)
+  }
+  const checked = checkedProgram(wanted, around, opened)
+  const run = checked ? (stopping: AbortSignal) => followProgram(checked, stopping) : follow
+  await together(claims, { run }).run(ending.signal)
+  if (rejection) throw rejection
+}
+
+/**
+ * Call this before the program is started; it throws for wrong arguments. The returned function keeps
+ * the program listed until its signal aborts. Without a check, the program is listed at once.
+ */
+export async function prepareProgram(
+  wanted: Wanted,
+  around: Surroundings,
+): Promise<(signal: AbortSignal) => Promise<void>> {
+  const { service, body } = wanted
+  const { io, host } = around
+  const opened = open(wanted, around, {
+    // Copies of a program without an address differ in nothing else.
+    spareId: `${host.hostname}:pid-${process.pid}`,
+    onLost: (error) => {
+      io.err(
+        `${shownName(service)} is not registered: ${around.messageOf(error)}${outlookOf(error)}`,
+      )
+    },
+  })
+  const { claims, claim, port } = opened
+  const address = await port?.find()
+  const occupied = port && address !== undefined ? { port, address } : undefined
+  const checked = checkedProgram(wanted, around, opened)
+  const follow = (signal: AbortSignal) => {
+    if (checked) return followProgram({ ...checked, occupied }, signal)
+    claim.offer(body, { isReady: true })
+    return untilAborted(signal)
+  }
+  return (signal) => together(claims, { run: follow }).run(signal)
+}
+
+/** Returns undefined without checks. */
+function checkedProgram(
+  { service, body, checks }: Wanted,
+  { clock, io, log }: Surroundings,
+  { claim, port }: Opened,
+): ListedProgram | undefined {
+  const [timing] = checks
+  if (!timing) return undefined
+  // Like the search for the port, a check waits for a real socket.
+  const prober = new Prober(systemClock, { log })
+  const check = new HealthCheck({ checks, port, given: body.addresses[0], prober })
+  const named = withOwnMetadata(body, CHECKS_METADATA_KEY, checksText(checks))
+  return { service, body: named, claim, check, timing, clock, warn: io.err }
+}
+
+interface Opened {
+  readonly claims: IdClaims
+  readonly claim: IdClaim
+  readonly port: OwnPort | undefined
+}
+
+function open(
+  { service, id, body, port: number }: Wanted,
+  around: Surroundings,
+  { onLost, spareId }: { readonly onLost: IdClaimOptions['onLost']; readonly spareId?: string },
+): Opened {
+  const { io, host, json } = around
+  checkNames(service, id)
+  const { port, addresses, machine } = endpointOf(body.addresses, number, around)
+  const [first] = addresses
+  const spareIds = spareId === undefined ? [] : [spareId]
+  const others = first === undefined ? spareIds : idsWithPort(host.hostname, first)
+  const claims = new IdClaims(around)
+  const claim = claims.add({
+    service,
+    ids: id === undefined ? [host.hostname, ...others] : [id],
+    addresses,
+    machine,
+    onLost,
+    onRegistered: (instance, { status, statusReason }) => {
+      // Scripts take the first line for the sign that the program is ready.
+      if (statusReason !== undefined && (status === 'starting' || !json)) return
+      io.out(json ? jsonLine(instance) : withShownNames(sentence(instance)))
+    },
+  })
+  return { claims, claim, port }
+}
+
+function outlookOf({ code, details }: RegistryError): string {
+  if (code !== 'superseded') return ' The program keeps running, and the registration is retried.'
+  return details['cancelled'] === true ? '' : ' This one takes over when the newer one has ended.'
+}
+
+function sentence({ service, id, env, zone, home, ttlMs }: Instance): string {
+  const ttl = formatDuration(ttlMs)
+  return `Registered ${service} ${id} in ${env}/${zone} at node ${home}, with a ttl of ${ttl}.`
+}

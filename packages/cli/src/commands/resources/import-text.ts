@@ -1,0 +1,91 @@
+/**
+ * Formats the preview, the progress and the result of `resource import`.
+ *
+ * @module
+ */
+
+import type { ImportPlan, ImportProgress, PropertyChanges } from '@rollcall/inventory'
+import { faultsText } from '@rollcall/protocol'
+import { propertiesText } from '../../options/properties.ts'
+
+const SHOWN_OF_EACH_KIND = 20
+/** A phase prints a line after this many items, and at its end. A shorter phase prints nothing. */
+const PROGRESS_STEP = 10_000
+
+const VERBS = {
+  done: ['Added', 'updated', 'moved', 'removed'],
+  planned: ['Would add', 'update', 'move', 'remove'],
+} as const
+
+const PHASES: Readonly<Record<ImportProgress['phase'], readonly [string, string]>> = {
+  reading: ['Read', 'stored resources'],
+  placing: ['Placed', 'machines'],
+  checking: ['Checked', 'writes'],
+  writing: ['Made', 'writes'],
+}
+
+export function countText(count: number, noun = 'resource'): string {
+  return count === 1 ? `1 ${noun}` : `${count} ${noun}s`
+}
+
+/** Omits the counts that are 0, except that of the adds. */
+export function summaryText(plan: ImportPlan, tense: keyof typeof VERBS): string {
+  const [add, ...verbs] = VERBS[tense]
+  const others = [plan.updates, plan.moves, plan.removals].map(({ length }, at) =>
+    length === 0 ? '' : `, ${verbs[at]} ${length}`,
+  )
+  const unchanged = plan.unchanged === 0 ? '' : `; ${plan.unchanged} unchanged`
+  return `${add} ${countText(plan.adds.length)}${others.join('')}${unchanged}.`
+}
+
+export function previewLines(plan: ImportPlan): string[] {
+  return [
+    ...firstLines(
+      'add',
+      plan.adds,
+      (one) => `row ${one.row} to ${one.ns}: ${propertiesText(one.properties)}`,
+    ),
+    ...firstLines(
+      'update',
+      plan.updates,
+      (one) => `row ${one.row}, ${one.name} in ${one.ns}: ${changesText(one.changes)}`,
+    ),
+    ...firstLines(
+      'move',
+      plan.moves,
+      (one) => `row ${one.row}, ${one.name} from ${one.from} to ${one.to}`,
+    ),
+    ...firstLines('remove', plan.removals, (one) => `${one.name} from ${one.ns}`),
+    ...firstLines(
+      'incomplete',
+      plan.incomplete,
+      (one) => `row ${one.row}, ${one.name} in ${one.ns}: ${faultsText(one.faults)}`,
+    ),
+    summaryText(plan, 'planned'),
+  ]
+}
+
+/** Returns a function that gives a line for some of the reports, few enough for a log file. */
+export function progressTexts(): (progress: ImportProgress) => string | undefined {
+  const steps = new Map<ImportProgress['phase'], number>()
+  return ({ phase, done, total }) => {
+    const step = Math.floor(done / PROGRESS_STEP)
+    if (step === 0 || (step === steps.get(phase) && done !== total)) return undefined
+    steps.set(phase, step)
+    const [verb, items] = PHASES[phase]
+    return `${verb} ${done}${total === undefined ? '' : ` of ${total}`} ${items}.`
+  }
+}
+
+function firstLines<T>(verb: string, items: readonly T[], textOf: (item: T) => string): string[] {
+  const texts = items.slice(0, SHOWN_OF_EACH_KIND).map(textOf)
+  const more = items.length - texts.length
+  if (more > 0) texts.push(`${more} more; --json lists all`)
+  return texts.map((text) => `${verb.padEnd(6)} ${text}`)
+}
+
+function changesText(changes: PropertyChanges): string {
+  const text = (value: string | null): string => (value === null ? 'none' : JSON.stringify(value))
+  const entries = Object.entries(changes)
+  return entries.map(([name, { from, to }]) => `${name} ${text(from)} -> ${text(to)}`).join(', ')
+}

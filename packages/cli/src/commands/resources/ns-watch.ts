@@ -1,0 +1,72 @@
+/**
+ * `rollcall ns watch`: prints a namespace and all below it, then each change, until interrupted.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { NamespaceChange, NamespaceWatchEvent } from '@rollcall/client'
+import { KIND_WORDS, type Namespace, type Resource } from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { pathOf, pathText } from '../../options/namespace-path.ts'
+import { wholeNumber } from '../../options/numbers.ts'
+import { contentText } from '../../options/properties.ts'
+import { present } from '../../present.ts'
+
+interface Flags extends ClientFlags {
+  readonly from?: number
+}
+
+export function addNsWatch(ns: Command, context: CommandContext): void {
+  const command = ns
+    .command('watch')
+    .description('print a namespace and all below it, then each change, until interrupted')
+    .argument('[path]', 'such as shop/db; default: the root', '/')
+    .option('--from <REVISION>', 'only changes after this revision', wholeNumber('--from'))
+  withClientOptions(command).action(async (path: string, flags: Flags) => {
+    await using connection = await connect(flags, context)
+    using lifetime = context.openLifetime()
+    const { from } = flags
+    const query = { path: pathOf(path), ...present({ from }), signal: lifetime.signal }
+    for await (const event of connection.client.namespaces.watch(query)) {
+      connection.print(event, () => linesOf(event))
+    }
+  })
+}
+
+/** The first character of a line: `=` existing, `+` new or changed, `>` moved, `-` deleted. */
+function linesOf(event: NamespaceWatchEvent): readonly string[] {
+  if (event.kind === 'resync') return [`* starting over (${event.reason})`]
+  if (event.kind === 'change') return event.changes.flatMap(changeLines)
+  const { namespaces, resources, templates, more, revision } = event
+  return [
+    ...namespaces.map((namespace) => `= ${namespaceText(namespace)}`),
+    ...resources.map((row) => `= ${rowText(row)}`),
+    ...templates.map((row) => `= ${rowText(row)} (template)`),
+    ...(more ? [] : [`* all at revision ${revision}`]),
+  ]
+}
+
+function changeLines(change: NamespaceChange): readonly string[] {
+  const { path } = change
+  if ('namespace' in change) {
+    const now = namespaceText(change.namespace)
+    return [change.kind === 'moved' ? `> ${pathText(path)} is ${now}` : `+ ${now}`]
+  }
+  if (change.kind === 'deleted') return [`- ${pathText(path)}`]
+  const { kind, type, upserted, removed } = change
+  const suffix = kind === 'templates' ? ' (template)' : ''
+  return [
+    ...upserted.map((row) => `+ ${rowText(row)}${suffix}`),
+    ...removed.map((id) => `- ${pathText(path)} ${type} ${id}${suffix}`),
+  ]
+}
+
+function namespaceText({ path, kind, match }: Namespace): string {
+  return `${pathText(path)} ${KIND_WORDS[kind]}${match === null ? '' : ` match ${match}`}`
+}
+
+function rowText(resource: Resource): string {
+  return `${pathText(resource.ns)} ${resource.type} ${resource.id} ${contentText(resource)}`
+}

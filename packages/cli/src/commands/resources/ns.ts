@@ -1,0 +1,252 @@
+/**
+ * `rollcall ns`: shows and changes the tree of namespaces.
+ *
+ * @module
+ */
+
+import { Option, type Command } from 'commander'
+import {
+  KIND_WORDS,
+  RegistryError,
+  invalidArgument,
+  type Namespace,
+  type NamespacePatch,
+  type NamespaceTree,
+} from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { tableLines } from '../../io/output.ts'
+import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
+import { pathOf, pathText, splitPath } from '../../options/namespace-path.ts'
+import { wholeNumber } from '../../options/numbers.ts'
+import { present } from '../../present.ts'
+import { addNsWatch } from './ns-watch.ts'
+
+interface TreeFlags extends ClientFlags, FreshnessFlags {
+  readonly depth: number
+}
+
+interface CreateFlags extends ClientFlags {
+  readonly kind: keyof typeof KINDS
+  readonly match?: string
+  readonly comment?: string
+}
+
+interface SetFlags extends ClientFlags {
+  readonly kind?: keyof typeof KINDS
+  /** False for `--no-match`, which removes the pattern. */
+  readonly match?: string | false
+  readonly comment?: string
+  readonly ifRevision?: number
+}
+
+type Listed = Omit<NamespaceTree, 'children'>
+
+const LISTINGS = {
+  list: 'list the namespaces below a namespace, by their paths',
+  tree: 'print a namespace and all below it as a tree',
+} as const
+
+const KINDS = { leaf: 'leaf', branch: 'inner', inner: 'inner' } as const
+const MATCH = 'new machines whose hostname matches are placed in this leaf'
+
+/** No tree is deeper; the registry rejects a read of too many namespaces. */
+const WHOLE_TREE = 64
+const INDENT = '  '
+const HEADINGS = ['NAMESPACE', 'KIND', 'RESOURCES', 'HOSTNAME PATTERN', 'COMMENT']
+
+export function addNs(program: Command, context: CommandContext): void {
+  const ns = program
+    .command('ns')
+    .description('manage namespaces: a tree of branches, and of leaves that contain resources')
+  addListing(ns, 'list', context)
+  addListing(ns, 'tree', context)
+  addGet(ns, context)
+  addCreate(ns, context)
+  addSet(ns, context)
+  addMove(ns, context)
+  addDelete(ns, context)
+  addNsWatch(ns, context)
+}
+
+function addListing(ns: Command, kind: keyof typeof LISTINGS, context: CommandContext): void {
+  const command = ns
+    .command(kind)
+    .description(LISTINGS[kind])
+    .argument('[path]', 'such as shop/db; default: the root', '/')
+    .option(
+      '--depth <LEVELS>',
+      'how many levels below the namespace to print',
+      wholeNumber('--depth'),
+      WHOLE_TREE,
+    )
+  withClientOptions(withFreshness(command)).action(async (path: string, flags: TreeFlags) => {
+    await using connection = await connect(flags, context)
+    const options = { depth: flags.depth, ...freshnessOf(flags) }
+    const tree = await connection.client.namespaces.get(pathOf(path), options)
+    if (!tree) throw namespaceNotFound(path)
+    const isTree = kind === 'tree'
+    const namespaces = allBelow(tree)
+    connection.print(isTree ? tree : { namespaces }, () => {
+      const rows = isTree ? rowsOf(tree, '') : namespaces.map((one) => rowOf(one.path, one))
+      return tableLines(HEADINGS, rows, context.io)
+    })
+  })
+}
+
+function addGet(ns: Command, context: CommandContext): void {
+  const command = ns
+    .command('get')
+    .description('show one namespace')
+    .argument('<path>', 'such as shop/db; / is the root')
+  withClientOptions(withFreshness(command)).action(
+    async (path: string, flags: ClientFlags & FreshnessFlags) => {
+      await using connection = await connect(flags, context)
+      const { namespaces } = connection.client
+      const found = await namespaces.get(pathOf(path), { depth: 1, ...freshnessOf(flags) })
+      if (!found) throw namespaceNotFound(path)
+      connection.print(found, () => linesOf(found))
+    },
+  )
+}
+
+function addCreate(ns: Command, context: CommandContext): void {
+  const command = ns
+    .command('create')
+    .description('create a namespace; its parent must be a branch, or an empty leaf')
+    .argument('<path>', 'such as shop/db')
+    .addOption(kindOption().default('leaf'))
+    .option('--match <PATTERN>', MATCH)
+    .option('--comment <TEXT>', 'a note for people')
+  withClientOptions(command).action(async (path: string, flags: CreateFlags) => {
+    const { parent, name } = splitPath(path)
+    await using connection = await connect(flags, context)
+    const { kind, match, comment } = flags
+    const created = await connection.client.namespaces.create(parent, {
+      name,
+      kind: KINDS[kind],
+      ...present({ match, comment }),
+    })
+    const done = `Created ${created.path} (${KIND_WORDS[created.kind]}) at revision ${created.revision}.`
+    connection.print(created, done)
+  })
+}
+
+function kindOption(): Option {
+  const meaning = 'a leaf contains resources, a branch namespaces; inner means branch'
+  return new Option('--kind <KIND>', meaning).choices(Object.keys(KINDS))
+}
+
+function addSet(ns: Command, context: CommandContext): void {
+  const command = ns
+    .command('set')
+    .description(
+      'change the hostname pattern or comment of a namespace, or its kind if it is empty',
+    )
+    .argument('<path>')
+    .addOption(kindOption())
+    .option('--match <PATTERN>', MATCH)
+    .option('--no-match', 'remove the pattern, so that no machine registers here automatically')
+    .option('--comment <TEXT>', 'a note for people')
+    .option(
+      '--if-revision <REVISION>',
+      'only if the namespace has this revision',
+      wholeNumber('--if-revision'),
+    )
+  withClientOptions(command).action(async (path: string, flags: SetFlags) => {
+    const { comment, ifRevision } = flags
+    const match = flags.match === false ? null : flags.match
+    const kind = flags.kind && KINDS[flags.kind]
+    if (kind === undefined && match === undefined && comment === undefined) {
+      throw invalidArgument('Give at least one of --kind, --match, --no-match and --comment.')
+    }
+    await change({ path, patch: present({ kind, match, comment, ifRevision }), flags, context })
+  })
+}
+
+function addMove(ns: Command, context: CommandContext): void {
+  const command = ns
+    .command('move')
+    .description('rename a namespace or move it to another parent, with all below it')
+    .argument('<path>', 'the current path')
+    .argument('<newPath>', 'the new path, including the name')
+  withClientOptions(command).action(async (path: string, newPath: string, flags: ClientFlags) => {
+    const from = splitPath(path)
+    const to = splitPath(newPath)
+    const patch = {
+      ...(to.name !== from.name && { name: to.name }),
+      ...(to.parent !== from.parent && { parent: to.parent }),
+    }
+    await change({ path, patch, flags, context })
+  })
+}
+
+interface Change {
+  readonly path: string
+  readonly patch: NamespacePatch
+  readonly flags: ClientFlags
+  readonly context: CommandContext
+}
+
+async function change({ path, patch, flags, context }: Change): Promise<void> {
+  await using connection = await connect(flags, context)
+  const changed = await connection.client.namespaces.change(pathOf(path), patch)
+  const isElsewhere = changed.path !== pathOf(path)
+  const done = isElsewhere ? `Moved ${pathOf(path)} to ${changed.path}` : `Changed ${changed.path}`
+  connection.print(changed, `${done} at revision ${changed.revision}.`)
+}
+
+function addDelete(ns: Command, context: CommandContext): void {
+  const command = ns
+    .command('delete')
+    .description('delete a namespace that holds neither namespaces nor machines')
+    .argument('<path>')
+  withClientOptions(command).action(async (path: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const { deleted, revision } = await connection.client.namespaces.delete(pathOf(path))
+    if (!deleted) throw namespaceNotFound(path)
+    const done = `Deleted ${pathOf(path)}.`
+    connection.print({ deleted: pathOf(path), revision }, done)
+  })
+}
+
+function allBelow(tree: NamespaceTree): Listed[] {
+  return tree.children.flatMap((child) => {
+    const { children: _, ...namespace } = child
+    return [namespace, ...allBelow(child)]
+  })
+}
+
+function rowsOf(tree: NamespaceTree, indent: string): string[][] {
+  const row = rowOf(`${indent}${tree.name}`, tree)
+  return [row, ...tree.children.flatMap((child) => rowsOf(child, indent + INDENT))]
+}
+
+function rowOf(label: string, { kind, resources, match, comment }: Listed): string[] {
+  return [label, KIND_WORDS[kind], countsText(resources), match ?? '-', comment || '-']
+}
+
+function linesOf(namespace: NamespaceTree): string[] {
+  const { id, path, kind, match, comment, revision, resources, children } = namespace
+  return [
+    `${pathText(path)} (${KIND_WORDS[kind]}), id ${id}, revision ${revision}`,
+    ...(comment === '' ? [] : [`comment    ${comment}`]),
+    ...(match === null ? [] : [`hostnames  ${match}`]),
+    `${kind === 'leaf' ? 'resources ' : 'templates '} ${countsText(resources)}`,
+    ...(kind === 'leaf' ? [] : [`namespaces ${namesText(children)}`]),
+  ]
+}
+
+function countsText(counts: Readonly<Record<string, number>>): string {
+  const names = Object.keys(counts).sort()
+  return names.map((name) => `${name}:${counts[name]}`).join(',') || '-'
+}
+
+function namesText(children: readonly Namespace[]): string {
+  return children.map(({ name }) => name).join(' ') || '-'
+}
+
+function namespaceNotFound(path: string): RegistryError {
+  const message = `There is no namespace "${pathOf(path)}".`
+  return new RegistryError('namespace_not_found', message, { details: { path: pathOf(path) } })
+}

@@ -1,0 +1,77 @@
+/**
+ * `rollcall resource export`: writes the resources of a type as a file.
+ *
+ * @module
+ */
+
+import { extname } from 'node:path'
+import { Option, type Command } from 'commander'
+import type { ExportFormat } from '@rollcall/inventory'
+import { invalidArgument, type Resource } from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { exportPath, readSettled, writeExport } from '../../io/export-output.ts'
+import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
+import { pathOf } from '../../options/namespace-path.ts'
+
+interface Flags extends ClientFlags, FreshnessFlags {
+  readonly ns: string
+  readonly format?: ExportFormat
+  readonly file?: string
+}
+
+/** Listed here, because other commands should not load the parsers. */
+const FORMATS: readonly ExportFormat[] = ['csv', 'tsv', 'json', 'jsonl', 'yaml', 'ansible']
+
+const HELP = `
+Each resource is written with its id and namespace, so that "resource import" finds it again. In CSV
+and TSV, a value that begins like a formula gets an apostrophe, which the import removes. The format
+ansible is a YAML inventory with a group for each namespace; it cannot be imported.`
+
+export function addResourceExport(resource: Command, context: CommandContext): void {
+  const format = new Option('--format <FORMAT>', 'default: by the name of --file, else json')
+  const command = resource
+    .command('export')
+    .description('write the resources of a type as CSV, JSON, YAML or an inventory for Ansible')
+    .argument('<type>', 'such as machine')
+    .option('--ns <PATH>', 'only this namespace and all below it', '/')
+    .addOption(format.choices(FORMATS))
+    .option('--file <FILE>', 'created once the export is complete; default: standard output')
+    .addHelpText('after', HELP)
+  withClientOptions(withFreshness(command)).action((type: string, flags: Flags) =>
+    runExport(type, flags, context),
+  )
+}
+
+async function runExport(type: string, flags: Flags, context: CommandContext): Promise<void> {
+  const { formatOfName, writeResources } = await import('@rollcall/inventory')
+  const file = exportPath(flags.file)
+  const format = flags.format ?? (extname(file ?? '') === '' ? 'json' : formatOfName(file))
+  if (format === undefined) {
+    throw invalidArgument(
+      `The name "${file}" shows no format. Use --format with one of ${FORMATS.join(', ')}.`,
+    )
+  }
+  await using connection = await connect(flags, context)
+  const { client, json } = connection
+  if (json && file === undefined && format !== 'json') {
+    context.warn(`--json does not change an export as ${format}, only errors.`)
+  }
+  const query = { type, ns: pathOf(flags.ns), ...freshnessOf(flags) }
+  const resources = await readSettled<Resource>(
+    {
+      read: async (page) => {
+        const { resources: items, next } = await client.resources.list({ ...query, ...page })
+        return { items, next }
+      },
+      versionOf: ({ ns, id, revision }) => `${ns} ${id} ${revision}`,
+    },
+    context.warn,
+  )
+  const primaryKey = (await client.types.get(type))?.primaryKey
+  await writeExport([writeResources(resources, { format, primaryKey })], file, context)
+  if (file === undefined) return
+  const count = resources.length
+  const counted = count === 1 ? '1 resource' : `${count} resources`
+  connection.print({ file, format, count }, `Saved ${counted} to ${file}.`)
+}

@@ -1,0 +1,189 @@
+/**
+ * `rollcall resource import`: adds, updates, places and removes resources as a file describes them.
+ *
+ * @module
+ */
+
+import { Option, type Command } from 'commander'
+import type { Format, ImportPlan, ImportProgress, ImportResult } from '@rollcall/inventory'
+import { invalidArgument } from '@rollcall/protocol'
+import {
+  connect,
+  withClientOptions,
+  type ClientFlags,
+  type Connection,
+} from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { readInputFile } from '../../io/input-file.ts'
+import { jsonLine } from '../../io/output.ts'
+import { pathOf, pathText } from '../../options/namespace-path.ts'
+import { wholeNumber } from '../../options/numbers.ts'
+import { present } from '../../present.ts'
+import { countText, previewLines, progressTexts, summaryText } from './import-text.ts'
+
+type Columns = Readonly<Record<string, string>>
+
+interface Flags extends ClientFlags {
+  readonly ns?: string
+  readonly file?: string
+  readonly format?: Format
+  readonly encoding?: string
+  readonly delimiter?: string
+  readonly map?: Columns
+  readonly update?: true
+  readonly key?: string
+  readonly place?: true
+  readonly prune?: true
+  readonly pruneMax?: number
+  readonly replace?: true
+  readonly dryRun?: true
+}
+
+/** The command reads the whole input into memory. */
+const INPUT_MAX_BYTES = 256 * 1_024 * 1_024
+/** The package of the readers is loaded only when the command runs. */
+const FORMATS = ['csv', 'tsv', 'json', 'jsonl', 'yaml'] satisfies Format[]
+
+const HELP = `
+Reads standard input unless --file names a file. Each row or object is a resource: "id" and "ns"
+are its id and namespace, and all other columns its properties. The output of "resource export" and
+"resource list --json" is accepted too.
+
+The whole file is checked before the first write. Rows that are already stored are skipped, so you
+can repeat an import that was interrupted.`
+
+export function addResourceImport(resource: Command, context: CommandContext): void {
+  const command = resource
+    .command('import')
+    .description('add, update and remove resources as a file describes them')
+    .argument('<type>')
+    .option('--ns <PATH>', 'the leaf for all rows, or a branch that limits the import')
+    .option('--file <FILE>', 'read this file instead of standard input')
+    .addOption(new Option('--format <NAME>', 'default: by name and content').choices(FORMATS))
+    .option('--encoding <NAME>', 'of a file that is not Unicode, such as windows-1252')
+    .option('--delimiter <CHARACTER>', 'between the cells of CSV (default: detected)')
+    .option('--map <COLUMN=PROPERTY>', 'rename a column; COLUMN= drops it (repeatable)', withColumn)
+    .option('--update', 'change existing resources, in the columns that the file has')
+    .option('--key <PROPERTY>', 'identifies a resource (default: its id, then the primary key)')
+    .option(
+      '--place',
+      'put machines into the leaves whose hostname pattern matches, else into pool',
+    )
+    .option('--prune', 'remove the resources that the file lacks, in --ns or in its namespaces')
+    .option(
+      '--prune-max <COUNT>',
+      'how many --prune may remove (default: 10, or a tenth if that is more)',
+      wholeNumber('--prune-max'),
+    )
+    .option('--replace', 'replace all resources of this type in --ns, in one transaction')
+    .option('--dry-run', 'check the file and show the changes, but write nothing')
+    .addHelpText('after', HELP)
+  withClientOptions(command).action((type: string, flags: Flags) => runImport(type, flags, context))
+}
+
+async function runImport(type: string, flags: Flags, context: CommandContext): Promise<void> {
+  const inventory = await import('@rollcall/inventory')
+  const { file, format, encoding, delimiter, map: columns } = flags
+  const { key, update, place, prune, pruneMax, replace } = flags
+  const ns = flags.ns === undefined ? undefined : pathOf(flags.ns)
+  const options = { type, ns, key, update, place, prune, pruneMax, replace }
+  inventory.checkImportOptions(options)
+  const bytes = await (file === undefined
+    ? context.readInput(INPUT_MAX_BYTES)
+    : readInputFile(file, INPUT_MAX_BYTES))
+  await using connection = await connect(flags, context)
+  const { client, json } = connection
+  const known = await inventory.knownProperties(client, type)
+  const rows = inventory.readRows(bytes, {
+    name: file === undefined ? 'The input' : `The file "${file}"`,
+    known: key === undefined ? known : [key, ...known],
+    ...present({ fileName: file, format, encoding, delimiter, columns }),
+  })
+  const plan = await inventory.planImport(client, {
+    ...options,
+    rows,
+    onProgress: progressPrinter(context, json),
+  })
+  for (const note of plan.notes) context.warn(note)
+  if (flags.dryRun !== true) {
+    await write(plan, connection, context)
+    return
+  }
+  const refusal = inventory.refusalOf(plan.problems)
+  const { adds, updates, moves, removals, unchanged, incomplete, problems } = plan
+  const preview = { adds, updates, moves, removals, unchanged, problems }
+  if (json) context.io.out(jsonLine({ ...preview, ...(incomplete.length > 0 && { incomplete }) }))
+  else for (const line of previewLines(plan)) context.io.out(line)
+  if (refusal) throw refusal
+}
+
+async function write(
+  plan: ImportPlan,
+  connection: Connection,
+  context: CommandContext,
+): Promise<void> {
+  const { applyImport } = await import('@rollcall/inventory')
+  const { client, json } = connection
+  const print = progressPrinter(context, json)
+  let written: ImportProgress | undefined
+  const onProgress = (progress: ImportProgress): void => {
+    written = progress
+    print(progress)
+  }
+  try {
+    printResult(plan, await applyImport(client, plan, { onProgress }), {
+      out: context.io.out,
+      json,
+    })
+  } catch (error) {
+    if (written) {
+      const { done, total } = written
+      const part =
+        total === plan.adds.length ? `Added ${countText(done)}` : `Made ${done} of ${total} writes`
+      context.warn(`${part} before this failed. Repeat the command to continue.`)
+    }
+    throw error
+  }
+}
+
+function printResult(
+  plan: ImportPlan,
+  { ids, revision }: ImportResult,
+  { out, json }: { readonly out: (line: string) => void; readonly json: boolean },
+): void {
+  const { type, adds, updates, moves, removals, unchanged, work } = plan
+  if (work.replaces !== undefined) {
+    const sentence = `${pathText(work.replaces)} has ${countText(ids.length)} of type ${type} at revision ${revision}.`
+    out(json ? jsonLine({ ids, revision }) : sentence)
+    return
+  }
+  const counts = {
+    added: adds.length,
+    updated: updates.length,
+    moved: moves.length,
+    removed: removals.length,
+    unchanged,
+  }
+  out(json ? jsonLine({ ids, ...present({ revision }), ...counts }) : summaryText(plan, 'done'))
+}
+
+function progressPrinter(
+  { io }: CommandContext,
+  json: boolean,
+): (progress: ImportProgress) => void {
+  const textOf = progressTexts()
+  return (progress) => {
+    const message = textOf(progress)
+    if (message === undefined) return
+    io.err(json ? jsonLine({ level: 'info', message, ...progress }) : message)
+  }
+}
+
+/** The name of a column may contain `=`. */
+function withColumn(text: string, before: Columns = {}): Columns {
+  const at = text.lastIndexOf('=')
+  if (at < 1) throw invalidArgument(`--map must be COLUMN=PROPERTY, not "${text}".`)
+  const column = text.slice(0, at)
+  if (Object.hasOwn(before, column)) throw invalidArgument(`--map names "${column}" twice.`)
+  return { ...before, [column]: text.slice(at + 1) }
+}

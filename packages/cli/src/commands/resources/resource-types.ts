@@ -1,0 +1,123 @@
+/**
+ * `rollcall resource types` and `describe`: show and set the requirements of resource types.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import {
+  RegistryError,
+  decodeText,
+  invalidArgument,
+  parseJsonText,
+  type ResourceField,
+  type ResourceType,
+  type TypeBody,
+} from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { readInputFile } from '../../io/input-file.ts'
+import { tableLines } from '../../io/output.ts'
+import { propertiesText } from '../../options/properties.ts'
+import { present } from '../../present.ts'
+
+interface DescribeFlags extends ClientFlags {
+  readonly primaryKey?: string
+  readonly schema?: string
+  readonly forget?: true
+}
+
+const HEADINGS = ['TYPE', 'PRIMARY KEY', 'SCHEMA', 'REVISION']
+const FIELD_HEADINGS = ['FIELD', 'REQUIRED', 'VALUE', 'DESCRIPTION']
+const SCHEMA_MAX_BYTES = 1_024 * 1_024
+
+export function addResourceTypes(resource: Command, context: CommandContext): void {
+  addTypes(resource, context)
+  addDescribe(resource, context)
+}
+
+function addTypes(resource: Command, context: CommandContext): void {
+  const command = resource
+    .command('types')
+    .description('list the types that have a description, including the built-in ones')
+    .argument('[type]', 'show only this type, with its fields')
+  withClientOptions(command).action(async (type: string | undefined, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const types: ResourceType[] = []
+    for await (const each of connection.client.types.every()) {
+      if (type === undefined || each.type === type) types.push(each)
+    }
+    if (type !== undefined && types.length === 0) throw typeNotFound(type)
+    const { io } = context
+    const fields = type === undefined ? undefined : types[0]?.fields
+    const lines = [
+      ...tableLines(HEADINGS, types.map(rowOf), io),
+      ...(fields ? ['', ...tableLines(FIELD_HEADINGS, fields.map(fieldRowOf), io)] : []),
+    ]
+    connection.print({ types }, () => lines)
+  })
+}
+
+function addDescribe(resource: Command, context: CommandContext): void {
+  const command = resource
+    .command('describe')
+    .description(
+      'set what resources of a type must have; an omitted option removes its requirement',
+    )
+    .argument('<type>')
+    .option('--primary-key <PROPERTY>', 'a property that is unique in a namespace')
+    .option('--schema <FILE>', 'a file with a JSON Schema for the properties')
+    .option('--forget', 'remove the description; the resources stay')
+  withClientOptions(command).action(async (type: string, flags: DescribeFlags) => {
+    const { primaryKey, schema, forget } = flags
+    if (forget === true && (primaryKey ?? schema) !== undefined) {
+      throw invalidArgument('--forget cannot be combined with --primary-key or --schema.')
+    }
+    const description = {
+      ...present({ primaryKey }),
+      ...(schema === undefined ? {} : { schema: await readSchema(schema) }),
+    }
+    await using connection = await connect(flags, context)
+    const { types } = connection.client
+    if (forget === true) {
+      const answer = await types.delete(type)
+      if (!answer.deleted) throw typeNotFound(type)
+      connection.print(answer, `Removed the description of type ${type}.`)
+      return
+    }
+    const { created, described } = await types.put(type, description)
+    const done = `${created ? 'Described' : 'Changed'} ${type} at revision ${described.revision}.`
+    connection.print(described, done)
+  })
+}
+
+async function readSchema(file: string): Promise<NonNullable<TypeBody['schema']>> {
+  const name = `The file "${file}"`
+  const text = decodeText(await readInputFile(file, SCHEMA_MAX_BYTES), { name })
+  return parseJsonText(text, name) as NonNullable<TypeBody['schema']>
+}
+
+function typeNotFound(type: string): RegistryError {
+  const message = `The type "${type}" has no description.`
+  return new RegistryError('resource_not_found', message, { details: { type } })
+}
+
+function rowOf({ type, primaryKey, schema, revision }: ResourceType): string[] {
+  return [type, primaryKey ?? '-', schema === null ? '-' : 'yes', String(revision)]
+}
+
+function fieldRowOf(field: ResourceField): string[] {
+  return [field.name, requiredText(field), valuesText(field), field.description]
+}
+
+function requiredText({ required, requiredIf, requiredUnless }: ResourceField): string {
+  if (requiredIf) return `if ${propertiesText(requiredIf)}`
+  if (requiredUnless) return `unless ${propertiesText(requiredUnless)}`
+  return required === true ? 'yes' : 'no'
+}
+
+function valuesText({ choices, default: value, example }: ResourceField): string {
+  if (choices) return choices.join(', ')
+  if (value !== undefined) return `default: ${value}`
+  return example === undefined ? '-' : `such as ${example}`
+}

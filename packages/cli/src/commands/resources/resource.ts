@@ -1,0 +1,241 @@
+/**
+ * `rollcall resource`: lists and changes the resources of namespaces.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import { RegistryError, faultsText, invalidArgument, type Resource } from '@rollcall/protocol'
+import {
+  connect,
+  withClientOptions,
+  type ClientFlags,
+  type Connection,
+} from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { tableLines } from '../../io/output.ts'
+import { collect } from '../../options/filters.ts'
+import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
+import { pathOf, pathText } from '../../options/namespace-path.ts'
+import { wholeNumber } from '../../options/numbers.ts'
+import { contentText, propertiesOf } from '../../options/properties.ts'
+import { present } from '../../present.ts'
+import { addResourceExport } from './resource-export.ts'
+import { addResourceImport } from './resource-import.ts'
+import { addResourceTypes } from './resource-types.ts'
+
+interface PlaceFlags extends ClientFlags {
+  readonly ns?: string
+  readonly template?: true
+}
+
+interface AddFlags extends PlaceFlags {
+  readonly id?: string
+}
+
+interface SetFlags extends PlaceFlags {
+  readonly unset?: readonly string[]
+  readonly ifRevision?: number
+}
+
+type SetArguments = [type: string, id: string, pairs: readonly string[], flags: SetFlags]
+
+const HEADINGS = ['ID', 'NAMESPACE', 'REVISION', 'PROPERTIES']
+const EVERYWHERE = 'the path of a namespace; default: all that have the resource'
+
+export function addResource(program: Command, context: CommandContext): void {
+  const resource = program
+    .command('resource')
+    .description('manage the resources of namespaces, such as machines and rules')
+  addList(resource, context)
+  addGet(resource, context)
+  addAdd(resource, context)
+  addSet(resource, context)
+  addDelete(resource, context)
+  addResourceTransfers(resource, context)
+  addResourceImport(resource, context)
+  addResourceExport(resource, context)
+  addResourceTypes(resource, context)
+}
+
+function addList(resource: Command, context: CommandContext): void {
+  const command = resource
+    .command('list')
+    .description('list the resources of a type in a namespace and all below it')
+    .argument('<type>', 'such as machine')
+    .option('--ns <PATH>', 'the path of a namespace; default: the root', '/')
+    .option('--template', 'the templates that a branch copies to new namespaces')
+  withClientOptions(withFreshness(command)).action(
+    async (type: string, flags: PlaceFlags & FreshnessFlags) => {
+      await using connection = await connect(flags, context)
+      const query = { ...placeOf(type, flags), ...freshnessOf(flags) }
+      const resources: Resource[] = []
+      for await (const each of connection.client.resources.every(query)) resources.push(each)
+      show(resources, connection, context)
+    },
+  )
+}
+
+function addGet(resource: Command, context: CommandContext): void {
+  const command = resource
+    .command('get')
+    .description('show a resource')
+    .argument('<type>')
+    .argument('<id>')
+    .option('--ns <PATH>', EVERYWHERE)
+    .option('--template', 'the templates that a branch copies to new namespaces')
+  withClientOptions(withFreshness(command)).action(
+    async (type: string, id: string, flags: PlaceFlags & FreshnessFlags) => {
+      await using connection = await connect(flags, context)
+      const rows = await connection.client.resources.rows(
+        atOf({ type, id, flags }),
+        freshnessOf(flags),
+      )
+      if (rows.length === 0) throw resourceNotFound(type, id)
+      show(rows, connection, context)
+    },
+  )
+}
+
+function addAdd(resource: Command, context: CommandContext): void {
+  const command = resource
+    .command('add')
+    .description('add a resource and print its id')
+    .argument('<type>')
+    .argument('<properties...>', 'each name=value')
+    .requiredOption('--ns <PATH>', 'the path of a leaf')
+    .option('--id <ID>', 'default: a generated id')
+    .option('--template', 'the templates that a branch copies to new namespaces')
+  withClientOptions(command).action(
+    async (type: string, pairs: readonly string[], flags: AddFlags) => {
+      const properties = propertiesOf(pairs)
+      await using connection = await connect(flags, context)
+      const resource = { properties, ...present({ id: flags.id }) }
+      const added = await connection.client.resources.add(placeOf(type, flags), resource)
+      if (added.incomplete) {
+        context.warn(
+          `The ${type} is stored, but not sent to lodastack's services: ${faultsText(added.incomplete)}. "rollcall resource types ${type}" lists its fields.`,
+        )
+      }
+      // Only the id, so that a script can use the output as it is.
+      connection.print(added, added.id)
+    },
+  )
+}
+
+function addSet(resource: Command, context: CommandContext): void {
+  const command = resource
+    .command('set')
+    .description('change properties of a resource; the others stay')
+    .argument('<type>')
+    .argument('<id>')
+    .argument('[properties...]', 'each name=value')
+    .option('--unset <NAME>', 'remove a property; may be repeated', collect)
+    .option('--ns <PATH>', EVERYWHERE)
+    .option('--template', 'the templates that a branch copies to new namespaces')
+    .option(
+      '--if-revision <REVISION>',
+      'only if the resource has this revision',
+      wholeNumber('--if-revision'),
+    )
+  withClientOptions(command).action(async (...[type, id, pairs, flags]: SetArguments) => {
+    const { unset = [], ifRevision } = flags
+    const removed = Object.fromEntries(unset.map((name) => [name, null]))
+    const set = propertiesOf(pairs)
+    for (const name of unset.filter((one) => Object.hasOwn(set, one))) {
+      context.warn(`--unset ${name} has no effect, since the command also sets ${name}.`)
+    }
+    const properties = { ...removed, ...set }
+    if (Object.keys(properties).length === 0) {
+      throw invalidArgument('Give at least one name=value or --unset.')
+    }
+    await using connection = await connect(flags, context)
+    const { resources } = connection.client
+    const options = present({ ifRevision })
+    const rows = await resources.merge(atOf({ type, id, flags }), properties, options)
+    show(rows, connection, context)
+  })
+}
+
+function addDelete(resource: Command, context: CommandContext): void {
+  const command = resource
+    .command('delete')
+    .description('delete a resource')
+    .argument('<type>')
+    .argument('<id>')
+    .option('--ns <PATH>', EVERYWHERE)
+    .option('--template', 'the templates that a branch copies to new namespaces')
+  withClientOptions(command).action(async (type: string, id: string, flags: PlaceFlags) => {
+    await using connection = await connect(flags, context)
+    const { resources } = connection.client
+    const { deleted, revision } = await resources.delete(atOf({ type, id, flags }))
+    if (!deleted) throw resourceNotFound(type, id)
+    connection.print({ deleted: id, revision }, `Deleted ${type} ${id}.`)
+  })
+}
+
+function placeOf(type: string, { ns = '/', template }: PlaceFlags) {
+  return { type, ns: pathOf(ns), ...present({ template }) }
+}
+
+interface Target {
+  readonly type: string
+  readonly id: string
+  readonly flags: PlaceFlags
+}
+
+function atOf({ type, id, flags: { ns, template } }: Target) {
+  return { type, id, ...present({ ns: ns === undefined ? undefined : pathOf(ns), template }) }
+}
+
+function show(rows: readonly Resource[], { print }: Connection, { io }: CommandContext): void {
+  print({ resources: rows }, () => tableLines(HEADINGS, rows.map(rowOf), io))
+}
+
+function rowOf(resource: Resource): string[] {
+  return [resource.id, pathText(resource.ns), String(resource.revision), contentText(resource)]
+}
+
+function resourceNotFound(type: string, id: string): RegistryError {
+  const message = `There is no ${type} "${id}".`
+  return new RegistryError('resource_not_found', message, { details: { type, id } })
+}
+
+interface TransferFlags extends ClientFlags {
+  readonly from: string
+  readonly to: string
+}
+
+const TRANSFERS = {
+  move: { description: 'move resources to another namespace; they keep their ids', done: 'Moved' },
+  copy: { description: 'copy resources to another namespace, under new ids', done: 'Copied' },
+} as const
+
+function addResourceTransfers(resource: Command, context: CommandContext): void {
+  for (const kind of ['move', 'copy'] as const) addTransfer(resource, kind, context)
+}
+
+function addTransfer(
+  resource: Command,
+  kind: keyof typeof TRANSFERS,
+  context: CommandContext,
+): void {
+  const command = resource
+    .command(kind)
+    .description(TRANSFERS[kind].description)
+    .argument('<type>')
+    .argument('<id...>')
+    .requiredOption('--from <PATH>', 'the source namespace')
+    .requiredOption('--to <PATH>', 'the target namespace')
+  withClientOptions(command).action(
+    async (type: string, ids: readonly string[], flags: TransferFlags) => {
+      await using connection = await connect(flags, context)
+      const transfer = { from: pathOf(flags.from), to: pathOf(flags.to), ids: [...ids] }
+      const answer = await connection.client.resources[kind](type, transfer)
+      const count = answer.resources.length
+      const what = count === 1 ? '1 resource' : `${count} resources`
+      const done = `${TRANSFERS[kind].done} ${what} to ${pathText(transfer.to)}`
+      connection.print(answer, `${done} at revision ${answer.revision}.`)
+    },
+  )
+}

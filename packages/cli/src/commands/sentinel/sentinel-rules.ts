@@ -1,0 +1,249 @@
+/**
+ * `rollcall sentinel rules`: reads and writes the rules of an application, and their history.
+ *
+ * @module
+ */
+
+import { Argument, type Command } from 'commander'
+import {
+  invalidArgument,
+  LIMITS,
+  RegistryError,
+  SENTINEL_RULE_KINDS,
+  shellWord,
+  shownName,
+  signerText,
+  type SentinelRuleKind,
+  type SentinelRules,
+  type SentinelRulesHistory,
+} from '@rollcall/protocol'
+import { connect, withClientOptions, type Connection } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { EXIT } from '../../errors.ts'
+import { readInputFile } from '../../io/input-file.ts'
+import { jsonLine, tableLines, timeText } from '../../io/output.ts'
+import { wholeNumber } from '../../options/numbers.ts'
+import { present } from '../../present.ts'
+import { countText } from '../resources/import-text.ts'
+import {
+  hasRules,
+  machineLines,
+  untilCurrent,
+  withWait,
+  type WaitFlags,
+} from './sentinel-delivery.ts'
+import { parseRules } from './sentinel-input.ts'
+
+interface Flags extends WaitFlags {
+  readonly ifRevision?: number
+  readonly revision?: number
+  readonly to?: number
+  readonly file?: string
+  readonly encoding?: string
+}
+
+type Action = (app: string, kind: SentinelRuleKind, flags: Flags) => Promise<void>
+
+const HEADINGS = ['REVISION', 'TIME', 'PRINCIPAL', 'RULES']
+const SEE_LIST = 'For the applications and their kinds of rules, see: rollcall sentinel list'
+
+const HELP = `
+Reads standard input unless --file names a file: a list of rules in Sentinel's format, or an
+object with that list in "rules", as JSON or YAML. The output of "sentinel rules get" is accepted,
+and so are the answers of the original dashboard and of Nacos.
+
+  [{"resource": "checkout", "count": 5}]
+
+The kind "gateway" has the flow rules of a gateway, and "api" its API groups:
+
+  [{"resource": "orders", "resourceMode": 1, "count": 5, "intervalSec": 60}]
+  [{"apiName": "orders", "predicateItems": [{"pattern": "/orders/**", "matchStrategy": 1}]}]
+
+The list replaces all rules of this kind on the machines, also those from code. [] removes them.`
+
+export function addSentinelRules(sentinel: Command, context: CommandContext): void {
+  const rules = sentinel.command('rules').description('read and change the rules of an application')
+  const add = (name: string, description: string): Command =>
+    rules
+      .command(name)
+      .description(description)
+      .argument('<app>')
+      .addArgument(new Argument('<kind>').choices(SENTINEL_RULE_KINDS))
+
+  const get = add('get', 'print the rules of one kind').option(
+    '--revision <REVISION>',
+    'a version from "sentinel rules history"',
+    revisionOf('--revision'),
+  )
+  withClientOptions(get).action(getRules(context))
+  const set = add('set', 'replace the rules of one kind, and send them to the machines')
+    .option('--file <FILE>', 'read this file instead of standard input')
+    .option('--encoding <NAME>', 'of a file that is not Unicode, such as gbk')
+    .addHelpText('after', HELP)
+  withClientOptions(withWait(withIfRevision(set))).action(setRules(context))
+  const remove = add('delete', 'delete the stored rules of one kind; machines keep what they have')
+  withClientOptions(withIfRevision(remove)).action(deleteRules(context))
+  withClientOptions(add('history', 'list the last versions of the rules')).action(history(context))
+  const back = add('rollback', 'bring back an earlier version, as a new write').option(
+    '--to <REVISION>',
+    'a version from "sentinel rules history"; default: the one before the last change',
+    revisionOf('--to'),
+  )
+  withClientOptions(withWait(withIfRevision(back))).action(rollback(context))
+}
+
+function withIfRevision(command: Command): Command {
+  return command.option(
+    '--if-revision <REVISION>',
+    'only if the rules have this revision; 0: only if none are stored',
+    wholeNumber('--if-revision'),
+  )
+}
+
+function revisionOf(option: string): (text: string) => number {
+  return (text) => {
+    if (/^0*[1-9]\d*$/.test(text)) return wholeNumber(option)(text)
+    throw invalidArgument(
+      `${option} must be a revision from "rollcall sentinel rules history APP KIND", not "${text}".`,
+    )
+  }
+}
+
+function getRules(context: CommandContext): Action {
+  return async (app, kind, flags) => {
+    await using connection = await connect(flags, context)
+    const { sentinel } = connection.client
+    const { revision } = flags
+    const found =
+      revision === undefined
+        ? await sentinel.rules({ app, kind })
+        : versionIn(await sentinel.history({ app, kind }), revision)
+    // An empty list, passed on to "set", would remove the rules that the machines have from code.
+    demandStored(found)
+    connection.print(found, JSON.stringify(found.rules, undefined, 2))
+  }
+}
+
+function versionIn({ app, kind, versions }: SentinelRulesHistory, revision: number): SentinelRules {
+  const rules = versions.find((version) => version.revision === revision)?.rules
+  if (rules) return { app, kind, revision, rules }
+  const see = `rollcall sentinel rules history ${shellWord(shownName(app))} ${kind}`
+  throw missing(
+    `The history has no ${subjectOf({ app, kind })} at revision ${revision}; see: ${see}`,
+  )
+}
+
+function setRules(context: CommandContext): Action {
+  return async (app, kind, flags) => {
+    const { encoding, ifRevision } = flags
+    const file = flags.file === '-' ? undefined : flags.file
+    const maxBytes = LIMITS.catalogBodyMaxBytes
+    const input = file === undefined ? context.readInput(maxBytes) : readInputFile(file, maxBytes)
+    const name = file === undefined ? 'The input' : `The file "${file}"`
+    const rules = await parseRules(await input, { name, kind, encoding })
+    await using connection = await connect(flags, context)
+    const { sentinel } = connection.client
+    const written = await sentinel.putRules({ app, kind }, rules, present({ ifRevision }))
+    warnOfSpaces(written, context)
+    await report(written, { connection, waitMs: flags.wait }, context)
+  }
+}
+
+/** No refusal, since a resource such as an SQL statement may have such a name. */
+function warnOfSpaces({ rules }: SentinelRules, { warn }: CommandContext): void {
+  const at = rules.findIndex(
+    ({ resource }) => typeof resource === 'string' && resource !== resource.trim(),
+  )
+  if (at < 0) return
+  warn(
+    `The resource ${JSON.stringify(rules[at]?.['resource'])} of rule ${at + 1} begins or ends with a space. Remove it, unless the name in the application has it too.`,
+  )
+}
+
+function deleteRules(context: CommandContext): Action {
+  return async (app, kind, flags) => {
+    await using connection = await connect(flags, context)
+    const { sentinel } = connection.client
+    const { ifRevision } = flags
+    if (ifRevision === undefined || ifRevision === 0) {
+      demandStored(await sentinel.rules({ app, kind }, { consistency: 'linearizable' }))
+    }
+    const answer = await sentinel.deleteRules({ app, kind }, present({ ifRevision }))
+    connection.print(answer, deletionOf(answer))
+  }
+}
+
+function history(context: CommandContext): Action {
+  return async (app, kind, flags) => {
+    await using connection = await connect(flags, context)
+    const answer = await connection.client.sentinel.history({ app, kind })
+    if (answer.versions.length === 0) {
+      throw missing(`The ${subjectOf(answer)} have no history. ${SEE_LIST}`)
+    }
+    const rows = answer.versions.map(({ revision, at, rules, ...signer }) => [
+      String(revision),
+      timeText(at),
+      signerText(signer) ?? '-',
+      rules ? String(rules.length) : 'deleted',
+    ])
+    const { io } = context
+    connection.print(answer, () => tableLines(HEADINGS, rows, io))
+  }
+}
+
+function rollback(context: CommandContext): Action {
+  return async (app, kind, flags) => {
+    await using connection = await connect(flags, context)
+    const options = present({ to: flags.to, ifRevision: flags.ifRevision })
+    const written = await connection.client.sentinel.rollback({ app, kind }, options)
+    await report(written, { connection, waitMs: flags.wait }, context)
+  }
+}
+
+/** Prints a write. Text is printed before the wait, JSON after it and with the machines. */
+async function report(
+  written: SentinelRules,
+  { connection, waitMs }: { readonly connection: Connection; readonly waitMs: number | undefined },
+  { io, warn, exitWith }: CommandContext,
+): Promise<void> {
+  const { app, kind, rules, revision } = written
+  const { client, json } = connection
+  const stored = `Stored ${countText(rules.length, `${kind} rule`)} of ${shownName(app)} at revision ${revision}.`
+  if (!json) io.out(revision === 0 ? deletionOf(written) : stored)
+  if (waitMs === undefined) {
+    if (json) io.out(jsonLine(written))
+    // The write has succeeded, whatever happens to this read.
+    const known = await client.sentinel.get(app).catch(() => undefined)
+    if (known?.machines.length === 0) {
+      warn(
+        `No machine of ${shownName(app)} has reported. Compare the name with: rollcall sentinel list`,
+      )
+    }
+    return
+  }
+  const { state, problem } = await untilCurrent(client.sentinel, { app, waitMs, written })
+  const { machines } = state
+  const behind = machines.filter((machine) => !hasRules(machine, written))
+  const current = `Current on ${countText(machines.length - behind.length, 'machine')}.`
+  const lines = [...(problem === undefined ? [current] : []), ...machineLines(behind, io)]
+  for (const line of json ? [jsonLine({ ...written, machines })] : lines) io.out(line)
+  if (problem === undefined) return
+  warn(`${problem} The rules stay stored.`)
+  exitWith(EXIT.failed)
+}
+
+function demandStored(found: SentinelRules): void {
+  if (found.revision === 0) throw missing(`No ${subjectOf(found)} are stored. ${SEE_LIST}`)
+}
+
+function subjectOf({ app, kind }: Pick<SentinelRules, 'app' | 'kind'>): string {
+  return `${kind} rules of ${shownName(app)}`
+}
+
+function deletionOf(answer: SentinelRules): string {
+  return `Deleted the stored ${subjectOf(answer)}. The machines keep the rules that they have.`
+}
+
+function missing(message: string): RegistryError {
+  return new RegistryError('key_not_found', message)
+}

@@ -1,0 +1,89 @@
+/**
+ * `rollcall sentinel`: the applications of Alibaba Sentinel and their machines.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import { shownName, type SentinelApp, type SentinelAppList } from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { EXIT } from '../../errors.ts'
+import { tableLines } from '../../io/output.ts'
+import { present } from '../../present.ts'
+import { countText } from '../resources/import-text.ts'
+import { addSentinelAdopt } from './sentinel-adopt.ts'
+import {
+  demandKnown,
+  machineLines,
+  untilCurrent,
+  withWait,
+  type WaitFlags,
+} from './sentinel-delivery.ts'
+import { addSentinelMetrics } from './sentinel-metrics.ts'
+import { addSentinelRules } from './sentinel-rules.ts'
+
+type Listed = SentinelAppList['apps'][number]
+
+const HEADINGS = ['APPLICATION', 'MACHINES', 'HEALTHY', 'RULES', 'MATCHES']
+
+export function addSentinel(program: Command, context: CommandContext): void {
+  const sentinel = program
+    .command('sentinel')
+    .description('the applications of Alibaba Sentinel: machines, rules and metrics')
+  addList(sentinel, context)
+  addGet(sentinel, context)
+  addSentinelRules(sentinel, context)
+  addSentinelAdopt(sentinel, context)
+  addSentinelMetrics(sentinel, context)
+}
+
+function addList(sentinel: Command, context: CommandContext): void {
+  const command = sentinel
+    .command('list')
+    .description('list the applications')
+    .option('--search <TEXT>', 'words in the name, or in the address or hostname of a machine')
+  withClientOptions(command).action(async (flags: ClientFlags & { readonly search?: string }) => {
+    await using connection = await connect(flags, context)
+    const { search } = flags
+    const apps: Listed[] = []
+    for await (const app of connection.client.sentinel.every(present({ search }))) apps.push(app)
+    const { io } = context
+    const columns = HEADINGS.length - (search === undefined ? 1 : 0)
+    const rows = apps.map((app) => rowOf(app).slice(0, columns))
+    connection.print({ apps }, () => tableLines(HEADINGS.slice(0, columns), rows, io))
+  })
+}
+
+function rowOf({ app, machines, healthy, kinds, matches = [] }: Listed): string[] {
+  const found = matches.map(({ id }) => id).join(',')
+  return [shownName(app), String(machines), String(healthy), kinds.join(',') || '-', found || '-']
+}
+
+function addGet(sentinel: Command, context: CommandContext): void {
+  const command = sentinel
+    .command('get')
+    .description('show the machines of an application, and whether each has its rules')
+    .argument('<app>')
+  withClientOptions(withWait(command)).action(async (app: string, flags: WaitFlags) => {
+    await using connection = await connect(flags, context)
+    const awaited = { app, waitMs: flags.wait ?? 0 }
+    const { state, problem } = await untilCurrent(connection.client.sentinel, awaited)
+    demandKnown(state)
+    const { io } = context
+    const lines = [...summaryOf(state), ...machineLines(state.machines, io)]
+    connection.print(state, () => lines)
+    if (flags.wait === undefined || problem === undefined) return
+    context.warn(problem)
+    context.exitWith(EXIT.failed)
+  })
+}
+
+function summaryOf({ app, rules, machines }: SentinelApp): string[] {
+  const healthy = machines.filter((machine) => machine.healthy).length
+  const stored = rules.map(({ kind, count, revision }) => `${count} ${kind} (revision ${revision})`)
+  return [
+    `${shownName(app)}: ${countText(machines.length, 'machine')}, ${healthy} healthy.`,
+    `Rules: ${stored.join(', ') || 'none are stored; the machines keep their own'}.`,
+  ]
+}

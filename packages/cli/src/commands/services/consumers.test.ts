@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest'
+import { openRegistry } from '../../testing/registry.ts'
+
+async function setUp() {
+  const registry = await openRegistry()
+  const { t } = registry
+  for (const id of ['a', 'b'])
+    await t.api(`PUT /services/orders/instances/${id}`, {
+      body: { addresses: ['http://10.0.0.7:80'] },
+    })
+  const asBilling = { headers: { 'x-rollcall-consumer': 'billing' } }
+  await t.api('GET /services/orders', asBilling)
+  await t.api('GET /services/tax', asBilling)
+  await t.api('GET /kv?prefix=config/&wait=0', asBilling)
+  const words = async (line: string) =>
+    (await registry.run(line.split(' '))).out.map((one) =>
+      one.replaceAll(/ +/g, ' ').replace(/\S+Z/, 'TIME'),
+    )
+  return Object.assign(registry, { words })
+}
+
+test('lists consumers, dependencies and watchers, but not the commands of people', async () => {
+  await using registry = await setUp()
+  await registry.words('instances orders')
+
+  expect(await registry.words('consumers orders')).toEqual([
+    'orders is used by billing.',
+    '',
+    'SERVICE KNOWN BY ADDRESS PRINCIPAL PROTOCOL LAST',
+    'billing name 127.0.0.1 anonymous native TIME',
+    '',
+    'Note: A node forgets its callers when it restarts: n1 remembers 0 s.',
+    expect.stringMatching(/^Note: A proxy/),
+  ])
+  expect((await registry.words('dependencies billing')).slice(1, 3)).toEqual([
+    'tax default MISSING name 1 TIME',
+    'orders default 2 of 2 name 1 TIME',
+  ])
+  expect((await registry.words('kv watchers config/db'))[1]).toBe(
+    'billing@default name 127.0.0.1 anonymous native TIME prefix "config/"',
+  )
+  expect((await registry.words('consumers orders --env lab'))[0]).toBe(
+    'No caller of orders in env lab is known.',
+  )
+})
+
+test('a script counts under the name in ROLLCALL_CONSUMER', async () => {
+  await using registry = await setUp()
+  await registry.run(['instances', 'orders'], { env: { ROLLCALL_CONSUMER: '报表' } })
+  expect((await registry.words('consumers orders'))[0]).toBe('orders is used by 报表 and billing.')
+})
+
+test.each(['drain', 'cancel'])('%s of the last instance names who is affected', async (verb) => {
+  await using registry = await setUp()
+  const first = await registry.run([verb, 'orders', 'a'])
+  const last = await registry.run([verb, 'orders', 'b'])
+  expect([first.err, last.code]).toEqual([[], 0])
+  expect(last.err.join()).toContain('orders has no instance up now. This affects billing.')
+})

@@ -1,0 +1,144 @@
+/**
+ * `rollcall consumers`, `dependencies` and `kv watchers`: who uses a service, what it uses, and who
+ * watches a key.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import {
+  consumersText,
+  shownName,
+  storedName,
+  withShownNames,
+  type Consumer,
+  type Coverage,
+  type KeyWatchers,
+  type ServiceConsumers,
+  type ServiceDependencies,
+} from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext, Io } from '../../context.ts'
+import { tableLines, timeText } from '../../io/output.ts'
+import { wholeNumber } from '../../options/numbers.ts'
+import { present } from '../../present.ts'
+
+type Flags = ClientFlags & { readonly limit?: number }
+
+const HEADINGS = ['SERVICE', 'KNOWN BY', 'ADDRESS', 'PRINCIPAL', 'PROTOCOL', 'LAST']
+
+const HELP = `
+It lists the clients of all protocols and of DNS, at all nodes, and needs the right to write the
+service. The dashboard and commands do not count, unless ROLLCALL_CONSUMER names the service of
+the script that runs a command.`
+
+export function addConsumers(program: Command, context: CommandContext): void {
+  const command = program
+    .command('consumers')
+    .description('list who watches a service, or has looked it up in the last day')
+    .argument('<service>', '', storedName)
+    .addHelpText('after', HELP)
+  withClientOptions(withLimit(command)).action(async (service: string, flags: Flags) => {
+    await using connection = await connect(flags, context)
+    const answer = await connection.client.consumers(service, present({ limit: flags.limit }))
+    connection.print(answer, () => consumerLines(answer, context.io))
+  })
+}
+
+export function addDependencies(program: Command, context: CommandContext): void {
+  const command = program
+    .command('dependencies')
+    .description('list what a service watches, or has looked up in the last day')
+    .argument('<service>', '', storedName)
+  withClientOptions(command).action(async (service: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const answer = await connection.client.dependencies(service)
+    connection.print(answer, () => dependencyLines(answer, context.io))
+  })
+}
+
+export function addKvWatchers(kv: Command, context: CommandContext): void {
+  const command = kv
+    .command('watchers')
+    .description('list who watches a key, or has done so in the last day')
+    .argument('<key>')
+  withClientOptions(withLimit(command)).action(async (key: string, flags: Flags) => {
+    await using connection = await connect(flags, context)
+    const answer = await connection.client.kv.watchers(key, present({ limit: flags.limit }))
+    connection.print(answer, () => watcherLines(answer, context.io))
+  })
+}
+
+function withLimit(command: Command): Command {
+  const description = 'list at most N callers, up to 1000 (default: 100)'
+  return command.option('--limit <N>', description, wholeNumber('--limit'))
+}
+
+function* consumerLines(answer: ServiceConsumers, io: Io): Iterable<string> {
+  const { env, service, consumers, total, readAll, readAllTotal } = answer
+  const tableOf = (callers: readonly Consumer[], count: number): string[] => [
+    ...tableLines(
+      HEADINGS,
+      callers.map((one) => rowOf(one, env)),
+      io,
+    ),
+    ...omitted(count - callers.length),
+  ]
+  if (total === 0) yield withShownNames(`No caller of ${service} in env ${env} is known.`)
+  else
+    yield* [
+      withShownNames(`${service} is used by ${consumersText(answer)}.`),
+      '',
+      ...tableOf(consumers, total),
+    ]
+  if (readAllTotal > 0)
+    yield* ['', 'These fetch all services, and may use it:', ...tableOf(readAll, readAllTotal)]
+  yield* caveatLines(answer)
+}
+
+function* dependencyLines(answer: ServiceDependencies, io: Io): Iterable<string> {
+  const rows = answer.dependencies.map((one) => [
+    shownName(one.service),
+    shownName(one.env),
+    one.up > 0 ? `${one.up} of ${one.total}` : one.total > 0 ? `NONE of ${one.total}` : 'MISSING',
+    one.by,
+    String(one.callers),
+    lastText(one),
+  ])
+  if (rows.length > 0)
+    yield* tableLines(['SERVICE', 'ENV', 'UP', 'KNOWN BY', 'CALLERS', 'LAST'], rows, io)
+  else yield withShownNames(`No dependency of ${answer.service} in env ${answer.env} is known.`)
+  yield* caveatLines(answer)
+}
+
+function* watcherLines(answer: KeyWatchers, io: Io): Iterable<string> {
+  const { watchers, total } = answer
+  const rows = watchers.map(({ prefix, ...one }) => [
+    ...rowOf(one, undefined),
+    prefix === undefined ? 'this key' : `prefix ${JSON.stringify(prefix)}`,
+  ])
+  if (total === 0) yield 'No watcher of this key is known.'
+  else yield* [...tableLines([...HEADINGS, 'WATCHES'], rows, io), ...omitted(total - rows.length)]
+  yield* caveatLines(answer)
+}
+
+/** A service of another env than `ownEnv` is shown with its env. */
+function rowOf(one: Consumer, ownEnv: string | undefined): string[] {
+  const { services, by = '-', address = '-', principal, protocol } = one
+  const names = services.map(({ env, service }) =>
+    (env === ownEnv ? [service] : [service, env]).map(shownName).join('@'),
+  )
+  return [names.join(',') || '-', by, address, principal, protocol, lastText(one)]
+}
+
+function lastText({ watching, lastAt }: Pick<Consumer, 'watching' | 'lastAt'>): string {
+  return watching ? 'watching' : timeText(lastAt)
+}
+
+function omitted(count: number): string[] {
+  return count > 0 ? [`${count} more are not listed; --limit shows up to 1000.`] : []
+}
+
+function caveatLines({ caveats }: Coverage): string[] {
+  return ['', ...caveats.map((sentence) => `Note: ${sentence}`)]
+}

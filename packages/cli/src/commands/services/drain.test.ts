@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest'
+import { openRegistry } from '../../testing/registry.ts'
+
+test('an instance stays drained through a restart, until undrain', async () => {
+  await using registry = await openRegistry()
+  const run = (line: string) => registry.run(`--env lab ${line}`.split(' '))
+  const url = '/registry/v1/services/orders/instances/a?env=lab&zone=z'
+  const body = { addresses: ['http://127.0.0.1:1'], status: 'starting' }
+  const register = () => registry.t.app.inject({ method: 'PUT', url, body })
+  await register()
+
+  const drained = await run('drain orders a')
+  await run('deregister orders a')
+  const gone = await run('undrain orders a')
+  const restarted = await register()
+  const undrained = await run('undrain orders a')
+
+  expect(drained.out).toEqual(['orders a in lab/z is drained; its status is out_of_service.'])
+  expect(gone.code).toBe(3)
+  expect(restarted.json()).toMatchObject({ status: 'out_of_service' })
+  expect(undrained.out).toEqual(['orders a in lab/z is not drained; its status is starting.'])
+})

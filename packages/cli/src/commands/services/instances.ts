@@ -1,0 +1,151 @@
+/**
+ * `rollcall instances`: lists the instances of a service.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { RollcallClient } from '@rollcall/client'
+import {
+  hasCode,
+  shellWord,
+  shownName,
+  storedName,
+  type Instance,
+  type OverdueInstance,
+  type OverdueList,
+  type ServiceView,
+} from '@rollcall/protocol'
+import { invariant } from '@rollcall/runtime'
+import {
+  connect,
+  registrySettings,
+  withClientOptions,
+  type ClientFlags,
+} from '../../client-options.ts'
+import type { CommandContext, Io } from '../../context.ts'
+import { jsonLine, tableLines, timeText, withUsed } from '../../io/output.ts'
+import { filtersOf, withFilters, type FilterFlags } from '../../options/filters.ts'
+import { checkLines, checksCell } from './check-lines.ts'
+import { protectedText } from './protected-text.ts'
+import { withSuggestion } from './similar-names.ts'
+
+type Flags = ClientFlags & FilterFlags & { readonly near?: string }
+
+const HEADINGS = [
+  'ID',
+  'ENV',
+  'ZONE',
+  'STATUS',
+  'ADDRESSES',
+  'VERSION',
+  'WEIGHT',
+  'TAGS',
+  'HEARTBEAT',
+]
+
+const HELP = `
+HEARTBEAT is "-" while heartbeats arrive or none are needed. "overdue" means that they have stopped:
+the instance is removed when its ttl ends, and clients use it until then.`
+
+export function addInstances(program: Command, context: CommandContext): void {
+  const command = program
+    .command('instances')
+    .description('list the instances of a service')
+    .argument('<service>', '', storedName)
+    .option('--near <ZONE>', 'list the instances of ZONE first', storedName)
+    .addHelpText('after', HELP)
+  withClientOptions(withFilters(command)).action(async (service: string, flags: Flags) => {
+    await using connection = await connect(flags, context)
+    const { near } = flags
+    if (near !== undefined && registrySettings(flags, context.env).zone !== undefined) {
+      context.warn('--near has no effect, since --zone or ROLLCALL_ZONE selects only one zone.')
+    }
+    const view = await connection.client
+      .service(service, {
+        ...filtersOf(flags),
+        ...(near !== undefined && { near }),
+      })
+      .catch(withSuggestion(connection, { service }))
+    invariant(view !== undefined, 'a read that does not wait for a change returns a view')
+    const { out } = context.io
+    if (connection.json) {
+      out(jsonLine(view))
+      return
+    }
+    const overdue = await overdueIn(view, connection.client)
+    for (const line of linesOf(view.instances, overdue.instances, context.io)) out(line)
+    for (const warning of warningsOf(overdue, service)) context.warn(warning)
+    const protection = protectedText(view.protected)
+    if (protection !== undefined) out(protection)
+  })
+}
+
+/** Returns those that the filters of the view have selected. A node before 0.4.0 lacks the route. */
+async function overdueIn(view: ServiceView, client: RollcallClient): Promise<OverdueList> {
+  const none = { count: 0, instances: [], unanswered: [] }
+  const own = new Set(view.instances.filter(({ homeZone }) => !homeZone).map(placeOf))
+  if (own.size === 0) return none
+  try {
+    const { count, instances, unanswered } = await client.overdue(view.service, { env: view.env })
+    const selected = instances.filter((one) => own.has(placeOf(one)))
+    return { count: count - instances.length + selected.length, instances: selected, unanswered }
+  } catch (error) {
+    if (!hasCode(error, 'route_not_found')) throw error
+    return none
+  }
+}
+
+function placeOf({ zone, id }: Pick<Instance, 'zone' | 'id'>): string {
+  return `${zone} ${id}`
+}
+
+/** A narrow terminal omits the column. */
+function warningsOf({ count, unanswered }: OverdueList, service: string): string[] {
+  const subject = count === 1 ? '1 instance' : `${count} instances`
+  const advice = `"rollcall explain ${shellWord(shownName(service))}" says more`
+  return [
+    ...(count > 0 ? [`The heartbeats of ${subject} are overdue; ${advice}.`] : []),
+    ...unanswered.map((node) => `Node ${node} did not say whether heartbeats are overdue there.`),
+  ]
+}
+
+/** A script gets one line for each instance. A terminal would have no room for the last column. */
+function linesOf(
+  instances: readonly Instance[],
+  overdue: readonly OverdueInstance[],
+  io: Io,
+): string[] {
+  const late = new Map(overdue.map((one) => [placeOf(one), one]))
+  const rows = instances.map((one) => [
+    ...rowOf(one, one.homeZone ? undefined : late.get(placeOf(one))),
+    io.isTerminal ? '-' : checksCell(one),
+  ])
+  const table = tableLines(...withUsed(HEADINGS, ['PROTOCOL', 'ALIASES', 'CHECKS'], rows), io)
+  return io.isTerminal ? [...table, ...checkLines(instances, io)] : table
+}
+
+function rowOf(instance: Instance, overdue: OverdueInstance | undefined): string[] {
+  const { id, env, zone, status, addresses, version, weight, tags } = instance
+  return [
+    ...[id, env, zone].map(shownName),
+    status,
+    addresses.join(',') || '-',
+    version || '-',
+    String(weight),
+    tags.join(',') || '-',
+    heartbeatText(instance, overdue),
+    instance.protocol ?? '-',
+    instance.aliases?.map(shownName).join(',') ?? '-',
+  ]
+}
+
+function heartbeatText(
+  { heldSince, unreachableSince }: Instance,
+  overdue: OverdueInstance | undefined,
+): string {
+  if (unreachableSince !== undefined) return `zone unreachable since ${timeText(unreachableSince)}`
+  if (heldSince !== undefined) return `stopped: kept by protection since ${timeText(heldSince)}`
+  if (overdue?.lastRenewedAt === undefined) return overdue ? 'overdue' : '-'
+  return `overdue: none since ${timeText(overdue.lastRenewedAt)}`
+}

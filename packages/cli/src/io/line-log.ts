@@ -1,0 +1,34 @@
+/**
+ * Prints the warnings and errors that the client logs while a command runs.
+ *
+ * @module
+ */
+
+import type { LogFields, Logger } from '@rollcall/runtime'
+import { inCommandTerms } from '../command-terms.ts'
+import type { Io } from '../context.ts'
+import { jsonLine } from './output.ts'
+
+const nothing = () => {}
+
+/** Prints warnings and errors, each as one line on stderr. */
+export function lineLog(io: Pick<Io, 'err'>, { json }: { json: boolean }): Logger {
+  const print = (level: string) => (fields: LogFields, message: string) => {
+    const { reason } = fields
+    const shown =
+      typeof reason === 'string' ? { ...fields, reason: inCommandTerms(reason) } : fields
+    io.err(json ? jsonLine({ level, message, ...shown }) : sentence(shown, message))
+  }
+  return { error: print('error'), warn: print('warn'), info: nothing, debug: nothing }
+}
+
+/** Log messages start in lower case and have no full stop; the reason is a full sentence. */
+function sentence({ reason, ...fields }: LogFields, message: string): string {
+  const start = message.charAt(0).toUpperCase() + message.slice(1)
+  // A summary of repetitions may come when the cause is gone.
+  const { repeated } = fields
+  const times = typeof repeated === 'number' ? ` (${repeated} more in the last minute)` : ''
+  if (typeof reason === 'string') return `${start}${times}: ${reason}`
+  const facts = Object.entries(fields).map(([name, value]) => ` ${name}=${String(value)}`)
+  return `${start}.${facts.join('')}`
+}

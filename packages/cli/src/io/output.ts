@@ -1,0 +1,89 @@
+/**
+ * Formats results: plain columns for people, one JSON document for programs.
+ *
+ * @module
+ */
+
+import { layOut } from './table/layout.ts'
+
+/** Formats rows under headings, without borders and colours. Only a terminal has `columns` to fit. */
+export function tableLines(
+  headings: readonly string[],
+  rows: readonly (readonly string[])[],
+  { columns }: { readonly columns: number | undefined },
+): string[] {
+  const plain = [headings, ...rows].map((cells) => cells.map(plainCell))
+  return layOut(plain, columns)
+}
+
+/**
+ * Returns the headings and rows of a table whose last columns are optional. An optional column is
+ * omitted if all its cells are `-`.
+ */
+export function withUsed(
+  headings: readonly string[],
+  optional: readonly string[],
+  rows: readonly (readonly string[])[],
+): [headings: string[], rows: string[][]] {
+  const all = [...headings, ...optional]
+  const isUsed = all.map((_, at) => at < headings.length || rows.some((row) => row[at] !== '-'))
+  const used = (cells: readonly string[]): string[] => cells.filter((_, at) => isUsed[at])
+  return [used(all), rows.map(used)]
+}
+
+/** Prints a result: `value` for `--json`, and otherwise a text, or lines that are only built then. */
+export type Print = (value: unknown, text: string | (() => Iterable<string>)) => void
+
+export function printer(isJson: boolean, out: (line: string) => void): Print {
+  return (value, text) => {
+    if (isJson) out(jsonLine(value))
+    else for (const line of typeof text === 'string' ? [text] : text()) out(line)
+  }
+}
+
+export function jsonLine(value: unknown): string {
+  return JSON.stringify(value)
+}
+
+/** Formats a time as ISO 8601 in UTC, to the second. */
+export function timeText(atMs: number): string {
+  return new Date(atMs).toISOString().replace(/\.\d+Z$/, 'Z')
+}
+
+// Control characters could control the terminal; the others reorder or hide text. Any client that
+// registers something can send them.
+const UNSAFE = /[\p{Cc}\u061C\u200B-\u200F\u2028-\u202E\u2060-\u206F\uFEFF]/gu
+
+/**
+ * Escapes unsafe characters, as in `\u001b`, and keeps line breaks. JSON uses the same escapes, so
+ * escaped JSON still has the same meaning.
+ */
+export function plainText(text: string): string {
+  return text.replaceAll(UNSAFE, (character) =>
+    character === '\n' ? character : escapeOf(character),
+  )
+}
+
+/** Escapes line breaks too, so that a row stays on one line. */
+function plainCell(text: string): string {
+  return text.replaceAll(UNSAFE, escapeOf)
+}
+
+function escapeOf(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+}
+
+const STEP = 1_024
+const UNITS = ['KiB', 'MiB', 'GiB', 'TiB']
+
+/** Shows a number of bytes for people: `512 B`, `1.5 MiB`. */
+export function byteText(bytes: number): string {
+  if (bytes < STEP) return `${bytes} B`
+  let size = bytes / STEP
+  let at = 0
+  while (size >= STEP && at < UNITS.length - 1) {
+    size /= STEP
+    at += 1
+  }
+  return `${size.toFixed(1)} ${UNITS[at]}`
+}

@@ -1,0 +1,44 @@
+/**
+ * What a node knows about its caller.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { LimitUse, Shares } from './principal-limits.ts'
+import { AREAS, LEVELS } from './rights.ts'
+import { SUBJECT_FIELDS } from './subject.ts'
+
+const Rule = Type.Object({
+  principal: Type.Optional(
+    Type.String({ description: 'Only with several `principals`, each of which decides alone.' }),
+  ),
+  policy: Type.String({ description: 'The name of the policy that has this rule.' }),
+  area: Type.Enum([...AREAS]),
+  prefix: Type.String(),
+  env: Type.Optional(Type.String({ description: 'Absent if the rule applies to every env.' })),
+  may: Type.Enum([...LEVELS]),
+})
+
+export const Identity = Type.Object({
+  principal: Type.String(),
+  principals: Type.Optional(
+    Type.Array(Type.String(), { description: 'All that the token of an issuer matches.' }),
+  ),
+  ...SUBJECT_FIELDS,
+  expiresAt: Type.Optional(
+    Type.Integer({ description: 'When the credentials expire, in epoch milliseconds.' }),
+  ),
+  by: Type.Enum(['token', 'certificate', 'network', 'secret', 'nothing'], {
+    description: 'What has identified the principal; `secret` is another node.',
+  }),
+  address: Type.Union([Type.String(), Type.Null()], {
+    description: 'The IP address of the client, as the node sees it.',
+  }),
+  env: Type.Optional(Type.String({ description: 'The default env of requests to this node.' })),
+  allRights: Type.Boolean({ description: 'Whether every call is allowed.' }),
+  rules: Type.Array(Rule),
+  limits: Type.Optional(Type.Array(LimitUse, { description: 'Absent without limits.' })),
+  shares: Shares,
+})
+export type Identity = Static<typeof Identity>

@@ -1,0 +1,302 @@
+/**
+ * The cluster as one of its nodes sees it. Two nodes may give different answers while they cannot
+ * reach each other.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+
+/** Another zone, as the node that answers sees it. */
+export const ZoneView = Type.Object({
+  zone: Type.String(),
+  state: Type.Enum(['connecting', 'waiting_for_upgrade', 'reachable', 'unreachable', 'expired'], {
+    description:
+      'waiting_for_upgrade: a node of the own zone cannot link zones. unreachable: its instances are marked. expired: they are hidden.',
+  }),
+  reachable: Type.Boolean(),
+  lagMs: Type.Union([Type.Integer(), Type.Null()], {
+    description:
+      'This node has all changes of the zone that are older than this, which is up to 3,000 in normal operation; null before the first copy.',
+  }),
+  instances: Type.Integer({
+    description: 'Its instances that this node shows, without its nodes.',
+  }),
+  services: Type.Array(Type.String(), {
+    description: 'The services that this node copies; `*` matches any text.',
+  }),
+  via: Type.Union([Type.String(), Type.Null()], {
+    description: 'The node that sends the changes: a peer, or `ZONE/NODE` in the other zone.',
+  }),
+  nodes: Type.Array(Type.Object({ id: Type.String(), http: Type.String() })),
+})
+export type ZoneView = Static<typeof ZoneView>
+
+const CATALOG_ENGINES = ['memory', 'lmdb', 'etcd'] as const
+
+const CATALOG_STATES = ['ok', 'stale', 'unavailable'] as const
+export type CatalogState = (typeof CATALOG_STATES)[number]
+
+const ETCD_ROLES = ['leader', 'follower', 'learner'] as const
+export type EtcdRole = (typeof ETCD_ROLES)[number]
+
+const ETCD_MEMBER_STATES = ['running', 'failed', 'unknown'] as const
+
+/** A member of the etcd that stores the catalog. */
+export const EtcdMemberView = Type.Object({
+  memberId: Type.String({ description: 'Hexadecimal, as in etcdctl.' }),
+  name: Type.String({ description: 'Empty for a member that has never started.' }),
+  role: Type.Enum([...ETCD_ROLES], {
+    description: 'As the queried member sees it; a learner has no vote yet.',
+  }),
+  state: Type.Optional(
+    Type.Enum([...ETCD_MEMBER_STATES], {
+      description:
+        'failed: it has not answered this node for a few seconds. unknown: it has never answered at the address that it advertises, which is not in `--etcd` and may belong to another network.',
+    }),
+  ),
+})
+export type EtcdMemberView = Static<typeof EtcdMemberView>
+
+const OWN_MEMBER_STATES = ['empty', 'starting', 'running', 'failed', 'removed'] as const
+const FOUNDING_STATES = ['undecided', 'never', 'possible', 'claimed'] as const
+
+/** The etcd member of the node that answers. Nodes read it of each other, too. */
+export const OwnMemberView = Type.Object({
+  state: Type.Enum([...OWN_MEMBER_STATES], {
+    description:
+      'empty: it has no data, and waits to join or found a cluster. starting: it does not answer yet, for example without a majority.',
+  }),
+  reason: Type.Optional(Type.String({ description: 'Why it does not run, and what to do.' })),
+  url: Type.String({ description: 'At which other members reach it.' }),
+  memberId: Type.Optional(Type.String({ description: 'Hexadecimal, as in etcdctl.' })),
+  revision: Type.Optional(
+    Type.Integer({
+      description: 'The revision up to which it has all writes. Also known without a majority.',
+    }),
+  ),
+  recoveredAt: Type.Optional(
+    Type.Integer({ description: 'Epoch milliseconds; the last recovery that its data includes.' }),
+  ),
+  founding: Type.Optional(
+    Type.Enum([...FOUNDING_STATES], {
+      description: 'Only while it is empty: whether its node may found a cluster, or is about to.',
+    }),
+  ),
+  hasOwnCatalog: Type.Optional(
+    Type.Boolean({
+      description: 'Only while it is empty: its node has a catalog from running alone.',
+    }),
+  ),
+})
+export type OwnMemberView = Static<typeof OwnMemberView>
+
+export const CatalogView = Type.Object({
+  engine: Type.Enum([...CATALOG_ENGINES]),
+  state: Type.Enum([...CATALOG_STATES], {
+    description:
+      'ok: reads and writes work. stale: reads may be outdated, writes fail. unavailable: both fail.',
+  }),
+  revision: Type.Integer({ description: 'The newest revision that this node knows of.' }),
+  viewRevision: Type.Integer({ description: 'The revision up to which this node answers reads.' }),
+  leader: Type.Union([Type.String(), Type.Null()], {
+    description:
+      'The node that leads the catalog; null if there is none, and for an external etcd, whose members are not nodes.',
+  }),
+  voters: Type.Integer({ description: 'The number of members with a vote; 1 on one machine.' }),
+  faultTolerance: Type.Integer({
+    description:
+      'How many more voters may fail while the catalog stays available. Members of unknown state count as running.',
+  }),
+  dbBytes: Type.Integer(),
+  quotaBytes: Type.Union([Type.Integer(), Type.Null()], {
+    description:
+      'The limit of `dbBytes`, the size on disk; null if only the disk limits it, or if etcd does not report it (before 3.6).',
+  }),
+  clusterToken: Type.Optional(
+    Type.String({ description: 'Identifies the cluster of nodes that stores the catalog.' }),
+  ),
+  foundedAt: Type.Optional(
+    Type.Integer({ description: 'Epoch milliseconds; when that cluster was founded.' }),
+  ),
+  member: Type.Optional(
+    Type.Object(OwnMemberView.properties, {
+      description: 'Only with `--raft`: that of this node.',
+    }),
+  ),
+  etcdVersion: Type.Optional(
+    Type.String({ description: 'Only with etcd: that of the queried member.' }),
+  ),
+  etcdMembers: Type.Optional(
+    Type.Array(EtcdMemberView, {
+      description:
+        'Only with etcd. Absent, like `etcdVersion`, if its user may not read the status.',
+    }),
+  ),
+})
+export type CatalogView = Static<typeof CatalogView>
+
+/** The etcd member of a node that was started with `--raft`. */
+export const CatalogMember = Type.Object({
+  memberId: Type.String({ description: 'Hexadecimal, as in etcdctl.' }),
+  raft: Type.String({ description: 'At which other members reach it, `host:port`.' }),
+  role: Type.Enum([...ETCD_ROLES], { description: 'A learner has no vote yet.' }),
+  state: Type.Enum([...ETCD_MEMBER_STATES], {
+    description: 'failed: it no longer answers the node that was asked.',
+  }),
+})
+export type CatalogMember = Static<typeof CatalogMember>
+
+const unlessUnknown = (description: string) =>
+  Type.Union([Type.Integer(), Type.Null()], { description })
+
+const zones = Type.Optional(
+  Type.Array(ZoneView, { description: 'The other zones; absent if there are none.' }),
+)
+
+export const Cluster = Type.Object({
+  node: Type.String({ description: 'The node that answers.' }),
+  version: Type.String(),
+  env: Type.String({ description: 'The default env of requests to this node.' }),
+  zone: Type.String(),
+  incarnation: Type.Integer({
+    description: 'Grows with every start of this node, and after every long stall.',
+  }),
+  startedAt: Type.Integer({ description: 'Epoch milliseconds; start of the process.' }),
+  instances: Type.Object({
+    ready: Type.Boolean({ description: 'Whether this node answers requests about instances.' }),
+    members: Type.Integer({
+      description:
+        'Number of members, including this node and stopped voters, and excluding replaced members.',
+    }),
+    alive: Type.Integer({
+      description: 'Number of members that this node hears from, including itself.',
+    }),
+    replaced: Type.Optional(
+      Type.Integer({
+        description:
+          'Number of lost members whose address now leads to another node. They do not count towards the majority.',
+      }),
+    ),
+    stopped: Type.Optional(
+      Type.Integer({
+        description: 'Number of nodes that were stopped, and still have a vote in the catalog.',
+      }),
+    ),
+    minority: Type.Boolean({
+      description:
+        'Whether fewer than half of the members are reachable, not counting stopped ones. The node then removes no instances for two hours, and protects services with the reason `isolated`.',
+    }),
+    protected: Type.Boolean({
+      description: 'Whether protection keeps instances whose deadline has passed.',
+    }),
+    records: Type.Integer({ description: 'Number of records, including tombstones.' }),
+    root: Type.String({
+      description: 'Hexadecimal digest of all records, equal on nodes with the same records.',
+    }),
+  }),
+  catalog: Type.Union([CatalogView, Type.Null()], {
+    description: 'Null on a node without a catalog.',
+  }),
+  zones,
+})
+export type Cluster = Static<typeof Cluster>
+
+const MEMBER_STATES = ['alive', 'lost', 'removed'] as const
+
+export const Member = Type.Object({
+  id: Type.String(),
+  http: Type.String({
+    description:
+      'Its address for clients, `http://host:port` or `https://host:port`; empty if this node does not know it.',
+  }),
+  zone: Type.String(),
+  incarnation: Type.Integer({ description: 'The last known incarnation; 0 if unknown.' }),
+  self: Type.Boolean({ description: 'Whether this is the node that answers.' }),
+  stopped: Type.Optional(
+    Type.Literal(true, {
+      description:
+        'Only for a node that has left the instance plane, and still has a vote in the catalog. Start it again, or remove it.',
+    }),
+  ),
+  planes: Type.Object({
+    instances: Type.Object({
+      state: Type.Enum([...MEMBER_STATES], {
+        description:
+          'alive: heard within the last five seconds. lost: silent for longer. removed: no longer a member of the instance plane.',
+      }),
+      replacedBy: Type.Optional(
+        Type.String({
+          description:
+            'Only for a lost member whose address now leads to another node: the id of that node. Such a member does not count towards the majority.',
+        }),
+      ),
+      lastHeardMs: unlessUnknown('Milliseconds since its last heartbeat; null if there was none.'),
+      outbox: Type.Integer({ description: 'Number of records that are still to be sent to it.' }),
+      lag: Type.Integer({
+        description:
+          'Age of the oldest of these records in milliseconds; 0 if there are none. For a lost node: the time since its last heartbeat.',
+      }),
+      digestEqual: Type.Union([Type.Boolean(), Type.Null()], {
+        description:
+          'Whether its last digest equals that of this node; null if it has not sent one, or is not alive. Short differences are normal under load.',
+      }),
+      clockOffsetMs: unlessUnknown(
+        'Milliseconds by which its wall clock is ahead of that of this node; null if unknown.',
+      ),
+    }),
+    catalog: Type.Union([CatalogMember, Type.Null()], {
+      description: 'Null for a node without `--raft`.',
+    }),
+  }),
+})
+export type Member = Static<typeof Member>
+
+export const MemberList = Type.Object({
+  members: Type.Array(Member),
+  zones,
+  sharedCatalog: Type.Optional(
+    Type.Boolean({
+      description:
+        'False if each node has a catalog of its own. Start the nodes with `--raft` and `--join`, or with `--etcd`, to share one.',
+    }),
+  ),
+})
+export type MemberList = Static<typeof MemberList>
+
+export const MemberRemoval = Type.Object({
+  planes: Type.Array(Type.Enum(['instances', 'catalog']), {
+    description: 'The planes that the node is leaving.',
+  }),
+})
+export type MemberRemoval = Static<typeof MemberRemoval>
+
+export const ClusterLeader = Type.Object({
+  leader: Type.Union([Type.String(), Type.Null()], {
+    description: 'The node that leads the catalog; null for an external etcd.',
+  }),
+  http: Type.Union([Type.String(), Type.Null()], {
+    description:
+      'The address of the leader, `http://host:port` or `https://host:port`; null for an external etcd.',
+  }),
+  memberId: Type.Union([Type.String(), Type.Null()], {
+    description:
+      "The engine's id of the leader; null on a single node, and if the user of etcd may not read its status.",
+  }),
+  self: Type.Boolean({ description: 'Whether this is the node that answers.' }),
+  term: Type.Integer({ description: '0 on a single node, which elects no leader.' }),
+})
+export type ClusterLeader = Static<typeof ClusterLeader>
+
+/** What a node needs to start the member that the cluster has added for it. */
+export const CatalogAdmission = Type.Object({
+  memberId: Type.String({ description: 'Hexadecimal, as in etcdctl.' }),
+  clusterToken: Type.String({ description: 'Identifies the cluster.' }),
+  initialCluster: Type.Array(Type.Object({ name: Type.String(), raft: Type.String() }), {
+    description: 'All members, including the new one.',
+  }),
+})
+export type CatalogAdmission = Static<typeof CatalogAdmission>
+
+export const NewLeader = Type.Object({ leader: Type.String() })
+export type NewLeader = Static<typeof NewLeader>

@@ -1,0 +1,89 @@
+/**
+ * Elections in requests and responses.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { LeaseId, Revision } from '../keys/kv.ts'
+
+const closed = { additionalProperties: false } as const
+
+const Candidate = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
+const Token = Type.Integer({
+  ...Revision,
+  description: 'The fencing token. Each leader has a greater one than all leaders before.',
+})
+const Value = Type.String({
+  description: 'What the leader publishes, such as its address. Up to 1 MiB, in base64.',
+})
+
+export const CampaignBody = Type.Object(
+  {
+    candidate: Candidate,
+    lease: Type.Integer({ ...LeaseId, description: 'The candidate leaves with this lease.' }),
+    valueBase64: Type.Optional(Value),
+  },
+  closed,
+)
+export type CampaignBody = Static<typeof CampaignBody>
+
+const LEADER = {
+  candidate: Type.String(),
+  token: Token,
+  lease: Type.Integer(),
+  since: Type.Integer({ description: 'When it joined the election.' }),
+}
+
+export const Leader = Type.Object({ ...LEADER, valueBase64: Value })
+export type Leader = Static<typeof Leader>
+
+export const CampaignAnswer = Type.Object({
+  name: Type.String(),
+  candidate: Type.String(),
+  leading: Type.Boolean(),
+  token: Token,
+  position: Type.Integer({ description: 'How many candidates are ahead; 0 for the leader.' }),
+  leader: Type.Union([Leader, Type.Null()]),
+})
+export type CampaignAnswer = Static<typeof CampaignAnswer>
+
+export const ProclaimBody = Type.Object(
+  { candidate: Candidate, token: Token, valueBase64: Value },
+  closed,
+)
+export type ProclaimBody = Static<typeof ProclaimBody>
+
+export const ProclaimAnswer = Type.Object({
+  token: Token,
+  modRevision: Type.Integer({ description: 'The new `revision` of the election.' }),
+})
+export type ProclaimAnswer = Static<typeof ProclaimAnswer>
+
+export const ResignBody = Type.Object({ candidate: Candidate, token: Token }, closed)
+export type ResignBody = Static<typeof ResignBody>
+
+export const ElectionView = Type.Object({
+  name: Type.String(),
+  leader: Type.Union([Leader, Type.Null()], { description: 'Null if there is no candidate.' }),
+  queue: Type.Array(Type.Object({ candidate: Type.String(), token: Token }), {
+    description: 'All candidates in their order, the leader first.',
+  }),
+  revision: Type.Integer({
+    description: 'Changes with the leader and with its value. 0: no candidate.',
+  }),
+})
+export type ElectionView = Static<typeof ElectionView>
+
+export const ElectionSummary = Type.Object({
+  name: Type.String(),
+  leader: Type.Object(LEADER),
+  candidates: Type.Integer({ description: 'Their number, with the leader.' }),
+})
+export type ElectionSummary = Static<typeof ElectionSummary>
+
+export const ElectionList = Type.Object({
+  elections: Type.Array(ElectionSummary),
+  next: Type.Union([Type.String(), Type.Null()]),
+})
+export type ElectionList = Static<typeof ElectionList>

@@ -1,0 +1,320 @@
+/**
+ * Worker groups in requests and responses.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { LeaseId, Revision } from '../keys/kv.ts'
+import { FAILURE_LIMITS } from '../limits.ts'
+
+const closed = { additionalProperties: false } as const
+const Text = Type.String({ minLength: 1 })
+const Count = Type.Integer({ minimum: 0 })
+const Payload = Type.Optional(
+  Type.String({ description: 'Given to the member that works on the shard. Up to 256 bytes.' }),
+)
+
+const Shard = Type.Object({ id: Text, payload: Payload, label: Type.Optional(Text) }, closed)
+
+export const ShardSource = Type.Union(
+  [
+    Type.Object({ count: Count }, closed),
+    Type.Object({ shards: Type.Array(Shard) }, closed),
+    Type.Object({ service: Text, env: Type.Optional(Text) }, closed),
+    Type.Object({ machines: Type.String() }, closed),
+    Type.Object({ sentinel: Text }, closed),
+  ],
+  {
+    title: 'source',
+    description:
+      'What the shards are. `count`: those named `0` to `count - 1`. `shards`: a list. `service`: one for each live instance. `machines`: one for each machine below a namespace that is neither dead nor offline. `sentinel`: one for each live machine of a Sentinel application, or of all with `*`.',
+  },
+)
+export type ShardSource = Static<typeof ShardSource>
+
+const Elastic = Type.Object(
+  {
+    shardsPerMember: Type.Integer({ minimum: 1 }),
+    min: Type.Integer({ minimum: 0 }),
+    max: Type.Integer({ minimum: 1 }),
+    cooldownMs: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        description:
+          'How long fewer members must have been enough before the desired number falls. Default 300,000, at most a day.',
+      }),
+    ),
+  },
+  {
+    ...closed,
+    description:
+      'The [rules](coordination.md#elastic-groups) for `desiredMembers`, which an autoscaler can follow. The number rises at once.',
+  },
+)
+
+const SETTINGS = {
+  source: ShardSource,
+  affinity: Type.Optional(
+    Type.String({
+      minLength: 1,
+      description:
+        'The name of a label. Shards with a label go only to members whose label of this name has the same value. The label of an instance is its metadata with this name, or its zone for `zone`; that of a machine is its property.',
+    }),
+  ),
+  debounceMs: Type.Optional(
+    Type.Integer({
+      minimum: 0,
+      description:
+        'How long changes are collected before shards move. Default 1,000, at most 60,000.',
+    }),
+  ),
+  graceMs: Type.Optional(
+    Type.Integer({
+      minimum: 0,
+      description:
+        'How long the shards of a lost or restarting member wait for its return. Default 0.',
+    }),
+  ),
+  elastic: Type.Optional(Elastic),
+}
+
+export const GroupSettings = Type.Object(SETTINGS, { ...closed, title: 'settings' })
+export type GroupSettings = Static<typeof GroupSettings>
+
+const MEMBER_STATES = ['active', 'draining', 'disabled'] as const
+
+const MEMBER_SETTINGS = {
+  weight: Type.Optional(
+    Type.Integer({ minimum: 1, description: 'Its part of the shards. Default 1, up to 1,000.' }),
+  ),
+  capacity: Type.Optional(
+    Type.Integer({
+      minimum: 0,
+      description: 'The most shards that it takes. Default and limit 1,000.',
+    }),
+  ),
+  labels: Type.Optional(Type.Record(Type.String(), Type.String())),
+  state: Type.Optional(
+    Type.Enum([...MEMBER_STATES], {
+      description:
+        '`draining`: hands over its shards, and keeps those that no other member can take. `disabled`: gets no shards.',
+    }),
+  ),
+}
+
+export const MemberBody = Type.Object(
+  {
+    lease: Type.Integer({ ...LeaseId, description: 'The membership ends with this lease.' }),
+    ...MEMBER_SETTINGS,
+  },
+  closed,
+)
+export type MemberBody = Static<typeof MemberBody>
+
+export const MemberPatch = Type.Object(MEMBER_SETTINGS, closed)
+export type MemberPatch = Static<typeof MemberPatch>
+
+export const Incarnation = Type.Integer({
+  ...Revision,
+  description: 'Identifies a membership. A member that joins anew gets another number.',
+})
+const Token = Type.Integer({
+  ...Revision,
+  description: 'The fencing token. Each grant of a shard has a greater one than all before.',
+})
+export const Received = Type.Integer({
+  ...Revision,
+  description: 'The last generation that the member has received.',
+})
+const Generation = Type.Integer({ description: 'The number of a change of the assignments.' })
+
+export const JoinedMember = Type.Object({
+  group: Type.String(),
+  member: Type.String(),
+  inc: Incarnation,
+})
+export type JoinedMember = Static<typeof JoinedMember>
+
+export const AssignmentView = Type.Object({
+  inc: Incarnation,
+  generation: Generation,
+  shards: Type.Array(
+    Type.Object({ id: Type.String(), token: Token, payload: Type.Optional(Type.String()) }),
+    { description: 'The shards to work on. Stop all others.' },
+  ),
+  revoking: Type.Array(Type.String(), {
+    description: 'Shards that others get when you have acknowledged this generation.',
+  }),
+})
+export type AssignmentView = Static<typeof AssignmentView>
+
+export const AckBody = Type.Object({ inc: Incarnation, generation: Count }, closed)
+export type AckBody = Static<typeof AckBody>
+
+export const ReportBody = Type.Object(
+  {
+    inc: Incarnation,
+    sequence: Type.Integer({
+      ...Revision,
+      description: 'Grows with each report. One that arrives after a greater one is ignored.',
+    }),
+    generation: Received,
+    stopping: Type.Array(Type.String({ minLength: 1 }), {
+      description:
+        'Shards on which the work has not ended yet. All others that were revoked up to `generation` are released.',
+    }),
+    leaving: Type.Optional(
+      Type.Boolean({
+        description:
+          'The member starts no more work, gets no more shards, and releases all shards that are not in `stopping`.',
+      }),
+    ),
+    returns: Type.Optional(
+      Type.Boolean({
+        description:
+          'With `leaving`: an active member keeps its shards if the group has a `graceMs`.',
+      }),
+    ),
+    failing: Type.Optional(
+      Type.Integer({ minimum: 0, description: 'How many of its shards fail. Default 0.' }),
+    ),
+    failures: Type.Optional(
+      Type.Array(
+        Type.Object(
+          { shard: Text, error: Type.String({ maxLength: FAILURE_LIMITS.errorCharacters }) },
+          closed,
+        ),
+        {
+          maxItems: FAILURE_LIMITS.perMember,
+          description: 'Failing shards with their last error, of up to 300 characters.',
+        },
+      ),
+    ),
+  },
+  closed,
+)
+export type ReportBody = Static<typeof ReportBody>
+
+export const ShardFailure = Type.Object({
+  shard: Type.String(),
+  member: Type.String(),
+  error: Type.String({ description: 'The last error of a failing shard.' }),
+  since: Type.Integer({ description: 'When the member first reported the failure.' }),
+})
+export type ShardFailure = Static<typeof ShardFailure>
+
+export const CheckpointBody = Type.Object(
+  { member: Text, inc: Incarnation, token: Token, dataBase64: Type.String() },
+  closed,
+)
+export type CheckpointBody = Static<typeof CheckpointBody>
+
+export const CheckpointView = Type.Object({
+  token: Type.Integer({ description: 'The token of the owner that stored it.' }),
+  dataBase64: Type.String(),
+})
+export type CheckpointView = Static<typeof CheckpointView>
+
+export const GroupMember = Type.Object({
+  id: Type.String(),
+  inc: Incarnation,
+  lease: Type.Integer(),
+  state: Type.Enum([...MEMBER_STATES]),
+  weight: Type.Integer(),
+  capacity: Type.Integer(),
+  labels: Type.Record(Type.String(), Type.String()),
+  shards: Type.Integer({ description: 'How many shards it has.' }),
+  revoking: Type.Integer({ description: 'How many shards the member still has to stop.' }),
+  failing: Type.Optional(Type.Integer({ description: 'How many of its shards fail.' })),
+  leaving: Type.Optional(
+    Type.Boolean({ description: 'The member is stopping, and gets no more shards.' }),
+  ),
+})
+export type GroupMember = Static<typeof GroupMember>
+
+const IDLE_REASONS = [
+  'no_member',
+  'affinity',
+  'capacity',
+  'awaiting_release',
+  'pending',
+  'limit',
+] as const
+
+const Summary = {
+  name: Type.String(),
+  generation: Generation,
+  members: Type.Integer(),
+  shards: Type.Integer({ description: 'How many shards exist.' }),
+  unassigned: Type.Integer({ description: 'The number of shards on which no member works.' }),
+  failing: Type.Optional(Type.Integer({ description: 'How many shards fail.' })),
+  desiredMembers: Type.Union([Type.Integer(), Type.Null()], {
+    description:
+      'How many members the group should have; null without `elastic`, and until the first number is known.',
+  }),
+}
+
+export const GroupSummary = Type.Object(Summary)
+export type GroupSummary = Static<typeof GroupSummary>
+
+export const GroupList = Type.Object({
+  groups: Type.Array(GroupSummary),
+  next: Type.Union([Type.String(), Type.Null()]),
+})
+export type GroupList = Static<typeof GroupList>
+
+export const GroupView = Type.Object(
+  {
+    ...Summary,
+    settings: Type.Object(SETTINGS, { title: 'settings' }),
+    revision: Type.Integer({ ...Revision, description: 'The revision of the settings.' }),
+    coordinator: Type.Union([Type.String(), Type.Null()], {
+      description: 'The node that assigns the shards.',
+    }),
+    members: Type.Array(GroupMember),
+    drained: Type.Optional(
+      Type.Array(Type.String(), {
+        description: 'Members that are absent, and stay drained or disabled when they return.',
+      }),
+    ),
+    failures: Type.Optional(
+      Type.Array(ShardFailure, { description: 'Up to 100 of the failing shards, oldest first.' }),
+    ),
+    idle: Type.Record(Type.String(), Type.Integer(), {
+      description:
+        'Unassigned shards by reason: `no_member`, `affinity` (no member has the label), `capacity` (all members are full), `awaiting_release` (the last owner has not stopped yet), `pending` (a node is about to assign them), `limit` (all groups together have too many shards).',
+    }),
+    recent: Type.Array(
+      Type.Object({
+        generation: Generation,
+        at: Type.Integer(),
+        granted: Type.Integer(),
+        revoked: Type.Integer(),
+      }),
+      { description: 'The latest changes, newest first.' },
+    ),
+  },
+  { title: 'group' },
+)
+export type GroupView = Static<typeof GroupView>
+
+export const ShardView = Type.Object({
+  id: Type.String(),
+  owner: Type.Union([Type.String(), Type.Null()]),
+  token: Type.Optional(Token),
+  reason: Type.Optional(Type.Enum([...IDLE_REASONS], { description: 'Why `owner` is null.' })),
+  from: Type.Optional(
+    Type.String({ description: 'The member that still has to stop a moving shard.' }),
+  ),
+  to: Type.Optional(Type.String({ description: 'The member that waits for it.' })),
+  payload: Type.Optional(Type.String()),
+  error: Type.Optional(Type.String({ description: 'The last error of a failing shard.' })),
+})
+export type ShardView = Static<typeof ShardView>
+
+export const ShardList = Type.Object({
+  shards: Type.Array(ShardView),
+  next: Type.Union([Type.String(), Type.Null()]),
+})
+export type ShardList = Static<typeof ShardList>

@@ -1,0 +1,78 @@
+/**
+ * Locks in requests and responses.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { LeaseId, Revision } from '../keys/kv.ts'
+
+const Owner = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
+const Token = Type.Integer({
+  ...Revision,
+  description: 'The fencing token. Each grant of a lock has a greater one than all grants before.',
+})
+const Waiting = Type.Integer({ description: 'How many owners wait in the queue.' })
+
+export const AcquireBody = Type.Object(
+  {
+    owner: Owner,
+    lease: Type.Integer({ ...LeaseId, description: 'The owner loses the lock with this lease.' }),
+  },
+  { additionalProperties: false },
+)
+export type AcquireBody = Static<typeof AcquireBody>
+
+export const HeldLock = Type.Object({
+  name: Type.String(),
+  owner: Type.String(),
+  held: Type.Literal(true),
+  token: Token,
+})
+export type HeldLock = Static<typeof HeldLock>
+
+export const QueuedLock = Type.Object({
+  held: Type.Literal(false),
+  token: Token,
+  position: Type.Integer({ description: 'How many owners are ahead in the queue.' }),
+})
+export type QueuedLock = Static<typeof QueuedLock>
+
+export const ReleaseBody = Type.Object(
+  { owner: Owner, token: Token },
+  { additionalProperties: false },
+)
+export type ReleaseBody = Static<typeof ReleaseBody>
+
+export const LockView = Type.Object({
+  name: Type.String(),
+  owner: Type.Union([Type.String(), Type.Null()], { description: 'Null: the lock is free.' }),
+  token: Type.Optional(Token),
+  waiting: Waiting,
+})
+export type LockView = Static<typeof LockView>
+
+export const LockSummary = Type.Object({
+  name: Type.String(),
+  owner: Type.String(),
+  token: Token,
+  lease: Type.Integer(),
+  since: Type.Integer({ description: 'When the owner requested the lock.' }),
+  waiting: Waiting,
+})
+export type LockSummary = Static<typeof LockSummary>
+
+export const LockList = Type.Object({
+  locks: Type.Array(LockSummary),
+  next: Type.Union([Type.String(), Type.Null()]),
+})
+export type LockList = Static<typeof LockList>
+
+export const CheckBody = Type.Object({ token: Token }, { additionalProperties: false })
+export type CheckBody = Static<typeof CheckBody>
+
+export const CheckAnswer = Type.Object({
+  current: Type.Boolean({ description: 'Whether the owner with this token holds the lock.' }),
+  token: Type.Union([Token, Type.Null()], { description: 'That of the holder, null if free.' }),
+})
+export type CheckAnswer = Static<typeof CheckAnswer>

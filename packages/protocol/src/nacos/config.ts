@@ -1,0 +1,76 @@
+/**
+ * Where a configuration of Nacos is stored: in the key `nacos/NAMESPACE/GROUP/DATA_ID`, with its type
+ * in the flags of that key.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '../errors.ts'
+import { NACOS_PUBLIC } from './names.ts'
+
+const NACOS_PREFIX = 'nacos/'
+/** Configurations have a history, as in Nacos, unless a rule says otherwise. */
+export const NACOS_HISTORY = { prefix: NACOS_PREFIX, versions: 20 } as const
+
+export interface NacosConfigName {
+  readonly namespace: string
+  readonly group: string
+  readonly dataId: string
+}
+
+/** The flags of a key are the position of its type, counted from 1. Only append to this list. */
+const TYPES = ['text', 'properties', 'yaml', 'json', 'xml', 'html', 'toml'] as const
+export type NacosConfigType = (typeof TYPES)[number]
+
+const SPELLINGS: ReadonlyMap<string, NacosConfigType> = new Map([
+  ...TYPES.map((type) => [type, type] as const),
+  ['yml', 'yaml'],
+  ['htm', 'html'],
+])
+
+/** Nacos' own limits, in characters. */
+const MAX_LENGTHS = { namespace: 128, group: 128, dataId: 256 } as const
+/** Control characters separate the names in a long poll. Half a surrogate pair has no UTF-8. */
+const NO_TEXT = /[\p{Cc}\p{Cs}]/u
+
+/**
+ * Returns the key of a configuration. The namespaces `""`, `public` and `env`, the env of the node,
+ * are one, as they are for services. Throws `invalid_argument`.
+ */
+export function nacosKey(name: NacosConfigName, env: string): string {
+  const { namespace: given, group, dataId } = name
+  const namespace = given === '' || given === env ? NACOS_PUBLIC : given
+  checkPart('namespace', namespace)
+  checkPart('group', group)
+  checkPart('dataId', dataId)
+  return `${NACOS_PREFIX}${namespace}/${group}/${dataId}`
+}
+
+/** Returns the type that the flags of a key name, or else its extension. The default is `text`. */
+export function nacosTypeOf(key: string, flags = '0'): NacosConfigType {
+  const extension = /\.(\w+)$/.exec(key)?.[1] ?? ''
+  return TYPES[Number(flags) - 1] ?? SPELLINGS.get(extension.toLowerCase()) ?? 'text'
+}
+
+/**
+ * Returns the flags that store a type: `"0"` if the extension implies it, and undefined for a
+ * missing or unknown type, which leaves the flags of the key as they are.
+ */
+export function nacosFlagsOf(key: string, type: string | undefined): string | undefined {
+  const known = SPELLINGS.get(type?.toLowerCase() ?? '')
+  if (known === undefined) return undefined
+  return known === nacosTypeOf(key) ? '0' : String(TYPES.indexOf(known) + 1)
+}
+
+function checkPart(field: keyof NacosConfigName, text: string): void {
+  const fault = faultOf(field, text)
+  if (fault) throw invalidArgument(`The ${field} of a configuration ${fault}.`, { field })
+}
+
+function faultOf(field: keyof NacosConfigName, text: string): string | undefined {
+  if (text.length > MAX_LENGTHS[field]) return `must have at most ${MAX_LENGTHS[field]} characters`
+  if (text.trim() === '') return 'is missing'
+  if (NO_TEXT.test(text)) return 'must be text without control characters'
+  // With a slash in another part, two configurations could have one key.
+  return field !== 'dataId' && text.includes('/') ? 'must not contain "/"' : undefined
+}

@@ -1,0 +1,118 @@
+/**
+ * Namespaces in requests and responses.
+ *
+ * A path such as `product/server` starts below the root. The path of the root is empty.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { Revision } from '../keys/kv.ts'
+import { NAMESPACE_NAME_PATTERN } from '../names.ts'
+
+const NAMESPACE_KINDS = ['leaf', 'inner'] as const
+export type NamespaceKind = (typeof NAMESPACE_KINDS)[number]
+
+/** The kinds in words for people. */
+export const KIND_WORDS: Readonly<Record<NamespaceKind, string>> = { leaf: 'leaf', inner: 'branch' }
+
+const closed = { additionalProperties: false } as const
+
+const Name = Type.String({
+  pattern: NAMESPACE_NAME_PATTERN,
+  description: '1 to 64 letters of any script, digits and `-`, without capitals. Stored in NFC.',
+})
+
+const Kind = Type.Enum([...NAMESPACE_KINDS], {
+  description:
+    'leaf: contains resources. inner: a branch, which contains namespaces, and templates that new namespaces copy.',
+})
+
+const MATCH = {
+  description:
+    'An RE2 expression. New machines whose hostname contains a match are registered in this leaf. It has no effect in a branch. In an answer or a change, null means none.',
+}
+
+/** A namespace without its children and resources. */
+export const Namespace = Type.Object(
+  {
+    id: Type.String({ description: 'Does not change when the namespace is renamed or moved.' }),
+    path: Type.String(),
+    name: Type.String({
+      description: 'The last part of the path; that of the root is set with `--root-name`.',
+    }),
+    kind: Kind,
+    match: Type.Union([Type.String(), Type.Null()], MATCH),
+    comment: Type.String(),
+    revision: Type.Integer({
+      description: 'Revision of its last change, not counting its resources.',
+    }),
+  },
+  { title: 'namespace' },
+)
+export interface Namespace {
+  id: string
+  path: string
+  name: string
+  kind: NamespaceKind
+  match: string | null
+  comment: string
+  revision: number
+}
+
+const counts = {
+  description: 'Number of its own resources by type; of templates for a branch.',
+}
+
+/** A namespace with its descendants, down to the requested depth. */
+export const NamespaceTree = Type.Object({
+  ...Namespace.properties,
+  children: Type.Array(Type.Unsafe<Namespace>(Type.Ref('NamespaceTree')), {
+    description: 'Each has the same fields as its parent.',
+  }),
+  resources: Type.Record(Type.String(), Type.Integer(), counts),
+})
+export interface NamespaceTree extends Namespace {
+  children: NamespaceTree[]
+  resources: Record<string, number>
+}
+
+export const NewNamespace = Type.Object(
+  {
+    name: Name,
+    kind: Kind,
+    match: Type.Optional(Type.String(MATCH)),
+    comment: Type.Optional(Type.String()),
+  },
+  closed,
+)
+export interface NewNamespace {
+  name: string
+  kind: NamespaceKind
+  match?: string
+  comment?: string
+}
+
+export const NamespacePatch = Type.Object(
+  {
+    name: Type.Optional(Name),
+    parent: Type.Optional(
+      Type.String({
+        description: 'The path of the new parent, empty for the root. All descendants move along.',
+      }),
+    ),
+    kind: Type.Optional(
+      Type.Enum([...NAMESPACE_KINDS], {
+        description:
+          'Only for an empty namespace. Its copies of the templates of its parent turn from resources into templates, or back.',
+      }),
+    ),
+    match: Type.Optional(Type.Union([Type.String(), Type.Null()], MATCH)),
+    comment: Type.Optional(Type.String()),
+    ifRevision: Type.Optional(
+      Type.Integer({ ...Revision, description: 'Change it only if this is its revision.' }),
+    ),
+  },
+  closed,
+)
+export type NamespacePatch = Static<typeof NamespacePatch>

@@ -1,0 +1,183 @@
+/**
+ * Resources in requests and responses. A resource has an id, a type, a namespace and properties.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { Revision } from '../keys/kv.ts'
+
+const closed = { additionalProperties: false } as const
+
+const Properties = Type.Record(Type.String(), Type.String(), {
+  description: 'Names and values, both strings.',
+})
+const PropertiesPatch = Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()]), {
+  description: 'A merge patch (RFC 7396): null removes a property, absent properties stay.',
+})
+const Id = Type.String({ minLength: 1, description: 'Default: a generated id.' })
+const Path = Type.String({ description: 'The path of a namespace.' })
+
+export const FieldFault = Type.Object({
+  property: Type.String(),
+  reason: Type.String({ description: 'Follows the name in a sentence, such as `is missing`.' }),
+})
+export type FieldFault = Static<typeof FieldFault>
+
+export const Resource = Type.Object(
+  {
+    id: Type.String({ description: 'Does not change when the resource is moved.' }),
+    ns: Type.String({ description: 'The path of the namespace that holds it.' }),
+    type: Type.String(),
+    properties: Properties,
+    revision: Type.Integer({ description: 'Revision of its last change.' }),
+    incomplete: Type.Optional(
+      Type.Array(FieldFault, {
+        description:
+          "Where it does not fit the fields of its type. lodastack's services do not receive it. Absent: it is complete.",
+      }),
+    ),
+  },
+  { title: 'resource' },
+)
+export type Resource = Static<typeof Resource>
+
+export const ResourceList = Type.Object({
+  resources: Type.Array(Resource),
+  next: Type.Union([Type.String(), Type.Null()]),
+})
+export type ResourceList = Static<typeof ResourceList>
+
+/** All rows of one id, which may be in several namespaces. */
+export const ResourceRows = Type.Object({ resources: Type.Array(Resource) })
+export type ResourceRows = Static<typeof ResourceRows>
+
+export const NewResource = Type.Object({ id: Type.Optional(Id), properties: Properties }, closed)
+export type NewResource = Static<typeof NewResource>
+
+export const ReplaceBody = Type.Object(
+  {
+    resources: Type.Array(NewResource, { description: 'Up to 4,000; may be empty.' }),
+    ifRevision: Type.Optional(
+      Type.Integer({
+        ...Revision,
+        description: 'Replace them only if none of this type has changed here since this revision.',
+      }),
+    ),
+  },
+  closed,
+)
+export type ReplaceBody = Static<typeof ReplaceBody>
+
+export const ReplaceAnswer = Type.Object({
+  revision: Type.Integer(),
+  ids: Type.Array(Type.String(), { description: 'In the order of the request.' }),
+})
+export type ReplaceAnswer = Static<typeof ReplaceAnswer>
+
+export const ResourcePatch = Type.Object(
+  {
+    properties: PropertiesPatch,
+    ifRevision: Type.Optional(
+      Type.Integer({ ...Revision, description: 'Change it only if this is its revision.' }),
+    ),
+  },
+  closed,
+)
+export type ResourcePatch = Static<typeof ResourcePatch>
+
+const RowId = Type.String({ minLength: 1 })
+const ifRevision = Type.Optional(
+  Type.Integer({ ...Revision, description: 'Only if this was its revision before the batch.' }),
+)
+
+export const ResourceOperation = Type.Union([
+  Type.Object(
+    {
+      add: Type.Object({ ns: Path, id: Type.Optional(Id), properties: Properties }, closed),
+    },
+    closed,
+  ),
+  Type.Object(
+    {
+      update: Type.Object({ ns: Path, id: RowId, properties: PropertiesPatch, ifRevision }, closed),
+    },
+    closed,
+  ),
+  Type.Object({ delete: Type.Object({ ns: Path, id: RowId, ifRevision }, closed) }, closed),
+])
+export type ResourceOperation = Static<typeof ResourceOperation>
+
+export const BatchBody = Type.Object(
+  { ops: Type.Array(ResourceOperation, { description: 'Up to 4,000, applied in order.' }) },
+  closed,
+)
+export type BatchBody = Static<typeof BatchBody>
+
+export const BatchAnswer = Type.Object({
+  revision: Type.Integer(),
+  results: Type.Array(Resource, {
+    description:
+      'One for each operation: the added or updated resource, or the deleted one as it was.',
+  }),
+})
+export type BatchAnswer = Static<typeof BatchAnswer>
+
+export const BatchCheck = Type.Object({
+  problems: Type.Array(
+    Type.Object({
+      index: Type.Integer({ description: 'The position of the operation, from 0.' }),
+      code: Type.String({ description: 'The code of the error.' }),
+      detail: Type.String(),
+    }),
+    { description: 'One for each operation that a batch would reject, in their order.' },
+  ),
+})
+export type BatchCheck = Static<typeof BatchCheck>
+
+export const PlacementBody = Type.Object(
+  { hostnames: Type.Array(Type.String(), { description: 'Up to 4,000.' }) },
+  closed,
+)
+export type PlacementBody = Static<typeof PlacementBody>
+
+export const PlacementAnswer = Type.Object({
+  namespaces: Type.Array(Type.Array(Path), {
+    description:
+      'For each hostname, the leaves whose `match` fits, or else `pool`; none if the caller may not read one of them.',
+  }),
+})
+export type PlacementAnswer = Static<typeof PlacementAnswer>
+
+export const TransferBody = Type.Object(
+  {
+    from: Path,
+    to: Path,
+    ids: Type.Array(RowId, {
+      description: 'Distinct ids: up to 2,000 for a move, and 4,000 for a copy.',
+    }),
+  },
+  closed,
+)
+export type TransferBody = Static<typeof TransferBody>
+
+export const TransferAnswer = Type.Object({
+  revision: Type.Integer(),
+  resources: Type.Array(Resource, { description: 'The resources in their new namespace.' }),
+})
+export type TransferAnswer = Static<typeof TransferAnswer>
+
+/** The resources of the type `agent-rule` that apply to one machine. `agent-rules/` reads them. */
+export const AgentRuleList = Type.Object({
+  namespaces: Type.Array(Type.String(), {
+    description: 'The leaves that contain the machine, or in which it would be placed.',
+  }),
+  guests: Type.Optional(
+    Type.Array(Type.String(), {
+      description: 'Those of the leaves whose rules come after all others, whatever their `order`.',
+    }),
+  ),
+  rules: Type.Array(Resource),
+  token: Type.String({ description: 'Send it as `after` to get 304 while nothing has changed.' }),
+})
+export type AgentRuleList = Static<typeof AgentRuleList>

@@ -1,0 +1,198 @@
+/**
+ * The applications of Alibaba Sentinel: their machines, rules, resources and metrics.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { SUBJECT_FIELDS } from '../access/subject.ts'
+
+export const SENTINEL_RULE_KINDS = [
+  'flow',
+  'degrade',
+  'system',
+  'authority',
+  'param',
+  'gateway',
+  'api',
+] as const
+export type SentinelRuleKind = (typeof SENTINEL_RULE_KINDS)[number]
+
+/** Whether only gateways take this kind: their flow rules, and their API groups. */
+export function isGatewayKind(kind: SentinelRuleKind): boolean {
+  return kind === 'gateway' || kind === 'api'
+}
+
+/** One rule in Sentinel's own format. */
+export type SentinelRule = Readonly<Record<string, unknown>>
+
+const DELIVERY_STATES = ['current', 'pending', 'failed', 'not_called', 'unhealthy'] as const
+export type DeliveryState = (typeof DELIVERY_STATES)[number]
+
+const closed = { additionalProperties: false } as const
+const Kind = Type.Enum([...SENTINEL_RULE_KINDS])
+const Rule = Type.Record(Type.String(), Type.Unknown(), {
+  examples: [{ resource: 'checkout', count: 5 }],
+})
+const Rules = Type.Array(Rule, {
+  description: "In Sentinel's own format.",
+})
+const IfRevision = Type.Optional(
+  Type.Integer({
+    minimum: 0,
+    maximum: Number.MAX_SAFE_INTEGER,
+    description: 'Write only if the rules have this revision; 0: only if none are stored.',
+  }),
+)
+const MachineId = Type.String({ description: '`IP:PORT`.' })
+
+export const SentinelRules = Type.Object({
+  app: Type.String(),
+  kind: Kind,
+  revision: Type.Integer({ description: '0 if none are stored: machines then keep their own.' }),
+  rules: Rules,
+})
+export type SentinelRules = Static<typeof SentinelRules>
+
+export const SentinelRulesBody = Type.Object({ rules: Rules, ifRevision: IfRevision }, closed)
+export type SentinelRulesBody = Static<typeof SentinelRulesBody>
+
+export const SentinelRollbackBody = Type.Object(
+  {
+    revision: Type.Optional(
+      Type.Integer({ minimum: 1, description: 'Default: the version before the current one.' }),
+    ),
+    ifRevision: IfRevision,
+  },
+  { ...closed, examples: [{}] },
+)
+export type SentinelRollbackBody = Static<typeof SentinelRollbackBody>
+
+export const SentinelRulesHistory = Type.Object({
+  app: Type.String(),
+  kind: Kind,
+  versions: Type.Array(
+    Type.Object({
+      revision: Type.Integer(),
+      at: Type.Integer({ description: 'Epoch milliseconds; 0 if the time was not kept.' }),
+      principal: Type.Optional(Type.String()),
+      ...SUBJECT_FIELDS,
+      rules: Type.Optional(Rules),
+    }),
+    { description: 'Newest first. A version without `rules` is a removal.' },
+  ),
+})
+export type SentinelRulesHistory = Static<typeof SentinelRulesHistory>
+
+export const SentinelAdoptBody = Type.Object(
+  {
+    machine: Type.Optional(Type.String({ description: '`IP:PORT`. Default: a healthy machine.' })),
+    kinds: Type.Optional(
+      Type.Array(Kind, { description: 'Default: those of which the machine has rules.' }),
+    ),
+    replace: Type.Optional(Type.Boolean({ description: 'Also kinds that are already stored.' })),
+  },
+  { ...closed, examples: [{}] },
+)
+export type SentinelAdoptBody = Static<typeof SentinelAdoptBody>
+
+export const SentinelAdoption = Type.Object({
+  machine: MachineId,
+  adopted: Type.Array(SentinelRules),
+  skipped: Type.Array(
+    Type.Object({
+      kind: Kind,
+      reason: Type.String(),
+      failed: Type.Boolean({
+        description: 'The machine may have rules of this kind that could not be read or stored.',
+      }),
+    }),
+  ),
+})
+export type SentinelAdoption = Static<typeof SentinelAdoption>
+
+export const SentinelAppList = Type.Object({
+  apps: Type.Array(
+    Type.Object({
+      app: Type.String(),
+      machines: Type.Integer(),
+      healthy: Type.Integer(),
+      kinds: Type.Array(Kind, { description: 'The kinds of rules that are stored.' }),
+      matches: Type.Optional(
+        Type.Array(Type.Object({ id: MachineId, hostname: Type.String() }), {
+          description: 'Up to five machines that match `search`, unless the name has all words.',
+        }),
+      ),
+    }),
+  ),
+  next: Type.Union([Type.String(), Type.Null()]),
+})
+export type SentinelAppList = Static<typeof SentinelAppList>
+
+export const SentinelMachine = Type.Object({
+  id: MachineId,
+  hostname: Type.String(),
+  version: Type.String({ description: 'Of Sentinel.' }),
+  gateway: Type.Optional(Type.Boolean({ description: 'True if it reports that it is a gateway.' })),
+  healthy: Type.Boolean(),
+  lastHeartbeatAt: Type.Integer({ description: 'Epoch milliseconds.' }),
+  node: Type.Optional(Type.String({ description: 'The node that calls it.' })),
+  delivery: Type.Enum([...DELIVERY_STATES], { description: 'Whether it has the stored rules.' }),
+  reason: Type.Optional(
+    Type.String({ description: 'Why it is not `current`, or why some rules do not apply to it.' }),
+  ),
+})
+export type SentinelMachine = Static<typeof SentinelMachine>
+
+export const SentinelApp = Type.Object({
+  app: Type.String(),
+  rules: Type.Array(Type.Object({ kind: Kind, revision: Type.Integer(), count: Type.Integer() }), {
+    description: 'The kinds that are stored.',
+  }),
+  machines: Type.Array(SentinelMachine),
+})
+export type SentinelApp = Static<typeof SentinelApp>
+
+const Missing = Type.Array(Type.Object({ machine: MachineId, reason: Type.String() }), {
+  description: 'Healthy machines that this answer lacks.',
+})
+
+export const SentinelResources = Type.Object({
+  app: Type.String(),
+  resources: Type.Array(
+    Type.Object({
+      resource: Type.String(),
+      machines: Type.Integer({ description: 'How many of the machines that were asked know it.' }),
+    }),
+    { description: 'Sorted by name.' },
+  ),
+  total: Type.Integer({ description: 'How many match, also beyond `limit`.' }),
+  missing: Missing,
+})
+export type SentinelResources = Static<typeof SentinelResources>
+
+export const SentinelPoint = Type.Object({
+  at: Type.Integer({ description: 'Epoch milliseconds at which the second starts.' }),
+  passed: Type.Integer(),
+  blocked: Type.Integer(),
+  failed: Type.Integer(),
+  responseMs: Type.Number({ description: 'The mean of the calls that ended in this second.' }),
+})
+export type SentinelPoint = Static<typeof SentinelPoint>
+
+export const SentinelMetrics = Type.Object({
+  app: Type.String(),
+  from: Type.Integer({ description: 'Epoch milliseconds.' }),
+  to: Type.Integer({ description: 'Epoch milliseconds; exclusive.' }),
+  resources: Type.Array(
+    Type.Object({
+      resource: Type.String(),
+      points: Type.Array(SentinelPoint, { description: 'Without the seconds that had no calls.' }),
+    }),
+    { description: 'The one with the most passed and blocked calls first.' },
+  ),
+  total: Type.Integer({ description: 'How many resources match, also beyond `limit`.' }),
+  machines: Type.Integer({ description: 'How many healthy machines the sums contain completely.' }),
+  missing: Missing,
+})
+export type SentinelMetrics = Static<typeof SentinelMetrics>

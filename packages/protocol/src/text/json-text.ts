@@ -1,0 +1,110 @@
+/**
+ * Parses JSON that a user has written. The errors of `JSON.parse` do not always have a position,
+ * and may quote a secret.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '../errors.ts'
+
+const SPACE = /[ \t\r\n]*/y
+const LITERAL = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
+/** The valid start of a string, without its closing quote. */
+const OPEN_STRING = /"[ !#-[\]-\uFFFF]*(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})[ !#-[\]-\uFFFF]*)*/y
+
+/** `name` starts a sentence. Throws `invalid_argument` with the line and the column. */
+export function parseJsonText(text: string, name: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    const scanner = new Scanner(text)
+    const expected = scanner.firstFault()
+    const lines = text.slice(0, scanner.at).split('\n')
+    const [line, column] = [lines.length, (lines.at(-1) ?? '').length + 1]
+    const end = scanner.at === text.length ? ', but the text ends' : ''
+    throw invalidArgument(
+      `${name} is not JSON: expected ${expected} in line ${line}, column ${column}${end}.`,
+      { line, column },
+    )
+  }
+}
+
+class Scanner {
+  at = 0
+  readonly #text: string
+  /** The closing bracket of each open object and list. */
+  readonly #open: string[] = []
+
+  constructor(text: string) {
+    this.#text = text
+  }
+
+  /** Moves to the first fault, and returns what should stand there. */
+  firstFault(): string {
+    for (;;) {
+      const fault = (this.#open.at(-1) === '}' ? this.#name() : undefined) ?? this.#value()
+      if (fault !== undefined) return fault
+    }
+  }
+
+  #name(): string | undefined {
+    if (this.#peek() !== '"') return 'a name in double quotes'
+    return this.#string() ?? (this.#take(':') ? undefined : '":"')
+  }
+
+  /** Stops where the next name or value begins. */
+  #value(): string | undefined {
+    const first = this.#peek()
+    if (first === '{' || first === '[') {
+      this.at += 1
+      const close = first === '{' ? '}' : ']'
+      if (this.#take(close)) return this.#afterValue()
+      this.#open.push(close)
+      return undefined
+    }
+    if (first === '"') return this.#string() ?? this.#afterValue()
+    return this.#skip(LITERAL) ? this.#afterValue() : 'a value'
+  }
+
+  #afterValue(): string | undefined {
+    for (let close = this.#open.at(-1); close !== undefined; close = this.#open.at(-1)) {
+      if (this.#take(',')) return undefined
+      if (!this.#take(close)) return `"," or "${close}"`
+      this.#open.pop()
+    }
+    this.#skip(SPACE)
+    return 'the end of the text'
+  }
+
+  #string(): string | undefined {
+    this.#skip(OPEN_STRING)
+    const next = this.#text[this.at]
+    if (next !== '"') return next === '\\' ? 'a valid escape, such as \\\\,' : 'a closing quote'
+    this.at += 1
+    return undefined
+  }
+
+  #take(character: string): boolean {
+    const isThere = this.#peek() === character
+    if (isThere) this.at += 1
+    return isThere
+  }
+
+  #peek(): string | undefined {
+    this.#skip(SPACE)
+    return this.#text[this.at]
+  }
+
+  #skip(expression: RegExp): boolean {
+    expression.lastIndex = this.at
+    const isThere = expression.test(this.#text)
+    if (isThere) this.at = expression.lastIndex
+    return isThere
+  }
+}
+
+/** Turns Consul's long `Flags` into strings, since a number would round 64 bits. */
+export function withFlagsAsText(json: string): string {
+  // The pattern cannot match inside a string of JSON.
+  return json.replaceAll(/("flags"\s*:\s*)(\d{16,})/gi, '$1"$2"')
+}

@@ -1,0 +1,44 @@
+/**
+ * Durations and dates as people write them: `250ms`, `10s`, `5m`; `2026-01-31`.
+ *
+ * @module
+ */
+
+const DURATION = /^(\d{1,12})(ms|s|m|h|d)?$/
+
+const MS_PER_UNIT: Readonly<Record<string, number>> = {
+  ms: 1,
+  s: 1_000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+}
+
+/** A number without a unit is milliseconds. Returns undefined for a text that is no duration. */
+export function durationMsOf(text: string): number | undefined {
+  const [, count, unit = 'ms'] = DURATION.exec(text) ?? []
+  const perUnit = MS_PER_UNIT[unit]
+  return count === undefined || perUnit === undefined ? undefined : Number(count) * perUnit
+}
+
+const DATE = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d))?$/
+
+/**
+ * Reads the date of a static token, as the access file has it. A day means its start in UTC. A time
+ * needs its zone, so that all nodes agree.
+ */
+export function tokenDateMsOf(text: string): number | undefined {
+  const [, day] = DATE.exec(text) ?? []
+  const ms = Date.parse(text)
+  if (day === undefined || Number.isNaN(ms)) return undefined
+  // JavaScript takes February 30 for a day in March.
+  return new Date(day).toISOString().startsWith(day) ? ms : undefined
+}
+
+/** Returns the shortest text for the date, to the second. */
+export function tokenDateText(ms: number): string {
+  return new Date(ms)
+    .toISOString()
+    .replace(/\.\d+Z$/, 'Z')
+    .replace('T00:00:00Z', '')
+}

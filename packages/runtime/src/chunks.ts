@@ -1,4 +1,0 @@
-/** Yields the items in order, in lists of at most `size`. */
-export function* chunksOf<T>(items: readonly T[], size: number): Generator<T[], void, undefined> {
-  for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size)
-}
