@@ -80,16 +80,14 @@ function sharesOf({ caller, accounts, cost, needs }: Charge): Share[] {
     const all: Growth = { instances: cost.instances ?? 0, keyBytes: Math.max(0, ...growths) }
     const bytes = written[0] && BYTES_OF[written[0].area]
     if (bytes) all[bytes] = cost.writes * RECORD_BYTES
-    const growth = Object.entries(Object.assign(all, cost.grows)) as [keyof Growth, number][]
+    const growth = Object.entries(Object.assign(all, cost.adds)) as [keyof Growth, number][]
     return [{ account, growth: growth.filter(([, amount]) => amount > 0) }]
   })
 }
 
 function reserve(shares: readonly Share[], sign: 1 | -1): void {
-  for (const {
-    account: { reserved },
-    growth,
-  } of shares) {
+  for (const { account, growth } of shares) {
+    const { reserved } = account
     for (const [what, amount] of growth) reserved[what] = (reserved[what] ?? 0) + sign * amount
   }
 }

@@ -1,21 +1,16 @@
 /**
- * What a call takes from the limits of its principal. A write costs one write, unless its row names
- * a function of this file.
+ * What a call takes from the limits of its principal, and what it adds to the memory of the nodes.
+ * A write costs one write, unless its row names a function of this file.
  *
  * @module
  */
 
 import { hasCode, MACHINE_SERVICE } from '@rollcall/protocol'
 import { SENTINEL_ENV, sentinelIdOf } from '../bridges/index.ts'
-import type { ConnectedRequest, Growth, Heartbeat, Report } from '../bridges/index.ts'
+import type { ConnectedRequest, Growth, GrowthKind, Heartbeat, Report } from '../bridges/index.ts'
 import { sizeOfKey } from '../catalog/index.ts'
-import type {
-  CheckpointRequest,
-  KeyedLeaseEntry,
-  KeyStep,
-  Txn,
-  TxnOperation,
-} from '../catalog/index.ts'
+import type { CheckpointRequest, KeyedLeaseEntry, KeyStep, Queues } from '../catalog/index.ts'
+import type { Txn, TxnOperation } from '../catalog/index.ts'
 import type { InstanceRef, Patch } from '../instances/index.ts'
 import type { Planes } from './planes.ts'
 
@@ -24,7 +19,7 @@ export interface Cost {
   /** The instances that it adds, less those that it removes. */
   readonly instances?: number
   /** What else it adds to the shares of its principal. */
-  readonly grows?: Growth
+  readonly adds?: Growth
   /** Whether the rate never refuses it. */
   readonly isUnrated?: boolean
   /** For each branch that may run, the bytes that each key gains or loses. */
@@ -33,25 +28,29 @@ export interface Cost {
 
 /** Heartbeats, and repetitions of what exists. No limit refuses them. */
 export const FREE: Cost = { writes: 0 }
-/** As `FREE`, and so is the rest of the request, which tidies up after the removal. */
+/** No limit refuses a removal, nor the later calls of its request, which tidy up after it. */
 export const REMOVAL: Cost = { writes: 0 }
 export const ONE_WRITE: Cost = { writes: 1 }
-export const NEW_SESSION: Cost = { writes: 1, grows: { sessions: 1 } }
-export const NEW_LEASE: Cost = { writes: 1, grows: { leases: 1 } }
-export const SEARCH: Cost = { writes: 0, isUnrated: true, grows: { searches: 1 } }
+export const NEW_SESSION: Cost = { writes: 1, adds: { sessions: 1 } }
+export const NEW_LEASE: Cost = { writes: 1, adds: { leases: 1 } }
+export const SEARCH: Cost = { writes: 0, isUnrated: true, adds: { searches: 1 } }
 const NEW_INSTANCE: Cost = { writes: 1, instances: 1 }
+
+/** The value of a lock names its holder, and the next one may have a longer name. */
+const LOCK_VALUE_BYTES = 1_024
 
 /** A value of undefined deletes the key. */
 type KeyWrite = readonly [key: string, value: Uint8Array | undefined]
 
+type LockStep = Extract<KeyStep, { readonly value: Uint8Array; readonly session: string }>
 type OfInstance = { readonly ref: InstanceRef }
 
-export function ofRegistration({ limits }: Planes, { ref }: OfInstance): Cost {
+export function costOfRegistration({ limits }: Planes, { ref }: OfInstance): Cost {
   return limits.instances.has(ref) ? FREE : NEW_INSTANCE
 }
 
-/** It replaces the instances that the connection has in the service. */
-export function ofConnected({ limits, connected }: Planes, request: ConnectedRequest): Cost {
+/** The request replaces the instances that its connection has in the service. */
+export function costOfConnected({ limits, connected }: Planes, request: ConnectedRequest): Cost {
   const { env, service } = request
   const ids = new Set(request.instances.map(({ id }) => id))
   const added = [...ids].filter((id) => !limits.instances.has({ env, service, id })).length
@@ -59,28 +58,28 @@ export function ofConnected({ limits, connected }: Planes, request: ConnectedReq
   return added === 0 ? FREE : { writes: added, instances: Math.max(0, added - removed) }
 }
 
-export function ofDefinition(planes: Planes, request: OfInstance): Cost {
+export function costOfDefinition(planes: Planes, request: OfInstance): Cost {
   const { catalog, instances } = planes
   const isDefined = catalog.definitions.get(instances.resolve(request.ref)) !== undefined
   if (isDefined) return FREE
-  const cost = ofRegistration(planes, request)
-  return { ...cost, isUnrated: cost === FREE, grows: { persistentInstances: 1 } }
+  const cost = costOfRegistration(planes, request)
+  return { ...cost, isUnrated: cost === FREE, adds: { persistentInstances: 1 } }
 }
 
 /** A dry run is refused as its write would be. */
-export function ofDryRun(planes: Planes, request: OfInstance): Cost {
-  const cost = ofDefinition(planes, request)
+export function costOfDryRun(planes: Planes, request: OfInstance): Cost {
+  const cost = costOfDefinition(planes, request)
   return cost === FREE ? FREE : { ...cost, writes: 0 }
 }
 
-export function ofSentinelBeat(planes: Planes, heartbeat: Heartbeat): Cost {
+export function costOfSentinelBeat(planes: Planes, heartbeat: Heartbeat): Cost {
   const { zone } = planes.instances.place
   const ref = { env: SENTINEL_ENV, zone, service: heartbeat.app, id: sentinelIdOf(heartbeat) }
-  return ofRegistration(planes, { ref })
+  return costOfRegistration(planes, { ref })
 }
 
 /** A report under a new hostname replaces the instance of the old one. */
-export function ofReport(planes: Planes, { oldHostname, newHostname }: Report): Cost {
+export function costOfReport(planes: Planes, { oldHostname, newHostname }: Report): Cost {
   const { env } = planes.instances.place
   const isKnown = (id: string): boolean => {
     try {
@@ -95,64 +94,81 @@ export function ofReport(planes: Planes, { oldHostname, newHostname }: Report): 
 }
 
 /** Agents repeat the registration of their machine. */
-export function ofMachine({ catalog }: Planes, hostname: string): Cost {
+export function costOfMachine({ catalog }: Planes, hostname: string): Cost {
   return catalog.machines.find(hostname).length > 0 ? FREE : ONE_WRITE
 }
 
 /** A drain and its end are steps of a shutdown, and of a cancel with Eureka or Consul. */
-export function ofPatch(_planes: Planes, _ref: InstanceRef, { statusOverride }: Patch): Cost {
+export function costOfPatch(_planes: Planes, _ref: InstanceRef, { statusOverride }: Patch): Cost {
   return statusOverride === undefined ? ONE_WRITE : FREE
 }
 
 /** A candidate that waits sends its request again and again, and would lose its place. */
-export function ofCandidacy(
-  queue: readonly { readonly candidate: string }[],
-  candidate: string,
+export function costOfCandidacy(
+  queues: Pick<Queues, 'queue'>,
+  { name, candidate }: Readonly<Record<'name' | 'candidate', string>>,
 ): Cost {
-  return queue.some((one) => one.candidate === candidate) ? FREE : ONE_WRITE
+  return queues.queue(name).some((one) => one.candidate === candidate) ? FREE : ONE_WRITE
 }
 
 /** Only a checkpoint that is larger than the last one of its shard needs room. */
-export function ofCheckpoint({ catalog }: Planes, request: CheckpointRequest): Cost {
-  return { writes: 0, isUnrated: true, grows: catalog.usage.ofCheckpoint(request) }
+export function costOfCheckpoint({ catalog }: Planes, request: CheckpointRequest): Cost {
+  return { writes: 0, isUnrated: true, adds: catalog.usage.ofCheckpoint(request) }
 }
 
-export function ofPut(planes: Planes, key: string, value: Uint8Array): Cost {
-  return ofKeys(planes, [[key, value]])
+export function costOfPut(planes: Planes, key: string, value: Uint8Array): Cost {
+  return costOfKeys(planes, [[key, value]])
 }
 
-/** The branch is not known yet, so the costlier one counts. */
-export function ofTxn(planes: Planes, txn: Txn): Cost {
+/** Which branch runs is known only at the commit, so the costlier one counts. */
+export function costOfTxn(planes: Planes, txn: Txn): Cost {
   const [then, otherwise] = [txn.then.flatMap(writeOf), txn.otherwise.flatMap(writeOf)]
-  const [one, other] = [ofKeys(planes, then), ofKeys(planes, otherwise)]
+  const [one, other] = [costOfKeys(planes, then), costOfKeys(planes, otherwise)]
   const writes = Math.max(one.writes, other.writes)
   return writes === 0
     ? FREE
     : { writes, keyBytes: [one, other].flatMap(({ keyBytes = [] }) => keyBytes) }
 }
 
-/** A release has a value too, but is never refused. */
-export function ofSteps(planes: Planes, steps: readonly KeyStep[]): Cost {
+/** The release of a lock writes a value too, but is free, so that no limit keeps a lock held. */
+export function costOfSteps(planes: Planes, steps: readonly KeyStep[]): Cost {
   const writes = steps.flatMap((step): KeyWrite[] => {
     if (step.kind === 'delete') return [[step.key, undefined]]
     const isWrite = step.kind === 'put' || (step.kind === 'acquire' && !isHeld(planes, step))
     return isWrite ? [[step.key, step.value]] : []
   })
-  return ofKeys(planes, writes)
+  return costOfKeys(planes, writes)
 }
 
 /** The heartbeat of raftd's clients also sets their key. Only a new key is growth. */
-export function ofLeaseEntry({ catalog }: Planes, id: number, entry: KeyedLeaseEntry): Cost {
+export function costOfLeaseEntry({ catalog }: Planes, id: number, entry: KeyedLeaseEntry): Cost {
   const name = catalog.keySizes.leaseWithout(id, entry.key)
   if (name === undefined) return FREE
   return { writes: 1, keyBytes: [new Map([[name, sizeOfKey(entry.key, entry.value)]])] }
 }
 
-export function ofCount(writes: number): Cost {
+export function costOfCount(writes: number): Cost {
   return writes === 0 ? FREE : { writes }
 }
 
-function ofKeys({ catalog: { keySizes } }: Planes, all: readonly KeyWrite[]): Cost {
+export const growthOfLease = (): GrowthKind => 'leases'
+
+/** Steps that only take and release locks are no data, and a takeover of an existing key is no growth. */
+export function growthOfSteps(
+  { catalog }: Planes,
+  steps: readonly KeyStep[],
+): GrowthKind | undefined {
+  let growth: GrowthKind | undefined
+  for (const step of steps) {
+    if (step.kind === 'put') return 'data'
+    if (step.kind !== 'acquire') continue
+    if (step.value.length > LOCK_VALUE_BYTES) return 'data'
+    if (catalog.keySizes.of(step.key) === 0) growth = 'leases'
+  }
+  return growth
+}
+
+function costOfKeys({ catalog: { keySizes } }: Planes, all: readonly KeyWrite[]): Cost {
   const keyBytes = new Map<string, number>()
   let writes = 0
   for (const [key, value] of all) {
@@ -163,14 +179,7 @@ function ofKeys({ catalog: { keySizes } }: Planes, all: readonly KeyWrite[]): Co
 }
 
 /** Whether an acquire only repeats that of the holder. */
-function isHeld(
-  { catalog }: Planes,
-  {
-    key,
-    session,
-    value,
-  }: Extract<KeyStep, { readonly value: Uint8Array; readonly session: string }>,
-): boolean {
+function isHeld({ catalog }: Planes, { key, session, value }: LockStep): boolean {
   const found = catalog.marked.get(key)
   return found?.holder === session && Buffer.compare(found.value, value) === 0
 }

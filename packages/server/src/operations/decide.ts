@@ -5,12 +5,12 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import type { Account } from '../bridges/index.ts'
+import type { Account, GrowthKind } from '../bridges/index.ts'
 import { describeNeed, type Caller, type Need } from '../security/index.ts'
 import { charged } from './charge.ts'
-import { growthOf } from './growth.ts'
+import type { Cost } from './costs.ts'
 import type { Planes } from './planes.ts'
-import type { Rule, Scope, Touched } from './rules.ts'
+import type { Row, Scope, RowNeed } from './rows.ts'
 
 export interface Attempt {
   readonly caller: Caller
@@ -20,57 +20,79 @@ export interface Attempt {
 
 export interface Call extends Attempt {
   readonly planes: Planes
-  readonly rule: Rule<readonly unknown[]>
+  readonly row: Row<readonly unknown[]>
   readonly method: (...args: readonly unknown[]) => unknown
-  /** Of the principals whose limits the call may concern. Undefined if no limit applies. */
+  /** The accounts of the caller's principals. Undefined if no limit applies. */
   readonly accounts: readonly Account[] | undefined
 }
 
 /** Makes the call if the caller has every right that it needs, and room for it in its limits. */
 export function decide(call: Call, args: readonly unknown[]): unknown {
-  const { planes, caller, rule, accounts } = call
-  const touched = rule.touches(...args)
-  if (isList(touched)) for (const one of touched) demand(call, needOf(rule, one))
-  else demand(call, needOf(rule, touched))
-  if (!accounts || !rule.costs) return make(call, args)
-  const needs = (isList(touched) ? touched : [touched]).map((one) => needOf(rule, one))
-  const cost = rule.costs(planes, ...args)
+  const { planes, caller, row, accounts } = call
+  const needed = row.needs(...args)
+  if (isList(needed)) for (const one of needed) demand(caller, needOf(row, one))
+  else demand(caller, needOf(row, needed))
+  if (!accounts || !row.cost) return make(call, args)
+  const needs = (isList(needed) ? needed : [needed]).map((one) => needOf(row, one))
+  const cost = row.cost(planes, ...args)
   const growth = growthOf(call, cost, args)
   return charged(planes, { caller, accounts, cost, growth, needs }, () => make(call, args))
 }
 
 function make(call: Call, args: readonly unknown[]): unknown {
-  const { caller, rule, method } = call
-  return rule.limited && !caller.rights.isAll
-    ? rule.limited(scopeOf(call), ...args)
+  const { caller, row, method } = call
+  return row.forLimitedRights && !caller.rights.isAll
+    ? row.forLimitedRights(scopeOf(call), ...args)
     : method(...args)
 }
 
-export function demand({ caller }: Attempt, need: Need): void {
+/** Throws the refusal unless the caller has a right. */
+export function demand(caller: Caller, need: Need): void {
   if (!caller.rights.allows(need)) throw refusalOf(caller, need)
 }
 
+/**
+ * Returns what a call adds to the memory, or undefined. By default that follows from its cost and its
+ * area, so a full node refuses a new kind of write without further code.
+ */
+function growthOf(
+  { planes, row }: Call,
+  cost: Cost,
+  args: readonly unknown[],
+): GrowthKind | undefined {
+  if (!mayGrow(cost)) return undefined
+  if (row.growth) return row.growth(planes, ...args)
+  if (row.area === 'services' || cost.instances !== undefined) return 'instances'
+  return row.area === 'coordination' ? 'leases' : 'data'
+}
+
+/** A write of keys that is no larger than what it replaces does not grow. */
+function mayGrow({ writes, instances = 0, keyBytes }: Cost): boolean {
+  if (!keyBytes) return writes > 0 || instances > 0
+  return keyBytes.some((branch) => [...branch.values()].reduce((sum, one) => sum + one, 0) > 0)
+}
+
 function scopeOf(call: Call): Scope {
-  const { planes, caller, rule } = call
+  const { planes, caller, row } = call
   return {
     planes,
     caller,
-    may: (touched) => caller.rights.allows(needOf(rule, touched)),
-    demand: (touched) => {
-      demand(call, needOf(rule, touched))
+    may: (needed) => caller.rights.allows(needOf(row, needed)),
+    demand: (needed) => {
+      demand(caller, needOf(row, needed))
     },
   }
 }
 
-function needOf({ area, may }: Call['rule'], touched: Touched): Need {
-  if (typeof touched === 'string')
-    return { area, may, name: touched, env: undefined, below: undefined }
-  const { name, env, below } = touched
-  return { area: touched.area ?? area, may: touched.may ?? may, name, env, below }
+function needOf({ area, level: may }: Call['row'], needed: RowNeed): Need {
+  if (typeof needed === 'string')
+    return { area, may, name: needed, env: undefined, below: undefined }
+  const { name, env, below } = needed
+  return { area: needed.area ?? area, may: needed.may ?? may, name, env, below }
 }
 
-function isList(touched: Touched | readonly Touched[]): touched is readonly Touched[] {
-  return Array.isArray(touched)
+function isList(needed: RowNeed | readonly RowNeed[]): needed is readonly RowNeed[] {
+  return Array.isArray(needed)
 }
 
 function refusalOf({ principal, by, rights }: Caller, need: Need): RegistryError {
@@ -89,7 +111,8 @@ function refusalOf({ principal, by, rights }: Caller, need: Need): RegistryError
     return new RegistryError('unauthenticated', message, { details })
   }
   const prefix = rights.decide(need).rule?.prefix ?? ''
-  // A further rule would not help, since it would have the same folded prefix.
+  // The rule of another spelling of the service has refused. A further rule would not help, since
+  // rules are matched by the folded name.
   const isOtherSpelling = area === 'services' && below === undefined && !name.startsWith(prefix)
   const advice = isOtherSpelling
     ? `the rule for "${prefix}" also holds for this spelling, so give the service another name`

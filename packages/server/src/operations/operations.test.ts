@@ -69,8 +69,8 @@ test('no row that ends something costs a write', () => {
     /^(?:cancel|delete|destroy|leave|remove|revoke)/.test(path.at(-1) ?? ''),
   )
   const costly = endings.filter(([, rule]) => {
-    const { costs = () => REMOVAL } = rule as { costs?: () => unknown }
-    return costs() !== REMOVAL
+    const { cost = () => REMOVAL } = rule as { cost?: () => unknown }
+    return cost() !== REMOVAL
   })
   expect([endings.length > 15, costly]).toEqual([true, []])
 })

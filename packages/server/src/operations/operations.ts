@@ -9,8 +9,8 @@ import type { LookUps, OwnLimits, ReadingProtocol } from '../bridges/index.ts'
 import type { Caller, Rights } from '../security/index.ts'
 import { decide, demand } from './decide.ts'
 import type { Planes } from './planes.ts'
-import { describeBy, recorded } from './record.ts'
-import { FACT, OPEN, type CallerAndDemand, type Offered, type Rule } from './rules.ts'
+import { recorded } from './audit-lines.ts'
+import { OPEN_PROPERTY, OPEN_METHOD, type CallerAndDemand, type Offered, type Row } from './rows.ts'
 import { TABLE } from './table.ts'
 import { writerOf } from './writer.ts'
 
@@ -36,12 +36,12 @@ type Method = (...args: readonly unknown[]) => unknown
 type Offer = new (caller: Caller) => { readonly caller: Caller }
 
 export function createOperations(planes: Planes): (caller: Caller) => Operations {
-  const Offered = offerOf(planes, { part: { ...planes }, rules: TABLE, path: '' })
+  const Offered = offerOf(planes, { part: { ...planes }, rows: TABLE, path: '' })
   define(Offered, 'demand', (caller): Operations['demand'] => (operation, needs, subject) => {
     if (caller.rights.isAll) return
-    const describe = subject && ((_: unknown, isAllowed: unknown) => (isAllowed ? [] : [subject]))
-    recorded({ audit: planes.audit, caller, operation, describe }, [], () => {
-      for (const need of needs) demand({ caller, operation }, need)
+    const linesOf = subject && ((_: unknown, isAllowed: unknown) => (isAllowed ? [] : [subject]))
+    recorded({ audit: planes.audit, caller, operation, linesOf }, [], () => {
+      for (const need of needs) demand(caller, need)
       return true
     })
   })
@@ -88,12 +88,12 @@ export function oncePerRights<T>(
 
 interface Branch {
   readonly part: Part
-  readonly rules: Part
+  readonly rows: Part
   readonly path: string
 }
 
 /** Each request gets its own operations. With a class, that costs one small object for each part. */
-function offerOf(planes: Planes, { part, rules, path }: Branch): Offer {
+function offerOf(planes: Planes, { part, rows, path }: Branch): Offer {
   class Offered {
     readonly caller: Caller
 
@@ -101,18 +101,18 @@ function offerOf(planes: Planes, { part, rules, path }: Branch): Offer {
       this.caller = caller
     }
   }
-  for (const [name, entry] of Object.entries(rules)) {
+  for (const [name, entry] of Object.entries(rows)) {
     const operation = path + name
     const method: Method = (...args) => (part[name] as Method)(...args)
-    if (entry === FACT) define(Offered, name, () => part[name])
-    else if (entry === OPEN) define(Offered, name, () => method)
+    if (entry === OPEN_PROPERTY) define(Offered, name, () => part[name])
+    else if (entry === OPEN_METHOD) define(Offered, name, () => method)
     else if (typeof part[name] === 'function') {
-      const rule = entry as Rule<readonly unknown[]>
-      define(Offered, name, methodOf(planes, { operation, rule, method }))
+      const row = entry as Row<readonly unknown[]>
+      define(Offered, name, methodOf(planes, { operation, row, method }))
     } else if (part[name] !== undefined) {
       const Inner = offerOf(planes, {
         part: part[name] as Part,
-        rules: entry as Part,
+        rows: entry as Part,
         path: `${operation}.`,
       })
       define(Offered, name, (caller) => new Inner(caller))
@@ -121,37 +121,39 @@ function offerOf(planes: Planes, { part, rules, path }: Branch): Offer {
   return Offered
 }
 
-interface Row {
+interface BoundRow {
   readonly operation: string
-  readonly rule: Rule<readonly unknown[]>
+  readonly row: Row<readonly unknown[]>
   readonly method: Method
 }
 
 /** A call with all rights, no limits and no line in the audit log is the method of the plane itself. */
-function methodOf(planes: Planes, row: Row): (caller: Caller) => Method {
-  const { operation, rule, method } = row
+function methodOf(planes: Planes, bound: BoundRow): (caller: Caller) => Method {
+  const { operation, row, method } = bound
   const { audit } = planes
-  const describe = audit.hasLog ? (rule.audit ?? describeBy(rule)) : undefined
-  const signs: number | undefined = rule.signs
+  const linesOf = audit.hasLog ? row.audit : undefined
+  const signedAt: number | undefined = row.signedArgIndex
   return (caller) => {
     const { isAll } = caller.rights
     // While memory is full, the calls of principals without limits are charged too.
     const accounts =
-      rule.costs &&
+      row.cost &&
       (planes.limits.accountsOf(caller) ?? (planes.memory.refuses('data') ? [] : undefined))
     const isFree = isAll && !accounts
-    if (isFree && !describe && signs === undefined) return method
+    if (isFree && !linesOf && signedAt === undefined) return method
     return (...given) => {
       const args =
-        signs === undefined ? given : signed(given, signs, signatureFor(caller, row, audit))
-      const call = { planes, audit, caller, operation, rule, method, describe, accounts }
+        signedAt === undefined
+          ? given
+          : signed(given, signedAt, signatureFor(caller, operation, audit))
+      const call = { planes, audit, caller, operation, row, method, linesOf, accounts }
       return recorded(call, args, () => (isFree ? method(...args) : decide(call, args)))
     }
   }
 }
 
 /** Instances store the subject in one name with the principal, and the catalog beside it. */
-function signatureFor(caller: Caller, { operation }: Row, audit: Planes['audit']): object {
+function signatureFor(caller: Caller, operation: string, audit: Planes['audit']): object {
   const { principal, subject, address } = caller
   if (!subject) return { principal: audit.hasPrincipals ? principal : undefined, address }
   if (!operation.startsWith('catalog.')) return { principal: subject.signature, address }

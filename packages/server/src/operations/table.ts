@@ -1,25 +1,59 @@
 /**
  * All that a caller can do. Each row names a method of a plane, its area, whether it writes, the
- * names that it touches, and what the audit log says about it. Arguments and results are those of
- * the method. `table/` has the rows for the data of users.
+ * names whose rights it needs, and what the audit log says about it. Arguments and results are those
+ * of the method. `rows.ts` explains the words, and `table/` has the rows for the data of users.
  *
  * @module
  */
 
-import type { Area } from '@rollcall/protocol'
+import type { Area, CatalogPart } from '@rollcall/protocol'
 import type { Planes } from './planes.ts'
-import { all, area, FACT, itself, OPEN, type Rules } from './rules.ts'
-import { connected } from './table/connected.ts'
-import { consumers } from './table/consumers.ts'
+import { allNames, area, checkedLater, oneName, OPEN_METHOD, OPEN_PROPERTY } from './rows.ts'
+import type { Rows } from './rows.ts'
 import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
 import { machineReports } from './table/machines.ts'
 import { tree } from './table/namespaces.ts'
-import { catalogState } from './table/node.ts'
-import { sentinelMachines, sentinelRules, sentinelTraffic } from './table/sentinel-rules.ts'
-import { instances, locations, overdue, persistent, sentinel } from './table/services.ts'
+import { sentinel, sentinelMachines, sentinelRules, sentinelTraffic } from './table/sentinel.ts'
+import {
+  connected,
+  consumers,
+  instances,
+  locations,
+  overdue,
+  persistent,
+} from './table/services.ts'
 
 const operator = area('operator')
+
+/** A caller hears of changes in a part of the catalog if it may read a name in one of these areas. */
+const AREAS_OF: Readonly<Record<CatalogPart, readonly Area[]>> = {
+  keys: ['keys'],
+  leases: ['keys', 'coordination', 'operator'],
+  elections: ['coordination'],
+  groups: ['coordination'],
+  namespaces: ['namespaces'],
+}
+
+/** What every caller learns about the catalog. Answers of many routes contain it. */
+const catalogState = {
+  readNow: OPEN_METHOD,
+  readable: OPEN_METHOD,
+  isShared: OPEN_PROPERTY,
+  // Sizes are 0 for a caller who may not read all that they count.
+  status: operator.reads(checkedLater, ({ planes, may }) => {
+    const status = planes.catalog.status()
+    if (may({ name: '', below: 'all' })) return status
+    const keys = may({ area: 'keys', name: '', below: 'all' }) ? status.keys : 0
+    return { ...status, keys, leases: 0, sessions: 0, sizeBytes: 0 }
+  }),
+  subscribe: operator.reads(checkedLater, (scope, listener) =>
+    scope.planes.catalog.subscribe((part) => {
+      if (AREAS_OF[part].some((one) => scope.may({ area: one, name: '', below: 'some' })))
+        listener(part)
+    }),
+  ),
+} satisfies Rows<Planes['catalog']>
 
 export const TABLE = {
   instances,
@@ -36,48 +70,48 @@ export const TABLE = {
     ...tree,
     sentinelRules,
     backups: {
-      restore: operator.writes(all, {
+      restore: operator.writes(allNames, {
         audit: ([, options]) => (options?.isDryRun === true ? [] : [{}]),
       }),
       // The only read with a line, since it copies every value.
-      open: operator.reads(all, { audit: () => [{}] }),
-      status: operator.reads(all),
+      open: operator.reads(allNames, { audit: () => [{}] }),
+      status: operator.reads(allNames),
     },
   },
   locations,
   consumers,
   overdue,
   // Needs no right, since it returns nothing. Only `diagnose` shows what was noted.
-  shortfalls: { note: OPEN },
+  shortfalls: { note: OPEN_METHOD },
   // These only compute from a group that the caller has read.
-  coordinator: { node: FACT, planOf: OPEN, countsOf: OPEN },
-  health: OPEN,
+  coordinator: { node: OPEN_PROPERTY, planOf: OPEN_METHOD, countsOf: OPEN_METHOD },
+  health: OPEN_METHOD,
   cluster: {
-    hasOthers: FACT,
-    removeMember: operator.writes(itself),
-    removeZone: operator.writes(itself),
-    status: operator.reads(all),
-    members: operator.reads(all),
-    zones: operator.reads(all),
+    hasOthers: OPEN_PROPERTY,
+    removeMember: operator.writes(oneName),
+    removeZone: operator.writes(oneName),
+    status: operator.reads(allNames),
+    members: operator.reads(allNames),
+    zones: operator.reads(allNames),
   },
   catalogMembers: {
-    identity: FACT,
-    own: FACT,
-    absence: FACT,
-    isSecretRequired: FACT,
+    identity: OPEN_PROPERTY,
+    own: OPEN_PROPERTY,
+    absence: OPEN_PROPERTY,
+    isSecretRequired: OPEN_PROPERTY,
     add: operator.writes(({ id }) => id),
-    promote: operator.writes(itself),
-    remove: operator.writes(itself),
-    transfer: operator.writes(all, { audit: ([to], leader) => [{ to: leader ?? to }] }),
-    recover: operator.writes(all),
+    promote: operator.writes(oneName),
+    remove: operator.writes(oneName),
+    transfer: operator.writes(allNames, { audit: ([to], leader) => [{ to: leader ?? to }] }),
+    recover: operator.writes(allNames),
   },
-  audit: { recent: operator.reads(all) },
-  clusterAudit: { read: operator.reads(all) },
-  principals: { list: operator.reads(all) },
-  limits: { useOf: operator.reads(all), sharesOf: operator.reads(all) },
-  diagnose: operator.reads(all),
-  metrics: { text: area('metrics').reads(all) },
-} satisfies Rules<Planes>
+  audit: { recent: operator.reads(allNames) },
+  clusterAudit: { read: operator.reads(allNames) },
+  principals: { list: operator.reads(allNames) },
+  limits: { useOf: operator.reads(allNames), sharesOf: operator.reads(allNames) },
+  diagnose: operator.reads(allNames),
+  metrics: { text: area('metrics').reads(allNames) },
+} satisfies Rows<Planes>
 
 /** Returns the area of a row, such as `catalog.kv.put`; undefined if the table has no such row. */
 export function areaOfOperation(operation: string): Area | undefined {

@@ -9,7 +9,7 @@ import type { Writer } from '../bridges/index.ts'
 import { unlessRefused, type Need } from '../security/index.ts'
 import { toWrite } from './needs.ts'
 import type { Planes } from './planes.ts'
-import type { CallerAndDemand, Offered } from './rules.ts'
+import type { CallerAndDemand, Offered } from './rows.ts'
 import type { TABLE } from './table.ts'
 
 export function writerOf(

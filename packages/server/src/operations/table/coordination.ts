@@ -7,103 +7,94 @@
 import { EVERY_APP, SENTINEL_ENV } from '../../bridges/index.ts'
 import type { Catalog, GroupEntry, Groups, Queues, ShardSource } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
-import { ofCandidacy, ofCheckpoint } from '../costs.ts'
-import {
-  area,
-  itself,
-  some,
-  someBelow,
-  type First,
-  type Rules,
-  type Scope,
-  type Touched,
-} from '../rules.ts'
-import { usable } from './lease-rights.ts'
+import { costOfCandidacy, costOfCheckpoint } from '../costs.ts'
+import { area, oneName, someBelow, someName } from '../rows.ts'
+import type { FirstArg, RowNeed, Rows, Scope } from '../rows.ts'
+import { usableLeases } from './lease-rights.ts'
 
-const { reads, removes, renews, writes } = area('coordination')
+const { reads, removes, writesRoutinely, writes } = area('coordination')
 
-const named = ({ name }: { readonly name: string }): Touched => name
-const group = (place: { readonly group: string }): Touched => place.group
+const named = ({ name }: { readonly name: string }): RowNeed => name
+const group = (place: { readonly group: string }): RowNeed => place.group
 const groupsOf = ({ planes }: Scope): Groups => planes.catalog.groups
 
-const queued = ([{ name, candidate }]: First<
+const candidateLine = ([{ name, candidate }]: FirstArg<
   Record<'name' | 'candidate', string>
 >): AuditSubject[] => [{ name, id: candidate }]
-const worker = ([{ group: name, member }]: First<
+const workerLine = ([{ group: name, member }]: FirstArg<
   Record<'group' | 'member', string>
 >): AuditSubject[] => [{ name, id: member }]
 
 const queues = (use: 'leaders' | 'locks') =>
   ({
     enter: writes(named, {
-      limited: (scope, request) =>
-        scope.planes.catalog[use].enter({ ...request, among: usable(scope) }),
-      audit: queued,
-      costs: ({ catalog }, { name, candidate }) => ofCandidacy(catalog[use].queue(name), candidate),
+      forLimitedRights: (scope, request) =>
+        scope.planes.catalog[use].enter({ ...request, among: usableLeases(scope) }),
+      audit: candidateLine,
+      cost: ({ catalog }, request) => costOfCandidacy(catalog[use], request),
     }),
-    leave: removes(named, { audit: queued }),
-    first: reads(itself),
-    queue: reads(itself),
-    subscribe: reads(itself),
+    leave: removes(named, { audit: candidateLine }),
+    first: reads(oneName),
+    queue: reads(oneName),
+    subscribe: reads(oneName),
     position: reads(named),
     isWaiting: reads(named),
     list: reads(
       ({ namePrefix }) => someBelow(namePrefix),
       ({ planes, may }, query) => planes.catalog[use].list({ ...query, among: may }),
     ),
-  }) satisfies Rules<Queues>
+  }) satisfies Rows<Queues>
 
 const groups = {
   // Assignments and checkpoints outlive a change of the source, so the old source counts too.
-  put: writes(itself, {
-    limited: (scope, ...[name, spec, options]) => {
+  put: writes(oneName, {
+    forLimitedRights: (scope, ...[name, spec, options]) => {
       const checkSource = sourceCheck(scope)
       checkSource(spec.source)
       return groupsOf(scope).put(name, spec, { ...options, checkSource })
     },
-    costs: ({ catalog }, name, spec) => ({ writes: 1, grows: catalog.usage.ofGroup(name, spec) }),
+    cost: ({ catalog }, name, spec) => ({ writes: 1, adds: catalog.usage.ofGroup(name, spec) }),
   }),
-  delete: removes(itself),
-  saveCheckpoint: renews(group, { costs: ofCheckpoint }),
-  get: reads(itself, readableGroup),
-  drainsOf: reads(itself),
-  subscribe: reads(itself),
-  from: reads(some, readableGroups),
+  delete: removes(oneName),
+  saveCheckpoint: writesRoutinely(group, { cost: costOfCheckpoint }),
+  get: reads(oneName, readableGroup),
+  drainsOf: reads(oneName),
+  subscribe: reads(oneName),
+  from: reads(someName, readableGroups),
   members: {
     join: writes(group, {
-      limited: (scope, request) =>
+      forLimitedRights: (scope, request) =>
         groupsOf(scope).members.join({
           ...request,
-          among: usable(scope),
+          among: usableLeases(scope),
           checkSource: sourceCheck(scope),
         }),
-      audit: worker,
+      audit: workerLine,
     }),
-    edit: writes(group, { audit: worker }),
-    leave: removes(group, { audit: worker }),
+    edit: writes(group, { audit: workerLine }),
+    leave: removes(group, { audit: workerLine }),
     assignmentAfter: reads(group, (scope, membership, generation) => {
       readableGroup(scope, membership.group)
       return groupsOf(scope).members.assignmentAfter(membership, generation)
     }),
   },
-  reports: { acknowledge: renews(group), report: renews(group) },
-} satisfies Rules<Groups>
+  reports: { acknowledge: writesRoutinely(group), report: writesRoutinely(group) },
+} satisfies Rows<Groups>
 
 export const queuesAndGroups = {
-  leaders: { ...queues('leaders'), proclaim: writes(named, { audit: queued }) },
+  leaders: { ...queues('leaders'), proclaim: writes(named, { audit: candidateLine }) },
   locks: {
     ...queues('locks'),
     enterIfFree: writes(named, {
-      limited: (scope, request) =>
-        scope.planes.catalog.locks.enterIfFree({ ...request, among: usable(scope) }),
-      audit: queued,
-      costs: ({ catalog }, { name, candidate }) =>
-        ofCandidacy(catalog.locks.queue(name), candidate),
+      forLimitedRights: (scope, request) =>
+        scope.planes.catalog.locks.enterIfFree({ ...request, among: usableLeases(scope) }),
+      audit: candidateLine,
+      cost: ({ catalog }, request) => costOfCandidacy(catalog.locks, request),
     }),
-    held: reads(itself),
+    held: reads(oneName),
   },
   groups,
-} satisfies Rules<Catalog>
+} satisfies Rows<Catalog>
 
 function readableGroup(scope: Scope, name: string): GroupEntry {
   const entry = groupsOf(scope).get(name)
@@ -113,19 +104,19 @@ function readableGroup(scope: Scope, name: string): GroupEntry {
 
 function* readableGroups(scope: Scope, from: string): Iterable<readonly [string, GroupEntry]> {
   for (const [name, entry] of groupsOf(scope).from(from)) {
-    const needs = entry.spec ? needsOf(scope, entry.spec.source) : []
+    const needs = entry.spec ? needsOfSource(scope, entry.spec.source) : []
     if ([name, ...needs].every(scope.may)) yield [name, entry]
   }
 }
 
 function sourceCheck(scope: Scope): (source: ShardSource) => void {
   return (source) => {
-    for (const need of needsOf(scope, source)) scope.demand(need)
+    for (const need of needsOfSource(scope, source)) scope.demand(need)
   }
 }
 
 /** The shards of a source show the ids and addresses of its instances or machines. */
-function needsOf({ planes }: Scope, source: ShardSource): readonly Touched[] {
+function needsOfSource({ planes }: Scope, source: ShardSource): readonly RowNeed[] {
   const may = 'read'
   if ('machines' in source)
     return [{ area: 'namespaces', may, name: source.machines, below: 'all' }]

@@ -6,7 +6,7 @@
 
 import { KeySelection, type KvChanges } from '../../catalog/index.ts'
 import type { Rights } from '../../security/index.ts'
-import type { Scope } from '../rules.ts'
+import type { Scope } from '../rows.ts'
 
 const SELECTIONS = new WeakMap<Rights, KeySelection>()
 

@@ -6,57 +6,47 @@
 
 import type { Catalog, Txn, TxnOperation } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
-import { ofPut, ofTxn } from '../costs.ts'
-import {
-  all,
-  area,
-  below,
-  itself,
-  OPEN,
-  some,
-  someBelow,
-  type Rules,
-  type Touched,
-} from '../rules.ts'
-import { holders } from './holders.ts'
+import { costOfPut, costOfTxn } from '../costs.ts'
+import { allBelow, allNames, area, oneName, OPEN_METHOD, someBelow, someName } from '../rows.ts'
+import type { RowNeed, Rows } from '../rows.ts'
 import { changesView, readableKeys } from './key-views.ts'
-import { managed, usable } from './lease-rights.ts'
-import { keyedLeases, leases } from './leases.ts'
+import { managedLeases, usableLeases } from './lease-rights.ts'
+import { holders, keyedLeases, leases } from './leases.ts'
 import { marked, sessions } from './sessions.ts'
 
 const keys = area('keys')
 const operator = area('operator')
 
 export const keysAndLeases = {
-  txn: keys.writes(keysOf, {
-    limited: (scope, txn, options) =>
-      scope.planes.catalog.txn(txn, { ...options, among: usable(scope) }),
+  txn: keys.writes(needsOfTxn, {
+    forLimitedRights: (scope, txn, options) =>
+      scope.planes.catalog.txn(txn, { ...options, among: usableLeases(scope) }),
     audit: ([{ then, otherwise }], answer) => {
       const ran = answer?.succeeded === false ? otherwise : then
-      return (answer ? ran : [...then, ...otherwise]).flatMap(subjectOf)
+      return (answer ? ran : [...then, ...otherwise]).flatMap(operationLine)
     },
-    signs: 1,
-    costs: ofTxn,
+    signedArgIndex: 1,
+    cost: costOfTxn,
   }),
   kv: {
-    onRestart: OPEN,
-    put: keys.writes(itself, {
-      limited: (scope, ...[key, value, options]) =>
-        scope.planes.catalog.kv.put(key, value, { ...options, among: usable(scope) }),
-      signs: 2,
-      costs: ofPut,
+    onRestart: OPEN_METHOD,
+    put: keys.writes(oneName, {
+      forLimitedRights: (scope, ...[key, value, options]) =>
+        scope.planes.catalog.kv.put(key, value, { ...options, among: usableLeases(scope) }),
+      signedArgIndex: 2,
+      cost: costOfPut,
     }),
-    delete: keys.removes(itself, { signs: 1 }),
-    deletePrefix: keys.removes(below, { signs: 1 }),
-    get: keys.reads(itself),
-    peek: keys.reads(itself),
+    delete: keys.removes(oneName, { signedArgIndex: 1 }),
+    deletePrefix: keys.removes(allBelow, { signedArgIndex: 1 }),
+    get: keys.reads(oneName),
+    peek: keys.reads(oneName),
     list: keys.reads(
       ({ prefix }) => someBelow(prefix),
       (scope, query) =>
         scope.planes.catalog.kv.list({
           ...query,
           among: readableKeys(scope),
-          sessions: managed(scope, 'read'),
+          sessions: managedLeases(scope, 'read'),
         }),
     ),
     subscribe: keys.reads(someBelow, (scope, prefix, listener) =>
@@ -72,46 +62,46 @@ export const keysAndLeases = {
     ),
   },
   keyTexts: {
-    confirm: OPEN,
-    get: keys.reads(itself),
-    compare: keys.reads(itself),
-    subscribe: keys.reads(itself),
-    put: keys.writes(itself, {
+    confirm: OPEN_METHOD,
+    get: keys.reads(oneName),
+    compare: keys.reads(oneName),
+    subscribe: keys.reads(oneName),
+    put: keys.writes(oneName, {
       audit: ([name], result) =>
         result === 'unchanged' || result === 'conflict' ? [] : [{ name }],
-      signs: 2,
-      costs: ofPut,
+      signedArgIndex: 2,
+      cost: costOfPut,
     }),
   },
   kvHistory: {
-    of: keys.reads(itself),
-    retention: operator.reads(all),
-    keep: operator.writes(all, { audit: ([name]) => [{ name }] }),
-    forget: operator.writes(all, { audit: ([name]) => [{ name }] }),
+    of: keys.reads(oneName),
+    retention: operator.reads(allNames),
+    keep: operator.writes(allNames, { audit: ([name]) => [{ name }] }),
+    forget: operator.writes(allNames, { audit: ([name]) => [{ name }] }),
   },
   leases,
   keyedLeases,
   marked,
   sessions,
   holders,
-} satisfies Rules<Catalog>
+} satisfies Rows<Catalog>
 
 /** Both branches count, so that a refusal does not reveal the result of a compare. */
-function keysOf({ compares, then, otherwise }: Txn): readonly Touched[] {
-  const compared = compares.map((one): Touched =>
+function needsOfTxn({ compares, then, otherwise }: Txn): readonly RowNeed[] {
+  const compared = compares.map((one): RowNeed =>
     'key' in one ? { name: one.key, may: 'read' } : { name: one.prefix, below: 'all', may: 'read' },
   )
-  const touched = [...compared, ...[...then, ...otherwise].map(keyOf)]
-  return touched.length > 0 ? touched : [some()]
+  const touched = [...compared, ...[...then, ...otherwise].map(needOfOperation)]
+  return touched.length > 0 ? touched : [someName()]
 }
 
-function keyOf(operation: TxnOperation): Touched {
-  if ('deletePrefix' in operation) return below(operation.deletePrefix.prefix)
+function needOfOperation(operation: TxnOperation): RowNeed {
+  if ('deletePrefix' in operation) return allBelow(operation.deletePrefix.prefix)
   if ('put' in operation) return operation.put.key
   return 'get' in operation ? { name: operation.get.key, may: 'read' } : operation.delete.key
 }
 
-function subjectOf(operation: TxnOperation): AuditSubject[] {
+function operationLine(operation: TxnOperation): AuditSubject[] {
   if ('put' in operation) return [{ name: operation.put.key, action: 'put' }]
   if ('delete' in operation) return [{ name: operation.delete.key, action: 'delete' }]
   return 'get' in operation ? [] : [{ name: operation.deletePrefix.prefix, action: 'deletePrefix' }]

@@ -6,7 +6,7 @@
 
 import type { Holding, LeaseFacts, LeaseFilter } from '../../catalog/index.ts'
 import { ownerOf, type Need } from '../../security/index.ts'
-import type { Scope } from '../rules.ts'
+import type { Scope } from '../rows.ts'
 
 export const AREA_OF = {
   key: 'keys',
@@ -22,7 +22,7 @@ export function demandLeases(scope: Scope, may: Need['may']): void {
 }
 
 /** The leases that the caller may renew, and attach something to. */
-export function usable(scope: Scope): LeaseFilter {
+export function usableLeases(scope: Scope): LeaseFilter {
   const { rights } = scope.caller
   const own = ownerOf(scope.caller)
   return ({ kind, name, owner, holdings }) => {
@@ -37,10 +37,10 @@ export function usable(scope: Scope): LeaseFilter {
 }
 
 /** The leases that the caller may read, or revoke. Refuses a caller who could have none. */
-export function managed(scope: Scope, may: Need['may']): LeaseFilter {
+export function managedLeases(scope: Scope, may: Need['may']): LeaseFilter {
   if (scope.may({ area: 'operator', may, name: '', below: 'all' })) return () => true
   demandLeases(scope, may)
-  const isUsable = usable(scope)
+  const isUsable = usableLeases(scope)
   return may === 'write' ? isUsable : (lease) => isPublished(scope, lease) || isUsable(lease)
 }
 

@@ -1,86 +1,113 @@
 /**
- * The operations on leases. Their rights depend on the stored lease; see `lease-rights.ts`.
+ * The operations on leases and holders. Their rights depend on the stored lease; see `lease-rights.ts`.
  *
  * @module
  */
 
-import type { KeyedLeases, NativeLeases } from '../../catalog/index.ts'
+import type { Holders, HolderView, KeyedLeases, NativeLeases } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
-import { NEW_LEASE, ofLeaseEntry } from '../costs.ts'
-import { asLease } from '../growth.ts'
-import {
-  area,
-  some,
-  someBelow,
-  type First,
-  type Rules,
-  type Scope,
-  type Touched,
-} from '../rules.ts'
+import { growthOfLease, NEW_LEASE, costOfLeaseEntry } from '../costs.ts'
+import { area, checkedLater, someBelow, someName } from '../rows.ts'
+import type { FirstArg, Rows, Scope } from '../rows.ts'
 import { readableKeys } from './key-views.ts'
-import { demandLeases, isPublished, managed, usable } from './lease-rights.ts'
+import { AREA_OF, demandLeases, isPublished, managedLeases, usableLeases } from './lease-rights.ts'
 
-const { reads, writes, removes, renews } = area('keys')
+const { reads, writes, removes, writesRoutinely } = area('keys')
 
-const byLease = (): readonly Touched[] => []
 const nativeOf = ({ planes }: Scope): NativeLeases => planes.catalog.leases
 const keyedOf = ({ planes }: Scope): KeyedLeases => planes.catalog.keyedLeases
+const holdersOf = ({ planes }: Scope): Holders => planes.catalog.holders
 
-const granted = (
-  [{ name }]: First<{ readonly name?: string | undefined }>,
+const grantLine = (
+  [{ name }]: FirstArg<{ readonly name?: string | undefined }>,
   lease: { readonly id: number } | undefined,
 ): AuditSubject[] => [{ name, id: lease?.id.toString() }]
-const revoked = ([id]: First<number>): AuditSubject[] => [{ id: String(id) }]
+const revokeLine = ([id]: FirstArg<number>): AuditSubject[] => [{ id: String(id) }]
 
 export const leases = {
-  grant: writes(byLease, {
-    limited: (scope, request) => {
+  grant: writes(checkedLater, {
+    forLimitedRights: (scope, request) => {
       demandLeases(scope, 'write')
       return nativeOf(scope).grant(request)
     },
-    audit: granted,
-    costs: () => NEW_LEASE,
-    grows: asLease,
+    audit: grantLine,
+    cost: () => NEW_LEASE,
+    growth: growthOfLease,
   }),
-  keepAlive: renews(byLease, (scope, ids) => {
+  keepAlive: writesRoutinely(checkedLater, (scope, ids) => {
     demandLeases(scope, 'write')
-    return nativeOf(scope).keepAlive(ids, { among: usable(scope) })
+    return nativeOf(scope).keepAlive(ids, { among: usableLeases(scope) })
   }),
-  revoke: removes(byLease, {
-    limited: (scope, id) => nativeOf(scope).revoke(id, { among: managed(scope, 'write') }),
-    audit: revoked,
+  revoke: removes(checkedLater, {
+    forLimitedRights: (scope, id) =>
+      nativeOf(scope).revoke(id, { among: managedLeases(scope, 'write') }),
+    audit: revokeLine,
   }),
-  get: reads(byLease, (scope, id) =>
+  get: reads(checkedLater, (scope, id) =>
     nativeOf(scope)
-      .get(id, { among: managed(scope, 'read') })
+      .get(id, { among: managedLeases(scope, 'read') })
       .then((lease) =>
         lease.kind === 'raftd'
           ? lease
           : { ...lease, keys: lease.keys.filter(readableKeys(scope).has) },
       ),
   ),
-  list: reads(byLease, (scope, query) =>
-    nativeOf(scope).list({ ...query, among: managed(scope, 'read') }),
+  list: reads(checkedLater, (scope, query) =>
+    nativeOf(scope).list({ ...query, among: managedLeases(scope, 'read') }),
   ),
-} satisfies Rules<NativeLeases>
+} satisfies Rows<NativeLeases>
 
 export const keyedLeases = {
-  grant: writes(({ name }) => name, { audit: granted, costs: () => NEW_LEASE, grows: asLease }),
-  keepAlive: renews(some, {
-    limited: (scope, id, entry) => keyedOf(scope).keepAlive(id, entry, { among: usable(scope) }),
+  grant: writes(({ name }) => name, {
+    audit: grantLine,
+    cost: () => NEW_LEASE,
+    growth: growthOfLease,
+  }),
+  keepAlive: writesRoutinely(someName, {
+    forLimitedRights: (scope, id, entry) =>
+      keyedOf(scope).keepAlive(id, entry, { among: usableLeases(scope) }),
     // The heartbeat of raftd's clients also sets their key.
     audit: ([id, { key }], hasWritten) => (hasWritten ? [{ name: key, id: String(id) }] : []),
-    costs: ofLeaseEntry,
-    grows: asLease,
+    cost: costOfLeaseEntry,
+    growth: growthOfLease,
   }),
-  refreshAll: renews(some, (scope, id) => keyedOf(scope).refreshAll(id, { among: usable(scope) })),
-  revoke: removes(byLease, {
-    limited: (scope, id) => keyedOf(scope).revoke(id, { among: managed(scope, 'write') }),
-    audit: revoked,
+  refreshAll: writesRoutinely(someName, (scope, id) =>
+    keyedOf(scope).refreshAll(id, { among: usableLeases(scope) }),
+  ),
+  revoke: removes(checkedLater, {
+    forLimitedRights: (scope, id) =>
+      keyedOf(scope).revoke(id, { among: managedLeases(scope, 'write') }),
+    audit: revokeLine,
   }),
-  get: reads(byLease, (scope, id) => keyedOf(scope).get(id, { among: managed(scope, 'read') })),
+  get: reads(checkedLater, (scope, id) =>
+    keyedOf(scope).get(id, { among: managedLeases(scope, 'read') }),
+  ),
   find: reads(
     ({ namePrefix }) => someBelow(namePrefix),
     (scope, query) => keyedOf(scope).find({ ...query, among: (one) => isPublished(scope, one) }),
   ),
-} satisfies Rules<KeyedLeases>
+} satisfies Rows<KeyedLeases>
+
+/** A caller sees the leases and sessions that it may read, and of their holdings the names that it may read. */
+export const holders = {
+  list: reads(checkedLater, (scope, query) =>
+    holdersOf(scope).list({ ...query, ...viewOf(scope) }),
+  ),
+  keys: reads(checkedLater, (scope, query) =>
+    holdersOf(scope).keys({ ...query, ...viewOf(scope) }),
+  ),
+  session: reads(checkedLater, (scope, id) => holdersOf(scope).session(id, viewOf(scope))),
+  end: removes(checkedLater, {
+    forLimitedRights: (scope, query) =>
+      holdersOf(scope).end({ ...query, among: managedLeases(scope, 'write') }),
+    audit: ([{ owner: name, kind }], ended) =>
+      ended?.items.map(({ kind: type, id }) => ({ name, type, id })) ?? [{ name, type: kind }],
+  }),
+} satisfies Rows<Holders>
+
+function viewOf(scope: Scope): HolderView {
+  return {
+    among: managedLeases(scope, 'read'),
+    mayRead: ({ kind, name }) => scope.may({ area: AREA_OF[kind], name }),
+  }
+}

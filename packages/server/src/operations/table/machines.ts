@@ -7,56 +7,59 @@
 import { MACHINE_SERVICE } from '@rollcall/protocol'
 import type { MachineReports } from '../../bridges/index.ts'
 import type { Claiming, Machines, Viewer } from '../../catalog/index.ts'
-import { ofMachine, ofReport } from '../costs.ts'
-import { area, some, type Rules, type Scope, type Touched } from '../rules.ts'
+import { costOfMachine, costOfReport } from '../costs.ts'
+import { area, checkedLater, someName, type RowNeed, type Rows, type Scope } from '../rows.ts'
 
-const { reads, writes, renews } = area('namespaces')
+const { reads, writes, writesRoutinely } = area('namespaces')
 
 /** An instance of this service adds its machine to the tree too, so reports need the same right. */
 const REPORT = { area: 'services', may: 'write', name: MACHINE_SERVICE } as const
-const reportsOf = ({ planes }: Scope): Touched => ({ ...REPORT, env: planes.instances.place.env })
-const inSomeEnv = (): Touched => ({ ...REPORT, below: 'some' })
-const nothing = (): readonly Touched[] => []
+const rightToReport = ({ planes }: Scope): RowNeed => ({
+  ...REPORT,
+  env: planes.instances.place.env,
+})
+const reportInSomeEnv = (): RowNeed => ({ ...REPORT, below: 'some' })
 const machinesOf = ({ planes }: Scope): Machines => planes.catalog.machines
 
 export const machines = {
-  register: writes(inSomeEnv, {
-    limited: (scope, ...args) => {
-      scope.demand(reportsOf(scope))
+  register: writes(reportInSomeEnv, {
+    forLimitedRights: (scope, ...args) => {
+      scope.demand(rightToReport(scope))
       return machinesOf(scope).register(...args)
     },
     // Agents repeat this call.
     audit: ([name], placed) => (placed?.created === false ? [] : [{ name }]),
-    costs: ofMachine,
+    cost: costOfMachine,
     // The agent of a new machine registers it before its services.
-    grows: () => 'instances',
+    growth: () => 'instances',
   }),
-  placements: reads(some, async (scope, hostnames) => {
+  placements: reads(someName, async (scope, hostnames) => {
     const placements = await machinesOf(scope).placements(hostnames)
     return placements.map((paths) => (paths.every((path) => scope.may(path)) ? paths : []))
   }),
-  find: reads(nothing, (scope, hostname) => machinesOf(scope).find(hostname, viewerOf(scope))),
-  lookUp: reads(nothing, (scope, name) => machinesOf(scope).lookUp(name, viewerOf(scope))),
-  namesAt: reads(nothing, (scope, ip) => machinesOf(scope).namesAt(ip, viewerOf(scope))),
-  hasBelow: reads(nothing, (scope, name) => machinesOf(scope).hasBelow(name, viewerOf(scope))),
-  describe: reads(some, (scope, hostname) =>
+  find: reads(checkedLater, (scope, hostname) => machinesOf(scope).find(hostname, viewerOf(scope))),
+  lookUp: reads(checkedLater, (scope, name) => machinesOf(scope).lookUp(name, viewerOf(scope))),
+  namesAt: reads(checkedLater, (scope, ip) => machinesOf(scope).namesAt(ip, viewerOf(scope))),
+  hasBelow: reads(checkedLater, (scope, name) => machinesOf(scope).hasBelow(name, viewerOf(scope))),
+  describe: reads(someName, (scope, hostname) =>
     machinesOf(scope).describe(hostname, { ...viewerOf(scope), mayRead: scope.may }),
   ),
-  // An agent reads its rules without a right on namespaces. A part of them would name services wrongly.
-  agentRules: reads(nothing, (scope, hostname) => {
-    if (!scope.may(some())) scope.demand(reportsOf(scope))
+  // An agent reads its rules without a right on namespaces. Another caller gets all of them or a
+  // refusal, since a part of the rules would name services wrongly.
+  agentRules: reads(checkedLater, (scope, hostname) => {
+    if (!scope.may(someName())) scope.demand(rightToReport(scope))
     const found = machinesOf(scope).agentRules(hostname, viewerOf(scope))
-    if (!found.namespaces.every((ns) => scope.may(ns))) scope.demand(reportsOf(scope))
+    if (!found.namespaces.every((ns) => scope.may(ns))) scope.demand(rightToReport(scope))
     return found
   }),
-} satisfies Rules<Machines>
+} satisfies Rows<Machines>
 
 export const machineReports = {
-  report: writes(inSomeEnv, {
-    limited: (scope, report, reporter) => {
-      scope.demand(reportsOf(scope))
+  report: writes(reportInSomeEnv, {
+    forLimitedRights: (scope, report, reporter) => {
+      scope.demand(rightToReport(scope))
       // A principal without a namespace of its own speaks for the agents of all machines.
-      const options = scope.may(some()) ? claiming(scope, reporter) : reporter
+      const options = scope.may(someName()) ? withHostRights(scope, reporter) : reporter
       return scope.planes.machineReports.report(report, options)
     },
     audit: ([{ oldHostname, newHostname }], reported) => {
@@ -67,22 +70,22 @@ export const machineReports = {
         isRename ? { name: oldHostname, to: newHostname, action } : { name: newHostname, action },
       ]
     },
-    signs: 1,
-    costs: ofReport,
+    signedArgIndex: 1,
+    cost: costOfReport,
   }),
-  renew: renews(inSomeEnv, (scope, hostname) => {
-    scope.demand(reportsOf(scope))
+  renew: writesRoutinely(reportInSomeEnv, (scope, hostname) => {
+    scope.demand(rightToReport(scope))
     scope.planes.machineReports.renew(hostname)
   }),
-  envs: reads(nothing, ({ planes, may }) => {
+  envs: reads(checkedLater, ({ planes, may }) => {
     const agents = { ...REPORT, may: 'read' } as const
     if (!may({ ...agents, below: 'some' })) return undefined
     return planes.machineReports.envs()?.filter(({ env }) => may({ ...agents, env }))
   }),
-} satisfies Rules<MachineReports>
+} satisfies Rows<MachineReports>
 
 /** Adds the rights by which a write may give a namespace a hostname or a `match` rule. */
-export function claiming<Options extends object>(
+export function withHostRights<Options extends object>(
   scope: Scope,
   options: Options | undefined,
 ): Partial<Options> & Claiming {
@@ -103,7 +106,7 @@ export function claiming<Options extends object>(
 function viewerOf(scope: Scope): Viewer {
   const { may } = scope
   return {
-    mayRead: (name) => may(name) || may(reportsOf(scope)),
+    mayRead: (name) => may(name) || may(rightToReport(scope)),
     mayWrite: (name) => may({ name, may: 'write' }),
   }
 }

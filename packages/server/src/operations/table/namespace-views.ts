@@ -11,7 +11,7 @@ import type {
   NamespaceChanges,
   NamespaceTree,
 } from '../../catalog/index.ts'
-import { below, someBelow, type Scope } from '../rules.ts'
+import { allBelow, someBelow, type Scope } from '../rows.ts'
 
 /** Whether a path is readable, or leads to one that is. */
 export function isShown({ may }: Scope, path: string): boolean {
@@ -52,7 +52,9 @@ export function changesView(
 function crossesRights(scope: Scope, change: NamespaceChange): boolean {
   if (change.kind !== 'moved') return false
   const ends = [change.path, change.namespace.path]
-  return ends.some((path) => isShown(scope, path)) && !ends.every((path) => scope.may(below(path)))
+  return (
+    ends.some((path) => isShown(scope, path)) && !ends.every((path) => scope.may(allBelow(path)))
+  )
 }
 
 function changeView(scope: Scope, change: NamespaceChange): NamespaceChange | undefined {

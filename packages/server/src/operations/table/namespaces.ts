@@ -15,51 +15,51 @@ import type {
   Transfer,
 } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
-import { ofCount, SEARCH } from '../costs.ts'
+import { costOfCount, SEARCH } from '../costs.ts'
 import {
+  allBelow,
   area,
-  below,
-  FACT,
-  itself,
-  OPEN,
-  some,
+  oneName,
+  OPEN_METHOD,
+  OPEN_PROPERTY,
   someBelow,
-  type First,
-  type Rules,
-  type Scope,
-  type Touched,
-} from '../rules.ts'
-import { claiming, machines } from './machines.ts'
+  someName,
+} from '../rows.ts'
+import type { FirstArg, RowNeed, Rows, Scope } from '../rows.ts'
+import { withHostRights, machines } from './machines.ts'
 import { changesView, isShown, readablePart, treeView, viewOf } from './namespace-views.ts'
 
 const { reads, removes, writes } = area('namespaces')
 const operator = area('operator')
 
-const inNs = ({ ns }: { readonly ns?: string | undefined } = {}): Touched => ns ?? some()
+const inNs = ({ ns }: { readonly ns?: string | undefined } = {}): RowNeed => ns ?? someName()
 const treeOf = ({ planes }: Scope): Namespaces => planes.catalog.namespaces
-const rowsIn = ({ planes }: Scope): Resources => planes.catalog.resources
+const resourcesOf = ({ planes }: Scope): Resources => planes.catalog.resources
 
 const namespaces = {
-  rootName: FACT,
-  onRestart: OPEN,
-  version: reads(some),
+  rootName: OPEN_PROPERTY,
+  onRestart: OPEN_METHOD,
+  version: reads(someName),
   create: writes((parent, { name }) => childOf(parent, name), {
-    limited: (scope, ...[parent, namespace, options]) =>
-      treeOf(scope).create(parent, namespace, branching(scope, options)),
-    audit: ([parent, { name }], written) => [...branched(written), { name: childOf(parent, name) }],
+    forLimitedRights: (scope, ...[parent, namespace, options]) =>
+      treeOf(scope).create(parent, namespace, withBranchRights(scope, options)),
+    audit: ([parent, { name }], written) => [
+      ...branchLine(written),
+      { name: childOf(parent, name) },
+    ],
   }),
-  change: writes(changed, {
-    limited: (scope, ...[path, patch, options]) =>
-      treeOf(scope).change(path, patch, branching(scope, options)),
+  change: writes(needsOfChange, {
+    forLimitedRights: (scope, ...[path, patch, options]) =>
+      treeOf(scope).change(path, patch, withBranchRights(scope, options)),
     audit: ([name, { kind }], written) => [
-      ...branched(written),
+      ...branchLine(written),
       { name, to: written?.namespace.path, ...(kind && { action: KIND_WORDS[kind] }) },
     ],
   }),
-  delete: removes(below),
+  delete: removes(allBelow),
   get: reads(someBelow, (scope, path) => readablePart(scope, treeOf(scope).get(path))),
-  find: reads(some, (scope, path) => viewOf(scope, treeOf(scope).find(path))),
-  byId: reads(some, (scope, id) => viewOf(scope, treeOf(scope).byId(id))),
+  find: reads(someName, (scope, path) => viewOf(scope, treeOf(scope).find(path))),
+  byId: reads(someName, (scope, id) => viewOf(scope, treeOf(scope).byId(id))),
   below: reads(someBelow, (scope, path) =>
     [...treeOf(scope).below(path)].flatMap((one) => viewOf(scope, one) ?? []),
   ),
@@ -80,54 +80,57 @@ const namespaces = {
       .changesSince(path, revision)
       ?.flatMap((changes) => changesView(scope, changes) ?? []),
   ),
-} satisfies Rules<Namespaces>
+} satisfies Rows<Namespaces>
 
 const resources = {
   add: writes(inNs, {
-    limited: (scope, ...[place, resource, options]) =>
-      rowsIn(scope).add(place, resource, claiming(scope, options)),
-    audit: rowsOf,
+    forLimitedRights: (scope, ...[place, resource, options]) =>
+      resourcesOf(scope).add(place, resource, withHostRights(scope, options)),
+    audit: resourceLines,
   }),
   replace: writes(inNs, {
-    limited: (scope, ...[place, list, options]) =>
-      rowsIn(scope).replace(place, list, claiming(scope, options)),
+    forLimitedRights: (scope, ...[place, list, options]) =>
+      resourcesOf(scope).replace(place, list, withHostRights(scope, options)),
     audit: ([{ ns, type }]) => [{ name: ns, type }],
-    costs: (_, _place, list) => ofCount(list.length),
+    cost: (_, _place, list) => costOfCount(list.length),
   }),
   merge: writes(inNs, {
-    limited: (scope, ...[target, patch, options]) =>
-      rowsIn(scope).merge(amongReadable(scope, target), patch, claiming(scope, options)),
-    audit: rowsOf,
+    forLimitedRights: (scope, ...[target, patch, options]) =>
+      resourcesOf(scope).merge(amongReadable(scope, target), patch, withHostRights(scope, options)),
+    audit: resourceLines,
   }),
   delete: removes(inNs, {
-    limited: (scope, target, options) =>
-      rowsIn(scope).delete(amongReadable(scope, target), options),
-    audit: rowsOf,
+    forLimitedRights: (scope, target, options) =>
+      resourcesOf(scope).delete(amongReadable(scope, target), options),
+    audit: resourceLines,
   }),
-  batch: writes((_type, operations) => [...operations.map(nsOf), some()], {
-    limited: (scope, ...[type, operations, options]) =>
-      rowsIn(scope).batch(type, operations, claiming(scope, options)),
-    audit: ([type, operations]) => operations.map((one) => ({ type, ...subjectOf(one) })),
-    costs: (_, _type, operations) => ofCount(operations.filter((one) => !('delete' in one)).length),
+  batch: writes((_type, operations) => [...operations.map(nsOf), someName()], {
+    forLimitedRights: (scope, ...[type, operations, options]) =>
+      resourcesOf(scope).batch(type, operations, withHostRights(scope, options)),
+    audit: ([type, operations]) => operations.map((one) => ({ type, ...operationLine(one) })),
+    cost: (_, _type, operations) =>
+      costOfCount(operations.filter((one) => !('delete' in one)).length),
   }),
-  // A missing right is the problem of one operation, which then reveals nothing else.
-  check: reads(some, (scope, type, operations) =>
-    rowsIn(scope).check(type, operations, {
-      ...claiming(scope, {}),
+  // An operation that the caller may not make gets the refusal as its problem, and is not checked.
+  check: reads(someName, (scope, type, operations) =>
+    resourcesOf(scope).check(type, operations, {
+      ...withHostRights(scope, {}),
       admit: (operation) => {
         scope.demand({ name: nsOf(operation), may: 'write' })
       },
     }),
   ),
   copy: writes(({ from, to }) => [{ name: from, may: 'read' }, to], {
-    limited: (scope, transfer, options) => rowsIn(scope).copy(transfer, claiming(scope, options)),
-    audit: transferred,
-    costs: (_, { ids }) => ofCount(ids.length),
+    forLimitedRights: (scope, transfer, options) =>
+      resourcesOf(scope).copy(transfer, withHostRights(scope, options)),
+    audit: transferLines,
+    cost: (_, { ids }) => costOfCount(ids.length),
   }),
   move: writes(({ from, to }) => [from, to], {
-    limited: (scope, transfer, options) => rowsIn(scope).move(transfer, claiming(scope, options)),
-    audit: transferred,
-    costs: (_, { ids }) => ofCount(ids.length),
+    forLimitedRights: (scope, transfer, options) =>
+      resourcesOf(scope).move(transfer, withHostRights(scope, options)),
+    audit: transferLines,
+    cost: (_, { ids }) => costOfCount(ids.length),
   }),
   list: reads(
     ({ ns }) => someBelow(ns),
@@ -138,28 +141,28 @@ const resources = {
     ({ planes, may }, ...args) =>
       planes.catalog.resources.byId(...args).filter(({ ns }) => may(ns)),
   ),
-} satisfies Rules<Resources>
+} satisfies Rows<Resources>
 
 export const tree = {
   namespaces,
   resources,
   machines,
   search: reads(({ ns }) => someBelow(ns), {
-    limited: async ({ planes, may }, query, ending) => {
+    forLimitedRights: async ({ planes, may }, query, ending) => {
       const page = await planes.catalog.search({ ...query, among: may }, ending)
-      // The real number would tell whether hidden resources have a value.
+      // The real count of scanned resources would reveal whether hidden ones have the value.
       return { ...page, scanned: page.hits.length }
     },
-    costs: () => SEARCH,
+    cost: () => SEARCH,
   }),
   subtrees: {
-    restore: writes((_upload, { ns }) => below(ns), {
+    restore: writes((_upload, { ns }) => allBelow(ns), {
       audit: ([, { ns, isDryRun }]) => (isDryRun === true ? [] : [{ name: ns }]),
-      limited: (scope, upload, options) =>
+      forLimitedRights: (scope, upload, options) =>
         scope.planes.catalog.subtrees.restore(upload, {
           ...options,
           guard: {
-            ...claiming(scope, {}),
+            ...withHostRights(scope, {}),
             createParent: scope.demand,
             describeType: (name) => {
               scope.demand({ area: 'operator', name })
@@ -170,31 +173,33 @@ export const tree = {
     }),
   },
   types: {
-    put: operator.writes(itself),
-    delete: operator.writes(itself),
-    get: reads(some),
-    list: reads(some),
+    put: operator.writes(oneName),
+    delete: operator.writes(oneName),
+    get: reads(someName),
+    list: reads(someName),
   },
-} satisfies Rules<Catalog>
+} satisfies Rows<Catalog>
 
 /** A rename or a move takes the whole subtree to other paths. */
-function changed(path: string, { name, parent, kind }: NamespacePatch): readonly Touched[] {
-  // The refusal of another kind counts the children.
-  if (name === undefined && parent === undefined) return [kind ? below(path) : path]
+function needsOfChange(path: string, { name, parent, kind }: NamespacePatch): readonly RowNeed[] {
+  // A change of the kind needs the subtree, since its refusal says how many children there are.
+  if (name === undefined && parent === undefined) return [kind ? allBelow(path) : path]
   const slash = path.lastIndexOf('/')
   const target = childOf(parent ?? path.slice(0, Math.max(slash, 0)), name ?? path.slice(slash + 1))
-  return [below(path), below(target)]
+  return [allBelow(path), allBelow(target)]
 }
 
 type TreeOptions = Parameters<Namespaces['create']>[2]
 
 /** The right to create a child is no right to change its parent. */
-function branching(scope: Scope, options: TreeOptions): TreeOptions {
+function withBranchRights(scope: Scope, options: TreeOptions): TreeOptions {
   const mayBranch = (path: string): boolean => scope.may(path) && !!options?.mayBranch?.(path)
-  return { ...claiming(scope, options), mayBranch }
+  return { ...withHostRights(scope, options), mayBranch }
 }
 
-function branched(written: { readonly branched?: string | undefined } | undefined): AuditSubject[] {
+function branchLine(
+  written: { readonly branched?: string | undefined } | undefined,
+): AuditSubject[] {
   const name = written?.branched
   return name === undefined ? [] : [{ name, action: KIND_WORDS.inner }]
 }
@@ -218,25 +223,25 @@ function nsOf(operation: ResourceOperation): string {
   return 'update' in operation ? operation.update.ns : operation.delete.ns
 }
 
-interface Place {
+interface RowPlace {
   readonly ns?: string | undefined
   readonly id?: string
 }
 
 /** A write by id may concern several namespaces, which only its result names. */
-function rowsOf(
-  [place]: First<Place & { readonly type: string }>,
-  written: { readonly resources: readonly Place[] } | undefined,
+function resourceLines(
+  [place]: FirstArg<RowPlace & { readonly type: string }>,
+  written: { readonly resources: readonly RowPlace[] } | undefined,
 ): AuditSubject[] {
   const rows = written?.resources.length ? written.resources : [place]
   return rows.map(({ ns, id }) => ({ name: ns, type: place.type, id }))
 }
 
-function transferred([{ type, from, to, ids }]: First<Transfer>): AuditSubject[] {
+function transferLines([{ type, from, to, ids }]: FirstArg<Transfer>): AuditSubject[] {
   return ids.map((id) => ({ name: from, type, id, to }))
 }
 
-function subjectOf(operation: ResourceOperation): AuditSubject {
+function operationLine(operation: ResourceOperation): AuditSubject {
   if ('add' in operation) return { name: operation.add.ns, id: operation.add.id, action: 'add' }
   const { ns, id } = 'update' in operation ? operation.update : operation.delete
   return { name: ns, id, action: 'update' in operation ? 'update' : 'delete' }

@@ -1,64 +1,42 @@
 /**
- * The operations on services, and on the machines of Sentinel clients, which are services too.
+ * The operations on services, their instances and their consumers.
  *
  * @module
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import {
-  claimsNode,
-  SENTINEL_ENV,
-  type Locations,
-  type OverdueHeartbeats,
-  type PersistentInstances,
-  type SentinelDirectory,
-} from '../../bridges/index.ts'
-import {
-  aliasesOf,
-  inEnvOrder,
-  omittedAliasesOf,
-  withoutAliases,
-  type InstancePlane,
-  type InstanceRef,
-  type Patch,
-  type Registered,
-  type RegisterRequest,
-  type ServiceKey,
-} from '../../instances/index.ts'
+import { claimsNode } from '../../bridges/index.ts'
+import { aliasesOf, inEnvOrder, omittedAliasesOf, withoutAliases } from '../../instances/index.ts'
+import type { InstancePlane, InstanceRef, Patch, Registered } from '../../instances/index.ts'
+import type { RegisterRequest, ServiceKey } from '../../instances/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
-import { ofDefinition, ofDryRun, ofPatch, ofRegistration, ofSentinelBeat } from '../costs.ts'
+import type { Planes } from '../planes.ts'
 import {
-  area,
-  FACT,
-  OPEN,
-  some,
-  type First,
-  type Rules,
-  type Scope,
-  type Touched,
-} from '../rules.ts'
+  costOfDefinition,
+  costOfDryRun,
+  costOfPatch,
+  costOfRegistration,
+  costOfConnected,
+} from '../costs.ts'
+import { area, checkedLater, oneName, OPEN_METHOD, OPEN_PROPERTY, someName } from '../rows.ts'
+import type { FirstArg, RowNeed, Rows, Scope } from '../rows.ts'
 
-const services = area('services')
+const { reads, readsAsWriter, removes, writes, writesRoutinely } = area('services')
 
-const service = ({ service: name, env }: ServiceKey): Touched => ({ name, env })
-const app = (name: string): Touched => ({ name, env: SENTINEL_ENV })
-
-const nothing = (): [] => []
+const service = ({ service: name, env }: ServiceKey): RowNeed => ({ name, env })
 const namesOf = ({ planes }: Scope): InstancePlane['names'] => planes.instances.names
 
-const instance = ([{ service: name, env, id }]: First<InstanceRef>): AuditSubject[] => [
-  { name, env, id },
-]
+const lineOf = ({ service: name, env, id }: InstanceRef): AuditSubject => ({ name, env, id })
+const instanceLine = ([ref]: FirstArg<InstanceRef>): AuditSubject[] => [lineOf(ref)]
 
-function registered(
-  [{ ref }]: First<{ readonly ref: InstanceRef }>,
+function registrationLines(
+  [{ ref }]: FirstArg<{ readonly ref: InstanceRef }>,
   result: Registered | undefined,
 ): AuditSubject[] {
   if (result?.isRenewal) return []
-  const lines = instance([ref])
   const omitted = omittedAliasesOf(result?.instance.record.content.foreign ?? '')
-  if (omitted.length === 0) return lines
-  return [...lines, { ...lines[0], action: 'omit_alias', to: omitted.join(',') }]
+  if (omitted.length === 0) return [lineOf(ref)]
+  return [lineOf(ref), { ...lineOf(ref), action: 'omit_alias', to: omitted.join(',') }]
 }
 
 /**
@@ -78,174 +56,190 @@ function withAllowedAliases({ may }: Scope, request: RegisterRequest): RegisterR
 
 /** A name that the caller may not read does not exist. */
 const names = {
-  inAnyCase: services.reads(nothing, (scope, key) =>
+  inAnyCase: reads(checkedLater, (scope, key) =>
     namesOf(scope).inAnyCase(key).filter(readableBy(scope)),
   ),
-  inAnySpelling: services.reads(nothing, (scope, key) =>
+  inAnySpelling: reads(checkedLater, (scope, key) =>
     namesOf(scope)
       .inAnySpelling(key)
       .filter((one) => scope.may(serviceOrNodes(one))),
   ),
-  withAlias: services.reads(nothing, (scope, key) =>
+  withAlias: reads(checkedLater, (scope, key) =>
     namesOf(scope).withAlias(key).filter(readableBy(scope)),
   ),
-  endingIn: services.reads(nothing, (scope, key) =>
+  endingIn: reads(checkedLater, (scope, key) =>
     namesOf(scope)
       .endingIn(key)
       ?.filter((one) => scope.may(serviceOrNodes(one))),
   ),
-  // A write follows, so an id means only the instances that the caller may write.
-  instance: services.renews(nothing, (scope, ref) =>
+  // Fronts resolve an id before a write, so it matches only instances that the caller may write.
+  instance: readsAsWriter(checkedLater, (scope, ref) =>
     namesOf(scope).instance(ref, (key) => scope.may(service(key))),
   ),
-  // The write that follows is refused under its own name.
-  atAddress: services.renews(nothing, (scope, ref, kind) =>
+  // Without the right, the ref stays as it is, and the write that follows is refused.
+  atAddress: readsAsWriter(checkedLater, (scope, ref, kind) =>
     scope.may(service(ref)) ? namesOf(scope).atAddress(ref, kind) : ref,
   ),
-  listen: services.reads(some),
-} satisfies Rules<InstancePlane['names']>
+  listen: reads(someName),
+} satisfies Rows<InstancePlane['names']>
 
 export const instances = {
-  place: FACT,
-  revision: FACT,
-  leadingMs: FACT,
-  gap: FACT,
-  gapToPeers: FACT,
-  token: OPEN,
-  deliveredToken: OPEN,
-  register: services.writes(({ ref }) => service(ref), {
-    limited: (scope, request) =>
+  place: OPEN_PROPERTY,
+  revision: OPEN_PROPERTY,
+  leadingMs: OPEN_PROPERTY,
+  gap: OPEN_PROPERTY,
+  gapToPeers: OPEN_PROPERTY,
+  token: OPEN_METHOD,
+  deliveredToken: OPEN_METHOD,
+  register: writes(({ ref }) => service(ref), {
+    forLimitedRights: (scope, request) =>
       scope.planes.instances.register(withAllowedAliases(scope, request)),
-    audit: registered,
-    signs: 0,
-    costs: ofRegistration,
+    audit: registrationLines,
+    signedArgIndex: 0,
+    cost: costOfRegistration,
   }),
-  renew: services.renews(service),
-  beat: services.renews(service, {
-    audit: (args, beat) => (beat?.isRevived === true ? instance(args) : []),
+  renew: writesRoutinely(service),
+  beat: writesRoutinely(service, {
+    audit: (args, beat) => (beat?.isRevived === true ? instanceLine(args) : []),
   }),
-  renewMany: services.renews((items) => (items.length > 0 ? items.map(service) : some())),
-  set: services.writes(patchedServices, { audit: patched, signs: 2, costs: ofPatch }),
-  setAnywhere: services.writes(patchedServices, { audit: patched, signs: 2, costs: ofPatch }),
-  cancel: services.removes(service, { audit: instance, signs: 2 }),
-  cancelAnywhere: services.removes(service, { audit: instance, signs: 2 }),
-  protect: services.writes(service, {
+  renewMany: writesRoutinely((items) => (items.length > 0 ? items.map(service) : someName())),
+  set: writes(needOfPatch, { audit: patchLine, signedArgIndex: 2, cost: costOfPatch }),
+  setAnywhere: writes(needOfPatch, { audit: patchLine, signedArgIndex: 2, cost: costOfPatch }),
+  cancel: removes(service, { audit: instanceLine, signedArgIndex: 2 }),
+  cancelAnywhere: removes(service, { audit: instanceLine, signedArgIndex: 2 }),
+  protect: writes(service, {
     audit: ([{ service: name, env }, action]) => [{ name, env, action }],
   }),
-  instance: services.reads(serviceOrNodes),
-  snapshot: services.reads(serviceOrNodes),
-  revisionOf: services.reads(serviceOrNodes),
-  resume: services.reads(serviceOrNodes),
-  subscribe: services.reads(serviceOrNodes),
-  flush: services.reads(serviceOrNodes),
-  zonesWith: services.reads(serviceOrNodes),
-  resolve: services.reads(service),
-  shipped: services.reads(service),
-  roll: services.reads(service),
-  explain: services.reads(service, (scope, query) =>
+  instance: reads(serviceOrNodes),
+  snapshot: reads(serviceOrNodes),
+  revisionOf: reads(serviceOrNodes),
+  resume: reads(serviceOrNodes),
+  subscribe: reads(serviceOrNodes),
+  flush: reads(serviceOrNodes),
+  zonesWith: reads(serviceOrNodes),
+  resolve: reads(service),
+  shipped: reads(service),
+  roll: reads(service),
+  explain: reads(service, (scope, query) =>
     scope.planes.instances.explain({ ...query, among: readableBy(scope) }),
   ),
-  lookBack: services.reads(service, (scope, query) =>
+  lookBack: reads(service, (scope, query) =>
     scope.planes.instances.lookBack({ ...query, among: readableBy(scope) }),
   ),
-  elsewhere: services.reads(serviceOrNodes, ({ planes, may }, key) =>
+  elsewhere: reads(serviceOrNodes, ({ planes, may }, key) =>
     planes.instances.elsewhere(key).filter(({ env }) => may({ name: key.service, env })),
   ),
-  list: services.reads(
+  list: reads(
     ({ prefix = '', env }) => ({ name: prefix, env, below: 'some' }),
     (scope, query) => scope.planes.instances.list({ ...query, among: readableBy(scope) }),
   ),
-  // The order of the table would show in which env a hidden service came first.
-  serviceKeys: services.reads(some, (scope) =>
+  // Sorted, since the plane's order of envs would reveal in which one a hidden service came first.
+  serviceKeys: reads(someName, (scope) =>
     inEnvOrder([...scope.planes.instances.serviceKeys()].filter(readableBy(scope))),
   ),
-  subscribeAll: services.reads(some, ({ planes, may }, listener) =>
+  subscribeAll: reads(someName, ({ planes, may }, listener) =>
     planes.instances.subscribeAll((key, entry) => {
       if (may(service(key))) listener(key, entry)
     }),
   ),
-  changedSince: services.reads(some, (scope, revision) =>
+  changedSince: reads(someName, (scope, revision) =>
     scope.planes.instances.changedSince(revision)?.filter(readableBy(scope)),
   ),
-  readable: services.reads(nothing, ({ may }, env) =>
+  readable: reads(checkedLater, ({ may }, env) =>
     may({ name: '', env, below: 'all' }) ? undefined : (name) => may({ name, env }),
   ),
   names,
-} satisfies Rules<InstancePlane>
+} satisfies Rows<InstancePlane>
 
 export const locations = {
   // It only computes from an instance that the caller has read.
-  offered: OPEN,
-  instancesAt: services.reads(service),
-  hostAddresses: { of: services.reads(some) },
+  offered: OPEN_METHOD,
+  instancesAt: reads(service),
+  hostAddresses: { of: reads(someName) },
   byAddress: {
-    servicesAt: services.reads(nothing, async (scope, ip) =>
+    servicesAt: reads(checkedLater, async (scope, ip) =>
       (await scope.planes.locations.byAddress.servicesAt(ip)).filter(readableBy(scope)),
     ),
   },
-} satisfies Rules<Locations>
+} satisfies Rows<Planes['locations']>
 
 export const overdue = {
-  of: services.reads(service),
-  all: services.reads(some, async (scope) =>
+  of: reads(service),
+  all: reads(someName, async (scope) =>
     (await scope.planes.overdue.all()).filter(readableBy(scope)),
   ),
-} satisfies Rules<OverdueHeartbeats>
+} satisfies Rows<Planes['overdue']>
 
 export const persistent = {
-  register: services.writes(({ ref }) => service(ref), {
-    audit: registered,
-    signs: 0,
-    costs: ofDefinition,
+  register: writes(({ ref }) => service(ref), {
+    audit: registrationLines,
+    signedArgIndex: 0,
+    cost: costOfDefinition,
   }),
-  report: services.renews(service, {
+  report: writesRoutinely(service, {
     audit: ([ref, { key, status }], outcome) =>
       outcome === undefined || outcome === 'changed'
-        ? [{ ...instance([ref])[0], type: key, action: status }]
+        ? [{ ...lineOf(ref), type: key, action: status }]
         : [],
-    signs: 1,
+    signedArgIndex: 1,
   }),
-  validate: services.renews(({ ref }) => service(ref), { costs: ofDryRun }),
-  bodyOf: services.renews(service),
-  replaceForeign: services.renews(service),
-} satisfies Rules<PersistentInstances>
+  validate: readsAsWriter(({ ref }) => service(ref), { cost: costOfDryRun }),
+  bodyOf: readsAsWriter(service),
+  replaceForeign: writesRoutinely(service),
+} satisfies Rows<Planes['persistent']>
 
-export const sentinel = {
-  beat: services.renews((heartbeat) => app(heartbeat.app), {
-    audit: ([{ app: name, ip, port }], hasAppeared) =>
-      hasAppeared === false ? [] : [{ name, env: SENTINEL_ENV, id: `${ip}:${port}` }],
-    signs: 2,
-    costs: ofSentinelBeat,
+export const connected = {
+  register: writes(service, {
+    audit: ([{ service: name, env, instances }], changes) =>
+      changes
+        ? [
+            ...changes.registered.map(lineOf),
+            ...changes.cancelled.map((key) => ({ ...lineOf(key), action: 'cancel' })),
+          ]
+        : [{ name, env, id: instances[0]?.id }],
+    signedArgIndex: 0,
+    cost: costOfConnected,
   }),
-  remove: services.removes(app, {
-    audit: ([name, { ip, port }], isRemoved) =>
-      isRemoved === false ? [] : [{ name, env: SENTINEL_ENV, id: `${ip}:${port}` }],
-    signs: 2,
+  cancel: removes(service, {
+    audit: ([{ service: name, env }], cancelled) => cancelled?.map(lineOf) ?? [{ name, env }],
+    signedArgIndex: 0,
   }),
-  find: services.reads(app),
-  names: services.reads(
-    () => ({ name: '', env: SENTINEL_ENV, below: 'some' }),
-    ({ planes, may }) => planes.sentinel.names().filter((name) => may(app(name))),
+} satisfies Rows<Planes['connected']>
+
+/** These name the addresses and principals that use a service or a key, so they need the right to write it. */
+export const consumers = {
+  of: readsAsWriter(service, (scope, key, query) =>
+    scope.planes.consumers.of(key, { ...query, among: readableBy(scope) }),
   ),
-  list: area('sentinel').reads(some, ({ planes, may }, query) =>
-    planes.sentinel.list({ ...query, among: may }),
+  dependenciesOf: readsAsWriter(service, (scope, key) =>
+    scope.planes.consumers.dependenciesOf(key, { among: readableBy(scope) }),
   ),
-} satisfies Rules<SentinelDirectory>
+  watchersOf: area('keys').readsAsWriter(oneName, (scope, key, query) =>
+    scope.planes.consumers.watchersOf(key, { ...query, among: readableBy(scope) }),
+  ),
+  // A part of the answer to `explain`. A caller who may only read gets that answer without it.
+  askingFor: readsAsWriter(checkedLater, async (scope, key) =>
+    scope.may(service(key))
+      ? scope.planes.consumers.askingFor(key, { among: readableBy(scope) })
+      : undefined,
+  ),
+} satisfies Rows<Planes['consumers']>
 
 /** Clients find the nodes in `infra.discovery`, so the right to read any service includes it. */
-function serviceOrNodes(key: ServiceKey): Touched {
-  return key.service === DISCOVERY_SERVICE ? some() : service(key)
+function serviceOrNodes(key: ServiceKey): RowNeed {
+  return key.service === DISCOVERY_SERVICE ? someName() : service(key)
 }
 
 function readableBy({ may }: Scope): (key: ServiceKey) => boolean {
-  return (key) => may(service(key))
+  return ({ service: name, env }) => may({ area: 'services', may: 'read', name, env })
 }
 
-function patchedServices(key: ServiceKey, patch: Patch): Touched {
+/** The maintenance of a whole node affects the instances of every service on it. */
+function needOfPatch(key: ServiceKey, patch: Patch): RowNeed {
   return claimsNode(patch) ? { name: '', env: key.env, below: 'all' } : service(key)
 }
 
-function patched([ref, patch]: readonly [InstanceRef, Patch, ...unknown[]]): AuditSubject[] {
+function patchLine([ref, patch]: readonly [InstanceRef, Patch, ...unknown[]]): AuditSubject[] {
   const { statusOverride } = patch
-  return [{ ...instance([ref])[0], action: statusOverride === null ? 'lift' : statusOverride }]
+  return [{ ...lineOf(ref), action: statusOverride === null ? 'lift' : statusOverride }]
 }

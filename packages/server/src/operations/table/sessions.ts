@@ -5,24 +5,22 @@
  */
 
 import { isWriteStep, type KeyStep, type MarkedKeys, type Sessions } from '../../catalog/index.ts'
-import { NEW_SESSION, ofPut, ofSteps } from '../costs.ts'
-import { asLease, growthOfSteps } from '../growth.ts'
-import { area, itself, someBelow } from '../rules.ts'
-import type { Rules, Scope, Touched } from '../rules.ts'
+import { growthOfLease, growthOfSteps, NEW_SESSION, costOfPut, costOfSteps } from '../costs.ts'
+import { area, checkedLater, oneName, someBelow } from '../rows.ts'
+import type { RowNeed, Rows, Scope } from '../rows.ts'
 import { readableKeys } from './key-views.ts'
-import { demandLeases, managed, usable } from './lease-rights.ts'
+import { demandLeases, managedLeases, usableLeases } from './lease-rights.ts'
 
-const { reads, writes, removes, renews } = area('keys')
+const { reads, writes, removes, writesRoutinely } = area('keys')
 
-const bySession = (): readonly Touched[] => []
 const markedOf = ({ planes }: Scope): MarkedKeys => planes.catalog.marked
 const sessionsOf = ({ planes }: Scope): Sessions => planes.catalog.sessions
 const readable = (scope: Scope) => ({ readable: readableKeys(scope) })
 
 export const marked = {
-  agree: reads(bySession, (scope) => forReader(scope).marked.agree()),
-  get: reads(itself),
-  changedAt: reads(itself),
+  agree: reads(checkedLater, (scope) => catalogForReader(scope).marked.agree()),
+  get: reads(oneName),
+  changedAt: reads(oneName),
   list: reads(someBelow, (scope, prefix) => markedOf(scope).list(prefix, readable(scope))),
   names: reads(someBelow, (scope, prefix, separator) =>
     markedOf(scope).names(prefix, separator, readable(scope)),
@@ -33,58 +31,71 @@ export const marked = {
   watchedFor: reads(someBelow, (scope, prefix) =>
     markedOf(scope).watchedFor(prefix, readable(scope)),
   ),
-  put: writes(itself, { signs: 2, costs: (planes, key, { value }) => ofPut(planes, key, value) }),
+  put: writes(oneName, {
+    signedArgIndex: 2,
+    cost: (planes, key, { value }) => costOfPut(planes, key, value),
+  }),
   apply: writes(
-    (steps) => (steps.length > 0 ? steps.map(needOf) : { name: '', below: 'some', may: 'read' }),
+    (steps) =>
+      steps.length > 0 ? steps.map(needOfStep) : { name: '', below: 'some', may: 'read' },
     {
-      limited: (scope, steps, options) =>
-        markedOf(scope).apply(steps, { ...options, ...readable(scope), among: usable(scope) }),
+      forLimitedRights: (scope, steps, options) =>
+        markedOf(scope).apply(steps, {
+          ...options,
+          ...readable(scope),
+          among: usableLeases(scope),
+        }),
       audit: ([steps], answer) =>
         answer?.hasWritten === false
           ? []
           : steps.filter(isWriteStep).map(({ key, kind }) => ({ name: key, action: kind })),
-      signs: 1,
-      costs: ofSteps,
-      grows: growthOfSteps,
+      signedArgIndex: 1,
+      cost: costOfSteps,
+      growth: growthOfSteps,
     },
   ),
-} satisfies Rules<MarkedKeys>
+} satisfies Rows<MarkedKeys>
 
 export const sessions = {
-  create: writes(bySession, {
-    limited: (scope, request, signed) => {
+  create: writes(checkedLater, {
+    forLimitedRights: (scope, request, signed) => {
       demandLeases(scope, 'write')
       return sessionsOf(scope).create(request, signed)
     },
     audit: (_, session) => [{ id: session?.id }],
-    signs: 1,
-    costs: () => NEW_SESSION,
-    grows: asLease,
+    signedArgIndex: 1,
+    cost: () => NEW_SESSION,
+    growth: growthOfLease,
   }),
-  renew: renews(bySession, (scope, id) => {
+  renew: writesRoutinely(checkedLater, (scope, id) => {
     demandLeases(scope, 'write')
-    return sessionsOf(scope).renew(id, { among: usable(scope) })
+    return sessionsOf(scope).renew(id, { among: usableLeases(scope) })
   }),
-  destroy: removes(bySession, {
-    limited: (scope, id) => sessionsOf(scope).destroy(id, { among: managed(scope, 'write') }),
+  destroy: removes(checkedLater, {
+    forLimitedRights: (scope, id) =>
+      sessionsOf(scope).destroy(id, { among: managedLeases(scope, 'write') }),
     audit: ([id], hasEnded) => (hasEnded === false ? [] : [{ id }]),
   }),
-  get: reads(bySession, (scope, id) =>
-    sessionsOf(scope).get(id, { among: managed(scope, 'read') }),
+  get: reads(checkedLater, (scope, id) =>
+    sessionsOf(scope).get(id, { among: managedLeases(scope, 'read') }),
   ),
-  list: reads(bySession, (scope) => sessionsOf(scope).list({ among: managed(scope, 'read') })),
+  list: reads(checkedLater, (scope) =>
+    sessionsOf(scope).list({ among: managedLeases(scope, 'read') }),
+  ),
   // These show only that something has changed, as the revision of the catalog does.
-  changedAt: reads(bySession, (scope) => forReader(scope).sessions.changedAt()),
-  subscribe: reads(bySession, (scope, listener) => forReader(scope).sessions.subscribe(listener)),
-} satisfies Rules<Sessions>
+  changedAt: reads(checkedLater, (scope) => catalogForReader(scope).sessions.changedAt()),
+  subscribe: reads(checkedLater, (scope, listener) =>
+    catalogForReader(scope).sessions.subscribe(listener),
+  ),
+} satisfies Rows<Sessions>
 
 /** Refuses a caller who may read no key and no session. */
-function forReader(scope: Scope): Scope['planes']['catalog'] {
-  managed(scope, 'read')
+function catalogForReader(scope: Scope): Scope['planes']['catalog'] {
+  managedLeases(scope, 'read')
   return scope.planes.catalog
 }
 
-function needOf({ kind, key: name }: KeyStep): Touched {
+function needOfStep({ kind, key: name }: KeyStep): RowNeed {
   if (kind === 'list') return { name, below: 'some', may: 'read' }
   if (kind === 'deletePrefix') return { name, below: 'all' }
   return isWriteStep({ kind }) ? name : { name, may: 'read' }

@@ -13,25 +13,15 @@ import {
   type AuditSubject,
 } from '../security/index.ts'
 import type { Attempt } from './decide.ts'
-import type { Describe, Rule } from './rules.ts'
+import type { AuditLines } from './rows.ts'
 
 export interface Recording extends Attempt {
   readonly audit: Audit
   /** Undefined if only a refusal is recorded. */
-  readonly describe: Describe | undefined
+  readonly linesOf: AuditLines | undefined
 }
 
-/** Returns the description of a write by the names in its rule; undefined for reads and renewals. */
-export function describeBy(rule: Rule<readonly unknown[]>): Describe | undefined {
-  if (rule.may !== 'write' || rule.isRenewal) return undefined
-  return (args) => {
-    const [first = ''] = [rule.touches(...args)].flat()
-    const { name, env } = typeof first === 'string' ? { name: first, env: undefined } : first
-    return [{ name, env }]
-  }
-}
-
-/** Returns what `run` returns, so that its caller waits no longer than without a log. */
+/** Runs a call and logs its result. Returns the very promise of `run`, so the log adds no wait. */
 export function recorded(call: Recording, args: readonly unknown[], run: () => unknown): unknown {
   let result: unknown
   try {
@@ -54,15 +44,15 @@ export function recorded(call: Recording, args: readonly unknown[], run: () => u
 }
 
 function succeeded(call: Recording, args: readonly unknown[], value: unknown): void {
-  for (const subject of call.describe?.(args, value) ?? []) {
+  for (const subject of call.linesOf?.(args, value) ?? []) {
     call.audit.record({ ...attemptOf(call), ...subject, result: 'ok' })
   }
 }
 
 function failed(call: Recording, args: readonly unknown[], error: unknown): void {
-  const subjects = call.describe?.(args, undefined) ?? []
+  const subjects = call.linesOf?.(args, undefined) ?? []
   if (isRefusal(error)) {
-    call.audit.refused(error, { ...attemptOf(call), ...refusedOf(subjects, error) })
+    call.audit.refused(error, { ...attemptOf(call), ...refusedSubject(subjects, error) })
     return
   }
   const result = error instanceof RegistryError ? error.code : 'internal'
@@ -76,7 +66,10 @@ function attemptOf({ caller, operation }: Recording) {
 }
 
 /** Of the names of a call, a refusal is about the one whose right is missing. */
-function refusedOf(subjects: readonly AuditSubject[], { details }: RegistryError): AuditSubject {
+function refusedSubject(
+  subjects: readonly AuditSubject[],
+  { details }: RegistryError,
+): AuditSubject {
   const { area, may, name, env } = details as Partial<Record<string, string>>
   if (area === undefined) return subjects[0] ?? {}
   const needs = `${area}:${may}`
