@@ -32,8 +32,7 @@ export const ONLY_LONG: readonly string[] = [
   ...filesIn('packages/cli/src', 'help/examples options/every-option'),
   ...filesIn(
     'packages/server/src/fronts',
-    `bad-input bounded-work empty-bodies frequent-calls machine-rights machine-rights.property
-     route-rights`,
+    `bad-input bounded-work empty-bodies frequent-calls machine-rights machine-rights.property`,
   ),
   'tests/src/crossing/neighbours.test.ts',
   // Faults and operations in real time.
