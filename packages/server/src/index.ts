@@ -5,7 +5,7 @@
  */
 
 export { loadConfig, type Config } from './config/index.ts'
-export { readAccessFile } from './node/access.ts'
+export { readAccessFile } from './node/access/access.ts'
 export { bearerOfToken } from './node/issuers/without-node.ts'
 export { bearerOf, claimRuleText } from './security/index.ts'
 export { createAuthority, certifiedHostsOf, issueWith } from './security/index.ts'

@@ -26,7 +26,7 @@ import { checkedOf, type Checked } from './node/checks/findings.ts'
 import { ConfigReload } from './node/config-reload.ts'
 import { findOwn } from './node/doctor.ts'
 import { RegistryNode } from './node/node.ts'
-import { endsInTime } from './node/stop-deadline.ts'
+import { endsInTime } from './node/stop.ts'
 import { unusedOptions } from './node/unused-options.ts'
 import { createLog, logLibraryOutput } from './telemetry/index.ts'
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-export { ClusterAudit } from './audit/cluster-audit.ts'
+export { ClusterAudit } from './cluster-audit.ts'
 export { GroupCoordinator, type ShardCounts } from './groups/coordinator.ts'
 export { MachinePresence } from './machines/presence.ts'
 export {

@@ -43,11 +43,11 @@ export {
   ClusterStatusView,
   type ClusterStatus,
   type MemberStatus,
-} from './replication/cluster-status.ts'
+} from './replication/members/cluster-status.ts'
 export type { BootEnd } from './replication/boot.ts'
-export { encodeMessage, MessageDecoder } from './replication/message-codec.ts'
-export { commonVersion, PEER_VERSION, TLS_PEER_VERSION } from './replication/peer-version.ts'
-export type { PeerMessage } from './replication/messages.ts'
+export { encodeMessage, MessageDecoder } from './replication/wire/message-codec.ts'
+export { commonVersion, PEER_VERSION, TLS_PEER_VERSION } from './replication/wire/peer-version.ts'
+export type { PeerMessage } from './replication/wire/messages.ts'
 export {
   peerName,
   type PeerIdentity,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { testNodes, WALL_MS } from '../testing/replication-harness.ts'
 import { LeadingClock } from './leading-clock.ts'
-import { encodeMessage, MessageDecoder } from './replication/message-codec.ts'
-import { LEADING_PEER_VERSION } from './replication/peer-version.ts'
+import { encodeMessage, MessageDecoder } from './replication/wire/message-codec.ts'
+import { LEADING_PEER_VERSION } from './replication/wire/peer-version.ts'
 
 const START_MS = 1_700_000_000_000
 const HOUR_MS = 3_600_000

@@ -15,6 +15,7 @@ import {
   Consumers,
   GroupCoordinator,
   hasEarlierRelease,
+  Limits,
   LocalIds,
   Locations,
   MachinePresence,
@@ -25,7 +26,6 @@ import {
   Shortfalls,
   type SentinelDirectory,
   type SentinelTraffic,
-  type Limits,
   type LimitsOptions,
   type MemoryRoom,
   type QuestionTransport,
@@ -37,7 +37,6 @@ import type { ClusterView } from '../operations/cluster-view.ts'
 import type { CallRule } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { followCallRule } from './calls.ts'
-import { createLimits } from './limits.ts'
 import { createMemoryRoom, OWN_HEAP, ownMemoryLimit } from './memory.ts'
 import { openFilesMax } from './open-files.ts'
 import { createResolver } from './resolver.ts'
@@ -130,7 +129,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     consumers,
     overdue: new OverdueHeartbeats({ ...parts, shares }),
     shortfalls: new Shortfalls(parts.clock),
-    limits: createLimits({ ...parts, ofNode: { ...config.limits, heapBytes } }),
+    limits: new Limits({ ...parts, ofNode: { ...config.limits, heapBytes } }),
     memory,
     localIds,
     consulNodes,

@@ -27,7 +27,7 @@ import {
   type Running,
 } from '@rollcall/runtime'
 import { Catalog, firstRevision, type Engine } from '../catalog/index.ts'
-import { gaugeCatalog } from './catalog-gauges.ts'
+import { gaugeCatalog } from './gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { EtcdAccess } from '../engines/etcd/index.ts'
 import type { MemberCatalog } from './members/index.ts'

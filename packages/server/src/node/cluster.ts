@@ -14,7 +14,7 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
-import { gaugeCluster } from './cluster-gauges.ts'
+import { gaugeCluster } from './gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import {
@@ -33,7 +33,14 @@ import {
   type InstancePlane,
   type PeerListener,
 } from '../instances/index.ts'
-import { isLongSecret, mayAdmitPeers, usesTls, type NodeCertificate } from '../security/index.ts'
+import {
+  isLongSecret,
+  mayAdmitPeers,
+  usesTls,
+  hostOfAddress,
+  issueCertificate,
+  type NodeCertificate,
+} from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { withStoppedVoters } from './stopped-voters.ts'
 
@@ -237,4 +244,22 @@ function clash(id: string, address: string): RegistryError {
 function otherZone(address: string, zone: string): RegistryError {
   const message = `The node at ${address} is in zone "${zone}", and each zone has its own catalog. To join it, start with --zone ${zone}; to link both zones, use --peers instead of --join.`
   return invalidArgument(message, { address, zone })
+}
+
+/**
+ * Returns a function that issues the certificate with which this node identifies itself to other
+ * nodes. It does so at its first call, since that takes some tenths of a second and most nodes need
+ * none. Returns undefined if the node has no cluster secret.
+ */
+export function certificateSource(
+  config: Pick<Config, 'http' | 'advertise' | 'raft' | 'clusterSecret' | 'oldClusterSecret'>,
+): (() => Promise<NodeCertificate>) | undefined {
+  const { http, advertise, raft, clusterSecret, oldClusterSecret } = config
+  if (clusterSecret === undefined) return undefined
+  const others = [advertise, raft].flatMap((address) =>
+    address === undefined ? [] : hostOfAddress(address),
+  )
+  const hosts = new Set([http.host, ...others])
+  let certificate: Promise<NodeCertificate> | undefined
+  return () => (certificate ??= issueCertificate(clusterSecret, [...hosts], oldClusterSecret))
 }

@@ -14,7 +14,7 @@ import type { Config } from '../config/index.ts'
 import { needsRepair } from '../engines/etcd/member/version-check.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import type { InstancePlane, ShownInstance } from '../instances/index.ts'
-import { publishedAccess, type AccessFile } from './access.ts'
+import { publishedAccess, type AccessFile } from './access/access.ts'
 import {
   accessFileRisks,
   accessRisks,
@@ -37,7 +37,7 @@ import { memberRisks, releaseRisks } from './checks/members.ts'
 import { clockRisks, peerRisks, versionRisks, zoneRisks } from './checks/peers.ts'
 import { findInPrograms, type ProgramParts } from './checks/programs.ts'
 import type { MemberCatalog } from './members/index.ts'
-import { MEMBER_FOLDER } from './members/member-folder.ts'
+import { MEMBER_FOLDER } from './members/records.ts'
 import { fileRisks, openFilesMax } from './open-files.ts'
 import { gaugeRisks, type RiskGaugeOptions } from './risk-gauges.ts'
 

@@ -12,12 +12,12 @@ import { backupEveryMs, type Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import { Audit } from '../security/index.ts'
 import type { NodeMetrics } from '../telemetry/index.ts'
-import { auditAccessFile, type AccessFile } from './access.ts'
+import { auditAccessFile, type AccessFile } from './access/access.ts'
 import { auditRisks, eventOf, openAuditLog, type AuditParts } from './audit/index.ts'
 import { BackupFolder } from './backups/backup-folder.ts'
 import { ScheduledBackups } from './backups/scheduled-backups.ts'
 import type { Probe } from './checks/findings.ts'
-import { openTokens, type TokenParts, type Tokens } from './tokens.ts'
+import { openTokens, type TokenParts, type Tokens } from './access/tokens.ts'
 
 export interface SafekeepingParts extends AuditParts, Pick<TokenParts, 'shares' | 'cluster'> {
   readonly config: Config

@@ -5,7 +5,7 @@ import { createMetrics } from '../telemetry/index.ts'
 import { setUpApp } from '../testing/index.ts'
 import { threeMembers } from '../testing/three-members.ts'
 import { peerRisks } from './checks/peers.ts'
-import { gaugeCluster } from './cluster-gauges.ts'
+import { gaugeCluster } from './gauges.ts'
 import { withStoppedVoters } from './stopped-voters.ts'
 
 /** The view of n1, whose instance plane counts only n1. It knows n2 as `n2`, and has forgotten n3. */

@@ -21,7 +21,8 @@ import {
   Locations,
   Principals,
   Shortfalls,
-  type Limits,
+  Limits,
+  type LimitsOptions,
   type PersistentInstances,
   type PersistentOptions,
   type Resolve,
@@ -32,9 +33,8 @@ import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
 import { AnswerCache } from '../fronts/shared/answers/answer-cache.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/requests/body-parsers.ts'
-import type { LimitsOptions } from '../bridges/index.ts'
 import { NODE_LIMITS } from './access.ts'
-import { createLimits } from '../node/limits.ts'
+import { gaugeLimits } from '../node/gauges.ts'
 import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
 import { Readiness } from '../http/readiness.ts'
 import { ConnectionRoom } from '../http/connections/connection-room.ts'
@@ -212,14 +212,14 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   const shares = new LinkedShares().add(plane.place.node)
   const ofTokens = { node: plane.place.node, file: accessFile, clock }
   const uses = new TokenUses(ofTokens)
-  const ofPrincipals = createLimits({
+  const ofPrincipals = new Limits({
     instances: plane,
     catalog: served,
     access: accessFile,
     clock,
-    metrics,
     ofNode: { ...NODE_LIMITS, ...limits },
   })
+  gaugeLimits(metrics, ofPrincipals)
   const operationsOf = createOperations({
     principals: new Principals({ ...ofTokens, uses, shares, cluster, isStored: () => true }),
     audit,

@@ -1,14 +1,16 @@
 /**
- * Resumes a watcher after an interruption.
+ * Resumes a watcher after an interruption. Its token is its position in the changes of one node, and
+ * is opaque to clients.
  *
  * @module
  */
 
+import { invalidArgument } from '@rollcall/protocol/errors'
 import type { ServiceKey } from '../record/instance-key.ts'
 import type { ServiceChanges } from './change-feed.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { formatToken, parseToken } from './resume-token.ts'
 import type { ServiceTable } from '../table/entry.ts'
+import type { Origin } from '../record/stamp.ts'
 
 /** `changes`: the changes since the token, possibly none; `start_over`: the watcher needs a snapshot. */
 export type Resumption =
@@ -34,6 +36,26 @@ function latestOf({ feed }: PlaneCore, service: ServiceTable | undefined, after:
   return service && service.revision > after ? service.revision : feed.revision
 }
 
-export function tokenOf(core: PlaneCore, revision: number): string {
-  return formatToken(core.feedOrigin, revision)
+/** Returns the token for a revision of this process. */
+export function tokenOf({ feedOrigin }: PlaneCore, revision: number): string {
+  return `${feedOrigin.inc.toString(36)}.${revision.toString(36)}.${feedOrigin.node}`
+}
+
+interface ResumePoint {
+  readonly origin: Origin
+  readonly revision: number
+}
+
+const TOKEN = /^([0-9a-z]{1,11})\.([0-9a-z]{1,11})\.(\S{1,128})$/
+
+/** Reads a token of any node. Throws `invalid_argument` for any other text. */
+function parseToken(text: string): ResumePoint {
+  const [, inc = '', revision = '', node = ''] = TOKEN.exec(text) ?? []
+  if (node === '') {
+    throw invalidArgument('The resume token is not valid; omit it to start over.')
+  }
+  return {
+    origin: { node, inc: Number.parseInt(inc, 36) },
+    revision: Number.parseInt(revision, 36),
+  }
 }

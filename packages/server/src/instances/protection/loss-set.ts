@@ -11,8 +11,7 @@
  */
 
 import { LOSS_FREE, LOSS_RATIO, PROTECTED_SIZE_MIN, RELEASE_MS, UNKNOWN } from '../constants.ts'
-import { SlidingCount } from './sliding-count.ts'
-import { SlidingMax } from './sliding-max.ts'
+import { SlidingCount, SlidingMax } from './sliding.ts'
 import type { Stamp } from '../record/stamp.ts'
 
 export interface LossSetOptions {

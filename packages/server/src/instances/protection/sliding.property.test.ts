@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { SlidingCount } from './sliding-count.ts'
-import { SlidingMax } from './sliding-max.ts'
+import { SlidingCount, SlidingMax } from './sliding.ts'
 
 const WINDOW_MS = 800
 const BUCKET_MS = 100

@@ -8,7 +8,7 @@ import type { ServiceKey } from '../record/instance-key.ts'
 import type { ShownInstance, ServiceTable } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { ProtectionState } from '../protection/protection.ts'
-import { formatToken } from '../changes/resume-token.ts'
+import { tokenOf } from '../changes/resume.ts'
 import { inEnvOrder } from '../table/table.ts'
 
 /** One service. `instances` reads the live table: consume it before you await. */
@@ -53,10 +53,7 @@ export function snapshot(core: PlaneCore, key: ServiceKey): ServiceSnapshot {
     changedSeq: service?.changedSeq ?? 0,
     // An unknown service has no changes up to now. A known service has none before its table was
     // created.
-    token: formatToken(
-      core.feedOrigin,
-      service ? Math.max(revision, service.createRevision) : core.feed.revision,
-    ),
+    token: tokenOf(core, service ? Math.max(revision, service.createRevision) : core.feed.revision),
     protected: service ? core.protection.stateOf(service, nowMs) : null,
     instances: service?.shown() ?? [],
     own: service?.shown(service.entries()) ?? [],

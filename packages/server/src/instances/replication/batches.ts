@@ -13,10 +13,10 @@ import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { BATCH_EVERY_MS } from './constants.ts'
-import type { AckMessage, BatchMessage, Beat } from './messages.ts'
+import type { AckMessage, BatchMessage, Beat } from './wire/messages.ts'
 import type { Taken } from './outbox.ts'
 import type { PeerLink } from './peer-link.ts'
-import type { RejoinLog } from './rejoin-log.ts'
+import type { RejoinLog } from './members/rejoin-log.ts'
 import type { Routes } from './routes.ts'
 
 export interface BatchesOptions {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { encodeMessage, MessageDecoder } from './message-codec.ts'
-import { FIRST_PEER_VERSION } from './peer-version.ts'
+import { encodeMessage, MessageDecoder } from './wire/message-codec.ts'
+import { FIRST_PEER_VERSION } from './wire/peer-version.ts'
 
 const FILE = new URL('../../testing/first-release/peer-messages.ndjson', import.meta.url)
 const messages = readFileSync(FILE, 'utf8').trimEnd().split('\n')

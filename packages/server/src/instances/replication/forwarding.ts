@@ -13,7 +13,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
 import { FORWARD_RENEWALS_MAX, HOPS_MAX } from './constants.ts'
 import { Forwards, isOverdue, type Forward } from './forwards.ts'
-import type { ForwardMessage } from './messages.ts'
+import type { ForwardMessage } from './wire/messages.ts'
 import { claimRenewed, receiveRenewal } from './receive.ts'
 import type { Routes } from './routes.ts'
 

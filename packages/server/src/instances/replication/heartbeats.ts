@@ -9,9 +9,9 @@ import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
 import type { Batches } from './batches.ts'
 import { BEAT_MS } from './constants.ts'
-import type { Members } from './members.ts'
-import { memberEntry } from './membership.ts'
-import type { Beat } from './messages.ts'
+import type { Members } from './members/members.ts'
+import { memberEntry } from './members/membership.ts'
+import type { Beat } from './wire/messages.ts'
 import type { Routes } from './routes.ts'
 
 export interface HeartbeatsOptions {

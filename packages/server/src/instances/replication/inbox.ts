@@ -9,11 +9,17 @@ import { reincarnateAfter } from '../liveness/lapse.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { Batches } from './batches.ts'
 import type { Forwarding } from './forwarding.ts'
-import type { Members } from './members.ts'
-import type { BatchMessage, Beat, DirectMessage, MemberMessage, ShippedRecord } from './messages.ts'
+import type { Members } from './members/members.ts'
+import type {
+  BatchMessage,
+  Beat,
+  DirectMessage,
+  MemberMessage,
+  ShippedRecord,
+} from './wire/messages.ts'
 import type { PeerLink } from './peer-link.ts'
 import { receive, type Reception } from './receive.ts'
-import type { RejoinLog } from './rejoin-log.ts'
+import type { RejoinLog } from './members/rejoin-log.ts'
 import type { Syncs } from './syncs.ts'
 import type { Routes } from './routes.ts'
 

@@ -11,7 +11,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import { hasLaterFacts } from '../record/record-codec.ts'
 import type { Batches } from './batches.ts'
 import type { PeerIdentity } from './peer-transport.ts'
-import { FIRST_PEER_VERSION } from './peer-version.ts'
+import { FIRST_PEER_VERSION } from './wire/peer-version.ts'
 import type { Routes } from './routes.ts'
 
 interface Parts {

@@ -13,8 +13,8 @@ import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { showsInstances } from './boot.ts'
 import { BEAT_MS } from './constants.ts'
-import { membersSeen } from './membership.ts'
-import type { PeerMemory } from './messages.ts'
+import { membersSeen } from './members/membership.ts'
+import type { PeerMemory } from './wire/messages.ts'
 import type { ReplicatorOptions } from './replicator-options.ts'
 
 export class Meetings {

@@ -5,7 +5,7 @@ import type { Entry } from '../table/entry.ts'
 import { EMPTY_RECORD, type InstanceRecord } from '../record/record.ts'
 import { merge } from '../record/merge.ts'
 import { BATCHES_IN_FLIGHT_MAX, RESEND_MS } from './constants.ts'
-import type { ShippedRecord } from './messages.ts'
+import type { ShippedRecord } from './wire/messages.ts'
 import { Outbox } from './outbox.ts'
 
 /** The messages to a peer that merges what it receives. Some are lost. */

@@ -14,9 +14,10 @@ import {
   OUTBOX_MAX,
   RESEND_MS,
 } from './constants.ts'
-import type { ShippedRecord } from './messages.ts'
-import { roughBytes } from './shipped-codec.ts'
-import { shippedOf } from './shipped-record.ts'
+import type { ShippedRecord } from './wire/messages.ts'
+import { roughBytes } from './wire/shipped-codec.ts'
+import { keyOf } from '../table/digest.ts'
+import { UNKNOWN } from '../constants.ts'
 
 interface Waiting {
   /** Plane time of the last sending, or `NEVER`. */
@@ -154,4 +155,12 @@ function partOf({ record }: Entry, lifeOnly: boolean): InstanceRecord {
   if (lifeOnly) return { ...EMPTY_RECORD, life: record.life }
   // The content of a tombstone is not needed.
   return isLive(record) || record.life === null ? record : { ...record, content: null }
+}
+
+/** Combines the key of an entry, parts of its record, and its hide time if its home is lost. */
+export function shippedOf(entry: Entry, record: InstanceRecord, nowMs: number): ShippedRecord {
+  const { hideAtMs, hidden } = entry
+  const key = keyOf(entry)
+  if (hideAtMs === UNKNOWN || !isLive(entry.record)) return { key, record }
+  return { key, record, orphan: { hideInMs: Math.round(hideAtMs - nowMs), hidden } }
 }

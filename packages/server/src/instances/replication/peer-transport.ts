@@ -11,7 +11,7 @@
  * @module
  */
 
-import type { PeerMessage } from './messages.ts'
+import type { PeerMessage } from './wire/messages.ts'
 
 /** The identity of a peer, from a handshake that the cluster secret has authenticated. */
 export interface PeerIdentity {

@@ -12,7 +12,7 @@ import { HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS } from '../constants.ts'
 import type { Entry } from '../table/entry.ts'
 import { ALL } from '../protection/loss-set.ts'
 import { EMPTY_RECORD, POLICY_ID, type InstanceRecord } from '../record/record.ts'
-import type { ShippedRecord } from './messages.ts'
+import type { ShippedRecord } from './wire/messages.ts'
 import { receive, receiveRenewal } from './receive.ts'
 
 const TTL_MS = 90_000

@@ -16,7 +16,7 @@ import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { isLive, POLICY_ID, withVersion, type InstanceRecord } from '../record/record.ts'
 import { noteForwarded } from '../liveness/roaming.ts'
 import { stampAt, wallMsOf } from '../record/stamp.ts'
-import type { ShippedRecord } from './messages.ts'
+import type { ShippedRecord } from './wire/messages.ts'
 
 /**
  * Why a record of a peer was rejected. `future`: its stamp is too far ahead of the clock. `old`: no

@@ -4,6 +4,9 @@
  * @module
  */
 
+import { CLOCK_ALARM_MS } from './constants.ts'
+import type { PeerLink } from './peer-link.ts'
+
 export interface ReplicationState {
   readonly ready: boolean
   /** Why it is not ready, for operators. */
@@ -31,4 +34,24 @@ export function stateOf({ isBooting, isRemoved, clock }: Conditions): Replicatio
 
 export function isSameState(one: ReplicationState, other: ReplicationState): boolean {
   return one.reasons.join() === other.reasons.join()
+}
+
+/**
+ * Describes a wall clock that disagrees with most peers; undefined while it agrees. A wrong clock
+ * would order writes wrongly, and make this node drop records that its peers keep.
+ */
+export function clockAlarm(links: Iterable<PeerLink>): string | undefined {
+  const offsets = [...links].flatMap(({ clockOffsetMs }) => clockOffsetMs ?? [])
+  const medianMs = medianOf([0, ...offsets])
+  if (Math.abs(medianMs) <= CLOCK_ALARM_MS) return undefined
+  const minutes = Math.round(Math.abs(medianMs) / 60_000)
+  const side = medianMs > 0 ? 'behind' : 'ahead of'
+  return `the clock of this node is about ${minutes} minutes ${side} its peers; correct it`
+}
+
+function medianOf(values: readonly number[]): number {
+  const sorted = values.toSorted((left, right) => left - right)
+  const high = sorted[Math.floor(sorted.length / 2)] ?? 0
+  const low = sorted[Math.ceil(sorted.length / 2) - 1] ?? 0
+  return (low + high) / 2
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { testNodes } from '../../testing/replication-harness.ts'
-import { ClusterStatusView } from './cluster-status.ts'
+import { ClusterStatusView } from './members/cluster-status.ts'
 
 /** Connected nodes with one instance each. */
 function setUp(names: readonly string[] = ['a', 'b', 'c']) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { countingLabels } from '../../testing/counted-labels.ts'
 import { notedTransport } from '../../testing/replication-harness.ts'
-import type { DirectMessage, PeerMessage } from './messages.ts'
+import type { DirectMessage, PeerMessage } from './wire/messages.ts'
 import { PeerLink } from './peer-link.ts'
 import { Routes } from './routes.ts'
 

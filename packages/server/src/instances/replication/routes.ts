@@ -5,7 +5,7 @@
  */
 
 import type { Metrics } from '../../telemetry/index.ts'
-import type { DirectMessage } from './messages.ts'
+import type { DirectMessage } from './wire/messages.ts'
 import { PeerLink } from './peer-link.ts'
 import type { PeerIdentity, PeerTransport } from './peer-transport.ts'
 

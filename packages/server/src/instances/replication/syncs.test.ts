@@ -3,7 +3,7 @@ import { setUpPlane } from '../../testing/index.ts'
 import { keyOfId, liveRecord, neighboursOf, WALL_MS } from '../../testing/replication-harness.ts'
 import { BUCKETS } from '../table/digest.ts'
 import { RESTING_MS, SYNC_DEAD_MS, SYNC_RETRY_MS } from './constants.ts'
-import type { DigestAnswerMessage, DirectMessage } from './messages.ts'
+import type { DigestAnswerMessage, DirectMessage } from './wire/messages.ts'
 import { receive } from './receive.ts'
 import { Syncs, type EndedSync } from './syncs.ts'
 

@@ -29,9 +29,9 @@ import type {
   DirectMessage,
   PeerMemory,
   ShippedRecord,
-} from './messages.ts'
-import { roughBytes } from './shipped-codec.ts'
-import { shippedOf } from './shipped-record.ts'
+} from './wire/messages.ts'
+import { roughBytes } from './wire/shipped-codec.ts'
+import { shippedOf } from './outbox.ts'
 import type { Reception } from './receive.ts'
 
 /** `failed`: the peer was lost, or did not answer in time. `unready`: the peer is booting. */

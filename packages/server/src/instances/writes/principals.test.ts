@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
-import { encodeMessage, MessageDecoder } from '../replication/message-codec.ts'
-import { PRINCIPALS_PEER_VERSION } from '../replication/peer-version.ts'
+import { encodeMessage, MessageDecoder } from '../replication/wire/message-codec.ts'
+import { PRINCIPALS_PEER_VERSION } from '../replication/wire/peer-version.ts'
 import { encodeChange, InstanceDecoder } from '../warm-start/codec.ts'
 
 /** An instance that dora has drained and carl has cancelled. */

@@ -5,7 +5,7 @@
  */
 
 import { peerName, type PeerIdentity, type PeerTransport } from '../replication/peer-transport.ts'
-import { ZONES_PEER_VERSION } from '../replication/peer-version.ts'
+import { ZONES_PEER_VERSION } from '../replication/wire/peer-version.ts'
 
 export interface ContactsOptions {
   /** The zone of this node. */

@@ -5,7 +5,7 @@
  */
 
 import { DISCOVERY_SERVICE, type ZoneView } from '@rollcall/protocol'
-import { addressOf, schemeOf, type Scheme } from '../replication/membership.ts'
+import { addressOf, schemeOf, type Scheme } from '../replication/members/membership.ts'
 import { UNREACHABLE_MS } from './constants.ts'
 import type { Contact, Contacts } from './contacts.ts'
 import { Follower } from './follower.ts'

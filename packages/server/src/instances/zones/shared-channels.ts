@@ -5,7 +5,7 @@
  */
 
 import type { PlaneCore } from '../plane-core.ts'
-import type { MemberMessage } from '../replication/messages.ts'
+import type { MemberMessage } from '../replication/wire/messages.ts'
 import type { PeerListener, PeerTransport } from '../replication/peer-transport.ts'
 import { isZoneMessage } from './messages.ts'
 import type { Zones } from './zones.ts'

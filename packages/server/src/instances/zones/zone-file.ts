@@ -18,7 +18,7 @@ import {
   type Clock,
   type Logger,
 } from '@rollcall/runtime'
-import { encodeMessage, MessageDecoder } from '../replication/message-codec.ts'
+import { encodeMessage, MessageDecoder } from '../replication/wire/message-codec.ts'
 import type { PageMessage, ZoneNote } from './messages.ts'
 import { selector } from './selection.ts'
 import { Stream } from './stream.ts'

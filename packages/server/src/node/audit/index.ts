@@ -5,15 +5,16 @@
  */
 
 import { join, resolve } from 'node:path'
+import { write } from 'node:fs'
 import type { Clock, Logger } from '@rollcall/runtime'
+import { RegistryError } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
 import type { ZoneWrite } from '../../instances/index.ts'
 import type { AuditEvent } from '../../security/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { AuditFiles } from './audit-files.ts'
-import { AuditLog } from './audit-log.ts'
+import { AuditLog, type AuditSink } from './audit-log.ts'
 import { BacklogFile } from './backlog-file.ts'
-import { stdoutSink } from './stdout-sink.ts'
 
 export type { AuditLog } from './audit-log.ts'
 
@@ -64,4 +65,25 @@ export function auditRisks(audit: AuditLog): string[] {
   const failing = `The node cannot write its audit log (${problem}). ${unwritten} lines wait, and it drops lines once its buffer is full. Free space on the disk, correct the permissions, or restart the reader of its output.`
   const lost = `The audit log lacks ${lostLately} lines that the node could not write; see its log for the reason. This risk ends an hour after the last loss.`
   return [...(problem === undefined ? [] : [failing]), ...(lostLately > 0 ? [lost] : [])]
+}
+
+const STDOUT = 1
+
+/** Writes to standard output, for containers. `process.stdout` would block the node while a pipe is full. */
+const stdoutSink: AuditSink = {
+  name: 'stdout',
+  pieceLength: 32_768,
+  write: (bytes) =>
+    new Promise((resolve, reject) => {
+      write(STDOUT, bytes, (error, written) => {
+        if (error === null) resolve(written)
+        else if (error.code === 'EAGAIN') resolve(0)
+        else reject(error)
+      })
+    }),
+  search() {
+    const message =
+      'This node writes its audit log to standard output; read the lines where that output is collected.'
+    return Promise.reject(new RegistryError('precondition_failed', message))
+  },
 }

@@ -7,7 +7,7 @@
 import { isLoopback, RegistryError } from '@rollcall/protocol'
 import { parseListenAddress, type Config } from '../../config/index.ts'
 import { reachableHostOf } from '../../security/index.ts'
-import { readAccessFile, type AccessFile, type PublishedAccess } from '../access.ts'
+import { readAccessFile, type AccessFile, type PublishedAccess } from '../access/access.ts'
 import { tokenRisks } from './tokens.ts'
 import { issuerRisksOf } from '../issuers/without-node.ts'
 

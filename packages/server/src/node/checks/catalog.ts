@@ -6,7 +6,7 @@
 
 import type { Catalog, Session } from '../../catalog/index.ts'
 import { isSoundVersion, SOUND_VERSION } from '../../engines/etcd/sound-version.ts'
-import { mebibytes } from './mebibytes.ts'
+import { mebibytes } from './findings.ts'
 
 export type CatalogStatus = ReturnType<Catalog['status']>
 

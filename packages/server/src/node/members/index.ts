@@ -11,8 +11,7 @@ import { invalidArgument } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import type { MemberCatalog, MemberCatalogOptions } from './member-catalog.ts'
-import { MEMBER_FOLDER } from './member-folder.ts'
-import { clusterFile } from './records.ts'
+import { MEMBER_FOLDER, clusterFile } from './records.ts'
 
 export type { MemberCatalog } from './member-catalog.ts'
 

@@ -21,9 +21,8 @@ import { type MemberHistory, type MemberStart, type OwnMember } from '../../engi
 import type { ClusterMemory } from './cluster-memory.ts'
 import type { Entry } from './entry.ts'
 import type { MemberContent } from './member-content.ts'
-import { MEMBER_FOLDER } from './member-folder.ts'
+import { MEMBER_FOLDER, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
 import { problemOf } from './problem-of.ts'
-import type { ClusterRecord, MemberRecord, RecordFile } from './records.ts'
 
 const RESTART = { firstMs: 200, maxMs: 5_000 }
 

@@ -20,7 +20,7 @@ import {
 } from '../../engines/etcd/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import { downloadFolders } from './downloaded-etcd.ts'
-import { MEMBER_FOLDER } from './member-folder.ts'
+import { MEMBER_FOLDER } from './records.ts'
 
 export interface MemberSettingsOptions {
   readonly config: Pick<Config, 'id' | 'raft' | 'advertise' | 'etcdBin' | 'etcdQuotaBytes'>

@@ -16,7 +16,6 @@ import { RegistryError } from '@rollcall/protocol'
 import { Serial, unlessMissing } from '@rollcall/runtime'
 import { Type, type Static, type TSchema } from 'typebox'
 import { Value } from 'typebox/value'
-import { MEMBER_FOLDER } from './member-folder.ts'
 
 const ClusterRecord = Type.Object({
   /** Identifies the cluster; random. */
@@ -116,3 +115,6 @@ export class RecordFile<T> {
     throw new RegistryError('unavailable', message, { details: { file: this.path } })
   }
 }
+
+/** The folder of the member in the data folder of the node. */
+export const MEMBER_FOLDER = 'member'

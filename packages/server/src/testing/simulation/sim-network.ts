@@ -6,7 +6,7 @@
  * @module
  */
 
-import type { PeerMessage } from '../../instances/replication/messages.ts'
+import type { PeerMessage } from '../../instances/replication/wire/messages.ts'
 import {
   peerName,
   type PeerIdentity,

@@ -7,7 +7,7 @@
 import {
   FIRST_PEER_VERSION,
   PEER_VERSION,
-} from '../../../src/instances/replication/peer-version.ts'
+} from '../../../src/instances/replication/wire/peer-version.ts'
 import type { ClusterWorld } from '../world/world.ts'
 import { between, churn, crowd, FEW, FOUR, watch, type Scenario } from './scenario.ts'
 

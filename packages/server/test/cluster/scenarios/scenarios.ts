@@ -4,8 +4,11 @@
  * @module
  */
 
-import { encodeMessage, MessageDecoder } from '../../../src/instances/replication/message-codec.ts'
-import type { PeerMessage } from '../../../src/instances/replication/messages.ts'
+import {
+  encodeMessage,
+  MessageDecoder,
+} from '../../../src/instances/replication/wire/message-codec.ts'
+import type { PeerMessage } from '../../../src/instances/replication/wire/messages.ts'
 import { add, type Counts, type RunResult } from '../../totals.ts'
 import { violationsOf } from '../checks/checks.ts'
 import { explanationOf } from './exceptions.ts'

@@ -15,7 +15,7 @@ import { find } from '../../../src/instances/table/find.ts'
 import {
   FIRST_PEER_VERSION,
   PEER_VERSION,
-} from '../../../src/instances/replication/peer-version.ts'
+} from '../../../src/instances/replication/wire/peer-version.ts'
 import { Replicator } from '../../../src/instances/replication/replicator.ts'
 import type { Metrics } from '../../../src/telemetry/index.ts'
 import type { SimNetwork } from '../../../src/testing/simulation/sim-network.ts'

@@ -7,7 +7,7 @@
 
 import type { InstanceKey } from '../../../src/instances/record/instance-key.ts'
 import { effectiveStatus, isLive } from '../../../src/instances/record/record.ts'
-import type { PeerMessage } from '../../../src/instances/replication/messages.ts'
+import type { PeerMessage } from '../../../src/instances/replication/wire/messages.ts'
 import { isZoneMessage } from '../../../src/instances/zones/messages.ts'
 import type { Metrics } from '../../../src/telemetry/index.ts'
 import { createHandles } from '../../../src/telemetry/metrics/handles.ts'

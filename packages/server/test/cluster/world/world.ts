@@ -7,7 +7,7 @@
 
 import { seededRandom, type Random } from '@rollcall/runtime'
 import { EMPTY_RECORD } from '../../../src/instances/record/record.ts'
-import type { PeerMessage } from '../../../src/instances/replication/messages.ts'
+import type { PeerMessage } from '../../../src/instances/replication/wire/messages.ts'
 import type { InstanceStatus } from '@rollcall/protocol'
 import { EventQueue } from '../../../src/testing/simulation/event-queue.ts'
 import { Links, ROUGH, type Weather } from '../../../src/testing/simulation/links.ts'

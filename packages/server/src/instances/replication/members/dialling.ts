@@ -1,0 +1,126 @@
+/**
+ * Decides which addresses to dial: seeds, members, and nodes that connect to this node.
+ *
+ * @module
+ */
+
+import type { PlaneCore } from '../../plane-core.ts'
+import { members } from './membership.ts'
+import type { PeerIdentity, PeerTransport } from '../peer-transport.ts'
+import type { Routes } from '../routes.ts'
+
+/** How long this node waits for another node with its own id to answer. */
+const PROBE_MS = 1_000
+/** How long this node waits before it dials a new member, since a seed may already lead to it. */
+const DIAL_AFTER_MS = 1_000
+
+export interface DiallingOptions {
+  readonly core: PlaneCore
+  readonly routes: Routes
+  readonly transport: PeerTransport
+  /** The address of this node. */
+  readonly address: () => string
+  readonly seeds: readonly string[]
+}
+
+export class Dialling {
+  readonly #core: PlaneCore
+  readonly #routes: Routes
+  readonly #transport: PeerTransport
+  readonly #address: () => string
+  readonly #seeds: ReadonlySet<string>
+  /** The members, with the plane time at which each became known. */
+  readonly #known = new Map<string, number>()
+  /** The addresses that were dialled for each node, other than seeds. */
+  readonly #dialled = new Map<string, Set<string>>()
+  #probe: { readonly address: string; readonly sinceMs: number } | undefined
+
+  constructor({ core, routes, transport, address, seeds }: DiallingOptions) {
+    this.#core = core
+    this.#routes = routes
+    this.#transport = transport
+    this.#address = address
+    this.#seeds = new Set(seeds)
+  }
+
+  /** Dials a node that has connected to this node, unless there is a channel to it. */
+  dialBack({ node, address }: PeerIdentity): void {
+    if (this.#routes.links.get(node)?.connected !== true) this.#dial(node, address)
+  }
+
+  /** Stops dialling the other addresses of a node that was reached at `open`. */
+  connected(node: string, open: ReadonlySet<string>): void {
+    for (const address of this.#dialled.get(node) ?? []) {
+      if (!open.has(address)) this.#hangUp(node, address)
+    }
+  }
+
+  /** True when the node was a member at the last tick. */
+  isMember(node: string): boolean {
+    return this.#known.has(node)
+  }
+
+  /** Dials new members, and calls `drop` for former members. */
+  tick(nowMs: number, drop: (node: string) => void): void {
+    const { node: self } = this.#core.options
+    const present = new Set<string>()
+    for (const { node, address } of members(this.#core)) {
+      present.add(node)
+      if (node === self) this.#probeOwn(address, nowMs)
+      else this.#reach(node, address, nowMs)
+    }
+    for (const node of this.#known.keys()) {
+      if (present.has(node)) continue
+      this.#known.delete(node)
+      for (const address of this.#dialled.get(node) ?? []) this.#hangUp(node, address)
+      drop(node)
+    }
+  }
+
+  /** True while this node checks whether another process uses its id. */
+  isProbing(nowMs: number): boolean {
+    return this.#probe !== undefined && nowMs - this.#probe.sinceMs < PROBE_MS
+  }
+
+  #reach(node: string, address: string, nowMs: number): void {
+    // Created before there is a channel, since another peer may relay messages to it.
+    const link = this.#routes.linkTo(node, nowMs)
+    const sinceMs = this.#known.get(node)
+    if (sinceMs === undefined) this.#known.set(node, nowMs)
+    // A seed may lead to it under another address.
+    else if (nowMs - sinceMs >= DIAL_AFTER_MS && !link.connected) {
+      this.#dial(node, address)
+    }
+  }
+
+  #dial(node: string, address: string): void {
+    const dialled = this.#dialled.get(node) ?? new Set()
+    if (this.#seeds.has(address) || dialled.has(address)) return
+    this.#dialled.set(node, dialled.add(address))
+    this.#transport.connect(address)
+  }
+
+  #hangUp(node: string, address: string): void {
+    this.#dialled.get(node)?.delete(address)
+    // The address may now belong to another node, after a restart with another id.
+    const other = this.#routes.nodeAt(address)
+    if (other !== undefined && other !== node) return
+    for (const addresses of this.#dialled.values()) if (addresses.has(address)) return
+    // The transport does not report the end of this channel. Without it, the node is dialled again when it returns.
+    this.#routes.links.get(node)?.open.delete(address)
+    this.#transport.disconnect(address)
+  }
+
+  /** Dials another address that is registered for the id of this node: an earlier process, or a second node with the same id. */
+  #probeOwn(address: string, nowMs: number): void {
+    if (address === this.#address() || address === '') {
+      if (this.#probe && !this.#seeds.has(this.#probe.address)) {
+        this.#transport.disconnect(this.#probe.address)
+      }
+      this.#probe = undefined
+    } else if (this.#probe?.address !== address) {
+      this.#probe = { address, sinceMs: nowMs }
+      this.#transport.connect(address)
+    }
+  }
+}

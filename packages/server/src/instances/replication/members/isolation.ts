@@ -1,0 +1,143 @@
+/**
+ * Detects whether this node is cut off: it hears fewer than half of the members. A network failure
+ * is then more likely than the loss of that many nodes, so this node removes no instance for up to
+ * two hours. If it is still cut off after that, it decides about all instances itself.
+ *
+ * Replaced members do not count. Exactly half does not count as cut off. Otherwise, when one of two
+ * nodes fails, the other would show dead instances for hours.
+ *
+ * @module
+ */
+
+import type { Logger } from '@rollcall/runtime'
+import { HORIZON_MS } from '../../constants.ts'
+import type { Reach } from '../../neighbours.ts'
+import type { PlaneCore } from '../../plane-core.ts'
+import type { Members } from './members.ts'
+import { members as membersOf } from './membership.ts'
+import type { Replacements } from './replacements.ts'
+import { BEAT_MS } from '../constants.ts'
+
+/** `alone`: cut off for longer than two hours. */
+type State = 'connected' | 'isolated' | 'alone'
+
+export interface IsolationOptions {
+  readonly core: PlaneCore
+  readonly members: Members
+  readonly replacements: Pick<Replacements, 'successorOf'>
+  readonly log: Logger
+}
+
+export class Isolation implements Reach {
+  readonly #options: IsolationOptions
+  readonly #log: IsolationLog
+  #cutOffAtMs: number | undefined
+  #state: State = 'connected'
+  #missesMember = false
+
+  constructor(options: IsolationOptions) {
+    this.#options = options
+    this.#log = new IsolationLog(options.core, options.log)
+  }
+
+  get isCutOff(): boolean {
+    return this.#state !== 'connected'
+  }
+
+  get isHolding(): boolean {
+    return this.#state === 'isolated'
+  }
+
+  /** True after these two hours. No other node can then decide about an instance. */
+  get isAlone(): boolean {
+    return this.#state === 'alone'
+  }
+
+  get missesMember(): boolean {
+    return this.#missesMember
+  }
+
+  /** Updates the state. The isolation ends when half of the members are heard, and a sync with each returned node is done. */
+  update(nowMs: number, isBooting: boolean): void {
+    const headcount = this.#count(nowMs)
+    const { total, alive } = headcount
+    if (2 * alive < total) {
+      if (!isBooting) this.#cutOffAtMs ??= nowMs
+    } else if (this.#options.members.doubted(nowMs).length === 0) this.#cutOffAtMs = undefined
+    this.#enter(this.#stateAt(nowMs), alive < total)
+    this.#log.tick(nowMs, this.isCutOff, headcount)
+  }
+
+  #count(nowMs: number): Headcount {
+    const { core, members, replacements } = this.#options
+    let total = 1
+    let alive = 1
+    for (const { node } of membersOf(core)) {
+      if (node === core.options.node || replacements.successorOf(node) !== undefined) continue
+      total += 1
+      alive += Number(members.isAlive(node, nowMs))
+    }
+    return { total, alive }
+  }
+
+  #stateAt(nowMs: number): State {
+    if (this.#cutOffAtMs === undefined) return 'connected'
+    return nowMs - this.#cutOffAtMs < HORIZON_MS ? 'isolated' : 'alone'
+  }
+
+  /**
+   * Instances were kept because of the earlier state, so visit all entries again when it changes.
+   */
+  #enter(state: State, missesMember: boolean): void {
+    const isStricter = (this.#missesMember && !missesMember) || state !== this.#state
+    this.#state = state
+    this.#missesMember = missesMember
+    if (!isStricter) return
+    const { homes } = this.#options.core
+    for (const group of homes.groups()) homes.walk(group)
+  }
+}
+
+/** Members that count towards the majority, including this node. */
+interface Headcount {
+  readonly total: number
+  readonly alive: number
+}
+
+/** Logs when this node is cut off from the other members, and when that is over. */
+class IsolationLog {
+  readonly #core: PlaneCore
+  readonly #log: Logger
+  #period: { readonly sinceMs: number; held: number; countedAtMs: number } | undefined
+
+  constructor(core: PlaneCore, log: Logger) {
+    this.#core = core
+    this.#log = log
+  }
+
+  tick(nowMs: number, isCutOff: boolean, { total, alive }: Headcount): void {
+    const reach = { members: total, reachable: alive }
+    if (isCutOff && !this.#period) {
+      this.#period = { sinceMs: nowMs, held: 0, countedAtMs: nowMs }
+      const message =
+        'this node is cut off from most members; it removes no instances for two hours'
+      this.#log.warn(reach, message)
+    }
+    const period = this.#period
+    if (!period) return
+    if (!isCutOff) {
+      this.#period = undefined
+      const facts = { lastedMs: nowMs - period.sinceMs, ...reach, held: period.held }
+      this.#log.info(facts, 'this node reaches enough members again')
+    } else if (nowMs - period.countedAtMs >= BEAT_MS) {
+      period.countedAtMs = nowMs
+      period.held = Math.max(period.held, this.#countHeld())
+    }
+  }
+
+  #countHeld(): number {
+    let count = 0
+    for (const { isolated } of this.#core.table.services()) count += isolated?.size ?? 0
+    return count
+  }
+}

@@ -1,0 +1,92 @@
+/**
+ * Logs what a lost node and this node had missed of each other, when the node is back and
+ * synchronized.
+ *
+ * @module
+ */
+
+import { DISCOVERY_SERVICE } from '@rollcall/protocol'
+import type { Logger } from '@rollcall/runtime'
+import type { Entry } from '../../table/entry.ts'
+import { isLive, type InstanceRecord } from '../../record/record.ts'
+import type { Members } from './members.ts'
+import type { Routes } from '../routes.ts'
+
+/** Instances of which one side had a newer state since the loss. */
+interface Differences {
+  readonly received: Set<Entry>
+  readonly sent: Set<Entry>
+  /** Instances that have ended at the other node. */
+  readonly removed: Set<Entry>
+  /** Plane time of the sync. */
+  syncedAtMs: number | undefined
+}
+
+/** The last changes are acknowledged within this time. During constant changes, the queue is never empty. */
+const SETTLE_MS = 2_000
+
+export interface RejoinLogOptions {
+  readonly members: Members
+  readonly routes: Routes
+  readonly log: Logger
+}
+
+export class RejoinLog {
+  readonly #options: RejoinLogOptions
+  /** By lost node, until the sync after its return. */
+  readonly #differences = new Map<string, Differences>()
+
+  constructor(options: RejoinLogOptions) {
+    this.#options = options
+  }
+
+  /** True for a lost node, until the sync after its return. */
+  includes(node: string): boolean {
+    return this.#differences.has(node)
+  }
+
+  /** Counts an entry that a record of a node has changed. */
+  received(node: string, entry: Entry, before: InstanceRecord | undefined): void {
+    const differences = this.#differences.get(node)
+    if (!differences || entry.service.name === DISCOVERY_SERVICE) return
+    differences.sent.delete(entry)
+    if (isLive(entry.record)) differences.received.add(entry)
+    else if (before && isLive(before)) differences.removed.add(entry)
+  }
+
+  /** Counts entries of which a node had an older state, or none. */
+  sent(node: string, entries: Iterable<Entry>): void {
+    const differences = this.#differences.get(node)
+    if (!differences) return
+    for (const entry of entries) {
+      if (isLive(entry.record) && entry.service.name !== DISCOVERY_SERVICE) {
+        differences.sent.add(entry)
+      }
+    }
+  }
+
+  tick(nowMs: number): void {
+    const { members, routes, log } = this.#options
+    for (const node of this.#differences.keys()) {
+      if (!routes.links.has(node)) this.#differences.delete(node)
+    }
+    for (const { node, outbox } of routes.links.values()) {
+      const differences = this.#differences.get(node)
+      const isLost = members.silentMs(node, nowMs) !== undefined && !members.isAlive(node, nowMs)
+      if (isLost && !differences) {
+        this.#differences.set(node, nothing())
+      }
+      if (!differences || members.known([node], nowMs).length === 0) continue
+      differences.syncedAtMs ??= nowMs
+      if (outbox.size > 0 && nowMs - differences.syncedAtMs < SETTLE_MS) continue
+      this.#differences.delete(node)
+      const { received, sent, removed } = differences
+      const facts = { received: received.size, sent: sent.size, removed: removed.size }
+      log.info({ member: node, ...facts }, 'synchronized with a lost node that is back')
+    }
+  }
+}
+
+function nothing(): Differences {
+  return { received: new Set(), sent: new Set(), removed: new Set(), syncedAtMs: undefined }
+}

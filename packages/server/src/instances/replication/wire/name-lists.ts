@@ -1,0 +1,71 @@
+/**
+ * The names in a message. Thousands of records have only a few origins and services, so a message
+ * lists each of them once and refers to them by index.
+ *
+ * @module
+ */
+
+import type { InstanceKey } from '../../record/instance-key.ts'
+import type { OriginWriter } from '../../record/origins.ts'
+import type { PartReader } from '../../record/part-reader.ts'
+import type { Origin } from '../../record/stamp.ts'
+import { FIRST_PEER_VERSION, PRINCIPALS_PEER_VERSION } from './peer-version.ts'
+
+export type Place = Omit<InstanceKey, 'id'>
+
+/** Far more than a valid message contains. */
+const LISTED_MAX = 20_000
+
+/** Collects the names of one message. */
+export class NameWriter implements OriginWriter {
+  /** True when the reader accepts facts that the first release does not know. */
+  readonly takesLaterFacts: boolean
+  readonly takesPrincipals: boolean
+  readonly places: (readonly [env: string, service: string, zone: string])[] = []
+  readonly origins: (readonly [node: string, inc: number])[] = []
+  readonly #places = new Map<string, number>()
+  readonly #origins = new Map<string, number>()
+  /** A cache, since most stamps share the object of their origin. */
+  readonly #met = new Map<Origin, number>()
+
+  /** `version`: that of the reader. */
+  constructor(version: number) {
+    this.takesLaterFacts = version > FIRST_PEER_VERSION
+    this.takesPrincipals = version >= PRINCIPALS_PEER_VERSION
+  }
+
+  place({ env, service, zone }: Place): number {
+    // Unique, since names contain no spaces.
+    return indexIn(this.#places, `${env} ${service} ${zone}`, () =>
+      this.places.push([env, service, zone]),
+    )
+  }
+
+  origin(origin: Origin): number {
+    let at = this.#met.get(origin)
+    if (at === undefined) {
+      const { node, inc } = origin
+      at = indexIn(this.#origins, `${inc} ${node}`, () => this.origins.push([node, inc]))
+      this.#met.set(origin, at)
+    }
+    return at
+  }
+}
+
+function indexIn(known: Map<string, number>, text: string, append: () => number): number {
+  let at = known.get(text)
+  if (at === undefined) {
+    at = append() - 1
+    known.set(text, at)
+  }
+  return at
+}
+
+export function readPlaces(part: unknown, reader: PartReader): Place[] {
+  return reader.list(part, LISTED_MAX, (item) => {
+    const fields = reader.fields(item, 3)
+    const env = reader.name(fields[0])
+    const service = reader.name(fields[1])
+    return { env, service, zone: reader.name(fields[2]) }
+  })
+}

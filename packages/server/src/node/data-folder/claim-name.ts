@@ -1,0 +1,67 @@
+/**
+ * Takes a file that only one server may have. Several servers may try at once, so this relies on
+ * atomic operations of the file system: a hard link, or on Windows, macOS and the BSDs an exclusive
+ * open, which the system ends when a server crashes.
+ *
+ * @module
+ */
+
+import { link, rename, rm, constants, open, type FileHandle } from 'node:fs/promises'
+import { isSystemError } from '@rollcall/runtime'
+
+export interface NameClaim {
+  /** A file of this process on the same file system. It gets `name` as a second name. */
+  readonly ours: string
+  readonly name: string
+  /** Whether a running server owns this file; false if the file does not exist. */
+  readonly isHeld: (path: string) => Promise<boolean>
+}
+
+/** Replaces the file of a server that has ended. Returns false if a running server has the name. */
+export async function claimName({ ours, name, isHeld }: NameClaim): Promise<boolean> {
+  const stale = `${ours}.stale`
+  while (!(await linked(ours, name))) {
+    if (await isHeld(name)) return false
+    await moved(name, stale)
+    // Another server may have been faster. Then this is its new file, which has to be restored.
+    if (await isHeld(stale)) await linked(stale, name)
+    await rm(stale, { force: true })
+  }
+  return true
+}
+
+/** Returns false when the target exists. */
+async function linked(from: string, to: string): Promise<boolean> {
+  return await unless(['EEXIST'], false, () => link(from, to).then(() => true))
+}
+
+async function moved(from: string, to: string): Promise<boolean> {
+  return await unless(['ENOENT'], false, () => rename(from, to).then(() => true))
+}
+
+/** Returns `otherwise` if the system reports one of these codes. */
+export async function unless<T>(codes: readonly string[], otherwise: T, act: () => Promise<T>) {
+  try {
+    return await act()
+  } catch (error) {
+    if (isSystemError(error) && codes.includes(error.code ?? '')) return otherwise
+    throw error
+  }
+}
+
+/** `O_EXLOCK | O_NONBLOCK`. Node.js passes the flags for locks on, but does not export them. */
+const OF_BSD = 0x20 | 0x4
+const EXCLUSIVE: Partial<Record<NodeJS.Platform, number>> = {
+  win32: 0x10_00_00_00,
+  darwin: OF_BSD,
+  freebsd: OF_BSD,
+  openbsd: OF_BSD,
+}
+
+export const HAS_EXCLUSIVE_FILES: boolean = process.platform in EXCLUSIVE
+
+/** Creates the file if it is missing. Returns undefined if another process has it open. */
+export async function openExclusively(path: string): Promise<FileHandle | undefined> {
+  const flags = constants.O_RDWR | constants.O_CREAT | (EXCLUSIVE[process.platform] ?? 0)
+  return await unless(['EBUSY', 'EAGAIN'], undefined, () => open(path, flags, 0o600))
+}

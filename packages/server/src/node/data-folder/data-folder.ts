@@ -1,0 +1,203 @@
+/**
+ * The folder for data that must survive a restart, and the locks that prevent two servers from
+ * using it at once.
+ *
+ * - A socket works between containers (`folder-socket.ts`).
+ * - A file with the process id and the start time of its holder, since process ids are reused, also
+ *   works on file systems without sockets, and with servers of the first release. It does not work
+ *   between containers.
+ *
+ * A killed server leaves both behind, and the next server takes them over.
+ *
+ * Other systems than Linux do not report the start time, so that any process with a reused id would
+ * count as the holder. There, an open file is the lock (`claim-name.ts`).
+ *
+ * @module
+ */
+
+import { randomUUID } from 'node:crypto'
+import { mkdir, open, readFile, rm } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { RegistryError } from '@rollcall/protocol/errors'
+import { isSystemError, type Logger } from '@rollcall/runtime'
+import { claimName, unless, HAS_EXCLUSIVE_FILES, openExclusively } from './claim-name.ts'
+import { FolderSocket } from './folder-socket.ts'
+
+const LOCK = 'lock'
+const OPEN_LOCK = 'lock.open'
+/** The disk is full, or the quota of the user. */
+const FULL_CODES = ['ENOSPC', 'EDQUOT']
+
+interface Holder {
+  readonly pid: number
+  /** In ticks since the machine booted; null when the system does not report it. */
+  readonly startedAt: string | null
+}
+
+/** A lock that the system releases when the process ends. */
+type SystemLock = Pick<FolderSocket, 'close'>
+
+/** A folder that only this process uses until it is closed. */
+export class DataFolder implements AsyncDisposable {
+  readonly path: string
+  readonly #lock: string
+  /** Undefined without a lock file, for example if there was no space for it. */
+  readonly #text: string | undefined
+  #systemLock: SystemLock | undefined
+
+  private constructor(path: string, text: string | undefined, systemLock: SystemLock | undefined) {
+    this.path = path
+    this.#lock = join(path, LOCK)
+    this.#text = text
+    this.#systemLock = systemLock
+  }
+
+  /**
+   * Creates the folder if it is missing, with access for this user only, and locks it. Throws
+   * `unavailable` when another server uses the folder, or when it is not usable.
+   */
+  static async open(path: string, log: Logger): Promise<DataFolder> {
+    const folder = resolve(path)
+    try {
+      await mkdir(folder, { recursive: true, mode: 0o700 })
+      if (HAS_EXCLUSIVE_FILES) return new DataFolder(folder, undefined, await claimFile(folder))
+      const socket = await claimSocket(folder, log)
+      try {
+        // On a full disk, the socket suffices: no other server can write a lock file either.
+        const codes = socket ? FULL_CODES : []
+        return new DataFolder(folder, await unless(codes, undefined, () => lock(folder)), socket)
+      } catch (error) {
+        await socket?.close()
+        throw error
+      }
+    } catch (error) {
+      if (!isSystemError(error)) throw error
+      const message = `The data folder "${folder}" cannot be used (${error.message}); make it writable, or choose another with --data.`
+      throw new RegistryError('unavailable', message, { details: { folder }, cause: error })
+    }
+  }
+
+  /** Releases the folder, but keeps a lock file that another server has taken over. Idempotent. */
+  async close(): Promise<void> {
+    const systemLock = this.#systemLock
+    this.#systemLock = undefined
+    if ((await textOf(this.#lock)) === this.#text) await rm(this.#lock, { force: true })
+    await systemLock?.close()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close()
+  }
+}
+
+async function claimFile(folder: string): Promise<SystemLock> {
+  const file = await openExclusively(join(folder, OPEN_LOCK))
+  if (!file) throw await inUse(folder)
+  return file
+}
+
+/** Returns undefined if the system has no suitable sockets. */
+async function claimSocket(folder: string, log: Logger): Promise<FolderSocket | undefined> {
+  if (process.platform !== 'linux') return undefined
+  let socket: FolderSocket | undefined
+  try {
+    socket = await FolderSocket.claim(folder)
+  } catch (error) {
+    if (!isSystemError(error)) throw error
+    const reason = error.message
+    log.warn({ folder, reason }, 'could not lock the data folder for other containers')
+    return undefined
+  }
+  if (!socket) throw await inUse(folder)
+  return socket
+}
+
+/** Returns the content of the lock file. */
+async function lock(folder: string): Promise<string> {
+  const { pid } = process
+  const holder: Holder = { pid, startedAt: (await look(pid))?.startedAt ?? null }
+  const text = `${JSON.stringify(holder)}\n`
+  const name = join(folder, LOCK)
+  // Processes in different containers may have the same id.
+  const ours = `${name}.${randomUUID()}`
+  const isHeld = async (path: string) => (await runningHolder(path)) !== undefined
+  if (await isHeld(name)) throw await inUse(folder)
+  try {
+    await writeWhole(ours, text)
+    if (!(await claimName({ ours, name, isHeld }))) throw await inUse(folder)
+    return text
+  } finally {
+    await rm(ours, { force: true })
+  }
+}
+
+async function inUse(folder: string): Promise<RegistryError> {
+  const pid = (await runningHolder(join(folder, LOCK)))?.pid
+  const unknown = HAS_EXCLUSIVE_FILES ? '' : ' (perhaps in another container)'
+  const where = pid === undefined ? unknown : ` (process ${pid})`
+  const message = `Another server${where} uses the data folder "${folder}"; stop it, or choose another folder with --data.`
+  const details = { folder, ...(pid !== undefined && { pid }) }
+  return new RegistryError('unavailable', message, { details })
+}
+
+/** Returns undefined if the holder has ended, or runs in another container. */
+async function runningHolder(path: string): Promise<Holder | undefined> {
+  const holder = holderOf((await textOf(path)) ?? '')
+  return holder && (await lives(holder)) ? holder : undefined
+}
+
+/** Returns undefined for an empty or torn lock, which a power failure can leave behind. */
+function holderOf(text: string): Holder | undefined {
+  const [, pid, startedAt] =
+    /^\{"pid":(\d{1,10}),"startedAt":(?:"(\d+)"|null)\}\n$/.exec(text) ?? []
+  return pid === undefined ? undefined : { pid: Number(pid), startedAt: startedAt ?? null }
+}
+
+async function lives({ pid, startedAt }: Holder): Promise<boolean> {
+  if (!isTaken(pid)) return false
+  const seen = await look(pid)
+  // Some systems hide the processes of other users. Then an existing process counts as the holder.
+  if (!seen || startedAt === null) return true
+  return seen.startedAt === startedAt && !seen.ended
+}
+
+function isTaken(pid: number): boolean {
+  try {
+    process.kill(pid, 0)
+    return true
+  } catch (error) {
+    return isSystemError(error) && error.code === 'EPERM'
+  }
+}
+
+interface Seen {
+  readonly startedAt: string
+  /** True for a zombie, which was killed but not yet reaped. */
+  readonly ended: boolean
+}
+
+/** Reads the state of a process; undefined when the system does not report it. */
+async function look(pid: number): Promise<Seen | undefined> {
+  const text = await textOf(`/proc/${pid}/stat`)
+  // The second field is the name of the program in brackets, which may contain any character.
+  const fields = text?.slice(text.lastIndexOf(')') + 2).split(' ')
+  const state = fields?.[0]
+  const startedAt = fields?.[19]
+  if (state === undefined || startedAt === undefined) return undefined
+  return { startedAt, ended: state === 'Z' || state === 'X' }
+}
+
+async function writeWhole(path: string, text: string): Promise<void> {
+  const handle = await open(path, 'w', 0o600)
+  try {
+    await handle.writeFile(text)
+    await handle.sync()
+  } finally {
+    await handle.close()
+  }
+}
+
+/** Returns undefined for a missing file. ESRCH: the process ended while its file was read. */
+async function textOf(path: string): Promise<string | undefined> {
+  return await unless(['ENOENT', 'ESRCH'], undefined, () => readFile(path, 'utf8'))
+}

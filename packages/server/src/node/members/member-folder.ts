@@ -1,2 +1,0 @@
-/** The folder of the member in the data folder of the node. */
-export const MEMBER_FOLDER = 'member'
