@@ -32,29 +32,33 @@ export { leaseNotFound } from './engine/lease-terms.ts'
 export type { Txn, TxnCompare, TxnOperation, TxnResult } from './kv/txn.ts'
 export type { RestoreAnswer } from './backup/backups.ts'
 export type { SubtreeAnswer } from './subtree/subtrees.ts'
-export { checkBackup, type BackupContent } from './backup/check-backup.ts'
+export { checkBackup, type BackupContent } from './backup/backup-reader.ts'
 export { lastingContent } from './backup/lasting-content.ts'
 export { writeBackup } from './backup/write-backup.ts'
 export type { Candidacy } from './elections/election-table.ts'
 export type { QueuePlace, Queues, QueueSummary } from './elections/queues.ts'
 export { isPayload } from './groups/group-checks.ts'
 export type { Membership } from './groups/group-members.ts'
-export type {
-  Assignment,
-  Grant,
-  GroupSpec,
-  WorkerRecord,
-  Shard,
-  ShardSource,
+export {
+  fixedCount,
+  type Assignment,
+  type Grant,
+  type GroupSpec,
+  type WorkerRecord,
+  type Shard,
+  type ShardSource,
 } from './groups/group-records.ts'
 export type { GroupEntry, WorkerEntry } from './groups/group-table.ts'
 export type { Groups } from './groups/groups.ts'
-export { fixedCount } from './groups/group-records.ts'
 export { Demand } from './groups/desired-members.ts'
-export { plan, type Plan, type PlanRequest, type Unassigned } from './groups/plan.ts'
-export { failingOf, reportOf } from './groups/failures.ts'
-export { ackOf, unreleased } from './groups/release.ts'
-export { unassignedUntil } from './groups/unassigned.ts'
+export {
+  plan,
+  unassignedUntil,
+  type Plan,
+  type PlanRequest,
+  type Unassigned,
+} from './groups/plan.ts'
+export { failingOf, reportOf, ackOf, unreleased } from './groups/release.ts'
 export { firstRevision } from './engine/first-revision.ts'
 export type { Holding, LeaseFacts, LeaseFilter } from './leases/find-lease.ts'
 export type { KeyedLeases } from './leases/keyed-leases.ts'

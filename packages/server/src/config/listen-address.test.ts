@@ -1,6 +1,11 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { formatListenAddress, parseListenAddress, parsePeerAddress } from './listen-address.ts'
+import {
+  formatListenAddress,
+  parseListenAddress,
+  parsePeerAddress,
+  parseOrigin,
+} from './listen-address.ts'
 
 test.each([
   ['127.0.0.1:7070', '127.0.0.1', 7070],
@@ -49,4 +54,26 @@ test('formats an address so that it parses to the same address', () => {
       expect(parseListenAddress(formatListenAddress({ host, port }))).toEqual({ host, port })
     }),
   )
+})
+
+test.each([
+  ['https://registry.example.org', 'https://registry.example.org'],
+  ['HTTPS://Registry.Example.org:443/', 'https://registry.example.org'],
+  ['http://127.0.0.1:8080', 'http://127.0.0.1:8080'],
+  ['http://[::1]:80', 'http://[::1]'],
+])('reads the origin %s as browsers send it', (text, origin) => {
+  expect(parseOrigin(text)).toBe(origin)
+})
+
+test.each([
+  '',
+  '*',
+  'null',
+  'registry.example.org',
+  'https://registry.example.org/ui',
+  'https://user:secret@registry.example.org',
+  'ftp://registry.example.org',
+  'https://a b',
+])('rejects the origin %j', (text) => {
+  expect(parseOrigin(text)).toBeUndefined()
 })

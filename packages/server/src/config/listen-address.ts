@@ -1,10 +1,14 @@
 /**
- * `HOST:PORT`, the address at which a node listens.
+ * Addresses in the configuration: `HOST:PORT` of a node, and the origin of a page.
  *
  * @module
  */
 
 import { isIPv4, isIPv6 } from 'node:net'
+
+/** Describes what `parseOrigin` accepts, for messages. */
+export const ORIGIN_FORM =
+  'http://HOST, https://HOST or either with a port, without a path, such as https://registry.example.org'
 
 export interface ListenAddress {
   /** An IP address or a host name; an IPv6 address without its brackets. */
@@ -54,4 +58,10 @@ function isHost(name: string): boolean {
   const labels = name.split('.')
   // A host name with digits as its last label is a mistyped IPv4 address, such as `127.0.0.256`.
   return labels.every((label) => LABEL.test(label)) && !/^\d+$/.test(labels.at(-1) ?? '')
+}
+
+/** Normalizes an origin to the form that browsers send; undefined when the text is not an origin. */
+export function parseOrigin(text: string): string | undefined {
+  if (!/^https?:\/\/[^/?#@\s]+\/?$/i.test(text) || !URL.canParse(text)) return undefined
+  return new URL(text).origin
 }

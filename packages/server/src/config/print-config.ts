@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import { FIELDS, SECRET_MASK, type ConfigField } from './fields.ts'
 import type { Origin } from './layer.ts'
 import { formatListenAddress } from './listen-address.ts'
@@ -65,4 +66,13 @@ export function valueOf(config: Config, { key, path }: ConfigField): ConfigValue
   let found: unknown = config
   for (const name of path) found = (found as Readonly<Record<string, unknown>>)[name]
   return found as ConfigValue | undefined
+}
+
+/** Returns the keys whose values differ. Defaults do not count: some follow the machine. */
+export function changedOptions(before: LoadedConfig, after: LoadedConfig): readonly string[] {
+  return FIELDS.filter(
+    (field) =>
+      [before, after].some(({ origins }) => origins[field.key] !== 'default') &&
+      !isDeepStrictEqual(valueOf(before.config, field), valueOf(after.config, field)),
+  ).map(({ key }) => key)
 }

@@ -10,8 +10,7 @@ import { parseDomain, parseResolver } from './options/dns.ts'
 import { parseEtcdUrl } from './options/etcd.ts'
 import { SECRET_MASK, type ConfigField } from './fields.ts'
 import { shown, type RawSetting } from './layer.ts'
-import { parseListenAddress, parsePeerAddress } from './listen-address.ts'
-import { parseOrigin } from './origin.ts'
+import { parseListenAddress, parsePeerAddress, parseOrigin } from './listen-address.ts'
 import { parseZoneRule } from './options/zone.ts'
 
 export type ConfigValue = string | number | boolean | readonly string[]

@@ -7,22 +7,23 @@
 
 import { LIMITS, NAME_PATTERN } from '@rollcall/protocol'
 import { Type, type Static, type TStringOptions } from 'typebox'
-import { ACCESS_FIELDS } from './options/access.ts'
-import { AUDIT_FIELDS } from './options/audit.ts'
+import { ACCESS_FIELDS, AUDIT_FIELDS, CALL_FIELDS, TLS_FIELDS } from './options/access.ts'
 import { BACKUP_FIELDS } from './options/backup.ts'
 import { DNS_FIELDS } from './options/dns.ts'
 import { NACOS_FIELDS } from './options/nacos.ts'
-import { CALL_FIELDS } from './options/call.ts'
 import { ETCD_FIELDS } from './options/etcd.ts'
 import { notes, path, type OptionNotes } from './field-notes.ts'
 import { LimitsSchema } from './options/limits.ts'
 import { MachinesSchema } from './options/machines.ts'
 import { MEMBER_FIELDS } from './options/member.ts'
-import { LISTEN_ADDRESS_FORM, PEER_ADDRESS_FORM, type ListenAddress } from './listen-address.ts'
-import { ORIGIN_FORM } from './origin.ts'
+import {
+  LISTEN_ADDRESS_FORM,
+  PEER_ADDRESS_FORM,
+  ORIGIN_FORM,
+  type ListenAddress,
+} from './listen-address.ts'
 import { SentinelSchema } from './options/sentinel.ts'
 import { STOP_FIELDS } from './options/stop.ts'
-import { TLS_FIELDS } from './options/tls.ts'
 import { ZONE_FIELDS } from './options/zone.ts'
 
 /** The storage engines of a catalog that belongs to one node. */

@@ -15,7 +15,7 @@ import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { HEADERS, type RegistryError } from '@rollcall/protocol'
 import { CatchUp } from './order/catch-up.ts'
-import { plainOf } from './connections/client-connections.ts'
+import { plainOf, refusalOfRequest, refusalOfUpgrade } from './connections/client-connections.ts'
 import type { ConnectionRoom, Use } from './connections/connection-room.ts'
 import {
   FastConnection,
@@ -29,7 +29,6 @@ import { logRefusal } from './callers/refusal-log.ts'
 import { inOrder } from './order/request-order.ts'
 import type { ServiceOrder } from './order/service-order.ts'
 import { TlsConnections, type TlsConnectionsOptions } from './connections/tls-connections.ts'
-import { refusalOfRequest, refusalOfUpgrade } from './callers/transport-rule.ts'
 import {
   endAfterAnswer,
   expectEarlyAnswer,

@@ -32,6 +32,15 @@ import { Lines } from './lines.ts'
 import { OriginalBytes } from './original-bytes.ts'
 import { parseHeader, parseLine, type BackupEntry } from './parse-line.ts'
 
+export interface BackupContent {
+  readonly revision: number
+  /** Epoch milliseconds. */
+  readonly createdMs: number
+  readonly keys: number
+  /** Those of the keys that are data; see `data-records.ts`. */
+  readonly records: number
+}
+
 /** The header and size of a complete backup. */
 export interface BackupSummary {
   readonly header: BackupHeader
@@ -213,4 +222,13 @@ function keyBytes(key: string, line: number): number {
     if (!hasCode(error, 'invalid_argument') && !hasCode(error, 'limit_exceeded')) throw error
     throw invalidBackup(line, 'key', error.message)
   }
+}
+
+/** Applies the checks of a restore to a file, without an engine. Rejects with `invalid_backup`. */
+export async function checkBackup(chunks: AsyncIterable<Uint8Array>): Promise<BackupContent> {
+  const reader = new BackupReader()
+  let keys = 0
+  for await (const chunk of chunks) keys += Array.from(reader.take(chunk)).length
+  const { header, records } = reader.finish()
+  return { revision: header.revision, createdMs: header.createdAt, keys, records }
 }

@@ -1,10 +1,11 @@
 /**
- * What an acknowledgement says about the shards of a member.
+ * What the acknowledgement of a member says about its shards: which it has released, and which fail.
  *
  * @module
  */
 
-import type { Ack, Assignment, Revocation } from './group-records.ts'
+import type { Ack, Assignment, Revocation, Report } from './group-records.ts'
+import type { GroupEntry } from './group-table.ts'
 
 /** Returns the acknowledgement of one membership of a member. */
 export function ackOf<Stored extends Ack>(
@@ -29,4 +30,16 @@ export function unreleased(
       ([shard, { since }]) => since > done && (since > reported || stopping.has(shard)),
     ),
   )
+}
+
+/** Returns the last report of a member that is present. */
+export function reportOf({ members, acks }: GroupEntry, member: string): Report | undefined {
+  return ackOf(acks, member, members.get(member)?.inc ?? 0)?.report
+}
+
+/** Returns how many shards of a group fail. */
+export function failingOf(group: GroupEntry): number {
+  let failing = 0
+  for (const member of group.acks.keys()) failing += reportOf(group, member)?.failing ?? 0
+  return failing
 }

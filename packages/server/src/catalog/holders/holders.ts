@@ -1,13 +1,14 @@
+import { hasCode } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { isAmong, type AmongLeases } from '../leases/find-lease.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'
+import type { NativeLeases } from '../leases/native-leases.ts'
 import { HOLDERS_ENDED } from '../limits.ts'
 import { sessionNotFound } from '../refusals.ts'
 import type { Session } from '../sessions/session-table.ts'
-import { keySessions, knownSession, type KeySession } from '../sessions/sessions.ts'
-import { endEach, type Enders } from './end-holders.ts'
+import { keySessions, knownSession, type KeySession, type Sessions } from '../sessions/sessions.ts'
 import {
   leaseHolder,
   sessionHolder,
@@ -15,6 +16,11 @@ import {
   type HolderPlace,
   type HolderView,
 } from './holder.ts'
+
+interface Enders {
+  readonly leases: Pick<NativeLeases, 'revoke'>
+  readonly sessions: Pick<Sessions, 'destroy'>
+}
 
 export interface HolderQuery extends HolderView {
   readonly namePrefix: string
@@ -180,4 +186,38 @@ function isSession(one: LeaseMeta | Session): one is Session {
 
 function placeOf(one: LeaseMeta | Session): HolderPlace {
   return { name: one.name, kind: isSession(one) ? 'session' : 'lease', id: String(one.id) }
+}
+
+/**
+ * Ends leases and sessions, and returns those that this call has ended. Rejects only if it has ended
+ * none, so that the audit log gets every end. `hasFailed` says that others are left.
+ */
+async function endEach(
+  enders: Enders,
+  holders: readonly Holder[],
+  how: AmongLeases,
+): Promise<{ readonly ended: HolderPlace[]; readonly hasFailed: boolean }> {
+  const results = await Promise.allSettled(holders.map((one) => end(enders, one, how)))
+  const ended = results.flatMap((one) => (one.status === 'fulfilled' && one.value) || [])
+  const failure = results.find((one) => one.status === 'rejected')
+  if (failure && ended.length === 0) throw failure.reason
+  return { ended, hasFailed: failure !== undefined }
+}
+
+/** Returns undefined for a holder that had ended. */
+async function end(
+  { leases, sessions }: Enders,
+  holder: Holder,
+  { among }: AmongLeases,
+): Promise<Holder | undefined> {
+  if (holder.kind === 'session') {
+    return (await sessions.destroy(holder.id, { among })) ? holder : undefined
+  }
+  try {
+    await leases.revoke(Number(holder.id), { among })
+    return holder
+  } catch (error) {
+    if (!hasCode(error, 'lease_not_found')) throw error
+    return undefined
+  }
 }

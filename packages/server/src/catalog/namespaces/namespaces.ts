@@ -1,16 +1,31 @@
-import { invalidArgument } from '@rollcall/protocol/errors'
-import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
+import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import type { Written, CatalogCore } from '../catalog-core.ts'
+import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
+import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { Holds } from '../concurrency/holds.ts'
+import {
+  FAMILY,
+  heldPrefix,
+  listPrefix,
+  namespaceKey,
+  siblingKey,
+  siblingPrefix,
+} from '../key-schema.ts'
 import type { Claiming } from '../machines/host-claims.ts'
+import { MACHINE } from '../resource-types/known-types.ts'
 import type { RestartReason } from '../view/view.ts'
 import type { AmongPaths, NamespaceTree, NamespaceReads } from './namespace-reads.ts'
+import {
+  checkNotBuiltIn,
+  isAsSeen,
+  type NamespaceWrite,
+  type Branching,
+  type NamespaceWritten,
+} from './namespace-write.ts'
 import type { Namespace } from './present-node.ts'
 import type { NamespaceChanges } from './namespace-feed.ts'
 import { changeNamespace, type NamespacePatch } from './change-namespace.ts'
-import type { Branching, NamespaceWrite, NamespaceWritten } from './namespace-write.ts'
 import { createNamespace, type NewNamespace } from './create-namespace.ts'
-import { deleteNamespace } from './delete-namespace.ts'
 import type { TemplateCopies } from './template-copies.ts'
 
 export interface NamespacesOptions {
@@ -139,4 +154,38 @@ export class Namespaces {
   onRestart(listener: (reason: RestartReason) => void): () => void {
     return this.#core.view.onRestart(listener)
   }
+}
+
+async function deleteNamespace(write: NamespaceWrite, path: string): Promise<Written> {
+  const { core, reads } = write
+  return untilWon(core, path, async () => {
+    const node = reads.get(path)
+    checkNotBuiltIn(node, path)
+    const { namespaces, resources } = core.tables
+    const children = namespaces.childCount(node.id)
+    if (children > 0) throw notEmpty(path, 'namespaces', children)
+    const machines = resources.countOf(MACHINE, node.id)
+    if (machines > 0) throw notEmpty(path, 'machines', machines)
+    const revision = await commitOrLose(core, {
+      compares: [
+        isAsSeen(node),
+        { kind: 'empty', prefix: siblingPrefix(node.id) },
+        { kind: 'empty', prefix: listPrefix(FAMILY.resource, node.id, MACHINE) },
+      ],
+      then: [
+        { kind: 'delete', key: namespaceKey(node.id) },
+        { kind: 'delete', key: siblingKey(node.parent, node.name) },
+        { kind: 'delete_prefix', prefix: heldPrefix(FAMILY.resource, node.id) },
+        { kind: 'delete_prefix', prefix: heldPrefix(FAMILY.template, node.id) },
+        ...write.receipt,
+      ],
+    })
+    if (revision instanceof Lost) return revision
+    return { revision, isBehind: !(await core.waitForView(revision)) }
+  })
+}
+
+function notEmpty(path: string, what: string, count: number): RegistryError {
+  const message = `"${path}" contains ${what} (${count}); move or delete them first.`
+  return new RegistryError('not_empty', message, { details: { path, what, count } })
 }

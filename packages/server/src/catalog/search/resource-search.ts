@@ -10,8 +10,7 @@ import type { ViewTables } from '../view/tables.ts'
 import { valueMatcher, type Condition, type SearchMode } from './matcher.ts'
 import { Page } from './page.ts'
 import { Scope } from './scope.ts'
-import { cheapestOf, lookUp } from './search-plan.ts'
-import { SEARCH_TUNING, type SearchTuning } from './search-tuning.ts'
+import { cheapestOf, lookUp, SEARCH_TUNING, type SearchTuning } from './search-plan.ts'
 
 export interface SearchCondition {
   /** A property, or `_id`. Undefined: any of them. */

@@ -4,7 +4,7 @@ import type { Page } from './page.ts'
 import type { PlaceSet } from './place-set.ts'
 import type { Scope } from './scope.ts'
 import { STEPS_PER_CHANGE, type SearchIndex } from './search-index.ts'
-import type { SearchTuning } from './search-tuning.ts'
+import type { SearchTuning } from './search-plan.ts'
 import type { SearchWork } from './work.ts'
 import type { Resource } from '../resources/present-row.ts'
 

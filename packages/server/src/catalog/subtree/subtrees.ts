@@ -1,12 +1,12 @@
-import { RegistryError } from '@rollcall/protocol/errors'
+import { RegistryError, hasCode } from '@rollcall/protocol/errors'
 import type { RestoreAnswer } from '../backup/backups.ts'
 import { untilStopped } from '../backup/restore-run.ts'
 import { warningsOf } from '../backup/restore-warnings.ts'
 import type { Claiming } from '../machines/host-claims.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
-import { withAllowedRules } from './allowed-rules.ts'
+import { claimMatch, type NamespaceWrite } from '../namespaces/namespace-write.ts'
 import { RowsPlan } from './rows-plan.ts'
-import { readSubtree } from './saved-subtree.ts'
+import { readSubtree, type SavedNode, type SavedSubtree } from './saved-subtree.ts'
 import { SubtreeReport } from './subtree-report.ts'
 import { SubtreeWriter, type SubtreeParts } from './subtree-writer.ts'
 import { planTree } from './tree-plan.ts'
@@ -106,4 +106,31 @@ function throwUnfinished(error: unknown): never {
   if (!(error instanceof RegistryError)) throw error
   const message = `${error.message} The restore may be incomplete; repeat it.`
   throw new RegistryError(error.code, message, { cause: error, details: error.details })
+}
+
+/**
+ * Takes the `match` rules that the caller may not set out of a saved subtree; each such leaf keeps the
+ * rule that it has now. A backup is a file of the caller, so it does not prove that a leaf had its rule.
+ */
+async function withAllowedRules(
+  write: Pick<NamespaceWrite, 'core' | 'hosts'>,
+  saved: SavedSubtree,
+  report: SubtreeReport,
+): Promise<SavedSubtree> {
+  if (!write.hosts) return saved
+  const tree = planTree(write.core, saved, new SubtreeReport())
+  const nodes: SavedNode[] = []
+  for (const { id, saved: node } of tree.nodes) {
+    const match = tree.inside.get(id)?.match
+    try {
+      await claimMatch(write, node, match)
+      nodes.push(node)
+    } catch (error) {
+      if (!hasCode(error, 'forbidden')) throw error
+      const detail = 'its match could find machines of others; ask an operator to set it'
+      report.add({ action: 'skipped', kind: 'namespace', ns: node.path, detail })
+      nodes.push({ ...node, match })
+    }
+  }
+  return { ...saved, nodes }
 }

@@ -1,11 +1,78 @@
 /**
- * The options that decide who a caller is, and what it may do.
+ * The options of security: who a caller is and what it may do, TLS, the audit log, and the addresses
+ * that a node may call.
  *
  * @module
  */
 
 import { Type } from 'typebox'
 import { notes, path } from '../field-notes.ts'
+
+export const TLS_FIELDS = {
+  tlsCert: Type.Optional(
+    path({
+      description:
+        'File with the certificate that the node shows to clients, and its chain, as PEM. With it, the node serves HTTPS at `http`. It reads the files of TLS again when they change. A cluster needs `clusterSecret` too.',
+      placeholder: 'FILE',
+      defaultText: 'none',
+      changing: 'Clients have to use `https://`, unless `tlsAllowPlain` is set.',
+    }),
+  ),
+  tlsKey: Type.Optional(
+    path({
+      description: 'File with the private key of `tlsCert`, as PEM without a passphrase.',
+      placeholder: 'FILE',
+      defaultText: 'the file of `tlsCert`',
+      changing: 'The key has to belong to the certificate.',
+    }),
+  ),
+  tlsClientCa: Type.Optional(
+    path({
+      description:
+        'File with the authorities whose client certificates identify principals of `access`, as PEM. Clients without a certificate can still connect.',
+      placeholder: 'FILE',
+      defaultText: 'none',
+      changing: 'Each added authority can issue a certificate for every principal that has one.',
+    }),
+  ),
+  tlsAllowPlain: Type.Boolean({
+    default: false,
+    ...notes({
+      description: 'Lets a node with `tlsCert` also serve plain HTTP, on the same port.',
+      changing: 'When true, clients that use `http://` send their tokens in clear text.',
+    }),
+  }),
+}
+
+const NETWORKS_MAX = 256
+
+export const CALL_FIELDS = {
+  callNetworks: Type.Array(Type.String(), {
+    default: [],
+    maxItems: NETWORKS_MAX,
+    ...notes({
+      description:
+        'Networks in which the node runs the checks of persistent instances and calls the machines of Sentinel, besides the address from which their registration or heartbeat came. Give all nodes the same.',
+      placeholder: 'NETWORK,…',
+      form: `a list, or a text separated by commas, of at most ${NETWORKS_MAX} IP addresses or networks such as 10.1.0.0/16`,
+      defaultText: 'none',
+      changing:
+        'Whoever may register an instance can make the node connect to every port in an added network. Checks in a removed network fail.',
+    }),
+  }),
+}
+
+export const AUDIT_FIELDS = {
+  auditLog: Type.Optional(
+    path({
+      description:
+        'File that gets a line for each change and each refusal, or `stdout`, or `off`. `limits.auditMaxBytes` limits the size.',
+      placeholder: 'FILE',
+      defaultText: '`audit.log` in the data directory if `access` is set, otherwise `off`',
+      changing: 'The old files stay, and no longer count towards the limit.',
+    }),
+  ),
+}
 
 const PROXIES_MAX = 256
 

@@ -10,10 +10,12 @@ import type { EngineCluster } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { asRefusal, engineFull, EtcdFailure } from './client/etcd-failure.ts'
 import type { EtcdMember, MemberStatus } from './client/messages.ts'
-import { nameOf } from './member-name.ts'
+import { nameOf } from './member-probes.ts'
 import { METHODS } from './client/methods.ts'
 import type { LocalState } from './local-state.ts'
-import { isSoundVersion } from './sound-version.ts'
+
+/** Before this release of etcd, progress notifications can overtake events, and a stalled leader can end leases. */
+export const SOUND_VERSION = '3.5.8'
 
 const LOOK_EVERY_MS = 1_000
 /** Timeout of a check. */
@@ -155,4 +157,8 @@ const NO_SPACE = engineFull().message
 
 function isFull(errors: readonly string[] = []): boolean {
   return errors.some((error) => error.includes('NOSPACE'))
+}
+
+export function isSoundVersion(version: string): boolean {
+  return version.localeCompare(SOUND_VERSION, 'en', { numeric: true }) >= 0
 }

@@ -13,7 +13,6 @@ import type { EngineMember } from '../../catalog/engine.ts'
 import { Endpoint, type EtcdTls } from './client/endpoint.ts'
 import { EtcdFailure } from './client/etcd-failure.ts'
 import type { EtcdMember } from './client/messages.ts'
-import { nameOf } from './member-name.ts'
 import { METHODS } from './client/methods.ts'
 
 const ASK_EVERY_MS = 1_000
@@ -115,4 +114,9 @@ async function ask(probe: Probe): Promise<void> {
 
 function isUsable(url: string): boolean {
   return /^https?:/.test(url) && URL.canParse(url)
+}
+
+/** Formats the id of a member as etcd's own tools do. */
+export function nameOf(id: string): string {
+  return BigInt(id).toString(16)
 }

@@ -5,14 +5,10 @@
  * @module
  */
 
+import { RegistryError } from '@rollcall/protocol/errors'
 import { inSlices, invariant, type Clock, type Logger, type Random } from '@rollcall/runtime'
-import { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
-import { checkCommit } from '../../catalog/engine/check-commit.ts'
-import { decide, endOfLease, type Write } from '../../catalog/engine/decide.ts'
-import { LeaseBook } from '../../catalog/engine/lease-book.ts'
-import { expireLeases } from '../../catalog/engine/lease-expiry.ts'
-import { checkRange, takePage } from '../../catalog/engine/page.ts'
 import type {
+  Restorable,
   Batch,
   Commit,
   CommitResult,
@@ -21,15 +17,24 @@ import type {
   Range,
   RangeQuery,
   Replaced,
-  Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
+import { snapshotPages, checkRange, takePage } from '../../catalog/engine/page.ts'
+import { RestoreCheck, type Restored } from '../../catalog/engine/restore-check.ts'
+import { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
+import { checkCommit } from '../../catalog/engine/check-commit.ts'
+import { decide, endOfLease, type Write } from '../../catalog/engine/decide.ts'
+import { LeaseBook } from '../../catalog/engine/lease-book.ts'
+import { expireLeases } from '../../catalog/engine/lease-expiry.ts'
 import { restoring, shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { MemoryContent } from './content.ts'
 import { MemoryLeases } from './leases.ts'
-import { readRestorable } from './restore.ts'
-import { MemorySnapshot } from './snapshot.ts'
+
+interface ReadSource {
+  readonly check: RestoreCheck
+  readonly entries: readonly Restored[]
+}
 
 /** The history for watchers. It is short, because a view in memory can be rebuilt quickly. */
 const HISTORY = { keepBytes: 64 * 1_024 * 1_024, keepRevisions: 100_000 }
@@ -127,11 +132,16 @@ class MemoryEngine implements Engine {
 
   async snapshot(): Promise<Snapshot> {
     this.#checkOpen()
-    const { revision } = this.#content
     const entries = this.#content.freeze()
-    const leases = this.#book.list()
-    const generation = this.#generation
-    return await Promise.resolve(new MemorySnapshot({ revision, generation, leases, entries }))
+    return await Promise.resolve({
+      revision: this.#content.revision,
+      generation: this.#generation,
+      leases: this.#book.list(),
+      async *pages() {
+        for (const page of snapshotPages(entries())) yield await Promise.resolve(page)
+      },
+      async [Symbol.asyncDispose]() {},
+    })
   }
 
   /** Accepts any size, because the available memory is unknown. */
@@ -203,4 +213,29 @@ class MemoryEngine implements Engine {
   #checkOpen(): void {
     if (this.#isClosed) throw shuttingDown()
   }
+}
+
+/** Reads a whole source into memory, beside the current content. */
+async function readRestorable(
+  source: Restorable,
+  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+): Promise<ReadSource> {
+  const check = new RestoreCheck(source)
+  const entries: Restored[] = []
+  for (const part of check.parts()) {
+    for await (const page of part.pages()) {
+      if (signal.aborted) throw cancelled()
+      await inSlices(clock, page, ({ key, value, lease }) => {
+        check.entry({ key, value, lease })
+        entries.push({ key, value, lease })
+      })
+    }
+  }
+  if (signal.aborted) throw cancelled()
+  return { check, entries }
+}
+
+function cancelled(): RegistryError {
+  const message = 'The restore was cancelled; nothing was changed.'
+  return new RegistryError('unavailable', message, { details: { reason: 'called_off' } })
 }

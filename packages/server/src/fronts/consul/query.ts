@@ -6,7 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { PlainRequest } from '../../http/frequent-calls.ts'
-import { DATACENTER } from '../shared/datacenter.ts'
+import { DATACENTER } from '../shared/servers.ts'
 import { unsupported } from './answers.ts'
 import { durationMsOf } from './durations.ts'
 

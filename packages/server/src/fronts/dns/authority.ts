@@ -7,7 +7,7 @@
 
 import type { Clock, Random } from '@rollcall/runtime'
 import { oncePerRights, type Operations } from '../../operations/index.ts'
-import { DATACENTER } from '../shared/datacenter.ts'
+import { DATACENTER } from '../shared/servers.ts'
 import { consulNode } from './consul-node-names.ts'
 import { awaitBuilt, whenBuilt } from './building.ts'
 import { HostNames, type AddressType } from './host-names.ts'
@@ -25,11 +25,14 @@ import {
   type RecordSet,
   type Tiers,
 } from './records.ts'
-import { rescanned } from './rescanned.ts'
 import { isReverse, ReverseNames } from './reverse-names.ts'
 import { ServiceRecords } from './service-names.ts'
 import { unlessRefused } from '../../security/index.ts'
 import type { LaterReply, Query, Reply } from './wire.ts'
+
+const PAUSE_MIN_MS = 1_000
+/** Scans take at most 1 % of the time. */
+const PAUSE_PER_SCAN = 100
 
 export interface AuthorityOptions {
   /** In lower case, without a dot at the end. */
@@ -230,4 +233,17 @@ function zonesOf({ instances }: Operations): ReadonlySet<string> {
     for (const zone of service.zones.keys()) zones.add(fold(zone))
   }
   return zones
+}
+
+/** Caches the result of a scan that any query can ask for, to limit the time that is spent on scans. */
+function rescanned<T>(clock: Pick<Clock, 'monotonicMs'>, scan: () => T): () => T {
+  let last: { readonly result: T; readonly untilMs: number } | undefined
+  return () => {
+    const startMs = clock.monotonicMs()
+    if (last && startMs < last.untilMs) return last.result
+    const result = scan()
+    const endMs = clock.monotonicMs()
+    last = { result, untilMs: endMs + Math.max(PAUSE_MIN_MS, PAUSE_PER_SCAN * (endMs - startMs)) }
+    return result
+  }
 }

@@ -9,7 +9,7 @@ import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { soon } from '../../testing/soon.ts'
 import { serveDns } from './index.ts'
-import { QueryRate } from './query-rate.ts'
+import { QueryRate } from './responder.ts'
 import { CONNECTIONS_MAX, IDLE_MS } from './tcp-connections.ts'
 import {
   FAR,

@@ -11,7 +11,6 @@ import type { Operations } from '../../operations/index.ts'
 import { CALLERS, unlessRefused, type Authorize, type Caller } from '../../security/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { Authority, type AuthorityOptions } from './authority.ts'
-import { QueryRate } from './query-rate.ts'
 import { TYPES } from './records.ts'
 import {
   PLAIN_UDP_BYTES,
@@ -22,6 +21,29 @@ import {
   type Query,
   type Reply,
 } from './wire.ts'
+
+const WINDOW_MS = 1_000
+/** Further sources share one count, since the source of a UDP packet can be forged. */
+const SOURCES_MAX = 65_536
+const OTHERS = ''
+
+/** Counts the queries of each source in the current second. */
+export class QueryRate {
+  readonly #counts = new Map<string, number>()
+  #untilMs = -Infinity
+
+  /** Counts a query, and returns its number in this second. */
+  count(source: string, nowMs: number): number {
+    if (nowMs >= this.#untilMs) {
+      this.#counts.clear()
+      this.#untilMs = nowMs + WINDOW_MS
+    }
+    const key = this.#counts.size < SOURCES_MAX || this.#counts.has(source) ? source : OTHERS
+    const count = (this.#counts.get(key) ?? 0) + 1
+    this.#counts.set(key, count)
+    return count
+  }
+}
 
 /** Queries that wait for a lookup. Further ones get the reply that is possible without it. */
 export const WAITING_MAX = 1_024

@@ -13,7 +13,7 @@ import {
   type ServiceKey,
   type ShownInstance,
 } from '../../operations/index.ts'
-import { fixedInstance } from '../shared/answers/fixed-instance.ts'
+import { fixedInstance } from '../shared/answers/present-instance.ts'
 import { StillBuilding } from './building.ts'
 import { createEndpoints, type EndpointOf } from './endpoints.ts'
 import { readingsOf, type Name, type Reading } from './names.ts'

@@ -24,7 +24,7 @@ import {
   type Operations,
   type ShownInstance,
 } from '../../operations/index.ts'
-import { fixedInstance } from '../shared/answers/fixed-instance.ts'
+import { fixedInstance } from '../shared/answers/present-instance.ts'
 import { idOf, storedFields } from './fields.ts'
 import { isReserved } from './names.ts'
 import type { Row } from './rows.ts'

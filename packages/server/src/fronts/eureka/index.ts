@@ -8,19 +8,22 @@
  * @module
  */
 
+import { withShownNames, type RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
+import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
+import { INTERNAL, retryHeader, STATUS_OF } from '../../http/problem.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import type { Operations } from '../../operations/index.ts'
 import { CALLERS, type Caller } from '../../security/index.ts'
 import type { AnswerCache } from '../shared/answers/answer-cache.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAnyBody } from '../shared/requests/body-parsers.ts'
-import { sendEurekaError } from './errors.ts'
 import { addReadRoutes, EurekaReads } from './read-routes.ts'
 import { addWriteRoutes } from './write-routes.ts'
 
-export { isEurekaUrl, sendEurekaError } from './errors.ts'
+const BEARER_HINT = /send the header "Authorization: Bearer <token>"/
+const BASIC_HINT = 'send the token as the password in http://user:TOKEN@HOST:PORT/eureka/'
+const HEARTBEAT = /\/apps\/:app\/:id\/?$/
 
 export interface EurekaOptions {
   readonly operationsOf: (caller: Caller) => Operations
@@ -66,4 +69,31 @@ export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, optio
     })
   }
   for (const prefix of ['/eureka', '/eureka/v2']) await app.register(addRoutes, { prefix })
+}
+
+/** Whether a URL belongs to this protocol. */
+export function isEurekaUrl(url: string): boolean {
+  return url.startsWith('/eureka/')
+}
+
+export function sendEurekaError(
+  reply: FastifyReply,
+  failure: RegistryError = INTERNAL,
+): FastifyReply {
+  const { code, message } = failure
+  void reply.code(STATUS_OF[code]).headers(retryHeader(failure))
+  // Some clients send their password only after this challenge.
+  if (code === 'unauthenticated') void reply.header('www-authenticate', 'Basic realm="rollcall"')
+  if (code === 'instance_not_found' || expectsDocument(reply)) return reply.send()
+  return reply
+    .type('text/plain; charset=utf-8')
+    .header('x-content-type-options', 'nosniff')
+    .send(withShownNames(message).replace(BEARER_HINT, BASIC_HINT))
+}
+
+/** Java clients parse the body of these answers before they look at the status, and fail on any text. */
+function expectsDocument({ request }: FastifyReply): boolean {
+  const { method, headers, routeOptions } = request
+  const isParsed = method === 'GET' || (method === 'PUT' && HEARTBEAT.test(routeOptions.url ?? ''))
+  return isParsed && headers.accept?.includes('json') === true
 }

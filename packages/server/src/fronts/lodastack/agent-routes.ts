@@ -14,8 +14,7 @@ import { listOf } from '../shared/answers/long-text.ts'
 import { sendData, sendDone, sendPieces } from './answers.ts'
 import { Body, propertiesOf } from './bodies.ts'
 import { nsOf, pathOf } from './ns.ts'
-import { readReport } from './report.ts'
-import { isLater, presentReport, reportsOf, type ReportJson } from './reports.ts'
+import { readReport, isLater, presentReport, reportsOf, type ReportJson } from './reports.ts'
 import { asMachine, hostnameOf, resourceOf } from './resources/rows.ts'
 
 const schema = { hide: true }

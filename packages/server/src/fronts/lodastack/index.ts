@@ -17,12 +17,13 @@
 import { invalidArgument } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
+import { toOperate } from '../../operations/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/requests/body-parsers.ts'
 import { FormFields, takeForms } from '../shared/requests/form-fields.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { addAgentReads, addAgentWrites } from './agent-routes.ts'
-import { fail } from './answers.ts'
+import { fail, sendData } from './answers.ts'
 import { addBackupRoutes } from './backup-routes.ts'
 import { addDashboardForms, addDashboardWrites } from './dashboard-routes.ts'
 import { addGroupRoutes } from './people/group-routes.ts'
@@ -31,8 +32,9 @@ import { addResourceLists } from './resources/resource-lists.ts'
 import { listResources, searchResources, type Reader } from './resources/resource-reads.ts'
 import { addResourceForms, addResourceWrites } from './resources/resource-writes.ts'
 import { addSignInRoutes, type SignInOptions } from './people/sign-in-routes.ts'
-import { addStatusRoutes } from './status-routes.ts'
 import { addUserRoutes } from './people/user-routes.ts'
+
+const schema = { hide: true }
 
 export interface LodastackOptions extends SignInOptions {
   readonly readiness: Readiness
@@ -126,5 +128,27 @@ function readView(api: FastifyInstance): void {
       throw invalidArgument('Only a restore has a dry run; omit dryRun.', { field: 'dryRun' })
     }
     await request.operations.catalog.readable({})
+  })
+}
+
+/** Adds `/peer` and `/stats`: the status of the registry itself. */
+function addStatusRoutes(api: FastifyInstance): void {
+  api.get('/peer', { schema }, (request, reply) => {
+    const { cluster } = request.operations
+    const members = cluster.members().filter(({ state }) => state !== 'removed')
+    const peers = members.map(({ address, self }) => [
+      address,
+      // Every node accepts writes, so clients need not look for the leader.
+      { api: address, role: self ? 'Leader' : 'Follower' },
+    ])
+    return sendData(reply, Object.fromEntries(peers))
+  })
+
+  api.get('/stats', { schema }, (request, reply) => {
+    request.operations.demand('catalog.status', [toOperate('read')])
+    const { catalog } = request.operations
+    const { state, revision, viewRevision, keys, leases, sizeBytes, quotaBytes } = catalog.status()
+    const sizes = { keys, leases, sizeBytes, quotaBytes: quotaBytes ?? null }
+    return sendData(reply, { state, revision, viewRevision, ...sizes })
   })
 }

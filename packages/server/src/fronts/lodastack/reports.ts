@@ -1,14 +1,24 @@
 /**
- * Presents the instances of `infra.machine` as reports of agents.
+ * Parses the reports of agents, and presents the instances of `infra.machine` as such reports.
  *
  * @module
  */
 
-import { MACHINE_SERVICE } from '@rollcall/protocol'
+import { MACHINE_SERVICE, invalidArgument, isName, LIMITS } from '@rollcall/protocol'
 import { inSlices, type Clock } from '@rollcall/runtime'
-import { reportedIps, type Operations, type ShownInstance } from '../../operations/index.ts'
-import { fixedInstance } from '../shared/answers/fixed-instance.ts'
+import {
+  reportedIps,
+  type Operations,
+  type ShownInstance,
+  type Report,
+} from '../../operations/index.ts'
+import { fixedInstance } from '../shared/answers/present-instance.ts'
+import type { Body } from './bodies.ts'
 import { nsOf } from './ns.ts'
+
+const AGENT_FIELDS = ['version', 'commit', 'branch', 'buildtime', 'goversion', 'agenttype'] as const
+/** This service reports for the switches that it has read from the catalog. */
+const PROXY = 'alarm-adapter'
 
 /** A report in the format of the protocol. */
 export interface ReportJson {
@@ -79,4 +89,36 @@ export function presentReport(
 function utimeOf({ record }: ShownInstance): string {
   const { metadata, registeredAtMs } = record.content
   return metadata['utime'] ?? new Date(registeredAtMs).toISOString()
+}
+
+/**
+ * Parses a report. Throws `invalid_argument`.
+ *
+ * Some agents send the old hostname only if it has changed, even in a report with new addresses.
+ */
+export function readReport(body: Body): Report {
+  const newHostname = hostnameIn(body, 'newhostname')
+  const isSame = body.text('oldhostname') === ''
+  return {
+    oldHostname: isSame ? newHostname : hostnameIn(body, 'oldhostname'),
+    newHostname,
+    oldIps: body.texts('oldiplist'),
+    newIps: body.texts('newiplist'),
+    sn: body.text('sn'),
+    isUpdate: body.flag('update'),
+    isProxy: body.text('agenttype') === PROXY,
+    agent: Object.fromEntries(
+      AGENT_FIELDS.flatMap((name) => {
+        const text = body.text(name)
+        return text === '' ? [] : [[name, text] as const]
+      }),
+    ),
+  }
+}
+
+function hostnameIn(body: Body, field: string): string {
+  const hostname = body.required(field)
+  if (isName(hostname)) return hostname
+  const rule = `1 to ${LIMITS.nameMaxLength} of the characters A-Z, a-z, 0-9, ".", "_", "-", ":" and "/", without ".." and without a leading "/"`
+  throw invalidArgument(`${field} must be a hostname of ${rule}.`, { field })
 }

@@ -22,9 +22,11 @@ import { namespaceRoutes } from './resources/namespace-routes.ts'
 import { resourceBulkRoutes } from './resources/resource-bulk-routes.ts'
 import { resourceRoutes } from './resources/resource-routes.ts'
 import { searchRoutes } from './resources/search-routes.ts'
-import { sentinelRoutes } from './sentinel/index.ts'
+import { appRoutes } from './sentinel/app-routes.ts'
 import { txnRoutes } from './kv/txn-routes.ts'
 import { typeRoutes } from './resources/type-routes.ts'
+import { machineRoutes } from './sentinel/machine-routes.ts'
+import { ruleRoutes } from './sentinel/rule-routes.ts'
 
 export interface CatalogRoutesOptions extends KvRoutesOptions {
   readonly limits: KvRoutesOptions['limits'] & BackupRoutesOptions['limits']
@@ -59,5 +61,7 @@ export const catalogRoutes: FastifyPluginAsync<CatalogRoutesOptions> = async (ap
   await app.register(resourceBulkRoutes, options)
   await app.register(searchRoutes, options)
   await app.register(agentRuleRoutes)
-  await app.register(sentinelRoutes, options)
+  await app.register(appRoutes, options)
+  await app.register(ruleRoutes, options)
+  await app.register(machineRoutes)
 }

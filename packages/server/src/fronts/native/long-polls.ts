@@ -5,18 +5,18 @@
  * @module
  */
 
-import { hasCode } from '@rollcall/protocol'
+import { hasCode, WAIT_PATTERN } from '@rollcall/protocol'
 import { andThen } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { waitingOf, type Waiting } from '../../http/waiting.ts'
-import { changesKey } from '../../operations/index.ts'
-import type {
-  Instances,
-  Kv,
-  KvChanges,
-  QueuePlace,
-  Queues,
-  ServiceKey,
+import {
+  changesKey,
+  type Instances,
+  type Kv,
+  type KvChanges,
+  type QueuePlace,
+  type Queues,
+  type ServiceKey,
 } from '../../operations/index.ts'
 import type { InstanceFilter } from '../shared/requests/instance-filter.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
@@ -26,6 +26,9 @@ import {
   type ServiceBody,
 } from '../shared/answers/service-bodies.ts'
 import { revisionOf } from './coordination/present-election.ts'
+
+const WAIT = new RegExp(WAIT_PATTERN)
+const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 }
 
 interface Poll<State> {
   /** The state that the client has; undefined if it has none. */
@@ -190,4 +193,11 @@ async function leave(queues: Queues, place: QueuePlace): Promise<void> {
     // It has left already.
     if (!hasCode(error, 'not_holder')) throw error
   }
+}
+
+/** Returns the duration of a long poll in milliseconds, at most `maxMs`; 0 if the parameter is absent. */
+export function parseWait(text: string | undefined, maxMs: number): number {
+  if (text === undefined) return 0
+  const [, unit = 'ms'] = WAIT.exec(text) ?? []
+  return Math.min(Number.parseInt(text, 10) * (UNITS[unit] ?? 1), maxMs)
 }

@@ -1,5 +1,5 @@
 /**
- * The headers `If-Match` and `If-None-Match` of a write (RFC 9110, section 13).
+ * The headers `If-Match` and `If-None-Match` (RFC 9110, section 13).
  *
  * @module
  */
@@ -83,4 +83,14 @@ declare module 'fastify' {
     /** Whether a route for writes supports `If-Match` and `If-None-Match`. */
     checksTags?: boolean
   }
+}
+
+/** Returns the text between the quotes of each tag of `If-None-Match`, weak or strong. */
+export function tagsIn(header: string | undefined): string[] {
+  return [...(header ?? '').matchAll(/(?:W\/)?"([^"]*)"/g)].flatMap(([, tag]) => tag ?? [])
+}
+
+/** Whether the client already has the representation with this tag. `*` matches every tag. */
+export function isSeen(header: string | undefined, tag: string): boolean {
+  return header?.trim() === '*' || tagsIn(header).includes(tag)
 }

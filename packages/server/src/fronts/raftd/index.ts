@@ -15,12 +15,15 @@ import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { INTERNAL, retryHeader } from '../../http/problem.ts'
 import type { Readiness } from '../../http/readiness.ts'
-import { refusalOf } from './codes.ts'
+import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
 import { takeForms } from '../shared/requests/form-fields.ts'
 import { addJoinRoute } from './join-route.ts'
 import { addKeyRoutes } from './key-routes.ts'
 import { addLeaseReads } from './lease-reads.ts'
 import { addLeaseRoutes, sendJson } from './lease-routes.ts'
+
+/** The original's message for an unknown or expired lease, which clients may compare. */
+const NO_LEASE = 'can not find this Lease'
 
 export interface RaftdOptions {
   readonly readiness: Readiness
@@ -43,9 +46,15 @@ export const raftdRoutes: FastifyPluginAsync<RaftdOptions> = async (app, options
   })
 }
 
+/**
+ * Answers an error like the original: `null` for wrong parameters, otherwise a JSON string. The
+ * answer for a missing key has no body, so that scripts that save it get an empty value.
+ */
 function fail(reply: FastifyReply, { failure = INTERNAL }: Failed): FastifyReply {
-  const { status, body } = refusalOf(failure)
-  void reply.headers(retryHeader(failure))
-  void reply.code(status)
-  return body === undefined ? reply.send() : sendJson(reply, body)
+  const { code, message } = failure
+  const status = PLAIN_STATUS_OF[code]
+  void reply.code(status).headers(retryHeader(failure))
+  if (code === 'key_not_found') return reply.send()
+  if (code === 'lease_not_found') return sendJson(reply, JSON.stringify(NO_LEASE))
+  return sendJson(reply, status === 400 ? 'null' : JSON.stringify(message))
 }

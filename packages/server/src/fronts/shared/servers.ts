@@ -1,11 +1,14 @@
 /**
- * The nodes of Rollcall as Consul's clients see its servers.
+ * The nodes of Rollcall as Consul's clients see its servers and its data centre.
  *
  * @module
  */
 
 import { DISCOVERY_SERVICE, originalName } from '@rollcall/protocol'
 import { hostAndPortOf, type Operations } from '../../operations/index.ts'
+
+/** The name of Consul's only data centre. It is the same on all nodes, since clients change nodes. */
+export const DATACENTER = 'dc1'
 
 export interface Server {
   readonly name: string

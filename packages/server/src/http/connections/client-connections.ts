@@ -5,11 +5,27 @@
  */
 
 import { randomBytes } from 'node:crypto'
+import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
-import { createServer, type Server, type TLSSocket } from 'node:tls'
+import { createServer, TLSSocket, type Server } from 'node:tls'
+import type { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import { endOfChain, isIssuedBy, clientNamesOf, type TlsFiles } from '../../security/index.ts'
 import { Expiries, type ExpiryClock } from '../callers/expiries.ts'
+import { refusal } from '../problem.ts'
+import { isNode } from './node-connections.ts'
+
+/** They need no credentials and return no data, and many probes cannot verify a certificate. */
+const PROBE = /^\/(?:healthz|readyz)(?:\?|$)/
+
+const PLAIN = refusal(
+  'invalid_argument',
+  'This node accepts only TLS; use https:// instead of http://, or start the node with --tls-allow-plain.',
+)
+const NOT_A_NODE = refusal(
+  'forbidden',
+  'Only nodes can open this connection, and the certificate of a client does not identify a node.',
+)
 
 /** How a node with `--tls-cert` serves its clients. */
 export interface ClientTls {
@@ -129,4 +145,25 @@ export class ClientConnections {
     )
     return hasAll || (!socket.destroyed && isIssuedBy(socket.getPeerCertificate(true), authorities))
   }
+}
+
+function isUnwantedPlain(socket: Socket, tls: ClientTls | undefined): boolean {
+  return tls?.allowsPlain === false && !(socket instanceof TLSSocket)
+}
+
+/** Returns the error for a request in plain HTTP to a node that accepts only TLS. */
+export function refusalOfRequest(
+  { socket, url = '' }: IncomingMessage,
+  tls: ClientTls | undefined,
+): RegistryError | undefined {
+  return isUnwantedPlain(socket, tls) && !PROBE.test(url) ? PLAIN : undefined
+}
+
+/** For the channels of nodes, and the tunnel to etcd. */
+export function refusalOfUpgrade(
+  request: IncomingMessage,
+  tls: ClientTls | undefined,
+): RegistryError | undefined {
+  if (isUnwantedPlain(request.socket, tls)) return PLAIN
+  return request.socket instanceof TLSSocket && !isNode(request) ? NOT_A_NODE : undefined
 }

@@ -9,6 +9,7 @@ import { WebSocket, type ClientOptions } from 'ws'
 import {
   peerName,
   TLS_PEER_VERSION,
+  encodeMessage,
   type PeerIdentity,
   type PeerListener,
   type PeerMessage,
@@ -16,7 +17,6 @@ import {
 import { tlsToNode, type NodeCertificate } from '../../security/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { Channel, type ChannelEnd } from './channel.ts'
-import { encodeMessage } from './codec.ts'
 import {
   FULL_AT_BYTES,
   HANDSHAKE_MAX_BYTES,

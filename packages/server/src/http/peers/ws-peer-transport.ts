@@ -8,6 +8,7 @@
 import { untilAborted, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import {
   peerName,
+  MessageDecoder,
   type PeerIdentity,
   type PeerListener,
   type PeerMessage,
@@ -19,7 +20,6 @@ import type { PeerAcceptor } from '../connections/upgrades.ts'
 import type { Requester } from '../callers/requester.ts'
 import { ChannelAcceptor } from './channel-acceptor.ts'
 import type { Channel } from './channel.ts'
-import { MessageDecoder } from './codec.ts'
 import { PEER_PATH } from './constants.ts'
 
 export interface PeerTransportOptions extends DialRule {

@@ -5,7 +5,7 @@
  */
 
 import type { Catalog, Session } from '../../catalog/index.ts'
-import { isSoundVersion, SOUND_VERSION } from '../../engines/etcd/sound-version.ts'
+import { isSoundVersion, SOUND_VERSION } from '../../engines/etcd/health.ts'
 import { mebibytes } from './findings.ts'
 
 export type CatalogStatus = ReturnType<Catalog['status']>

@@ -6,8 +6,18 @@
  */
 
 import * as prometheus from 'prom-client'
+import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { createHandles } from './handles.ts'
-import { openLoopDelay } from './loop-delay.ts'
+
+const SAMPLE_EVERY_MS = 10
+const NS_PER_SECOND = 1e9
+
+interface LoopDelay {
+  /** Returns the 99th percentile since the last call. */
+  takeP99Seconds(): number
+  /** Stops measuring. Idempotent. */
+  close(): void
+}
 
 export interface MetricsOptions {
   /**
@@ -49,6 +59,23 @@ export function createMetrics({ ofProcess = true }: MetricsOptions = {}) {
     close(): void {
       loopDelay?.close()
       registry.clear()
+    },
+  }
+}
+
+/** Starts measuring how late the event loop runs its timers. Does not keep the process running. */
+function openLoopDelay(): LoopDelay {
+  const histogram = monitorEventLoopDelay({ resolution: SAMPLE_EVERY_MS })
+  histogram.enable()
+  return {
+    takeP99Seconds() {
+      // Node.js measures the time between two samples, which includes the sampling interval.
+      const lateNs = histogram.percentile(99) - SAMPLE_EVERY_MS * 1e6
+      histogram.reset()
+      return Math.max(0, lateNs) / NS_PER_SECOND
+    },
+    close() {
+      histogram.disable()
     },
   }
 }

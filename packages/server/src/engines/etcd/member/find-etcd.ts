@@ -9,8 +9,23 @@ import { access, constants } from 'node:fs/promises'
 import { delimiter, isAbsolute, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
-import { installHint, type System } from './install-hint.ts'
 import { isFrom, isUntested, OLDEST_RELEASE } from './releases.ts'
+
+interface System {
+  /** As in `process.platform`. */
+  readonly platform: string
+  /** The content of `/etc/os-release`; empty if there is none. */
+  readonly osRelease: string
+}
+
+const COMMANDS: readonly (readonly [RegExp, string])[] = [
+  [/^(debian|ubuntu)$/, 'apt install etcd-server'],
+  [/^fedora$/, 'dnf install etcd'],
+  [/^alpine$/, 'apk add etcd'],
+]
+
+/** These releases of Debian and Ubuntu package etcd 3.3 or earlier. */
+const TOO_OLD = /=\W?(stretch|buster|bullseye|xenial|bionic|focal|jammy)\b/
 
 const ANSWERS_WITHIN_MS = 10_000
 
@@ -96,4 +111,19 @@ async function programAt(file: string): Promise<EtcdProgram | undefined> {
 
 function isSupported({ version }: EtcdProgram): boolean {
   return isFrom(version, OLDEST_RELEASE)
+}
+
+/** Names the command that installs etcd on a system, in a sentence without its full stop. */
+function installHint({ platform, osRelease }: System): string {
+  const command = platform === 'darwin' ? 'brew install etcd' : commandOf(osRelease)
+  if (command !== undefined) return `Install it with "${command}"`
+  return 'Install it from https://github.com/etcd-io/etcd/releases'
+}
+
+function commandOf(osRelease: string): string | undefined {
+  if (TOO_OLD.test(osRelease)) return undefined
+  const [, ids = ''] = /^ID=(.*)$/m.exec(osRelease) ?? []
+  const [, like = ''] = /^ID_LIKE=(.*)$/m.exec(osRelease) ?? []
+  const names = `${ids} ${like}`.replaceAll(/["']/g, '').split(/\s+/)
+  return COMMANDS.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1]
 }

@@ -14,7 +14,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { EtcdFailure, unavailable } from '../client/etcd-failure.ts'
 import type { EtcdMember, RequestOp } from '../client/messages.ts'
-import { nameOf } from '../member-name.ts'
+import { nameOf } from '../member-probes.ts'
 import { METHODS, type Method } from '../client/methods.ts'
 import type { InitialMember } from './etcd-arguments.ts'
 

@@ -12,14 +12,18 @@ import { join } from 'node:path'
 import type { RegistryError } from '@rollcall/protocol/errors'
 import { invariant, isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import { shuttingDown } from '../../../catalog/engine/refusals.ts'
-import { unavailable } from '../client/etcd-failure.ts'
+import { Endpoint } from '../client/endpoint.ts'
+import { unavailable, unlessFailed } from '../client/etcd-failure.ts'
+import { METHODS } from '../client/methods.ts'
 import { ClientSocket } from './client-socket.ts'
 import { etcdArguments, FILES, type EtcdSettings, type MemberStart } from './etcd-arguments.ts'
 import { EtcdProcess, type EtcdExit } from './etcd-process.ts'
 import type { EtcdProgram } from './find-etcd.ts'
 import { Maintenance, type DatabaseStatus } from './maintenance.ts'
 import type { RaftTls } from './raft-api.ts'
-import { untilAnswers } from './until-answers.ts'
+
+const ASK_EVERY_MS = 50
+const ANSWER_WITHIN_MS = 1_000
 
 const QUOTA_BYTES = 8 * 1_024 ** 3
 const ANSWERS_WITHIN_MS = 60_000
@@ -292,4 +296,18 @@ function noCluster(): RegistryError {
   const message =
     'The etcd of this node does not reach its cluster; check that the other members run and that the raft ports are open.'
   return unavailable(message, 'member_failed')
+}
+
+/** Resolves true when the member at `url` answers, or false when `signal` aborts. */
+async function untilAnswers(url: string, clock: Clock, signal: AbortSignal): Promise<boolean> {
+  const endpoint = new Endpoint({ url, tls: {}, clock })
+  try {
+    while (await clock.sleep(ASK_EVERY_MS, signal)) {
+      const options = { timeoutMs: ANSWER_WITHIN_MS, token: undefined }
+      if (await unlessFailed(endpoint.call(METHODS.status, {}, options))) return true
+    }
+    return false
+  } finally {
+    endpoint.close()
+  }
 }

@@ -10,7 +10,12 @@ import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
 import type { Catalog, KeyStep } from '../../../operations/index.ts'
-import { atOnce, type AnswerCache, type Sized, type Wanted } from '../../shared/answers/answer-cache.ts'
+import {
+  atOnce,
+  type AnswerCache,
+  type Sized,
+  type Wanted,
+} from '../../shared/answers/answer-cache.ts'
 import { collected, listOf } from '../../shared/answers/long-text.ts'
 import { lengthOf, piecesOf } from '../../shared/answers/pieces.ts'
 import { checkShared } from '../../shared/separate-catalogs.ts'

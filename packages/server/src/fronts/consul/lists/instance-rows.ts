@@ -20,7 +20,7 @@ import {
   type ConsulCheck,
   type ConsulEntry,
 } from '../entry.ts'
-import { DATACENTER } from '../../shared/datacenter.ts'
+import { DATACENTER } from '../../shared/servers.ts'
 
 /** An item of a list. */
 export interface ListRow {

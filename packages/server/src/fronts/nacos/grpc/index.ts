@@ -11,11 +11,12 @@ import { ClientConnections, plainOf } from '../../../http/connections/client-con
 import { ConnectionRoom, type Use } from '../../../http/connections/connection-room.ts'
 import { BACKLOG, listenFailure, type ListenAt } from '../../../http/connections/listener.ts'
 import { HANDSHAKE_WITHIN_MS, startsTls } from '../../../http/connections/tls-connections.ts'
+import { configCalls } from '../config/calls.ts'
+import { namingCalls } from '../naming/calls.ts'
 import type { GrpcPart, GrpcPartOptions } from './calls.ts'
 import { ClientConnection, TICK_MS, type ConnectionOptions } from './connection.ts'
 import { Dispatcher, type DispatcherOptions } from './dispatcher.ts'
 import { Http2Channel } from './http2/http2-channel.ts'
-import { createParts } from './parts.ts'
 
 export interface NacosGrpcOptions extends DispatcherOptions {
   /** The id of this node. */
@@ -52,7 +53,7 @@ export class NacosGrpc implements AsyncDisposable {
     const options = { ...given, log: withoutRepeats(given.log, given.clock) }
     const { node, tls, limits, metrics, clock, log } = options
     this.#options = options
-    this.#parts = (options.createParts ?? createParts)(options)
+    this.#parts = options.createParts?.(options) ?? [namingCalls(options), configCalls(options)]
     const dispatcher = new Dispatcher(options, this.#parts)
     const messageMaxBytes = limits.catalogBodyMaxBytes
     const maxBytes = options.backlogMaxBytes ?? Math.max(BACKLOG_MAX_BYTES, messageMaxBytes * 4)

@@ -14,6 +14,7 @@ import {
   type EtcdRole,
   type Member,
   type MemberRemoval,
+  type Identity,
 } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
@@ -27,10 +28,10 @@ import type {
 } from '../../../operations/index.ts'
 import type { Readiness } from '../../../http/readiness.ts'
 import { requesterOf } from '../../../http/callers/requester.ts'
+import type { Caller } from '../../../security/index.ts'
 import { NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
 import { areSeparate } from '../../shared/separate-catalogs.ts'
 import { catalogClusterRoutes } from './catalog-cluster-routes.ts'
-import { presentCaller } from './present-caller.ts'
 
 export interface ClusterRoutesOptions {
   readonly node: string
@@ -248,4 +249,27 @@ function presentMember(member: ClusterNode, { catalog, catalogMembers }: Operati
     ...stopped,
     planes: { instances, catalog: ofCatalog },
   }
+}
+
+/** Returns the answer of `GET /whoami`. */
+function presentCaller(caller: Caller): Identity {
+  const { principal, principals, subject, endsAtMs, by, address = null, rights } = caller
+  return {
+    principal,
+    ...(principals && { principals: [...principals] }),
+    ...(subject && { subject: subject.id }),
+    ...(subject?.user !== undefined && { user: subject.user }),
+    ...(endsAtMs !== undefined && { expiresAt: endsAtMs }),
+    by,
+    address,
+    allRights: rights.isAll,
+    rules: rulesOf(caller),
+  }
+}
+
+function rulesOf({ rights, principals = [] }: Caller): Identity['rules'] {
+  if (rights.others.length === 0) return [...rights.rules]
+  return rights.others.flatMap(({ rules }, at) =>
+    rules.map((rule) => ({ principal: principals[at] ?? '', ...rule })),
+  )
 }

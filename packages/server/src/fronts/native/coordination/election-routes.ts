@@ -7,16 +7,21 @@
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
 import { bytesOf } from '../../shared/base64.ts'
-import { NO_CONTENT, NOT_MODIFIED, route, SENT } from '../../shared/declared-routes.ts'
-import type { RequestTo, ResultOf } from '../../shared/declared-routes.ts'
+import {
+  NO_CONTENT,
+  NOT_MODIFIED,
+  route,
+  SENT,
+  type RequestTo,
+  type ResultOf,
+} from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
 import { readable, tellRead, tellWritten } from '../catalog-reads.ts'
 import { LeaderStreams, type LeaderStreamsOptions } from './leader-streams.ts'
-import { pollLeader } from '../long-polls.ts'
+import { pollLeader, parseWait } from '../long-polls.ts'
 import { presentElection, presentLeader, presentSummary } from './present-election.ts'
 import { enterAndWait, queuePageOf, type QueueOptions } from './queue-calls.ts'
-import { parseWait } from '../wait.ts'
 
 type ElectionOptions = QueueOptions & LeaderStreamsOptions
 

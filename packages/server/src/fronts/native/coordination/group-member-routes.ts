@@ -13,7 +13,7 @@ import { idempotencyOf } from '../idempotency-key.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
 import { tellWritten } from '../catalog-reads.ts'
 import { assignmentView } from './group-answers.ts'
-import { parseWait } from '../wait.ts'
+import { parseWait } from '../long-polls.ts'
 
 export interface MemberRoutesOptions {
   readonly waits: PollWaits

@@ -10,8 +10,7 @@ import type { Operations, Queues, QueueSummary } from '../../../operations/index
 import { idempotencyOf } from '../idempotency-key.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
 import { nextOf, pageOf, type PageQuery } from '../cursors.ts'
-import { pollPosition } from '../long-polls.ts'
-import { parseWait } from '../wait.ts'
+import { pollPosition, parseWait } from '../long-polls.ts'
 
 export interface QueueOptions {
   readonly waits: PollWaits

@@ -4,25 +4,32 @@
  * @module
  */
 
-import { HEADERS, type ServiceView } from '@rollcall/protocol'
+import { HEADERS, RegistryError, type ServiceView } from '@rollcall/protocol'
 import { andThen, type Later } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import type { PlainAnswer } from '../../../http/frequent-calls.ts'
-import type { ServiceKey } from '../../../operations/index.ts'
-import { frequentRoute, route } from '../../shared/declared-routes.ts'
-import type { PlainRequestTo } from '../../shared/declared-routes.ts'
+import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import {
+  SENTINEL_ENV,
+  whereToAsk,
+  type ServiceKey,
+  type Instances,
+} from '../../../operations/index.ts'
+import { acceptsGzip } from '../../shared/answers/gzip.ts'
+import {
+  tokenHeaders,
+  type ServiceBody,
+  type ServiceBodies,
+} from '../../shared/answers/service-bodies.ts'
+import { withHeader } from '../../shared/answers/shared-body.ts'
+import { frequentRoute, route, type PlainRequestTo } from '../../shared/declared-routes.ts'
 import { instanceFilter } from '../../shared/requests/instance-filter.ts'
 import { lookUpsOf } from '../../shared/look-ups.ts'
 import { presentProtection } from '../../shared/answers/present-instance.ts'
 import type { Waiting } from '../../../http/waiting.ts'
-import { notModified, serviceAnswer } from './service-answers.ts'
-import type { ServiceBodies, ServiceBody } from '../../shared/answers/service-bodies.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
-import { tagsIn } from '../entity-tags.ts'
-import { pollService } from '../long-polls.ts'
+import { tagsIn } from '../preconditions.ts'
+import { pollService, parseWait } from '../long-polls.ts'
 import { pageOf } from './service-pages.ts'
-import { serviceNotFound } from './service-not-found.ts'
-import { parseWait } from '../wait.ts'
 
 type Read = 'GET /services/{service}'
 type Answer = PlainAnswer<ServiceView>
@@ -97,4 +104,44 @@ async function readChanged(
 
 function keyOf({ operations, params, query }: Omit<PlainRequestTo<Read>, 'body'>): ServiceKey {
   return { env: query.env ?? operations.instances.place.env, service: params.service }
+}
+
+/** Returns 200 with the body that all readers of this state share, compressed if the client accepts that. */
+function serviceAnswer(
+  body: ServiceBody,
+  request: Pick<PlainRequest, 'headers' | 'operations'>,
+): Later<PlainAnswer<ServiceView>> {
+  const { gap } = request.operations.instances
+  const shared = body.answer(acceptsGzip(request))
+  const answer = gap ? withHeader(shared, HEADERS.incomplete, gap) : shared
+  return answer as Later<PlainAnswer<ServiceView>>
+}
+
+function notModified({ token }: ServiceBody, { gap }: Instances): PlainAnswer<never> {
+  const headers = tokenHeaders(token)
+  return { status: 304, headers: gap ? { ...headers, [HEADERS.incomplete]: gap } : headers }
+}
+
+/**
+ * Returns the error for an unknown service. Its `details` contain a token to wait with, the other envs
+ * that have a service of this name, the zones from which it is not copied, and `incomplete` if the
+ * service may not have arrived yet.
+ */
+function serviceNotFound(instances: Instances, key: ServiceKey, token: string): RegistryError {
+  // The machines of a Sentinel client are not its service.
+  const elsewhere = instances.elsewhere(key).filter(({ env }) => env !== SENTINEL_ENV)
+  const hint =
+    elsewhere.length > 0
+      ? `it is in env "${elsewhere.map(({ env }) => env).join('", "')}"`
+      : 'register an instance, or wait for one with "wait"'
+  const zones = instances.zonesWith(key)
+  const message = `Service "${key.service}" is not known in env "${key.env}"; ${zones.length > 0 ? whereToAsk(zones) : hint}.`
+  const { gap } = instances
+  const details = {
+    token,
+    elsewhere,
+    ...(zones.length > 0 && { zones: zones.map(({ zone, nodes }) => ({ zone, nodes })) }),
+    ...(gap && { incomplete: gap }),
+  }
+  return new RegistryError('service_not_found', message, { details })
 }

@@ -18,17 +18,16 @@ import {
   NOT_MODIFIED,
   route,
   SENT,
+  type PlainRequestTo,
+  type RequestTo,
 } from '../../shared/declared-routes.ts'
-import type { PlainRequestTo, RequestTo } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { lookUpsOf } from '../../shared/look-ups.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
 import { catalogAnswer, readable, readPointOf, tellRead, tellWritten } from '../catalog-reads.ts'
-import { isSeen } from '../entity-tags.ts'
+import { isSeen, preconditionOf } from '../preconditions.ts'
 import { kvPageAnswer } from './kv-pages.ts'
-import { pollKeys, type KvPoll } from '../long-polls.ts'
-import { preconditionOf } from '../preconditions.ts'
-import { parseWait } from '../wait.ts'
+import { pollKeys, parseWait, type KvPoll } from '../long-polls.ts'
 
 export interface KvRoutesOptions {
   readonly answers: AnswerCache

@@ -10,13 +10,16 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { HEADERS, RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { openEventStream, BYE, PREAMBLE } from '../../../http/event-stream.ts'
 import { isFromBrowser } from '../../../security/index.ts'
 import { RETRY_AFTER_S } from '../../../http/problem.ts'
-import { BYE, PREAMBLE } from '../../../http/event-stream.ts'
 import type { Readiness } from '../../../http/readiness.ts'
 import type { Waiters } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
-import { openStream, type StreamSource } from './open-stream.ts'
+
+export interface StreamSource {
+  readonly node: string
+}
 
 export interface EventSourceOptions extends StreamSource {
   readonly readiness: Readiness
@@ -92,4 +95,12 @@ function untilReady(options: EventSourceOptions, exchange: Exchange): Promise<bo
     raw.write(PREAMBLE)
     raw.write(COMMENT)
   })
+}
+
+/** Sends the headers of a watch and takes the connection over from the framework. */
+export function openStream({ node }: StreamSource, reply: FastifyReply): void {
+  // The stream is already open if an EventSource has waited in it for the node to be ready.
+  if (reply.raw.headersSent) return
+  const { gap } = reply.request.operations.instances
+  openEventStream(reply, { [HEADERS.node]: node, ...(gap && { [HEADERS.incomplete]: gap }) })
 }

@@ -5,6 +5,8 @@
  * @module
  */
 
+import { LIMITS, invalidArgument, limitExceeded } from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import {
@@ -12,6 +14,7 @@ import {
   toReadSome,
   type Catalog,
   type Operations,
+  type ServiceKey,
 } from '../../../operations/index.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
 import { mustAccept } from '../accepts.ts'
@@ -26,15 +29,16 @@ import type { UnreadAnswers } from '../../../http/connections/unread-answers.ts'
 import type { Waiters } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
 import type { CatalogTopic } from './catalog-topic.ts'
-import { isEventSource, watchWhenReady } from './event-source.ts'
-import { openStream } from './open-stream.ts'
-import type { PathSet } from './path-set.ts'
+import { isEventSource, watchWhenReady, openStream } from './event-source.ts'
+import { PathSet } from './path-set.ts'
+import { PrefixSet } from './prefix-set.ts'
 import type { ServiceTopic } from './service-topic.ts'
 import { formatWatchId, parseWatchId, type WatchPoint } from './watch-id.ts'
 import { WatchHub } from './watch-hub.ts'
 import { planOf } from './watch-plan.ts'
-import { checkFrom, keysOf, pathsOf, prefixesOf, type WatchQuery } from './watch-query.ts'
 import { WatchStream } from './watch-stream.ts'
+
+type WatchQuery = QueryOf<'GET /watch'>
 
 export interface WatchOptions {
   readonly node: string
@@ -190,4 +194,39 @@ function begin(options: WatchOptions, hub: WatchHub, watched: Watched & Exchange
   openStream(options, reply)
   stream.subscribe()
   stream.open(planOf(instances, watched))
+}
+
+/** Returns the services without duplicates. Throws `limit_exceeded`. */
+function keysOf({ service = [], env }: WatchQuery, nodeEnv: string): ServiceKey[] {
+  const names = [...new Set([service].flat())]
+  if (names.length > LIMITS.watchServicesMax) {
+    throw limitExceeded('services in one watch', LIMITS.watchServicesMax, names.length)
+  }
+  return names.map((name) => ({ env: env ?? nodeEnv, service: name }))
+}
+
+/** Returns the prefixes and keys; undefined if the watch has none. Throws `limit_exceeded`. */
+function prefixesOf({ kv = [], key = [] }: WatchQuery): PrefixSet | undefined {
+  const [prefixes, keys] = [[kv].flat(), [key].flat()]
+  const count = prefixes.length + keys.length
+  if (count > LIMITS.watchPrefixesMax) {
+    throw limitExceeded('prefixes in one watch', LIMITS.watchPrefixesMax, count)
+  }
+  return count > 0 ? new PrefixSet(prefixes, keys) : undefined
+}
+
+/** Returns the paths; undefined if the watch has no namespaces. Throws `limit_exceeded`. */
+function pathsOf({ ns }: WatchQuery): PathSet | undefined {
+  const paths = ns === undefined ? [] : [ns].flat().map((path) => path.normalize())
+  if (paths.length > LIMITS.watchPathsMax) {
+    throw limitExceeded('namespaces in one watch', LIMITS.watchPathsMax, paths.length)
+  }
+  return paths.length > 0 ? new PathSet(paths) : undefined
+}
+
+/** Throws `invalid_argument` for `from` without keys and namespaces. */
+function checkFrom({ key, kv, ns, from }: WatchQuery): void {
+  if (from === undefined || (key ?? kv ?? ns) !== undefined) return
+  const message = '"from" applies to keys and namespaces only; add "key", "kv" or "ns", or omit it.'
+  throw invalidArgument(message, { field: 'query' })
 }

@@ -7,10 +7,9 @@
 
 import type { Catalog, KeyValue } from '../../../operations/index.ts'
 import { presentEntry } from '../kv/present-entry.ts'
-import type { PagedTopic } from './topic-source.ts'
+import { STEP_MAX_BYTES, STEP_MAX_ENTRIES, type PagedTopic } from './topic-source.ts'
 import { pageFrame } from './kv-frames.ts'
 import type { PrefixSet } from './prefix-set.ts'
-import { STEP_MAX_BYTES, STEP_MAX_ENTRIES } from './step-limits.ts'
 import type { Opening, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 

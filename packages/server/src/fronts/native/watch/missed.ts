@@ -5,9 +5,14 @@
  * @module
  */
 
-import type { TopicSource, PagedTopic, RevisionChanges } from './topic-source.ts'
+import {
+  STEP_MAX_BYTES,
+  STEP_MAX_ENTRIES,
+  type TopicSource,
+  type PagedTopic,
+  type RevisionChanges,
+} from './topic-source.ts'
 import { joined } from './frames.ts'
-import { STEP_MAX_BYTES, STEP_MAX_ENTRIES } from './step-limits.ts'
 import type { Opening, StartOver, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 

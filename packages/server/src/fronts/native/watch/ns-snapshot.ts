@@ -11,11 +11,10 @@
 import type { NsSnapshotEvent } from '@rollcall/protocol'
 import type { Catalog, Namespace, Resource } from '../../../operations/index.ts'
 import { presentNamespace, presentResource } from '../resources/present-resources.ts'
-import type { PagedTopic } from './topic-source.ts'
+import { STEP_MAX_BYTES, STEP_MAX_ENTRIES, type PagedTopic } from './topic-source.ts'
 import { frame } from '../../../http/event-stream.ts'
 import { withRevision } from './frames.ts'
 import type { PathSet } from './path-set.ts'
-import { STEP_MAX_BYTES, STEP_MAX_ENTRIES } from './step-limits.ts'
 import type { Opening, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 

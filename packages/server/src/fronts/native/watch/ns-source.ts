@@ -4,14 +4,16 @@
  * @module
  */
 
-import type { ResyncReason } from '@rollcall/protocol'
-import type { Catalog, NamespaceChanges } from '../../../operations/index.ts'
+import type { ResyncReason, NsEvent } from '@rollcall/protocol'
+import { frame } from '../../../http/event-stream.ts'
+import type { Catalog, NamespaceChanges, NamespaceChange } from '../../../operations/index.ts'
+import { presentNamespace, presentResource } from '../resources/present-resources.ts'
+import { withRevision } from './frames.ts'
 import type { TopicSource, PagedTopic, SourceListener, RevisionChanges } from './topic-source.ts'
 import { whyUnknown } from './kv-source.ts'
-import { namespacesFrame } from './ns-frames.ts'
 import { NsSnapshot } from './ns-snapshot.ts'
 import type { PathSet } from './path-set.ts'
-import type { Opening } from './topic.ts'
+import type { Opening, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 /** Subscribes to the whole tree, since a move of an ancestor also moves the watched paths. */
@@ -62,4 +64,32 @@ export class NsSource implements TopicSource {
 
 function revisionChangesOf(changes: NamespaceChanges): RevisionChanges {
   return { revision: changes.revision, encode: () => namespacesFrame(changes) }
+}
+
+/** Encodes one revision, with an event for each changed place. */
+function namespacesFrame({ revision, changes }: NamespaceChanges): TopicFrame {
+  const last = changes.length - 1
+  const [first, ...others] = changes.map((change, at) =>
+    frame('ns', { ...eventOf(revision, change), ...(at < last && { more: true }) }),
+  )
+  if (!first) throw new Error('The catalog reported a revision without changes.')
+  const count = changes.reduce((sum, change) => sum + weightOf(change), 0)
+  return withRevision([first, ...others], revision, count)
+}
+
+function eventOf(revision: number, change: NamespaceChange): NsEvent {
+  if ('namespace' in change) {
+    const namespace = presentNamespace(change.namespace)
+    const path = change.kind === 'moved' ? change.path : namespace.path
+    return { revision, path, kind: change.kind, namespace }
+  }
+  const { path } = change
+  if (change.kind === 'deleted') return { revision, path, kind: 'deleted', id: change.id }
+  const { kind, type, removed } = change
+  const upserted = change.upserted.map(presentResource)
+  return { revision, path, kind, type, upserted, removed: [...removed] }
+}
+
+function weightOf(change: NamespaceChange): number {
+  return 'upserted' in change ? Math.max(change.upserted.length + change.removed.length, 1) : 1
 }

@@ -8,6 +8,10 @@ import type { ResyncReason, WatchPart } from '@rollcall/protocol'
 import type { Opening, Topic, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
+/** Limits of one step of a snapshot or of missed changes. A single value may exceed them. */
+export const STEP_MAX_ENTRIES = 1_000
+export const STEP_MAX_BYTES = 256 * 1_024
+
 /** The changes that one revision made to the part. */
 export interface RevisionChanges {
   readonly revision: number

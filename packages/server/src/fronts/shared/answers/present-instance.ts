@@ -72,3 +72,10 @@ export function presentProtection(state: ProtectionState | null): Protected {
   const { reason, sinceMs, held, endsAtMs } = state
   return { reason, since: sinceMs, held, endsAt: endsAtMs }
 }
+
+/** Returns the current state of an instance, for work in slices: the instance itself may end meanwhile. */
+export function fixedInstance(shown: ShownInstance): ShownInstance {
+  const { service, zone, id, record, revision, heldSinceMs, homeZone } = shown
+  const fixed = { service, zone, id, record, revision, heldSinceMs }
+  return homeZone ? { ...fixed, homeZone } : fixed
+}

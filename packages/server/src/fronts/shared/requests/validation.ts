@@ -5,10 +5,20 @@
  * @module
  */
 
-import type { RegistryError, Shape } from '@rollcall/protocol'
+import { invalidArgument, mismatchOf, type RegistryError, type Shape } from '@rollcall/protocol'
 import { Ajv, type AnySchema, type ValidateFunction } from 'ajv'
 import type { FastifyInstance } from 'fastify'
-import { invalidRequest, type RequestPart } from './invalid-request.ts'
+
+type RequestPart = 'body' | 'query' | 'path' | 'headers'
+
+const NOUNS: Readonly<Record<RequestPart, string>> = {
+  body: 'field',
+  query: 'query parameter',
+  path: 'path parameter',
+  headers: 'header',
+}
+/** The router's name for the rest of a path. */
+const REST = '*'
 
 /** The pattern for the names of a record is `^.*$`, which must also cover names with line breaks. */
 const dotAll = Object.assign((pattern: string) => new RegExp(pattern, 'su'), { code: 'dotAll' })
@@ -49,4 +59,25 @@ export function compile(route: { schema: AnySchema; httpPart?: string }): Valida
     compiled ??= (part === 'query' ? OF_QUERIES : OF_BODIES).compile(schema)
     return compiled(data) || { error: invalidRequest(part, schema as Shape, data) }
   }
+}
+
+/** Returns the error for a request that its schema rejects. It names the field, and says which values are valid. */
+export function invalidRequest(part: RequestPart, shape: Shape, value: unknown): RegistryError {
+  const mismatch = mismatchOf(shape, value, { isQuery: part === 'query' })
+  const { path = [], reason = 'is not valid', details } = mismatch ?? {}
+  const field = [part, ...path.map(escaped)].join('.')
+  return invalidArgument(`${subjectOf(part, path)} ${reason}.`, { field, reason, ...details })
+}
+
+function subjectOf(part: RequestPart, path: readonly (string | number)[]): string {
+  if (path.length === 0) return `The ${part}`
+  if (part === 'path' && path[0] === REST) return 'The end of the path'
+  if (part !== 'body') return `The ${NOUNS[part]} "${path[0]}"`
+  const steps = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))
+  return `The ${NOUNS[part]} "${steps.join('').replace(/^\./, '')}"`
+}
+
+/** `details.field` escapes names as a JSON pointer does. */
+function escaped(step: string | number): string {
+  return String(step).replaceAll('~', '~0').replaceAll('/', '~1')
 }

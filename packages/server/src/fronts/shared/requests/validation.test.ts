@@ -4,7 +4,7 @@ import { Ajv } from 'ajv'
 import type { FastifyInstance } from 'fastify'
 import { afterAll, expect, test } from 'vitest'
 import { setUpApp } from '../../../testing/app-harness.ts'
-import { invalidRequest } from './invalid-request.ts'
+import { invalidRequest } from './validation.ts'
 
 /** The keywords of `Shape`, and those that validate nothing. */
 const KEYWORDS = [
