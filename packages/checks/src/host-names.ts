@@ -11,7 +11,7 @@
 import { lookup } from 'node:dns/promises'
 import { closeSync, openSync } from 'node:fs'
 import { devNull } from 'node:os'
-import type { Clock } from '@rollcall/runtime'
+import { within, type Clock } from '@rollcall/runtime'
 import { causeOf } from './problem.ts'
 
 const REMEMBERED_MAX = 65_536
@@ -65,11 +65,9 @@ export class HostNames {
     }))
     const { addresses } = entry
     if (!addresses) return pending
-    return new Promise((resolve) => {
-      const giveUp = () => resolve({ addresses, failure: 'no answer in time' })
-      const cancel = this.#clock.after(patienceMs, giveUp, 'background')
-      void pending.then(resolve).finally(cancel)
-    })
+    return within(pending, { clock: this.#clock, ms: patienceMs, kind: 'background' }).then(
+      (resolved) => resolved ?? { addresses, failure: 'no answer in time' },
+    )
   }
 
   async #ask(name: string, entry: Entry): Promise<Resolved> {

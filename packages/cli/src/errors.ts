@@ -5,7 +5,7 @@
  */
 
 import { CommanderError } from 'commander'
-import { withShownNames, type RegistryError } from '@rollcall/protocol'
+import { capitalized, withShownNames, type RegistryError } from '@rollcall/protocol'
 import { inCommandTerms } from './command-terms.ts'
 import { jsonLine } from './io/output.ts'
 
@@ -67,7 +67,7 @@ function isShown({ code }: CommanderError): boolean {
 /** Reformats Commander's "error: unknown command 'x'\n(Did you mean y?)". */
 function usageSentence({ message }: CommanderError): string {
   const text = message.replace(/^error: /, '').replace(/\n\((Did you mean .*\?)\)$/, '. $1')
-  const sentence = text.charAt(0).toUpperCase() + text.slice(1)
+  const sentence = capitalized(text)
   return /[.?]$/.test(sentence) ? sentence : `${sentence}.`
 }
 

@@ -161,7 +161,7 @@ export {
   LeaseView,
   RenewedLease,
 } from './keys/lease.ts'
-export { LIMITS, NAME_MAX_LENGTH, PAGE_MAX, WATCH_SERVICES_MAX } from './limits.ts'
+export { LIMITS, NAME_MAX_LENGTH, PAGE_MAX, PORT_MAX, WATCH_SERVICES_MAX } from './limits.ts'
 export {
   AcquireBody,
   CheckAnswer,
@@ -311,6 +311,7 @@ export {
   type SentinelRule,
   type SentinelRuleKind,
 } from './sentinel/sentinel.ts'
+export { capitalized, countText } from './text/words.ts'
 export { closest } from './text/closest.ts'
 export {
   appliesTo,

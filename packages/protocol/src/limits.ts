@@ -7,6 +7,7 @@
 // The SDK for browsers needs only these, and so can omit the table.
 export const NAME_MAX_LENGTH = 128
 export const PAGE_MAX = 1_000
+export const PORT_MAX = 65_535
 export const WATCH_SERVICES_MAX = 256
 
 export const LIMITS = {

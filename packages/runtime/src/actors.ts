@@ -50,19 +50,3 @@ export function start(actor: Actor): Running {
     },
   }
 }
-
-/** Resolves when the signal aborts, or at once if it has aborted. */
-export function untilAborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve()
-    else {
-      signal.addEventListener(
-        'abort',
-        () => {
-          resolve()
-        },
-        { once: true },
-      )
-    }
-  })
-}

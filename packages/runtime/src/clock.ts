@@ -20,7 +20,7 @@ export interface Clock {
 }
 
 /** A timer of Node.js with a longer delay fires at once. */
-const TIMER_MAX_MS = 2 ** 31 - 1
+export const TIMER_MAX_MS = 2 ** 31 - 1
 
 export const systemClock: Clock = {
   wallMs: () => Date.now(),
@@ -46,17 +46,7 @@ export const systemClock: Clock = {
   sleep: (ms, signal) => sleepOn(systemClock, ms, signal),
 }
 
-/**
- * Waits without an abort signal. `sleep` would add a listener to the shared signal for every
- * caller, and Node warns after ten.
- */
-export function pause(clock: Pick<Clock, 'after'>, ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    clock.after(ms, resolve)
-  })
-}
-
-/** Implements `sleep` with `after`. Removes its listener from the signal. */
+/** Implements `Clock.sleep` with `after`, for the authors of clocks. */
 export function sleepOn(
   clock: Pick<Clock, 'after'>,
   ms: number,

@@ -1,8 +1,9 @@
 import { getEventListeners } from 'node:events'
 import { expect, test } from 'vitest'
-import { together, untilAborted } from './actors.ts'
+import { together } from './actors.ts'
 import { LinkedSignal } from './linked-signal.ts'
 import { collectGarbage, until } from './testing/index.ts'
+import { untilAborted } from './waiting.ts'
 
 test('actors stop at a timeout that nothing else refers to, also after a garbage collection', async () => {
   const ends: string[] = []

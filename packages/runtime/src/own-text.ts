@@ -7,3 +7,8 @@ export function ownText(text: string): string {
   const copy = Buffer.from(text).toString()
   return copy === text ? copy : structuredClone(text)
 }
+
+/** Copies plain data, and gives each string in it memory of its own, as `ownText` does. */
+export function withOwnTexts<T extends object>(value: T): T {
+  return structuredClone(value)
+}

@@ -15,13 +15,6 @@ const STEPS_PER_LOOK = 64
 
 type SliceClock = Pick<Clock, 'after' | 'monotonicMs'>
 
-/** Waits for one turn of the event loop. */
-export function turn(clock: Pick<Clock, 'after'>): Promise<void> {
-  return new Promise((resolve) => {
-    clock.after(0, resolve)
-  })
-}
-
 /** Splits long work into slices. The event loop runs other work in between. */
 export class Slices {
   readonly #clock: SliceClock

@@ -11,6 +11,11 @@ export function isError(value: unknown): value is Error {
   return value instanceof Error || ERROR_TAG.test(Object.prototype.toString.call(value))
 }
 
+/** Returns the message of an error, or the text of any other value that was thrown. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error)
+}
+
 export function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return isError(error) && 'syscall' in error
 }

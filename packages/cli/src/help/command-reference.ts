@@ -5,6 +5,7 @@
  */
 
 import { Help, type Command, type Option } from 'commander'
+import { capitalized } from '@rollcall/protocol'
 import { commandPath, commandsBelow, isGroup } from '../command-path.ts'
 import { buildProgram } from '../command-tree.ts'
 import type { CommandContext } from '../context.ts'
@@ -57,7 +58,7 @@ export function renderCommandReference(): string {
 function sectionOf(command: Command): string[] {
   const path = commandPath(command)
   const help = new Help()
-  const description = prose(command.description()).replace(/^./, (first) => first.toUpperCase())
+  const description = capitalized(prose(command.description()))
   const aliases = command.aliases().map((alias) => ` Also named \`${alias}\`.`)
   const start = [`### rollcall ${path}`, `${description}.${aliases.join('')}`]
   if (isGroup(command)) return [...start, `${command.commands.map(link).join(', ')}.`]

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { capitalized } from '@rollcall/protocol'
 import type { LogFields, Logger } from '@rollcall/runtime'
 import { inCommandTerms } from '../command-terms.ts'
 import type { Io } from '../context.ts'
@@ -24,7 +25,7 @@ export function lineLog(io: Pick<Io, 'err'>, { json }: { json: boolean }): Logge
 
 /** Log messages start in lower case and have no full stop; the reason is a full sentence. */
 function sentence({ reason, ...fields }: LogFields, message: string): string {
-  const start = message.charAt(0).toUpperCase() + message.slice(1)
+  const start = capitalized(message)
   // A summary of repetitions may come when the cause is gone.
   const { repeated } = fields
   const times = typeof repeated === 'number' ? ` (${repeated} more in the last minute)` : ''

@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs'
 import { mkdir, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { isLogin, type Login } from '@rollcall/client/sign-in'
-import { isSystemError, systemClock, tryJson, unlessMissing } from '@rollcall/runtime'
+import { isSystemError, pause, systemClock, tryJson, unlessMissing } from '@rollcall/runtime'
 import type { Environment } from '../context.ts'
 import { WholeFile } from '../io/whole-file.ts'
 
@@ -58,8 +58,7 @@ export class LoginFile {
   async locked<T>(work: () => Promise<T>): Promise<T> {
     const lock = `${this.path}.lock`
     await mkdir(dirname(lock), { recursive: true, mode: 0o700 })
-    while (!(await tryLock(lock)))
-      await systemClock.sleep(LOCK_POLL_MS, new AbortController().signal)
+    while (!(await tryLock(lock))) await pause(systemClock, LOCK_POLL_MS)
     try {
       return await work()
     } finally {

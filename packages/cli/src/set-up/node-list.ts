@@ -5,7 +5,7 @@
  */
 
 import { isIP } from 'node:net'
-import { HOST_NAME_PATTERN, invalidArgument, isLoopback } from '@rollcall/protocol'
+import { HOST_NAME_PATTERN, invalidArgument, isLoopback, PORT_MAX } from '@rollcall/protocol'
 
 export interface NodePlace {
   readonly host: string
@@ -20,7 +20,6 @@ export interface NodeList {
 }
 
 const DEFAULT_PORT = 7_070
-const PORT_MAX = 65_535
 const NODES_MAX = 9
 /** Nodes on one machine often have consecutive ports. */
 const TRIAL_RAFT_STEP = 100

@@ -8,7 +8,7 @@
 import { randomBytes } from 'node:crypto'
 import process from 'node:process'
 import type { Readable } from 'node:stream'
-import { inLine, Serial, systemClock, type Logger } from '@rollcall/runtime'
+import { inLine, Serial, systemClock, within, type Logger } from '@rollcall/runtime'
 import type { Context, Environment } from '../context.ts'
 import { CommandRun, type Held } from './command-run.ts'
 import { Guard } from './guard.ts'
@@ -172,13 +172,8 @@ export class Supervisor implements Disposable {
   #awaitLateSignal(): Promise<void> {
     return this.#handling.run(async () => {
       if ((await this.#witness.reported()).length === 0 || this.#unhandled > 0) return
-      await new Promise<void>((resolve) => {
-        const cancel = systemClock.after(LATE_SIGNAL_MS, resolve)
-        this.#arrived = () => {
-          cancel()
-          resolve()
-        }
-      })
+      const arrived = new Promise<void>((resolve) => (this.#arrived = resolve))
+      await within(arrived, { clock: systemClock, ms: LATE_SIGNAL_MS })
     })
   }
 

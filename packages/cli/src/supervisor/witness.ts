@@ -9,7 +9,7 @@
 
 import { spawn, type ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import { pause, systemClock } from '@rollcall/runtime'
+import { pause, systemClock, within } from '@rollcall/runtime'
 
 /** A signal interrupts `read`. The answer to a line follows the reports of all earlier signals. */
 const WITNESS = `for name in HUP INT QUIT TERM USR1 USR2; do trap "echo SIG$name; hit=1" $name; done
@@ -70,13 +70,8 @@ export class Witness implements Disposable {
   }
 
   #ask(): Promise<void> {
-    return new Promise((resolve) => {
-      const cancel = systemClock.after(ANSWER_WITHIN_MS, resolve)
-      this.#answered = () => {
-        cancel()
-        resolve()
-      }
-      this.#shell.stdin?.write('\n')
-    })
+    const answered = new Promise<void>((resolve) => (this.#answered = resolve))
+    this.#shell.stdin?.write('\n')
+    return within(answered, { clock: systemClock, ms: ANSWER_WITHIN_MS })
   }
 }

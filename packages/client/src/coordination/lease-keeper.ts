@@ -14,6 +14,7 @@ import { RegistryError, hasCode } from '@rollcall/protocol'
 import {
   Backoff,
   LinkedSignal,
+  messageOf,
   silentLog,
   systemClock,
   systemRandom,
@@ -231,7 +232,7 @@ export class LeaseKeeper implements Actor {
       if (!isExpected) throw error
       // An operator has revoked it already.
       if (hasCode(error, 'lease_not_found')) return
-      const reason = error instanceof Error ? error.message : String(error)
+      const reason = messageOf(error)
       this.#log.warn({ reason }, 'could not revoke a lease, which will expire')
     } finally {
       timeout.release()

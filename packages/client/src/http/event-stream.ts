@@ -6,7 +6,7 @@
 
 import { createParser, type EventSourceMessage, type ParseError } from 'eventsource-parser'
 import { RegistryError } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { messageOf, type Clock } from '@rollcall/runtime'
 import type { OpenStream } from './http-transport.ts'
 
 /** Three times the server's ping interval of 15 s. */
@@ -77,7 +77,7 @@ async function nextChunk(
 }
 
 function interrupted({ server }: OpenStream, cause: unknown): RegistryError {
-  const reason = cause instanceof Error ? cause.message : String(cause)
+  const reason = messageOf(cause)
   return new RegistryError(
     'unavailable',
     `The watch on ${server.url} was interrupted: ${reason}.`,

@@ -8,7 +8,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { Backoff, reasonOf, type Clock, type Random } from '@rollcall/runtime'
+import { Backoff, messageOf, reasonOf, type Clock, type Random } from '@rollcall/runtime'
 import { retryAfterMs, worthAnotherServer } from './problems.ts'
 
 const FIRST_MS = 50
@@ -49,7 +49,7 @@ export async function askAgain<T>(
 }
 
 function outcomeUnknown(cause: unknown): RegistryError {
-  const reason = cause instanceof Error ? cause.message : String(cause)
+  const reason = messageOf(cause)
   const message = `The server may have applied the write, but did not confirm it. Repeat the write with the same idempotency key. Last error: ${reason}`
   return new RegistryError('outcome_unknown', message, { cause })
 }

@@ -6,7 +6,14 @@
 
 import type { EventSourceMessage } from 'eventsource-parser'
 import { HEADERS, RegistryError, hasCode } from '@rollcall/protocol'
-import { Backoff, LinkedSignal, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import {
+  Backoff,
+  LinkedSignal,
+  messageOf,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@rollcall/runtime'
 import { readEvents } from './event-stream.ts'
 import type { HttpTransport, OpenStream } from './http-transport.ts'
 import { mayPass, retryAfterMs } from './problems.ts'
@@ -80,7 +87,7 @@ export async function* follow<Event>(
         if (own.signal.aborted) continue
         if (!isWorthRetrying(error, feed)) throw error
         leastMs = retryAfterMs(error)
-        const reason = error instanceof Error ? error.message : String(error)
+        const reason = messageOf(error)
         log.warn({ reason }, 'lost the connection of a watch, reconnecting')
       } finally {
         own.release()

@@ -6,7 +6,7 @@
  */
 
 import { reachableAddresses, RegistryError, statedMachine, type Instance } from '@rollcall/protocol'
-import { isError, LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
+import { isError, LinkedSignal, messageOf, type Clock, type Logger } from '@rollcall/runtime'
 import { shortReason } from '../http/unanswered.ts'
 import { placeOf } from '../services/missing-instances.ts'
 import type { Balancer } from './balancer.ts'
@@ -220,7 +220,7 @@ export class Service {
   }
 
   #report(error: unknown, message: string): void {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     this.#options.log.error({ service: this.name, reason }, message)
   }
 

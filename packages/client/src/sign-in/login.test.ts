@@ -1,5 +1,5 @@
-import { systemClock, turn } from '@rollcall/runtime'
 import { describe, expect, test, vi } from 'vitest'
+import { pause, systemClock } from '@rollcall/runtime'
 import { CurrentLogin } from './current-login.ts'
 import { loginOf, type Login } from './login.ts'
 
@@ -76,7 +76,7 @@ describe('CurrentLogin', () => {
     renew.mockRejectedValueOnce(new Error('down')).mockResolvedValue(next)
     time.ms = 99_000
     expect(await login.token()).toBe('first')
-    await turn(systemClock)
+    await pause(systemClock, 0)
     time.ms = 100_000
     await expect(login.token()).rejects.toThrow('down')
     time.ms = 102_000

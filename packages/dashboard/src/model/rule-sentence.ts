@@ -5,6 +5,7 @@
  */
 
 import {
+  countText,
   isObject,
   SENTINEL_RULE_FIELDS,
   type SentinelRule,
@@ -134,5 +135,5 @@ function periodOf(grade: Known[string] = 1, seconds: Known[string] = 1): string 
 }
 
 function calls(count: Known[string]): string {
-  return count === 1 ? '1 call' : `${count} calls`
+  return countText(count, 'call')
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { countText, invalidArgument, type RegistryError } from '@rollcall/protocol'
 import type { Rows } from '../row.ts'
 import { splitCells, valueOf } from './cells.ts'
 import { propertiesAmong, rowOf, targetsOf, type ColumnOptions, type Target } from './columns.ts'
@@ -104,7 +104,7 @@ function checkWidths({ header, body, delimiter }: Table, options: TableOptions):
     count > length
       ? `Put values that contain ${shown} in quotes`
       : `Add a ${shown} for each empty cell, or remove the row if it is no resource`
-  const problem = `it has ${count} ${count === 1 ? 'cell' : 'cells'}, but the header in row ${header.number} has ${length}. ${advice}. If the delimiter is not ${shown}, name it with --delimiter`
+  const problem = `it has ${countText(count, 'cell')}, but the header in row ${header.number} has ${length}. ${advice}. If the delimiter is not ${shown}, name it with --delimiter`
   throw rowFault(options, odd.number, problem)
 }
 

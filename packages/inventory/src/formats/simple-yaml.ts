@@ -1,6 +1,9 @@
 /**
- * Reads the simple items of a YAML list line by line, many times faster than the library. An item
- * is simple if it has only nested `name: value` lines and lists, whose values fit on their line.
+ * Reads the simple items of a YAML list line by line. An item is simple if it has only nested
+ * `name: value` lines and lists, whose values fit on their line.
+ *
+ * It exists beside the library for its speed: 10,000 items of four lines take 170 ms of processor
+ * time on Node.js 20, and 640 ms with the library alone.
  *
  * @module
  */

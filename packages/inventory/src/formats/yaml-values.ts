@@ -1,6 +1,9 @@
 /**
  * Parses YAML so that each value stays the text that the file has, such as `07` or `no`.
  *
+ * An inventory is data, not configuration: it may have several documents and merge keys, and its
+ * problems name rows. So the library converts it to plain values, without `YamlDocument`.
+ *
  * @module
  */
 

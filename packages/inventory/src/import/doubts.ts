@@ -6,7 +6,7 @@
  * @module
  */
 
-import { isLoopback } from '@rollcall/protocol'
+import { isLoopback, PORT_MAX } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 import { groupBy } from './group-by.ts'
 import { problemText } from './problems.ts'
@@ -120,7 +120,7 @@ function macFault(value: string): string | undefined {
 function portFault(value: string): string | undefined {
   // A port of a switch has a name, such as `Gi0/1`.
   if (!/^-?[\d.]+$/.test(value)) return undefined
-  return /^\d+$/.test(value) && Number(value) <= 65_535 ? undefined : 'is not a port number'
+  return /^\d+$/.test(value) && Number(value) <= PORT_MAX ? undefined : 'is not a port number'
 }
 
 function hostnameFault(value: string): string | undefined {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { countText } from '@rollcall/protocol'
 import { RegistryError } from '@rollcall/protocol/errors'
 import { groupBy } from './group-by.ts'
 import type { ImportProblem } from './plan.ts'
@@ -36,7 +37,7 @@ export function refusalOf(problems: readonly ImportProblem[]): RegistryError | u
   const { length: count } = problems
   const shown = problems.slice(0, PROBLEMS_SHOWN)
   const lines = [
-    `The file has ${count === 1 ? '1 problem' : `${count} problems`}, so nothing was written.`,
+    `The file has ${countText(count, 'problem')}, so nothing was written.`,
     ...shown.map(problemText),
     ...(count > shown.length
       ? [`And ${count - shown.length} more; --dry-run --json lists all.`]

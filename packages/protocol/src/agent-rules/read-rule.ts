@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS } from '../limits.ts'
+import { LIMITS, PORT_MAX } from '../limits.ts'
 import { isName, RESERVED_PREFIX } from '../names.ts'
 import type { Item } from '../text/yaml-reader.ts'
 import { readCheck } from './read-check.ts'
@@ -15,7 +15,6 @@ const SETTINGS = ['name', 'scheme', 'tags', 'metadata', 'ttl', 'checks'] as cons
 export const RULE_KEYS = ['match', ...SETTINGS, 'ignore'] as const
 export type RuleFields = Record<(typeof RULE_KEYS)[number], Item>
 
-const PORT_MAX = 65_535
 const PATTERN = new RegExp(`^\\P{C}{1,${RULE_LIMITS.patternLength}}$`, 'u')
 const TAG = new RegExp(`^\\P{C}{1,${LIMITS.tagMaxLength}}$`, 'u')
 const SCHEME = /^[a-z][a-z\d+.-]{0,31}$/i

@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { LIMITS } from '../limits.ts'
+import { LIMITS, PORT_MAX } from '../limits.ts'
 import { ServiceConsumers, ServiceDependencies } from '../services/consumers.ts'
 import { Explanation } from '../services/explain.ts'
 import { InstanceStatus, Name } from '../services/instance.ts'
@@ -157,7 +157,7 @@ A client of any HTTP protocol names its own service with the header \`X-Rollcall
       port: Type.Optional(
         Type.Integer({
           minimum: 1,
-          maximum: 65_535,
+          maximum: PORT_MAX,
           description: 'The port to scrape. Required for machines; replaces that of an instance.',
         }),
       ),

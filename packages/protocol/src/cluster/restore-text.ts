@@ -4,6 +4,8 @@
  * @module
  */
 
+import { groupedCountText } from '../text/words.ts'
+
 /** The singular of each kind that the preview of a restore counts. */
 export const DELETED_NOUNS = {
   keys: 'key',
@@ -59,7 +61,7 @@ export function restoreWarnings(
 function deletedText(deleted: Readonly<Record<DeletedKind, number>>): string {
   const parts = Object.entries(DELETED_NOUNS).flatMap(([kind, noun]) => {
     const count = deleted[kind as DeletedKind]
-    return count > 0 ? [`${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`] : []
+    return count > 0 ? [groupedCountText(count, noun)] : []
   })
   return parts.length > 0 ? parts.join(', ') : 'nothing'
 }

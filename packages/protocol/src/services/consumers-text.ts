@@ -4,6 +4,7 @@
  * @module
  */
 
+import { groupedCountText } from '../text/words.ts'
 import type { ConsumerSummary } from './consumers.ts'
 
 const NAMED_MAX = 5
@@ -18,12 +19,9 @@ export function consumersText(summary: ConsumerSummary): string {
     .slice(0, NAMED_MAX)
     .map(({ env, service }) => (env === summary.env ? service : `${service} (env ${env})`))
   const more = services.length - parts.length
-  if (more > 0) parts.push(counted(more, 'more service'))
-  if (unnamed > 0) parts.push(counted(unnamed, parts.length > 0 ? 'other caller' : 'caller'))
+  if (more > 0) parts.push(groupedCountText(more, 'more service'))
+  if (unnamed > 0)
+    parts.push(groupedCountText(unnamed, parts.length > 0 ? 'other caller' : 'caller'))
   const last = parts.pop() ?? ''
   return parts.length > 0 ? `${parts.join(', ')} and ${last}` : last
-}
-
-function counted(count: number, noun: string): string {
-  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`
 }

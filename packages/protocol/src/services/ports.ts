@@ -5,8 +5,8 @@
  */
 
 import { invalidArgument } from '../errors.ts'
+import { PORT_MAX } from '../limits.ts'
 
-const PORT_MAX = 65_535
 /** Other protocols allow any text as an address, so the scheme is optional, and there may be no port. */
 const PORT = /^(?:[\w+.-]+:\/\/(?:[^/@]*@)?)?(?:\[[^\]]*\]|[^/:?#]*):(\d+)(?:[/?#]|$)/
 

@@ -4,20 +4,11 @@
  * @module
  */
 
-import {
-  CST,
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  Lexer,
-  LineCounter,
-  parseDocument,
-  type Document,
-  type Node,
-} from 'yaml'
+import { isAlias, isMap, isScalar, isSeq, type Node } from 'yaml'
 import { invalidArgument } from '../errors.ts'
-import { decodeText } from './text-file.ts'
+import { YamlDocument } from './yaml-document.ts'
+
+export { decodeYaml, YamlDocument } from './yaml-document.ts'
 
 const PROBLEMS_SHOWN = 20
 
@@ -34,31 +25,19 @@ export class YamlReader {
   readonly problems: string[] = []
   readonly root: Item
   readonly #path: string | undefined
-  readonly #lines = new LineCounter()
-  readonly #document: Document.Parsed
+  readonly #document: YamlDocument
 
   /** `path` is only for messages. Without it, they name no line. */
   constructor(path: string | undefined, text: string) {
     this.#path = path
-    // With this schema, `2024` and `no` stay text. `entries` finds repeated keys much faster.
-    const options = {
-      lineCounter: this.#lines,
-      schema: 'failsafe',
-      uniqueKeys: false,
-      prettyErrors: false,
-    }
-    this.#document = parseDocument(text.replaceAll(/\r\n?/g, '\n'), options)
-    const { errors, warnings, contents } = this.#document
-    for (const { code, pos } of [...errors, ...warnings]) {
-      // The message of an error may quote a secret from the text. Its code does not.
-      this.report({ offset: pos[0] }, `not valid YAML (${code.toLowerCase().replaceAll('_', ' ')})`)
-    }
-    this.root = this.#item(contents, 0)
+    this.#document = new YamlDocument(text.replaceAll(/\r\n?/g, '\n'), 'text')
+    for (const fault of this.#document.faults) this.report(fault, fault.problem)
+    this.root = this.#item(this.#document.root, 0)
   }
 
   /** Returns `PATH:LINE`. */
   placeOf({ offset }: Pick<Item, 'offset'>): string {
-    return `${this.#path}:${this.#lines.linePos(offset).line}`
+    return `${this.#path}:${this.#document.positionOf(offset).line}`
   }
 
   report(item: Pick<Item, 'offset'>, problem: string): void {
@@ -117,22 +96,11 @@ export class YamlReader {
   }
 
   #item(given: unknown, parentOffset: number): Item {
-    const node = (isAlias(given) ? given.resolve(this.#document) : given) as Node | null | undefined
+    const node = this.#document.resolved(given)
     const offset = (given as Node | null)?.range?.[0] ?? parentOffset
     if (isAlias(given) && !node)
       this.report({ offset }, 'the alias has no anchor; put text that starts with * in quotes')
     const isEmpty = isScalar(node) && node.type === 'PLAIN' && node.source === ''
     return { node: isEmpty ? undefined : (node ?? undefined), offset }
   }
-}
-
-/** As `decodeText`. Comments may have any encoding. */
-export function decodeYaml(bytes: Uint8Array, name: string): string {
-  return decodeText(bytes, { name, withoutComments })
-}
-
-function withoutComments(text: string): string {
-  const tokens = Array.from(new Lexer().lex(text))
-  // A block of text may begin with "#" too.
-  return tokens.filter((token, at) => token[0] !== '#' || tokens[at - 1] === CST.SCALAR).join('')
 }

@@ -15,7 +15,7 @@ import {
   type AuditPage,
   type ClusterAuditQuery,
 } from '@rollcall/protocol'
-import { compareText, tryJson, type Clock } from '@rollcall/runtime'
+import { compareText, tryJson, within, type Clock } from '@rollcall/runtime'
 import type { MemberStatus } from '../instances/index.ts'
 import {
   AUDIT_DEFAULT_LIMIT,
@@ -126,14 +126,16 @@ export class ClusterAudit {
   }
 
   /** A disk that hangs must not hide the lines of the other nodes. */
-  #searchInTime(search: AuditSearch): Promise<FoundLine[]> {
+  async #searchInTime(search: AuditSearch): Promise<FoundLine[]> {
     const { audit, clock } = this.#options
-    return new Promise((resolve, reject) => {
-      const message = `This node has not searched its audit log within ${SEARCH_WITHIN_MS / 1_000} s; check its disk, or try again.`
-      const giveUp = (): void => reject(new RegistryError('unavailable', message))
-      const cancel = clock.after(SEARCH_WITHIN_MS, giveUp, 'background')
-      void audit.search(search).then(resolve, reject).finally(cancel)
+    const found = await within(audit.search(search), {
+      clock,
+      ms: SEARCH_WITHIN_MS,
+      kind: 'background',
     })
+    if (found) return found
+    const message = `This node has not searched its audit log within ${SEARCH_WITHIN_MS / 1_000} s; check its disk, or try again.`
+    throw new RegistryError('unavailable', message)
   }
 }
 

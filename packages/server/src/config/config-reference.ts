@@ -4,6 +4,7 @@
  * @module
  */
 
+import { capitalized } from '@rollcall/protocol'
 import { CONFIG_FILE_OPTION, FIELDS, type ConfigField } from './fields.ts'
 
 const INTRODUCTION = `# Configuration
@@ -70,7 +71,8 @@ function limitRow(field: ConfigField): string[] {
 
 function article(field: ConfigField): string {
   const lines = [`Must be ${asMarkdown(field.form)}.`]
-  for (const [how, cost] of Object.entries(field.costs)) lines.push(`${capital(how)} it: ${cost}`)
+  for (const [how, cost] of Object.entries(field.costs))
+    lines.push(`${capitalized(how)} it: ${cost}`)
   const items = lines.map((line) => `- ${line}`).join('\n')
   return `### ${code(field.key)}\n\n${field.description}\n\n${items}\n`
 }
@@ -95,8 +97,4 @@ function asMarkdown(text: string): string {
 
 function code(text: string): string {
   return `\`${text}\``
-}
-
-function capital(word: string): string {
-  return word.charAt(0).toUpperCase() + word.slice(1)
 }

@@ -6,18 +6,8 @@
  */
 
 import { readFileSync } from 'node:fs'
-import { decodeYaml } from '@rollcall/protocol/yaml'
-import {
-  LineCounter,
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  parseDocument,
-  type Document,
-  type Node,
-  type YAMLMap,
-} from 'yaml'
+import { decodeYaml, YamlDocument } from '@rollcall/protocol/yaml'
+import { isMap, isScalar, isSeq, type Node, type YAMLMap } from 'yaml'
 import { FIELDS, SECTIONS } from './fields.ts'
 import { nearKey, unknownKey, type Layer, type RawSetting } from './layer.ts'
 
@@ -33,25 +23,21 @@ export function fileLayer(path: string, text: string): Layer {
 
 class FileReader {
   readonly #path: string
-  readonly #lines = new LineCounter()
-  readonly #document: Document.Parsed
+  readonly #document: YamlDocument
   readonly #settings: RawSetting[] = []
   readonly #problems: string[] = []
 
   constructor(path: string, text: string) {
     this.#path = path
-    this.#document = parseDocument(text, { lineCounter: this.#lines })
+    this.#document = new YamlDocument(text, 'typed')
   }
 
   read(): Layer {
-    const { errors, warnings, contents } = this.#document
-    for (const { code, pos } of [...errors, ...warnings]) {
-      // The message of an error may quote a secret from the text. Its code does not.
-      const what = code.toLowerCase().replaceAll('_', ' ')
-      this.#problems.push(`${this.#at(pos[0])} is not valid YAML (${what})`)
-    }
+    const { faults, root } = this.#document
+    for (const { offset, problem } of faults)
+      this.#problems.push(`${this.#at(offset)} is ${problem}`)
     // The parser misreads the text after a syntax error, which would add false problems.
-    if (this.#problems.length === 0) this.#readRoot(contents)
+    if (this.#problems.length === 0) this.#readRoot(root)
     return { origin: 'file', settings: this.#settings, problems: this.#problems }
   }
 
@@ -68,7 +54,7 @@ class FileReader {
       const name = isScalar(key)
         ? String(key.value).replace(/:.*/s, ':…')
         : 'a key that is not text'
-      this.#readEntry([...path, name].join('.'), this.#resolved(value), key)
+      this.#readEntry([...path, name].join('.'), this.#document.resolved(value), key)
     }
   }
 
@@ -88,12 +74,7 @@ class FileReader {
   }
 
   #itemOf(item: unknown): unknown {
-    return valueOf(this.#resolved(item))
-  }
-
-  #resolved(node: unknown): Node | null {
-    const found = isAlias(node) ? node.resolve(this.#document) : node
-    return (found ?? null) as Node | null
+    return valueOf(this.#document.resolved(item))
   }
 
   #where(node: unknown): string {
@@ -101,7 +82,7 @@ class FileReader {
   }
 
   #at(offset: number): string {
-    const { line, col } = this.#lines.linePos(offset)
+    const { line, col } = this.#document.positionOf(offset)
     return `${this.#path}:${line}:${col}`
   }
 }

@@ -5,6 +5,7 @@
  */
 
 import { isIPv4, isIPv6 } from 'node:net'
+import { PORT_MAX } from '@rollcall/protocol'
 
 /** Describes what `parseOrigin` accepts, for messages. */
 export const ORIGIN_FORM =
@@ -21,7 +22,6 @@ export interface ListenAddress {
 export const LISTEN_ADDRESS_FORM =
   'HOST:PORT with a port from 0 to 65535 and an IPv6 address in brackets, such as 127.0.0.1:7070 or [::1]:7070'
 
-const PORT_MAX = 65_535
 const HOST_NAME_MAX_LENGTH = 253
 const LABEL = /^[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?$/
 

@@ -7,7 +7,7 @@
 
 import accepts from '@fastify/accepts'
 import { HEADERS } from '@rollcall/protocol'
-import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { TIMER_MAX_MS, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import fastify, {
   type FastifyInstance,
   type FastifyPluginAsync,
@@ -148,8 +148,6 @@ export interface AppOptions {
 const PARAM_MAX_LENGTH = 2_048
 /** How long a connection may be idle after the longest wait before it counts as stuck. */
 const STUCK_AFTER_WAIT_MS = 60_000
-/** Node.js fires longer timers at once. */
-const TIMER_MAX_MS = 2_147_483_647
 /** Enough for a watch of 256 services with long names. */
 const URL_MAX_LENGTH = 49_152
 

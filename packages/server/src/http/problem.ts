@@ -4,8 +4,13 @@
  * @module
  */
 
-import type { ErrorCode, ErrorDetails, Problem } from '@rollcall/protocol'
-import { RegistryError } from '@rollcall/protocol'
+import {
+  capitalized,
+  RegistryError,
+  type ErrorCode,
+  type ErrorDetails,
+  type Problem,
+} from '@rollcall/protocol'
 
 /** The status of each code on the native API; other protocols have their own. */
 export const STATUS_OF: Readonly<Record<ErrorCode, number>> = {
@@ -106,8 +111,7 @@ export const INTERNAL = new RegistryError(
 export const CHALLENGE = 'Bearer realm="rollcall"'
 
 function titleOf(code: ErrorCode): string {
-  const words = code.replaceAll('_', ' ')
-  return words[0]?.toUpperCase() + words.slice(1)
+  return capitalized(code.replaceAll('_', ' '))
 }
 
 /** Creates an expected failure with optional details. */

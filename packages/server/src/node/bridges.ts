@@ -7,7 +7,14 @@
 import { hostname } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
 import { Prober, systemLookup } from '@rollcall/checks'
-import { together, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import {
+  together,
+  within,
+  type Actor,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@rollcall/runtime'
 import {
   CallingNodes,
   ConnectedInstances,
@@ -151,11 +158,8 @@ function createChecks(
     nodes: callers,
     rule,
     prober: new Prober(clock, { log, onFault: (cause) => metrics.checkerFaults[cause].inc() }),
-    addressesOf: (name) =>
-      new Promise((resolve, reject) => {
-        const cancel = clock.after(LOOKUP_MS, () => resolve([]), 'background')
-        void systemLookup(name).then(resolve, reject).finally(cancel)
-      }),
+    addressesOf: async (name) =>
+      (await within(systemLookup(name), { clock, ms: LOOKUP_MS, kind: 'background' })) ?? [],
     definitionsMax: persistentMax,
     socketsMax: Math.min(checkSocketsMax, Math.floor(openFilesMax() * CHECK_FILES)),
     onCheck: (outcome) => {

@@ -19,6 +19,7 @@ import {
 } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import {
+  deferred,
   start,
   untilAborted,
   type Clock,
@@ -81,13 +82,12 @@ export class NodeCatalog implements AsyncDisposable {
 
   private constructor(engine: Engine & Partial<AsyncDisposable>, options: NodeCatalogOptions) {
     const { config, clock, random, log, metrics, readiness, members } = options
-    let looked = () => {}
-    this.#looked = new Promise((resolve) => {
-      looked = () => {
-        readiness.allow(PART)
-        resolve()
-      }
-    })
+    const { promise, resolve } = deferred()
+    this.#looked = promise
+    const looked = (): void => {
+      readiness.allow(PART)
+      resolve()
+    }
     readiness.block(PART, 'loading the catalog')
     this.#engine = engine
     this.catalog = new Catalog({
@@ -108,10 +108,7 @@ export class NodeCatalog implements AsyncDisposable {
       spoolFolder: join(options.folder, SPOOL),
     })
     gaugeCatalog(metrics, this.catalog)
-    let serve = () => {}
-    const served = new Promise<void>((resolve) => {
-      serve = resolve
-    })
+    const { promise: served, resolve: serve } = deferred()
     this.serve = serve
     this.#engineRuns = start({
       run: async (signal) => {
@@ -120,10 +117,7 @@ export class NodeCatalog implements AsyncDisposable {
         if (!signal.aborted) await engine.run(signal)
       },
     })
-    let admit = () => {}
-    const admitted = new Promise<void>((resolve) => {
-      admit = resolve
-    })
+    const { promise: admitted, resolve: admit } = deferred()
     this.admit = admit
     const begun = config.etcd.length > 0 ? admitted : members?.begun
     this.#planeRuns = start({

@@ -7,9 +7,11 @@
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import {
+  deferred,
   start,
   together,
   untilAborted,
+  within,
   type Clock,
   type Logger,
   type Random,
@@ -84,10 +86,8 @@ export class NodeCluster {
   constructor(options: NodeClusterOptions) {
     const { config, plane, log, metrics, readiness } = options
     this.#options = options
-    let booted = () => {}
-    this.booted = new Promise((resolve) => {
-      booted = resolve
-    })
+    const { promise, resolve: booted } = deferred()
+    this.booted = promise
     let channels: PeerTransportOptions | undefined
     let transport: WsPeerTransport | undefined
     this.#replicator = new Replicator({
@@ -186,13 +186,8 @@ export class NodeCluster {
   /** Tells the connected peers that this node leaves. */
   async leave(): Promise<void> {
     const { clock } = this.#options
-    await new Promise<void>((resolve) => {
-      const cancel = clock.after(LEAVE_WITHIN_MS, resolve)
-      this.#replicator.leave(() => {
-        cancel()
-        resolve()
-      })
-    })
+    const told = new Promise<void>((resolve) => this.#replicator.leave(resolve))
+    await within(told, { clock, ms: LEAVE_WITHIN_MS })
   }
 
   /** Undefined if the node has no secret that is long enough. */

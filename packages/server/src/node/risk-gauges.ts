@@ -6,7 +6,7 @@
  */
 
 import { CHECKS } from '@rollcall/protocol'
-import type { Clock, Logger } from '@rollcall/runtime'
+import { within, type Clock, type Logger } from '@rollcall/runtime'
 import type { NodeMetrics } from '../telemetry/index.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 
@@ -25,16 +25,9 @@ export interface RiskGaugeOptions {
 export function gaugeRisks(probes: readonly Probe[], options: RiskGaugeOptions): void {
   const { metrics, clock } = options
   const paced = probes.map((probe) => new PacedProbe(probe, options))
-  metrics.beforeScrape(
-    () =>
-      new Promise((resolve) => {
-        const cancel = clock.after(SCRAPE_WAIT_MS, resolve)
-        void Promise.all(paced.map((probe) => probe.refresh())).then(() => {
-          cancel()
-          resolve()
-        })
-      }),
-  )
+  metrics.beforeScrape(async () => {
+    await within(Promise.all(paced.map((probe) => probe.refresh())), { clock, ms: SCRAPE_WAIT_MS })
+  })
   metrics.risks.collect(() => {
     const { risks } = checkedOf(...paced.map(({ findings }) => findings))
     return CHECKS.map((name) => [name, risks.filter(({ check }) => check === name).length])

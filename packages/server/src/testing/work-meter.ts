@@ -11,7 +11,7 @@
 import { createHash } from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
 import zlib from 'node:zlib'
-import { systemClock, turn } from '@rollcall/runtime'
+import { pause, systemClock } from '@rollcall/runtime'
 import type { FakeClock } from '@rollcall/runtime/testing'
 import { OrderedMap } from '../catalog/collections/ordered-map.ts'
 import { Entry } from '../instances/table/entry.ts'
@@ -49,7 +49,7 @@ export class WorkMeter implements Disposable {
     do {
       const before = this.#steps
       for (const clock of this.#clocks) clock.advanceNow(0)
-      await turn(systemClock)
+      await pause(systemClock, 0)
       longest = Math.max(longest, this.#steps - before)
       idleTurns = this.#steps === before ? idleTurns + 1 : 0
     } while (!isDone(idleTurns))

@@ -5,13 +5,11 @@
  */
 
 import { Option, type Command } from 'commander'
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, PORT_MAX } from '@rollcall/protocol'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import type { LoginFlags } from '../../login/index.ts'
 import { wholeNumber } from '../../options/numbers.ts'
-
-const PORT_MAX = 65_535
 
 export function addLogin(program: Command, context: CommandContext): void {
   const login = program

@@ -7,7 +7,7 @@
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
 import { RegistryError, type Member, type ZoneView } from '@rollcall/protocol'
-import { systemClock } from '@rollcall/runtime'
+import { pause, systemClock } from '@rollcall/runtime'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
 import { tableLines } from '../../io/output.ts'
@@ -189,6 +189,6 @@ async function untilWritable(client: Pick<RollcallClient, 'cluster'>): Promise<v
       const reason = member?.reason ?? 'See the log of the node.'
       throw new RegistryError('unavailable', `The recovery has not ended yet. ${reason}`)
     }
-    await systemClock.sleep(ASK_EVERY_MS, new AbortController().signal)
+    await pause(systemClock, ASK_EVERY_MS)
   }
 }

@@ -5,7 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import { hasCode, invalidArgument, RegistryError, type HolderKind } from '@rollcall/protocol'
+import {
+  countText,
+  hasCode,
+  invalidArgument,
+  RegistryError,
+  type HolderKind,
+} from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 
@@ -28,7 +34,7 @@ export function addEnding<Id>(command: Command, ending: Ending<Id>, context: Com
       await using connection = await connect(flags, context)
       if (owner !== undefined) {
         const count = await connection.client.holders.endAll({ owner, kind }).catch(withOldNode)
-        const text = `Ended ${count} ${kind}${count === 1 ? '' : 's'} of ${owner}.`
+        const text = `Ended ${countText(count, kind)} of ${owner}.`
         connection.print({ owner, count }, text)
       }
       const missing: RegistryError[] = []

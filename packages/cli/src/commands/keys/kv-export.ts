@@ -6,6 +6,7 @@
 
 import type { Command } from 'commander'
 import type { ListedKey } from '@rollcall/client'
+import { countText } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { exportPath, readSettled, writeExport } from '../../io/export-output.ts'
@@ -54,7 +55,7 @@ async function runExport(
   const [example] = leased
   if (example !== undefined) {
     context.warn(
-      `Omitted ${keyCount(leased.size)} with a lease, such as ${JSON.stringify(example)}.`,
+      `Omitted ${countText(leased.size, 'key')} with a lease, such as ${JSON.stringify(example)}.`,
     )
   }
   const file = exportPath(flags.file)
@@ -62,9 +63,5 @@ async function runExport(
   await writeExport(keyFileParts(keys), file, context)
   if (file === undefined) return
   const count = keys.length
-  connection.print({ file, count }, `Saved ${keyCount(count)} to ${file}.`)
-}
-
-export function keyCount(count: number): string {
-  return count === 1 ? '1 key' : `${count} keys`
+  connection.print({ file, count }, `Saved ${countText(count, 'key')} to ${file}.`)
 }

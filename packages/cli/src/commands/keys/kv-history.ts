@@ -6,6 +6,7 @@
 
 import type { Command } from 'commander'
 import {
+  countText,
   RegistryError,
   shellWord,
   signerText,
@@ -152,7 +153,7 @@ function addSet(retention: Command, context: CommandContext): void {
     async (prefix: string, flags: ClientFlags & { readonly versions: number }) => {
       await using connection = await connect(flags, context)
       const rule = await connection.client.kv.retention.set(prefix, flags.versions)
-      const kept = rule.versions === 1 ? '1 earlier version' : `${rule.versions} earlier versions`
+      const kept = countText(rule.versions, 'earlier version')
       const done = `Each key that starts with "${prefix}" keeps ${kept}.`
       connection.print(rule, done)
     },

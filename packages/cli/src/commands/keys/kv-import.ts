@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { ListedKey, TxnOperation } from '@rollcall/client'
-import { invalidArgument } from '@rollcall/protocol'
+import { countText, invalidArgument } from '@rollcall/protocol'
 import {
   connect,
   withClientOptions,
@@ -21,7 +21,6 @@ import type { NacosExport } from '../../nacos-export/index.ts'
 import { present } from '../../present.ts'
 import { warnOfHeldKeys } from './held-keys.ts'
 import { commonFolder, demandNoProblems, parseKeyFile, type FileKey } from './key-file.ts'
-import { keyCount } from './kv-export.ts'
 import { noteOfLostValues } from './lost-values.ts'
 
 interface Flags extends ClientFlags {
@@ -115,7 +114,7 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
   }
   const [create, change] = dryRun ? ['Would create', 'change'] : ['Created', 'changed']
   out(
-    `${create} ${keyCount(created.length)} and ${change} ${changed.length}; ${unchanged} unchanged.`,
+    `${create} ${countText(created.length, 'key')} and ${change} ${changed.length}; ${unchanged} unchanged.`,
   )
   note()
 }
@@ -227,7 +226,7 @@ async function writeAll(
     } catch (error) {
       if (written > 0) {
         context.warn(
-          `Wrote ${keyCount(written)} before this failed. Repeat the command to continue.`,
+          `Wrote ${countText(written, 'key')} before this failed. Repeat the command to continue.`,
         )
       }
       throw error

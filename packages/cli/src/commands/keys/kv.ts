@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { ListedKey } from '@rollcall/client'
-import { LIMITS, RegistryError, invalidArgument } from '@rollcall/protocol'
+import { countText, invalidArgument, LIMITS, RegistryError } from '@rollcall/protocol'
 import {
   connect,
   withClientOptions,
@@ -21,7 +21,7 @@ import { leaseId, wholeNumber } from '../../options/numbers.ts'
 import { present } from '../../present.ts'
 import { addKvWatchers } from '../services/consumers.ts'
 import { heldKey, heldSentence, ifAnswered, warnOfHeldKeys, type KeyWrite } from './held-keys.ts'
-import { addKvExport, keyCount } from './kv-export.ts'
+import { addKvExport } from './kv-export.ts'
 import { addKvHistory } from './kv-history.ts'
 import { addKvImport } from './kv-import.ts'
 import { addKvWatch } from './kv-watch.ts'
@@ -155,7 +155,7 @@ async function deletePrefix(
     const message = `Too many keys start with "${prefix}" for one write; add --in-parts to delete them in several.`
     throw new RegistryError(error.code, message, present({ details: error.details }))
   })
-  connection.print(answer, `Deleted ${keyCount(answer.deleted)}.`)
+  connection.print(answer, `Deleted ${countText(answer.deleted, 'key')}.`)
   note()
 }
 

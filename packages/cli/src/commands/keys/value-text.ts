@@ -4,6 +4,7 @@
  * @module
  */
 
+import { countText } from '@rollcall/protocol'
 import type { Io } from '../../context.ts'
 
 const LINE_END = 0x0a
@@ -18,7 +19,7 @@ export function valueText(value: Uint8Array): string {
   } catch {
     // Not text.
   }
-  return value.length === 1 ? '1 byte' : `${value.length} bytes`
+  return countText(value.length, 'byte')
 }
 
 /** Prints a value byte for byte. In a terminal it ends the last line, for the prompt that follows. */

@@ -5,7 +5,7 @@
  */
 
 import type { ImportPlan, ImportProgress, PropertyChanges } from '@rollcall/inventory'
-import { faultsText } from '@rollcall/protocol'
+import { countText, faultsText } from '@rollcall/protocol'
 import { propertiesText } from '../../options/properties.ts'
 
 const SHOWN_OF_EACH_KIND = 20
@@ -24,10 +24,6 @@ const PHASES: Readonly<Record<ImportProgress['phase'], readonly [string, string]
   writing: ['Made', 'writes'],
 }
 
-export function countText(count: number, noun = 'resource'): string {
-  return count === 1 ? `1 ${noun}` : `${count} ${noun}s`
-}
-
 /** Omits the counts that are 0, except that of the adds. */
 export function summaryText(plan: ImportPlan, tense: keyof typeof VERBS): string {
   const [add, ...verbs] = VERBS[tense]
@@ -35,7 +31,7 @@ export function summaryText(plan: ImportPlan, tense: keyof typeof VERBS): string
     length === 0 ? '' : `, ${verbs[at]} ${length}`,
   )
   const unchanged = plan.unchanged === 0 ? '' : `; ${plan.unchanged} unchanged`
-  return `${add} ${countText(plan.adds.length)}${others.join('')}${unchanged}.`
+  return `${add} ${countText(plan.adds.length, 'resource')}${others.join('')}${unchanged}.`
 }
 
 export function previewLines(plan: ImportPlan): string[] {

@@ -7,7 +7,7 @@
 import { extname } from 'node:path'
 import { Option, type Command } from 'commander'
 import type { ExportFormat } from '@rollcall/inventory'
-import { invalidArgument, type Resource } from '@rollcall/protocol'
+import { countText, invalidArgument, type Resource } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { exportPath, readSettled, writeExport } from '../../io/export-output.ts'
@@ -72,6 +72,6 @@ async function runExport(type: string, flags: Flags, context: CommandContext): P
   await writeExport([writeResources(resources, { format, primaryKey })], file, context)
   if (file === undefined) return
   const count = resources.length
-  const counted = count === 1 ? '1 resource' : `${count} resources`
+  const counted = countText(count, 'resource')
   connection.print({ file, format, count }, `Saved ${counted} to ${file}.`)
 }

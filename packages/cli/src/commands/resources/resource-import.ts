@@ -6,7 +6,7 @@
 
 import { Option, type Command } from 'commander'
 import type { Format, ImportPlan, ImportProgress, ImportResult } from '@rollcall/inventory'
-import { invalidArgument } from '@rollcall/protocol'
+import { countText, invalidArgument } from '@rollcall/protocol'
 import {
   connect,
   withClientOptions,
@@ -19,7 +19,7 @@ import { jsonLine } from '../../io/output.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
 import { wholeNumber } from '../../options/numbers.ts'
 import { present } from '../../present.ts'
-import { countText, previewLines, progressTexts, summaryText } from './import-text.ts'
+import { previewLines, progressTexts, summaryText } from './import-text.ts'
 
 type Columns = Readonly<Record<string, string>>
 
@@ -139,7 +139,9 @@ async function write(
     if (written) {
       const { done, total } = written
       const part =
-        total === plan.adds.length ? `Added ${countText(done)}` : `Made ${done} of ${total} writes`
+        total === plan.adds.length
+          ? `Added ${countText(done, 'resource')}`
+          : `Made ${done} of ${total} writes`
       context.warn(`${part} before this failed. Repeat the command to continue.`)
     }
     throw error
@@ -153,7 +155,7 @@ function printResult(
 ): void {
   const { type, adds, updates, moves, removals, unchanged, work } = plan
   if (work.replaces !== undefined) {
-    const sentence = `${pathText(work.replaces)} has ${countText(ids.length)} of type ${type} at revision ${revision}.`
+    const sentence = `${pathText(work.replaces)} has ${countText(ids.length, 'resource')} of type ${type} at revision ${revision}.`
     out(json ? jsonLine({ ids, revision }) : sentence)
     return
   }

@@ -5,7 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import { RegistryError, faultsText, invalidArgument, type Resource } from '@rollcall/protocol'
+import {
+  countText,
+  faultsText,
+  invalidArgument,
+  RegistryError,
+  type Resource,
+} from '@rollcall/protocol'
 import {
   connect,
   withClientOptions,
@@ -233,7 +239,7 @@ function addTransfer(
       const transfer = { from: pathOf(flags.from), to: pathOf(flags.to), ids: [...ids] }
       const answer = await connection.client.resources[kind](type, transfer)
       const count = answer.resources.length
-      const what = count === 1 ? '1 resource' : `${count} resources`
+      const what = countText(count, 'resource')
       const done = `${TRANSFERS[kind].done} ${what} to ${pathText(transfer.to)}`
       connection.print(answer, `${done} at revision ${answer.revision}.`)
     },

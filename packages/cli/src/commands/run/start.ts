@@ -5,7 +5,14 @@
  */
 
 import type { Command } from 'commander'
-import { invariant, LinkedSignal, Reloads, systemClock, untilAborted } from '@rollcall/runtime'
+import {
+  deferred,
+  invariant,
+  LinkedSignal,
+  Reloads,
+  systemClock,
+  untilAborted,
+} from '@rollcall/runtime'
 import { isOn, setIn, tlsSettings } from '../../client-options.ts'
 import type { CommandContext, Environment } from '../../context.ts'
 import { lineLog } from '../../io/line-log.ts'
@@ -53,10 +60,7 @@ interface Both {
 async function runBoth({ server, flags, context, reloads, signal, hurry }: Both): Promise<number> {
   const stopping = new AbortController()
   const sinceMs = systemClock.monotonicMs()
-  let announce = (_url: string) => {}
-  const listening = new Promise<string>((resolve) => {
-    announce = resolve
-  })
+  const { promise: listening, resolve: announce } = deferred<string>()
   let token: string | undefined
   const node = server.runServer({
     flags,

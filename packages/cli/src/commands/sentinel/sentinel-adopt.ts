@@ -5,13 +5,17 @@
  */
 
 import type { Command } from 'commander'
-import { SENTINEL_RULE_KINDS, invalidArgument, type SentinelRuleKind } from '@rollcall/protocol'
+import {
+  countText,
+  invalidArgument,
+  SENTINEL_RULE_KINDS,
+  type SentinelRuleKind,
+} from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import { inCommandTerms } from '../../command-terms.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import { present } from '../../present.ts'
-import { countText } from '../resources/import-text.ts'
 
 interface Flags extends ClientFlags {
   readonly machine?: string

@@ -6,6 +6,7 @@
 
 import type { Command } from 'commander'
 import {
+  countText,
   shellWord,
   type SentinelMetrics,
   type SentinelPoint,
@@ -16,7 +17,6 @@ import type { CommandContext } from '../../context.ts'
 import { jsonLine, tableLines, timeText } from '../../io/output.ts'
 import { wholeNumber } from '../../options/numbers.ts'
 import { present } from '../../present.ts'
-import { countText } from '../resources/import-text.ts'
 import { demandKnown } from './sentinel-delivery.ts'
 
 interface Flags extends ClientFlags {

@@ -6,6 +6,7 @@
 
 import { Argument, type Command } from 'commander'
 import {
+  countText,
   invalidArgument,
   LIMITS,
   RegistryError,
@@ -24,7 +25,6 @@ import { readInputFile } from '../../io/input-file.ts'
 import { jsonLine, tableLines, timeText } from '../../io/output.ts'
 import { wholeNumber } from '../../options/numbers.ts'
 import { present } from '../../present.ts'
-import { countText } from '../resources/import-text.ts'
 import {
   hasRules,
   machineLines,

@@ -5,13 +5,12 @@
  */
 
 import type { Command } from 'commander'
-import { shownName, type SentinelApp, type SentinelAppList } from '@rollcall/protocol'
+import { countText, shownName, type SentinelApp, type SentinelAppList } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import { tableLines } from '../../io/output.ts'
 import { present } from '../../present.ts'
-import { countText } from '../resources/import-text.ts'
 import { addSentinelAdopt } from './sentinel-adopt.ts'
 import {
   demandKnown,

@@ -7,6 +7,7 @@
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
 import {
+  countText,
   hasCode,
   shellWord,
   shownName,
@@ -102,7 +103,7 @@ function placeOf({ zone, id }: Pick<Instance, 'zone' | 'id'>): string {
 
 /** A narrow terminal omits the column. */
 function warningsOf({ count, unanswered }: OverdueList, service: string): string[] {
-  const subject = count === 1 ? '1 instance' : `${count} instances`
+  const subject = countText(count, 'instance')
   const advice = `"rollcall explain ${shellWord(shownName(service))}" says more`
   return [
     ...(count > 0 ? [`The heartbeats of ${subject} are overdue; ${advice}.`] : []),

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Protected } from '@rollcall/protocol'
+import { countText, type Protected } from '@rollcall/protocol'
 import { timeText } from '../../io/output.ts'
 
 export const PROTECTION_REASONS: Readonly<Record<NonNullable<Protected>['reason'], string>> = {
@@ -18,6 +18,6 @@ export function protectedText(given: Protected): string | undefined {
   if (given === null) return undefined
   const { reason, since, held, endsAt } = given
   const times = `since ${timeText(since)}, until ${timeText(endsAt)} at the latest`
-  const kept = held === 1 ? '1 instance' : `${held} instances`
+  const kept = countText(held, 'instance')
   return `Protection keeps ${kept} without heartbeats listed, because ${PROTECTION_REASONS[reason]}: ${times}.`
 }

@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { WatchEvent } from '@rollcall/client'
-import { shownName, storedName, withShownNames, type Instance } from '@rollcall/protocol'
+import { countText, shownName, storedName, withShownNames, type Instance } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../../options/filters.ts'
@@ -50,7 +50,7 @@ function linesOf(event: WatchEvent): readonly string[] {
     ]
   }
   const { service, env, known, instances } = event.data
-  const count = instances.length === 1 ? '1 instance' : `${instances.length} instances`
+  const count = countText(instances.length, 'instance')
   const protection = protectedText(event.data.protected)
   return [
     `* ${wordsOf(service)} in ${wordsOf(env)}: ${known ? count : 'never seen here'}`,

@@ -6,7 +6,7 @@
  */
 
 import { LRUCache } from 'lru-cache'
-import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { messageOf, within, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 
 export const WAIT_MS = 1_000
 export const LOOKUPS_MAX = 1_024
@@ -104,7 +104,7 @@ export class HostAddresses {
       keepMs = Math.min(Math.max(ttlMs, KEEP_MIN_MS), KEEP_MAX_MS)
     } catch (error) {
       entry.failedAtMs = this.#clock.monotonicMs()
-      const reason = error instanceof Error ? error.message : String(error)
+      const reason = messageOf(error)
       this.#log.warn({ host: name, reason }, 'failed to resolve the host name of an instance')
     }
     this.#lookups -= 1
@@ -112,13 +112,7 @@ export class HostAddresses {
   }
 
   #offerToWait(entry: ResolvedName, ended: Promise<void>): void {
-    entry.updated = new Promise((resolve) => {
-      const end = (): void => {
-        entry.updated = undefined
-        resolve()
-      }
-      const cancel = this.#clock.after(WAIT_MS, end, 'background')
-      void ended.then(cancel).then(end)
-    })
+    const waited = within(ended, { clock: this.#clock, ms: WAIT_MS, kind: 'background' })
+    entry.updated = waited.then(() => (entry.updated = undefined))
   }
 }

@@ -5,12 +5,11 @@
  */
 
 import { isIP } from 'node:net'
-import { HOST_NAME_PATTERN, isLoopback, type Whereabouts } from '@rollcall/protocol'
+import { HOST_NAME_PATTERN, isLoopback, PORT_MAX, type Whereabouts } from '@rollcall/protocol'
 import { addressIn, registrationIn } from '../consul/registration.ts'
 
 const ADDRESS = /^([^:]+):\/\/(?:\[(.*?)\]|([^:]+)):(\d+)/
 const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
-const PORT_MAX = 0xff_ff
 
 export interface HostAndPort {
   /** As it was written. */

@@ -1,3 +1,5 @@
+import { deferred } from '@rollcall/runtime'
+
 /** The objects that a write needs exclusively, and those that it shares with other writes. */
 export interface Claims {
   readonly shared?: readonly string[]
@@ -25,10 +27,7 @@ export class WriteQueue {
     const exclusive = new Set(claims.exclusive)
     const shared = new Set(claims.shared)
     const before: Promise<void>[] = []
-    let leave = () => {}
-    const done = new Promise<void>((resolve) => {
-      leave = resolve
-    })
+    const { promise: done, resolve: leave } = deferred()
     for (const name of shared) before.push(...this.#share(name, done))
     for (const name of exclusive) before.push(...this.#take(name, done))
     try {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { turn, type Clock } from '@rollcall/runtime'
+import { pause, type Clock } from '@rollcall/runtime'
 
 /**
  * Wait for this share of the previous group, for a multiple of the time that it took, but not longer
@@ -49,7 +49,7 @@ export class Gathering {
 
   /** Resolves after a turn of the event loop, or when the expected number of requests waits. */
   async gather(): Promise<void> {
-    await turn(this.#clock)
+    await pause(this.#clock, 0)
     const waiting = this.#waiting()
     if (waiting === 0 || waiting >= this.#expected || this.#mostMs === 0) return
     const ms = this.#mostMs

@@ -7,7 +7,7 @@
 import { isUtf8 } from 'node:buffer'
 import { createHash } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { Later } from '@rollcall/runtime'
+import { within, type Later } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Signed } from '../history/history.ts'
 import { kvKey } from '../key-schema.ts'
@@ -137,18 +137,13 @@ export class KeyTexts {
   }
 
   async #confirmWithin(waitMs: number): Promise<boolean> {
-    let cancel = (): void => {}
-    const late = new Promise<undefined>((resolve) => {
-      cancel = this.#core.options.clock.after(waitMs, () => resolve(undefined))
-    })
+    const limit = { clock: this.#core.options.clock, ms: waitMs }
     try {
-      const point = await Promise.race([this.#core.readable({ consistency: 'linearizable' }), late])
+      const point = await within(this.#core.readable({ consistency: 'linearizable' }), limit)
       return point !== undefined
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       return false
-    } finally {
-      cancel()
     }
   }
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { turn, type Clock } from '@rollcall/runtime'
+import { pause, type Clock } from '@rollcall/runtime'
 import type { Batch } from '../../catalog/engine.ts'
 import type { Committer } from './committer.ts'
 import { bytesSoFar, decodeBatch, numberKey, readNumber } from './records.ts'
@@ -39,7 +39,7 @@ export class ChangeLog {
   /** Reads some batches from a revision on. Returns undefined if some of them were removed. */
   async read(from: number, before: number): Promise<readonly Batch[] | undefined> {
     const { store, committer, io } = this.#options
-    await turn(io)
+    await pause(io, 0)
     if (from <= committer.state.compacted) return undefined
     const batches: Batch[] = []
     let bytes = 0

@@ -7,7 +7,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { inSlices, turn, type Clock } from '@rollcall/runtime'
+import { deferred, inSlices, messageOf, pause, type Clock } from '@rollcall/runtime'
 import type { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { Gathering } from '../../catalog/engine/gathering.ts'
 import type { LeaseBook } from '../../catalog/engine/lease-book.ts'
@@ -245,10 +245,8 @@ export class Committer {
     const { store, book, metrics, io } = this.#options
     const startedMs = io.monotonicMs()
     const group = new Group({ store, content: this.#content, book }, this.#state)
-    let ended = () => {}
-    this.#groupEnd = new Promise((resolve) => {
-      ended = resolve
-    })
+    const { promise, resolve: ended } = deferred()
+    this.#groupEnd = promise
     this.#group = group
     await this.#readAhead(group)
     const decided = this.#queue.decideInto(group, io)
@@ -303,7 +301,7 @@ export class Committer {
   }
 
   async #turnIfWide({ writes }: Group): Promise<void> {
-    if (writes > WIDE_GROUP) await turn(this.#options.io)
+    if (writes > WIDE_GROUP) await pause(this.#options.io, 0)
   }
 
   /** Throws the error for all jobs of the group if it was not written, or possibly not. */
@@ -373,7 +371,7 @@ function notResponding() {
 }
 
 function notSynced(error: unknown) {
-  const reason = error instanceof Error ? error.message : String(error)
+  const reason = messageOf(error)
   const message = `The disk may have lost a write (${reason}); check it, then restart the server.`
   return { reason: 'not_synced', message } as const
 }

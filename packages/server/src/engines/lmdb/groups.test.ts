@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { seededRandom, silentLog, systemClock, turn } from '@rollcall/runtime'
+import { pause, seededRandom, silentLog, systemClock } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { createHandles } from '../../telemetry/metrics/handles.ts'
@@ -38,14 +38,14 @@ test('writers that started in two halves soon share one group', async () => {
   const write = async (id: string) => {
     for (let round = 0; round < ROUNDS; round += 1) {
       await engine.commit({ compares: [], then: [put(`${id}/${round}`)] })
-      for (let turns = 0; turns < TURNS; turns += 1) await turn(systemClock)
+      for (let turns = 0; turns < TURNS; turns += 1) await pause(systemClock, 0)
     }
   }
   const startHalf = (name: string) =>
     Array.from({ length: HALF }, (_each, at) => write(`k/${name}${at}`))
   const first = startHalf('a')
-  await turn(systemClock)
-  await turn(systemClock)
+  await pause(systemClock, 0)
+  await pause(systemClock, 0)
   await Promise.all([...first, ...startHalf('b')])
   expect(groups[0]).toBe(HALF)
   expect(Math.max(...groups)).toBe(2 * HALF)

@@ -8,7 +8,7 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { Clock, Logger } from '@rollcall/runtime'
+import { messageOf, type Clock, type Logger } from '@rollcall/runtime'
 import { diskSpace } from '../../catalog/engine/disk-space.ts'
 
 /** A commit checks the file if the last check is older than this. */
@@ -62,7 +62,7 @@ export class Health {
       this.diskFull()
       return
     }
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     const message = `Writing to "${folder}" failed (${reason}); check the disk.`
     this.set({ reason: 'write_failed', message })
   }

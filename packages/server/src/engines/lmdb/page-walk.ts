@@ -9,7 +9,7 @@
  */
 
 import { readSync } from 'node:fs'
-import { turn, type Clock } from '@rollcall/runtime'
+import { pause, type Clock } from '@rollcall/runtime'
 
 /** Offsets and flags in a page. */
 const PAGE = { header: 24, number: 0, flags: 18, lower: 20, overflowPages: 20 }
@@ -41,7 +41,7 @@ export async function isWhole(
   for (const root of roots) walk.add(root)
   for (let visited = 1; walk.hasMore; visited += 1) {
     if (!walk.visitNext()) return false
-    if (visited % SLICE === 0) await turn(io)
+    if (visited % SLICE === 0) await pause(io, 0)
   }
   return true
 }

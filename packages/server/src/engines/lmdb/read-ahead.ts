@@ -6,9 +6,9 @@
  * @module
  */
 
+import { pause, type Clock } from '@rollcall/runtime'
 import type { KeyHead } from '../../catalog/engine/decide.ts'
 import { COMMIT_LIMITS } from '../../catalog/engine/limits.ts'
-import { turn, type Clock } from '@rollcall/runtime'
 import type { StoredContent } from './content.ts'
 
 const PAGE = 1_000
@@ -32,6 +32,6 @@ export async function readAhead(
     }
     if (heads.length - before < PAGE) return heads
     if (heads.length > COMMIT_LIMITS.prefixKeys) return undefined
-    await turn(io)
+    await pause(io, 0)
   }
 }

@@ -5,8 +5,8 @@
  * @module
  */
 
+import { pause, SLICE_MS, type Clock } from '@rollcall/runtime'
 import { snapshotPages } from '../../catalog/engine/page.ts'
-import { SLICE_MS, turn, type Clock } from '@rollcall/runtime'
 import type { KeyValue, Lease, Snapshot } from '../../catalog/engine.ts'
 import type { StoredContent } from './content.ts'
 import type { ReadTransaction } from './store.ts'
@@ -47,7 +47,7 @@ export class LmdbSnapshot implements Snapshot {
       if (!page) return
       after = page.at(-1)?.key
       yield page
-      await turn(io)
+      await pause(io, 0)
     }
   }
 

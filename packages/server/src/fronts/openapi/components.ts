@@ -13,6 +13,7 @@
  * @module
  */
 
+import { capitalized } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
 
 export interface Schema {
@@ -86,10 +87,6 @@ export class Components {
     })
     return { ...schema, properties: Object.fromEntries(fields) }
   }
-}
-
-export function capitalized(word: string): string {
-  return word.charAt(0).toUpperCase() + word.slice(1)
 }
 
 function referenceTo(name: string): Schema {

@@ -4,8 +4,9 @@
  * @module
  */
 
+import { capitalized } from '@rollcall/protocol'
 import { PROBLEM_TYPE } from '../../http/problem.ts'
-import { capitalized, Components, type Schema } from './components.ts'
+import { Components, type Schema } from './components.ts'
 
 type Content = Readonly<Record<string, { readonly schema: Schema }>>
 

@@ -6,14 +6,20 @@
  */
 
 import { isIP } from 'node:net'
-import { escapeName, invalidArgument, isName, LIMITS, isReserved } from '@rollcall/protocol'
+import {
+  escapeName,
+  invalidArgument,
+  isName,
+  isReserved,
+  LIMITS,
+  PORT_MAX,
+} from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
 import type { Heartbeat } from '../../operations/index.ts'
 import { faultOfName } from '../shared/requests/foreign-names.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
 
 const INTEGER = /^-?\d{1,9}$/
-const PORT_MAX = 65_535
 /** The port of a client that has not opened its own yet. */
 const NO_PORT = -1
 const IP_MAX_LENGTH = 128

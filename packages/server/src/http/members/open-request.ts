@@ -6,6 +6,7 @@
 
 import { request as requestPlain, type ClientRequest, type RequestOptions } from 'node:http'
 import { request as requestSecure } from 'node:https'
+import { messageOf } from '@rollcall/runtime'
 import { tlsReasonOf, tlsToNode, type NodeCertificate } from '../../security/index.ts'
 
 /** The other node. */
@@ -30,5 +31,5 @@ export function openRequest(
 
 /** Returns the reason of a failed request, with a remedy if there is one. */
 export function reasonOf(error: unknown): string {
-  return tlsReasonOf(error) ?? (error instanceof Error ? error.message : String(error))
+  return tlsReasonOf(error) ?? messageOf(error)
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { countText } from '@rollcall/protocol'
 import { principalIn } from '../reads/history.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import type { Shortage } from './shortage.ts'
@@ -55,10 +56,6 @@ function namesOf(changes: readonly StatusChange[]): string {
   const names = changes.slice(0, NAMED_MAX).map(({ id }) => id)
   const more = changes.length - names.length
   return names.join(', ') + (more > 0 ? ` and ${more} more` : '')
-}
-
-function countText(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
 
 export function timeText(atMs: number): string {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { deferred, within } from '@rollcall/runtime'
 import { SHIP_WAIT_MS } from '../constants.ts'
 import { NO_PEERS } from '../neighbours.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -58,15 +59,8 @@ export async function shipped({ core, persistent }: Plane, ref: InstanceRef): Pr
   const revision = entry && cancelledRevision(entry.record)
   if (revision !== undefined) await persistent.undefine(resolve(core, ref), revision)
   if (!entry || neighbours === NO_PEERS) return
-  await new Promise<void>((done) => {
-    let forget = (): void => {}
-    const stopTimer = options.clock.after(SHIP_WAIT_MS, () => {
-      forget()
-      done()
-    })
-    forget = neighbours.whenShipped(entry, () => {
-      stopTimer()
-      done()
-    })
-  })
+  const shipped = deferred()
+  const forget = neighbours.whenShipped(entry, shipped.resolve)
+  await within(shipped.promise, { clock: options.clock, ms: SHIP_WAIT_MS })
+  forget()
 }

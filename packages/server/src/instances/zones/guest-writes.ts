@@ -6,6 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
+import { pause } from '@rollcall/runtime'
 import { tombstoneOf } from '../writes/cancel.ts'
 import { keyOf } from '../table/digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -69,7 +70,7 @@ export class GuestWrites {
       }
       send(node, { kind: 'zone-write', key: keyOf(guest), record, ...(principal && { principal }) })
       for (let waitedMs = 0; waitedMs < ATTEMPT_MS && !isDone(); waitedMs += POLL_EVERY_MS) {
-        await new Promise<void>((resolve) => core.options.clock.after(POLL_EVERY_MS, resolve))
+        await pause(core.options.clock, POLL_EVERY_MS)
       }
     }
   }

@@ -12,7 +12,7 @@ import {
   type NewLeader,
   type Problem,
 } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { pause, type Clock } from '@rollcall/runtime'
 import type { OtherNode } from '../../http/members/open-request.ts'
 import { requestNode } from '../../http/members/request-node.ts'
 import type { CatalogMembers } from '../../operations/catalog-members.ts'
@@ -32,7 +32,7 @@ export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogM
       } catch (error) {
         const isPassing = hasCode(error, 'unavailable') && error.details['reason'] === 'unhealthy'
         if (!isPassing || clock.monotonicMs() > untilMs) throw error
-        await clock.sleep(RETRY_AFTER_MS, new AbortController().signal)
+        await pause(clock, RETRY_AFTER_MS)
       }
     }
   }

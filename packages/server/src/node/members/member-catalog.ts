@@ -12,6 +12,7 @@
  */
 
 import {
+  deferred,
   together,
   untilAborted,
   type Actor,
@@ -93,7 +94,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   #attendance: Attendance | undefined
   #isLeaving = false
   readonly #followed = deferred<InstanceCluster>()
-  readonly #entered = deferred<void>()
+  readonly #entered = deferred()
 
   private constructor(options: MemberCatalogOptions, { settings, neighbours, ...parts }: Parts) {
     const { config, certificate, clock } = options
@@ -361,12 +362,4 @@ interface Parts {
 
 function placeOf({ config, cluster }: MemberCatalogOptions): TunnelPlace {
   return { zone: config.zone, cluster: cluster.value?.token ?? '' }
-}
-
-function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
-  let resolve: (value: T) => void = () => {}
-  const promise = new Promise<T>((settle) => {
-    resolve = settle
-  })
-  return { promise, resolve }
 }

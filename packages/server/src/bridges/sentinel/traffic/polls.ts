@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { within, type Clock } from '@rollcall/runtime'
 import type { CalledMachine } from '../callers.ts'
 
 export interface PollsOptions {
@@ -48,10 +48,7 @@ export class Polls {
     const expected = [...this.#polls.values()].flatMap(({ running, hasHung, startedMs }) =>
       running && !hasHung && nowMs - startedMs < WAIT_MS ? [running] : [],
     )
-    await new Promise((resolve, reject) => {
-      const cancel = clock.after(WAIT_MS, () => resolve(undefined))
-      void Promise.all(expected).then(resolve, reject).finally(cancel)
-    })
+    await within(Promise.all(expected), { clock, ms: WAIT_MS })
   }
 
   /** By the machines of the last `refresh`: why their data is missing, or undefined if it is not. */

@@ -6,7 +6,7 @@
  */
 
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js'
-import type { Clock } from '@rollcall/runtime'
+import { within, type Clock } from '@rollcall/runtime'
 
 /** The TLS files, as PEM. */
 export interface EtcdTls {
@@ -35,15 +35,11 @@ export function tlsCredentials(
 }
 
 /** The library closes the connection of a handshake that rejects. */
-function inTime(
+async function inTime(
   handshake: ReturnType<Connector['connect']>,
   clock: Pick<Clock, 'after'>,
 ): ReturnType<Connector['connect']> {
-  return new Promise((resolve, reject) => {
-    const giveUp = () => {
-      reject(new Error(`the TLS handshake was not complete within ${HANDSHAKE_WITHIN_MS} ms`))
-    }
-    const cancel = clock.after(HANDSHAKE_WITHIN_MS, giveUp, 'background')
-    handshake.finally(cancel).then(resolve, reject)
-  })
+  const done = await within(handshake, { clock, ms: HANDSHAKE_WITHIN_MS, kind: 'background' })
+  if (done) return done
+  throw new Error(`the TLS handshake was not complete within ${HANDSHAKE_WITHIN_MS} ms`)
 }

@@ -6,7 +6,14 @@
  */
 
 import { createHash } from 'node:crypto'
-import { andThen, stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
+import {
+  andThen,
+  stepwise,
+  withOwnTexts,
+  type Clock,
+  type Later,
+  type Steps,
+} from '@rollcall/runtime'
 import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
 import type { Slot } from '../../shared/answers/shared-body.ts'
 import { editionOf, SHORT_SIZE_MAX, type Edition } from './edition.ts'
@@ -140,8 +147,8 @@ export class ListCache {
 }
 
 function listFor({ selection, operations }: ListRequest): ListRows {
-  // A copy, since a slice of the URL would keep the URL in memory, and with it a token.
-  return new ListRows(new ListForm(structuredClone(selection), operations.instances.place.zone))
+  // The texts of a selection are cut from the URL, which may have a token and must not be kept.
+  return new ListRows(new ListForm(withOwnTexts(selection), operations.instances.place.zone))
 }
 
 /** Changes with the services of a list, so that a change of another service costs no update. */

@@ -9,7 +9,7 @@
  */
 
 import { hash } from 'node:crypto'
-import { compareText, countOfFirst, type Steps } from '@rollcall/runtime'
+import { compareText, countOfFirst, withOwnTexts, type Steps } from '@rollcall/runtime'
 import { Piece } from '../../shared/answers/pieces.ts'
 import { sorted } from '../../shared/answers/sorted.ts'
 
@@ -190,8 +190,8 @@ function partOf(rows: readonly KeptRow[], isPacked: boolean): Part {
   return {
     rows: piece ?? rows,
     heldBytes: PART_BYTES + (piece?.heldBytes ?? sizeOf(rows) + ROW_BYTES * rows.length),
-    // A copy, since a slice of the unpacked text would keep all of it in memory.
-    first: piece ? structuredClone(rows[0] as KeptRow) : (rows[0] as KeptRow),
+    // The texts of a row are cut from the unpacked text of its part, which must not be kept.
+    first: piece ? withOwnTexts(rows[0] as KeptRow) : (rows[0] as KeptRow),
     lastKey: lastKey ?? '',
     nearZone: rows.find(({ isNear }) => isNear)?.zone,
     size,

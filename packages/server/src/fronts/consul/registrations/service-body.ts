@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, PORT_MAX } from '@rollcall/protocol'
 import type { Registration, ServiceFacts, WantedCheck } from '../../../operations/index.ts'
 import { nameIn } from '../../shared/requests/foreign-names.ts'
 import { unsupported } from '../answers.ts'
@@ -21,7 +21,6 @@ export interface WantedService {
   readonly facts: ServiceFacts
 }
 
-const PORT_MAX = 65_535
 const ID_MAX_LENGTH = 256
 
 /** `nameField`: the agent API calls it `Name`, and the catalog `Service`. Throws `invalid_argument`. */

@@ -6,13 +6,18 @@
  */
 
 import { isIPv6 } from 'node:net'
-import { HOST_NAME_PATTERN, LIMITS } from '@rollcall/protocol'
-import type { InstanceStatus } from '@rollcall/protocol'
+import { HOST_NAME_PATTERN, LIMITS, PORT_MAX, type InstanceStatus } from '@rollcall/protocol'
 import { foreignFact, type InstanceRef } from '../../../operations/index.ts'
 import { isShortened, originalOf, storedAs, withGroup, type NacosService } from '../names.ts'
 import { fault, flagIn, numberIn, objectIn, textIn } from '../values.ts'
-import { beatsOf, metadataIn, weightIn, wholeWeight, WEIGHT_KEY } from './metadata.ts'
-import type { Metadata } from './metadata.ts'
+import {
+  beatsOf,
+  metadataIn,
+  WEIGHT_KEY,
+  weightIn,
+  wholeWeight,
+  type Metadata,
+} from './metadata.ts'
 
 export const DEFAULT_CLUSTER = 'DEFAULT'
 
@@ -59,7 +64,6 @@ export interface NacosFacts {
 
 const CLUSTER_MAX_LENGTH = 64
 const ID_MAX_LENGTH = 1_024
-const PORT_MAX = 0xff_ff
 const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
 const SCHEME = /^[a-z][a-z0-9+.-]{0,31}$/
 

@@ -6,7 +6,7 @@
 
 import { performServerHandshake, type ServerHttp2Session, type ServerOptions } from 'node:http2'
 import type { Socket } from 'node:net'
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { pause, systemClock } from '@rollcall/runtime'
 import type { Receiver } from '../channel.ts'
 
 export const STREAMS_MAX = 256
@@ -55,7 +55,7 @@ function isFault(code: string | undefined): boolean {
 
 /** Sends what the socket takes at once. */
 export async function endSession(session: ServerHttp2Session, socket: Socket): Promise<void> {
-  for (let turn = 0; turn < LAST_TURNS && !socket.destroyed; turn += 1) await nextTurn()
+  for (let turn = 0; turn < LAST_TURNS && !socket.destroyed; turn += 1) await pause(systemClock, 0)
   session.destroy()
   socket.destroy()
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { decodePem } from './text-file.ts'
-import { decodeYaml } from './yaml-reader.ts'
+import { decodeYaml } from './yaml-document.ts'
 
 const latin1 = (text: string) => Uint8Array.from(text, (character) => character.charCodeAt(0))
 
