@@ -182,8 +182,12 @@ export {
   NAME_PATTERN,
   WAIT_PATTERN,
   RESERVED_PREFIX,
+  MAINTENANCE_KEY,
+  markedProtocol,
+  NODE_MAINTENANCE_KEY,
   isForApplications,
   isName,
+  isOpenToChanges,
   isReserved,
   reservedName,
 } from './names.ts'

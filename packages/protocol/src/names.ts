@@ -47,6 +47,11 @@ export function isReserved(name: string): boolean {
   return name.startsWith(RESERVED_PREFIX)
 }
 
+/** Whether callers may change the instances of a reserved service, although they cannot register one. */
+export function isOpenToChanges(service: string): boolean {
+  return service === CONSUL_NODE_SERVICE
+}
+
 export function reservedName(service: string): RegistryError {
   const message = `Names under "${RESERVED_PREFIX}" are reserved for the registry; choose another name than "${service}".`
   return new RegistryError('forbidden', message, { details: { service } })
@@ -59,3 +64,12 @@ export function isForApplications(protocol: string | undefined): boolean {
 
 /** The metadata of an instance that names its checks, separated by spaces. */
 export const CHECKS_METADATA_KEY = 'rollcall.checks'
+/** The metadata that marks a drain as Consul's maintenance of a service or a node. It has the reason. */
+export const MAINTENANCE_KEY = 'rollcall.maintenance'
+export const NODE_MAINTENANCE_KEY = 'rollcall.node-maintenance'
+
+/** Returns the protocol that has marked a drain as its own in the metadata of an instance. */
+export function markedProtocol(metadata: object): 'consul' | 'nacos' | undefined {
+  if (MAINTENANCE_KEY in metadata || NODE_MAINTENANCE_KEY in metadata) return 'consul'
+  return 'rollcall.enabled' in metadata ? 'nacos' : undefined
+}

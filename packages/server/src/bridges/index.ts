@@ -4,6 +4,7 @@
  * @module
  */
 
+export { ALIASES, aliasesOf, hasAlias, omittedAliasesOf, withoutAliases } from './aliases.ts'
 export { ClusterAudit } from './cluster-audit.ts'
 export { GroupCoordinator, type ShardCounts } from './groups/coordinator.ts'
 export { MachinePresence } from './machines/presence.ts'
@@ -33,40 +34,12 @@ export { Origins } from './sentinel/origin.ts'
 export { AppMachines } from './sentinel/app-machines.ts'
 export { RuleDelivery, type DeliveryOptions } from './sentinel/delivery.ts'
 export type { Resolve, Resolved } from './locations/host-addresses.ts'
-export { hostAndPortOf, placesOf, secondFamilyOf } from './locations/host-and-port.ts'
+export { hostAndPortOf, placesOf } from './locations/host-and-port.ts'
 export type { HostAndPort, ListenPlace } from './locations/host-and-port.ts'
 export { hostsOfMachine, Locations, machineNameOf } from './locations/locations.ts'
-export type { ServiceFacts, WantedCheck } from './consul/definition.ts'
-export { TRUST_PROXY, UNIQUE_IDS } from './consul/ids.ts'
-export { LocalIds, type Writer } from './consul/local-ids.ts'
-export {
-  isMadeByAgent,
-  MAINTENANCE_CHECK,
-  MAINTENANCE_KEY,
-  claimsNode,
-  maintenanceOf,
-  NODE_CHECKS,
-  NODE_MAINTENANCE_KEY,
-  type MaintenanceKey,
-} from './consul/maintenance.ts'
-export { CatalogWriter, type CatalogEntry } from './consul/catalog-writer.ts'
-export { ConsulNodes } from './consul/consul-nodes.ts'
-export { nodeFieldsOf, nodeOfAgent, takenOver, type NodeFields } from './consul/node-record.ts'
-export { tiesFor, type WantedTies } from './consul/ties.ts'
 export type { Account, Growth } from './limits/account.ts'
 export { Limits, type LimitsOptions, type OwnLimits } from './limits/limits.ts'
 export { idOf as sentinelIdOf } from './sentinel/machine.ts'
-export { Registrar } from './consul/registrar.ts'
-export type { Indexed } from './consul/registration-index.ts'
-export {
-  isNode,
-  NODE_ID,
-  PROXY,
-  registrationIn,
-  type Agent,
-  type KeptCheck,
-  type Registration,
-} from './consul/registration.ts'
 export { hasEarlierRelease } from './releases.ts'
 export { ConnectedInstances, type ConnectedRequest } from './connected/connected-instances.ts'
 export type { Heap } from './memory/live-memory.ts'

@@ -1,5 +1,6 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import type { SelfRegistrationOf } from './definitions/definition-record.ts'
 import type { Counter, Metrics } from '../telemetry/index.ts'
 import { ringLimitsFor } from './collections/change-ring.ts'
 import type { Commit, CommitResult, Engine } from './engine.ts'
@@ -68,6 +69,10 @@ export interface CatalogOptions {
   readonly checkAgentRule?: (properties: Readonly<Record<string, string>>) => void
   /** Returns Sentinel's rules as they are stored. Throws for one that a client would ignore. */
   readonly readSentinelRules?: (kind: RuleKind, rules: readonly unknown[]) => Rules
+  /** Recognizes the definitions that a restore keeps. Default: it keeps none. */
+  readonly selfRegistrationOf?: SelfRegistrationOf
+  /** The protocol whose clients create sessions, for the list of holders. */
+  readonly sessionProtocol?: string
   /** Stores a backup while it is being restored. No other plane may use the folder. */
   readonly spoolFolder: string
 }

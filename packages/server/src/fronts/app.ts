@@ -14,6 +14,7 @@ import fastify, {
   type FastifyReply,
   type FastifyRequest,
 } from 'fastify'
+import type { ConsulCalls } from '../bridges/consul/index.ts'
 import type { Operations } from '../operations/index.ts'
 import {
   CALLERS,
@@ -114,6 +115,7 @@ export interface AppOptions {
   readonly node: string
   readonly version: string
   readonly operationsOf: (caller: Caller) => Operations
+  readonly consul: ConsulCalls
   /** The time since this process was last paused. */
   readonly sinceStallMs: () => number
   /** Accept connections of other nodes, which prove the cluster secret instead of sending a token. */

@@ -11,10 +11,16 @@ export type { Silence } from './liveness/overdue.ts'
 export type { ShownInstance } from './table/entry.ts'
 export { cancelledRevision } from './writes/persistent.ts'
 export { ConnectedRecords, type Tenancy } from './writes/connected.ts'
-export { hasAlias, inCapitals } from './names/service-names.ts'
-export { foreignFact, foreignFields } from './record/foreign.ts'
-export { aliasesOf, omittedAliasesOf, withoutAliases } from './record/aliases.ts'
-export { markedProtocol, overrideProtocol } from './record/override-origin.ts'
+export { inCapitals } from './names/service-names.ts'
+export {
+  foreignFact,
+  foreignFields,
+  isForeignOf,
+  mayHaveField,
+  TextFields,
+} from './record/foreign.ts'
+export type { Aliases } from './names/name-index.ts'
+export { overrideProtocol } from './record/override-origin.ts'
 export { checksOf, checkStatusOf, type Checker, type CheckState } from './record/persistence.ts'
 export {
   isSameRegistrant,

@@ -36,6 +36,7 @@ import { PlaneTime } from './plane-time.ts'
 import { Protection } from './protection/protection.ts'
 import { isLive, POLICY_ID, withVersion, type InstanceRecord } from './record/record.ts'
 import { wallMsOf, type Origin } from './record/stamp.ts'
+import type { Aliases } from './names/name-index.ts'
 import { Table } from './table/table.ts'
 import { TimingWheel } from './liveness/timing-wheel.ts'
 
@@ -58,6 +59,7 @@ export interface PlaneOptions {
   readonly log: Logger
   readonly metrics: Metrics
   readonly limits: PlaneLimits
+  readonly aliases: Aliases
 }
 
 /** The event for the history, and the reason if the instance disappeared. */
@@ -69,7 +71,7 @@ export interface ChangeNote {
 
 export class PlaneCore {
   readonly options: PlaneOptions
-  readonly table = new Table()
+  readonly table: Table
   readonly time: PlaneTime
   readonly stamps: HybridClock
   readonly leading: LeadingClock
@@ -113,6 +115,7 @@ export class PlaneCore {
   constructor(options: PlaneOptions, { onStall, evictOrHide }: PlaneReactions) {
     const { node, clock, random, limits } = options
     this.options = options
+    this.table = new Table(options.aliases)
     this.time = new PlaneTime(clock, onStall)
     this.completeness = new Completeness(this.time.nowMs())
     this.stamps = new HybridClock(node, clock)

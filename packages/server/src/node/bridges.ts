@@ -15,15 +15,14 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
+import { checksOfNode, ConsulBridge, secondFamilyOf } from '../bridges/consul/index.ts'
 import {
   CallingNodes,
   ConnectedInstances,
-  ConsulNodes,
   Consumers,
   GroupCoordinator,
   hasEarlierRelease,
   Limits,
-  LocalIds,
   Locations,
   MachinePresence,
   MachineReports,
@@ -78,8 +77,7 @@ export interface Bridges {
   readonly connected: ConnectedInstances
   readonly limits: Limits
   readonly memory: MemoryRoom
-  readonly localIds: LocalIds
-  readonly consulNodes: ConsulNodes
+  readonly consul: ConsulBridge
   readonly locations: Locations
   readonly consumers: Consumers
   readonly overdue: OverdueHeartbeats
@@ -114,14 +112,18 @@ export function createBridges(options: BridgesOptions): Bridges {
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel })
   const resolver = createResolver(config.dnsResolver)
   parts.catalog.watchReleases(() => hasEarlierRelease(parts.instances))
-  const localIds = new LocalIds(parts)
   const { sightings } = machines
-  const consulNodes = new ConsulNodes({ ...parts, persistent, localIds, sightings, nodes: callers })
-  const consumers = new Consumers({ ...parts, shares, usesMax: config.limits.consumersMax })
+  const consul = new ConsulBridge({ ...parts, persistent, sightings, nodes: callers })
+  const consumers = new Consumers({
+    ...parts,
+    secondFamilyOf,
+    shares,
+    usesMax: config.limits.consumersMax,
+  })
   const connected = new ConnectedInstances(parts)
   const heapBytes = getHeapStatistics().heap_size_limit
   const memory = createMemoryRoom({ ...parts, heap: OWN_HEAP, limitBytes: ownMemoryLimit(config) })
-  const actors = [machines, calls.all, coordinator, persistent, consulNodes, resolver, consumers]
+  const actors = [machines, calls.all, coordinator, persistent, consul, resolver, consumers]
   return {
     presence: machines,
     machineReports: new MachineReports({ ...parts, reportTtlMs, registers: register }),
@@ -132,14 +134,13 @@ export function createBridges(options: BridgesOptions): Bridges {
     callers,
     persistent,
     connected,
-    locations: new Locations({ ...parts, resolve: resolver.resolve }),
+    locations: new Locations({ ...parts, secondFamilyOf, resolve: resolver.resolve }),
     consumers,
     overdue: new OverdueHeartbeats({ ...parts, shares }),
     shortfalls: new Shortfalls(parts.clock),
     limits: new Limits({ ...parts, ofNode: { ...config.limits, heapBytes } }),
     memory,
-    localIds,
-    consulNodes,
+    consul,
     shares,
     all: together(...actors, connected, memory),
   }
@@ -157,6 +158,7 @@ function createChecks(
     ...options,
     nodes: callers,
     rule,
+    checksOfNode,
     prober: new Prober(clock, { log, onFault: (cause) => metrics.checkerFaults[cause].inc() }),
     addressesOf: async (name) =>
       (await within(systemLookup(name), { clock, ms: LOOKUP_MS, kind: 'background' })) ?? [],

@@ -27,6 +27,7 @@ import {
   type Random,
   type Running,
 } from '@rollcall/runtime'
+import { selfRegistrationOf } from '../bridges/consul/index.ts'
 import { Catalog, firstRevision, type Engine } from '../catalog/index.ts'
 import { gaugeCatalog } from './gauges.ts'
 import type { Config } from '../config/index.ts'
@@ -98,6 +99,8 @@ export class NodeCatalog implements AsyncDisposable {
       defaultHistory: [NACOS_HISTORY],
       checkAgentRule,
       readSentinelRules,
+      selfRegistrationOf,
+      sessionProtocol: 'consul',
       engine,
       clock,
       random,

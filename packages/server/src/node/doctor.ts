@@ -8,7 +8,8 @@
 import { join } from 'node:path'
 import { DISCOVERY_SERVICE, type Diagnosis } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
-import { describeMemory, type ConsulNodes, type MemoryRoom } from '../bridges/index.ts'
+import type { ConsulBridge } from '../bridges/consul/index.ts'
+import { describeMemory, type MemoryRoom } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import { needsRepair } from '../engines/etcd/member/version-check.ts'
@@ -57,7 +58,7 @@ export interface ClusterParts {
   readonly instances: Pick<InstancePlane, 'place' | 'snapshot'>
   readonly cluster: ClusterView
   readonly catalog: Pick<Catalog, 'status'>
-  readonly consulNodes: Pick<ConsulNodes, 'endlessSessions'>
+  readonly consul: Pick<ConsulBridge, 'endlessSessions'>
   readonly memory: Pick<MemoryRoom, 'fullest'>
   /** The audit log and the scheduled backups. */
   readonly records: { readonly probes: readonly Probe[] }
@@ -123,8 +124,8 @@ async function findInRelease(folder: string, { members }: ClusterParts): Promise
   return { etcd: releaseRisks({ version, needsRepair: await needsRepair(place) }) }
 }
 
-async function findInSessions({ consulNodes }: ClusterParts): Promise<Findings> {
-  const endless = await consulNodes.endlessSessions()
+async function findInSessions({ consul }: ClusterParts): Promise<Findings> {
+  const endless = await consul.endlessSessions()
   return endless.length > 0 ? { sessions: sessionRisks(endless) } : {}
 }
 

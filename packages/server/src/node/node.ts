@@ -43,6 +43,7 @@ import {
   type Reloads,
 } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
+import { ALIASES } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access/access.ts'
 import type { Admitting } from './access/access.ts'
@@ -302,6 +303,7 @@ export class RegistryNode implements Actor {
   #createPlane(metrics: Metrics): InstancePlane {
     const { config, clock, random, log } = this.#options
     const instances = new InstancePlane({
+      aliases: ALIASES,
       node: config.id,
       env: config.env,
       zone: config.zone,
@@ -329,10 +331,10 @@ export class RegistryNode implements Actor {
   /** DNS and the gRPC of Nacos have the same operations, and close with the server. */
   async #createApp(
     parts: Omit<Planes, 'health' | 'metrics'> &
-      Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers'> &
+      Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers' | 'consul'> &
       Omit<Admitting, 'clock'>,
   ) {
-    const { instances, metrics, trafficPlans, peers = [] } = parts
+    const { instances, consul, metrics, trafficPlans, peers = [] } = parts
     const { config, clock, log } = this.#options
     gaugeFiles(metrics, {
       access: this.#access,
@@ -359,10 +361,17 @@ export class RegistryNode implements Actor {
       trafficPlans,
       peers,
       operationsOf,
+      consul,
       sinceStallMs: () => instances.sinceStallMs(),
     }
     const app = await createApp(options)
-    const shared = { access: this.#access, readiness: this.#readiness, operationsOf, metrics }
+    const shared = {
+      access: this.#access,
+      readiness: this.#readiness,
+      operationsOf,
+      consul,
+      metrics,
+    }
     try {
       const dns = await openDns({ ...this.#options, ...shared })
       if (dns) app.addHook('onClose', async () => dns[Symbol.asyncDispose]())

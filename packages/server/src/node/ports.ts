@@ -15,7 +15,7 @@ import type { NacosGrpc } from '../fronts/nacos/grpc/index.ts'
 
 export interface DnsParts extends Pick<
   DnsOptions,
-  'operationsOf' | 'readiness' | 'metrics' | 'clock' | 'random' | 'log'
+  'operationsOf' | 'consul' | 'readiness' | 'metrics' | 'clock' | 'random' | 'log'
 > {
   readonly config: Config
   readonly access: AccessFile | undefined

@@ -29,7 +29,7 @@ export type CatalogMembers = NonNullable<Operations['catalogMembers']>
 
 // Their arguments and results, and pure functions of these.
 export { directAddress } from '../security/index.ts'
-export { isDefinition, SENTINEL_ENV } from '../bridges/index.ts'
+export { aliasesOf, hasAlias, isDefinition, SENTINEL_ENV } from '../bridges/index.ts'
 export type { Heartbeat, ListedMachine, SentinelApp, ShardCounts } from '../bridges/index.ts'
 export type { LookUps, OverdueService, ReadingProtocol, Watched } from '../bridges/index.ts'
 export {
@@ -100,12 +100,10 @@ export type {
   Written,
 } from '../catalog/index.ts'
 export {
-  aliasesOf,
   checksOf,
   effectiveStatus,
   foreignFact,
   foreignFields,
-  hasAlias,
   checkComplete,
   checkStarted,
   hasStarted,
@@ -138,37 +136,8 @@ export {
   hostsOfMachine,
   machineNameOf,
   placesOf,
-  secondFamilyOf,
   type HostAndPort,
   type ListenPlace,
-} from '../bridges/index.ts'
-export {
-  isMadeByAgent,
-  isNode,
-  MAINTENANCE_CHECK,
-  MAINTENANCE_KEY,
-  maintenanceOf,
-  NODE_ID,
-  nodeFieldsOf,
-  nodeOfAgent,
-  takenOver,
-  NODE_CHECKS,
-  NODE_MAINTENANCE_KEY,
-  PROXY,
-  registrationIn,
-  TRUST_PROXY,
-  UNIQUE_IDS,
-} from '../bridges/index.ts'
-export type {
-  Agent,
-  CatalogEntry,
-  NodeFields,
-  Indexed,
-  KeptCheck,
-  MaintenanceKey,
-  Registration,
-  ServiceFacts,
-  WantedCheck,
 } from '../bridges/index.ts'
 export type { CalledCheck } from '../catalog/index.ts'
 export { machineNotFound, reportedIps, type Report } from '../bridges/index.ts'

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { CatalogWriter, Registrar, tiesFor, type WantedTies } from '../bridges/index.ts'
 import type { LookUps, OwnLimits, ReadingProtocol } from '../bridges/index.ts'
 import type { Caller, Rights } from '../security/index.ts'
 import { decide, demand } from './decide.ts'
@@ -12,7 +11,6 @@ import type { Planes } from './planes.ts'
 import { recorded } from './audit-lines.ts'
 import { OPEN_PROPERTY, OPEN_METHOD, type CallerAndDemand, type Offered, type Row } from './rows.ts'
 import { TABLE } from './table.ts'
-import { writerOf } from './writer.ts'
 
 /**
  * What one caller can do. A call that the caller may not make throws `forbidden`, or
@@ -20,12 +18,6 @@ import { writerOf } from './writer.ts'
  */
 export type Operations = Offered<Planes, typeof TABLE> &
   CallerAndDemand & {
-    /** The instances whose ids are local to the machine of the caller. */
-    readonly localIds: Registrar
-    /** The same instances, for a caller that names their node. */
-    readonly namedNodes: CatalogWriter
-    /** See `tiesFor`. */
-    readonly tiesFor: (wanted: WantedTies) => string[]
     /** Notes the caller as a consumer of what it reads. `claim` is the value of `HEADERS.consumer`. */
     readonly lookUps: (protocol: ReadingProtocol, claim?: string) => LookUps
     readonly ownLimits: OwnLimits
@@ -53,25 +45,7 @@ export function createOperations(planes: Planes): (caller: Caller) => Operations
         planes.consumers.lookUpsOf({ caller, protocol, claim }),
   )
   define(Offered, 'ownLimits', (caller) => planes.limits.of(caller))
-  defineLocalIds(Offered, planes)
   return (caller) => new Offered(caller) as Operations
-}
-
-/** These make several calls of the table for one request. */
-function defineLocalIds(offer: Offer, { localIds: shared, catalog }: Planes): void {
-  const parts: { [Name in keyof Operations]?: (own: Operations) => Operations[Name] } = {
-    localIds: (own) => new Registrar(shared, writerOf(own, catalog)),
-    namedNodes: (own) => new CatalogWriter(shared, writerOf(own, catalog)),
-    tiesFor: (own) => (wanted) =>
-      tiesFor({ index: shared.index, resolver: own.localIds.resolver }, wanted),
-  }
-  for (const [name, partOf] of Object.entries(parts)) {
-    Object.defineProperty(offer.prototype, name, {
-      get(this: Operations) {
-        return partOf(this)
-      },
-    })
-  }
 }
 
 /** Remembers one result for callers with the same rights, such as the topics of their watches. */

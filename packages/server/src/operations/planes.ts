@@ -13,7 +13,6 @@ import type {
   GroupCoordinator,
   MachineReports,
   Limits,
-  LocalIds,
   Locations,
   MemoryRoom,
   OverdueHeartbeats,
@@ -41,7 +40,6 @@ export interface Planes {
   readonly machineReports: Pick<MachineReports, 'report' | 'renew' | 'envs'>
   readonly limits: Limits
   readonly memory: Pick<MemoryRoom, 'refuses' | 'check'>
-  readonly localIds: LocalIds
   readonly locations: Locations
   readonly consumers: Omit<Consumers, 'run'>
   readonly overdue: Pick<OverdueHeartbeats, 'of' | 'all'>

@@ -9,15 +9,14 @@ import { API_BASE } from '@rollcall/protocol'
 import { silentLog, start, type Logger } from '@rollcall/runtime'
 import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/testing'
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
+import { ConsulBridge, secondFamilyOf } from '../bridges/consul/index.ts'
 import {
   ClusterAudit,
   ConnectedInstances,
-  ConsulNodes,
   Consumers,
   GroupCoordinator,
   MachineReports,
   OverdueHeartbeats,
-  LocalIds,
   Locations,
   Principals,
   Shortfalls,
@@ -122,7 +121,7 @@ export interface AppHarness extends PlaneHarness, AsyncDisposable {
   /** Checks and renews persistent instances when a test starts it. They need `cluster.hidesOthers`. */
   readonly persistent: PersistentInstances
   /** Follows machines and ends sessions when a test starts it. */
-  readonly consulNodes: ConsulNodes
+  readonly consul: ConsulBridge
   readonly shortfalls: Shortfalls
   readonly ofPrincipals: Limits
   /** Stores the machines of Sentinel's clients when a test starts it. */
@@ -191,12 +190,10 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     clock,
     ...setUp.persistent,
   })
-  const localIds = new LocalIds({ instances: plane, clock })
-  const consulNodes = new ConsulNodes({
+  const consul = new ConsulBridge({
     instances: plane,
     catalog: served,
     persistent,
-    localIds,
     sightings: new Sightings({ plane, onAppeared: () => {} }),
     nodes: { live: [{ id: plane.place.node, machine: 'here', isStale: false }] },
     isHearing: () => readiness.isReady,
@@ -236,11 +233,23 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     }).machines,
     persistent,
     connected: new ConnectedInstances({ instances: plane, clock }),
-    locations: new Locations({ instances: plane, clock, log, resolve: setUp.resolve }),
-    consumers: new Consumers({ instances: plane, shares, cluster, clock, usesMax: 100_000 }),
+    locations: new Locations({
+      secondFamilyOf,
+      instances: plane,
+      clock,
+      log,
+      resolve: setUp.resolve,
+    }),
+    consumers: new Consumers({
+      secondFamilyOf,
+      instances: plane,
+      shares,
+      cluster,
+      clock,
+      usesMax: 100_000,
+    }),
     overdue: new OverdueHeartbeats({ instances: plane, shares, clock }),
     clusterAudit: new ClusterAudit({ node: plane.place.node, audit, shares, cluster, clock }),
-    localIds,
     shortfalls,
     limits: ofPrincipals,
     memory: setUp.memoryOf?.({ instances: plane, catalog: served }) ?? ENOUGH_MEMORY,
@@ -261,6 +270,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     node: plane.place.node,
     version: '0.0.0-test',
     operationsOf: (caller) => setUp.observe?.(operationsOf(caller)) ?? operationsOf(caller),
+    consul,
     sinceStallMs: () => plane.sinceStallMs(),
     certificate,
     tls: setUp.tls,
@@ -312,7 +322,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     catalog,
     coordinator,
     persistent,
-    consulNodes,
+    consul,
     sentinel,
     shortfalls,
     ofPrincipals,
@@ -333,7 +343,7 @@ type Parts = PlaneHarness &
     | 'cluster'
     | 'catalog'
     | 'coordinator'
-    | 'consulNodes'
+    | 'consul'
     | 'shortfalls'
     | 'ofPrincipals'
     | 'persistent'

@@ -42,7 +42,7 @@ export async function restoreFile(engine: Engine, file: Uint8Array): Promise<Res
       clock: systemClock,
       folder,
       isDryRun: false,
-      withConsulServices: false,
+      withSelfRegistered: false,
       bytes: file.length,
       signal: new AbortController().signal,
       onStep: () => {},

@@ -12,6 +12,7 @@ import { foldName, NACOS_HISTORY, readSentinelRules } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import { seededRandom, silentLog, start, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
+import { selfRegistrationOf } from '../bridges/consul/index.ts'
 import { Catalog, type Resource } from '../catalog/index.ts'
 import { createMemoryEngine } from '../engines/memory/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
@@ -63,6 +64,8 @@ export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHar
       defaultHistory: [NACOS_HISTORY],
       checkAgentRule,
       readSentinelRules,
+      selfRegistrationOf,
+      sessionProtocol: 'consul',
       engine,
       clock,
       random,

@@ -21,7 +21,7 @@ export async function setUpConsulAgent(more: AppSetUp = {}) {
   const addressesOf = (name: string) => Promise.resolve([targets.names.get(name) ?? []].flat())
   const t = await setUpApp({ ...more, persistent: { prober: targets, addressesOf } })
   t.cluster.hidesOthers = true
-  const running = [start(t.persistent), start(t.plane), start(t.consulNodes)]
+  const running = [start(t.persistent), start(t.plane), start(t.consul)]
   const from = (remoteAddress: string, headers: Readonly<Record<string, string>> = {}) => {
     const send = async (method: 'GET' | 'PUT', path: string, body?: unknown) => {
       const payload = typeof body === 'string' ? body : JSON.stringify(body)

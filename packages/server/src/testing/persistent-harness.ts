@@ -1,5 +1,6 @@
 import { Prober } from '@rollcall/checks'
 import { invariant, seededRandom, silentLog } from '@rollcall/runtime'
+import { checksOfNode } from '../bridges/consul/index.ts'
 import {
   CallingNodes,
   PersistentInstances,
@@ -30,6 +31,7 @@ export function createPersistent(
   return new PersistentInstances({
     nodes: new CallingNodes({ ...options, machine: CALL_SETTINGS.machine }),
     rule: () => rule,
+    checksOfNode,
     prober: new Prober(options.clock),
     addressesOf: () => Promise.resolve([]),
     definitionsMax: 100,

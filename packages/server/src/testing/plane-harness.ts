@@ -6,6 +6,7 @@
 
 import { seededRandom, silentLog, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
+import { ALIASES } from '../bridges/aliases.ts'
 import { TICK_MS } from '../instances/constants.ts'
 import type { Entry, ShownInstance } from '../instances/table/entry.ts'
 import type { FactsRequest } from '../instances/record/facts.ts'
@@ -72,6 +73,7 @@ export function setUpPlane(setUp: PlaneSetUp = {}): PlaneHarness {
   const { limits, seed = 1, node = 'n1', metrics, wallStartMs, log = silentLog } = setUp
   const clock = new FakeClock(wallStartMs)
   const plane = new InstancePlane({
+    aliases: ALIASES,
     node,
     env: 'default',
     zone: 'z1',

@@ -6,6 +6,7 @@
  */
 
 import { seededRandom, silentLog } from '@rollcall/runtime'
+import { ALIASES } from '../bridges/aliases.ts'
 import { Entry, type Standing, ServiceTable } from '../instances/table/entry.ts'
 import { InstancePlane, type InstanceKey } from '../instances/index.ts'
 import { NO_PEERS, type Neighbours, type Reach } from '../instances/neighbours.ts'
@@ -236,6 +237,7 @@ function startNode({
 }: NodeSetUp): TestNode {
   const { clock } = process
   const plane = new InstancePlane({
+    aliases: ALIASES,
     node: name,
     env: 'default',
     zone,

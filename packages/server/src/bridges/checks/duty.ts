@@ -8,7 +8,7 @@
 import { UNCHECKED } from '@rollcall/checks'
 import { RegistryError } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
-import type { Catalog, Definitions, StoredDefinition } from '../../catalog/index.ts'
+import type { Catalog, StoredDefinition } from '../../catalog/index.ts'
 import {
   cancelledRevision,
   instanceKeyText,
@@ -27,12 +27,11 @@ import {
 } from './duty-state.ts'
 import { FirstNode, type FirstNodeParts } from './first-node.ts'
 import { OwnChecks, type OwnChecksParts } from './own-checks.ts'
-import { publish } from './publish.ts'
+import { publish, type PublishParts } from './publish.ts'
 import { asConfirmedDown, verdictOfSecond } from './verdict.ts'
 
-export interface DutyParts extends OwnChecksParts, FirstNodeParts {
+export interface DutyParts extends OwnChecksParts, FirstNodeParts, PublishParts {
   readonly catalog: Pick<Catalog, 'readNow'>
-  readonly definitions: Definitions
   readonly clock: Clock
   readonly log: Logger
   /** For failures that many instances may have at once. */

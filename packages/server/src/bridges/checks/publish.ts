@@ -1,10 +1,20 @@
 import { isDeepStrictEqual } from 'node:util'
+import { markedProtocol } from '@rollcall/protocol'
 import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
-import { markedProtocol, type InstancePlane, type ShownInstance } from '../../instances/index.ts'
-import { checksOfNode } from '../consul/node-checks.ts'
+import type { CheckState, InstancePlane, ShownInstance } from '../../instances/index.ts'
 import { calledStates, withChangeTimes, reportedIn } from './check-states.ts'
 import { editsIn, factsOf, recordFacts } from './listing.ts'
 import type { Verdict } from './verdict.ts'
+
+export interface PublishParts {
+  readonly instances: InstancePlane
+  readonly definitions: Definitions
+  /** Returns the states of the checks of another instance that count for this one too. */
+  readonly checksOfNode: (
+    instances: InstancePlane,
+    stored: StoredDefinition,
+  ) => readonly CheckState[]
+}
 
 export interface Published {
   readonly instance: ShownInstance
@@ -14,11 +24,11 @@ export interface Published {
 
 /** Writes the record of a definition, unless it is current. Throws `limit_exceeded`, `forbidden`. */
 export function publish(
-  planes: { readonly instances: InstancePlane; readonly definitions: Definitions },
+  parts: PublishParts,
   stored: StoredDefinition,
   verdict: Verdict,
 ): Published {
-  const { instances, definitions } = planes
+  const { instances, definitions, checksOfNode } = parts
   const { place, definition, createRevision, revision } = stored
   const record = instances.persistent.recordOf(place)
   const defined = instances.persistent.complete(place, factsOf(definition))
@@ -38,6 +48,9 @@ export function publish(
   })
   const { statusOverride } = edits
   if (statusOverride && !record.override)
-    instances.set(place, { statusOverride, protocol: markedProtocol(instance.record.content) })
+    instances.set(place, {
+      statusOverride,
+      protocol: markedProtocol(instance.record.content.metadata),
+    })
   return { instance, unsaved: isSaved ? undefined : edits }
 }

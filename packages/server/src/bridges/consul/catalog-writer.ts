@@ -13,13 +13,13 @@ import { invalidArgument } from '@rollcall/protocol'
 import { chunksOf } from '@rollcall/runtime'
 import type { WantedCheck } from './definition.ts'
 import { isOfAgent, isService } from './ids.ts'
-import type { LocalIds, Writer } from './local-ids.ts'
+import type { SharedState } from './parts.ts'
 import { isMadeByAgent } from './maintenance.ts'
 import { Registrar, type RegistrationChange, type ServiceRegistration } from './registrar.ts'
 import type { Indexed } from './registration-index.ts'
 import { NODE_ID, type Registration } from './registration.ts'
 import { nodeFieldsOf, nodeKeyOf, withNode, type NodeFields } from './node-record.ts'
-import { nodeTie } from './ties.ts'
+import type { CallerOperations } from './service-rights.ts'
 
 export interface CatalogEntry extends Pick<ServiceRegistration, 'from'> {
   readonly node: NodeFields
@@ -37,14 +37,14 @@ const WRITES_AT_ONCE = 100
 type Write = (more: Pick<RegistrationChange, 'isDryRun'>) => Promise<unknown>
 
 export class CatalogWriter {
-  readonly #shared: LocalIds
-  readonly #writer: Writer
+  readonly #shared: SharedState
+  readonly #operations: CallerOperations
   readonly #registrar: Registrar
 
-  constructor(shared: LocalIds, writer: Writer) {
+  constructor(shared: SharedState, operations: CallerOperations) {
     this.#shared = shared
-    this.#writer = writer
-    this.#registrar = new Registrar(shared, writer)
+    this.#operations = operations
+    this.#registrar = new Registrar(shared, operations)
   }
 
   async register(entry: CatalogEntry): Promise<void> {
@@ -73,15 +73,9 @@ export class CatalogWriter {
     await this.#registrar.deregister({ node: name, by: 'id', id })
     const isEmpty = this.#shared.index.find('node', name).size === 0
     if (!old || isOfAgent(old) || !isEmpty) return
-    if (!this.#mayWriteNode(name) || !this.#shared.canStoreNodes) return
+    if (!this.#mayWriteNode(name) || !this.#shared.canStoreNodes()) return
     const node = { ...nodeFieldsOf(old.registration), via: 'catalog' } as const
     await this.#registrar.changeNode(node, { from: undefined })
-  }
-
-  /** Ends the node, and those of its services and sessions that the caller may end. */
-  async deregisterNode(name: string): Promise<void> {
-    await this.#registrar.deregister({ node: name })
-    await this.#writer.endSessions(nodeTie(name))
   }
 
   #nodeFor({ node, keepsNode }: CatalogEntry, known: Indexed | undefined): NodeFields {
@@ -162,7 +156,8 @@ export class CatalogWriter {
   }
 
   #mayWriteNode(name: string): boolean {
-    return this.#writer.may('write', nodeKeyOf(this.#writer.instances.place, name))
+    const key = nodeKeyOf(this.#operations.instances.place, name)
+    return this.#registrar.resolver.rights.may('write', key)
   }
 }
 

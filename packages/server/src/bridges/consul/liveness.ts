@@ -12,37 +12,20 @@
 
 import { isIP } from 'node:net'
 import { CONSUL_NODE_SERVICE, isLoopback, LIMITS } from '@rollcall/protocol'
-import { inSlices, Slices, type Clock, type Logger } from '@rollcall/runtime'
-import { type Catalog } from '../../catalog/index.ts'
-import { checksOf, type InstancePlane, type ShownInstance } from '../../instances/index.ts'
-import type { PersistentInstances } from '../checks/persistent-instances.ts'
+import { inSlices, Slices } from '@rollcall/runtime'
+import { checksOf, type ShownInstance } from '../../instances/index.ts'
+import { rankFor } from '../calls/division.ts'
 import { isService } from './ids.ts'
 import { NODE_CHECKS } from './maintenance.ts'
 import type { Registrar } from './registrar.ts'
-import type { Indexed, RegistrationIndex } from './registration-index.ts'
+import type { Indexed } from './registration-index.ts'
 import type { Registration } from './registration.ts'
 import { hostsOfMachine } from '../locations/locations.ts'
 import { Absences } from '../machines/absences.ts'
 import { isReport } from '../machines/machine-reports.ts'
-import type { Sightings } from '../machines/sightings.ts'
 import { nodeFieldsOf, nodeOfAgent, type NodeFields } from './node-record.ts'
+import type { ConsulParts, DueWrite } from './parts.ts'
 import { aliveTie, stateIn } from './ties.ts'
-
-export interface LivenessOptions {
-  readonly instances: InstancePlane
-  readonly catalog: Pick<Catalog, 'sessions'>
-  readonly persistent: Pick<PersistentInstances, 'report'>
-  readonly sightings: Sightings
-  readonly index: RegistrationIndex
-  /** Has all rights. */
-  readonly registrar: Registrar
-  /** Whether this node would receive the heartbeats of agents. */
-  readonly isHearing: () => boolean
-  /** Whether this server is the one that binds the node of Consul with this name to its machine. */
-  readonly binds: (name: string) => boolean
-  readonly clock: Clock
-  readonly log: Logger
-}
 
 export interface DesertedNode {
   readonly node: string
@@ -50,36 +33,35 @@ export interface DesertedNode {
   readonly id: string
 }
 
-export type Write = () => Promise<void>
-
 /** An agent that restarts is back within this time. */
 export const GONE_AFTER_MS = 10_000
 /** As Consul removes a failed node. */
 export const REMOVED_AFTER_MS = 72 * 3_600_000
 
 export class Liveness {
-  readonly #options: LivenessOptions
-  readonly #sightings: Sightings
+  readonly #parts: ConsulParts
+  /** Has all rights. */
+  readonly #registrar: Registrar
   /** After a start of this node, an agent has one ttl to register again. */
   readonly #absences = new Absences({ graceMs: LIMITS.ttlDefaultMs })
 
-  constructor(options: LivenessOptions) {
-    this.#options = options
-    this.#sightings = options.sightings
+  constructor(parts: ConsulParts, registrar: Registrar) {
+    this.#parts = parts
+    this.#registrar = registrar
   }
 
   /** Call it about every second, also while a look or its writes take longer. */
   listen(): void {
-    const { clock, isHearing } = this.#options
-    this.#absences.listen(clock.monotonicMs(), isHearing() && !this.#sightings.isProtected)
+    const { clock, isHearing, sightings } = this.#parts
+    this.#absences.listen(clock.monotonicMs(), isHearing() && !sightings.isProtected)
   }
 
   /** Reports the check of each bound node, and returns the writes to the catalog that are due. */
-  async look(): Promise<Write[]> {
-    const { index, clock } = this.#options
+  async look(): Promise<DueWrite[]> {
+    const { index, clock, sightings } = this.#parts
     const slices = new Slices(clock)
-    await this.#sightings.follow(() => slices.pause())
-    const writes: Write[] = []
+    await sightings.follow(() => slices.pause())
+    const writes: DueWrite[] = []
     const machines = new Set<string>()
     for (const key of Array.from(index.nodes(), (node) => node.key)) {
       const node = index.at(key)
@@ -97,7 +79,7 @@ export class Liveness {
 
   /** Returns the nodes whose agent is gone although a check of a service shows that the machine runs. */
   async deserted(): Promise<DesertedNode[]> {
-    const { index, clock } = this.#options
+    const { index, clock } = this.#parts
     const found: DesertedNode[] = []
     await inSlices(clock, Array.from(index.nodes()), ({ key, instance, registration }) => {
       const { node, machine } = registration
@@ -109,7 +91,7 @@ export class Liveness {
   }
 
   #hasPassingService(node: string): boolean {
-    return Array.from(this.#options.index.find('node', node)).some(
+    return Array.from(this.#parts.index.find('node', node)).some(
       (one) =>
         isService(one) &&
         checksOf(one.instance.record.content.persistence).some(
@@ -118,9 +100,9 @@ export class Liveness {
     )
   }
 
-  #judge(node: Indexed, machine: string): Write[] {
-    const { instances, persistent, clock } = this.#options
-    const isPresent = this.#sightings.of(machine) !== undefined
+  #judge(node: Indexed, machine: string): DueWrite[] {
+    const { instances, persistent, clock } = this.#parts
+    const isPresent = this.#parts.sightings.of(machine) !== undefined
     if (isPresent) this.#absences.present(machine)
     if (!isPresent && this.#absences.absent(machine) < GONE_AFTER_MS) return []
     if (!instances.persistent.renewalsOf(node.key).isHome) return []
@@ -145,8 +127,8 @@ export class Liveness {
    */
   async #machinesOfNodes(slices: Slices): Promise<Map<string, string | undefined>> {
     const found = new Map<string, string | undefined>()
-    for (const machine of this.#sightings.hostnames) {
-      const shown = this.#sightings.of(machine)?.shown
+    for (const machine of this.#parts.sightings.hostnames) {
+      const shown = this.#parts.sightings.of(machine)?.shown
       for (const name of shown && !isReport(shown) ? namesOf(shown) : []) {
         if (this.#isUsed(name, isOfOwnAgent)) found.set(name, found.has(name) ? undefined : machine)
       }
@@ -156,32 +138,40 @@ export class Liveness {
   }
 
   #isUsed(name: string, counts: (one: Indexed) => boolean): boolean {
-    const { index, catalog } = this.#options
+    const { index, catalog } = this.#parts
     for (const one of index.find('node', name)) if (counts(one)) return true
     return catalog.sessions.byTie().has(aliveTie(name))
   }
 
-  #bind(name: string, machine: string): Write[] {
-    const { index, registrar, binds } = this.#options
+  #bind(name: string, machine: string): DueWrite[] {
+    const { index, sightings } = this.#parts
     const stored = index.nodeNamed(name)?.registration
-    const isBound =
-      stored?.machine !== undefined && this.#sightings.of(stored.machine) !== undefined
-    if (isBound || stored?.via === 'catalog' || !binds(name)) return []
+    const isBound = stored?.machine !== undefined && sightings.of(stored.machine) !== undefined
+    if (isBound || stored?.via === 'catalog' || !this.#mayBind(name)) return []
     const edit = (old: Registration): Registration => ({ ...old, machine })
-    return [() => registrar.changeNode(this.#fieldsOf(name, machine), { edit, from: undefined })]
+    return [
+      () => this.#registrar.changeNode(this.#fieldsOf(name, machine), { edit, from: undefined }),
+    ]
+  }
+
+  /** Only one server binds a node of Consul to its machine, and only if it knows all instances. */
+  #mayBind(name: string): boolean {
+    const { instances, nodes, canStoreNodes } = this.#parts
+    const isFirst = rankFor(name, nodes.live)[0] === instances.place.node
+    return isFirst && instances.gapToPeers === undefined && canStoreNodes()
   }
 
   /** A node that only sessions name gets the first address of its machine. */
   #fieldsOf(name: string, machine: string): NodeFields {
-    const [first] = this.#options.index.find('node', name)
+    const [first] = this.#parts.index.find('node', name)
     if (first) return nodeFieldsOf(first.registration)
-    const metadata = this.#sightings.of(machine)?.shown.record.content.metadata ?? {}
+    const metadata = this.#parts.sightings.of(machine)?.shown.record.content.metadata ?? {}
     return nodeOfAgent({ name, address: isIP(name) === 0 ? hostsOfMachine(metadata)[0] : name })
   }
 
   async #remove(node: string, machine: string): Promise<void> {
-    await this.#options.registrar.deregister({ node })
-    this.#options.log.info({ node, machine }, 'removed a node of Consul whose machine is gone')
+    await this.#registrar.deregister({ node })
+    this.#parts.log.info({ node, machine }, 'removed a node of Consul whose machine is gone')
   }
 }
 

@@ -4,12 +4,8 @@
  * @module
  */
 
-import { LIMITS } from '@rollcall/protocol'
+import { LIMITS, MAINTENANCE_KEY, NODE_MAINTENANCE_KEY } from '@rollcall/protocol'
 import type { Patch, ShownInstance } from '../../instances/index.ts'
-
-/** The metadata that marks a drain as maintenance of a service or a node. Its value is the reason. */
-export const MAINTENANCE_KEY = 'rollcall.maintenance'
-export const NODE_MAINTENANCE_KEY = 'rollcall.node-maintenance'
 
 /** The ids of the checks that clients apply to every service of a node. */
 export const NODE_CHECKS = { alive: 'serfHealth', maintenance: '_node_maintenance' } as const
@@ -26,12 +22,6 @@ export type MaintenanceKey = (typeof MAINTENANCE_KEYS)[number]
 
 /** A patch of the registrar, which has checked the rights for the node. */
 type MaintenancePatch = Patch & { readonly kind: MaintenanceKey }
-
-/** Whether a caller sets the key of a node's maintenance itself, which affects all services there. */
-export function claimsNode(patch: Patch): boolean {
-  const reason = patch.metadata?.[NODE_MAINTENANCE_KEY] ?? patch.overlay?.[NODE_MAINTENANCE_KEY]
-  return reason !== undefined && !('kind' in patch)
-}
 
 export function beginMaintenance(key: MaintenanceKey, reason: string): MaintenancePatch {
   const text = reason.slice(0, LIMITS.statusReasonMaxLength).replace(/\p{Cs}$/u, '')

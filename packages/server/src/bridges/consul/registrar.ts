@@ -5,7 +5,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import { RegistryError } from '@rollcall/protocol'
+import { MAINTENANCE_KEY, NODE_MAINTENANCE_KEY, RegistryError } from '@rollcall/protocol'
 import { checkNewName, type InstanceKey, type Registering } from '../../instances/index.ts'
 import type { PersistentRequest } from '../checks/persistent-instances.ts'
 import type { Report } from '../checks/reports.ts'
@@ -27,14 +27,15 @@ import {
   UNIQUE_IDS,
 } from './ids.ts'
 import type { LocalId } from './ids.ts'
-import type { LocalIds, Writer } from './local-ids.ts'
+import type { SharedState } from './parts.ts'
 import { beginMaintenance, endMaintenance, maintenanceOf } from './maintenance.ts'
-import { isCheckOfNode, MAINTENANCE_KEY, NODE_MAINTENANCE_KEY } from './maintenance.ts'
+import { isCheckOfNode } from './maintenance.ts'
 import type { MaintenanceKey } from './maintenance.ts'
 import type { Indexed } from './registration-index.ts'
 import { addressIn, agentIn, foreignOf, isNode, NODE_ID } from './registration.ts'
 import type { Agent, Registration } from './registration.ts'
 import { Resolver, type AskedRegistrations } from './resolver.ts'
+import type { CallerOperations, ServiceRights } from './service-rights.ts'
 
 export interface ServiceRegistration {
   /** The stored name. */
@@ -69,25 +70,29 @@ const REVIEW_AFTER_MS = 1_000
 
 export class Registrar {
   readonly resolver: Resolver
-  readonly #shared: LocalIds
-  readonly #writer: Writer
+  readonly #shared: SharedState
+  readonly #rights: ServiceRights
+  readonly #instances: CallerOperations['instances']
+  readonly #persistent: CallerOperations['persistent']
 
-  constructor(shared: LocalIds, writer: Writer) {
-    this.resolver = new Resolver(shared.index, writer)
+  constructor(shared: SharedState, operations: CallerOperations) {
+    this.resolver = new Resolver(shared.index, operations)
     this.#shared = shared
-    this.#writer = writer
+    this.#rights = this.resolver.rights
+    this.#instances = operations.instances
+    this.#persistent = operations.persistent
   }
 
   async register(wanted: ServiceRegistration): Promise<void> {
     const { service, registration } = wanted
-    const { env } = this.#writer.instances.place
-    this.#writer.demand('persistent.register', { env, service, id: registration.id })
+    const { env } = this.#instances.place
+    this.#rights.demand('persistent.register', { env, service, id: registration.id })
     checkNewName(wanted)
-    if (NODE_MAINTENANCE_KEY in (wanted.facts.metadata ?? {}) && !this.#writer.may('write')) {
+    if (NODE_MAINTENANCE_KEY in (wanted.facts.metadata ?? {}) && !this.#rights.may('write')) {
       const message = `The key "${NODE_MAINTENANCE_KEY}" puts a whole node into maintenance, which needs the right to write all services; omit it from Meta.`
       throw new RegistryError('invalid_argument', message)
     }
-    await this.#shared.inTurn(registration.id, () => this.#register(wanted))
+    await this.#inTurn(registration, () => this.#register(wanted))
   }
 
   async deregister(target: AskedRegistrations): Promise<void> {
@@ -112,15 +117,15 @@ export class Registrar {
   /** Changes the registration of a node itself. Without one, it changes `initial` and stores that. */
   async changeNode(initial: Omit<Registration, 'id'>, change: RegistrationChange): Promise<void> {
     const fresh = { id: NODE_ID, ...initial }
-    const key = nodeKeyOf(this.#writer.instances.place, fresh.node)
-    this.#writer.demand('persistent.register', { env: key.env, service: key.service, id: key.id })
-    await this.#shared.inTurn(turnOf(fresh), async () => {
+    const key = nodeKeyOf(this.#instances.place, fresh.node)
+    this.#rights.demand('persistent.register', { env: key.env, service: key.service, id: key.id })
+    await this.#inTurn(fresh, async () => {
       const known = this.#shared.index.nodeNamed(fresh.node)
       if (known) {
         await this.#change(known, change)
         return
       }
-      if (!this.#shared.canStoreNodes) {
+      if (!this.#shared.canStoreNodes()) {
         const message =
           'Nodes without a service, and their checks, need release 0.4.0 on all nodes; finish the upgrade.'
         throw new RegistryError('invalid_argument', message)
@@ -128,7 +133,7 @@ export class Registrar {
       const { added: checks = [], edit, ...others } = change
       const registration = edit?.(fresh) ?? fresh
       await this.#store(key, { protocol: 'consul', facts: {}, registration, checks, ...others })
-      await this.#writer.instances.shipped(key)
+      await this.#instances.shipped(key)
     })
   }
 
@@ -137,7 +142,7 @@ export class Registrar {
     const asked = { agent, by: 'check', id: report.key } as const
     const meant = this.resolver.meantToWrite('persistent.report', asked)
     if (typeof meant === 'string') return meant === 'ambiguous' ? meant : 'unknown'
-    const outcome = this.#writer.persistent.report(meant.key, report)
+    const outcome = this.#persistent.report(meant.key, report)
     return outcome === 'unknown' || outcome === 'called' ? 'unknown' : 'done'
   }
 
@@ -155,7 +160,7 @@ export class Registrar {
   async maintainNode(ofAgent: Omit<Registration, 'id'>, reason: string | undefined): Promise<void> {
     const { index } = this.#shared
     const { node } = ofAgent
-    this.#writer.demandSome('instances.set', node)
+    this.#rights.demandSome('instances.set', node)
     const writable = (): Indexed[] =>
       [...index.find('node', node)].filter(isOfAgent).filter(this.resolver.writable.among)
     if (reason === undefined) {
@@ -169,7 +174,7 @@ export class Registrar {
     }
     for (const one of index.find('node', node)) {
       if (isService(one) && one.registration.via === undefined)
-        this.#writer.demand('instances.set', one.key)
+        this.#rights.demand('instances.set', one.key)
     }
     if (writable().length === 0) await this.changeNode(ofAgent, { from: undefined })
     await this.#maintain(writable(), NODE_MAINTENANCE_KEY, reason)
@@ -177,7 +182,7 @@ export class Registrar {
 
   async #change({ key, registration: old }: Indexed, change: RegistrationChange): Promise<void> {
     const { added = [], removed, tags, edit, from, isDryRun = false } = change
-    const body = this.#writer.persistent.bodyOf(key)
+    const body = this.#persistent.bodyOf(key)
     if (!body) throw new RegistryError('not_ready', 'This node lacks the definition; retry.')
     const before = checksIn(body, old).filter(({ kept }) => kept.id !== removed)
     const [registration, checks] = [edit?.(old) ?? old, merged(before, added)]
@@ -191,7 +196,7 @@ export class Registrar {
   }
 
   async #register(wanted: ServiceRegistration): Promise<void> {
-    const { instances, persistent } = this.#writer
+    const instances = this.#instances
     const { writable } = this.resolver
     const { service } = wanted
     const arrival = {
@@ -207,7 +212,7 @@ export class Registrar {
     const key = same?.key ?? { env: instances.place.env, zone: instances.place.zone, service, id }
     const stays = replaced.find((old) => isSamePlace(old.registration, wanted.registration))
     const keeps = stays && !wanted.replacesChecks
-    const before = keeps ? checksIn(persistent.bodyOf(stays.key), stays.registration) : []
+    const before = keeps ? checksIn(this.#persistent.bodyOf(stays.key), stays.registration) : []
     const checks = merged(before, wanted.checks)
     const checked = Object.assign({}, wanted.registration, { checks: keptOf(checks) })
     const { agents } = sharersOf(writable, checked)
@@ -235,9 +240,9 @@ export class Registrar {
     key: InstanceKey,
     { facts, registration, checks, from, protocol, keepsOrigin, isDryRun }: Stored,
   ): Promise<void> {
-    const { persistent } = this.#writer
+    const persistent = this.#persistent
     const ofNode = checks.find(({ kept }) => isCheckOfNode(kept.id))?.kept.id
-    if (ofNode !== undefined && !isNode(registration) && !this.#writer.may('write')) {
+    if (ofNode !== undefined && !isNode(registration) && !this.#rights.may('write')) {
       const message = `Clients apply a check "${ofNode}" to all services of its node, which needs the right to write all services; choose another id.`
       throw new RegistryError('invalid_argument', message)
     }
@@ -253,13 +258,19 @@ export class Registrar {
     }
   }
 
+  /** Runs the changes of one service id, or of one node, in the order of their arrival. */
+  #inTurn<T>(registration: Registration, change: () => Promise<T>): Promise<T> {
+    const name = isNode(registration) ? `\0${registration.node.toLowerCase()}` : registration.id
+    return this.#shared.queue.run({ exclusive: [name] }, change)
+  }
+
   /** Returns false if all have ended before their turn. */
   async #eachInTurn(
     all: readonly Indexed[],
     change: (current: Indexed) => Promise<void>,
   ): Promise<boolean> {
     const changes = all.map(({ key, registration }) =>
-      this.#shared.inTurn(turnOf(registration), async () => {
+      this.#inTurn(registration, async () => {
         const current = this.#shared.index.at(key)
         if (current) await change(current)
         return current !== undefined
@@ -270,7 +281,7 @@ export class Registrar {
 
   /** A drain outlives its instance, but maintenance ends with the service. */
   #cancel({ key }: Indexed): Promise<void> {
-    return this.#writer.instances.cancelAnywhere(key, undefined, { protocol: 'consul' })
+    return this.#instances.cancelAnywhere(key, undefined, { protocol: 'consul' })
   }
 
   async #maintain(
@@ -278,7 +289,7 @@ export class Registrar {
     kind: MaintenanceKey,
     reason: string | undefined,
   ): Promise<void> {
-    const { instances } = this.#writer
+    const instances = this.#instances
     for (const { key, instance } of all) {
       const isOver = reason === undefined
       instances.set(key, isOver ? endMaintenance(kind, instance) : beginMaintenance(kind, reason))
@@ -330,13 +341,8 @@ export class Registrar {
 
   #replace({ key, foreign: before, registration }: Indexed, fields: object): Promise<void> {
     const after = foreignOf({ ...registration, ...fields })
-    return this.#writer.persistent.replaceForeign(key, { before, after })
+    return this.#persistent.replaceForeign(key, { before, after })
   }
-}
-
-/** The changes of one service id, or of one node, run in turn. */
-function turnOf(registration: Registration): string {
-  return isNode(registration) ? `\0${registration.node.toLowerCase()}` : registration.id
 }
 
 function keptOf(checks: readonly WantedCheck[]): NonNullable<Registration['checks']> {

@@ -7,14 +7,8 @@
 
 import type { InstanceKey, InstancePlane, ShownInstance } from '../../instances/index.ts'
 import { MultiMap } from './multi-map.ts'
-import {
-  hostIn,
-  isNode,
-  mayBeRegistration,
-  PROXY,
-  registrationIn,
-  type Registration,
-} from './registration.ts'
+import { hasRegistration, hostIn, isNode, PROXY, registrationIn } from './registration.ts'
+import type { Registration } from './registration.ts'
 
 export interface Indexed {
   readonly key: InstanceKey
@@ -30,7 +24,7 @@ export interface Indexed {
  */
 export type By = 'id' | 'check' | 'node' | 'host' | 'bare'
 
-type Instances = Pick<InstancePlane, 'place' | 'serviceKeys' | 'subscribeAll' | 'snapshot'>
+type Instances = Pick<InstancePlane, 'place' | 'subscribeAll'>
 type Changed = Parameters<Parameters<Instances['subscribeAll']>[0]>[1]
 
 /**
@@ -49,12 +43,9 @@ export class RegistrationIndex {
   readonly #services = new Map<string, MultiMap<Indexed>>()
   #changed: Changed[] = []
 
+  /** Create it before the plane loads its instances. */
   constructor(instances: Instances) {
     const { env } = instances.place
-    for (const key of instances.serviceKeys()) {
-      if (key.env !== env) continue
-      for (const instance of instances.snapshot(key).own) this.#add(instance)
-    }
     instances.subscribeAll((key, entry) => {
       if (key.env === env && !entry.homeZone) this.#note(entry)
     })
@@ -94,8 +85,9 @@ export class RegistrationIndex {
 
   /** The plane is in the middle of a change, so the entry is indexed afterwards. */
   #note(entry: Changed): void {
+    const { content } = entry.record
     const mayMatter =
-      this.#services.has(entry.service.name) || mayBeRegistration(entry.record.content?.foreign)
+      this.#services.has(entry.service.name) || (content && hasRegistration(content))
     if (!mayMatter || this.#changed.push(entry) > 1) return
     queueMicrotask(() => {
       this.#catchUp()

@@ -1,14 +1,17 @@
 /**
- * What a registration with a local id keeps in the fact `foreign`. Fields with their default
- * are omitted, since every node holds this text for every instance.
+ * The record of a registration through Consul's API, which its instance keeps in the fact `foreign`.
+ * Fields with their default are omitted, since every node holds this text for every instance. Pure.
  *
  * @module
  */
 
-import { isLoopback } from '@rollcall/protocol'
+import { isIP } from 'node:net'
+import { isLoopback, signerOf } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
 import { Compile, type Validator } from 'typebox/compile'
-import { foreignFact, foreignFields } from '../../instances/index.ts'
+import type { Definition, SelfRegistration } from '../../catalog/index.ts'
+import { foreignFact, foreignFields, isForeignOf, mayHaveField } from '../../instances/index.ts'
+import { registrantOf } from '../../instances/index.ts'
 
 /** The machine of a caller. It stands for the agent to which the ids of the caller are local. */
 export interface Agent {
@@ -69,9 +72,9 @@ export type Registration = Static<typeof Registration>
 
 let validator: Validator | undefined
 
-/** A quick test, which does not parse the fact. */
-export function mayBeRegistration(foreign: string | undefined): boolean {
-  return foreign?.startsWith('consul ') === true
+/** Whether an instance was registered through Consul's API. It does not decode or check the record. */
+export function hasRegistration({ foreign }: { readonly foreign: string }): boolean {
+  return isForeignOf('consul', foreign)
 }
 
 /** Returns undefined for an instance of another protocol, and for a fact that is not valid. */
@@ -109,4 +112,32 @@ export function addressIn({ address, nodeAddress, node }: Registration): string 
 export function hostIn(registration: Registration): string {
   const address = addressIn(registration)
   return registration.via === 'catalog' || isLoopback(address) ? registration.node : address
+}
+
+/**
+ * Returns the IPv6 address of an instance that is registered with an IPv4 address, or the reverse.
+ * Clients state it in the `TaggedAddresses` of the service. Those of the node count if the service has no
+ * address of its own.
+ */
+export function secondFamilyOf({ foreign }: { readonly foreign: string }): string | undefined {
+  const registration = mayHaveField(foreign, 'lan_ipv') ? registrationIn(foreign) : undefined
+  const first = registration ? isIP(addressIn(registration).replace(/^\[|\]$/g, '')) : 0
+  if (!registration || first === 0) return undefined
+  const { address, tagged, nodeTagged } = registration
+  const second = first === 4 ? 6 : 4
+  const tag = `lan_ipv${second}`
+  const host = tagged?.[tag]?.Address ?? (address === undefined ? nodeTagged?.[tag] : undefined)
+  return host !== undefined && isIP(host) === second && !isLoopback(host) ? host : undefined
+}
+
+/** Recognizes the definitions of the agent API, which a restore of the catalog must keep. */
+export function selfRegistrationOf(definition: Definition): SelfRegistration | undefined {
+  const { foreign = '', registrant = '' } = definition
+  const registration = registrationIn(foreign)
+  if (!registration || registration.via === 'catalog') return undefined
+  return {
+    localId: JSON.stringify([registration.node, registration.id]),
+    principal: signerOf(registrantOf({ foreign, registrant }).principal ?? '').principal,
+    isService: !isNode(registration),
+  }
 }

@@ -9,9 +9,9 @@ import { invalidArgument, RegistryError, signerOf } from '@rollcall/protocol'
 import { registrantOf } from '../../instances/index.ts'
 import { isOfAgent, isService, meantByOther, ownedBy, UNIQUE_IDS } from './ids.ts'
 import type { LocalId, Finder, Meant } from './ids.ts'
-import type { GuardedOperation, Writer } from './local-ids.ts'
 import { inBoth, type Indexed, type RegistrationIndex } from './registration-index.ts'
 import type { Agent } from './registration.ts'
+import { ServiceRights, type CallerOperations, type GuardedOperation } from './service-rights.ts'
 
 /** An id on a node that the caller names. Without an id: all registrations of the node. */
 export interface OnNode extends Partial<Pick<LocalId, 'by' | 'id'>> {
@@ -21,19 +21,21 @@ export interface OnNode extends Partial<Pick<LocalId, 'by' | 'id'>> {
 export type AskedRegistrations = LocalId | OnNode
 
 export class Resolver {
+  readonly rights: ServiceRights
   readonly writable: Finder
   readonly #index: RegistrationIndex
-  readonly #writer: Writer
+  readonly #operations: CallerOperations
 
-  constructor(index: RegistrationIndex, writer: Writer) {
+  constructor(index: RegistrationIndex, operations: CallerOperations) {
+    this.rights = new ServiceRights(operations)
     this.#index = index
-    this.#writer = writer
-    this.writable = { index, among: ({ key }) => writer.may('write', key) }
+    this.#operations = operations
+    this.writable = { index, among: ({ key }) => this.rights.may('write', key) }
   }
 
   /** For a read. Throws if the id is ambiguous. */
   find(asked: LocalId): Indexed | undefined {
-    this.#writer.demandSome('instances.list', asked.id)
+    this.rights.demandSome('instances.list', asked.id)
     const own = this.#meant(this.writable, asked)
     const meant = own === 'unknown' ? this.#meant(this.#readable, asked) : own
     if (meant === 'ambiguous') throw ambiguous()
@@ -42,7 +44,7 @@ export class Resolver {
 
   /** What the caller may read of the registrations of an agent. Those that it may write come last. */
   ofAgent({ name }: Agent): Indexed[] {
-    this.#writer.demandSome('instances.list', '')
+    this.rights.demandSome('instances.list', '')
     const all = this.#onNode({ node: name }).filter(isOfAgent).filter(this.#readable.among)
     const { among } = this.writable
     return [...all.filter((one) => !among(one)), ...all.filter(among)]
@@ -71,9 +73,9 @@ export class Resolver {
   }
 
   /** For a write. Throws if the id is ambiguous, or means only what the caller may not write. */
-  toWrite(step: GuardedOperation, target: AskedRegistrations): Indexed[] {
-    if ('node' in target) return this.#toWriteOnNode(step, target)
-    const meant = this.meantToWrite(step, target)
+  toWrite(operation: GuardedOperation, target: AskedRegistrations): Indexed[] {
+    if ('node' in target) return this.#toWriteOnNode(operation, target)
+    const meant = this.meantToWrite(operation, target)
     if (meant === 'ambiguous') throw ambiguous()
     if (typeof meant === 'string') return []
     const isAlive = meant.instance.record.content.status !== 'down'
@@ -82,25 +84,25 @@ export class Resolver {
   }
 
   /** Throws `not_ready` if the instance may be missing on this node. */
-  meantToWrite(step: GuardedOperation, asked: LocalId): Meant {
-    this.#writer.demandSome(step, asked.id)
+  meantToWrite(operation: GuardedOperation, asked: LocalId): Meant {
+    this.rights.demandSome(operation, asked.id)
     const meant = this.#meant(this.writable, asked)
     if (meant !== 'unknown') return meant
-    const foreign = this.#meant({ index: this.#index, among: () => true }, asked)
-    if (typeof foreign !== 'string') this.#writer.demand(step, foreign.key)
+    const ofOthers = this.#meant({ index: this.#index, among: () => true }, asked)
+    if (typeof ofOthers !== 'string') this.rights.demand(operation, ofOthers.key)
     return meant
   }
 
   get #readable(): Finder {
-    return { index: this.#index, among: ({ key }) => this.#writer.may('read', key) }
+    return { index: this.#index, among: ({ key }) => this.rights.may('read', key) }
   }
 
-  #toWriteOnNode(step: GuardedOperation, target: OnNode): Indexed[] {
-    this.#writer.demandSome(step, target.id ?? target.node)
+  #toWriteOnNode(operation: GuardedOperation, target: OnNode): Indexed[] {
+    this.rights.demandSome(operation, target.id ?? target.node)
     const all = this.#onNode(target)
     if (all.length === 0) this.#checkComplete()
     const own = all.filter(this.writable.among)
-    if (own.length === 0 && all[0]) this.#writer.demand(step, all[0].key)
+    if (own.length === 0 && all[0]) this.rights.demand(operation, all[0].key)
     return own
   }
 
@@ -114,7 +116,7 @@ export class Resolver {
     const owned = ownedBy(finder, asked)
     const isOwn = ({ instance }: Indexed): boolean =>
       signerOf(registrantOf(instance.record.content).principal ?? '').principal ===
-      this.#writer.principal
+      this.#operations.caller.principal
     const [first, second] = owned.length > 1 && owned.some(isOwn) ? owned.filter(isOwn) : owned
     if (first) return second ? 'ambiguous' : first
     this.#checkComplete()
@@ -122,7 +124,7 @@ export class Resolver {
   }
 
   #checkComplete(): void {
-    if (this.#writer.instances.gapToPeers === undefined) return
+    if (this.#operations.instances.gapToPeers === undefined) return
     const message =
       'This node may lack instances that other nodes have; retry, or ask another node.'
     throw new RegistryError('not_ready', message)

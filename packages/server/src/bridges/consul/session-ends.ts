@@ -4,37 +4,28 @@
  * @module
  */
 
-import { Slices, type Clock, type Logger } from '@rollcall/runtime'
-import { type Catalog, type Session } from '../../catalog/index.ts'
-import { isLive, type InstanceKey, type InstancePlane } from '../../instances/index.ts'
+import { Slices } from '@rollcall/runtime'
+import type { Session } from '../../catalog/index.ts'
+import { isLive, type InstanceKey } from '../../instances/index.ts'
 import { NODE_CHECKS } from './maintenance.ts'
-import type { RegistrationIndex } from './registration-index.ts'
-import type { Write } from './liveness.ts'
+import type { ConsulParts, DueWrite } from './parts.ts'
 import { parseTie, stateIn, type Tie } from './ties.ts'
 
-export interface SessionEndsOptions {
-  readonly instances: Pick<InstancePlane, 'persistent' | 'gapToPeers'>
-  readonly catalog: Pick<Catalog, 'sessions' | 'definitions'>
-  readonly index: RegistrationIndex
-  readonly clock: Clock
-  readonly log: Logger
-}
-
 export class SessionEnds {
-  readonly #options: SessionEndsOptions
+  readonly #parts: ConsulParts
   /** The sessions with a broken tie at the last look. */
   #suspects: ReadonlySet<string> = new Set()
 
-  constructor(options: SessionEndsOptions) {
-    this.#options = options
+  constructor(parts: ConsulParts) {
+    this.#parts = parts
   }
 
   /**
    * Returns the writes that end the sessions with a broken tie. The tie must be broken at two looks in a
    * row: a new session can reach this node before the report that made its check pass.
    */
-  async look(): Promise<Write[]> {
-    const { catalog, clock } = this.#options
+  async look(): Promise<DueWrite[]> {
+    const { catalog, clock } = this.#parts
     const slices = new Slices(clock)
     const broken = new Map<string, string>()
     for (const [text, ids] of catalog.sessions.byTie()) {
@@ -48,13 +39,13 @@ export class SessionEnds {
   }
 
   async #end(id: string, tie: string): Promise<void> {
-    const { catalog, log } = this.#options
+    const { catalog, log } = this.#parts
     if (await catalog.sessions.destroy(id)) log.info({ id, tie }, 'ended a session with its check')
   }
 
   /** The sessions that live until a client or an operator ends them. */
   endless(): Promise<Session[]> {
-    const { catalog, index } = this.#options
+    const { catalog, index } = this.#parts
     const canEnd = (text: string): boolean => {
       const tie = parseTie(text)
       if (tie?.kind !== 'alive') return tie?.kind === 'check'
@@ -64,7 +55,7 @@ export class SessionEnds {
   }
 
   #isBroken(tie: Tie): boolean {
-    const { catalog, index } = this.#options
+    const { catalog, index } = this.#parts
     if (tie.kind === 'node') return false
     if (tie.kind !== 'check') {
       const node = index.nodeNamed(tie.node)
@@ -80,7 +71,7 @@ export class SessionEnds {
    * result has not failed: it may only have lost its state in a restart of all nodes.
    */
   #hasFailed(key: InstanceKey, check: string): boolean {
-    const { persistent, gapToPeers } = this.#options.instances
+    const { persistent, gapToPeers } = this.#parts.instances
     const record = persistent.recordOf(key)
     const state = isLive(record) ? stateIn(record, check) : undefined
     const isFailed = state?.status === 'critical' || state?.isLapsed === true

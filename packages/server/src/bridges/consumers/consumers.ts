@@ -16,7 +16,11 @@ import type {
 import { stepwise, type Actor, type Clock, type Steps } from '@rollcall/runtime'
 import type { InstancePlane, MemberStatus, ServiceKey } from '../../instances/index.ts'
 import type { NodeShares, Shares, Topic } from '../calls/node-shares.ts'
-import { AddressIndex, type IndexedInstances } from '../locations/address-index.ts'
+import {
+  AddressIndex,
+  type IndexedInstances,
+  type SecondFamilyOf,
+} from '../locations/address-index.ts'
 import { activityOf, byName, listCallers, NEIGHBOURS_MAX, type CallerList } from './caller-list.ts'
 import { CAVEATS, coverageOf } from './coverage.ts'
 import type { AccessList } from '../../security/index.ts'
@@ -39,6 +43,7 @@ export interface ConsumersOptions {
     members(): readonly Pick<MemberStatus, 'id' | 'state'>[]
     zones(): readonly unknown[]
   }
+  readonly secondFamilyOf?: SecondFamilyOf
   /** 0: this node notes no callers. */
   readonly usesMax: number
   /** A principal with limits has a share of `usesMax`. */
@@ -68,14 +73,15 @@ export class Consumers implements Actor {
   readonly #watchers: Topic<string, CallersShare>
 
   constructor(options: ConsumersOptions) {
-    const { instances, usesMax, access, clock } = options
+    const { instances, usesMax, access, secondFamilyOf, clock } = options
     const isLimited = (name: string): boolean => !!access?.current.principals.get(name)?.limits
     const startMs = clock.monotonicMs()
     this.#options = options
-    this.#byAddress = new AddressIndex(instances, clock, sourcesOf)
+    this.#byAddress = new AddressIndex(instances, clock, (one) => sourcesOf(one, secondFamilyOf))
     this.#memory = {
       table: usesMax > 0 ? new UseTable(usesMax, isLimited) : undefined,
       instances,
+      secondFamilyOf,
       nowS: () => Math.floor((clock.monotonicMs() - startMs) / 1_000),
     }
     this.#consumers = this.#topic('consumers', (reader, key) => reader.consumersOf(key))

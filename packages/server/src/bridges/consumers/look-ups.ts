@@ -12,6 +12,7 @@ import {
   LIMITS,
   NO_CONSUMER,
 } from '@rollcall/protocol'
+import type { SecondFamilyOf } from '../locations/address-index.ts'
 import type { ServiceKey } from '../../instances/index.ts'
 import type { Caller } from '../../security/index.ts'
 import { missingService, servicesMeant, type NamedInstances } from './meanings.ts'
@@ -35,6 +36,7 @@ export interface Memory {
   /** Undefined if the node notes nothing. */
   readonly table: UseTable | undefined
   readonly instances: NamedInstances
+  readonly secondFamilyOf: SecondFamilyOf | undefined
   /** Whole seconds since the start of the node. */
   readonly nowS: () => number
 }

@@ -10,7 +10,7 @@ import { foldName, isName, storedName } from '@rollcall/protocol'
 import { normalIp } from '../../catalog/index.ts'
 import { registrantOf } from '../../instances/index.ts'
 import type { InstancePlane, ServiceKey, ShownInstance } from '../../instances/index.ts'
-import { ipsOf } from '../locations/address-index.ts'
+import { ipsOf, type SecondFamilyOf } from '../locations/address-index.ts'
 import type { Wanted } from './use-table.ts'
 
 export type NamedInstances = Pick<InstancePlane, 'place' | 'names' | 'revisionOf'>
@@ -63,8 +63,8 @@ export function servicesClaimed(claim: string, defaultEnv: string): ServiceKey[]
  * Returns the IP addresses from which an instance calls. Spring registers only a host name, so then
  * the address of the registration counts, unless an operator has defined the instance.
  */
-export function sourcesOf(instance: ShownInstance): string[] {
-  const ips = ipsOf(instance)
+export function sourcesOf(instance: ShownInstance, secondFamilyOf?: SecondFamilyOf): string[] {
+  const ips = ipsOf(instance, secondFamilyOf)
   if (ips.length > 0) return ips
   const { content } = instance.record
   const { protocol, address = '' } = registrantOf(content)

@@ -67,10 +67,12 @@ const STEPS_PER_NAME = 8
 export class ShareReader {
   readonly #table: UseTable
   readonly #instances: Memory['instances']
+  readonly #secondFamilyOf: Memory['secondFamilyOf']
   readonly #nowS: number
   #isFull = false
 
-  constructor(table: UseTable, { instances, nowS }: Memory) {
+  constructor(table: UseTable, { instances, secondFamilyOf, nowS }: Memory) {
+    this.#secondFamilyOf = secondFamilyOf
     this.#table = table
     this.#instances = instances
     this.#nowS = nowS()
@@ -98,7 +100,7 @@ export class ShareReader {
   *dependenciesOf(key: ServiceKey, own: Iterable<ShownInstance>): Steps<DependenciesShare> {
     const ips = new Set<string>()
     for (const instance of own) {
-      for (const ip of sourcesOf(instance)) ips.add(ip)
+      for (const ip of sourcesOf(instance, this.#secondFamilyOf)) ips.add(ip)
       yield STEPS_PER_NAME
     }
     const found = new Map<string, SharedDependency>()

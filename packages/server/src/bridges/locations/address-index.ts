@@ -14,12 +14,17 @@ import {
   type ServiceKey,
   type ShownInstance,
 } from '../../instances/index.ts'
-import { placesOf, secondFamilyOf } from './host-and-port.ts'
+import { placesOf } from './host-and-port.ts'
 
 export type IndexedInstances = Pick<
   InstancePlane,
   'serviceKeys' | 'subscribeAll' | 'snapshot' | 'resume'
 >
+
+/** Returns the address that an instance has in the other IP family, where its protocol states one. */
+export type SecondFamilyOf = (content: ShownInstance['record']['content']) => string | undefined
+
+type AddressesOf = (instance: ShownInstance) => string[]
 
 interface Followed {
   readonly key: ServiceKey
@@ -31,7 +36,7 @@ interface Followed {
 export class AddressIndex {
   readonly #instances: IndexedInstances
   readonly #clock: Clock
-  readonly #addressesOf: typeof ipsOf
+  readonly #addressesOf: AddressesOf
   /** Counts, since several instances of a service may share an address. */
   readonly #byIp = new Map<string, Map<ServiceKey, number>>()
   readonly #services = new Map<string, Followed>()
@@ -40,7 +45,7 @@ export class AddressIndex {
   #next: Promise<void> | undefined
 
   /** `addressesOf` returns IP addresses in their normal form. */
-  constructor(instances: IndexedInstances, clock: Clock, addressesOf: typeof ipsOf = ipsOf) {
+  constructor(instances: IndexedInstances, clock: Clock, addressesOf: AddressesOf) {
     this.#addressesOf = addressesOf
     this.#instances = instances
     this.#clock = clock
@@ -117,7 +122,10 @@ export class AddressIndex {
 }
 
 /** Returns the IP addresses of an instance, in their normal form. */
-export function ipsOf({ record: { content } }: ShownInstance): string[] {
-  const hosts = [...placesOf(content).map(({ host }) => host), secondFamilyOf(content) ?? '']
+export function ipsOf(
+  { record: { content } }: ShownInstance,
+  secondFamilyOf?: SecondFamilyOf,
+): string[] {
+  const hosts = [...placesOf(content).map(({ host }) => host), secondFamilyOf?.(content) ?? '']
   return hosts.flatMap((host) => normalIp(host) ?? [])
 }

@@ -6,7 +6,6 @@
 
 import { isIP } from 'node:net'
 import { HOST_NAME_PATTERN, isLoopback, PORT_MAX, type Whereabouts } from '@rollcall/protocol'
-import { addressIn, registrationIn } from '../consul/registration.ts'
 
 const ADDRESS = /^([^:]+):\/\/(?:\[(.*?)\]|([^:]+)):(\d+)/
 const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
@@ -25,7 +24,7 @@ export type ListenPlace =
 
 /**
  * Returns the places of the `offered` addresses of an instance, in their order. An instance that has no
- * address at all, like a service of Consul without a port, is at its hostname.
+ * address at all, like a service that was registered without a port, is at its hostname.
  */
 export function placesOf(
   { addresses, hostname }: Pick<Whereabouts, 'addresses' | 'hostname'>,
@@ -34,21 +33,6 @@ export function placesOf(
   if (addresses.length > 0) return offered.flatMap((address) => splitAddress(address) ?? [])
   const isHost = HOST_NAME.test(hostname) || isIP(hostname) !== 0
   return isHost && !isLoopback(hostname) ? [{ scheme: '', host: hostname }] : []
-}
-
-/**
- * Returns the IPv6 address of an instance that is registered with an IPv4 address, or the reverse.
- * Consul's clients state it in `TaggedAddresses`, of the service or else of the node whose address it has.
- */
-export function secondFamilyOf({ foreign }: { readonly foreign: string }): string | undefined {
-  const registration = foreign.includes('"lan_ipv') ? registrationIn(foreign) : undefined
-  const first = registration ? isIP(addressIn(registration).replace(/^\[|\]$/g, '')) : 0
-  if (!registration || first === 0) return undefined
-  const { address, tagged, nodeTagged } = registration
-  const second = first === 4 ? 6 : 4
-  const tag = `lan_ipv${second}`
-  const host = tagged?.[tag]?.Address ?? (address === undefined ? nodeTagged?.[tag] : undefined)
-  return host !== undefined && isIP(host) === second && !isLoopback(host) ? host : undefined
 }
 
 /** The first place with a port, for clients that need one. */

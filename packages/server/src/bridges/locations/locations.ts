@@ -24,7 +24,7 @@ import {
   type Steps,
 } from '@rollcall/runtime'
 import type { InstancePlane, ServiceKey, ShownInstance } from '../../instances/index.ts'
-import { AddressIndex, type IndexedInstances } from './address-index.ts'
+import { AddressIndex, ipsOf, type IndexedInstances, type SecondFamilyOf } from './address-index.ts'
 import { placesOf, type HostAndPort, type ListenPlace } from './host-and-port.ts'
 import { HostAddresses, type Resolve } from './host-addresses.ts'
 
@@ -45,6 +45,7 @@ export interface LocationsOptions {
   readonly log?: Logger
   /** The resolver of the node. */
   readonly resolve?: Resolve | undefined
+  readonly secondFamilyOf?: SecondFamilyOf
   /** The machine of the node. Default: as the system reports it. */
   readonly ownMachine?: (() => Machine) | undefined
 }
@@ -64,10 +65,10 @@ export class Locations {
   #untilMs = 0
 
   constructor(options: LocationsOptions) {
-    const { instances, clock, resolve, log = silentLog } = options
+    const { instances, clock, resolve, secondFamilyOf, log = silentLog } = options
     this.#options = options
     this.hostAddresses = new HostAddresses({ resolve, clock, log })
-    this.byAddress = new AddressIndex(instances, clock)
+    this.byAddress = new AddressIndex(instances, clock, (one) => ipsOf(one, secondFamilyOf))
   }
 
   /** Returns the addresses of an instance for a caller with this IP address, in their order. */

@@ -7,6 +7,7 @@
 
 import { createHash } from 'node:crypto'
 import { hasCode } from '@rollcall/protocol/errors'
+import type { SelfRegistrationOf } from '../definitions/definition-record.ts'
 import { checkKey } from '../engine/check-key.ts'
 import {
   COMMIT_LIMITS,
@@ -80,6 +81,12 @@ export class BackupReader {
   #lastKey: string | undefined
   #records = 0
   #isOver = false
+  readonly #selfRegistrationOf: SelfRegistrationOf | undefined
+
+  /** Only the `records` of the summary depend on the argument. */
+  constructor(selfRegistrationOf?: SelfRegistrationOf) {
+    this.#selfRegistrationOf = selfRegistrationOf
+  }
 
   /** The size of the entries so far. */
   get size(): ContentSize {
@@ -146,7 +153,7 @@ export class BackupReader {
     this.#tree.take(entry, line)
     this.#lastKey = key
     if (lease !== 0) this.#use(lease, line)
-    if (isData(entry)) this.#records += 1
+    if (isData(entry, this.#selfRegistrationOf)) this.#records += 1
     this.#size.entries += 1
     this.#size.bytes += bytes
     if (bytes > LARGE_ENTRY_BYTES) this.#size.large += 1
@@ -225,8 +232,11 @@ function keyBytes(key: string, line: number): number {
 }
 
 /** Applies the checks of a restore to a file, without an engine. Rejects with `invalid_backup`. */
-export async function checkBackup(chunks: AsyncIterable<Uint8Array>): Promise<BackupContent> {
-  const reader = new BackupReader()
+export async function checkBackup(
+  chunks: AsyncIterable<Uint8Array>,
+  selfRegistrationOf: SelfRegistrationOf,
+): Promise<BackupContent> {
+  const reader = new BackupReader(selfRegistrationOf)
   let keys = 0
   for await (const chunk of chunks) keys += Array.from(reader.take(chunk)).length
   const { header, records } = reader.finish()

@@ -5,7 +5,7 @@ import { BACKUPS_AT_ONCE, RESTORE_WAIT_MS } from '../limits.ts'
 import { restoreInProgress, unavailable } from '../refusals.ts'
 import { countData } from './data-records.ts'
 import type { Deletions } from './deletions.ts'
-import type { ConsulServices } from './restored-definitions.ts'
+import type { SelfRegisteredCounts } from './restored-definitions.ts'
 import { runRestore, type Step, type RestoreState } from './restore-run.ts'
 import type { RestoreWarnings } from './restore-warnings.ts'
 import { Spool } from './spool.ts'
@@ -29,8 +29,8 @@ export interface BackupOptions {
 export interface RestoreOptions {
   /** Checks the file and changes nothing. */
   readonly isDryRun?: boolean | undefined
-  /** Adds the registrations of Consul's agent API in the backup even if the registry has some. */
-  readonly withConsulServices?: boolean | undefined
+  /** Adds the self-registered services of the backup even if the registry has some. */
+  readonly withSelfRegistered?: boolean | undefined
   /** The size of the upload, if known. Only the progress depends on it. */
   readonly bytes?: number | undefined
 }
@@ -43,7 +43,7 @@ export interface RestoreAnswer extends Written, RestoreWarnings {
   readonly replacedWrites: number
   readonly tookMs: number
   /** Absent for a subtree. */
-  readonly consulServices?: ConsulServices
+  readonly selfRegistered?: SelfRegisteredCounts
   /** What the restore would delete. Only for a dry run of the whole catalog. */
   readonly deleted?: Deletions
 }
@@ -105,15 +105,14 @@ export class Backups {
 
   /** Reads the whole catalog, and counts its data; see `data-records.ts`. Rejects with `unavailable`. */
   countData(): Promise<number> {
-    const { engine, clock } = this.#core.options
-    return countData(engine, clock)
+    return countData(this.#core.options)
   }
 
   /**
-   * Replaces all content with that of a backup, atomically, but keeps the registrations of Consul's
-   * agent API. The upload is stored on the disk first;
-   * from then on the restore continues even if the client disconnects. Resolves when the view of
-   * this node has the new content, or after a minute.
+   * Replaces all content with that of a backup, atomically, but keeps the definitions that programs
+   * have registered for themselves. The upload is stored on the disk first; from then on the restore
+   * continues even if the client disconnects. Resolves when the view of this node has the new
+   * content, or after a minute.
    *
    * Rejects with `restore_in_progress`, `invalid_backup`, `limit_exceeded`, `engine_full`,
    * `unavailable`, `outcome_unknown`, and with the errors of `upload`.
@@ -180,9 +179,9 @@ export class Backups {
 
   async #restore(
     upload: AsyncIterable<Uint8Array>,
-    { isDryRun = false, withConsulServices = false, bytes }: RestoreOptions,
+    { isDryRun = false, withSelfRegistered = false, bytes }: RestoreOptions,
   ): Promise<RestoreAnswer> {
-    const { engine, clock, spoolFolder } = this.#core.options
+    const { engine, clock, spoolFolder, selfRegistrationOf } = this.#core.options
     const startedMs = clock.monotonicMs()
     const tookMs = () => Math.round(clock.monotonicMs() - startedMs)
     const { replaced, ...counts } = await runRestore(upload, {
@@ -191,7 +190,8 @@ export class Backups {
       clock,
       folder: spoolFolder,
       isDryRun,
-      withConsulServices,
+      withSelfRegistered,
+      selfRegistrationOf,
       bytes,
       signal: this.#stopping.signal,
       onStep: (step) => {

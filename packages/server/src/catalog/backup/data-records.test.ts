@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { selfRegistrationOf } from '../../bridges/consul/index.ts'
 import { isData } from './data-records.ts'
 
 const entry = (key: string, lease = 0, value = {}) => ({
@@ -19,7 +20,7 @@ test('what clients and agents write again by themselves is no data', () => {
     entry('p/prod/web/z/a', 0, consul()),
     entry('p/prod/web/z/a/edits'),
   ]
-  expect(entries.filter(isData)).toEqual([])
+  expect(entries.filter((one) => isData(one, selfRegistrationOf))).toEqual([])
 })
 
 test('what people enter is data', () => {
@@ -29,5 +30,5 @@ test('what people enter is data', () => {
     ...keys.split(' ').map((key) => entry(key)),
     entry('p/prod/db/z/b', 0, consul('catalog')),
   ]
-  expect(entries.filter((one) => !isData(one))).toEqual([])
+  expect(entries.filter((one) => !isData(one, selfRegistrationOf))).toEqual([])
 })

@@ -1,14 +1,13 @@
 /**
  * Tells data from the records that fill an empty catalog by themselves, such as the machines of
- * agents, the services of Consul's agent API, and leases with their keys. A catalog or a backup
+ * agents, services that register themselves, and leases with their keys. A catalog or a backup
  * without data is empty, however many of those it has.
  *
  * @module
  */
 
 import { Slices, type Clock } from '@rollcall/runtime'
-import { agentRegistrationOf } from '../definitions/agent-registration.ts'
-import type { Definition } from '../definitions/definition-record.ts'
+import type { Definition, SelfRegistrationOf } from '../definitions/definition-record.ts'
 import type { Engine } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
 import type { Restored } from '../engine/restore-check.ts'
@@ -30,21 +29,34 @@ const DATA = new RegExp(
 )
 
 /** Expects a valid entry. */
-export function isData({ key, value, lease }: Restored): boolean {
+export function isData(
+  { key, value, lease }: Restored,
+  selfRegistrationOf: SelfRegistrationOf | undefined,
+): boolean {
   if (lease !== 0) return false
   if (!key.startsWith(`${FAMILY.definition}/`)) return DATA.test(key)
   if (parseDefinitionKey(key)?.part !== 'definition') return false
-  return agentRegistrationOf(decodeJson(value) as Definition) === undefined
+  return selfRegistrationOf?.(decodeJson(value) as Definition) === undefined
+}
+
+interface CountedCatalog {
+  readonly engine: Pick<Engine, 'snapshot'>
+  readonly clock: Clock
+  readonly selfRegistrationOf?: SelfRegistrationOf | undefined
 }
 
 /** Reads the whole content of the engine. */
-export async function countData(engine: Pick<Engine, 'snapshot'>, clock: Clock): Promise<number> {
+export async function countData({
+  engine,
+  clock,
+  selfRegistrationOf,
+}: CountedCatalog): Promise<number> {
   await using snapshot = await engine.snapshot()
   const slices = new Slices(clock)
   let count = 0
   for await (const page of snapshot.pages()) {
     for (const entry of page) {
-      if (isData(entry)) count += 1
+      if (isData(entry, selfRegistrationOf)) count += 1
       if (slices.isOver()) await slices.pause()
     }
   }

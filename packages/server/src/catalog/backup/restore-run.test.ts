@@ -29,7 +29,7 @@ async function setUp() {
       clock: systemClock,
       folder,
       isDryRun: false,
-      withConsulServices: false,
+      withSelfRegistered: false,
       bytes: FILE.length,
       signal: new AbortController().signal,
       onStep,

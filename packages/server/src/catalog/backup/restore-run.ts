@@ -18,7 +18,8 @@ import type { Restored } from '../engine/restore-check.ts'
 import {
   DEFINITIONS_PREFIX,
   restoredDefinitions,
-  type ConsulServices,
+  type DefinitionChoice,
+  type SelfRegisteredCounts,
 } from './restored-definitions.ts'
 import { warningsOf, type RestoreWarnings } from './restore-warnings.ts'
 import { Spool } from './spool.ts'
@@ -41,14 +42,11 @@ export interface Step {
   readonly progress: number | undefined
 }
 
-export interface RestoreRunOptions {
+export interface RestoreRunOptions extends DefinitionChoice {
   readonly engine: Engine
   readonly memory?: CatalogMemory | undefined
-  readonly clock: Clock
   readonly folder: string
   readonly isDryRun: boolean
-  /** See `DefinitionChoice`. */
-  readonly withConsulServices: boolean
   /** The size of the upload, if known. */
   readonly bytes: number | undefined
   /** Cancels the restore, unless the new content is valid already. */
@@ -60,7 +58,7 @@ export interface RestoreRunAnswer extends RestoreWarnings {
   readonly count: number
   /** Undefined for a dry run. */
   readonly replaced: Replaced | undefined
-  readonly consulServices: ConsulServices
+  readonly selfRegistered: SelfRegisteredCounts
   /** Only for a dry run. */
   readonly deleted?: Deletions
 }
@@ -69,11 +67,11 @@ export async function runRestore(
   upload: AsyncIterable<Uint8Array>,
   options: RestoreRunOptions,
 ): Promise<RestoreRunAnswer> {
-  const { engine, clock, folder, isDryRun, onStep } = options
+  const { engine, folder, isDryRun, onStep } = options
   await using spool = await Spool.open(folder)
   const summary = await receive(upload, spool, options)
   await engine.checkSpace(summary.size)
-  const warnings = await warningsOf(summary, async () => (await countData(engine, clock)) > 0)
+  const warnings = await warningsOf(summary, async () => (await countData(options)) > 0)
   const file = { count: summary.size.entries, ...warnings }
   if (isDryRun) return { ...file, replaced: undefined, ...(await preview(spool, options)) }
   onStep({ state: 'writing', progress: 0 })
@@ -83,14 +81,14 @@ export async function runRestore(
 async function preview(
   spool: Spool,
   options: RestoreRunOptions,
-): Promise<Required<Pick<RestoreRunAnswer, 'consulServices' | 'deleted'>>> {
+): Promise<Required<Pick<RestoreRunAnswer, 'selfRegistered' | 'deleted'>>> {
   const { engine, clock, signal } = options
   const saved: Restored[] = []
   await using snapshot = await engine.snapshot()
   const pages = untilStopped(pagesOf(spool, { clock, saved, onProgress: () => {} }), signal)
   const others = await countDeletions(snapshot, pages, clock)
-  const { consulServices, deleted: persistentInstances } = await restoredDefinitions(saved, options)
-  return { consulServices, deleted: { ...others, persistentInstances } }
+  const { selfRegistered, deleted: persistentInstances } = await restoredDefinitions(saved, options)
+  return { selfRegistered, deleted: { ...others, persistentInstances } }
 }
 
 /** Writes the definitions last, while a hold keeps all nodes from changing them. */
@@ -98,18 +96,18 @@ async function replace(
   spool: Spool,
   { header: { revision }, leases }: BackupSummary,
   options: RestoreRunOptions,
-): Promise<Pick<RestoreRunAnswer, 'replaced' | 'consulServices'>> {
+): Promise<Pick<RestoreRunAnswer, 'replaced' | 'selfRegistered'>> {
   const { engine, clock, signal, onStep } = options
   const begunAt = await engine.revision()
   const saved: Restored[] = []
   const keptRevisions = new Set<number>()
   let hold: RestoreHold | undefined
-  let consulServices: ConsulServices | undefined
+  let selfRegistered: SelfRegisteredCounts | undefined
   async function* definitions(): AsyncGenerator<readonly Restored[], void, undefined> {
     onStep({ state: 'flipping', progress: undefined })
     hold = await holdDefinitions(engine, clock)
     const chosen = await restoredDefinitions(saved, options)
-    consulServices = chosen.consulServices
+    selfRegistered = chosen.selfRegistered
     for (const { modRevision } of chosen.kept)
       if (modRevision > begunAt) keptRevisions.add(modRevision)
     const page = new EntryBuffer()
@@ -125,10 +123,10 @@ async function replace(
       pagesOf(spool, { clock, saved, onProgress })
     const last = { prefix: DEFINITIONS_PREFIX, pages: definitions }
     const replaced = await engine.restore({ revision, leases, pages, last }, signal)
-    invariant(consulServices !== undefined, 'an engine reads the last part of a source')
+    invariant(selfRegistered !== undefined, 'an engine reads the last part of a source')
     // The engine also counts the commit of the hold.
     const lostRevisions = Math.max(0, replaced.lostRevisions - keptRevisions.size - 1)
-    return { replaced: { ...replaced, lostRevisions }, consulServices }
+    return { replaced: { ...replaced, lostRevisions }, selfRegistered }
   } finally {
     await hold?.[Symbol.asyncDispose]()
   }
@@ -141,9 +139,9 @@ async function replace(
 async function receive(
   upload: AsyncIterable<Uint8Array>,
   spool: Spool,
-  { engine, memory, bytes, clock, signal, onStep }: RestoreRunOptions,
+  { engine, memory, bytes, clock, signal, onStep, selfRegistrationOf }: RestoreRunOptions,
 ): Promise<BackupSummary> {
-  const reader = new BackupReader()
+  const reader = new BackupReader(selfRegistrationOf)
   const slices = new Slices(clock)
   let lookAt = 0
   let viewBytes = 0

@@ -67,14 +67,14 @@ test('keeps the registrations of the agent API, and restores all other definitio
   const file = await backupOf(t.engine)
   for (const id of idsOf(t.catalog)) await t.catalog.definitions.remove(placeOf(id))
   await defineAll('new')
-  const consulServices = { kept: 1, restored: 0, skipped: 1 }
+  const selfRegistered = { kept: 1, restored: 0, skipped: 1 }
 
   const preview = await t.restore(file, { isDryRun: true })
-  expect(preview).toMatchObject({ consulServices, deleted: { persistentInstances: 2 } })
-  expect(await t.restore(file)).toMatchObject({ consulServices, replacedWrites: 0 })
+  expect(preview).toMatchObject({ selfRegistered, deleted: { persistentInstances: 2 } })
+  expect(await t.restore(file)).toMatchObject({ selfRegistered, replacedWrites: 0 })
   expect(idsOf(t.catalog)).toEqual(['new-agent', 'old-catalog', 'old-native'])
 
-  await t.restore(file, { withConsulServices: true })
+  await t.restore(file, { withSelfRegistered: true })
   expect(idsOf(t.catalog)).toEqual(['new-agent', 'old-agent', 'old-catalog', 'old-native'])
 })
 
@@ -84,8 +84,8 @@ test('brings the registrations of the backup, with their edits, into a registry 
   await old.catalog.definitions.edit(stored, { weight: 3 })
   await using t = await setUp()
   await define(t.catalog, 'external', consul('external', { via: 'catalog' }))
-  const { consulServices } = await t.restore(await backupOf(old.engine))
-  expect(consulServices).toEqual({ kept: 0, restored: 1, skipped: 0 })
+  const { selfRegistered } = await t.restore(await backupOf(old.engine))
+  expect(selfRegistered).toEqual({ kept: 0, restored: 1, skipped: 0 })
   expect(idsOf(t.catalog)).toEqual(['a'])
   expect(t.catalog.definitions.editsOf(placeOf('a'))).toEqual({ weight: 3 })
 })
@@ -99,7 +99,7 @@ test('a present registration wins over an instance of the backup with its place 
   for (const id of idsOf(t.catalog)) await definitions.remove(placeOf(id))
   await define(t.catalog, 'taken', consul('taken'))
   await define(t.catalog, 'a:moved', consul('a'))
-  await t.restore(file, { withConsulServices: true })
+  await t.restore(file, { withSelfRegistered: true })
   expect(idsOf(t.catalog)).toEqual(['a:moved', 'taken'])
   expect(definitions.get(placeOf('taken'))?.definition.foreign).toBe(consul('taken'))
   expect(definitions.editsOf(placeOf('taken'))).toEqual({})

@@ -1,13 +1,17 @@
 /**
- * Chooses the definitions of persistent instances for the restored content. Registrations of Consul's
- * agent API describe what runs now, so the present ones stay. All others come from the backup.
+ * Chooses the definitions of persistent instances for the restored content. Those that programs have
+ * registered for themselves describe what runs now, so the present ones stay. All others come from
+ * the backup.
  *
  * @module
  */
 
 import { inSlices, type Clock } from '@rollcall/runtime'
-import { agentRegistrationOf, type AgentRegistration } from '../definitions/agent-registration.ts'
-import type { Definition } from '../definitions/definition-record.ts'
+import type {
+  Definition,
+  SelfRegistration,
+  SelfRegistrationOf,
+} from '../definitions/definition-record.ts'
 import type { Engine, KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
 import { compareKeys } from '../engine/key-order.ts'
@@ -17,8 +21,8 @@ import type { Restored } from '../engine/restore-check.ts'
 export const DEFINITIONS_PREFIX: string = `${FAMILY.definition}/`
 const PAGE_ENTRIES = 1_000
 
-/** The numbers of registrations of Consul's agent API. */
-export interface ConsulServices {
+/** The numbers of services that programs have registered for themselves. */
+export interface SelfRegisteredCounts {
   /** Those of the registry, which all stay. */
   readonly kept: number
   /** Those that only the backup has, and that the restore brings or leaves out. */
@@ -31,7 +35,7 @@ export interface RestoredDefinitions {
   readonly entries: Iterable<Restored>
   /** The entries that come from the present content. */
   readonly kept: readonly KeyValue[]
-  readonly consulServices: ConsulServices
+  readonly selfRegistered: SelfRegisteredCounts
   /** Present definitions that the new content lacks. */
   readonly deleted: number
 }
@@ -39,38 +43,40 @@ export interface RestoredDefinitions {
 export interface DefinitionChoice {
   readonly engine: Pick<Engine, 'range'>
   readonly clock: Clock
+  readonly selfRegistrationOf?: SelfRegistrationOf | undefined
   /** Adds the registrations of the backup even if the registry has some. */
-  readonly withConsulServices: boolean
+  readonly withSelfRegistered: boolean
 }
 
 /** `saved`: the entries of the backup below `DEFINITIONS_PREFIX`. */
 export async function restoredDefinitions(
   saved: readonly Restored[],
-  { engine, clock, withConsulServices }: DefinitionChoice,
+  choice: DefinitionChoice,
 ): Promise<RestoredDefinitions> {
-  const present = await classify(await presentEntries(engine), clock)
-  const backup = await classify(saved, clock)
+  const { engine, clock, withSelfRegistered } = choice
+  const present = await classify(await presentEntries(engine), choice)
+  const backup = await classify(saved, choice)
   const principalsOf = new Map<string, string[]>()
-  const isRunning = ({ localId, principal }: AgentRegistration): boolean =>
+  const isRunning = ({ localId, principal }: SelfRegistration): boolean =>
     principalsOf.get(localId)?.some((one) => one === principal || !one || !principal) === true
   const keptKeys = new Set<string>()
   const kept: KeyValue[] = []
-  const consulServices = { kept: 0, restored: 0, skipped: 0 }
+  const selfRegistered = { kept: 0, restored: 0, skipped: 0 }
   await inSlices(clock, present, ({ entry, owner, registration }) => {
     if (registration === undefined) return
     const { localId, principal } = registration
     principalsOf.set(localId, [...(principalsOf.get(localId) ?? []), principal])
-    if (registration.isService && entry.key === owner) consulServices.kept += 1
+    if (registration.isService && entry.key === owner) selfRegistered.kept += 1
     keptKeys.add(owner)
     kept.push(entry)
   })
-  const isWanted = withConsulServices || consulServices.kept === 0
+  const isWanted = withSelfRegistered || selfRegistered.kept === 0
   const brought: Restored[] = []
   const broughtKeys = new Set<string>()
   await inSlices(clock, backup, ({ entry, owner, registration }) => {
     if (keptKeys.has(owner) || (registration !== undefined && isRunning(registration))) return
     if (registration?.isService === true && entry.key === owner) {
-      consulServices[isWanted ? 'restored' : 'skipped'] += 1
+      selfRegistered[isWanted ? 'restored' : 'skipped'] += 1
     }
     if (registration !== undefined && !isWanted) return
     brought.push(entry)
@@ -80,7 +86,7 @@ export async function restoredDefinitions(
   await inSlices(clock, present, ({ entry: { key }, owner }) => {
     if (key === owner && !keptKeys.has(key) && !broughtKeys.has(key)) deleted += 1
   })
-  return { entries: inOrder(kept, brought), kept, consulServices, deleted }
+  return { entries: inOrder(kept, brought), kept, selfRegistered, deleted }
 }
 
 /** A definition, or its edits. */
@@ -88,22 +94,22 @@ interface Classified<Entry> {
   readonly entry: Entry
   /** The key of the definition. */
   readonly owner: string
-  /** Undefined unless the definition came through Consul's agent API. */
-  readonly registration: AgentRegistration | undefined
+  /** Undefined unless a program has registered the definition for itself. */
+  readonly registration: SelfRegistration | undefined
 }
 
 /** Expects sorted entries, in which a definition precedes its edits. */
 async function classify<Entry extends Restored>(
   entries: readonly Entry[],
-  clock: Clock,
+  { clock, selfRegistrationOf }: DefinitionChoice,
 ): Promise<Classified<Entry>[]> {
-  const registrations = new Map<string, AgentRegistration>()
+  const registrations = new Map<string, SelfRegistration>()
   const classified: Classified<Entry>[] = []
   await inSlices(clock, entries, (entry) => {
     const parsed = parseDefinitionKey(entry.key)
     if (!parsed) return
     const owner = definitionKey(parsed.place)
-    const found = entry.key === owner && agentRegistrationOf(decodeJson(entry.value) as Definition)
+    const found = entry.key === owner && selfRegistrationOf?.(decodeJson(entry.value) as Definition)
     if (found) registrations.set(owner, { ...found, localId: parsed.place.env + found.localId })
     classified.push({ entry, owner, registration: registrations.get(owner) })
   })

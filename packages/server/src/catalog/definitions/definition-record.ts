@@ -59,6 +59,22 @@ export const Definition = Type.Object({
 })
 export type Definition = Static<typeof Definition>
 
+/**
+ * Describes a definition that a running program has registered for itself. Such a program registers
+ * once, so nothing would repair what a restore does to its definition.
+ */
+export interface SelfRegistration {
+  /** Stays the same when the program changes the name or address of its service. */
+  readonly localId: string
+  /** Two principals on one machine may use the same id. Empty if unknown. */
+  readonly principal: string
+  /** False for the definition of the machine itself, which has the checks that belong to no service. */
+  readonly isService: boolean
+}
+
+/** Returns undefined for all other definitions. */
+export type SelfRegistrationOf = (definition: Definition) => SelfRegistration | undefined
+
 /** One patch for all changes of operators. */
 export type Edits = PatchBody
 

@@ -59,7 +59,7 @@ export function sessionHolder(core: CatalogCore, session: Session, view: HolderV
     kind: 'session',
     id,
     name,
-    protocol: 'consul',
+    protocol: core.options.sessionProtocol ?? '',
     ...(owner !== undefined && { owner }),
     node,
     ...(ttlMs !== undefined && { ttlMs }),

@@ -7,7 +7,7 @@ import { HORIZON_KEY, putRecord } from './records.ts'
 const RETRY_MS = 10_000
 
 /**
- * The least index that a blocking query of Consul can get. A node does not know which keys were
+ * The least index that a blocking query can get. A node does not know which keys were
  * deleted before it built its view, so it must assume that any prefix changed at that revision. It
  * then puts the horizon key, whose revision all nodes use, so that they return the same index.
  */

@@ -64,8 +64,8 @@ export class MarkedKeys {
 
   /**
    * Returns the prefix below which a write ends the wait for a list: its own, unless it is empty.
-   * Consul then watches the nearest branch of its radix tree, which has the keys that start most
-   * like the prefix.
+   * For a prefix without keys, clients expect to be woken by the keys that start most like it, which
+   * are the nearest branch in a radix tree.
    */
   watchedFor(prefix: string, { readable }: Readable = {}): string {
     return sharedStart(this.#core.tables.kv, { prefix, readable })
@@ -86,7 +86,7 @@ export class MarkedKeys {
 
   /**
    * As `changedAt`, for all keys with a prefix. If there are none, it returns the revision of the
-   * catalog, as Consul does. Spring relies on that: it polls its prefixes in turn, and never
+   * catalog. Spring relies on that: it polls its prefixes in turn, and never
    * updates the index of one without keys. With a constant index, each such poll would block for
    * its whole wait, and delay the changes of the other prefixes.
    */

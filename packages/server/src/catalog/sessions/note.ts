@@ -1,5 +1,5 @@
 /**
- * The note of a session is the JSON of its fields in Consul's form. Three of them describe it in
+ * The note of a session is the JSON of the fields that its client has sent. Three of them describe it in
  * all protocols.
  *
  * @module

@@ -5,7 +5,7 @@
  */
 
 import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
-import { Slices, type Clock } from '@rollcall/runtime'
+import { Slices } from '@rollcall/runtime'
 import { BackupReader, type BackupSummary } from '../backup/backup-reader.ts'
 import type { BackupEntry } from '../backup/parse-line.ts'
 import {
@@ -16,7 +16,7 @@ import {
   type ListFamily,
 } from '../key-schema.ts'
 import { viewBytesOf } from '../backup/view-bytes.ts'
-import type { CatalogMemory } from '../catalog-core.ts'
+import type { RestoreRunOptions } from '../backup/restore-run.ts'
 import { SUBTREE_LIMITS } from '../limits.ts'
 import { checkDepth } from '../namespaces/namespace-checks.ts'
 import {
@@ -56,9 +56,13 @@ export function familyOf({ kind }: Pick<NamespaceRecord, 'kind'>): ListFamily {
 export async function readSubtree(
   upload: AsyncIterable<Uint8Array>,
   path: string,
-  { clock, memory }: { readonly clock: Clock; readonly memory?: CatalogMemory | undefined },
+  {
+    clock,
+    memory,
+    selfRegistrationOf,
+  }: Pick<RestoreRunOptions, 'clock' | 'memory' | 'selfRegistrationOf'>,
 ): Promise<SavedSubtree> {
-  const reader = new BackupReader()
+  const reader = new BackupReader(selfRegistrationOf)
   const collector = new Collector(path)
   const slices = new Slices(clock)
   for await (const chunk of upload) {

@@ -68,7 +68,7 @@ export class Subtrees {
     const { clock, engine } = core.options
     const startedMs = clock.monotonicMs()
     const chunks = untilStopped(upload, core.stopping.signal)
-    const file = await readSubtree(chunks, ns, { clock, memory: core.memory })
+    const file = await readSubtree(chunks, ns, { ...core.options, memory: core.memory })
     await core.readable({ consistency: 'linearizable' })
     const report = new SubtreeReport()
     const hosts = guard?.hosts

@@ -7,13 +7,8 @@
 
 import { hostname } from 'node:os'
 import type { PlainRequest } from '../../http/frequent-calls.ts'
-import {
-  directAddress,
-  nodeOfAgent,
-  PROXY,
-  type Agent,
-  type NodeFields,
-} from '../../operations/index.ts'
+import { nodeOfAgent, PROXY, type Agent, type NodeFields } from '../../bridges/consul/index.ts'
+import { directAddress } from '../../operations/index.ts'
 import { serverNamed } from '../shared/servers.ts'
 
 type Asking = Pick<PlainRequest, 'operations' | 'socket' | 'headers'>

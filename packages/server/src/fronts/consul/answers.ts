@@ -14,7 +14,7 @@ import type { FastifyReply } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import { INTERNAL, retryHeader } from '../../http/problem.ts'
 import { isOverLimit } from '../../security/index.ts'
-import { JSON_TYPE } from '../shared/json-type.ts'
+import { JSON_HEADERS, JSON_TYPE } from '../shared/json-type.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
 
 const TEXT_HEADERS = {
@@ -32,6 +32,8 @@ const VALUE_LIMITS = new Set<unknown>(['value bytes', 'request body bytes'])
 
 /** The answer to most writes. */
 export const DONE: PlainAnswer = { status: 200, headers: {}, isShared: true }
+export const YES: PlainAnswer = { status: 200, headers: JSON_HEADERS, body: 'true', isShared: true }
+export const NO: PlainAnswer = { status: 200, headers: JSON_HEADERS, body: 'false', isShared: true }
 
 export function textAnswer(status: number, body: string): PlainAnswer {
   return { status, headers: TEXT_HEADERS, body }

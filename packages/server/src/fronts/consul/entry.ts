@@ -7,27 +7,24 @@
 import { isIP } from 'node:net'
 import {
   CHECKS_METADATA_KEY,
+  MAINTENANCE_KEY,
+  NODE_MAINTENANCE_KEY,
   originalName,
   type CheckStatus,
   type InstanceCheck,
 } from '@rollcall/protocol'
 import {
-  checksOf,
+  hasRegistration,
   isNode,
   MAINTENANCE_CHECK,
-  MAINTENANCE_KEY,
   maintenanceOf,
   NODE_CHECKS,
   NODE_ID,
-  NODE_MAINTENANCE_KEY,
   registrationIn,
-  statusOverride,
-  type MaintenanceKey,
-  type NodeFields,
-  type ListenPlace,
-  type Registration,
-  type ShownInstance,
-} from '../../operations/index.ts'
+} from '../../bridges/consul/index.ts'
+import type { MaintenanceKey, NodeFields, Registration } from '../../bridges/consul/index.ts'
+import { checksOf, statusOverride } from '../../operations/index.ts'
+import type { ListenPlace, ShownInstance } from '../../operations/index.ts'
 
 type Texts = Readonly<Record<string, string>>
 type Content = ShownInstance['record']['content']
@@ -231,7 +228,7 @@ function statesOf(instance: ShownInstance, registration: Registration, name: str
   const kinds = maintenanceOf(instance)
   if (isDrained && kinds.length === 0 && !isNode(registration)) kinds.push([MAINTENANCE_KEY, ''])
   // Clients apply the check of a node to all its services, and any caller can name a node.
-  const isOnOwnNode = registration.via === undefined && record.content.foreign.startsWith('consul ')
+  const isOnOwnNode = registration.via === undefined && hasRegistration(record.content)
   return [
     ...states,
     ...kinds.map(([kind, reason]) =>

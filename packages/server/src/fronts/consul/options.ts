@@ -1,10 +1,12 @@
 import type { Clock } from '@rollcall/runtime'
+import type { ConsulCalls } from '../../bridges/consul/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import type { AnswerCache } from '../shared/answers/answer-cache.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 
 /** What the route files of this front get from the server. */
 export interface ConsulOptions {
+  readonly consul: ConsulCalls
   readonly version: string
   readonly readiness: Readiness
   readonly answers: AnswerCache

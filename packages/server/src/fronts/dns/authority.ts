@@ -8,7 +8,7 @@
 import type { Clock, Random } from '@rollcall/runtime'
 import { oncePerRights, type Operations } from '../../operations/index.ts'
 import { DATACENTER } from '../shared/servers.ts'
-import { consulNode } from './consul-node-names.ts'
+import { consulNode, type NodeNameOptions } from './consul-node-names.ts'
 import { awaitBuilt, whenBuilt } from './building.ts'
 import { HostNames, type AddressType } from './host-names.ts'
 import { MachineNames } from './machine-names.ts'
@@ -34,15 +34,11 @@ const PAUSE_MIN_MS = 1_000
 /** Scans take at most 1 % of the time. */
 const PAUSE_PER_SCAN = 100
 
-export interface AuthorityOptions {
+export interface AuthorityOptions extends NodeNameOptions {
   /** In lower case, without a dot at the end. */
   readonly domains: readonly string[]
-  /** In seconds. */
-  readonly ttl: number
   /** Records in one answer. */
   readonly answersMax: number
-  /** The address of `ns.DOMAIN`. */
-  readonly ownHost: string
   /** The name of the root namespace, which is a domain too. */
   readonly rootName: string
   readonly clock: Clock

@@ -6,12 +6,8 @@
 
 import { foldedEnds } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
-import {
-  effectiveStatus,
-  placesOf,
-  secondFamilyOf,
-  type ShownInstance,
-} from '../../operations/index.ts'
+import { secondFamilyOf } from '../../bridges/consul/index.ts'
+import { effectiveStatus, placesOf, type ShownInstance } from '../../operations/index.ts'
 import type { EncodedEndpoint, EndpointOf } from './endpoints.ts'
 import { fold, meantBy } from './names.ts'
 import {

@@ -73,7 +73,7 @@ export async function sendBackup(
 export interface RestoreFromOptions {
   readonly reply: FastifyReply
   readonly isDryRun?: boolean
-  readonly withConsulServices?: boolean
+  readonly withSelfRegistered?: boolean
   /** Restores only this subtree. */
   readonly ns?: string | undefined
 }
@@ -95,8 +95,8 @@ export async function restoreFrom(
   const fields = { ...requesterOf(request.raw), isDryRun, ...(ns !== undefined && { ns }) }
   try {
     const answer = await restored(options, request, restore)
-    const { revision, generation, count: keys, replacedWrites, consulServices } = answer
-    const content = { revision, generation, keys, replacedWrites, consulServices }
+    const { revision, generation, count: keys, replacedWrites, selfRegistered } = answer
+    const content = { revision, generation, keys, replacedWrites, consulServices: selfRegistered }
     log.info({ ...fields, ...content }, isDryRun ? 'checked a backup' : 'restored a backup')
     if (answer.isEmptyOverData && !isDryRun) log.warn(fields, 'replaced data with an empty backup')
     return answer
@@ -110,7 +110,7 @@ export async function restoreFrom(
 async function restored(
   { limits }: BackupExchangeOptions,
   request: FastifyRequest,
-  { reply, isDryRun, withConsulServices, ns }: RestoreFromOptions,
+  { reply, isDryRun, withSelfRegistered, ns }: RestoreFromOptions,
 ): Promise<Restored> {
   waitOnPurpose(reply.raw)
   const upload = backupUpload(request, {
@@ -125,7 +125,7 @@ async function restored(
     if (ns !== undefined) return await catalog.subtrees.restore(upload.chunks, { ns, isDryRun })
     return await catalog.backups.restore(upload.chunks, {
       isDryRun,
-      withConsulServices,
+      withSelfRegistered,
       bytes: upload.bytes,
     })
   } finally {

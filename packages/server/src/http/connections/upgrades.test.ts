@@ -18,7 +18,7 @@ import {
   createBrowserRule,
   issueCertificate,
 } from '../../security/index.ts'
-import { ConnectedInstances, Consumers, Limits, LocalIds, Locations } from '../../bridges/index.ts'
+import { ConnectedInstances, Consumers, Limits, Locations } from '../../bridges/index.ts'
 import { createOperations } from '../../operations/index.ts'
 import { createApp } from '../../fronts/app.ts'
 import { AnswerCache } from '../../fronts/shared/answers/answer-cache.ts'
@@ -86,6 +86,13 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
     node,
     version: '0.0.0-test',
     answers: new AnswerCache(clock),
+    consul: {
+      resolver: () => expect.unreachable(),
+      registrar: () => expect.unreachable(),
+      catalogWriter: () => expect.unreachable(),
+      tiesFor: () => expect.unreachable(),
+      deregisterNode: () => expect.unreachable(),
+    },
     operationsOf: createOperations({
       instances: plane,
       cluster: threeMembers(),
@@ -99,7 +106,6 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       },
       sentinelMachines: { show: () => expect.unreachable(), held: () => expect.unreachable() },
       connected: new ConnectedInstances({ instances: plane, clock }),
-      localIds: new LocalIds({ instances: plane, clock }),
       shortfalls: { note: () => expect.unreachable() },
       memory: { refuses: () => false, check: () => expect.unreachable() },
       limits: new Limits({

@@ -27,9 +27,9 @@ export interface LastBeat {
   readonly gapMs: number
 }
 
-/** Shares of the ttl. Clients renew after a third, those of Eureka after half at the latest. */
+/** Shares of the ttl. Most clients renew after a third of it, and all after half at the latest. */
 const OVERDUE_SHARE = 0.5
-/** Consul has no convention, and Spring reports after two thirds. */
+/** Reports of checks follow no convention, and Spring sends them after two thirds. */
 const REPORT_OVERDUE_SHARE = 0.75
 const OVERDUE_SHARE_MAX = 0.9
 /** A client that is slower than expected is overdue after this multiple of its last interval. */

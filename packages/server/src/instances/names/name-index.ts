@@ -7,7 +7,15 @@
 
 import { foldedEnds, foldName } from '@rollcall/protocol'
 import type { Entry, ServiceTable } from '../table/entry.ts'
-import { aliasesOf } from '../record/aliases.ts'
+
+/** Reads the other names of an instance from its fact `foreign`. All results are stored names. */
+export interface Aliases {
+  of(service: string, foreign: string): readonly string[]
+  /** The aliases that a registration had, but its principal may not write. */
+  omittedIn(foreign: string): readonly string[]
+  /** The protocols whose clients can use an alias, as a text for people. */
+  readonly foundBy: string
+}
 
 /**
  * Maps a name to its services. It counts references, since many instances may add the same alias.
@@ -39,6 +47,11 @@ export class NameIndex {
   onAlias: (key: string) => void = () => {}
   /** Only the visible entries that have aliases. */
   readonly #aliases = new Map<Entry, readonly string[]>()
+  readonly #reader: Aliases
+
+  constructor(reader: Aliases) {
+    this.#reader = reader
+  }
 
   /** Adds (1) or removes (-1) a service. */
   count(service: ServiceTable, by: 1 | -1): void {
@@ -56,7 +69,7 @@ export class NameIndex {
     const before = this.#aliases.get(entry) ?? []
     for (const key of before) this.onAlias(key)
     if (foreign === foreignBefore) return
-    const after = aliasesOf(service.name, foreign).map(foldName)
+    const after = this.#reader.of(service.name, foreign).map(foldName)
     this.byAlias.count(before, service, -1)
     this.byAlias.count(after, service, 1)
     if (after.length > 0) this.#aliases.set(entry, after)

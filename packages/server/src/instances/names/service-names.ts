@@ -7,7 +7,6 @@
 import { foldName, isReserved, originalName } from '@rollcall/protocol'
 import type { ServiceTable, ShownInstance } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { aliasesOf } from '../record/aliases.ts'
 import type { InstanceRef, ServiceKey } from '../record/instance-key.ts'
 import { refAtAddress, type OwnKind } from '../table/find.ts'
 import { NameWaits } from './name-waits.ts'
@@ -20,15 +19,6 @@ export function inCapitals(stored: string): string {
   return originalName(stored).toUpperCase()
 }
 
-/**
- * Whether clients of Consul and DNS find an instance under an alias. Releases that stored no registrant
- * did not check the right for an alias either, so their aliases count only in Eureka.
- */
-export function hasAlias({ service, record: { content } }: ShownInstance, name: string): boolean {
-  if (content.registrant === '') return false
-  return aliasesOf(service.name, content.foreign).some((one) => foldName(one) === foldName(name))
-}
-
 /** Results may have no visible instance. They are sorted with lower case before capitals. */
 export class ServiceNames {
   readonly #core: PlaneCore
@@ -39,7 +29,7 @@ export class ServiceNames {
     this.#waits = new NameWaits(core)
   }
 
-  /** The services of the env whose names differ at most in case, as Eureka and Consul compare them. */
+  /** The services of the env whose names differ at most in case. */
   inAnyCase({ env, service }: ServiceKey): ServiceKey[] {
     const isSame = ({ name }: ServiceTable): boolean =>
       name === service || inCapitals(name) === inCapitals(service)

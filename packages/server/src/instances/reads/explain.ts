@@ -27,7 +27,6 @@ import {
   type InstanceRecord,
   type LiveRecord,
 } from '../record/record.ts'
-import { omittedAliasesOf } from '../record/aliases.ts'
 import { checksOf, type Checker } from '../record/persistence.ts'
 import { overrideProtocol } from '../record/override-origin.ts'
 import { registrantOf } from '../record/registrant.ts'
@@ -78,7 +77,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
     entry?.isShown() === true
       ? heartbeats.sentences(entry) +
         originText(query, entry) +
-        omissionText(entry) +
+        omissionText(core, entry) +
         persistenceText(entry.record) +
         connectionText(entry) +
         warningsText(entry) +
@@ -89,10 +88,11 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   const isAlias = aliased.some(
     ({ env, name }) => env === similar[0]?.env && name === similar[0].service,
   )
+  const aliasFor = isAlias ? core.options.aliases.foundBy : undefined
   const zones = core.zones?.views(query) ?? []
   const { verdict, because } = entry
     ? verdictOf(core, entry, overdue)
-    : verdictOfAbsent(query, { elsewhere, similar, zones, gap: gapOf(core), isAlias })
+    : verdictOfAbsent(query, { elsewhere, similar, zones, gap: gapOf(core), aliasFor })
   return {
     verdict,
     sentence: `${subject(query)} ${because}${more}`,
@@ -197,8 +197,9 @@ function originText({ id }: ExplainQuery, { record }: ShownInstance): string {
   return ` It was registered${by}${from} with the protocol "${protocol}".`
 }
 
-function omissionText({ id, record }: ShownInstance): string {
-  return omittedAliasesOf(record.content.foreign)
+function omissionText(core: PlaneCore, { id, record }: ShownInstance): string {
+  return core.options.aliases
+    .omittedIn(record.content.foreign)
     .map(
       (name) =>
         ` The alias "${name}" of "${id}" is omitted: its principal may not write that name.`,
@@ -258,13 +259,13 @@ interface Hints {
   /** The zones that have the service, if this node does not copy it. */
   readonly zones: readonly ZoneView[]
   readonly gap: Gap | undefined
-  /** Whether the name is an alias of the first similar service. */
-  readonly isAlias: boolean
+  /** If the name is an alias of the first similar service: the protocols that can use it. */
+  readonly aliasFor: string | undefined
 }
 
 function verdictOfAbsent(
   { env, zone }: ExplainQuery,
-  { elsewhere, similar, zones, gap, isAlias }: Hints,
+  { elsewhere, similar, zones, gap, aliasFor }: Hints,
 ): Finding {
   if (zones.length > 0)
     return { verdict: 'other_zone', because: `is not known on this node; ${whereToAsk(zones)}.` }
@@ -280,8 +281,8 @@ function verdictOfAbsent(
   }
   const [closest] = similar
   if (closest) {
-    const advice = isAlias
-      ? 'This name is its alias, which only clients of Eureka, Consul and DNS can use.'
+    const advice = aliasFor
+      ? `This name is its alias, which only clients of ${aliasFor} can use.`
       : 'Check the name and the env.'
     const because = `is not known in env "${env}" on this node, but there is ${nameText(closest)}. ${advice}`
     return { verdict: 'never_registered', because }

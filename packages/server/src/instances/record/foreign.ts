@@ -1,7 +1,7 @@
 /**
  * The fact `foreign` of an instance: the name of a protocol, a space, and a JSON object with those of
  * its fields that no other fact has. A node of 0.1.0 drops it, and another release may have written
- * it, so a reader checks each field that it reads.
+ * it, so a reader checks each field that it reads. No other file relies on the form of this text.
  *
  * @module
  */
@@ -12,15 +12,56 @@ export function foreignFact(protocol: Protocol, fields: object): string {
   return `${protocol} ${JSON.stringify(fields)}`
 }
 
+export function isForeignOf(protocol: Protocol, fact: string): boolean {
+  return fact.startsWith(protocol) && fact.startsWith(' {', protocol.length)
+}
+
 /** Returns undefined for an instance of another protocol. */
 export function foreignFields(
   protocol: Protocol,
   fact: string,
 ): Readonly<Record<string, unknown>> | undefined {
-  if (!fact.startsWith(`${protocol} {`)) return undefined
+  if (!isForeignOf(protocol, fact)) return undefined
   try {
     return JSON.parse(fact.slice(protocol.length + 1)) as Record<string, unknown>
   } catch {
     return undefined
   }
+}
+
+/** A quick test, which saves decoding most facts. False if the fact has no such field at any depth. */
+export function mayHaveField(fact: string, nameStart: string): boolean {
+  return fact.includes(nameStart)
+}
+
+/**
+ * The fields with these names at any depth, if their values are texts. Lists read them for each
+ * instance, and decoding the whole fact would take several times as long.
+ */
+export class TextFields {
+  readonly #pattern: RegExp
+
+  constructor(names: readonly string[]) {
+    // JSON escapes the quotes in a text, so no text can look like a field.
+    this.#pattern = new RegExp(String.raw`([{,]"(?:${names.join('|')})":)"((?:[^"\\]|\\.)*)"`, 'g')
+  }
+
+  read(fact: string): string[] {
+    const values: string[] = []
+    // `matchAll` would copy the expression.
+    for (let match = this.#pattern.exec(fact); match; match = this.#pattern.exec(fact))
+      values.push(unescaped(match[2] ?? ''))
+    return values
+  }
+
+  /** Returns the fact with other values in these fields. */
+  replace(fact: string, change: (value: string) => string): string {
+    const field = (_: string, name: string, value: string): string =>
+      name + JSON.stringify(change(unescaped(value)))
+    return fact.replace(this.#pattern, field)
+  }
+}
+
+function unescaped(json: string): string {
+  return json.includes('\\') ? (JSON.parse(`"${json}"`) as string) : json
 }

@@ -1,12 +1,11 @@
 /**
- * Who has set an override. The origin of its stamp has the answer, as `set-by:nacos:NODE`.
+ * Who has set an override. The origin of its stamp has the answer, as `set-by:PROTOCOL:NODE`.
  * `docs/adr/0051-an-override-names-its-protocol.md` has the reasons.
  *
  * @module
  */
 
-import { LIMITS, type Protocol } from '@rollcall/protocol'
-import type { Facts } from './facts.ts'
+import { LIMITS, markedProtocol } from '@rollcall/protocol'
 import type { InstanceRecord } from './record.ts'
 import type { Stamp } from './stamp.ts'
 
@@ -25,13 +24,8 @@ export function overrideProtocol({ override, content }: InstanceRecord): string 
   const label = LABELLED.exec(override.over.by.node)?.[1]
   if (label !== undefined) return label === OPERATOR ? undefined : label
   if (!content) return undefined
-  // An override that is later than the content did not come with its mark.
+  // Releases before 0.5.0 and the catalog store no origin, so a mark in the metadata decides. An
+  // override that is later than the content did not come with that mark.
   const isLater = override.over.at > content.contentVersion.at
-  return isLater && !content.persistence ? undefined : markedProtocol(content)
-}
-
-/** Releases before 0.5.0 left only a mark in the metadata, and the catalog stores no origin either. */
-export function markedProtocol({ metadata }: Pick<Facts, 'metadata'>): Protocol | undefined {
-  if ('rollcall.maintenance' in metadata || 'rollcall.node-maintenance' in metadata) return 'consul'
-  return 'rollcall.enabled' in metadata ? 'nacos' : undefined
+  return isLater && !content.persistence ? undefined : markedProtocol(content.metadata)
 }

@@ -30,7 +30,7 @@ export interface CheckState {
   readonly ttlMs?: number
   /** The ttl has passed since the report that `status` and `output` are from. */
   readonly isLapsed?: boolean
-  /** Only in the copy of a check of the instance's node of Consul. */
+  /** Set if the check belongs to the machine of the instance, and this state is a copy. */
   readonly ofNode?: NodeCheck
 }
 
@@ -61,7 +61,7 @@ export function checksOf(persistence: Persistence | null): InstanceCheck[] {
       id: key,
       kind: ofNode?.kind ?? (state.reports === undefined ? 'called' : 'reported'),
       status: checkStatusOf(state),
-      // Users of Consul know these words.
+      // Users of other registries know these words.
       note: isLapsed === true ? `TTL expired${last}` : output,
       ...(sinceMs !== undefined && { since: sinceMs }),
       ...(ttlMs !== undefined && { ttlMs }),

@@ -7,7 +7,7 @@
 import { compareText, countOfFirst } from '@rollcall/runtime'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
 import { type Entry, ServiceTable } from './entry.ts'
-import { NameIndex, shownForeign } from '../names/name-index.ts'
+import { NameIndex, shownForeign, type Aliases } from '../names/name-index.ts'
 
 interface Placed {
   readonly text: string
@@ -15,7 +15,7 @@ interface Placed {
 }
 
 export class Table {
-  readonly names = new NameIndex()
+  readonly names: NameIndex
   /** Called after `ownCount` of a service has changed. */
   onOwnCount: ((service: ServiceTable, difference: number) => void) | undefined
   /** By env, then by name. Two look-ups are cheaper than building a joined key. */
@@ -24,6 +24,10 @@ export class Table {
   #sorted: readonly Placed[] | undefined
   /** The services that were added (true) or removed since it was sorted. */
   readonly #moved = new Map<ServiceTable, boolean>()
+
+  constructor(aliases: Aliases) {
+    this.names = new NameIndex(aliases)
+  }
 
   service(key: ServiceKey): ServiceTable | undefined {
     return this.#envs.get(key.env)?.get(key.service)

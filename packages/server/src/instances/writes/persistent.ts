@@ -79,7 +79,7 @@ export class PersistentRecords {
 
   /** Completes the facts of a definition. Throws `limit_exceeded`, `invalid_argument`, `forbidden`. */
   complete(key: InstanceKey, facts: FactsRequest): Facts {
-    // A registration of Consul's nodes has `foreign`, which the native API cannot set.
+    // Only a front of another protocol sets `foreign`. It may define instances of a reserved service.
     if (facts.foreign === undefined) checkNewName(key)
     else checkName(key, protocolOf({ registrant: facts.registrant ?? '', foreign: '' }))
     return completeFacts(facts, this.#core.options.limits.defaultTtlMs)

@@ -8,9 +8,9 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceRef } from '../record/instance-key.ts'
 import {
   checkPorts,
-  CONSUL_NODE_SERVICE,
   DISCOVERY_SERVICE,
   isForApplications,
+  isOpenToChanges,
   isReserved,
   MACHINE_SERVICE,
   reservedName,
@@ -256,8 +256,7 @@ export function persistentExists({ service, env, id }: InstanceRef): RegistryErr
 
 /** Rejects a change of a service that only the registry changes. */
 export function checkName(ref: Pick<InstanceRef, 'service'>, protocol?: string): void {
-  if (ref.service !== CONSUL_NODE_SERVICE || isForApplications(protocol))
-    checkNewName(ref, protocol)
+  if (!isOpenToChanges(ref.service) || isForApplications(protocol)) checkNewName(ref, protocol)
 }
 
 /** Rejects names under `infra.`, except for machines, which agents register. */

@@ -10,6 +10,7 @@ import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promi
 import { join } from 'node:path'
 import { hasCode } from '@rollcall/protocol'
 import { isSystemError, unlessMissing } from '@rollcall/runtime'
+import { selfRegistrationOf } from '../../bridges/consul/index.ts'
 import { checkBackup, type BackupContent } from '../../catalog/index.ts'
 
 export interface SavedBackup {
@@ -82,7 +83,10 @@ export class BackupFolder {
     await rm(this.#partial, { force: true })
     try {
       await this.#write(chunks, signal)
-      const content = await checkBackup(createReadStream(this.#partial, { signal }))
+      const content = await checkBackup(
+        createReadStream(this.#partial, { signal }),
+        selfRegistrationOf,
+      )
       await rename(this.#partial, path)
       await this.#syncNames()
       this.#checked.set(path, { version: await versionOf(path), content: Promise.resolve(content) })
@@ -97,11 +101,13 @@ export class BackupFolder {
     const version = await versionOf(path)
     const known = this.#checked.get(path)
     if (known?.version === version) return await known.content
-    const content = checkBackup(createReadStream(path, { signal })).catch((error: unknown) => {
-      if (hasCode(error, 'invalid_backup')) return undefined
-      this.#checked.delete(path)
-      throw error
-    })
+    const content = checkBackup(createReadStream(path, { signal }), selfRegistrationOf).catch(
+      (error: unknown) => {
+        if (hasCode(error, 'invalid_backup')) return undefined
+        this.#checked.delete(path)
+        throw error
+      },
+    )
     this.#checked.set(path, { version, content })
     return await content
   }

@@ -7,15 +7,16 @@
 
 import { CONSUL_NODE_SERVICE, faultsText, type CheckName } from '@rollcall/protocol'
 import { Slices, type Clock } from '@rollcall/runtime'
-import type { ConsulNodes, Limits, Shortfalls } from '../../bridges/index.ts'
-import { omittedAliasesOf, type InstancePlane } from '../../instances/index.ts'
+import type { ConsulBridge } from '../../bridges/consul/index.ts'
+import { omittedAliasesOf, type Limits, type Shortfalls } from '../../bridges/index.ts'
+import type { InstancePlane } from '../../instances/index.ts'
 import type { Findings } from './findings.ts'
 
 export interface ProgramParts {
   readonly instances: Pick<InstancePlane, 'serviceKeys' | 'snapshot'>
   readonly shortfalls: Pick<Shortfalls, 'of'>
   readonly limits: Pick<Limits, 'accounts' | 'sharesOf'>
-  readonly consulNodes: Pick<ConsulNodes, 'deserted'>
+  readonly consul: Pick<ConsulBridge, 'deserted'>
   readonly clock: Clock
 }
 
@@ -95,8 +96,8 @@ function dnsRisks({ shortfalls }: ProgramParts): string[] {
     )
 }
 
-async function consulRisks({ consulNodes }: ProgramParts): Promise<string[]> {
-  return (await consulNodes.deserted()).map(
+async function consulRisks({ consul }: ProgramParts): Promise<string[]> {
+  return (await consul.deserted()).map(
     ({ node, id }) =>
       `The services on Consul's node ${JSON.stringify(node)} are down although their checks pass, since the agent of its machine is gone; start the agent, or run "rollcall cancel ${CONSUL_NODE_SERVICE} ${id}".`,
   )

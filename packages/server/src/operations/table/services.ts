@@ -4,9 +4,9 @@
  * @module
  */
 
-import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { claimsNode } from '../../bridges/index.ts'
-import { aliasesOf, inEnvOrder, omittedAliasesOf, withoutAliases } from '../../instances/index.ts'
+import { DISCOVERY_SERVICE, NODE_MAINTENANCE_KEY } from '@rollcall/protocol'
+import { aliasesOf, omittedAliasesOf, withoutAliases } from '../../bridges/index.ts'
+import { inEnvOrder } from '../../instances/index.ts'
 import type { InstancePlane, InstanceRef, Patch, Registered } from '../../instances/index.ts'
 import type { RegisterRequest, ServiceKey } from '../../instances/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
@@ -234,9 +234,14 @@ function readableBy({ may }: Scope): (key: ServiceKey) => boolean {
   return ({ service: name, env }) => may({ area: 'services', may: 'read', name, env })
 }
 
-/** The maintenance of a whole node affects the instances of every service on it. */
+/**
+ * The maintenance of a whole node affects the instances of every service on it. A patch with a `kind`
+ * comes from the bridge that knows these services, and has checked the rights for them.
+ */
 function needOfPatch(key: ServiceKey, patch: Patch): RowNeed {
-  return claimsNode(patch) ? { name: '', env: key.env, below: 'all' } : service(key)
+  const reason = patch.metadata?.[NODE_MAINTENANCE_KEY] ?? patch.overlay?.[NODE_MAINTENANCE_KEY]
+  const claimsNode = reason !== undefined && !('kind' in patch)
+  return claimsNode ? { name: '', env: key.env, below: 'all' } : service(key)
 }
 
 function patchLine([ref, patch]: readonly [InstanceRef, Patch, ...unknown[]]): AuditSubject[] {

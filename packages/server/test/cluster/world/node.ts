@@ -8,6 +8,7 @@
 
 import { hasCode } from '@rollcall/protocol/errors'
 import { seededRandom, silentLog, sleepOn, untilAborted, type Clock } from '@rollcall/runtime'
+import { ALIASES } from '../../../src/bridges/aliases.ts'
 import { HORIZON_MS, TICK_MS } from '../../../src/instances/constants.ts'
 import type { Entry } from '../../../src/instances/table/entry.ts'
 import { InstancePlane, WarmStart } from '../../../src/instances/index.ts'
@@ -127,6 +128,7 @@ export class NodeProcess {
     this.version = node.version
     this.sim = new SimProcess({ queue, random, wallMs: () => node.wallMs(), onDone })
     this.plane = new InstancePlane({
+      aliases: ALIASES,
       node: node.options.id,
       env: 'default',
       zone: node.options.zone,

@@ -5,16 +5,10 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
-import type { PlainAnswer } from '../../../http/frequent-calls.ts'
 import type { MarkedKey } from '../../../operations/index.ts'
 import { base64Of } from '../../shared/base64.ts'
-import { JSON_TYPE } from '../../shared/json-type.ts'
 
 export const NO_BYTES = new Uint8Array()
-
-const headers = { 'content-type': JSON_TYPE }
-export const YES: PlainAnswer = { status: 200, headers, body: 'true', isShared: true }
-export const NO: PlainAnswer = { status: 200, headers, body: 'false', isShared: true }
 
 export function keyJson(entry: MarkedKey): string {
   const { key, value, flags, lockCount, holder, createRevision, modRevision } = entry

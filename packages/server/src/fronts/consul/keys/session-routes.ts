@@ -10,24 +10,19 @@ import type { FastifyInstance } from 'fastify'
 import { URGENT } from '../../../http/order/urgent-routes.ts'
 import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
-import {
-  NODE_CHECKS,
-  noteFields,
-  type NewSession,
-  type Operations,
-  type Session,
-} from '../../../operations/index.ts'
+import { NODE_CHECKS } from '../../../bridges/consul/index.ts'
+import { noteFields } from '../../../operations/index.ts'
+import type { NewSession, Operations, Session } from '../../../operations/index.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
 import { collected, listOf } from '../../shared/answers/long-text.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { viewerOf } from '../../shared/viewer-of.ts'
 import { agentOf, ownNodeName } from '../agent.ts'
-import { indexedAnswer, textAnswer, unsupported } from '../answers.ts'
+import { indexedAnswer, textAnswer, unsupported, YES } from '../answers.ts'
 import { declareRead, type Named } from './catalog-reads.ts'
 import { textIn } from '../registrations/check-body.ts'
 import { BodyFields, jsonIn } from '../fields.ts'
-import { YES } from './kv-shapes.ts'
 import { HIDDEN, type ConsulOptions } from '../options.ts'
 import { Query } from '../query.ts'
 
@@ -49,7 +44,7 @@ export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): 
   api.put('/session/create', shared, async (request, reply) => {
     const { catalog, caller } = checked(request)
     const { principals } = caller
-    const { id } = await catalog.sessions.create({ ...newSessionOf(request), principals })
+    const { id } = await catalog.sessions.create({ ...newSessionOf(request, options), principals })
     return sendPlain(reply, jsonAnswer({ ID: id }))
   })
   api.put<Named>('/session/destroy/*', { schema: HIDDEN }, async (request, reply) => {
@@ -125,7 +120,7 @@ function present({ id, note, createRevision }: Session): Readonly<Record<string,
   return { ID: id, ...noteFields(note), CreateIndex: createRevision, ModifyIndex: createRevision }
 }
 
-function newSessionOf(request: PlainRequest): NewSession {
+function newSessionOf(request: PlainRequest, { consul }: ConsulOptions): NewSession {
   const fields = new BodyFields(jsonIn(request.body))
   const atEnd = fields.text('Behavior') || 'release'
   if (atEnd !== 'release' && atEnd !== 'delete') {
@@ -151,7 +146,7 @@ function newSessionOf(request: PlainRequest): NewSession {
     ttlMs: ttlMs === 0 ? undefined : ttlMs * TTL_FACTOR,
     lockDelayMs: Math.min(delayMs, DELAY_MAX_MS),
     note: JSON.stringify(shown),
-    ties: request.operations.tiesFor({ agent: agentOf(request), node, checks }),
+    ties: consul.tiesFor(request.operations, { agent: agentOf(request), node, checks }),
   }
 }
 

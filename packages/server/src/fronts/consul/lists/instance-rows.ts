@@ -6,13 +6,8 @@
  */
 
 import { hash } from 'node:crypto'
-import {
-  NODE_ID,
-  placesOf,
-  wallMsOf,
-  type NodeFields,
-  type ShownInstance,
-} from '../../../operations/index.ts'
+import { NODE_ID, type NodeFields } from '../../../bridges/consul/index.ts'
+import { placesOf, wallMsOf, type ShownInstance } from '../../../operations/index.ts'
 import {
   entryOf,
   entryOfAgent,

@@ -5,7 +5,7 @@
  */
 
 import { CHECK_STATUSES, invalidArgument } from '@rollcall/protocol'
-import type { NodeFields } from '../../../operations/index.ts'
+import type { NodeFields } from '../../../bridges/consul/index.ts'
 import type { ConsulCheck } from '../entry.ts'
 import { compileFilter, type Filter, type Shape } from '../filter.ts'
 import { InstanceRows, type ListRow } from './instance-rows.ts'

@@ -8,6 +8,7 @@
 import { crc32 } from 'node:zlib'
 import { CONSUL_NODE_SERVICE, isLoopbackAddress, isReserved } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
+import { hasRegistration } from '../../../bridges/consul/index.ts'
 import { hasAlias, inCapitals, toReadSome } from '../../../operations/index.ts'
 import type { Operations, ServiceKey, ShownInstance } from '../../../operations/index.ts'
 import type { Need } from '../../../security/index.ts'
@@ -149,9 +150,9 @@ export function toList({ instances }: Operations): Need {
   return { ...toReadSome('services'), env: instances.place.env }
 }
 
-/** Consul returns the address of its own registrations to everybody. */
-export function isLocal({ content: { addresses, foreign } }: LiveRecord): boolean {
-  return !foreign.startsWith('consul ') && addresses.some(isLoopbackAddress)
+/** Whether callers on other machines are offered fewer addresses. As in Consul, a registration shows all. */
+export function isLocal({ content }: LiveRecord): boolean {
+  return !hasRegistration(content) && content.addresses.some(isLoopbackAddress)
 }
 
 function instancesOf({ operations, service: asked }: ListSource, key: ServiceKey): ShownInstance[] {

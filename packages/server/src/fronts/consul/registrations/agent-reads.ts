@@ -9,7 +9,13 @@ import { originalName } from '@rollcall/protocol'
 import { awaited, stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../../http/frequent-calls.ts'
-import { isMadeByAgent, isNode, NODE_CHECKS, type Indexed } from '../../../operations/index.ts'
+import {
+  type Resolver,
+  isMadeByAgent,
+  isNode,
+  NODE_CHECKS,
+  type Indexed,
+} from '../../../bridges/consul/index.ts'
 import { digestOf } from '../../../security/index.ts'
 import { DATACENTER } from '../../shared/servers.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
@@ -28,6 +34,7 @@ import { CHECK_SHAPE, SERVICE_SHAPE } from '../filter-shapes.ts'
 interface Read {
   readonly request: FastifyRequest<WithId>
   readonly query: Query
+  readonly resolver: Resolver
   readonly clock: Clock
 }
 
@@ -50,10 +57,14 @@ const HANDLERS: Readonly<Record<string, (read: Read) => Later<PlainAnswer>>> = {
   'health/service/name/*': (read) => stepwise(read.clock, healthByName(read)),
 }
 
-export function addAgentReads(api: FastifyInstance, { clock }: ConsulOptions): void {
+export function addAgentReads(api: FastifyInstance, { consul, clock }: ConsulOptions): void {
   for (const [path, handler] of Object.entries(HANDLERS)) {
     api.get<WithId>(`/agent/${path}`, { schema: HIDDEN }, async (request, reply) => {
-      return sendPlain(reply, await handler({ request, query: new Query(request), clock }))
+      const resolver = consul.resolver(request.operations)
+      return sendPlain(
+        reply,
+        await handler({ request, query: new Query(request), resolver, clock }),
+      )
     })
   }
 }
@@ -137,22 +148,18 @@ function worstOf(found: readonly Aggregated[]): Aggregated {
   return (Object.keys(STATUSES) as Aggregated[]).find((one) => found.includes(one)) ?? 'passing'
 }
 
-function entryById({ request }: Read): ConsulEntry | undefined {
+function entryById({ request, resolver }: Read): ConsulEntry | undefined {
   const asked = { agent: agentOf(request), by: 'id', id: request.params['*'] } as const
-  const found = request.operations.localIds.resolver.find(asked)
-  return found && presented(found)
+  const found = resolver.find(asked)
+  return found && entryOf(found.instance, { datacenter: DATACENTER })
 }
 
-function ownOf({ request }: Read): Indexed[] {
-  return request.operations.localIds.resolver.ofAgent(agentOf(request))
+function ownOf({ request, resolver }: Read): Indexed[] {
+  return resolver.ofAgent(agentOf(request))
 }
 
 function servicesOf(read: Read): Indexed[] {
   return ownOf(read).filter(({ registration }) => !isNode(registration))
-}
-
-function presented({ instance }: Indexed): ConsulEntry {
-  return entryOf(instance, { datacenter: DATACENTER })
 }
 
 /** Presents the registrations as they are now, also if they change between two slices. */

@@ -11,14 +11,21 @@ import {
   type PlainAnswer,
   type PlainRequest,
 } from '../../../http/frequent-calls.ts'
-import { isMadeByAgent, NODE_CHECKS, nodeOfAgent, PROXY } from '../../../operations/index.ts'
-import { takenOver, TRUST_PROXY, UNIQUE_IDS } from '../../../operations/index.ts'
-import type { Agent, NodeFields, Registration } from '../../../operations/index.ts'
+import {
+  isMadeByAgent,
+  NODE_CHECKS,
+  nodeOfAgent,
+  PROXY,
+  takenOver,
+  TRUST_PROXY,
+  UNIQUE_IDS,
+} from '../../../bridges/consul/index.ts'
+import type { Agent, NodeFields, Registrar, Registration } from '../../../bridges/consul/index.ts'
 import { agentOf, senderOf } from '../agent.ts'
 import { DONE, textAnswer, unsupported } from '../answers.ts'
 import { checkIn, invalidCheck, statusIn, textIn } from './check-body.ts'
 import { BodyFields, jsonIn } from '../fields.ts'
-import { HIDDEN } from '../options.ts'
+import { HIDDEN, type ConsulOptions } from '../options.ts'
 import { Query } from '../query.ts'
 import { checksIn, refuseNamespaces, serviceIn } from './service-body.ts'
 
@@ -27,7 +34,7 @@ export interface WithId {
   readonly Params: { readonly '*': string }
 }
 type Request = PlainRequest<WithId>
-type Handler = (request: Request) => PlainAnswer | Promise<PlainAnswer>
+type Handler = (request: Request, registrar: Registrar) => PlainAnswer | Promise<PlainAnswer>
 
 /** The limit of Consul for a request. */
 export const BODY_MAX_BYTES = 512 * 1_024
@@ -48,7 +55,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
 /** A report is the heartbeat of a TTL check. */
 const REPORT = /^check\/(?:pass|warn|fail|update)\//
 
-export function addAgentRoutes(api: FastifyInstance): void {
+export function addAgentRoutes(api: FastifyInstance, { consul }: ConsulOptions): void {
   for (const [path, handler] of Object.entries(HANDLERS)) {
     declareFrequent<WithId>(api, {
       method: 'PUT',
@@ -57,12 +64,12 @@ export function addAgentRoutes(api: FastifyInstance): void {
       config: { isUrgent: REPORT.test(path) },
       takes: 'bytes',
       bodyLimit: BODY_MAX_BYTES,
-      handle: handler,
+      handle: (request) => handler(request, consul.registrar(request.operations)),
     })
   }
 }
 
-async function registerService(request: Request): Promise<PlainAnswer> {
+async function registerService(request: Request, registrar: Registrar): Promise<PlainAnswer> {
   const replacesChecks = new Query(request).flag('replace-existing-checks')
   const fields = bodyOf(request)
   const { kept, service, facts } = serviceIn(fields, 'Name')
@@ -70,80 +77,77 @@ async function registerService(request: Request): Promise<PlainAnswer> {
   fields.refuseUnread()
   const registration = Object.assign({}, kept, nodeOf(agentOf(request), kept.address))
   const wanted = { service, facts, registration, checks, replacesChecks, from: senderOf(request) }
-  await request.operations.localIds.register(wanted)
+  await registrar.register(wanted)
   return DONE
 }
 
-async function deregisterService(request: Request): Promise<PlainAnswer> {
-  await request.operations.localIds.deregister({
-    agent: agentOf(request),
-    by: 'id',
-    id: idIn(request),
-  })
+async function deregisterService(request: Request, registrar: Registrar): Promise<PlainAnswer> {
+  await registrar.deregister({ agent: agentOf(request), by: 'id', id: idIn(request) })
   return DONE
 }
 
-async function maintainService(request: Request): Promise<PlainAnswer> {
+async function maintainService(request: Request, registrar: Registrar): Promise<PlainAnswer> {
   const [reason, id] = [reasonIn(request), idIn(request)]
   const asked = { agent: agentOf(request), by: 'id', id } as const
-  if (await request.operations.localIds.maintain(asked, reason)) return DONE
+  if (await registrar.maintain(asked, reason)) return DONE
   return textAnswer(404, `No service registered with ID ${JSON.stringify(id)}`)
 }
 
-async function maintainNode(request: Request): Promise<PlainAnswer> {
+async function maintainNode(request: Request, registrar: Registrar): Promise<PlainAnswer> {
   const reason = reasonIn(request)
-  await request.operations.localIds.maintainNode(ownNode(request), reason)
+  await registrar.maintainNode(ownNode(request), reason)
   return DONE
 }
 
-async function registerCheck(request: Request): Promise<PlainAnswer> {
+async function registerCheck(request: Request, registrar: Registrar): Promise<PlainAnswer> {
   const fields = bodyOf(request)
   refuseNamespaces(fields)
   const [name, serviceId] = [textIn(fields, 'Name'), textIn(fields, 'ServiceID')]
   if (name === undefined) throw invalidArgument('Missing check name; set Name.')
   const check = checkIn(fields, textIn(fields, 'ID') ?? name)
   if (!check) throw invalidCheck('set HTTP, TCP, GRPC or TTL')
-  const { localIds } = request.operations
   const change = { added: [check], from: senderOf(request) }
   if (serviceId === undefined) {
     if (isMadeByAgent(check.kept.id)) throw invalidCheck('its ID is reserved; choose another')
     const node = ownNode(request)
-    await localIds.changeNode(node, { ...change, edit: (old) => takenOver(old, node) })
+    await registrar.changeNode(node, { ...change, edit: (old) => takenOver(old, node) })
     return DONE
   }
   const asked = { agent: agentOf(request), by: 'id', id: serviceId } as const
-  if (await localIds.change(asked, change)) return DONE
+  if (await registrar.change(asked, change)) return DONE
   return textAnswer(404, `ServiceID ${JSON.stringify(serviceId)} does not exist`)
 }
 
-async function deregisterCheck(request: Request): Promise<PlainAnswer> {
+async function deregisterCheck(request: Request, registrar: Registrar): Promise<PlainAnswer> {
   const id = idIn(request)
   if (isMadeByAgent(id) && id !== NODE_CHECKS.alive) {
     throw unsupported('the removal of a check of maintenance', 'end it with ?enable=false')
   }
   const asked = { agent: agentOf(request), by: 'check', id } as const
-  await request.operations.localIds.change(asked, { removed: id, from: senderOf(request) })
+  await registrar.change(asked, { removed: id, from: senderOf(request) })
   return DONE
 }
 
 function reportAs(status: CheckStatus): Handler {
-  return (request) => report(request, { status, note: new Query(request).text('note') })
+  return (request, registrar) =>
+    report(request, registrar, { status, note: new Query(request).text('note') })
 }
 
-function updateCheck(request: Request): PlainAnswer {
+function updateCheck(request: Request, registrar: Registrar): PlainAnswer {
   const fields = bodyOf(request)
   const status = statusIn(fields)
   if (!status) throw invalidArgument('Invalid check status; use passing, warning or critical.')
-  return report(request, { status, note: fields.text('Output') ?? '' })
+  return report(request, registrar, { status, note: fields.text('Output') ?? '' })
 }
 
 /** Every release of Spring registers again after 500, and some clients look for these words. */
 function report(
   request: Request,
+  registrar: Registrar,
   { status, note }: { status: CheckStatus; note: string },
 ): PlainAnswer {
   const key = request.params['*']
-  const outcome = request.operations.localIds.report(agentOf(request), { key, status, note })
+  const outcome = registrar.report(agentOf(request), { key, status, note })
   if (outcome === 'done') return DONE
   const why = outcome === 'ambiguous' ? `Several instances have or had this id. ${UNIQUE_IDS} ` : ''
   return textAnswer(500, `${why}CheckID ${JSON.stringify(key)} does not have associated TTL`)

@@ -6,35 +6,25 @@
 
 import { invalidArgument, LIMITS } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
-import {
-  declareFrequent,
-  type PlainAnswer,
-  type PlainRequest,
-} from '../../../http/frequent-calls.ts'
-import {
-  NODE_ID,
-  nodeFieldsOf,
-  type CatalogEntry,
-  type WantedCheck,
-} from '../../../operations/index.ts'
-import { JSON_TYPE } from '../../shared/json-type.ts'
+import { declareFrequent, type PlainRequest } from '../../../http/frequent-calls.ts'
+import { NODE_ID, nodeFieldsOf } from '../../../bridges/consul/index.ts'
+import type { CatalogEntry, WantedCheck } from '../../../bridges/consul/index.ts'
+import { YES } from '../answers.ts'
 import { BODY_MAX_BYTES } from './agent-routes.ts'
 import { senderOf } from '../agent.ts'
 import { catalogCheckIn, textIn } from './check-body.ts'
 import { BodyFields, jsonIn } from '../fields.ts'
-import { HIDDEN } from '../options.ts'
+import { HIDDEN, type ConsulOptions } from '../options.ts'
 import { checkDatacenter, Query } from '../query.ts'
 import { refuseNamespaces, serviceIn } from './service-body.ts'
 
-interface Write {
+interface Write extends Pick<ConsulOptions, 'consul'> {
   readonly request: PlainRequest
   readonly fields: BodyFields
   readonly node: string
 }
 
-const TRUE: PlainAnswer = { status: 200, headers: { 'content-type': JSON_TYPE }, body: 'true' }
-
-export function addCatalogWrites(api: FastifyInstance): void {
+export function addCatalogWrites(api: FastifyInstance, { consul }: ConsulOptions): void {
   for (const [path, apply] of Object.entries({ register, deregister })) {
     declareFrequent(api, {
       method: 'PUT',
@@ -53,16 +43,16 @@ export function addCatalogWrites(api: FastifyInstance): void {
             `Must provide a Node of 1 to ${LIMITS.hostnameMaxLength} characters.`,
           )
         }
-        await apply({ request, fields, node })
-        return TRUE
+        await apply({ consul, request, fields, node })
+        return YES
       },
     })
   }
 }
 
-async function register({ request, fields, node }: Write): Promise<void> {
+async function register({ consul, request, fields, node }: Write): Promise<void> {
   const given = fields.object('Service')
-  await request.operations.namedNodes.register({
+  await consul.catalogWriter(request.operations).register({
     node: nodeFieldsOf({
       node,
       nodeAddress: textIn(fields, 'Address'),
@@ -77,13 +67,15 @@ async function register({ request, fields, node }: Write): Promise<void> {
   })
 }
 
-async function deregister({ request, fields, node }: Write): Promise<void> {
-  const { localIds, namedNodes } = request.operations
+async function deregister({ consul, request, fields, node }: Write): Promise<void> {
+  const { operations } = request
   const [id, removed] = [textIn(fields, 'ServiceID'), textIn(fields, 'CheckID')]
-  if (id !== undefined) await namedNodes.deregisterService(node, id)
-  else if (removed === undefined) await namedNodes.deregisterNode(node)
-  else
-    await localIds.change({ node, by: 'check', id: removed }, { removed, from: senderOf(request) })
+  if (id !== undefined) await consul.catalogWriter(operations).deregisterService(node, id)
+  else if (removed === undefined) await consul.deregisterNode(operations, node)
+  else {
+    const change = { removed, from: senderOf(request) }
+    await consul.registrar(operations).change({ node, by: 'check', id: removed }, change)
+  }
 }
 
 function checksIn(fields: BodyFields): CatalogEntry['checks'] {

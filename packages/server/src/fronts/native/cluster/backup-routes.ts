@@ -31,17 +31,17 @@ export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app,
     bodyLimit: options.limits.restoreBodyMaxBytes,
     handle: async (request, reply) => {
       const { ns, dryRun, consulServices } = request.query
-      const [isDryRun, withConsulServices] = [dryRun === '1', consulServices === '1']
-      if (withConsulServices && ns !== undefined) {
+      const [isDryRun, withSelfRegistered] = [dryRun === '1', consulServices === '1']
+      if (withSelfRegistered && ns !== undefined) {
         const message =
           'A subtree has no services of Consul. Omit them, or restore the whole catalog.'
         throw invalidArgument(message, { field: 'consulServices' })
       }
-      const how = { reply, isDryRun, withConsulServices, ns }
+      const how = { reply, isDryRun, withSelfRegistered, ns }
       const answer = await restoreFrom(options, request, how)
       tellWritten(reply, answer)
-      const { isBehind: _isBehind, ...body } = answer
-      return body
+      const { isBehind: _isBehind, selfRegistered, ...body } = answer
+      return { ...body, ...(selfRegistered && { consulServices: selfRegistered }) }
     },
   })
 

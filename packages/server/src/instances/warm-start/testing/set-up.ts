@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { seededRandom, start, type Clock, type Random } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
+import { ALIASES } from '../../../bridges/aliases.ts'
 import { createHandles } from '../../../telemetry/metrics/handles.ts'
 import type { InstanceKey } from '../../record/instance-key.ts'
 import { recordingLog } from '../../../testing/index.ts'
@@ -64,6 +65,7 @@ function newNode(folder: string, fake: FakeClock, options: NodeSetUp) {
   const { stopWithinMs = HOUR_MS, journalLimits } = options
   const { log, lines } = recordingLog()
   const plane = new InstancePlane({
+    aliases: ALIASES,
     node,
     env: 'default',
     zone: 'z1',

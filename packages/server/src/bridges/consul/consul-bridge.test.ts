@@ -211,7 +211,7 @@ describe('the node of an agent', () => {
     machine('web-1')()
     const stop = machine('web-1')
     await t.pass(4_000)
-    expect((await t.consulNodes.endlessSessions()).map(({ name }) => name)).toEqual(['untied'])
+    expect((await t.consul.endlessSessions()).map(({ name }) => name)).toEqual(['untied'])
     stop()
     await t.pass(GONE_AFTER_MS - 2_000)
     machine('web-1')

@@ -1,0 +1,53 @@
+/**
+ * What a caller may do with services. The operations check each call anyway. These questions come
+ * earlier: they select among registrations, and refuse a request before its first effect.
+ *
+ * @module
+ */
+
+import type { InstanceKey, ServiceKey } from '../../instances/index.ts'
+import { toWrite, type Instances, type Operations } from '../../operations/index.ts'
+import type { Need } from '../../security/index.ts'
+
+/** The operations that this folder uses. Those of a request check rights and limits, and write audit lines. */
+export interface CallerOperations extends Pick<Operations, 'caller' | 'demand' | 'persistent'> {
+  readonly instances: Pick<Instances, 'place' | 'gapToPeers' | 'set' | 'cancelAnywhere' | 'shipped'>
+}
+
+/** The operations that the audit line of a refusal can name. */
+export type GuardedOperation =
+  | `instances.${'list' | 'set' | 'cancelAnywhere'}`
+  | `persistent.${'register' | 'report'}`
+
+export class ServiceRights {
+  readonly #operations: CallerOperations
+  readonly #ofAll: Need & Pick<ServiceKey, 'env'>
+
+  constructor(operations: CallerOperations) {
+    const { env } = operations.instances.place
+    this.#operations = operations
+    this.#ofAll = { area: 'services', may: 'write', name: '', env, below: 'all' }
+  }
+
+  /** Without a service: for all services of the default env. */
+  may(level: Need['may'], key?: ServiceKey): boolean {
+    const { rights } = this.#operations.caller
+    return rights.isAll || rights.allows({ ...(key ? toWrite(key) : this.#ofAll), may: level })
+  }
+
+  /** Refuses unless the caller may write the instance. The error names no service that it may not read. */
+  demand(operation: GuardedOperation, key: ServiceKey & Partial<InstanceKey>): void {
+    if (this.may('write', key)) return
+    // A key without a zone comes from the request, so the caller knows the name already.
+    const isHidden = key.zone !== undefined && !this.may('read', key)
+    const subject = { name: key.service, env: key.env, id: key.id }
+    this.#operations.demand(operation, [isHidden ? this.#ofAll : toWrite(key)], subject)
+  }
+
+  /** Refuses a caller without the right for any service, which would otherwise learn that an id is unknown. */
+  demandSome(operation: GuardedOperation, id: string): void {
+    const may = operation === 'instances.list' ? 'read' : 'write'
+    const { env } = this.#ofAll
+    this.#operations.demand(operation, [{ ...this.#ofAll, may, below: 'some' }], { env, id })
+  }
+}
