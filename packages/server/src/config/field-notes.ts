@@ -40,6 +40,9 @@ interface LimitRange {
   readonly maximum?: number
 }
 
+/** The maximum of a duration that has no other limit. */
+export const CENTURY_MS = 3_155_760_000_000
+
 /** Checks the type of literal notes. */
 export function notes(about: OptionNotes): OptionNotes {
   return about

@@ -1,7 +1,6 @@
+import { LINE_FEED } from '../engine/json-value.ts'
 import { invalidBackup } from './faults.ts'
 import { LINE_MAX_BYTES } from './format.ts'
-
-const NEWLINE = 10
 
 /** Splits bytes into lines, and keeps one line in memory at most. */
 export class Lines {
@@ -28,7 +27,7 @@ export class Lines {
   *cut(chunk: Uint8Array): Generator<Buffer, void, undefined> {
     let from = 0
     for (;;) {
-      const end = chunk.indexOf(NEWLINE, from)
+      const end = chunk.indexOf(LINE_FEED, from)
       const part = chunk.subarray(from, end < 0 ? chunk.length : end)
       this.#hold(part)
       if (end < 0) return

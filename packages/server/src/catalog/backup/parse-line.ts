@@ -5,12 +5,12 @@
  */
 
 import { isUtf8 } from 'node:buffer'
+import { tryJson } from '@rollcall/runtime'
+import { isObject } from '../engine/json-value.ts'
+import { TTL_MAX_MS } from '../engine/lease-terms.ts'
 import { LEASE_LIMITS } from '../limits.ts'
 import { invalidBackup, type BackupFault } from './faults.ts'
 import { FORMAT, VERSION, type BackupEnd, type BackupHeader, type BackupLease } from './format.ts'
-
-/** Ten days, the longest ttl that an engine grants. */
-const TTL_MAX_MS = 864_000_000
 
 export interface BackupEntry {
   readonly key: string
@@ -97,22 +97,10 @@ function endOf(fields: Fields, line: number): BackupEnd {
 
 function fieldsOf(bytes: Buffer, line: number): Fields {
   if (!isUtf8(bytes)) throw invalidBackup(line, 'not_utf8', 'it is not UTF-8.')
-  const content = parsed(bytes)
+  const content = tryJson(bytes.toString())
   if (isObject(content)) return content
   const reason: BackupFault = line === 1 ? 'header' : 'not_json'
   throw invalidBackup(line, reason, 'it is not a JSON object.')
-}
-
-function parsed(bytes: Buffer): unknown {
-  try {
-    return JSON.parse(bytes.toString())
-  } catch {
-    return undefined
-  }
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 function hasOnly(fields: Fields, names: readonly string[]): boolean {

@@ -11,6 +11,7 @@ import { invariant, Slices, type Clock } from '@rollcall/runtime'
 import type { CatalogMemory } from '../catalog-core.ts'
 import { holdDefinitions, type RestoreHold } from '../definitions/restore-hold.ts'
 import type { Engine, Replaced } from '../engine.ts'
+import { unavailable } from '../engine/refusals.ts'
 import { BackupReader, type BackupSummary } from './backup-reader.ts'
 import { countData } from './data-records.ts'
 import { countDeletions, type Deletions } from './deletions.ts'
@@ -247,5 +248,5 @@ function share(part: number, whole: number): number {
 
 function cancelled(): RegistryError {
   const message = 'The restore was cancelled before the backup had arrived; nothing changed.'
-  return new RegistryError('unavailable', message, { details: { reason: 'called_off' } })
+  return unavailable(message, 'called_off')
 }

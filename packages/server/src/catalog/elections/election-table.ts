@@ -1,4 +1,5 @@
 import type { KeyValue } from '../engine.ts'
+import { LINE_FEED } from '../engine/json-value.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, parseCandidacyKey } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
@@ -20,15 +21,13 @@ export interface Candidacy {
   readonly lease: number
 }
 
-const NEWLINE = 10
-
 /** Encodes the stored value of a candidacy: a line with the time, then the bytes of the candidate. */
 export function encodeCandidacy({ sinceMs, value }: Pick<Candidacy, 'sinceMs' | 'value'>): Buffer {
   return Buffer.concat([Buffer.from(`${sinceMs}\n`), value])
 }
 
 function decodeCandidacy(stored: Uint8Array): Pick<Candidacy, 'sinceMs' | 'value'> {
-  const end = stored.indexOf(NEWLINE)
+  const end = stored.indexOf(LINE_FEED)
   const sinceMs = Number(Buffer.from(stored.subarray(0, end)).toString())
   return { sinceMs, value: stored.subarray(end + 1) }
 }

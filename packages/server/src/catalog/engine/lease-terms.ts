@@ -11,7 +11,7 @@ import type { Random } from '@rollcall/runtime'
 const TTL_MIN_MS = 2_000
 const SECOND_MS = 1_000
 /** Ten days: more than any API grants, with room for what the plane adds. */
-const TTL_MAX_MS = 864_000_000
+export const TTL_MAX_MS = 864_000_000
 const HALF_BITS = 26
 const HIGH_BITS = 27
 
@@ -33,11 +33,12 @@ export function checkLeaseId(id: number): void {
   throw invalidArgument('A lease id must be an integer from 1 to 2^53 - 1.', { field: 'lease' })
 }
 
-/** From 1 to 2^53 - 1. The engine has to check whether the id exists. */
-export function drawLeaseId(random: Random): number {
+/** Draws an id from 1 to 2^53 - 1 that is not taken. Without `isTaken`, the engine has to check that. */
+export function drawLeaseId(random: Random, isTaken?: (id: number) => boolean): number {
   const high = Math.floor(random() * 2 ** HIGH_BITS)
   const low = Math.floor(random() * 2 ** HALF_BITS)
-  return Math.max(1, high * 2 ** HALF_BITS + low)
+  const id = Math.max(1, high * 2 ** HALF_BITS + low)
+  return isTaken?.(id) === true ? drawLeaseId(random, isTaken) : id
 }
 
 export function leaseNotFound(id: number): RegistryError {

@@ -11,6 +11,14 @@ export function shuttingDown(): RegistryError {
 }
 
 export function restoring(): RegistryError {
-  const message = 'A restore is already running; wait until it has finished.'
-  return new RegistryError('unavailable', message, { details: { reason: 'restoring' } })
+  return unavailable('A restore is already running; wait until it has finished.', 'restoring')
+}
+
+export function restoreCancelled(): RegistryError {
+  return unavailable('The restore was cancelled; nothing was changed.', 'called_off')
+}
+
+/** `reason` lets a program tell the causes apart. */
+export function unavailable(message: string, reason: string): RegistryError {
+  return new RegistryError('unavailable', message, { details: { reason } })
 }

@@ -5,9 +5,11 @@
  * @module
  */
 
+import { tryJson } from '@rollcall/runtime'
 import { Type, type Static } from 'typebox'
 import { Check } from 'typebox/value'
 import type { KeyValue } from '../engine.ts'
+import { LINE_FEED } from '../engine/json-value.ts'
 import { parseHistoryKey } from '../key-schema.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 
@@ -34,7 +36,6 @@ const Rule = Type.Object({
 })
 export type Rule = Static<typeof Rule>
 
-const LINE_FEED = 10
 /** No commit comes so long after the newest revision that its writer knew, but a restore does. */
 const RESTORED_DISTANCE = 500_000
 
@@ -74,9 +75,5 @@ export function withOwnRevision(entry: KeyValue): KeyValue {
 
 function firstLine(record: Uint8Array): unknown {
   const end = Math.max(0, record.indexOf(LINE_FEED))
-  try {
-    return JSON.parse(Buffer.from(record.buffer, record.byteOffset, end).toString())
-  } catch {
-    return undefined
-  }
+  return tryJson(Buffer.from(record.buffer, record.byteOffset, end).toString())
 }

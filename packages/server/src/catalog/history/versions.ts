@@ -5,7 +5,7 @@
  */
 
 import type { HeldKey } from '../view/kv-table.ts'
-import type { PackedValue } from '../view/packed-value.ts'
+import { isSameValue, type PackedValue } from '../view/packed-value.ts'
 import type { Bearer } from './history-record.ts'
 
 export interface Version {
@@ -73,10 +73,4 @@ function isSameState(before: Version | undefined, after: Version): boolean {
   if (after.bytes === undefined) return before?.bytes === undefined
   if (before?.value === undefined || after.value === undefined) return false
   return isSameValue(before.value, after.value)
-}
-
-/** Values of the same length are packed in the same way. */
-function isSameValue(left: PackedValue, right: PackedValue): boolean {
-  if (typeof left === 'string' || typeof right === 'string') return left === right
-  return left.length === right.length && Buffer.compare(left, right) === 0
 }

@@ -7,6 +7,7 @@
 
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import { SCHEMA_LIMITS } from '../limits.ts'
+import { unescapePointer } from './schema-words.ts'
 
 const FIELD = 'schema'
 /** Keywords that refer to other documents, create cycles, or make validation asynchronous. */
@@ -63,7 +64,7 @@ const NAMED: ReadonlySet<string> = new Set([
 function resolve(schema: object, reference: string): object {
   let found: unknown = schema
   for (const step of reference.slice(LOCAL.length).split('/')) {
-    const name = step.replaceAll('~1', '/').replaceAll('~0', '~')
+    const name = unescapePointer(step)
     const isThere = typeof found === 'object' && found !== null && Object.hasOwn(found, name)
     found = isThere ? (found as Readonly<Record<string, unknown>>)[name] : undefined
   }

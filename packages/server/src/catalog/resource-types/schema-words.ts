@@ -54,7 +54,7 @@ export function misfitOf(errors: readonly ErrorObject[]): Misfit {
 /** Returns a sentence without its full stop, such as `the property "size" is required`. */
 export function sentenceOf({ path, reason }: Misfit): string {
   if (path === '') return `the resource ${reason}`
-  return `the property "${path.slice(1).replaceAll('~1', '/').replaceAll('~0', '~')}" ${reason}`
+  return `the property "${unescapePointer(path.slice(1))}" ${reason}`
 }
 
 /** Explains why a schema itself was rejected. */
@@ -156,4 +156,9 @@ function fieldsOf(value: unknown): Fields {
 
 function escapePointer(name: string): string {
   return name.replaceAll('~', '~0').replaceAll('/', '~1')
+}
+
+/** Returns the name of a property from one step of a JSON pointer. */
+export function unescapePointer(step: string): string {
+  return step.replaceAll('~1', '/').replaceAll('~0', '~')
 }

@@ -7,6 +7,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import { Ajv2020, type Options, type ValidateFunction } from 'ajv/dist/2020.js'
+import { isObject } from '../engine/json-value.ts'
 import { PatternCache } from '../patterns/patterns.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import { checkSchemaShape, refused } from './schema-weight.ts'
@@ -46,7 +47,7 @@ const META = new Ajv2020(OPTIONS)
 
 /** Throws `invalid_argument` with the reason, or `limit_exceeded`. */
 export function compileSchema(schema: unknown): Schema {
-  if (typeof schema !== 'object' || schema === null || Array.isArray(schema)) {
+  if (!isObject(schema)) {
     throw refused('it must be a JSON object')
   }
   checkSchemaShape(schema)

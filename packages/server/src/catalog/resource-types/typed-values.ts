@@ -6,6 +6,7 @@
  */
 
 import type { ErrorObject } from 'ajv/dist/2020.js'
+import { unescapePointer } from './schema-words.ts'
 
 export type TypedValues = Readonly<Record<string, string | number | boolean>>
 
@@ -21,7 +22,7 @@ export function retyped(
 ): TypedValues | undefined {
   let changed: Record<string, string | number | boolean> | undefined
   for (const error of errors) {
-    const name = error.instancePath.slice(1).replaceAll('~1', '/').replaceAll('~0', '~')
+    const name = unescapePointer(error.instancePath.slice(1))
     const text = values[name]
     const value = typeof text === 'string' ? valueOf(text) : undefined
     if (value === undefined || !typesOf(error).includes(typeof value)) continue

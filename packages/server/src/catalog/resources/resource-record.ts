@@ -1,4 +1,4 @@
-import { decodeJson, encodeJson } from '../engine/json-value.ts'
+import { decodeJson, encodeJson, isObject } from '../engine/json-value.ts'
 
 export type Properties = Readonly<Record<string, string>>
 /**
@@ -39,12 +39,10 @@ function inOrder(properties: Properties): Properties {
 export function isResource(value: Uint8Array): boolean {
   try {
     const { id, properties } = decodeResource(value) as { id: unknown; properties: unknown }
-    const isMap =
-      typeof properties === 'object' && properties !== null && !Array.isArray(properties)
     return (
       typeof id === 'string' &&
       id !== '' &&
-      isMap &&
+      isObject(properties) &&
       Object.values(properties).every((text) => typeof text === 'string')
     )
   } catch {

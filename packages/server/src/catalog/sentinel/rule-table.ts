@@ -1,4 +1,6 @@
+import { tryJson } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
+import { isObject } from '../engine/json-value.ts'
 import { FAMILY, parseSentinelRulesKey } from '../key-schema.ts'
 import { KvTable } from '../view/kv-table.ts'
 import type { Reducer } from '../view/reducer.ts'
@@ -19,16 +21,8 @@ export interface StoredRules {
 
 /** Returns undefined for another format. */
 export function decodeRules(value: Uint8Array): Rules | undefined {
-  try {
-    const rules: unknown = JSON.parse(new TextDecoder().decode(value))
-    return Array.isArray(rules) && rules.every(isRule) ? rules : undefined
-  } catch {
-    return undefined
-  }
-}
-
-function isRule(rule: unknown): rule is Rules[number] {
-  return typeof rule === 'object' && rule !== null && !Array.isArray(rule)
+  const rules = tryJson(new TextDecoder().decode(value))
+  return Array.isArray(rules) && rules.every(isObject) ? rules : undefined
 }
 
 /**

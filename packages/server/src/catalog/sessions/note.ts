@@ -5,6 +5,8 @@
  * @module
  */
 
+import { tryJson } from '@rollcall/runtime'
+
 export interface Described {
   readonly name: string
   readonly node: string
@@ -17,11 +19,7 @@ const PART = /([\d.]+)([^\d.]+)/g
 
 /** Returns no fields for invalid JSON, since a restored backup may contain any note. */
 export function noteFields(note: string): Readonly<Record<string, unknown>> {
-  try {
-    return { ...(JSON.parse(note) as object) }
-  } catch {
-    return {}
-  }
+  return { ...(tryJson(note) as object) }
 }
 
 export function describedBy(note: string): Described {

@@ -6,11 +6,9 @@
 
 import { LIMITS } from '@rollcall/protocol'
 import { Type } from 'typebox'
-import { limit, notes } from '../field-notes.ts'
+import { limit, notes, CENTURY_MS } from '../field-notes.ts'
 
 const MINUTE_MS = 60_000
-/** A century. */
-const LONG_MS = 3_155_760_000_000
 
 export const MachinesSchema = Type.Object(
   {
@@ -39,7 +37,7 @@ export const MachinesSchema = Type.Object(
         raising: 'A machine that is gone stays `online` for longer.',
         lowering: 'Machines that restart become `dead`, and each change of status is a commit.',
       },
-      { maximum: LONG_MS },
+      { maximum: CENTURY_MS },
     ),
     removeAfterMs: limit(
       0,
@@ -51,7 +49,7 @@ export const MachinesSchema = Type.Object(
         lowering:
           'A machine that was off for a long time has to be added to its namespaces again by hand, unless their `match` finds it.',
       },
-      { minimum: 0, maximum: LONG_MS },
+      { minimum: 0, maximum: CENTURY_MS },
     ),
     reportTtlMs: limit(
       30 * MINUTE_MS,

@@ -7,10 +7,7 @@
 
 import { LIMITS } from '@rollcall/protocol'
 import { Type } from 'typebox'
-import { limit } from '../field-notes.ts'
-
-/** A century. */
-const LONG_MS = 3_155_760_000_000
+import { limit, CENTURY_MS } from '../field-notes.ts'
 
 export const SentinelSchema = Type.Object(
   {
@@ -46,5 +43,5 @@ export const SentinelSchema = Type.Object(
 
 function timer(description: string, raising: string, lowering: string) {
   const notes = { description, unit: 'milliseconds', raising, lowering }
-  return limit(0, notes, { minimum: 0, maximum: LONG_MS })
+  return limit(0, notes, { minimum: 0, maximum: CENTURY_MS })
 }

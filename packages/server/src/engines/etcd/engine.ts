@@ -30,12 +30,12 @@ import type {
   Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
-import { restoring } from '../../catalog/engine/refusals.ts'
+import { restoring, unavailable } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { Committer } from './commits/committer.ts'
 import { Delivered } from './delivered.ts'
 import { EtcdClient, type EtcdAccess } from './client/etcd-client.ts'
-import { engineFull, noSpace, unavailable } from './client/etcd-failure.ts'
+import { engineFull, noSpace } from './client/etcd-failure.ts'
 import { toLogical } from './generation.ts'
 import { Health } from './health.ts'
 import { Keyspace } from './keyspace.ts'

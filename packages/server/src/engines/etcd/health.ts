@@ -136,7 +136,7 @@ export class Health {
   }
 }
 
-const NO_LEADER = '0'
+export const NO_LEADER = '0'
 
 function shownBy(status: MemberStatus | undefined): Omit<Seen, 'members' | 'term'> {
   if (!status) {

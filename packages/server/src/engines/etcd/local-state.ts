@@ -10,8 +10,9 @@
 
 import type { RegistryError } from '@rollcall/protocol/errors'
 import { invariant, type Clock, type Logger } from '@rollcall/runtime'
+import { unavailable } from '../../catalog/engine/refusals.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
-import { asRefusal, EtcdFailure, outcomeUnknown, unavailable } from './client/etcd-failure.ts'
+import { asRefusal, EtcdFailure, outcomeUnknown } from './client/etcd-failure.ts'
 import {
   decodeGeneration,
   encodeGeneration,

@@ -9,10 +9,11 @@
 import { createHash } from 'node:crypto'
 import { hasCode, type RegistryError } from '@rollcall/protocol/errors'
 import { chunksOf, invariant, start, type Clock } from '@rollcall/runtime'
+import { unavailable, restoreCancelled } from '../../catalog/engine/refusals.ts'
 import { RestoreCheck, type Restored as RestoredEntry } from '../../catalog/engine/restore-check.ts'
 import type { Restorable } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
-import { EtcdFailure, outcomeUnknown, unavailable } from './client/etcd-failure.ts'
+import { EtcdFailure, outcomeUnknown } from './client/etcd-failure.ts'
 import { decodeGeneration, encodeGeneration, toLogical, type Generation } from './generation.ts'
 import { etcdLease } from './keyspace.ts'
 import type { RequestOp } from './client/messages.ts'
@@ -216,7 +217,7 @@ class Restore {
   }
 
   #checkGoing(): void {
-    if (this.#options.signal.aborted) throw cancelled()
+    if (this.#options.signal.aborted) throw restoreCancelled()
   }
 
   /**
@@ -261,10 +262,6 @@ class ContentDigest {
 function lockLost(): RegistryError {
   const message = 'Another restore started while this one was stalled; nothing was changed.'
   return unavailable(message, 'restoring')
-}
-
-function cancelled(): RegistryError {
-  return unavailable('The restore was cancelled; nothing was changed.', 'called_off')
 }
 
 function leaseEnded(): RegistryError {

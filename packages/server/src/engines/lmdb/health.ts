@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
 import { messageOf, type Clock, type Logger } from '@rollcall/runtime'
 import { diskSpace } from '../../catalog/engine/disk-space.ts'
+import { unavailable } from '../../catalog/engine/refusals.ts'
 
 /** A commit checks the file if the last check is older than this. */
 const LOOK_EVERY_MS = 1_000
@@ -72,7 +73,7 @@ export class Health {
     const message = `The disk of "${this.#options.folder}" is full; free some space, or delete keys.`
     const broken = { reason: 'disk_full', message } as const
     this.set(broken)
-    return refusalOf(broken)
+    return unavailable(broken.message, broken.reason)
   }
 
   set(broken: Broken | undefined): void {
@@ -100,7 +101,7 @@ export class Health {
 
   /** The error for commits while the file is not writable. */
   refusal(): RegistryError | undefined {
-    return this.#broken && refusalOf(this.#broken)
+    return this.#broken && unavailable(this.#broken.message, this.#broken.reason)
   }
 
   sizeBytes(): number {
@@ -110,10 +111,6 @@ export class Health {
       return 0
     }
   }
-}
-
-function refusalOf({ reason, message }: Broken): RegistryError {
-  return new RegistryError('unavailable', message, { details: { reason } })
 }
 
 function gone(file: string): Broken {

@@ -6,6 +6,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Clock } from '@rollcall/runtime'
+import { unavailable } from '../../catalog/engine/refusals.ts'
 import type { Group } from './group.ts'
 
 /** Limits of the queue. */
@@ -97,7 +98,7 @@ export class JobQueue {
 
 export function tooBusy(): RegistryError {
   const message = 'Too many commits are waiting for the disk; send fewer, or try again later.'
-  return new RegistryError('unavailable', message, { details: { reason: 'queue_full' } })
+  return unavailable(message, 'queue_full')
 }
 
 function decideOne(job: Job, group: Group): Decided {

@@ -45,7 +45,7 @@ export class LmdbLeases implements Leases {
     const ttlMs = grantedTtlMs(request.ttlMs)
     if (request.id !== undefined) checkLeaseId(request.id)
     const decide = (group: Group) => {
-      const lease = { id: request.id ?? freeId(group, random), ttlMs }
+      const lease = { id: request.id ?? drawLeaseId(random, (id) => group.hasLease(id)), ttlMs }
       if (group.hasLease(lease.id)) throw leaseExists(lease.id)
       group.grant(lease)
       return lease
@@ -111,12 +111,6 @@ function end(group: Group, id: number): number {
   const revision = group.add(endOfLease(group.keysOf(id)))
   group.endLease(id)
   return revision
-}
-
-function freeId(group: Group, random: Random): number {
-  let id = drawLeaseId(random)
-  while (group.hasLease(id)) id = drawLeaseId(random)
-  return id
 }
 
 function isRefusal(error: unknown): boolean {

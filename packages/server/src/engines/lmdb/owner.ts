@@ -7,6 +7,7 @@
 
 import { readFileSync } from 'node:fs'
 import type { Buffer } from 'node:buffer'
+import { tryJson } from '@rollcall/runtime'
 
 export interface Owner {
   readonly pid: number
@@ -28,12 +29,8 @@ export function thisProcess(): Owner {
 
 /** Returns undefined for an invalid record. */
 export function decodeOwner(bytes: Buffer): Owner | undefined {
-  try {
-    const owner = JSON.parse(bytes.toString()) as Owner
-    return Number.isInteger(owner.pid) && owner.pid > 0 ? owner : undefined
-  } catch {
-    return undefined
-  }
+  const owner = tryJson(bytes.toString()) as Owner | null | undefined
+  return owner && Number.isInteger(owner.pid) && owner.pid > 0 ? owner : undefined
 }
 
 /** Whether the process that wrote the record still runs. */

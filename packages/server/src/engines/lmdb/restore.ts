@@ -8,6 +8,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import { diskSpace } from '../../catalog/engine/disk-space.ts'
+import { restoreCancelled } from '../../catalog/engine/refusals.ts'
 import { RestoreCheck } from '../../catalog/engine/restore-check.ts'
 import type { ContentSize, Replaced, Restorable } from '../../catalog/engine.ts'
 import type { Committer } from './committer.ts'
@@ -52,14 +53,14 @@ export async function restoreInto(options: RestoreOptions): Promise<Replaced> {
   for (const part of check.parts()) {
     for await (const page of part.pages()) {
       for (const entry of page) {
-        if (signal.aborted) throw cancelled()
+        if (signal.aborted) throw restoreCancelled()
         check.entry(entry)
         await buffer.add(writesOf(store, generation, entry))
       }
     }
     await buffer.flush()
   }
-  if (signal.aborted) throw cancelled()
+  if (signal.aborted) throw restoreCancelled()
   return await committer.alone(async () => {
     const lostRevisions = committer.state.revision - begunAt
     const { revision } = await switchTo(options, check)
@@ -121,11 +122,6 @@ class WriteBuffer {
     checkStillFree(this.#folder)
     await this.#committer.alone(() => this.#committer.write(writes))
   }
-}
-
-function cancelled(): RegistryError {
-  const message = 'The restore was cancelled; nothing was changed.'
-  return new RegistryError('unavailable', message, { details: { reason: 'called_off' } })
 }
 
 /**

@@ -29,10 +29,6 @@ export function firstState(revision: number): StoredState {
   return { format: FORMAT, generation: 1, base: revision, revision, compacted: revision, logged: 0 }
 }
 
-export function encodeState(state: StoredState): Buffer {
-  return Buffer.from(JSON.stringify(state))
-}
-
 /** Returns undefined if the record is invalid. */
 export function decodeState(bytes: Uint8Array): StoredState | undefined {
   try {

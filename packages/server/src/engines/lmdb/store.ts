@@ -6,8 +6,9 @@
  */
 
 import { open, type Database, type RootDatabase } from 'lmdb'
+import { encodeJson } from '../../catalog/engine/json-value.ts'
 import { decodeOwner, type Owner } from './owner.ts'
-import { decodeState, encodeState, type StoredState } from './state.ts'
+import { decodeState, type StoredState } from './state.ts'
 
 export type Table = Database<Buffer, Buffer>
 
@@ -131,7 +132,7 @@ export class Store {
   }
 
   putState(state: StoredState): StoreWrite {
-    return { table: this.#meta, key: STATE, value: encodeState(state) }
+    return { table: this.#meta, key: STATE, value: encodeJson(state) }
   }
 
   /** A write without an effect, which shows whether the disk is writable. */

@@ -5,7 +5,6 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
 import { inSlices, invariant, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import type {
   Restorable,
@@ -20,13 +19,13 @@ import type {
   Snapshot,
 } from '../../catalog/engine.ts'
 import { snapshotPages, checkRange, takePage } from '../../catalog/engine/page.ts'
+import { restoreCancelled, restoring, shuttingDown } from '../../catalog/engine/refusals.ts'
 import { RestoreCheck, type Restored } from '../../catalog/engine/restore-check.ts'
 import { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
 import { decide, endOfLease, type Write } from '../../catalog/engine/decide.ts'
 import { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { expireLeases } from '../../catalog/engine/lease-expiry.ts'
-import { restoring, shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { MemoryContent } from './content.ts'
 import { MemoryLeases } from './leases.ts'
@@ -89,15 +88,12 @@ class MemoryEngine implements Engine {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const end = (id: number) => {
-      this.#endLease(id)
-    }
     await expireLeases(
       {
         clock: this.#options.clock,
         book: this.#book,
         end: async (due) => {
-          for (const { id } of due) end(id)
+          for (const { id } of due) this.#endLease(id)
           if (due.length > 0) this.#options.metrics?.leasesExpired.inc(due.length)
           return await Promise.resolve(true)
         },
@@ -224,18 +220,13 @@ async function readRestorable(
   const entries: Restored[] = []
   for (const part of check.parts()) {
     for await (const page of part.pages()) {
-      if (signal.aborted) throw cancelled()
+      if (signal.aborted) throw restoreCancelled()
       await inSlices(clock, page, ({ key, value, lease }) => {
         check.entry({ key, value, lease })
         entries.push({ key, value, lease })
       })
     }
   }
-  if (signal.aborted) throw cancelled()
+  if (signal.aborted) throw restoreCancelled()
   return { check, entries }
-}
-
-function cancelled(): RegistryError {
-  const message = 'The restore was cancelled; nothing was changed.'
-  return new RegistryError('unavailable', message, { details: { reason: 'called_off' } })
 }

@@ -31,10 +31,10 @@ export class MemoryLeases implements Leases {
   }
 
   async grant(request: { readonly ttlMs: number; readonly id?: number }): Promise<Lease> {
-    const { book, checkOpen } = this.#options
+    const { book, checkOpen, random } = this.#options
     checkOpen()
     const ttlMs = grantedTtlMs(request.ttlMs)
-    const id = request.id ?? this.#freeId()
+    const id = request.id ?? drawLeaseId(random, (drawn) => book.has(drawn))
     checkLeaseId(id)
     if (book.has(id)) throw leaseExists(id)
     const lease = { id, ttlMs }
@@ -57,12 +57,5 @@ export class MemoryLeases implements Leases {
   async timeToLive(id: number): Promise<LeaseState | undefined> {
     this.#options.checkOpen()
     return await Promise.resolve(this.#options.book.state(id))
-  }
-
-  #freeId(): number {
-    const { book, random } = this.#options
-    let id = drawLeaseId(random)
-    while (book.has(id)) id = drawLeaseId(random)
-    return id
   }
 }

@@ -9,23 +9,24 @@ import { DISCOVERY_SERVICE, originalName, RegistryError } from '@rollcall/protoc
 import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
-import {
-  effectiveStatus,
-  type Instances,
-  type ServiceKey,
-  type ShownInstance,
-} from '../../operations/index.ts'
+import type { Instances, ServiceKey, ShownInstance } from '../../operations/index.ts'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
+import {
+  statusBitOf,
+  UP,
+  encodeTimes,
+  lastChangeOf,
+  type Seen,
+} from '../shared/discovery-instances.ts'
 import { takeAsJson } from '../shared/requests/body-parsers.ts'
 import { streamByName } from '../shared/answers/by-name.ts'
 import { messageOf } from '../shared/requests/foreign-names.ts'
 import { LongText } from '../shared/answers/long-text.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
-import { encodeTimes, lastChangeOf, type Seen } from '../shared/nanoseconds.ts'
 import { declareFrequent, sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { CODE_OF, OK, SERVER_ERROR } from './codes.ts'
-import { ArticleRequest, OWN_APP, UP, WAITING } from './requests.ts'
+import { ArticleRequest, OWN_APP } from './requests.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
 export interface ArticleOptions {
@@ -131,7 +132,7 @@ function* fetched(instances: Instances, key: ServiceKey, status: number): Steps<
   const latest = lastChangeOf(snapshot)
   const found = new LongText().add(`${BEFORE}{"instances":[`)
   for (const shown of snapshot.instances) {
-    if ((statusOf(shown) & status) !== 0) {
+    if ((statusBitOf(shown) & status) !== 0) {
       const { lastRenewedAtMs } = instances.instance({ ...source, zone: shown.zone, id: shown.id })
       const as = isRegistry ? { env: key.env, name: OWN_APP } : shown.service
       found.addItem(encodeInstance(shown, { latest, renewedAtMs: lastRenewedAtMs }, as))
@@ -156,11 +157,7 @@ function encodeInstance(
     addrs: addresses,
     version,
   }
-  return `${JSON.stringify(fields).slice(0, -1)},"status":${statusOf(shown)},${encodeTimes(shown, seen)}}`
-}
-
-function statusOf({ record }: ShownInstance): number {
-  return effectiveStatus(record) === 'up' ? UP : WAITING
+  return `${JSON.stringify(fields).slice(0, -1)},"status":${statusBitOf(shown)},${encodeTimes(shown, seen)}}`
 }
 
 function fail(reply: FastifyReply, { failure, refusal }: Failed): FastifyReply {

@@ -6,14 +6,11 @@
 
 import { DISCOVERY_SERVICE, invalidArgument, isObject, LIMITS } from '@rollcall/protocol'
 import type { FactsRequest, InstanceKey, ServiceKey, WriteContext } from '../../operations/index.ts'
+import { UP, WAITING } from '../shared/discovery-instances.ts'
 import { nameIn } from '../shared/requests/foreign-names.ts'
 
 /** The name under which the original's nodes find each other. */
 export const OWN_APP = 'Kavin.discovery'
-
-/** Statuses are bits, so that a client can request both. */
-export const UP = 1
-export const WAITING = 2
 
 export class ArticleRequest {
   readonly #fields: ReadonlyMap<string, unknown>

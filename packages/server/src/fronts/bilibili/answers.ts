@@ -8,6 +8,7 @@
 import { invalidArgument } from '@rollcall/protocol'
 import type { Later } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
+import { queryOf } from '../../http/form-field.ts'
 import { sendPlain, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { acceptsGzip, VARY } from '../shared/answers/gzip.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
@@ -62,7 +63,6 @@ export function checkCallback(request: Asked): void {
 }
 
 function callbackOf({ url }: Asked): string {
-  const queryAt = url.indexOf('?')
-  if (queryAt < 0 || !url.includes('callback=', queryAt)) return ''
-  return new URLSearchParams(url.slice(queryAt + 1)).get('callback') ?? ''
+  const query = queryOf(url)
+  return query.includes('callback=') ? (new URLSearchParams(query).get('callback') ?? '') : ''
 }

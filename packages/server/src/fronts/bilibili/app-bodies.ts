@@ -16,13 +16,14 @@ import type {
   ShownInstance,
 } from '../../operations/index.ts'
 import { atOnce, type AnswerCache } from '../shared/answers/answer-cache.ts'
+import { statusBitOf } from '../shared/discovery-instances.ts'
 import { nameAsJson } from '../shared/requests/foreign-names.ts'
 import { LongText } from '../shared/answers/long-text.ts'
 import { Encoded, type ServiceBodies } from '../shared/answers/service-bodies.ts'
 import type { Slot } from '../shared/answers/shared-body.ts'
 import { envelope, OK_HEADERS } from './answers.ts'
 import { OK } from './codes.ts'
-import { encodeInstance, statusOf, type ShownAs } from './instances.ts'
+import { encodeInstance, type ShownAs } from './instances.ts'
 import type { LatestTimes } from './latest-times.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
 
@@ -181,7 +182,7 @@ function* encodeZones(
     if (wanted === undefined || zone === wanted) {
       const list = zones.get(zone) ?? new LongText()
       zones.set(zone, list)
-      if ((statusOf(shown) & status) !== 0) {
+      if ((statusBitOf(shown) & status) !== 0) {
         const { env, name } = shown.service
         const ref = { env, service: name, zone: shown.zone, id: shown.id }
         const { lastRenewedAtMs } = instances.instance(ref)

@@ -4,21 +4,13 @@
  * @module
  */
 
-import { invalidArgument, LIMITS, type InstanceStatus } from '@rollcall/protocol'
-import {
-  effectiveStatus,
-  type FactsRequest,
-  type Instances,
-  type ShownInstance,
-} from '../../operations/index.ts'
+import { invalidArgument, LIMITS, isObject, type InstanceStatus } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
+import type { FactsRequest, Instances, ShownInstance } from '../../operations/index.ts'
+import { statusBitOf, encodeTimes, lastChangeOf, type Seen } from '../shared/discovery-instances.ts'
 import { nameAsJson } from '../shared/requests/foreign-names.ts'
-import { encodeTimes, lastChangeOf, type Seen } from '../shared/nanoseconds.ts'
 import { membersOf, textOf } from './json-texts.ts'
 import type { Parameters } from './parameters.ts'
-
-/** Statuses are bits, so that a client can request both. */
-export const UP = 1
-export const WAITING = 2
 
 /** The registry has no regions, so a region is kept as a tag with this prefix. */
 const REGION_TAG = 'region='
@@ -31,10 +23,6 @@ export type Found = ReturnType<Instances['instance']>
 export interface ShownAs {
   readonly env?: string | undefined
   readonly zone?: string | undefined
-}
-
-export function statusOf({ record }: ShownInstance): number {
-  return effectiveStatus(record) === 'up' ? UP : WAITING
 }
 
 /** Throws `invalid_argument` for any status except 1 and 2. */
@@ -55,7 +43,7 @@ export function encodeInstance(shown: ShownInstance, seen: Seen, as: ShownAs = {
     `"env":${nameAsJson(as.env ?? service.env)},"appid":${nameAsJson(service.name)},` +
     `"hostname":${nameAsJson(id)},"addrs":${JSON.stringify(addresses)},` +
     `"version":${JSON.stringify(version)},"metadata":${JSON.stringify(metadata)},` +
-    `"status":${statusOf(shown)},${encodeTimes(shown, seen)}}`
+    `"status":${statusBitOf(shown)},${encodeTimes(shown, seen)}}`
   )
 }
 
@@ -84,14 +72,9 @@ export function readFacts(parameters: Parameters): FactsRequest {
 /** Parses metadata, a JSON object whose values become strings as they are written. Throws `invalid_argument`. */
 export function parseMetadata(text: string): Readonly<Record<string, string>> {
   if (text === '') return {}
-  let value: unknown
-  try {
-    value = JSON.parse(text)
-  } catch {
-    value = undefined
-  }
+  const value = tryJson(text)
   if (value === null) return {}
-  if (typeof value !== 'object' || Array.isArray(value)) {
+  if (!isObject(value)) {
     throw invalidArgument('metadata must be a string with a JSON object.', { field: 'metadata' })
   }
   if (Object.values(value).every((part) => typeof part === 'string'))

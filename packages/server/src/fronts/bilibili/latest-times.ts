@@ -9,7 +9,7 @@
  */
 
 import { serviceKeyText, type ServiceKey, type ServiceSnapshot } from '../../operations/index.ts'
-import { lastChangeOf, nanosecondsOf } from '../shared/nanoseconds.ts'
+import { lastChangeOf, nanosecondsOf } from '../shared/discovery-instances.ts'
 
 type Changes = Pick<ServiceSnapshot, 'revision' | 'changedAtMs' | 'changedSeq'>
 

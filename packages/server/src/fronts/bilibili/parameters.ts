@@ -7,6 +7,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 import { Memo } from '../../http/memo.ts'
 import { refusal } from '../../http/problem.ts'
 import { nameIn } from '../shared/requests/foreign-names.ts'
@@ -124,11 +125,7 @@ export class Parameters {
     // Also removes a byte-order mark.
     const json = body.trim()
     if (json === '') return
-    try {
-      JSON.parse(json)
-    } catch {
-      throw refusal('invalid_json', 'The body is not JSON.')
-    }
+    if (tryJson(json) === undefined) throw refusal('invalid_json', 'The body is not JSON.')
     if (!json.startsWith('{')) return
     for (const [name, value] of membersOf(json)) {
       for (const item of itemsOf(value)) this.#add(name, textOf(item))

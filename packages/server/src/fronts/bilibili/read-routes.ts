@@ -14,13 +14,14 @@ import {
   type ShownInstance,
 } from '../../operations/index.ts'
 import { streamByName } from '../shared/answers/by-name.ts'
+import { UP, WAITING } from '../shared/discovery-instances.ts'
 import { lookUpsOf } from '../shared/look-ups.ts'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
 import { Memo } from '../../http/memo.ts'
 import { answerOf, checkCallback, envelope, headersOf, send, sharedAnswerOf } from './answers.ts'
 import { IN_ENVELOPE, type AppBodies, type AppQuery } from './app-bodies.ts'
 import { NOT_FOUND, OK } from './codes.ts'
-import { encodeInstance, UP, WAITING } from './instances.ts'
+import { encodeInstance } from './instances.ts'
 import { APPS_MAX, LONG_URL, Parameters } from './parameters.ts'
 
 /** A C++ client that expects `instances` to be a list, but cannot be configured to request one. */

@@ -19,7 +19,7 @@ import {
   type ShownInstance,
   type WriteContext,
 } from '../../operations/index.ts'
-import { contentTimeOf } from '../shared/nanoseconds.ts'
+import { contentTimeOf } from '../shared/discovery-instances.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { answerOf, checkCallback, envelope } from './answers.ts'

@@ -6,9 +6,14 @@
 
 import { invalidArgument, reservedName, type InstanceStatus } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
+import { queryOf } from '../../http/form-field.ts'
 import { URGENT } from '../../http/order/urgent-routes.ts'
-import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
-import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
+import {
+  declareFrequent,
+  sendPlain,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'
 import {
   effectiveStatus,
@@ -16,10 +21,10 @@ import {
   toWrite,
   toWriteSome,
   wallMsOf,
-  type InstanceKey,
   type Instances,
   type ShownInstance,
 } from '../../operations/index.ts'
+import { instanceKeyOf } from '../shared/answers/present-instance.ts'
 import { dirtyTimeIn, pairsOf, storedFields, timeIn, type Fields } from './fields.ts'
 import { isReserved, serviceOf, storedId } from './names.ts'
 import { readRegistration } from './registration.ts'
@@ -74,7 +79,7 @@ export function addWriteRoutes(api: FastifyInstance, end: string): void {
         const { operations, params, url } = request
         const found = find(request, params.id)
         if (!found) demandApp(request, operation)
-        if (found) await change(operations.instances, found, queryOf(url))
+        if (found) await change(operations.instances, found, new URLSearchParams(queryOf(url)))
         return sendPlain(reply, found ? OK : NOT_FOUND)
       },
     })
@@ -90,11 +95,11 @@ function register(request: Request): PlainAnswer {
   const found = find(request, id)
   const own = found?.homeZone ? undefined : found
   if (own && isOlder(fields, own)) {
-    instances.renew(keyOf(own))
+    instances.renew(instanceKeyOf(own))
     return REGISTERED
   }
   const ref = own
-    ? keyOf(own)
+    ? instanceKeyOf(own)
     : { env: instances.place.env, service: serviceOf(app, fields.vipAddress), id: storedId(id) }
   const { instance } = instances.register({ ref, facts, protocol: 'eureka' })
   const before = statusOverride(instance.record)
@@ -122,11 +127,11 @@ function renew(request: Request): PlainAnswer {
   }
   const { content } = found.record
   const sent = timeIn(
-    { lastDirtyTimestamp: queryOf(url).get('lastDirtyTimestamp') },
+    { lastDirtyTimestamp: new URLSearchParams(queryOf(url)).get('lastDirtyTimestamp') },
     'lastDirtyTimestamp',
   )
   if (content.persistence || found.homeZone) return NOT_FOUND
-  operations.instances.renew(keyOf(found))
+  operations.instances.renew(instanceKeyOf(found))
   const { foreign, status, clientVersion } = content
   if (status === 'down' && storedFields(foreign)?.status === 'UNKNOWN') return NOT_FOUND
   if (sent === undefined) return OK
@@ -137,7 +142,7 @@ function renew(request: Request): PlainAnswer {
 
 /** Ends the override too: a deployment takes an instance out of service, and then restarts it. */
 function cancel(instances: Instances, found: ShownInstance): Promise<void> {
-  const key = keyOf(found)
+  const key = instanceKeyOf(found)
   if (found.record.content.persistence) {
     const message = `Instance "${key.id}" of "${key.service}" is persistent. Remove it with "rollcall cancel".`
     throw refusal('already_exists', message)
@@ -155,7 +160,7 @@ async function setStatus(
   if (status === effectiveStatus(found.record)) return
   // Scripts end an override with `UP`. An override `up` would hide the next problem of the instance.
   const isEnd = status === 'up' && found.record.content.status === 'up'
-  await instances.setAnywhere(keyOf(found), { statusOverride: isEnd ? null : status })
+  await instances.setAnywhere(instanceKeyOf(found), { statusOverride: isEnd ? null : status })
 }
 
 async function removeOverride(
@@ -164,7 +169,7 @@ async function removeOverride(
   query: URLSearchParams,
 ): Promise<void> {
   statusIn(query.get('value') ?? 'UNKNOWN')
-  await instances.setAnywhere(keyOf(found), { statusOverride: null })
+  await instances.setAnywhere(instanceKeyOf(found), { statusOverride: null })
 }
 
 function setMetadata(
@@ -173,17 +178,12 @@ function setMetadata(
   query: URLSearchParams,
 ): Promise<unknown> {
   const firstValues = Object.fromEntries([...query].reverse())
-  return instances.setAnywhere(keyOf(found), { metadata: pairsOf(firstValues) })
+  return instances.setAnywhere(instanceKeyOf(found), { metadata: pairsOf(firstValues) })
 }
 
 function statusIn(value: string | null): InstanceStatus {
   if (STATUSES.some((status) => status === value)) return nativeStatus(value ?? '') ?? 'down'
   throw invalidArgument(`value must be one of ${STATUSES.join(', ')}.`, { field: 'value' })
-}
-
-function queryOf(url: string): URLSearchParams {
-  const at = url.indexOf('?')
-  return new URLSearchParams(at < 0 ? '' : url.slice(at + 1))
 }
 
 /** Finds only what the caller may write. */
@@ -204,8 +204,4 @@ function demandApp({ operations, params }: Request, operation: string): void {
   const [key = asked] = names.inAnyCase(asked)
   const subject = { name: key.service, env: key.env, id: params.id }
   operations.demand(operation, [toWrite(key)], subject)
-}
-
-function keyOf({ service, zone, id }: ShownInstance): InstanceKey {
-  return { env: service.env, service: service.name, zone, id }
 }

@@ -8,13 +8,18 @@
  */
 
 import { createHash } from 'node:crypto'
-import { escapeName, isNacosPublic, LIMITS, nacosServiceName } from '@rollcall/protocol'
-import { NACOS_DEFAULT_GROUP, NACOS_SEPARATOR, type GroupAndName } from '@rollcall/protocol'
+import {
+  escapeName,
+  isNacosPublic,
+  LIMITS,
+  nacosServiceName,
+  NACOS_DEFAULT_GROUP,
+  NACOS_SEPARATOR,
+  type GroupAndName,
+} from '@rollcall/protocol'
 import type { ServiceKey } from '../../operations/index.ts'
 import { nameIn } from '../shared/requests/foreign-names.ts'
 import { fault, textIn } from './values.ts'
-
-export { nacosServiceName as originalOf, withNacosGroup as withGroup } from '@rollcall/protocol'
 
 /** The limits of Nacos. */
 const SERVICE_MAX_LENGTH = 512

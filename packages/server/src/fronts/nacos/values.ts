@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, isObject } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 
 const FLAGS: ReadonlyMap<unknown, boolean> = new Map<unknown, boolean>([
@@ -51,9 +51,8 @@ export function numberIn(field: string, value: unknown): number | undefined {
 /** Takes an object, or JSON of one. */
 export function objectIn(field: string, value: unknown): Readonly<Record<string, unknown>> {
   const object = typeof value === 'string' ? tryJson(value) : value
-  const isObject = typeof object === 'object' && object !== null && !Array.isArray(object)
-  if (!isObject) throw fault(field, 'must be a JSON object')
-  return object as Record<string, unknown>
+  if (!isObject(object)) throw fault(field, 'must be a JSON object')
+  return object
 }
 
 export function fault(field: string, why: string): Error {

@@ -19,13 +19,19 @@ const DIGEST_LENGTH = 12
 
 /** Reads the size of a page and the place after which it begins. Throws `limit_exceeded`, `invalid_argument`. */
 export function pageOf(
-  { cursor, ...query }: PageQuery,
+  query: PageQuery,
   list: ListIdentity,
   pageMax: number,
 ): { readonly limit: number; readonly after: string | undefined } {
+  const limit = pageSizeOf(query, pageMax)
+  return { limit, after: query.cursor === undefined ? undefined : parseCursor(query.cursor, list) }
+}
+
+/** Returns the requested size of a page, or the default. Throws `limit_exceeded`. */
+export function pageSizeOf(query: PageQuery, pageMax: number): number {
   const { limit = Math.min(LIMITS.pageDefault, pageMax) } = query
   if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
-  return { limit, after: cursor === undefined ? undefined : parseCursor(cursor, list) }
+  return limit
 }
 
 /** Returns the cursor of the page that begins after a place; null after the last page. */

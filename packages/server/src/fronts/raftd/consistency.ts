@@ -4,6 +4,7 @@
  * @module
  */
 
+import { queryOf } from '../../http/form-field.ts'
 import type { ReadQuery } from '../../operations/index.ts'
 
 const STALE: ReadQuery = { consistency: 'view' }
@@ -15,8 +16,8 @@ const FRESH: ReadQuery = { consistency: 'linearizable' }
  * the same for both, as long as there is no other leader.
  */
 export function consistencyOf(url: string): ReadQuery {
-  const queryAt = url.indexOf('?')
-  if (queryAt < 0) return FRESH
-  const level = new URLSearchParams(url.slice(queryAt + 1)).get('level') ?? ''
+  const query = queryOf(url)
+  if (query === '') return FRESH
+  const level = new URLSearchParams(query).get('level') ?? ''
   return level.trim().toLowerCase() === 'stale' ? STALE : FRESH
 }

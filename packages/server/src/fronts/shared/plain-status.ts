@@ -20,3 +20,9 @@ export const PLAIN_STATUS_OF: Readonly<Record<ErrorCode, number>> = {
   too_many_watchers: 503,
   rate_limited: 503,
 }
+
+/** Builds the table of a protocol whose own codes follow from the statuses of the native API. */
+export function codesByStatus(codeOf: (status: number) => number): Record<ErrorCode, number> {
+  const entries = Object.entries(STATUS_OF).map(([code, status]) => [code, codeOf(status)])
+  return Object.fromEntries(entries) as Record<ErrorCode, number>
+}

@@ -8,6 +8,7 @@
 
 import { status as STATUS, type ServiceError } from '@grpc/grpc-js'
 import { RegistryError } from '@rollcall/protocol/errors'
+import { unavailable } from '../../../catalog/engine/refusals.ts'
 
 export type FailureKind =
   /** No answer, or one that does not tell whether the request was executed. */
@@ -94,10 +95,6 @@ export function failureOf(error: ServiceError): EtcdFailure {
 /** Classifies the reason for which etcd cancelled a watch. */
 export function cancellationOf(reason: string): EtcdFailure {
   return new EtcdFailure(kindOf(reason) ?? 'no_answer', reason)
-}
-
-export function unavailable(message: string, reason: string): RegistryError {
-  return new RegistryError('unavailable', message, { details: { reason } })
 }
 
 /** For a request that may have been executed, or may still be. */

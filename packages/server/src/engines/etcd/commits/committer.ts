@@ -10,19 +10,13 @@ import { Backoff, type Clock, type Logger, type Random } from '@rollcall/runtime
 import { Gathering } from '../../../catalog/engine/gathering.ts'
 import { leaseNotFound } from '../../../catalog/engine/lease-terms.ts'
 import type { Commit, CommitResult } from '../../../catalog/engine.ts'
-import { shuttingDown } from '../../../catalog/engine/refusals.ts'
+import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
 import { batchRequest, type BatchRequest } from './batch-request.ts'
 import { commitRequest, leasesOf } from './commit-request.ts'
 import { cutBatch, type BatchPart } from './cut-batch.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
-import {
-  asRefusal,
-  engineFull,
-  EtcdFailure,
-  outcomeUnknown,
-  unavailable,
-} from '../client/etcd-failure.ts'
+import { asRefusal, engineFull, EtcdFailure, outcomeUnknown } from '../client/etcd-failure.ts'
 import { footprintOf, type Footprint } from './footprint.ts'
 import { generationChanged } from '../generation.ts'
 import type { ResponseOp, TxnResponse } from '../client/messages.ts'

@@ -8,9 +8,9 @@
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
 import type { Clock } from '@rollcall/runtime'
-import { shuttingDown } from '../../../catalog/engine/refusals.ts'
+import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
-import { EtcdFailure, failureOf, unavailable } from '../client/etcd-failure.ts'
+import { EtcdFailure, failureOf } from '../client/etcd-failure.ts'
 import type { LeaseId, LeaseRenewed } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
 

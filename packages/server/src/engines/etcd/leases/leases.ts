@@ -14,9 +14,10 @@ import {
   leaseNotFound,
 } from '../../../catalog/engine/lease-terms.ts'
 import type { Lease, Leases, LeaseState } from '../../../catalog/engine.ts'
+import { unavailable } from '../../../catalog/engine/refusals.ts'
 import type { Committer } from '../commits/committer.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
-import { EtcdFailure, outcomeUnknown, unavailable } from '../client/etcd-failure.ts'
+import { EtcdFailure, outcomeUnknown } from '../client/etcd-failure.ts'
 import { toLogical, type Place } from '../generation.ts'
 import { KeepAliveStream, type Renewed } from './keep-alive-stream.ts'
 import { etcdLease } from '../keyspace.ts'

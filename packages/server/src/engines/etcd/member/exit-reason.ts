@@ -4,6 +4,7 @@
  * @module
  */
 
+import { tryJson } from '@rollcall/runtime'
 import { REPAIR } from './version-step.ts'
 
 const FATAL: ReadonlySet<unknown> = new Set(['fatal', 'panic'])
@@ -59,16 +60,8 @@ export class ExitReason {
 function problemIn(line: string): Problem | undefined {
   const crash = CRASH.exec(line)?.[1]
   if (crash !== undefined) return { isFatal: true, text: crash }
-  const { level, msg, error } = fieldsOf(line)
+  const { level, msg, error } = Object(tryJson(line)) as Readonly<Record<string, unknown>>
   const isFatal = FATAL.has(level)
   if (typeof error === 'string') return { isFatal, text: error }
   return isFatal && typeof msg === 'string' ? { isFatal, text: msg } : undefined
-}
-
-function fieldsOf(line: string): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(line)) as Readonly<Record<string, unknown>>
-  } catch {
-    return {}
-  }
 }

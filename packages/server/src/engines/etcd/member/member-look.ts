@@ -9,12 +9,11 @@ import type { Clock } from '@rollcall/runtime'
 import { unlessFailed } from '../client/etcd-failure.ts'
 import type { EtcdMember } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
+import { NO_LEADER } from '../health.ts'
 import { AnyMember } from './any-member.ts'
 import { METRICS_NAME, PEER_NAME } from './client-socket.ts'
 import { readHistory, type MemberHistory } from './cluster-identity.ts'
 import { membersAt, revisionAt } from './raft-api.ts'
-
-const NO_LEADER = '0'
 
 export interface MemberLookOptions {
   /** The endpoint of the member. */

@@ -12,7 +12,8 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { EtcdFailure, unavailable } from '../client/etcd-failure.ts'
+import { unavailable } from '../../../catalog/engine/refusals.ts'
+import { EtcdFailure } from '../client/etcd-failure.ts'
 import type { EtcdMember, RequestOp } from '../client/messages.ts'
 import { nameOf } from '../member-probes.ts'
 import { METHODS, type Method } from '../client/methods.ts'

@@ -5,6 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
+import { unavailable } from '../../../catalog/engine/refusals.ts'
 import type { EtcdProgram } from './find-etcd.ts'
 import type { RaftTls } from './raft-api.ts'
 import { releaseOf } from './releases.ts'
@@ -80,11 +81,11 @@ async function compared(
 
 function refuse(problem: string | undefined): void {
   if (problem === undefined) return
-  throw new RegistryError('unavailable', problem, { details: { reason: 'etcd_version' } })
+  throw unavailable(problem, 'etcd_version')
 }
 
 function unreachable(urls: readonly string[]): RegistryError {
   const tried = urls.filter((url) => url.startsWith('http')).join(', ')
   const message = `No member of the catalog answers at its raft port (${tried}); check that this node can reach these ports.`
-  return new RegistryError('unavailable', message, { details: { reason: 'raft_unreachable' } })
+  return unavailable(message, 'raft_unreachable')
 }

@@ -6,7 +6,7 @@
  */
 
 import type { Socket } from 'node:net'
-import { RegistryError } from '@rollcall/protocol'
+import { RegistryError, isObject } from '@rollcall/protocol'
 import { ownText, type Clock, type Later, type Logger } from '@rollcall/runtime'
 import type { Metrics } from '../../../telemetry/index.ts'
 import { objectIn } from '../values.ts'
@@ -214,10 +214,10 @@ export class ClientConnection implements Connection, Receiver {
 }
 
 function labelsOf(sent: unknown): Connection['labels'] {
-  if (typeof sent !== 'object' || sent === null || Array.isArray(sent)) return NO_LABELS
+  if (!isObject(sent)) return NO_LABELS
   const labels: [string, string][] = []
   for (const name in sent) {
-    const value = (sent as Fields)[name]
+    const value = sent[name]
     if (typeof value === 'string' && labels.push([cleaned(name), cleaned(value)]) === LABELS_MAX)
       break
   }

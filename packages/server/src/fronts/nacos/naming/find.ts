@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hasCode } from '@rollcall/protocol'
+import { hasCode, withNacosGroup } from '@rollcall/protocol'
 import { andThen, type Later } from '@rollcall/runtime'
 import { refusal } from '../../../http/problem.ts'
 import type {
@@ -13,7 +13,7 @@ import type {
   Operations,
   ShownInstance,
 } from '../../../operations/index.ts'
-import { withGroup, type NacosService } from '../names.ts'
+import { type NacosService } from '../names.ts'
 import { hostOf, type Host } from './host.ts'
 import { bare, refOf, type Spot } from './instance.ts'
 import { offerTo } from './lists.ts'
@@ -53,7 +53,7 @@ export function findHost(operations: Operations, { service, spot }: Sought): Lat
     })
     const best = found.find(({ host }) => host.clusterName === spot.cluster) ?? found[0]
     if (best) return best
-    const message = `Service "${withGroup(service)}" has no instance ${spot.ip}:${spot.port}; register it first.`
+    const message = `Service "${withNacosGroup(service)}" has no instance ${spot.ip}:${spot.port}; register it first.`
     throw refusal('instance_not_found', message)
   })
 }

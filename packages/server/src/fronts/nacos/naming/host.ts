@@ -5,7 +5,7 @@
  * @module
  */
 
-import { CHECKS_METADATA_KEY, isReserved, originalName } from '@rollcall/protocol'
+import { CHECKS_METADATA_KEY, isReserved, originalName, withNacosGroup } from '@rollcall/protocol'
 import {
   effectiveStatus,
   foreignFields,
@@ -16,7 +16,7 @@ import {
   type ShownInstance,
 } from '../../../operations/index.ts'
 import { isSecureScheme } from '../../shared/secure-schemes.ts'
-import { groupAndNameOf, isShortened, storedAs, withGroup, type NacosService } from '../names.ts'
+import { groupAndNameOf, isShortened, storedAs, type NacosService } from '../names.ts'
 import { DEFAULT_CLUSTER, inBrackets, usualId, type Kept } from './instance.ts'
 import { beatsOf, exactWeight, WEIGHT_KEY, type Metadata } from './metadata.ts'
 
@@ -72,7 +72,7 @@ export function hostOf(
     enabled,
     ephemeral: content.persistence === null,
     clusterName: spot.cluster,
-    serviceName: withGroup(service),
+    serviceName: withNacosGroup(service),
     metadata:
       !isOwn && isSecureScheme(place?.scheme ?? '') ? { ...metadata, secure: 'true' } : metadata,
     instanceHeartBeatInterval: intervalMs,

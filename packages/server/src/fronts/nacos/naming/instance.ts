@@ -6,9 +6,16 @@
  */
 
 import { isIPv6 } from 'node:net'
-import { HOST_NAME_PATTERN, LIMITS, PORT_MAX, type InstanceStatus } from '@rollcall/protocol'
+import {
+  HOST_NAME_PATTERN,
+  LIMITS,
+  PORT_MAX,
+  nacosServiceName,
+  withNacosGroup,
+  type InstanceStatus,
+} from '@rollcall/protocol'
 import { foreignFact, type InstanceRef } from '../../../operations/index.ts'
-import { isShortened, originalOf, storedAs, withGroup, type NacosService } from '../names.ts'
+import { isShortened, storedAs, type NacosService } from '../names.ts'
 import { fault, flagIn, numberIn, objectIn, textIn } from '../values.ts'
 import {
   beatsOf,
@@ -123,7 +130,7 @@ export function factsOf(service: NacosService, instance: NacosInstance): NacosFa
 
 /** Returns the id that Nacos gives an instance. */
 export function usualId(service: NacosService, { ip, port, cluster }: Spot): string {
-  return `${ip}#${port}#${cluster}#${withGroup(service)}`
+  return `${ip}#${port}#${cluster}#${withNacosGroup(service)}`
 }
 
 /** Puts an IPv6 address into brackets. */
@@ -148,7 +155,7 @@ function foreignOf(service: NacosService, instance: NacosInstance): string {
   if (cluster !== DEFAULT_CLUSTER) kept.cluster = cluster
   if (instanceId !== '' && instanceId !== usualId(service, instance)) kept.instanceId = instanceId
   if (ip !== bare(ip)) kept.ip = ip
-  if (isShortened(service.key.service)) kept.service = originalOf(service)
+  if (isShortened(service.key.service)) kept.service = nacosServiceName(service)
   if (!enabled && !healthy) kept.healthy = false
   return Object.keys(kept).length === 0 ? '' : foreignFact('nacos', kept)
 }

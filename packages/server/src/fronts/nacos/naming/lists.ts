@@ -8,7 +8,7 @@
  * @module
  */
 
-import { isLoopback } from '@rollcall/protocol'
+import { isLoopback, withNacosGroup } from '@rollcall/protocol'
 import { andThen, type Clock, type Later, type Steps } from '@rollcall/runtime'
 import { hostAndPortOf, type Operations, type ServiceSnapshot } from '../../../operations/index.ts'
 import type { AnswerCache, Sized } from '../../shared/answers/answer-cache.ts'
@@ -17,7 +17,7 @@ import { LongText } from '../../shared/answers/long-text.ts'
 import { Piece } from '../../shared/answers/pieces.ts'
 import { Encoded, ServiceBodies } from '../../shared/answers/service-bodies.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
-import { withGroup, type NacosService } from '../names.ts'
+import { type NacosService } from '../names.ts'
 import { textIn } from '../values.ts'
 import { hostOf, type Offer } from './host.ts'
 
@@ -93,7 +93,7 @@ export class NacosLists {
     let id = this.#ids.get(query)
     if (id === undefined) {
       const { service, clusters, healthyOnly, form } = query
-      const parts = [service.key.env, withGroup(service), clustersIn(clusters), healthyOnly]
+      const parts = [service.key.env, withNacosGroup(service), clustersIn(clusters), healthyOnly]
       this.#ids.set(query, (id = `nacos ${form} ${JSON.stringify(parts)}`))
     }
     return id
@@ -164,7 +164,7 @@ function* encode(
 function startOf({ service, clusters, form }: ListQuery, snapshot: ServiceSnapshot): string {
   if (form === 'v3') return `${RESULT}[`
   const fields = JSON.stringify({
-    name: form === 'grpc' ? service.name : withGroup(service),
+    name: form === 'grpc' ? service.name : withNacosGroup(service),
     groupName: service.group,
     clusters,
     cacheMillis: form === 'grpc' ? CACHE_MS.grpc : CACHE_MS.http,

@@ -7,7 +7,7 @@
  */
 
 import { unescape } from 'node:querystring'
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, withNacosGroup } from '@rollcall/protocol'
 import { stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../../http/frequent-calls.ts'
@@ -15,7 +15,7 @@ import { refusal } from '../../../http/problem.ts'
 import { toWrite, type Operations } from '../../../operations/index.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
 import { resultAnswer, textAnswer } from '../answers.ts'
-import { withGroup, type NacosService } from '../names.ts'
+import { type NacosService } from '../names.ts'
 import { Parameters } from '../parameters.ts'
 import { notOffered } from '../refusals.ts'
 import { objectIn } from '../values.ts'
@@ -50,7 +50,7 @@ export function addServiceRoutes(api: FastifyInstance, clock: Clock): void {
       const detail = await detailOf(request.operations, new Parameters(request), clock)
       if (detail.clusters.length > 0) return sendPlain(reply, answerOf(detail))
       // Hyperf looks for the words "not found".
-      const message = `Service "${withGroup(detail)}" was not found; register an instance of it.`
+      const message = `Service "${withNacosGroup(detail)}" was not found; register an instance of it.`
       throw refusal('service_not_found', message)
     })
     api.route({
@@ -81,7 +81,7 @@ function checkSettings(sent: Parameters): void {
 
 function checkEmpty(detail: Detail): void {
   if (detail.clusters.length === 0) return
-  const message = `Service "${withGroup(detail)}" has instances; deregister them first.`
+  const message = `Service "${withNacosGroup(detail)}" has instances; deregister them first.`
   throw invalidArgument(message, { field: 'serviceName' })
 }
 

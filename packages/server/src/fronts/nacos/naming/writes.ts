@@ -8,10 +8,10 @@ import { hasCode, invalidArgument, type InstanceStatus } from '@rollcall/protoco
 import {
   protocolOf,
   statusOverride,
-  type InstanceRef,
   type Operations,
   type ShownInstance,
 } from '../../../operations/index.ts'
+import { instanceKeyOf } from '../../shared/answers/present-instance.ts'
 import type { NacosService } from '../names.ts'
 import { refAt } from './find.ts'
 import { factsOf, type NacosInstance, type Spot } from './instance.ts'
@@ -52,7 +52,7 @@ export async function setHealth(
   instance: ShownInstance,
   isHealthy: boolean,
 ): Promise<void> {
-  const ref = keyOf(instance)
+  const ref = instanceKeyOf(instance)
   const body = persistent.bodyOf(ref)
   if (!body || protocolOf(instance.record.content) !== 'nacos') {
     throw invalidArgument(
@@ -92,7 +92,7 @@ export async function update(
 ): Promise<void> {
   const whole = weight === undefined ? undefined : wholeWeight(weight)
   const override = overrideFor(instance, enabled)
-  await instances.setAnywhere(keyOf(instance), {
+  await instances.setAnywhere(instanceKeyOf(instance), {
     protocol: 'nacos',
     overlay: metadata,
     ...(whole !== undefined && {
@@ -114,8 +114,4 @@ function overrideFor(
   if (enabled === undefined || enabled === isEnabled) return undefined
   if (enabled === isEnabledByClient) return null
   return enabled ? 'up' : 'out_of_service'
-}
-
-function keyOf({ service, zone, id }: ShownInstance): InstanceRef {
-  return { env: service.env, service: service.name, zone, id }
 }

@@ -4,24 +4,19 @@
  * @module
  */
 
-import { LIMITS, invalidArgument, limitExceeded, type LeaseList } from '@rollcall/protocol'
+import type { LeaseList } from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
 import type { LeaseSummary, NativeLeases } from '../../../operations/index.ts'
-
-export interface LeasePageQuery {
-  /** The prefix of the names. */
-  readonly name?: string | undefined
-  readonly limit?: number | undefined
-  readonly cursor?: string | undefined
-}
+import { foreignCursor, pageSizeOf } from '../cursors.ts'
 
 /** Returns one page; `next` is the cursor of the following one. Throws `invalid_argument`, `limit_exceeded`. */
 export function leasePageOf(
   leases: NativeLeases,
-  query: LeasePageQuery,
+  query: QueryOf<'GET /leases'>,
   pageMax: number,
 ): LeaseList {
-  const { name: namePrefix = '', limit = Math.min(LIMITS.pageDefault, pageMax), cursor } = query
-  if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
+  const { name: namePrefix = '', cursor } = query
+  const limit = pageSizeOf(query, pageMax)
   const after = cursor === undefined ? undefined : parseCursor(cursor, namePrefix)
   const page = leases.list({ namePrefix, after, limit })
   const last = page.leases.at(-1)
@@ -35,22 +30,16 @@ function present({ id, name, kind, ttlMs, state }: LeaseSummary): LeaseSummary {
   return { id, name, kind, ttlMs, state }
 }
 
-interface Place {
-  readonly name: string
-  readonly id: number
-}
-
 /** A cursor contains the last lease of the previous page. */
-function formatCursor({ name, id }: Place): string {
+function formatCursor({ name, id }: Pick<LeaseSummary, 'name' | 'id'>): string {
   return Buffer.from(`${id} ${name}`).toString('base64url')
 }
 
 const CURSOR = /^([1-9][0-9]{0,15}) (.*)$/s
 
-function parseCursor(cursor: string, namePrefix: string): Place {
+function parseCursor(cursor: string, namePrefix: string): Pick<LeaseSummary, 'name' | 'id'> {
   const [, id = '', name = ''] = CURSOR.exec(Buffer.from(cursor, 'base64url').toString()) ?? []
   const place = { name, id: Number(id) }
   if (name.startsWith(namePrefix) && formatCursor(place) === cursor) return place
-  const message = 'The cursor does not belong to this list; omit it to start from the first page.'
-  throw invalidArgument(message, { field: 'cursor' })
+  throw foreignCursor()
 }

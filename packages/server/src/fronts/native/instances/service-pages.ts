@@ -5,17 +5,16 @@
  */
 
 import {
-  LIMITS,
   invalidArgument,
   isName,
-  limitExceeded,
-  type ServiceList,
   formOfPattern,
   NAME_PATTERN,
+  type ServiceList,
 } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
 import type { Instances, ServiceKey, ServiceSummary } from '../../../operations/index.ts'
 import { presentProtection } from '../../shared/answers/present-instance.ts'
+import { foreignCursor, pageSizeOf } from '../cursors.ts'
 
 /** Returns one page; `next` is the cursor of the following one. Throws `invalid_argument`, `limit_exceeded`. */
 export function pageOf(
@@ -23,8 +22,8 @@ export function pageOf(
   query: QueryOf<'GET /services'>,
   pageMax: number,
 ): ServiceList {
-  const { prefix, limit = Math.min(LIMITS.pageDefault, pageMax), cursor } = query
-  if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
+  const { prefix, cursor } = query
+  const limit = pageSizeOf(query, pageMax)
   const env = query.env === '*' ? undefined : (query.env ?? instances.place.env)
   if (env !== undefined && !isName(env)) {
     const reason = `must be * or ${formOfPattern(NAME_PATTERN)}`
@@ -61,9 +60,6 @@ function formatCursor({ env, service }: ServiceKey): string {
 function parseCursor(cursor: string, listedEnv: string | undefined): ServiceKey {
   const [env = '', service = '', ...rest] = Buffer.from(cursor, 'base64url').toString().split(' ')
   const isOurs = isName(env) && isName(service) && rest.length === 0
-  if (!isOurs || (listedEnv !== undefined && env !== listedEnv)) {
-    const message = 'The cursor does not belong to this list; omit it to start from the first page.'
-    throw invalidArgument(message, { field: 'cursor' })
-  }
+  if (!isOurs || (listedEnv !== undefined && env !== listedEnv)) throw foreignCursor()
   return { env, service }
 }

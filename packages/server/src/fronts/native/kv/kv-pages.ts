@@ -4,31 +4,20 @@
  * @module
  */
 
-import {
-  LIMITS,
-  invalidArgument,
-  limitExceeded,
-  type KvEntry,
-  type KvList,
-} from '@rollcall/protocol'
+import type { KvEntry, KvList } from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
 import type { Later, Steps } from '@rollcall/runtime'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
 import { compareKeys, type Kv } from '../../../operations/index.ts'
 import { atOnce, type AnswerCache } from '../../shared/answers/answer-cache.ts'
 import { JSON_HEADERS } from '../../shared/json-type.ts'
 import { Piece, piecesOf } from '../../shared/answers/pieces.ts'
+import { foreignCursor, pageSizeOf } from '../cursors.ts'
 import { presentEntry } from './present-entry.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { viewerOf } from '../../shared/viewer-of.ts'
 
-interface KvPageQuery {
-  readonly prefix?: string | undefined
-  readonly limit?: number | undefined
-  readonly cursor?: string | undefined
-  readonly keysOnly?: boolean | undefined
-  readonly separator?: string | undefined
-  readonly contains?: string | undefined
-}
+type KvPageQuery = Omit<QueryOf<'GET /kv'>, 'keysOnly'> & { readonly keysOnly?: boolean }
 
 /** A page ends with the value that exceeds this size, even if `limit` allows more entries. */
 const PAGE_MAX_BYTES = 4 * 1_024 * 1_024
@@ -75,8 +64,8 @@ export function kvPageAnswer(
 
 /** `next` is the cursor of the following page. */
 function kvPageOf(kv: Kv, query: KvPageQuery, pageMax: number): Omit<KvList, 'revision'> {
-  const { prefix = '', limit = Math.min(LIMITS.pageDefault, pageMax), cursor } = query
-  if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
+  const { prefix = '', cursor } = query
+  const limit = pageSizeOf(query, pageMax)
   const after = cursor === undefined ? undefined : parseCursor(cursor, prefix)
   const { separator, contains } = query
   const found = kv.list({ prefix, after, limit, separator, contains })
@@ -105,6 +94,5 @@ function formatCursor(key: string): string {
 function parseCursor(cursor: string, prefix: string): string {
   const key = Buffer.from(cursor, 'base64url').toString()
   if (key.startsWith(prefix) && formatCursor(key) === cursor) return key
-  const message = 'The cursor does not belong to this list; omit it to start from the first page.'
-  throw invalidArgument(message, { field: 'cursor' })
+  throw foreignCursor()
 }

@@ -6,9 +6,8 @@
 
 import { invalidArgument, limitExceeded, LIMITS, MACHINE_SERVICE } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
+import { METADATA_PREFIX } from '../../shared/requests/instance-filter.ts'
 import type { Subject } from './groups.ts'
-
-const METADATA_PREFIX = 'metadata.'
 
 export type TargetsQuery = QueryOf<'GET /prometheus/targets'>
 

@@ -1,16 +1,11 @@
-/**
- * A snapshot of the keys of a watch, page by page. A page is read when the client has accepted the
- * previous one, so a snapshot of a million keys is never whole in memory.
- *
- * @module
- */
-
+import type { KvSnapshotEvent } from '@rollcall/protocol'
+import { frame } from '../../../http/event-stream.ts'
 import type { Catalog, KeyValue } from '../../../operations/index.ts'
 import { presentEntry } from '../kv/present-entry.ts'
+import { withRevision } from './frames.ts'
+import { PagedSnapshot, type SnapshotStep } from './paged-snapshot.ts'
 import { STEP_MAX_BYTES, STEP_MAX_ENTRIES, type PagedTopic } from './topic-source.ts'
-import { pageFrame } from './kv-frames.ts'
 import type { PrefixSet } from './prefix-set.ts'
-import type { Opening, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 export interface KvSnapshotOptions {
@@ -19,67 +14,29 @@ export interface KvSnapshotOptions {
   readonly turns: Turns
 }
 
-/**
- * A page has the state at the time of its read. Later changes are sent between the pages, so a
- * client that applies all events in order ends with the current state.
- */
-export class KvSnapshot implements Opening {
-  readonly isLong = true
-  readonly topic: PagedTopic
+/** A snapshot of the keys of a watch: first those below its prefixes, then its single keys. */
+export class KvSnapshot extends PagedSnapshot {
   readonly #catalog: Catalog
-  /** The prefixes, and then the single keys. */
-  readonly #prefixes: readonly string[]
   readonly #keys: readonly string[]
-  readonly #turns: Turns
-  #at = 0
   #after: string | undefined
-  #isBegun = false
 
   constructor(topic: PagedTopic, { catalog, prefixes, turns }: KvSnapshotOptions) {
-    this.topic = topic
+    super(topic, turns, [...prefixes.prefixes, ...prefixes.keys])
     this.#catalog = catalog
-    this.#prefixes = [...prefixes.prefixes, ...prefixes.keys]
     this.#keys = prefixes.keys
-    this.#turns = turns
   }
 
-  mayGoOn(then: () => void): boolean {
-    return this.#turns.mayGoOn(then)
-  }
-
-  get needsChanges(): boolean {
-    return this.#isBegun
-  }
-
-  next(): TopicFrame | undefined {
-    const prefix = this.#prefixes[this.#at]
-    if (prefix === undefined) return undefined
-    // Send collected changes first, since the page already contains them.
-    this.topic.flush()
-    const isWhole = this.#prefixes.length === 1 && !this.#isBegun
-    this.#isBegun = true
-    if (isWhole && this.topic.page) {
-      this.#at += 1
-      return this.topic.page
-    }
-    return this.#read(prefix, isWhole)
-  }
-
-  #read(prefix: string, isWhole: boolean): TopicFrame {
+  protected read(prefix: string): SnapshotStep {
     const revision = this.#catalog.status().viewRevision
     const found = this.#entriesOf(prefix)
     const entries = firstBytes(found.entries)
     const more = found.more || entries.length < found.entries.length
-    if (more) this.#after = entries.at(-1)?.key
-    else {
-      this.#at += 1
-      this.#after = undefined
-    }
-    const isLast = this.#at === this.#prefixes.length
+    this.#after = more ? entries.at(-1)?.key : undefined
     const page = { revision, prefix, entries: entries.map((entry) => presentEntry(entry)), more }
-    const encoded = pageFrame(page, isLast)
-    if (isWhole && isLast) this.topic.keepPage(encoded)
-    return encoded
+    return {
+      frame: withRevision([frame('kv-snapshot', page satisfies KvSnapshotEvent)], revision, 0),
+      more,
+    }
   }
 
   #entriesOf(prefix: string): { readonly entries: readonly KeyValue[]; readonly more: boolean } {

@@ -4,13 +4,15 @@
  * @module
  */
 
-import type { ResyncReason } from '@rollcall/protocol'
-import type { Catalog, KvChanges } from '../../../operations/index.ts'
+import type { ResyncReason, KvEvent, WatchedPut } from '@rollcall/protocol'
+import { frame } from '../../../http/event-stream.ts'
+import type { Catalog, KvChanges, KeyValue } from '../../../operations/index.ts'
+import { base64Of } from '../../shared/base64.ts'
+import { withRevision } from './frames.ts'
 import type { TopicSource, PagedTopic, SourceListener, RevisionChanges } from './topic-source.ts'
-import { changesFrame } from './kv-frames.ts'
 import { KvSnapshot } from './kv-snapshot.ts'
 import type { PrefixSet } from './prefix-set.ts'
-import type { Opening } from './topic.ts'
+import type { Opening, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 export class KvSource implements TopicSource {
@@ -59,4 +61,14 @@ export function whyUnknown(catalog: Catalog, revision: number): ResyncReason {
 
 function revisionChangesOf(changes: KvChanges): RevisionChanges {
   return { revision: changes.revision, encode: () => changesFrame(changes) }
+}
+
+/** Encodes the changes of one revision. */
+function changesFrame({ revision, puts, deletes }: KvChanges): TopicFrame {
+  const event: KvEvent = { revision, puts: puts.map(presentPut), deletes: [...deletes] }
+  return withRevision([frame('kv', event)], revision, puts.length + deletes.length)
+}
+
+function presentPut({ key, value, modRevision, lease }: KeyValue): WatchedPut {
+  return { key, valueBase64: base64Of(value), modRevision, ...(lease > 0 && { lease }) }
 }

@@ -1,8 +1,7 @@
 /**
  * A snapshot of the namespaces of a watch with their resources, page by page.
  *
- * A page has the state at the time of its read, and later changes are sent between the pages. The
- * snapshot iterates over ids, which survive a rename or a move. Namespaces that are created in the
+ * The snapshot iterates over ids, which survive a rename or a move. Namespaces that are created in the
  * meantime are sent as changes.
  *
  * @module
@@ -11,11 +10,11 @@
 import type { NsSnapshotEvent } from '@rollcall/protocol'
 import type { Catalog, Namespace, Resource } from '../../../operations/index.ts'
 import { presentNamespace, presentResource } from '../resources/present-resources.ts'
+import { PagedSnapshot, type SnapshotStep } from './paged-snapshot.ts'
 import { STEP_MAX_BYTES, STEP_MAX_ENTRIES, type PagedTopic } from './topic-source.ts'
 import { frame } from '../../../http/event-stream.ts'
 import { withRevision } from './frames.ts'
 import type { PathSet } from './path-set.ts'
-import type { Opening, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 /** Resources to read at once. Resources may be long, and a list that was read cannot be split between pages. */
@@ -36,60 +35,26 @@ interface Current {
   after: { readonly place: string; readonly path: string } | undefined
 }
 
-export class NsSnapshot implements Opening {
-  readonly isLong = true
-  readonly topic: PagedTopic
+export class NsSnapshot extends PagedSnapshot {
   readonly #catalog: Catalog
   readonly #paths: PathSet
-  readonly #turns: Turns
-  #at = 0
   /** The namespaces of the current path; undefined before its first page. */
   #ids: Iterator<string> | undefined
   #current: Current | undefined
-  #isBegun = false
 
   constructor(topic: PagedTopic, { catalog, paths, turns }: NsSnapshotOptions) {
-    this.topic = topic
+    super(topic, turns, paths.paths)
     this.#catalog = catalog
     this.#paths = paths
-    this.#turns = turns
   }
 
-  mayGoOn(then: () => void): boolean {
-    return this.#turns.mayGoOn(then)
-  }
-
-  get needsChanges(): boolean {
-    return this.#isBegun
-  }
-
-  next(): TopicFrame | undefined {
-    const path = this.#paths.paths[this.#at]
-    if (path === undefined) return undefined
-    // Send collected changes first, since the page already contains them.
-    this.topic.flush()
-    const isWhole = this.#paths.paths.length === 1 && !this.#isBegun
-    this.#isBegun = true
-    if (isWhole && this.topic.page) {
-      this.#at += 1
-      return this.topic.page
-    }
-    return this.#read(path, isWhole)
-  }
-
-  #read(path: string, isWhole: boolean): TopicFrame {
+  protected read(path: string): SnapshotStep {
     const page = new SnapshotPage(path, this.#catalog.status().viewRevision)
     this.#ids ??= this.#idsBelow(path)
     while (!page.isFull && this.#fill(page, this.#ids));
-    if (!page.event.more) {
-      this.#at += 1
-      this.#ids = undefined
-    }
-    const isLast = this.#at === this.#paths.paths.length
-    const encoded = withRevision([frame('ns-snapshot', page.event)], page.event.revision, 0)
-    const topicFrame = { ...encoded, more: !isLast }
-    if (isWhole && isLast) this.topic.keepPage(topicFrame)
-    return topicFrame
+    const { revision, more } = page.event
+    if (!more) this.#ids = undefined
+    return { frame: withRevision([frame('ns-snapshot', page.event)], revision, 0), more }
   }
 
   #idsBelow(path: string): Iterator<string> {

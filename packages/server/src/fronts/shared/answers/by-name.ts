@@ -15,7 +15,7 @@ import {
 } from '../../../operations/index.ts'
 import { nameAsJson } from '../requests/foreign-names.ts'
 import { listOf, streamOf } from './long-text.ts'
-import { lastChangeOf } from '../nanoseconds.ts'
+import { lastChangeOf } from '../discovery-instances.ts'
 
 export interface ByName {
   readonly clock: Clock

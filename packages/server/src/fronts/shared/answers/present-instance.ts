@@ -15,6 +15,7 @@ import {
   statusReason,
   type ProtectionState,
   type ShownInstance,
+  type InstanceKey,
 } from '../../../operations/index.ts'
 
 /** Presents an instance for the native API. */
@@ -78,4 +79,8 @@ export function fixedInstance(shown: ShownInstance): ShownInstance {
   const { service, zone, id, record, revision, heldSinceMs, homeZone } = shown
   const fixed = { service, zone, id, record, revision, heldSinceMs }
   return homeZone ? { ...fixed, homeZone } : fixed
+}
+
+export function instanceKeyOf({ service, zone, id }: ShownInstance): InstanceKey {
+  return { env: service.env, service: service.name, zone, id }
 }

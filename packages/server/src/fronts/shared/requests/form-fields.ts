@@ -7,6 +7,7 @@
 import { Busboy } from '@fastify/busboy'
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { queryOf } from '../../../http/form-field.ts'
 
 const MULTIPART = /^multipart\/form-data\b/i
 
@@ -27,8 +28,7 @@ export class FormFields {
   readonly #sources: readonly URLSearchParams[]
 
   constructor({ url, body }: FastifyRequest) {
-    const queryAt = url.indexOf('?')
-    const query = new URLSearchParams(queryAt < 0 ? '' : url.slice(queryAt + 1))
+    const query = new URLSearchParams(queryOf(url))
     this.#sources = body instanceof URLSearchParams ? [body, query] : [query]
   }
 

@@ -9,7 +9,7 @@ import { HEADERS } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
 import { effectiveStatus, type ShownInstance } from '../../../operations/index.ts'
 
-const METADATA_PREFIX = 'metadata.'
+export const METADATA_PREFIX = 'metadata.'
 
 type FilterQuery = Omit<QueryOf<'GET /services/{service}'>, 'env' | 'after' | 'wait'> & {
   readonly [metadata: string]: unknown

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
-import { digitsOf, lastChangeOf, nanosecondsOf } from './nanoseconds.ts'
+import { digitsOf, lastChangeOf, nanosecondsOf } from './discovery-instances.ts'
 
 const key = { env: 'default', service: 'web' }
 

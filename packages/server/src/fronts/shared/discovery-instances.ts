@@ -1,12 +1,26 @@
 /**
- * Times for the protocols that use epoch nanoseconds, as bigints since they exceed 2^53.
+ * The status and the times of an instance in the protocols of `bilibili/` and `article/`. Times are
+ * epoch nanoseconds, as bigints since they exceed 2^53.
  *
  * @module
  */
 
-import { wallMsOf, type ServiceSnapshot, type ShownInstance } from '../../operations/index.ts'
+import {
+  wallMsOf,
+  effectiveStatus,
+  type ServiceSnapshot,
+  type ShownInstance,
+} from '../../operations/index.ts'
+
+/** Statuses are bits, so that a client can request both. */
+export const UP = 1
+export const WAITING = 2
 
 const NANOSECONDS_PER_MS = 1_000_000n
+
+export function statusBitOf({ record }: ShownInstance): number {
+  return effectiveStatus(record) === 'up' ? UP : WAITING
+}
 
 /** Converts epoch milliseconds. */
 export function nanosecondsOf(ms: number): bigint {

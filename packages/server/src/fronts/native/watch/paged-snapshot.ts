@@ -1,0 +1,55 @@
+import type { PagedTopic } from './topic-source.ts'
+import type { Opening, TopicFrame } from './topic.ts'
+import type { Turns } from './turns.ts'
+
+/** One page, and whether its prefix or path has another. */
+export interface SnapshotStep {
+  readonly frame: TopicFrame
+  readonly more: boolean
+}
+
+/**
+ * A snapshot of some prefixes or paths, page by page. A page is read when the client has accepted the
+ * previous one, so a snapshot of a million keys is never whole in memory. It has the state at the time
+ * of its read. Later changes are sent between the pages, so a client that applies all events in order
+ * ends with the current state.
+ */
+export abstract class PagedSnapshot implements Opening {
+  readonly isLong = true
+  readonly topic: PagedTopic
+  readonly #roots: readonly string[]
+  readonly #turns: Turns
+  #at = 0
+  needsChanges = false
+
+  constructor(topic: PagedTopic, turns: Turns, roots: readonly string[]) {
+    this.topic = topic
+    this.#turns = turns
+    this.#roots = roots
+  }
+
+  mayGoOn(then: () => void): boolean {
+    return this.#turns.mayGoOn(then)
+  }
+
+  next(): TopicFrame | undefined {
+    const root = this.#roots[this.#at]
+    if (root === undefined) return undefined
+    // Send collected changes first, since the page already contains them.
+    this.topic.flush()
+    const isWhole = this.#roots.length === 1 && !this.needsChanges
+    this.needsChanges = true
+    if (isWhole && this.topic.page) {
+      this.#at += 1
+      return this.topic.page
+    }
+    const { frame, more } = this.read(root)
+    if (!more) this.#at += 1
+    const page = { ...frame, more: this.#at < this.#roots.length }
+    if (isWhole && !more) this.topic.keepPage(page)
+    return page
+  }
+
+  /** Reads the next page of a prefix or path. */
+  protected abstract read(root: string): SnapshotStep
+}
