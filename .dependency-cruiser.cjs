@@ -14,6 +14,8 @@ const signIn = '^packages/client/(src|dist)/sign-in/index\\.'
 const telemetry = server('telemetry')
 const telemetryIndex = `${telemetry}index\\.ts$`
 const bridges = server('bridges')
+const consul = server('bridges/consul')
+const operationsIndex = '^packages/server/src/operations/index\\.ts$'
 const security = server('security')
 
 const mayImport = (name, from, allowed) => ({
@@ -47,11 +49,20 @@ const rows = [
     pkg('runtime'),
     protocolErrors,
   ]),
-  mayImport('bridges', bridges, [
+  mayImport('bridges', `${bridges}(?!consul/)`, [
     planeIndex('instances'),
     planeIndex('catalog'),
     security,
     pkg('checks'),
+    pkg('runtime'),
+    pkg('protocol'),
+  ]),
+  mayImport('consul', consul, [
+    operationsIndex,
+    bridges,
+    planeIndex('instances'),
+    planeIndex('catalog'),
+    security,
     pkg('runtime'),
     pkg('protocol'),
   ]),
@@ -67,7 +78,9 @@ const rows = [
     pkg('protocol'),
   ]),
   mayImport('fronts', server('fronts'), [
-    '^packages/server/src/operations/index\\.ts$',
+    operationsIndex,
+    // `consul-is-above-operations` limits this to two fronts.
+    consul,
     `${server('http')}(?!peers/|members/)`,
     security,
     telemetry,
@@ -132,12 +145,38 @@ const engines = {
   },
 }
 
+const consulPlace = [
+  {
+    name: 'consul-is-above-operations',
+    severity: 'error',
+    comment: 'bridges/consul calls the operations, so nothing below it may call back.',
+    from: {
+      path: '^packages/server/src/',
+      pathNot: [
+        server('(bridges/consul|fronts/consul|fronts/dns|node)'),
+        '^packages/server/src/fronts/app\\.ts$',
+        '\\.test\\.ts$',
+        '/testing/',
+      ],
+    },
+    to: { path: consul },
+  },
+  {
+    name: 'consul-by-its-index',
+    severity: 'error',
+    comment: 'Outside bridges/consul, only its index.ts is its contract.',
+    from: { pathNot: [consul, '\\.test\\.ts$'] },
+    to: { path: consul, pathNot: '/index\\.ts$' },
+  },
+]
+
 module.exports = {
   forbidden: [
     ...rows,
     siblings,
     connections,
     engines,
+    ...consulPlace,
     {
       name: 'planes-by-their-index',
       severity: 'error',

@@ -24,7 +24,7 @@ export interface Indexed {
  */
 export type By = 'id' | 'check' | 'node' | 'host' | 'bare'
 
-type Instances = Pick<InstancePlane, 'place' | 'subscribeAll'>
+type Instances = Pick<InstancePlane, 'place' | 'serviceKeys' | 'subscribeAll' | 'snapshot'>
 type Changed = Parameters<Parameters<Instances['subscribeAll']>[0]>[1]
 
 /**
@@ -43,9 +43,12 @@ export class RegistrationIndex {
   readonly #services = new Map<string, MultiMap<Indexed>>()
   #changed: Changed[] = []
 
-  /** Create it before the plane loads its instances. */
   constructor(instances: Instances) {
     const { env } = instances.place
+    for (const key of instances.serviceKeys()) {
+      if (key.env !== env) continue
+      for (const instance of instances.snapshot(key).own) this.#add(instance)
+    }
     instances.subscribeAll((key, entry) => {
       if (key.env === env && !entry.homeZone) this.#note(entry)
     })
