@@ -9,14 +9,8 @@ import { decodeText, invalidArgument, LIMITS, nacosFlagsOf, nacosKey } from '@ro
 import { decodeYaml, YamlReader } from '@rollcall/protocol/yaml'
 import { demandNoProblems, type FileKey } from '../commands/keys/key-file.ts'
 import { isRegistryError } from '../errors.ts'
-import {
-  isOfTheSystem,
-  layoutOf,
-  METADATA_FILE,
-  rootOf,
-  type Configuration,
-  type Skipped,
-} from './layout.ts'
+import { isOfTheSystem, layoutOf, METADATA_FILE, rootOf } from './layout.ts'
+import type { Configuration, Skipped } from './layout.ts'
 import { filesIn, type ZippedFile } from './zip.ts'
 
 const METADATA_MAX_BYTES = 16 * 1_024 * 1_024

@@ -2,14 +2,8 @@ import { Type } from 'typebox'
 import { PrincipalPage } from '../access/principals.ts'
 import { SignInIssuers } from '../access/sign-in.ts'
 import { Identity } from '../access/whoami.ts'
-import {
-  CatalogAdmission,
-  Cluster,
-  ClusterLeader,
-  MemberList,
-  MemberRemoval,
-  NewLeader,
-} from '../cluster/cluster.ts'
+import { CatalogAdmission, Cluster, ClusterLeader, MemberList } from '../cluster/cluster.ts'
+import { MemberRemoval, NewLeader } from '../cluster/cluster.ts'
 import { Diagnosis } from '../cluster/diagnosis.ts'
 import { Name } from '../services/instance.ts'
 import { AUDIT_ROUTES } from './audit.ts'

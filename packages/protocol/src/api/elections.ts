@@ -1,13 +1,6 @@
 import { Type } from 'typebox'
-import {
-  CampaignAnswer,
-  CampaignBody,
-  ElectionList,
-  ElectionView,
-  ProclaimAnswer,
-  ProclaimBody,
-  ResignBody,
-} from '../coordination/election.ts'
+import { CampaignAnswer, CampaignBody, ElectionList } from '../coordination/election.ts'
+import { ElectionView, ProclaimAnswer, ProclaimBody, ResignBody } from '../coordination/election.ts'
 import { Revision } from '../keys/kv.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, QUEUE_LIST, waitFor } from './parameters.ts'

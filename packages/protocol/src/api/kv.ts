@@ -1,16 +1,6 @@
 import { Type } from 'typebox'
-import {
-  Key,
-  KvDeleted,
-  KvHistory,
-  KvList,
-  KvPutAnswer,
-  KvRetention,
-  KvRetentionBody,
-  KvRetentionRule,
-  LeaseId,
-  Revision,
-} from '../keys/kv.ts'
+import { Key, KvDeleted, KvHistory, KvList, KvPutAnswer, KvRetention } from '../keys/kv.ts'
+import { KvRetentionBody, KvRetentionRule, LeaseId, Revision } from '../keys/kv.ts'
 import { TxnAnswer, TxnBody } from '../keys/txn.ts'
 import { KeyWatchers } from '../services/consumers.ts'
 import { CallersLimit, FRESHNESS, PAGING, switchFor, waitFor } from './parameters.ts'

@@ -1,13 +1,6 @@
 import { Type } from 'typebox'
-import {
-  GrantAnswer,
-  GrantBody,
-  KeepAliveAnswer,
-  KeepAliveBody,
-  LeaseList,
-  LeaseView,
-  RenewedLease,
-} from '../keys/lease.ts'
+import { GrantAnswer, GrantBody, KeepAliveAnswer, KeepAliveBody, LeaseList } from '../keys/lease.ts'
+import { LeaseView, RenewedLease } from '../keys/lease.ts'
 import { LEASE_ID_PATTERN } from '../names.ts'
 import { FRESHNESS, NamePrefix, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'

@@ -1,14 +1,6 @@
 import { Type } from 'typebox'
-import {
-  AcquireBody,
-  CheckAnswer,
-  CheckBody,
-  HeldLock,
-  LockList,
-  LockView,
-  QueuedLock,
-  ReleaseBody,
-} from '../coordination/lock.ts'
+import { AcquireBody, CheckAnswer, CheckBody, HeldLock, LockList } from '../coordination/lock.ts'
+import { LockView, QueuedLock, ReleaseBody } from '../coordination/lock.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, QUEUE_LIST, waitFor } from './parameters.ts'
 import type { Routes } from './route.ts'

@@ -1,22 +1,9 @@
 import { Type, type TString } from 'typebox'
 import { ResourceType, ResourceTypeList, TypeBody } from '../resources/resource-type.ts'
-import {
-  AgentRuleList,
-  BatchAnswer,
-  BatchBody,
-  BatchCheck,
-  NewResource,
-  PlacementAnswer,
-  PlacementBody,
-  ReplaceAnswer,
-  ReplaceBody,
-  Resource,
-  ResourceList,
-  ResourcePatch,
-  ResourceRows,
-  TransferAnswer,
-  TransferBody,
-} from '../resources/resource.ts'
+import { AgentRuleList, BatchAnswer, BatchBody, BatchCheck } from '../resources/resource.ts'
+import { NewResource, PlacementAnswer, PlacementBody } from '../resources/resource.ts'
+import { ReplaceAnswer, ReplaceBody, Resource, ResourceList } from '../resources/resource.ts'
+import { ResourcePatch, ResourceRows, TransferAnswer, TransferBody } from '../resources/resource.ts'
 import { SEARCH_MODES } from '../resources/search-conditions.ts'
 import { SearchAnswer } from '../resources/search.ts'
 import { Name } from '../services/instance.ts'

@@ -1,17 +1,8 @@
 import { Type, type TInteger, type TOptional } from 'typebox'
-import {
-  SENTINEL_RULE_KINDS,
-  SentinelAdoptBody,
-  SentinelAdoption,
-  SentinelApp,
-  SentinelAppList,
-  SentinelMetrics,
-  SentinelResources,
-  SentinelRollbackBody,
-  SentinelRules,
-  SentinelRulesBody,
-  SentinelRulesHistory,
-} from '../sentinel/sentinel.ts'
+import { SENTINEL_RULE_KINDS, SentinelAdoptBody, SentinelAdoption } from '../sentinel/sentinel.ts'
+import { SentinelApp, SentinelAppList, SentinelMetrics } from '../sentinel/sentinel.ts'
+import { SentinelResources, SentinelRollbackBody, SentinelRules } from '../sentinel/sentinel.ts'
+import { SentinelRulesBody, SentinelRulesHistory } from '../sentinel/sentinel.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'

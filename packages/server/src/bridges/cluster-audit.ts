@@ -17,13 +17,8 @@ import {
 } from '@rollcall/protocol'
 import { compareText, tryJson, within, type Clock } from '@rollcall/runtime'
 import type { MemberStatus } from '../instances/index.ts'
-import {
-  AUDIT_DEFAULT_LIMIT,
-  type Audit,
-  type AuditPlace,
-  type AuditSearch,
-  type FoundLine,
-} from '../security/index.ts'
+import { AUDIT_DEFAULT_LIMIT } from '../security/index.ts'
+import type { Audit, AuditPlace, AuditSearch, FoundLine } from '../security/index.ts'
 import type { NodeShares, Topic } from './calls/node-shares.ts'
 
 interface ClusterAuditOptions {

@@ -16,15 +16,8 @@ import fastify, {
 } from 'fastify'
 import type { ConsulCalls } from '../bridges/consul/index.ts'
 import type { Operations } from '../operations/index.ts'
-import {
-  CALLERS,
-  isOverLimit,
-  type Caller,
-  type AdmitBrowser,
-  type Authorize,
-  type NodeCertificate,
-  type SignIn,
-} from '../security/index.ts'
+import { CALLERS, isOverLimit } from '../security/index.ts'
+import type { Caller, AdmitBrowser, Authorize, NodeCertificate, SignIn } from '../security/index.ts'
 import type { NodeMetrics } from '../telemetry/index.ts'
 import { createAdmission, type AdmissionOptions, type Admit } from '../http/callers/admission.ts'
 import type { ClientTls } from '../http/connections/client-connections.ts'

@@ -16,26 +16,12 @@ import {
   type Random,
 } from '@rollcall/runtime'
 import { checksOfNode, ConsulBridge, secondFamilyOf } from '../bridges/consul/index.ts'
-import {
-  CallingNodes,
-  ConnectedInstances,
-  Consumers,
-  GroupCoordinator,
-  hasEarlierRelease,
-  Limits,
-  Locations,
-  MachinePresence,
-  MachineReports,
-  NodeShares,
-  OverdueHeartbeats,
-  PersistentInstances,
-  Shortfalls,
-  type SentinelDirectory,
-  type SentinelTraffic,
-  type LimitsOptions,
-  type MemoryRoom,
-  type QuestionTransport,
-} from '../bridges/index.ts'
+import { CallingNodes, ConnectedInstances, Consumers, GroupCoordinator } from '../bridges/index.ts'
+import { hasEarlierRelease, Limits, Locations, MachinePresence } from '../bridges/index.ts'
+import { MachineReports, NodeShares, OverdueHeartbeats } from '../bridges/index.ts'
+import { PersistentInstances, Shortfalls } from '../bridges/index.ts'
+import type { SentinelDirectory, SentinelTraffic, LimitsOptions } from '../bridges/index.ts'
+import type { MemoryRoom, QuestionTransport } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'

@@ -19,30 +19,15 @@ import {
 import { gaugeCluster } from './gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
-import {
-  createPeerTransport,
-  NodeQuestions,
-  type PeerTransportOptions,
-  type WsPeerTransport,
-} from '../http/peers/index.ts'
+import { createPeerTransport, NodeQuestions } from '../http/peers/index.ts'
+import type { PeerTransportOptions, WsPeerTransport } from '../http/peers/index.ts'
 import type { PeerAcceptor } from '../http/connections/upgrades.ts'
 import type { Readiness } from '../http/readiness.ts'
-import {
-  ClusterStatusView,
-  Replicator,
-  ZoneFile,
-  type BootEnd,
-  type InstancePlane,
-  type PeerListener,
-} from '../instances/index.ts'
-import {
-  isLongSecret,
-  mayAdmitPeers,
-  usesTls,
-  hostOfAddress,
-  issueCertificate,
-  type NodeCertificate,
-} from '../security/index.ts'
+import { ClusterStatusView, Replicator, ZoneFile } from '../instances/index.ts'
+import type { BootEnd, InstancePlane, PeerListener } from '../instances/index.ts'
+import { isLongSecret, mayAdmitPeers, usesTls, hostOfAddress } from '../security/index.ts'
+import { issueCertificate } from '../security/index.ts'
+import type { NodeCertificate } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { withStoppedVoters } from './stopped-voters.ts'
 

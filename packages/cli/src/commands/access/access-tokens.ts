@@ -5,13 +5,8 @@
  */
 
 import type { Command } from 'commander'
-import {
-  hasCode,
-  invalidArgument,
-  RegistryError,
-  tokenDateText,
-  type TokenView,
-} from '@rollcall/protocol'
+import { hasCode, invalidArgument, RegistryError, tokenDateText } from '@rollcall/protocol'
+import type { TokenView } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { tableLines, timeText, withUsed } from '../../io/output.ts'

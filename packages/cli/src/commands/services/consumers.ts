@@ -6,17 +6,9 @@
  */
 
 import type { Command } from 'commander'
-import {
-  consumersText,
-  shownName,
-  storedName,
-  withShownNames,
-  type Consumer,
-  type Coverage,
-  type KeyWatchers,
-  type ServiceConsumers,
-  type ServiceDependencies,
-} from '@rollcall/protocol'
+import { consumersText, shownName, storedName, withShownNames } from '@rollcall/protocol'
+import type { Consumer, Coverage, KeyWatchers, ServiceConsumers } from '@rollcall/protocol'
+import type { ServiceDependencies } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
 import { tableLines, timeText } from '../../io/output.ts'

@@ -6,17 +6,8 @@
 
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
-import {
-  countText,
-  hasCode,
-  shellWord,
-  shownName,
-  storedName,
-  type Instance,
-  type OverdueInstance,
-  type OverdueList,
-  type ServiceView,
-} from '@rollcall/protocol'
+import { countText, hasCode, shellWord, shownName, storedName } from '@rollcall/protocol'
+import type { Instance, OverdueInstance, OverdueList, ServiceView } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
 import {
   connect,

@@ -14,17 +14,8 @@ import {
 } from '@rollcall/protocol'
 import { refusal } from '../../http/problem.ts'
 import { foreignFact, type FactsRequest } from '../../operations/index.ts'
-import {
-  idOf,
-  objectIn,
-  pairsOf,
-  PORT,
-  readFields,
-  SECURE_PORT,
-  textIn,
-  type Fields,
-  type Sent,
-} from './fields.ts'
+import { idOf, objectIn, pairsOf, PORT, readFields, SECURE_PORT, textIn } from './fields.ts'
+import type { Fields, Sent } from './fields.ts'
 import { nativeStatus } from './statuses.ts'
 import { readXml } from './xml.ts'
 

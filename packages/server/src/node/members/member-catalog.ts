@@ -21,19 +21,10 @@ import {
   type Random,
 } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
-import {
-  AnyMember,
-  isRunningAt,
-  Membership,
-  nameOf,
-  readHistory,
-  OwnMember,
-  unlessFailed,
-  type EtcdEngineOptions,
-  type EtcdMember,
-  type OwnMemberOptions,
-  type OwnMemberStatus,
-} from '../../engines/etcd/index.ts'
+import { AnyMember, isRunningAt, Membership, nameOf } from '../../engines/etcd/index.ts'
+import { readHistory, OwnMember, unlessFailed } from '../../engines/etcd/index.ts'
+import type { EtcdEngineOptions, EtcdMember, OwnMemberOptions } from '../../engines/etcd/index.ts'
+import type { OwnMemberStatus } from '../../engines/etcd/index.ts'
 import type { TunnelPlace } from '../../http/members/dial-tunnel.ts'
 import { TunnelAcceptor } from '../../http/members/tunnel-acceptor.ts'
 import { Tunnel } from '../../http/members/tunnel.ts'

@@ -17,14 +17,8 @@ import {
 import { foreignFact, type InstanceRef } from '../../../operations/index.ts'
 import { isShortened, storedAs, type NacosService } from '../names.ts'
 import { fault, flagIn, numberIn, objectIn, textIn } from '../values.ts'
-import {
-  beatsOf,
-  metadataIn,
-  WEIGHT_KEY,
-  weightIn,
-  wholeWeight,
-  type Metadata,
-} from './metadata.ts'
+import { beatsOf, metadataIn, WEIGHT_KEY, weightIn, wholeWeight } from './metadata.ts'
+import type { Metadata } from './metadata.ts'
 
 export const DEFAULT_CLUSTER = 'DEFAULT'
 
