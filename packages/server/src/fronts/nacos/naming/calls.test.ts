@@ -228,3 +228,27 @@ test('rights, limits and the audit log apply', async () => {
   t.run(31_000)
   expect(t.ids()).toEqual([])
 })
+
+test('a client that may not read a service gets no push of it, also if another client subscribes to it', async () => {
+  const access = accessText({
+    web: [{ area: 'services', prefix: 'web', may: 'write' }],
+    db: [{ area: 'services', prefix: 'db', may: 'read' }],
+  })
+  await using t = await setUpApp({ access })
+  await using grpc = await setUpNacosGrpc(t)
+  const [reader, stranger] = [
+    await grpc.connect({ token: 'web' }),
+    await grpc.connect({ token: 'db' }),
+  ]
+  await reader.ask('SubscribeServiceRequest', SUBSCRIBE)
+  await expect(stranger.ask('SubscribeServiceRequest', SUBSCRIBE)).rejects.toThrow('403')
+  await reader.ask('InstanceRequest', one(1))
+  await t.clock.advance(500)
+  expect(await pushed(reader)).toEqual([1])
+
+  // Pushes arrive in order, so one of `web` would come before this one.
+  await stranger.ask('SubscribeServiceRequest', { ...SUBSCRIBE, serviceName: 'db' })
+  await t.clock.advance(500)
+  expect((await stranger.nextPush(NOTIFY)).body).toMatchObject({ serviceInfo: { name: 'db' } })
+  expect(t.waiters.count).toBe(2)
+})
