@@ -1,0 +1,206 @@
+/**
+ * The planes and bridges of one node, and the operations on them. It has a fake clock, and no server.
+ *
+ * @module
+ */
+
+import { silentLog, type Logger } from '@rollcall/runtime'
+import { secondFamilyOf } from '../bridges/consul/index.ts'
+import {
+  ClusterAudit,
+  ConnectedInstances,
+  Consumers,
+  GroupCoordinator,
+  MachineReports,
+  OverdueHeartbeats,
+  Locations,
+  Principals,
+  Shortfalls,
+  Limits,
+  type LimitsOptions,
+  type PersistentInstances,
+  type PersistentOptions,
+  type Resolve,
+  type SentinelDirectory,
+} from '../bridges/index.ts'
+import type { Catalog } from '../catalog/index.ts'
+import { NODE_LIMITS } from './access.ts'
+import { gaugeLimits } from '../node/gauges.ts'
+import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
+import type { InstancePlane, PlaneLimits } from '../instances/index.ts'
+import { Audit, type AuditWriter } from '../security/index.ts'
+import { TokenUses, type Caller } from '../security/index.ts'
+import { createMetrics, type NodeMetrics } from '../telemetry/index.ts'
+import { ChangingAccess } from './access.ts'
+import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
+import { setUpPlane, type PlaneHarness } from './plane-harness.ts'
+import { LinkedShares } from './linked-shares.ts'
+import { createPersistent } from './persistent-harness.ts'
+import { createDelivery, createDirectory, createTraffic } from './sentinel-harness.ts'
+import { threeMembers, type ThreeMembers } from './three-members.ts'
+
+export interface PlanesSetUp {
+  /** The text of an access file. `accessText` writes one. */
+  readonly access?: string
+  readonly auditLog?: AuditWriter
+  readonly log?: Logger
+  /** The name of the root namespace in foreign protocols. */
+  readonly rootName?: string
+  readonly catalogMembers?: Planes['catalogMembers']
+  readonly persistent?: Partial<Omit<PersistentOptions, 'catalog'>>
+  /** The resolver of the node. By default, it has none. */
+  readonly resolve?: Resolve
+  /** Returns the guard of the memory. By default, the node has enough. */
+  readonly memoryOf?: (parts: { instances: InstancePlane; catalog: Catalog }) => Planes['memory']
+  /** Returns the served catalog. By default, the catalog of the harness. */
+  readonly catalogOf?: (harness: CatalogHarness) => Promise<Catalog>
+  readonly limits?: Partial<PlaneLimits & LimitsOptions['ofNode']>
+}
+
+export interface PlanesHarness extends PlaneHarness, AsyncDisposable {
+  readonly planes: Planes
+  readonly uses: TokenUses
+  readonly operationsOf: (caller: Caller) => Operations
+  /** Undefined without `access`. */
+  readonly accessFile: ChangingAccess | undefined
+  readonly metrics: NodeMetrics
+  readonly cluster: ThreeMembers
+  /** The running catalog with the memory engine. Both have their own clock. */
+  readonly catalog: CatalogHarness
+  /** Assigns the shards of worker groups when a test starts it. Has the clock of the catalog. */
+  readonly coordinator: GroupCoordinator
+  /** Checks and renews persistent instances when a test starts it. They need `cluster.hidesOthers`. */
+  readonly persistent: PersistentInstances
+  readonly shortfalls: Shortfalls
+  readonly ofPrincipals: Limits
+  /** Stores the machines of Sentinel's clients when a test starts it. */
+  readonly sentinel: SentinelDirectory
+}
+
+const ENOUGH_MEMORY: Planes['memory'] = { refuses: () => false, check() {} }
+
+const REPORTS = { reportTtlMs: 1_800_000, registers: true }
+
+/** Creates the parts of an empty node: node `n1`, env `default`, zone `z1`, in a cluster of three. */
+export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarness> {
+  const { access, limits, log = silentLog, rootName } = setUp
+  const accessFile = access === undefined ? undefined : new ChangingAccess(access)
+  const metrics = createMetrics({ ofProcess: false })
+  const harness = setUpPlane({
+    metrics,
+    ...(limits && { limits: planeLimitsOf(limits) }),
+  })
+  const { plane, clock } = harness
+  const cluster = threeMembers()
+  const catalog = await setUpCatalog({ rootName, hasPrincipals: !!accessFile })
+  const served = (await setUp.catalogOf?.(catalog)) ?? catalog.catalog
+  const sentinel = createDirectory({ instances: plane, catalog: served, clock })
+  const coordinator = new GroupCoordinator({
+    node: plane.place.node,
+    instances: plane,
+    catalog: served,
+    sentinel,
+    clock: catalog.clock,
+    log,
+  })
+  const persistent = createPersistent({
+    instances: plane,
+    catalog: served,
+    cluster,
+    clock,
+    ...setUp.persistent,
+  })
+  const audit = new Audit({
+    log: setUp.auditLog,
+    refusals: metrics.accessRefusals,
+    hasPrincipals: access !== undefined,
+  })
+  const shortfalls = new Shortfalls(clock)
+  const shares = new LinkedShares().add(plane.place.node)
+  const ofTokens = { node: plane.place.node, file: accessFile, clock }
+  const uses = new TokenUses(ofTokens)
+  const ofPrincipals = new Limits({
+    instances: plane,
+    catalog: served,
+    access: accessFile,
+    clock,
+    ofNode: { ...NODE_LIMITS, ...limits },
+  })
+  gaugeLimits(metrics, ofPrincipals)
+  const planes: Planes = {
+    principals: new Principals({ ...ofTokens, uses, shares, cluster, isStored: () => true }),
+    audit,
+    instances: plane,
+    catalog: served,
+    machineReports: new MachineReports({ instances: plane, catalog: served, clock, ...REPORTS }),
+    sentinel,
+    sentinelTraffic: createTraffic(sentinel, clock),
+    sentinelMachines: createDelivery({
+      instances: plane,
+      catalog: served,
+      directory: sentinel,
+      clock,
+    }).machines,
+    persistent,
+    connected: new ConnectedInstances({ instances: plane, clock }),
+    locations: new Locations({
+      secondFamilyOf,
+      instances: plane,
+      clock,
+      log,
+      resolve: setUp.resolve,
+    }),
+    consumers: new Consumers({
+      secondFamilyOf,
+      instances: plane,
+      shares,
+      cluster,
+      clock,
+      usesMax: 100_000,
+    }),
+    overdue: new OverdueHeartbeats({ instances: plane, shares, clock }),
+    clusterAudit: new ClusterAudit({ node: plane.place.node, audit, shares, cluster, clock }),
+    shortfalls,
+    limits: ofPrincipals,
+    memory: setUp.memoryOf?.({ instances: plane, catalog: served }) ?? ENOUGH_MEMORY,
+    coordinator,
+    cluster,
+    health: () => healthOf(cluster),
+    catalogMembers: setUp.catalogMembers,
+    metrics,
+    diagnose: async () => {
+      const nowMs = await Promise.resolve(clock.wallMs())
+      return { node: plane.place.node, nowMs, checks: ['disk'], risks: [] }
+    },
+  }
+  return {
+    ...harness,
+    planes,
+    operationsOf: createOperations(planes),
+    uses,
+    accessFile,
+    metrics,
+    cluster,
+    catalog,
+    coordinator,
+    persistent,
+    sentinel,
+    shortfalls,
+    ofPrincipals,
+    async [Symbol.asyncDispose]() {
+      await catalog[Symbol.asyncDispose]()
+      metrics.close()
+    },
+  }
+}
+
+/** Returns the limits of the instance plane only. */
+function planeLimitsOf(limits: Partial<PlaneLimits>): Partial<PlaneLimits> {
+  const { instancesMax, tombstonesMax, changeRingSize, defaultTtlMs } = limits
+  return {
+    ...(instancesMax !== undefined && { instancesMax }),
+    ...(tombstonesMax !== undefined && { tombstonesMax }),
+    ...(changeRingSize !== undefined && { changeRingSize }),
+    ...(defaultTtlMs !== undefined && { defaultTtlMs }),
+  }
+}
