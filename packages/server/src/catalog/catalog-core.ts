@@ -45,6 +45,14 @@ export interface CatalogMemory {
   checkRestore(neededBytes: number): Promise<void>
 }
 
+/** What the catalog asks about the nodes that use it. */
+export interface CatalogNodes {
+  /** A restore must fit into it, and changes get no versions while it is full. */
+  readonly memory?: CatalogMemory | undefined
+  /** Whether one of them runs a release before 0.4.0. */
+  hasEarlierRelease(): boolean
+}
+
 export interface CatalogOptions {
   /** The id of this node. Records of idempotent requests are stored under it. */
   readonly node: string
@@ -55,6 +63,8 @@ export interface CatalogOptions {
   readonly metrics: Metrics
   /** A node with little memory keeps fewer changes for watchers that resume. */
   readonly memoryLimitBytes?: number | undefined
+  /** Returns undefined while the node starts, since the parts that know the nodes need the catalog. */
+  readonly nodes?: (() => CatalogNodes | undefined) | undefined
   /** Called whenever the view is loaded, or the engine fails to deliver it or its changes. */
   readonly onLooked?: () => void
   /** The name of the root namespace in foreign protocols. */
@@ -94,10 +104,6 @@ export class CatalogCore {
   readonly #newestOfEngine: SharedQuestion<number>
   /** Why clients must not read the view, although it exists. */
   refusal: string | undefined
-  /** See `Catalog.watchReleases`. */
-  hasEarlierRelease: () => boolean = () => false
-  /** See `Catalog.watchMemory`. */
-  memory: CatalogMemory | undefined
   #newest = 0
   #isShared: boolean | undefined
 
@@ -115,6 +121,15 @@ export class CatalogCore {
     return this.view.tables
   }
 
+  get memory(): CatalogMemory | undefined {
+    return this.options.nodes?.()?.memory
+  }
+
+  /** While this is true, the catalog takes no key that a release before 0.4.0 refuses. */
+  hasEarlierRelease(): boolean {
+    return this.isShared && this.options.nodes?.()?.hasEarlierRelease() === true
+  }
+
   /** The newest revision that this node knows of. */
   get newestRevision(): number {
     return Math.max(this.#newest, this.view.revision)
@@ -128,7 +143,7 @@ export class CatalogCore {
     const startedMs = clock.monotonicMs()
     this.#checkBuilt()
     try {
-      checkLongKeys(commit, this.tables, this.hasEarlierRelease)
+      checkLongKeys(commit, this.tables, this)
       const result = await engine.commit(commit)
       this.learn(result.revision)
       metrics.commitSeconds.observe((clock.monotonicMs() - startedMs) / 1_000)

@@ -1,7 +1,7 @@
 import type { Actor } from '@rollcall/runtime'
 import { Backups } from './backup/backups.ts'
 import { CatalogCore } from './catalog-core.ts'
-import type { CatalogMemory, CatalogOptions, ReadPoint, ReadQuery } from './catalog-core.ts'
+import type { CatalogOptions, ReadPoint, ReadQuery } from './catalog-core.ts'
 import { Definitions } from './definitions/definitions.ts'
 import { Elections } from './elections/elections.ts'
 import { Leaders } from './elections/leaders.ts'
@@ -213,16 +213,6 @@ export class Catalog implements Actor {
   /** Whether other nodes use the same engine. Unlike `status`, it does not look at the disk. */
   get isShared(): boolean {
     return this.#core.isShared
-  }
-
-  /** While the function returns true, a shared catalog takes no key that a release before 0.4.0 refuses. */
-  watchReleases(hasEarlierRelease: () => boolean): void {
-    this.#core.hasEarlierRelease = () => this.isShared && hasEarlierRelease()
-  }
-
-  /** From now on, a restore must fit into the memory, and changes get no versions while it is full. */
-  watchMemory(memory: CatalogMemory): void {
-    this.#core.memory = memory
   }
 
   status(): CatalogStatus {

@@ -1,7 +1,7 @@
 import { LIMITS } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
-import { hasEarlierRelease } from '../bridges/index.ts'
+import { CatalogCore } from '../catalog/catalog-core.ts'
 import { setUpApp } from '../testing/index.ts'
 
 /** Each of its bytes takes three characters in a URL. */
@@ -93,9 +93,7 @@ test('refuses each size with the status of Consul and the words that its clients
 
 test('no new key is longer than a node of an earlier release takes', async () => {
   await using t = await setUpApp()
-  const { catalog } = t.catalog
-  vi.spyOn(catalog, 'isShared', 'get').mockReturnValue(true)
-  catalog.watchReleases(() => hasEarlierRelease(t.plane))
+  using _ = vi.spyOn(CatalogCore.prototype, 'isShared', 'get').mockReturnValue(true)
   let flags = 0
   const put = async (bytes: number) =>
     (await t.ask(`PUT /v1/kv/${'k'.repeat(bytes)}?flags=${(flags += 1)}`)).status

@@ -31,7 +31,7 @@ export {
 } from './record/registrant.ts'
 export type { Facts, FactsRequest } from './record/facts.ts'
 export { InstancePlane, type Registered } from './plane.ts'
-export type { PlaneLimits } from './plane-core.ts'
+export type { PlaneLimits } from './plane-options.ts'
 export type { CancelContext, WriteContext, ZoneWrite } from './writes/write-context.ts'
 export type { ProtectionState } from './protection/protection.ts'
 export {

@@ -9,7 +9,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { Listeners, type Clock } from '@rollcall/runtime'
 import { FOLLOW_MS } from './constants.ts'
 import { LAST_WALL_MS } from './record/record-check.ts'
 
@@ -18,14 +18,14 @@ import { LAST_WALL_MS } from './record/record-check.ts'
  * shrinks slowly, so that a node stays close to a peer between two messages.
  */
 const RATE = { near: 255 / 256, far: 1 / 2 }
-/** A greater step forward is reported to `onLeap`. */
+/** A greater step forward counts as a leap. */
 const LEAP_MS = 1_000
 
 type Times = Pick<Clock, 'wallMs' | 'monotonicMs'>
 
 export class LeadingClock {
-  /** Called when a copy of `sharedMs` no longer tells the present time: at the first use, and after a leap. */
-  onLeap: () => void = () => {}
+  /** A stored `sharedMs` has become outdated: the time is used for the first time, or has leapt. */
+  readonly leaps = new Listeners()
   readonly #clock: Times
   #wallMs = 0
   #sinceMs = 0
@@ -62,7 +62,7 @@ export class LeadingClock {
     const isFirst = !this.#isShared
     this.#isShared = true
     this.#advanceTo(wallMs)
-    if (isFirst) this.onLeap()
+    if (isFirst) this.leaps.notify()
     return Math.min(Math.floor(this.#wallMs), LAST_WALL_MS)
   }
 
@@ -72,7 +72,7 @@ export class LeadingClock {
     const isLeap = wallMs > this.#wallMs + passedMs + LEAP_MS
     this.#wallMs = Math.max(wallMs, this.#later(this.#wallMs, passedMs))
     this.#sinceMs = monotonicMs
-    if (isLeap && this.#isShared) this.onLeap()
+    if (isLeap && this.#isShared) this.leaps.notify()
   }
 
   /** Returns how far a time has run by itself. */

@@ -1,5 +1,5 @@
 /**
- * The port through which the plane uses the other nodes of its zone. `replication/` implements it.
+ * The port through which the plane uses the other nodes. `replication/` implements it.
  *
  * @module
  */
@@ -28,6 +28,7 @@ export interface Neighbours {
   /** True when this node has heard of `node`, and so leaves the lapse of its instances to it. */
   isKnown(node: string): boolean
   readonly isolation: Reach
+  readonly zones?: OtherZones
   /** Called after a local write. `lifeOnly`: content and override did not change. */
   wrote(entry: Entry, lifeOnly: boolean): void
   /** Forwards a renewal to the home of an entry. Returns false when this node has to claim the entry instead. */

@@ -7,7 +7,7 @@
  * @module
  */
 
-import { invariant, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { invariant, Listeners } from '@rollcall/runtime'
 import type { InstanceKey } from './record/instance-key.ts'
 import {
   DISCOVERY_SERVICE,
@@ -15,12 +15,12 @@ import {
   type InstanceStatus,
   type RemovalReason,
 } from '@rollcall/protocol'
-import type { Metrics } from '../telemetry/index.ts'
+import type { PlaneOptions } from './plane-options.ts'
 import { ChangeFeed } from './changes/change-feed.ts'
 import { Completeness } from './reads/completeness.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
 import { Digest } from './table/digest.ts'
-import { shownStatus, type Entry, type Standing } from './table/entry.ts'
+import { shownStatus, type Entry, type LastBeat, type Standing } from './table/entry.ts'
 import { hasSameFacts, isSameToClients } from './record/likeness.ts'
 import { remember, withReason } from './reads/history.ts'
 import { Homes } from './table/homes.ts'
@@ -30,37 +30,14 @@ import { LeadingClock } from './leading-clock.ts'
 import { Memory } from './loading/memory.ts'
 import { checkRoom } from './table/room.ts'
 import { merge } from './record/merge.ts'
-import { NO_PEERS, type Neighbours, type OtherZones } from './neighbours.ts'
+import { NO_PEERS, type Neighbours } from './neighbours.ts'
 import type { WriteContext, ZoneWrite } from './writes/write-context.ts'
 import { PlaneTime } from './plane-time.ts'
 import { Protection } from './protection/protection.ts'
 import { isLive, POLICY_ID, withVersion, type InstanceRecord } from './record/record.ts'
 import { wallMsOf, type Origin } from './record/stamp.ts'
-import type { Aliases } from './names/name-index.ts'
 import { Table } from './table/table.ts'
 import { TimingWheel } from './liveness/timing-wheel.ts'
-
-export interface PlaneLimits {
-  /** Live instances on this node. */
-  readonly instancesMax: number
-  /** When it is reached, the node drops the oldest tombstone early. */
-  readonly tombstonesMax: number
-  readonly changeRingSize: number
-  readonly defaultTtlMs: number
-}
-
-export interface PlaneOptions {
-  /** The node's id. */
-  readonly node: string
-  readonly env: string
-  readonly zone: string
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
-  readonly metrics: Metrics
-  readonly limits: PlaneLimits
-  readonly aliases: Aliases
-}
 
 /** The event for the history, and the reason if the instance disappeared. */
 export interface ChangeNote {
@@ -68,6 +45,9 @@ export interface ChangeNote {
   readonly detail?: string
   readonly reason?: RemovalReason
 }
+
+/** `before` is undefined for an instance that has appeared. */
+type StatusEvent = [entry: Entry, before: InstanceStatus | undefined, note: ChangeNote | undefined]
 
 export class PlaneCore {
   readonly options: PlaneOptions
@@ -83,22 +63,15 @@ export class PlaneCore {
   readonly completeness: Completeness
   readonly memory = new Memory()
   readonly lapseLog: LapseLog
-  /** Set once in a cluster, before the plane is used. */
-  neighbours: Neighbours = NO_PEERS
-  /** Set together with `neighbours`. */
-  zones: OtherZones | undefined
-  /** Called when an instance appears or disappears, ends, or gets other content or another override. */
-  onChange: (entry: Entry) => void = () => {}
-  /**
-   * Called when clients see an instance with another status, when it appears (`before` is undefined)
-   * or disappears, and when protection begins or stops to hold it.
-   */
-  onStatus: (entry: Entry, before: InstanceStatus | undefined, note?: ChangeNote) => void = () => {}
-  /** Like `onChange`, for entries that are or were persistent. */
-  onPersistent: (entry: Entry) => void = () => {}
-  /** A client has renewed a persistent entry, here or at a node that has forwarded it. */
-  onReport: (entry: Entry, atMs: number) => void = () => {}
-  onZoneWrite: (write: ZoneWrite) => void = () => {}
+  /** An instance has appeared, disappeared or ended, or has other content or another override. */
+  readonly changes = new Listeners<[Entry]>()
+  /** Like `changes`, for entries that are or were persistent. */
+  readonly persistentChanges = new Listeners<[Entry]>()
+  /** Clients see an instance with another status, or protection begins or stops to hold it. */
+  readonly statusChanges = new Listeners<StatusEvent>()
+  readonly zoneWrites = new Listeners<[ZoneWrite]>()
+  /** Of the instances with checks. A field of the entry would cost memory for every instance. */
+  readonly lastReports = new WeakMap<Entry, LastBeat>()
   /** Oldest first. */
   readonly tombstones = new Set<Entry>()
   liveCount = 0
@@ -111,6 +84,7 @@ export class PlaneCore {
   writes = 0
   /** Identifies this process in resume tokens. Unlike an incarnation, it survives a stall. */
   feedOrigin: Origin
+  #neighbours: Neighbours = NO_PEERS
 
   constructor(options: PlaneOptions, { onStall, evictOrHide }: PlaneReactions) {
     const { node, clock, random, limits } = options
@@ -137,6 +111,15 @@ export class PlaneCore {
       },
     })
     this.lapseLog = new LapseLog({ protection: this.protection, clock, log: options.log })
+  }
+
+  get neighbours(): Neighbours {
+    return this.#neighbours
+  }
+
+  /** Connects the plane to the other nodes, before it is used. Their replicator needs the plane first. */
+  connect(neighbours: Neighbours): void {
+    this.#neighbours = neighbours
   }
 
   /** Continues after the last stamp of an earlier process of this node. Must be the first call. */
@@ -380,22 +363,23 @@ export class PlaneCore {
     else if (wasLive) entry.lastRenewalMs = UNKNOWN
     const hasEnded = !live && entry.record.life !== before.record.life
     if (shown !== before.shown || hasEnded || !hasSameFacts(before.record, entry.record)) {
-      this.onChange(entry)
+      this.changes.notify(entry)
       if (entry.record.content?.persistence ?? before.record.content?.persistence)
-        this.onPersistent(entry)
+        this.persistentChanges.notify(entry)
     }
     const isSameHold = entry.heldSinceMs > 0 === before.heldMs > 0
-    if (!isSameHold || shownStatus(entry) !== statusBefore) this.onStatus(entry, statusBefore, note)
+    if (!isSameHold || shownStatus(entry) !== statusBefore)
+      this.statusChanges.notify(entry, statusBefore, note)
     const looksSame =
       entry.heldSinceMs === before.heldMs && isSameToClients(before.record, entry.record)
     if (shown === before.shown && (!shown || looksSame)) return
     this.feed.append(entry, shown ? undefined : note?.reason)
     this.options.metrics.changes.inc()
-    this.zones?.changed(entry)
+    this.#neighbours.zones?.changed(entry)
   }
 }
 
-export interface PlaneReactions {
+interface PlaneReactions {
   readonly onStall: (delayMs: number) => void
   readonly evictOrHide: (entry: Entry) => void
 }

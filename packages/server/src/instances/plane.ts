@@ -26,11 +26,11 @@ import { superseded } from './record/lifetime.ts'
 import { evictOrHide, lastRenewedWallMs, onStall, sweep } from './liveness/lapse.ts'
 import { heardOf, type Heard } from './liveness/overdue.ts'
 import { ServiceNames } from './names/service-names.ts'
-import type { Neighbours } from './neighbours.ts'
 import { PersistentRecords } from './writes/persistent.ts'
 import { load, type LoadTally } from './loading/load.ts'
 import type { StoredInstance, Patch } from './record/record.ts'
-import { PlaneCore, type PlaneOptions } from './plane-core.ts'
+import { PlaneCore } from './plane-core.ts'
+import type { PlaneOptions } from './plane-options.ts'
 import type { CancelContext, WriteContext } from './writes/write-context.ts'
 import { forbidsProtection, policyOf, type ProtectionState } from './protection/protection.ts'
 import {
@@ -127,11 +127,6 @@ export class InstancePlane implements Actor {
   /** See `LeadingClock`. */
   get leadingMs(): number {
     return this.#core.leading.nowMs()
-  }
-
-  /** Connects the plane to the other nodes. Must be called before the plane is used. */
-  useNeighbours(neighbours: Neighbours): void {
-    this.#core.neighbours = neighbours
   }
 
   /** Merges records from a disk that is `downMs` old, in one or more calls. Must be done before the node serves clients. */
@@ -235,7 +230,7 @@ export class InstancePlane implements Actor {
       ({ hidden }) => !hidden,
     )
     if (!guest) return this.set(ref, patch, context)
-    await this.#core.zones?.writes.set(guest, patch, context.principal)
+    await this.#core.neighbours.zones?.writes.set(guest, patch, context.principal)
     return shown(guest, ref)
   }
 
@@ -246,7 +241,7 @@ export class InstancePlane implements Actor {
 
   /** The other zones with instances of a service that this node does not copy. */
   zonesWith(key: ServiceKey): readonly ZoneView[] {
-    return this.#core.zones?.views(key) ?? []
+    return this.#core.neighbours.zones?.views(key) ?? []
   }
 
   /** Ends, forbids or allows protection of a service. Throws `service_not_found`. */
@@ -325,7 +320,7 @@ export class InstancePlane implements Actor {
 
   /** Whether the heartbeat of an instance is overdue, at the time of the last snapshot. */
   heard(instance: ShownInstance): Heard {
-    return heardOf(this.#core, instance, this.persistent.reports)
+    return heardOf(this.#core, instance)
   }
 
   explain(query: ExplainQuery): Explanation {

@@ -16,13 +16,27 @@ import {
   type Random,
 } from '@rollcall/runtime'
 import { checksOfNode, ConsulBridge, secondFamilyOf } from '../bridges/consul/index.ts'
-import { CallingNodes, ConnectedInstances, Consumers, GroupCoordinator } from '../bridges/index.ts'
-import { hasEarlierRelease, Limits, Locations, MachinePresence } from '../bridges/index.ts'
-import { MachineReports, NodeShares, OverdueHeartbeats } from '../bridges/index.ts'
-import { PersistentInstances, Shortfalls } from '../bridges/index.ts'
-import type { SentinelDirectory, SentinelTraffic, LimitsOptions } from '../bridges/index.ts'
-import type { MemoryRoom, QuestionTransport } from '../bridges/index.ts'
-import type { Catalog } from '../catalog/index.ts'
+import {
+  CallingNodes,
+  ConnectedInstances,
+  Consumers,
+  GroupCoordinator,
+  hasEarlierRelease,
+  Limits,
+  Locations,
+  MachinePresence,
+  MachineReports,
+  NodeShares,
+  OverdueHeartbeats,
+  PersistentInstances,
+  Shortfalls,
+  type SentinelDirectory,
+  type SentinelTraffic,
+  type LimitsOptions,
+  type MemoryRoom,
+  type QuestionTransport,
+} from '../bridges/index.ts'
+import type { Catalog, CatalogNodes } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
@@ -51,7 +65,7 @@ export interface BridgesOptions {
   readonly log: Logger
 }
 
-export interface Bridges {
+export interface Bridges extends CatalogNodes {
   readonly presence: MachinePresence
   readonly machineReports: MachineReports
   readonly sentinel: SentinelDirectory
@@ -95,9 +109,10 @@ export function createBridges(options: BridgesOptions): Bridges {
   const shares = new NodeShares({ ...parts, node: config.id, nodes: callers })
   const calls = createSentinel({ ...options, nodes: callers, shares, rule })
   const sentinel = calls.directory
-  const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel })
+  const heapBytes = getHeapStatistics().heap_size_limit
+  const limits = new Limits({ ...parts, ofNode: { ...config.limits, heapBytes } })
+  const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel, limits })
   const resolver = createResolver(config.dnsResolver)
-  parts.catalog.watchReleases(() => hasEarlierRelease(parts.instances))
   const { sightings } = machines
   const consul = new ConsulBridge({ ...parts, persistent, sightings, nodes: callers })
   const consumers = new Consumers({
@@ -107,7 +122,6 @@ export function createBridges(options: BridgesOptions): Bridges {
     usesMax: config.limits.consumersMax,
   })
   const connected = new ConnectedInstances(parts)
-  const heapBytes = getHeapStatistics().heap_size_limit
   const memory = createMemoryRoom({ ...parts, heap: OWN_HEAP, limitBytes: ownMemoryLimit(config) })
   const actors = [machines, calls.all, coordinator, persistent, consul, resolver, consumers]
   return {
@@ -124,10 +138,11 @@ export function createBridges(options: BridgesOptions): Bridges {
     consumers,
     overdue: new OverdueHeartbeats({ ...parts, shares }),
     shortfalls: new Shortfalls(parts.clock),
-    limits: new Limits({ ...parts, ofNode: { ...config.limits, heapBytes } }),
+    limits,
     memory,
     consul,
     shares,
+    hasEarlierRelease: () => hasEarlierRelease(parts.instances),
     all: together(...actors, connected, memory),
   }
 }

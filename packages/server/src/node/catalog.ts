@@ -28,7 +28,7 @@ import {
   type Running,
 } from '@rollcall/runtime'
 import { selfRegistrationOf } from '../bridges/consul/index.ts'
-import { Catalog, firstRevision, type Engine } from '../catalog/index.ts'
+import { Catalog, firstRevision, type CatalogNodes, type Engine } from '../catalog/index.ts'
 import { gaugeCatalog } from './gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { EtcdAccess } from '../engines/etcd/index.ts'
@@ -60,6 +60,7 @@ export interface NodeCatalogOptions {
   readonly log: Logger
   readonly metrics: Metrics
   readonly readiness: Readiness
+  readonly nodes: () => CatalogNodes | undefined
   /** Set if the catalog is in a cluster of members. */
   readonly members: MemberCatalog | undefined
 }
@@ -107,6 +108,7 @@ export class NodeCatalog implements AsyncDisposable {
       log,
       metrics,
       memoryLimitBytes: ownMemoryLimit(config),
+      nodes: options.nodes,
       onLooked: looked,
       spoolFolder: join(options.folder, SPOOL),
     })

@@ -76,7 +76,7 @@ export class NodeCluster {
     let channels: PeerTransportOptions | undefined
     let transport: WsPeerTransport | undefined
     this.#replicator = new Replicator({
-      plane,
+      core: plane.core,
       transport: (listener) =>
         (transport = createPeerTransport((channels = this.#channelOptions(listener)))),
       seeds: options.seeds,
@@ -100,6 +100,7 @@ export class NodeCluster {
         if (config.join.includes(address)) this.#clash(otherZone(address, zone))
       },
     })
+    plane.core.connect(this.#replicator)
     if (!transport || !channels) throw new Error('The replicator did not create a transport.')
     this.#transport = transport
     this.questions = new NodeQuestions(channels)

@@ -9,7 +9,6 @@ import { constants, PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8'
 import { measureMemory } from 'node:vm'
 import { GROWTHS, MemoryRoom, type Heap, type MemoryRoomOptions } from '../bridges/index.ts'
-import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 
@@ -94,17 +93,13 @@ export const OWN_HEAP: Heap = {
 }
 
 export function createMemoryRoom(
-  options: Omit<MemoryRoomOptions, 'onRefusal'> & {
-    readonly catalog: Pick<Catalog, 'watchMemory'>
-    readonly metrics: Metrics
-  },
+  options: Omit<MemoryRoomOptions, 'onRefusal'> & { readonly metrics: Metrics },
 ): MemoryRoom {
   const { metrics, limitBytes } = options
   const memory = new MemoryRoom({
     ...options,
     onRefusal: (growth) => metrics.memoryRefusals[growth].inc(),
   })
-  options.catalog.watchMemory(memory)
   metrics.memoryLive.collect(() => memory.liveBytes)
   metrics.memoryLimit.collect(() => limitBytes)
   metrics.memoryFull.collect(() => GROWTHS.map((of) => [of, Number(memory.refuses(of))]))

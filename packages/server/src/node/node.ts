@@ -43,18 +43,10 @@ import {
   type Reloads,
 } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { ALIASES } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access/access.ts'
 import type { Admitting } from './access/access.ts'
-import {
-  gaugeBridges,
-  gaugeMember,
-  gaugeInstances,
-  gaugeDisk,
-  gaugeFiles,
-  type NodeFiles,
-} from './gauges.ts'
+import { gaugeBridges, gaugeMember, gaugeDisk, gaugeFiles, type NodeFiles } from './gauges.ts'
 import { createBridges, type Bridges, type BridgesOptions } from './bridges.ts'
 import { DataFolder } from './data-folder/data-folder.ts'
 import { Issuers } from './issuers/issuers.ts'
@@ -69,16 +61,15 @@ import { Readiness } from '../http/readiness.ts'
 import { ConnectionRoom } from '../http/connections/connection-room.ts'
 import { ServiceOrder } from '../http/order/service-order.ts'
 import { Waiters } from '../http/waiters.ts'
-import { InstancePlane, type WarmStart } from '../instances/index.ts'
+import type { InstancePlane, WarmStart } from '../instances/index.ts'
 import { NodeCatalog, type NodeCatalogOptions } from './catalog.ts'
 import { certificateSource, NodeCluster } from './cluster.ts'
 import { catalogMembersOf } from './members/catalog-members.ts'
 import { openMemberCatalog, type MemberCatalog } from './members/index.ts'
 import { openTlsFiles } from './tls-files.ts'
-import { fitToMemory, ownMemoryLimit } from './memory.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
 import { openSafekeeping } from './safekeeping.ts'
-import { createWarmStart } from './warm-start.ts'
+import { createPlane, createWarmStart } from './instances.ts'
 import { delayedStop } from './stop.ts'
 import { assertSafeToListen } from '../security/index.ts'
 import { createMetrics, type Metrics } from '../telemetry/index.ts'
@@ -110,6 +101,7 @@ export class RegistryNode implements Actor {
   readonly #startedMs: number
   readonly #certificate: ReturnType<typeof certificateSource>
   #members: MemberCatalog | undefined
+  #bridges: Bridges | undefined
   #access: AccessFile | undefined
   #tls: NodeFiles['tls']
   #nacos: Awaited<ReturnType<typeof openNacos>>
@@ -164,7 +156,7 @@ export class RegistryNode implements Actor {
     const joiningEnded = joining?.ended.catch(() => {})
     await using catalog = await this.#openCatalog({ folder: folder.path, metrics, members })
     if (members) gaugeMember(metrics, members)
-    const instances = this.#createPlane(metrics)
+    const instances = createPlane({ ...this.#options, metrics, catalog: catalog.catalog })
     const cluster = this.#createCluster({ folder: folder.path, plane: instances, metrics, members })
     const trafficPlans = new TrafficPlans()
     const planes = { instances, catalog: catalog.catalog }
@@ -244,7 +236,8 @@ export class RegistryNode implements Actor {
   ): Promise<NodeCatalog> {
     const { config, clock, random, log } = this.#options
     gaugeDisk(parts.metrics, parts.folder)
-    return NodeCatalog.open({ ...parts, config, clock, random, log, readiness: this.#readiness })
+    const own = { readiness: this.#readiness, nodes: () => this.#bridges }
+    return NodeCatalog.open({ ...parts, ...own, config, clock, random, log })
   }
 
   async #serve(
@@ -260,8 +253,8 @@ export class RegistryNode implements Actor {
     }
     register()
     this.#access?.onChange(register)
-    callers.onMetadata(register)
-    memory.onMetadata(register)
+    callers.metadataChanges.add(register)
+    memory.metadataChanges.add(register)
     await cluster.hasZones(signal)
     if (signal.aborted) return
     this.#readiness.allow('instances')
@@ -300,23 +293,6 @@ export class RegistryNode implements Actor {
     })
   }
 
-  #createPlane(metrics: Metrics): InstancePlane {
-    const { config, clock, random, log } = this.#options
-    const instances = new InstancePlane({
-      aliases: ALIASES,
-      node: config.id,
-      env: config.env,
-      zone: config.zone,
-      clock,
-      random,
-      log,
-      metrics,
-      limits: fitToMemory(config.limits, ownMemoryLimit(config)),
-    })
-    gaugeInstances(metrics, instances)
-    return instances
-  }
-
   #createBridges(
     parts: Pick<BridgesOptions, 'instances' | 'catalog'> & { readonly metrics: Metrics },
     cluster: NodeCluster,
@@ -325,6 +301,7 @@ export class RegistryNode implements Actor {
     const others = { cluster: cluster.view, questions: cluster.questions, isHearing }
     const bridges = createBridges({ ...this.#options, ...parts, ...others, access: this.#access })
     gaugeBridges(parts.metrics, bridges, parts.catalog)
+    this.#bridges = bridges
     return bridges
   }
 

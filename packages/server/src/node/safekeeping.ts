@@ -45,7 +45,7 @@ export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeep
   const { config, metrics, instances, shortfalls } = parts
   const log = await openAuditLog(parts)
   const backups = backupsOf(parts)
-  instances.core.onZoneWrite = (write) => log?.write(eventOf(write))
+  instances.core.zoneWrites.add((write) => log?.write(eventOf(write)))
   const hasPrincipals = config.access !== undefined
   const audit = new Audit({
     log,

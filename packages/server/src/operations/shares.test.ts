@@ -255,7 +255,7 @@ inLongRun(test)('a group of instances grows only within the share of shards', as
     await t.call(`PUT ~/groups/pay${at}`, { source: { count: at === 0 ? 19_998 : 20_000 } })
   await t.call('PUT ~/groups/pay', { source: { service: 'pay' } })
   const { groups } = t.catalog.catalog
-  expect(groups.budget.quotaOf(groups.get('pay'))).toBe(2)
+  expect(groups.budget.quotaOf(groups.get('pay'), t.ofPrincipals)).toBe(2)
 })
 
 test('only a checkpoint that grows needs room, and searches have a share while they run', async () => {

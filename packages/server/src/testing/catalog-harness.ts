@@ -13,7 +13,7 @@ import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import { seededRandom, silentLog, start, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { selfRegistrationOf } from '../bridges/consul/index.ts'
-import { Catalog, type Resource } from '../catalog/index.ts'
+import { Catalog, type CatalogNodes, type Resource } from '../catalog/index.ts'
 import { createMemoryEngine } from '../engines/memory/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { createHandles } from '../telemetry/metrics/handles.ts'
@@ -26,6 +26,7 @@ export interface CatalogSetUp {
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string | undefined
   readonly hasPrincipals?: boolean
+  readonly nodes?: () => CatalogNodes
   /** A clock that the test shares with other parts. */
   readonly clock?: FakeClock
   readonly metrics?: Partial<Metrics>
@@ -60,6 +61,7 @@ export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHar
       node: of,
       rootName,
       hasPrincipals: setUp.hasPrincipals,
+      nodes: setUp.nodes,
       foldName,
       defaultHistory: [NACOS_HISTORY],
       checkAgentRule,

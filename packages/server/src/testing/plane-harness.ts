@@ -7,6 +7,7 @@
 import { seededRandom, silentLog, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { ALIASES } from '../bridges/aliases.ts'
+import type { DefinitionStore } from '../instances/plane-options.ts'
 import { TICK_MS } from '../instances/constants.ts'
 import type { Entry, ShownInstance } from '../instances/table/entry.ts'
 import type { FactsRequest } from '../instances/record/facts.ts'
@@ -29,6 +30,7 @@ export interface PlaneSetUp {
   readonly wallStartMs?: number
   readonly metrics?: Partial<Metrics>
   readonly log?: Logger
+  readonly definitions?: DefinitionStore
 }
 
 /** The part of a reference that matters to a test. */
@@ -82,6 +84,7 @@ export function setUpPlane(setUp: PlaneSetUp = {}): PlaneHarness {
     log,
     metrics: { ...createHandles(), ...metrics },
     limits: { ...LIMITS, ...limits },
+    definitions: setUp.definitions,
   })
   plane.core.completeness.complete()
   plane.timeline.begin(plane.core)

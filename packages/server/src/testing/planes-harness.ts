@@ -11,19 +11,21 @@ import {
   ConnectedInstances,
   Consumers,
   GroupCoordinator,
+  hasEarlierRelease,
+  Limits,
+  Locations,
   MachineReports,
   OverdueHeartbeats,
-  Locations,
   Principals,
   Shortfalls,
-  Limits,
   type LimitsOptions,
+  type MemoryRoom,
   type PersistentInstances,
   type PersistentOptions,
   type Resolve,
   type SentinelDirectory,
 } from '../bridges/index.ts'
-import type { Catalog } from '../catalog/index.ts'
+import type { Catalog, CatalogNodes } from '../catalog/index.ts'
 import { NODE_LIMITS } from './access.ts'
 import { gaugeLimits } from '../node/gauges.ts'
 import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
@@ -51,7 +53,7 @@ export interface PlanesSetUp {
   /** The resolver of the node. By default, it has none. */
   readonly resolve?: Resolve
   /** Returns the guard of the memory. By default, the node has enough. */
-  readonly memoryOf?: (parts: { instances: InstancePlane; catalog: Catalog }) => Planes['memory']
+  readonly memoryOf?: (parts: { instances: InstancePlane; catalog: Catalog }) => MemoryRoom
   /** Returns the served catalog. By default, the catalog of the harness. */
   readonly catalogOf?: (harness: CatalogHarness) => Promise<Catalog>
   readonly limits?: Partial<PlaneLimits & LimitsOptions['ofNode']>
@@ -86,20 +88,33 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
   const { access, limits, log = silentLog, rootName } = setUp
   const accessFile = access === undefined ? undefined : new ChangingAccess(access)
   const metrics = createMetrics({ ofProcess: false })
+  let memory: MemoryRoom | undefined
+  const nodes = (): CatalogNodes => ({ memory, hasEarlierRelease: () => hasEarlierRelease(plane) })
+  const catalog = await setUpCatalog({ rootName, nodes, hasPrincipals: !!accessFile })
+  const served = (await setUp.catalogOf?.(catalog)) ?? catalog.catalog
   const harness = setUpPlane({
+    definitions: served.definitions,
     metrics,
     ...(limits && { limits: planeLimitsOf(limits) }),
   })
   const { plane, clock } = harness
   const cluster = threeMembers()
-  const catalog = await setUpCatalog({ rootName, hasPrincipals: !!accessFile })
-  const served = (await setUp.catalogOf?.(catalog)) ?? catalog.catalog
   const sentinel = createDirectory({ instances: plane, catalog: served, clock })
+  const ofPrincipals = new Limits({
+    instances: plane,
+    catalog: served,
+    access: accessFile,
+    clock,
+    ofNode: { ...NODE_LIMITS, ...limits },
+  })
+  gaugeLimits(metrics, ofPrincipals)
+  memory = setUp.memoryOf?.({ instances: plane, catalog: served })
   const coordinator = new GroupCoordinator({
     node: plane.place.node,
     instances: plane,
     catalog: served,
     sentinel,
+    limits: ofPrincipals,
     clock: catalog.clock,
     log,
   })
@@ -119,14 +134,6 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
   const shares = new LinkedShares().add(plane.place.node)
   const ofTokens = { node: plane.place.node, file: accessFile, clock }
   const uses = new TokenUses(ofTokens)
-  const ofPrincipals = new Limits({
-    instances: plane,
-    catalog: served,
-    access: accessFile,
-    clock,
-    ofNode: { ...NODE_LIMITS, ...limits },
-  })
-  gaugeLimits(metrics, ofPrincipals)
   const planes: Planes = {
     principals: new Principals({ ...ofTokens, uses, shares, cluster, isStored: () => true }),
     audit,
@@ -162,7 +169,7 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
     clusterAudit: new ClusterAudit({ node: plane.place.node, audit, shares, cluster, clock }),
     shortfalls,
     limits: ofPrincipals,
-    memory: setUp.memoryOf?.({ instances: plane, catalog: served }) ?? ENOUGH_MEMORY,
+    memory: memory ?? ENOUGH_MEMORY,
     coordinator,
     cluster,
     health: () => healthOf(cluster),

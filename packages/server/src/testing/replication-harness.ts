@@ -7,6 +7,7 @@
 
 import { seededRandom, silentLog } from '@rollcall/runtime'
 import { ALIASES } from '../bridges/aliases.ts'
+import type { DefinitionStore } from '../instances/plane-options.ts'
 import { Entry, type Standing, ServiceTable } from '../instances/table/entry.ts'
 import { InstancePlane, type InstanceKey } from '../instances/index.ts'
 import { NO_PEERS, type Neighbours, type Reach } from '../instances/neighbours.ts'
@@ -129,7 +130,7 @@ export function neighboursOf({ core }: InstancePlane): ScriptedNeighbours {
       return it.hasRoute
     },
   }
-  core.neighbours = it
+  core.connect(it)
   return it
 }
 
@@ -172,6 +173,7 @@ export interface TestNode {
 }
 
 export interface Machine extends Partial<Omit<ZoneSettings, 'peers'>> {
+  readonly definitions?: DefinitionStore
   readonly zone?: string
   /** The version of messages that it can read. */
   readonly version?: number
@@ -233,6 +235,7 @@ function startNode({
   process,
   network,
   zone = 'z1',
+  definitions,
   ...machine
 }: NodeSetUp): TestNode {
   const { clock } = process
@@ -245,6 +248,7 @@ function startNode({
     random: seededRandom(1),
     log: silentLog,
     metrics: createHandles(),
+    definitions,
     limits: {
       instancesMax: 10_000,
       tombstonesMax: 10_000,
@@ -255,7 +259,7 @@ function startNode({
   const boots: BootEnd[] = []
   const { log, lines } = recordingLog()
   const replicator = new Replicator({
-    plane,
+    core: plane.core,
     transport: (listener) => network.attach({ ...machine, node: name, address, process }, listener),
     seeds: seeds.map(addressOf),
     zones: { zoneServices: [], zoneHideAfterMs: Infinity, ...machine, peers: seeds.map(addressOf) },
@@ -271,6 +275,7 @@ function startNode({
     onState() {},
     onClash() {},
   })
+  plane.core.connect(replicator)
   const tickLater = () => {
     clock.after(250, () => {
       plane.tick()

@@ -10,7 +10,7 @@ import type { PlaneHarness } from './plane-harness.ts'
 /** Returns the ids of the instances that the plane replicates from now on, one for each write. */
 export function toldOthers({ plane }: Pick<PlaneHarness, 'plane'>): string[] {
   const told: string[] = []
-  plane.useNeighbours({
+  plane.core.connect({
     ...NO_PEERS,
     wrote(entry) {
       told.push(entry.id)
@@ -22,7 +22,7 @@ export function toldOthers({ plane }: Pick<PlaneHarness, 'plane'>): string[] {
 /** Delays every acknowledgement until the test calls the returned function. */
 export function ackOnDemand({ plane }: Pick<PlaneHarness, 'plane'>): (() => void)[] {
   const waiting: (() => void)[] = []
-  plane.useNeighbours({
+  plane.core.connect({
     ...NO_PEERS,
     whenShipped(_entry, done) {
       waiting.push(done)

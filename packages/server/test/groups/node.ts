@@ -46,7 +46,8 @@ export function startNode(node: string, network: Network, store: Store): GroupNo
   const catalog = new Catalog({ ...parts, engine, metrics: createHandles(), spoolFolder: '' })
   const { plane: instances } = setUpPlane()
   const sentinel = createDirectory({ ...parts, instances, catalog })
-  const coordinator = new GroupCoordinator({ ...parts, catalog, instances, sentinel })
+  const limits = { shardsLeft: () => Infinity }
+  const coordinator = new GroupCoordinator({ ...parts, catalog, instances, sentinel, limits })
   void together(catalog, coordinator).run(store.end.signal)
   return { process, catalog }
 }

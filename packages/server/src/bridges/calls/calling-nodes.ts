@@ -5,6 +5,7 @@
  * @module
  */
 
+import { Listeners } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import type { ClusterStatus, InstancePlane, MemberStatus } from '../../instances/index.ts'
 import type { CallingNode } from './division.ts'
@@ -27,13 +28,13 @@ const STALE_AFTER_MS = 10_000
 const QUIET_AFTER_MS = 2_200
 
 export class CallingNodes {
+  readonly metadataChanges = new Listeners()
   readonly #options: CallingNodesOptions
   #self: CallingNode
   #live: readonly CallingNode[]
   #hasView = true
   #isCutOff = false
   #hasQuietMember = false
-  #announce: () => void = () => {}
 
   constructor(options: CallingNodesOptions) {
     this.#options = options
@@ -68,11 +69,6 @@ export class CallingNodes {
     return this.#hasView ? { calls: isStale ? 'stale' : 'current', machine } : {}
   }
 
-  /** Calls `announce` when `metadata` has changed. */
-  onMetadata(announce: () => void): void {
-    this.#announce = announce
-  }
-
   /** Returns whether `live` has changed. */
   look(): boolean {
     const { catalog, cluster } = this.#options
@@ -81,7 +77,7 @@ export class CallingNodes {
     if (isStale !== this.#self.isStale || (point !== undefined) !== this.#hasView) {
       this.#hasView = point !== undefined
       this.#self = { ...this.#self, isStale }
-      this.#announce()
+      this.metadataChanges.notify()
     }
     const status = cluster.status()
     // The plane notices its isolation a tick after it has lost the members.

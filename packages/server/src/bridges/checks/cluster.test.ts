@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { seededRandom, silentLog, start } from '@rollcall/runtime'
 import { describe, expect, test } from 'vitest'
+import type { DefinitionStore } from '../../instances/plane-options.ts'
 import { Catalog } from '../../catalog/index.ts'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
 import { ClusterStatusView } from '../../instances/index.ts'
@@ -43,7 +44,13 @@ function world() {
     }
   }
   const add = async (name: string, { isOld = false, hasNoCatalog = false }: Kind = {}) => {
-    const { plane, replicator, process, boots } = net.start(name, name === 'n1' ? [] : ['n1'])
+    // The catalog needs the clock of the process.
+    const definitions: DefinitionStore = {
+      get: (key) => catalog.definitions.get(key),
+      remove: (key, ifRevision) => catalog.definitions.remove(key, ifRevision),
+    }
+    const seeds = name === 'n1' ? [] : ['n1']
+    const { plane, replicator, process, boots } = net.start(name, seeds, { definitions })
     const { clock } = process
     const engine = new BreakableEngine(shared)
     if (hasNoCatalog) engine.cutOff()
@@ -63,17 +70,17 @@ function world() {
     await pass(1_000)
     if (!isOld) {
       announce()
-      nodes.onMetadata(announce)
+      nodes.metadataChanges.add(announce)
       start(persistent)
     }
     const shown = () => [...plane.snapshot(keyOfId('')).instances]
     /** Every status that clients have seen since `watch`. */
     const seen = new Set<string>()
     const watch = () => {
-      plane.core.onStatus = (entry) => {
+      plane.core.statusChanges.add((entry) => {
         if (entry.service.name !== 'web') return
         seen.add(entry.isShown() ? entry.record.content.status : 'gone')
-      }
+      })
     }
     const register = async (ids: readonly string[], body = BODY, from = FROM) => {
       const all = Promise.all(

@@ -65,15 +65,8 @@ export class PersistentInstances implements Actor {
   readonly #queue = new WriteQueue()
 
   constructor(options: PersistentOptions) {
-    const { definitions } = options.catalog
-    const { persistent } = options.instances
-    this.#options = { ...options, definitions }
+    this.#options = { ...options, definitions: options.catalog.definitions }
     this.#keeper = new Keeper(this.#options)
-    persistent.undefine = (key, ifRevision) => {
-      const record = persistent.recordOf(key)
-      const isPersistent = isLive(record) && record.content.persistence !== null
-      return isPersistent || definitions.get(key) ? definitions.remove(key, ifRevision) : undefined
-    }
   }
 
   run(signal: AbortSignal): Promise<void> {

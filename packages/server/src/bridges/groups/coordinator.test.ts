@@ -20,7 +20,8 @@ async function setUp(spec: Partial<GroupSpec> = {}, log = silentLog) {
   const instances = setUpPlane()
   const { plane } = instances
   const sentinel = createDirectory({ instances: plane, catalog, clock: instances.clock })
-  const options = { instances: plane, sentinel, clock, log: silentLog }
+  const limits = { shardsLeft: () => Infinity }
+  const options = { instances: plane, sentinel, limits, clock, log: silentLog }
   const coordinator = (node: string, of = catalog) =>
     start(new GroupCoordinator({ ...options, node, catalog: of }))
   await groups.put('g', { source: { count: 6 }, debounceMs: 1_000, graceMs: 0, ...spec })

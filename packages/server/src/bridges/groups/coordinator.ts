@@ -19,6 +19,7 @@ import {
   type Catalog,
   type GroupEntry,
   type Plan,
+  type ShardShares,
   type Unassigned,
 } from '../../catalog/index.ts'
 import { GroupSchedule, planGroup, specOf, type LimitedList } from './schedule.ts'
@@ -30,6 +31,7 @@ export interface GroupCoordinatorOptions {
   readonly instances: ShardListsOptions['instances']
   readonly sentinel: ShardListsOptions['sentinel']
   readonly catalog: ShardListsOptions['catalog'] & SeatOptions['catalog'] & Pick<Catalog, 'groups'>
+  readonly limits: ShardShares
   readonly clock: Clock
   readonly log: Logger
 }
@@ -114,7 +116,8 @@ export class GroupCoordinator implements Actor {
   }
 
   #listOf(group: GroupEntry): LimitedList {
-    const quota = this.#options.catalog.groups.budget.quotaOf(group)
+    const { catalog, limits } = this.#options
+    const quota = catalog.groups.budget.quotaOf(group, limits)
     return { ...this.#lists.of(specOf(group)), quota }
   }
 

@@ -75,11 +75,23 @@ export class Limits {
     catalog.keySizes.onReplace(() => {
       for (const [name, stock] of this.#stocks) if (name !== 'instances') stock.recount()
     })
-    catalog.groups.budget.shareLeft = (name) => this.#shardsLeft(name)
   }
 
   get accounts(): Iterable<Account> {
     return this.#accounts.values()
+  }
+
+  /** A group of instances or machines grows without a call, so the coordinator asks for each plan. */
+  shardsLeft(name: string): number {
+    const [{ shards, totalShards }, total] = [GROUP_LIMITS, this.#total('shards')]
+    if (total + shards <= shareOf(totalShards, 0)) return Infinity
+    let left = Infinity
+    for (const account of this.accounts) {
+      if (!account.rights.allows({ area: 'coordination', may: 'write', name })) continue
+      const used = this.#used(account, 'shards')
+      left = Math.min(left, shareOf(totalShards, total - used) - used)
+    }
+    return left
   }
 
   nowMs(): number {
@@ -200,19 +212,6 @@ export class Limits {
   #isCounted(what: UseName): boolean {
     if (what === 'keyBytes' && !this.#options.catalog.keySizes.isLoaded) return false
     return this.#stocks.get(what)?.isComplete ?? true
-  }
-
-  /** A group of instances or machines grows without a call, so the coordinator asks for each plan. */
-  #shardsLeft(name: string): number {
-    const [{ shards, totalShards }, total] = [GROUP_LIMITS, this.#total('shards')]
-    if (total + shards <= shareOf(totalShards, 0)) return Infinity
-    let left = Infinity
-    for (const account of this.accounts) {
-      if (!account.rights.allows({ area: 'coordination', may: 'write', name })) continue
-      const used = this.#used(account, 'shards')
-      left = Math.min(left, shareOf(totalShards, total - used) - used)
-    }
-    return left
   }
 
   #sourceOf(name: StockName): Measured {

@@ -37,7 +37,7 @@ function setUp({ isShared = true } = {}) {
     log,
   })
   const announced: (string | undefined)[] = []
-  room.onMetadata(() => announced.push(room.metadata['memoryFull']))
+  room.metadataChanges.add(() => announced.push(room.metadata['memoryFull']))
   const refusedAfter = async (ms: number) => {
     await clock.advance(ms)
     return GROWTHS.filter((growth) => room.refuses(growth))

@@ -7,7 +7,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import type { Actor, Clock, Logger } from '@rollcall/runtime'
+import { Listeners, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import type { InstancePlane, MemberStatus } from '../../instances/index.ts'
 import { LiveMemory, type Heap } from './live-memory.ts'
@@ -42,13 +42,13 @@ const REFUSED: Readonly<Record<GrowthKind, string>> = {
 }
 
 export class MemoryRoom implements Actor {
+  readonly metadataChanges = new Listeners()
   readonly #options: MemoryRoomOptions
   readonly #live: LiveMemory
   /** The limits of the other members, also of those that are down. */
   #limits = new Map<string, number>()
   #fullest: NodeMemory
   #own: NodeMemory
-  #announce: () => void = () => {}
 
   constructor(options: MemoryRoomOptions) {
     const { heap, clock, instances, limitBytes } = options
@@ -74,11 +74,6 @@ export class MemoryRoom implements Actor {
     const { instances, limitBytes } = this.#options
     const isOwn = node === instances.place.node && reaches(level, 'data')
     return { memoryLimit: String(limitBytes), ...(isOwn && { memoryFull: level }) }
-  }
-
-  /** Calls `announce` when `metadata` has changed. */
-  onMetadata(announce: () => void): void {
-    this.#announce = announce
   }
 
   refuses(growth: GrowthKind): boolean {
@@ -127,7 +122,7 @@ export class MemoryRoom implements Actor {
       (fullest, other) => (reaches(fullest.level, other.level) ? fullest : other),
       this.#own,
     )
-    if (this.metadata['memoryFull'] !== memoryFull) this.#announce()
+    if (this.metadata['memoryFull'] !== memoryFull) this.metadataChanges.notify()
     if (this.#fullest.level !== before.level) this.#log()
   }
 

@@ -28,7 +28,7 @@ export interface DeliveryOptions {
   readonly node: string
   readonly instances: Pick<InstancePlane, 'revisionOf'>
   readonly catalog: Pick<Catalog, 'sentinelRules' | 'readNow' | 'readable'>
-  readonly directory: Pick<SentinelDirectory, 'onBeat'>
+  readonly directory: Pick<SentinelDirectory, 'beats'>
   readonly nodes: Pick<CallingNodes, 'live' | 'isCutOff'>
   readonly callers: Pick<SentinelCallers, 'all'>
   readonly shares: Pick<NodeShares, 'topic'>
@@ -94,7 +94,7 @@ export class RuleDelivery implements Actor {
         return shipment
       },
     }
-    options.directory.onBeat((app, id) => this.#apps.get(app)?.heard.add(id))
+    options.directory.beats.add((app, id) => this.#apps.get(app)?.heard.add(id))
     this.#heard = options.shares.topic('sentinel-heard', TELL_WITHIN_MS, (heard: Heard) => {
       for (const [app, id] of heard) this.#apps.get(app)?.recipients.get(id)?.heard()
       return null

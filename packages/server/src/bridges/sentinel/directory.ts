@@ -13,7 +13,7 @@
  * @module
  */
 
-import { together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { Listeners, together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import type {
   InstancePlane,
@@ -82,6 +82,8 @@ const REVIEW_EVERY_MS = 5_000
 const REVIEW_SHARE = 0.05
 
 export class SentinelDirectory implements Actor {
+  /** The heartbeats that this node has accepted. */
+  readonly beats = new Listeners<[app: string, id: string]>()
   readonly #options: SentinelDirectoryOptions
   readonly #settings: SentinelSettings
   readonly #changes: AppChanges
@@ -89,7 +91,6 @@ export class SentinelDirectory implements Actor {
   readonly #keeper: MachineKeeper
   /** Monotonic time since which `isCertain` is true. */
   #certainSinceMs: number | undefined
-  #onBeat: (app: string, id: string) => void = () => {}
 
   constructor(options: SentinelDirectoryOptions) {
     const parts = { ...options, stored: options.catalog.sentinel }
@@ -144,11 +145,6 @@ export class SentinelDirectory implements Actor {
     )
   }
 
-  /** Calls `listener` after each heartbeat that this node accepts. */
-  onBeat(listener: (app: string, id: string) => void): void {
-    this.#onBeat = listener
-  }
-
   /**
    * Stores a heartbeat, and returns whether its machine has appeared with it. `from` is the result of
    * `directAddress`. Throws as `InstancePlane.register`.
@@ -163,7 +159,7 @@ export class SentinelDirectory implements Actor {
     const ttlMs = this.#settings.unhealthyAfterMs
     const request = { ...caller, ref, facts: { ...facts, metadata, ttlMs } }
     const { created } = instances.register({ protocol: 'sentinel', ...request })
-    this.#onBeat(heartbeat.app, ref.id)
+    this.beats.notify(heartbeat.app, ref.id)
     return created
   }
 

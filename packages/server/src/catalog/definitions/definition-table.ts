@@ -1,3 +1,4 @@
+import { Listeners } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
 import { definitionKey, FAMILY, parseDefinitionKey, type DefinedPlace } from '../key-schema.ts'
@@ -18,7 +19,7 @@ export class DefinitionTable implements Reducer {
   readonly family = FAMILY.definition
   readonly definitions = new Map<string, StoredDefinition>()
   readonly edits = new Map<string, Edits>()
-  onChange: (place: DefinedPlace) => void = () => {}
+  readonly changes = new Listeners<[DefinedPlace]>()
 
   put({ key, value, createRevision, modRevision: revision }: KeyValue): void {
     const parsed = parseDefinitionKey(key)
@@ -29,13 +30,13 @@ export class DefinitionTable implements Reducer {
       const definition = decodeJson(value) as Definition
       this.definitions.set(key, { place, definition, createRevision, revision })
     }
-    this.onChange(place)
+    this.changes.notify(place)
   }
 
   delete(key: string): void {
     const parsed = parseDefinitionKey(key)
     if (!parsed) return
     this[parsed.part === 'edits' ? 'edits' : 'definitions'].delete(definitionKey(parsed.place))
-    this.onChange(parsed.place)
+    this.changes.notify(parsed.place)
   }
 }

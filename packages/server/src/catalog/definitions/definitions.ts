@@ -52,21 +52,23 @@ export class Definitions {
 
   /**
    * Calls `listener` during each change, and without a place when any may have changed. It must not
-   * read the view yet. There is one listener at a time.
+   * read the view yet.
    */
   follow(listener: (place?: DefinedPlace) => void): () => void {
     let followed: DefinitionTable | undefined
+    let unfollow: (() => void) | undefined
     const look = (): void => {
       if (this.#table === followed) return
       followed = this.#table
-      if (followed) followed.onChange = listener
+      unfollow?.()
+      unfollow = followed?.changes.add(listener)
       listener()
     }
     look()
     const unsubscribe = this.#core.view.keyFeed.subscribe(`${FAMILY.definition}/`, look)
     return () => {
       unsubscribe()
-      if (followed) followed.onChange = () => {}
+      unfollow?.()
     }
   }
 

@@ -12,14 +12,17 @@ import type { GroupEntry, GroupTable } from './group-table.ts'
 
 type Table = Pick<GroupTable, 'get' | 'shards'>
 
+export interface ShardShares {
+  /** Returns how many further shards the principals with limits that may write a group have room for. */
+  shardsLeft(group: string): number
+}
+
 interface Claim {
   readonly name: string
   readonly size: number
 }
 
 export class ShardBudget {
-  /** Returns how many further shards the principals with limits that may write a group have room for. */
-  shareLeft: (name: string) => number = () => Infinity
   readonly #table: () => Table
   /** Writes of this node that the view may not contain yet. */
   readonly #claims = new Set<Claim>()
@@ -42,10 +45,10 @@ export class ShardBudget {
   }
 
   /** Returns how many shards a plan of the group may contain. */
-  quotaOf(group: GroupEntry): number {
+  quotaOf(group: GroupEntry, shares: ShardShares): number {
     const isFixed = group.spec && fixedCount(group.spec.source) !== undefined
     if (isFixed || group.generation?.admitted === undefined) return Infinity
-    const left = Math.min(GROUP_LIMITS.totalShards - this.#total(), this.shareLeft(group.name))
+    const left = Math.min(GROUP_LIMITS.totalShards - this.#total(), shares.shardsLeft(group.name))
     return group.size + Math.max(0, left)
   }
 

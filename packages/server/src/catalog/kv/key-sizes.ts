@@ -15,6 +15,9 @@ import type { ViewTables } from '../view/tables.ts'
 
 type Add = (name: string, bytes: number) => void
 
+/** The functions that end the subscriptions of a census. */
+type Unfollows = (() => void)[]
+
 const KEYS_PER_STEP = 256
 
 /** The size of a key that has this value. */
@@ -24,6 +27,7 @@ export function sizeOfKey(key: string, value: Uint8Array): number {
 
 export class KeySizes {
   readonly #core: CatalogCore
+  readonly #unfollows: Unfollows = []
 
   constructor(core: CatalogCore) {
     this.#core = core
@@ -45,9 +49,9 @@ export class KeySizes {
     return leases?.inner(id).has(key) === false ? leases.get(id)?.name : undefined
   }
 
-  /** Sets the function that is called for each new view, which `census` has to walk anew. */
+  /** Calls `listener` for each new view, which `census` has to walk anew. */
   onReplace(listener: () => void): void {
-    this.#core.view.onReplace = listener
+    this.#core.view.replacements.add(listener)
   }
 
   /**
@@ -58,13 +62,12 @@ export class KeySizes {
     const tables = this.#tables
     if (!tables) return
     this.endCensus()
-    yield* censusOfKeys(tables.kv, add)
-    yield* censusOfLeases(tables.leases, add)
+    yield* censusOfKeys(tables.kv, add, this.#unfollows)
+    yield* censusOfLeases(tables.leases, add, this.#unfollows)
   }
 
   endCensus(): void {
-    const tables = this.#tables
-    if (tables) tables.kv.onResize = tables.leases.onResize = undefined
+    for (const unfollow of this.#unfollows.splice(0)) unfollow()
   }
 
   get #tables(): ViewTables | undefined {
@@ -73,11 +76,12 @@ export class KeySizes {
   }
 }
 
-function* censusOfKeys(kv: KvTable, add: Add): Generator<number, void> {
+function* censusOfKeys(kv: KvTable, add: Add, unfollows: Unfollows): Generator<number, void> {
   let next: string | undefined = KV_PREFIX
-  kv.onResize = (stored, bytes) => {
+  const unfollow = kv.resizes.add((stored, bytes) => {
     if (next === undefined || compareKeys(stored, next) < 0) add(userKey(stored), bytes)
-  }
+  })
+  unfollows.push(unfollow)
   while (next !== undefined) {
     const keys = kv.from(next)
     let count = 0
@@ -94,12 +98,17 @@ function* censusOfKeys(kv: KvTable, add: Add): Generator<number, void> {
   }
 }
 
-function* censusOfLeases(leases: LeaseTable, add: Add): Generator<number, void> {
+function* censusOfLeases(
+  leases: LeaseTable,
+  add: Add,
+  unfollows: Unfollows,
+): Generator<number, void> {
   let last: LeaseMeta | undefined
   let isOver = false
-  leases.onResize = (meta, bytes) => {
+  const unfollow = leases.resizes.add((meta, bytes) => {
     if (isOver || (last && compareLeases(meta, last) <= 0)) add(meta.name, bytes)
-  }
+  })
+  unfollows.push(unfollow)
   for (;;) {
     const { value: meta } = leases.named('', last).next()
     if (!meta) break

@@ -17,14 +17,14 @@ const EARLIER_KEY_BYTES = 512
 export function checkLongKeys(
   { then, otherwise = [] }: Commit,
   { kv }: ViewTables,
-  hasEarlierRelease: () => boolean,
+  nodes: { hasEarlierRelease(): boolean },
 ): void {
   for (const branch of [then, otherwise]) {
     for (const operation of branch) {
       if (operation.kind !== 'put' || !operation.key.startsWith(KV_PREFIX)) continue
       const actual = Buffer.byteLength(operation.key) - KV_PREFIX.length
       if (actual <= EARLIER_KEY_BYTES || kv.get(operation.key)) continue
-      if (!hasEarlierRelease()) return
+      if (!nodes.hasEarlierRelease()) return
       const message = `A key has at most ${EARLIER_KEY_BYTES} bytes while a node runs a release before 0.4.0, and this one has ${actual}; finish the upgrade.`
       const details = { what: 'key bytes', limit: EARLIER_KEY_BYTES, actual }
       throw new RegistryError('limit_exceeded', message, { details })

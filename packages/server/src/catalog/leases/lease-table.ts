@@ -1,3 +1,4 @@
+import { Listeners } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, parseLeaseKey } from '../key-schema.ts'
@@ -11,7 +12,7 @@ type LeasePlace = Pick<LeaseMeta, 'name' | 'id'>
 export class LeaseTable implements Reducer {
   readonly family = FAMILY.lease
   /** Gets each difference in `innerBytes` of the leases that have their record. */
-  onResize: ((meta: LeaseMeta, bytes: number) => void) | undefined
+  readonly resizes = new Listeners<[meta: LeaseMeta, bytes: number]>()
   readonly #metas = new Map<number, LeaseMeta>()
   readonly #order = new OrderedMap<LeasePlace, LeaseMeta>(undefined, compareLeases)
   readonly #inner = new Map<number, Map<string, KeyValue>>()
@@ -76,7 +77,7 @@ export class LeaseTable implements Reducer {
     this.#deleteMeta(meta.id)
     this.#metas.set(meta.id, meta)
     this.#order.set(meta, meta)
-    this.onResize?.(meta, this.innerBytes(meta.id))
+    if (!this.resizes.isEmpty) this.resizes.notify(meta, this.innerBytes(meta.id))
   }
 
   #deleteMeta(id: number): void {
@@ -84,12 +85,13 @@ export class LeaseTable implements Reducer {
     if (!meta) return
     this.#order.delete(meta)
     this.#metas.delete(id)
-    this.onResize?.(meta, -this.innerBytes(id))
+    if (!this.resizes.isEmpty) this.resizes.notify(meta, -this.innerBytes(id))
   }
 
   #resize({ id, key }: { readonly id: number; readonly key: string }, after?: KeyValue): void {
     const meta = this.#metas.get(id)
-    if (meta) this.onResize?.(meta, sizeOf(key, after) - sizeOf(key, this.inner(id).get(key)))
+    if (!meta || this.resizes.isEmpty) return
+    this.resizes.notify(meta, sizeOf(key, after) - sizeOf(key, this.inner(id).get(key)))
   }
 
   #isShown({ id, kind, state }: LeaseMeta): boolean {

@@ -1,13 +1,14 @@
 import { expect, test, vi } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog, type CatalogSetUp } from '../../testing/catalog-harness.ts'
+import { CatalogCore } from '../catalog-core.ts'
 
 const BRANCHING = { mayBranch: () => true }
 const CHILD = { name: 'eu', kind: 'leaf' } as const
 const MACHINE = { properties: { hostname: 'db-1' } }
 
 /** The leaf `shop/db` has copies of two templates. */
-async function setUp() {
-  const t = await setUpCatalog()
+async function setUp(options: CatalogSetUp = {}) {
+  const t = await setUpCatalog(options)
   const { namespaces, resources } = t.catalog
   await namespaces.create('', { name: 'shop', kind: 'inner' })
   for (const type of ['collect', 'note']) {
@@ -94,9 +95,8 @@ test.each([
 })
 
 test('waits until no node of an earlier release shares the catalog', async () => {
-  await using t = await setUp()
-  vi.spyOn(t.catalog, 'isShared', 'get').mockReturnValue(true)
-  t.catalog.watchReleases(() => true)
+  await using t = await setUp({ nodes: () => ({ hasEarlierRelease: () => true }) })
+  using _ = vi.spyOn(CatalogCore.prototype, 'isShared', 'get').mockReturnValue(true)
   await expect(t.namespaces.change('shop/db', { kind: 'inner' })).rejects.toThrow(
     /finish the upgrade/,
   )

@@ -23,8 +23,7 @@ export interface NamespacePlace {
  */
 export class NamespaceTable implements Reducer {
   readonly family = FAMILY.namespace
-  /** Called for a namespace that gets another name or parent. */
-  onMove: ((id: string) => void) | undefined
+  readonly #onMove: ((id: string) => void) | undefined
   readonly #nodes = new Map<string, NamespaceNode>()
   readonly #children = new Map<string, OrderedMap<string, string>>()
   /** Leaves with a pattern for hostnames. */
@@ -32,7 +31,9 @@ export class NamespaceTable implements Reducer {
   /** Cleared after each change of the tree. */
   readonly #places = new Map<string, NamespacePlace>()
 
-  constructor() {
+  /** `onMove` is called for a namespace that gets another name or parent. */
+  constructor(onMove?: (id: string) => void) {
+    this.#onMove = onMove
     for (const [id, record] of BUILT_IN) this.#set({ ...record, id, revision: 0 })
   }
 
@@ -50,7 +51,7 @@ export class NamespaceTable implements Reducer {
     const node = { ...decodeNamespace(entry.value), id, revision: entry.modRevision }
     this.#remove(id)
     this.#set(node)
-    if (before && (before.name !== node.name || before.parent !== node.parent)) this.onMove?.(id)
+    if (before && (before.name !== node.name || before.parent !== node.parent)) this.#onMove?.(id)
   }
 
   delete(stored: string): void {

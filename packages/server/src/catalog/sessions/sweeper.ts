@@ -27,9 +27,9 @@ export class Sweeper {
   constructor(core: CatalogCore, history: History) {
     this.#core = core
     this.#history = history
-    core.view.onStep = () => {
+    core.view.steps.add(() => {
       if (!this.#hasFailed && hasWork(core.tables)) void this.sweep()
-    }
+    })
   }
 
   /** Resolves when the view has nothing to sweep, or after a failure, which is retried later. */

@@ -1,4 +1,4 @@
-import { compareText } from '@rollcall/runtime'
+import { compareText, Listeners } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, KV_PREFIX, userKey } from '../key-schema.ts'
@@ -34,7 +34,7 @@ export function sizeOfHeld({ key, value }: HeldKey): number {
 export class KvTable implements Reducer {
   readonly family = FAMILY.kv
   /** Gets each difference in `sizeOfHeld`. */
-  onResize: ((stored: string, bytes: number) => void) | undefined
+  readonly resizes = new Listeners<[stored: string, bytes: number]>()
   /** While a view is built: the table that it replaces. Equal keys and values are in memory once. */
   earlier: KvTable | undefined
   readonly #entries = new ShardedMap<HeldKey>()
@@ -71,7 +71,8 @@ export class KvTable implements Reducer {
     const held = { key, value, createRevision, modRevision, lease }
     this.#entries.set(key, held)
     this.#order.set(key, held)
-    this.onResize?.(key, sizeOfHeld(held) - (before ? sizeOfHeld(before) : 0))
+    if (!this.resizes.isEmpty)
+      this.resizes.notify(key, sizeOfHeld(held) - (before ? sizeOfHeld(before) : 0))
     if (lease === 0) return
     const keys = this.#ofLease.get(lease)
     if (keys) keys.add(key)
@@ -83,7 +84,7 @@ export class KvTable implements Reducer {
     if (!before) return
     this.#unlink(before)
     this.#gone.push(before.key)
-    this.onResize?.(key, -sizeOfHeld(before))
+    if (!this.resizes.isEmpty) this.resizes.notify(key, -sizeOfHeld(before))
   }
 
   settle(): void {

@@ -32,7 +32,7 @@ export class ViewTables {
   readonly elections = new ElectionTable()
   readonly groups = new GroupTable()
   readonly drains = new DrainTable()
-  readonly namespaces = new NamespaceTable()
+  readonly namespaces = new NamespaceTable((id) => this.usage.noteMove(id))
   readonly hosts: HostIndex
   readonly ips = new IpIndex()
   /** The index for searches. */
@@ -71,9 +71,6 @@ export class ViewTables {
       heard(FAMILY.resource),
     ])
     this.templates = new ResourceTable(FAMILY.template, [this.usage, heard(FAMILY.template)])
-    this.namespaces.onMove = (id) => {
-      this.usage.noteMove(id)
-    }
     if (!clock) this.resources.addIndex(this.search)
     const { kv, leases, elections, groups, namespaces, resources, templates, types } = this
     const { sentinel, drains, owners } = this

@@ -1,4 +1,4 @@
-import type { Clock } from '@rollcall/runtime'
+import { Listeners, type Clock } from '@rollcall/runtime'
 import type { RingLimits } from '../collections/change-ring.ts'
 import type { Batch } from '../engine.ts'
 import { KvFeed } from '../kv/kv-feed.ts'
@@ -22,10 +22,10 @@ export class View {
   readonly namespaceFeed: NamespaceFeed
   readonly keyFeed = new KeyFeed()
   readonly times = new RevisionTimes()
-  /** Called after each step. It must be cheap. */
-  onStep: (() => void) | undefined
-  /** Called for each new view, also for the first. */
-  onReplace: (() => void) | undefined
+  /** After each step. Its listeners must be cheap. */
+  readonly steps = new Listeners()
+  /** For each new view, also for the first. */
+  readonly replacements = new Listeners()
   readonly #waiters: RevisionWaiters
   readonly #clock: Pick<Clock, 'wallMs'>
   readonly #restarts = new Set<{ readonly listener: (reason: RestartReason) => void }>()
@@ -66,7 +66,7 @@ export class View {
     this.namespaceFeed.append(batch.revision, { nodes, rows }, tables.namespaces)
     this.keyFeed.append(batch)
     this.#waiters.reach(batch.revision)
-    this.onStep?.()
+    this.steps.notify()
   }
 
   /** Replaces the view. Without a reason, it is the first one, and `onRestart` reports nothing. */
@@ -79,9 +79,9 @@ export class View {
     this.namespaceFeed.restart(revision)
     if (reason) for (const { listener } of Array.from(this.#restarts)) listener(reason)
     this.keyFeed.restart()
-    this.onReplace?.()
+    this.replacements.notify()
     this.#waiters.reach(revision)
-    this.onStep?.()
+    this.steps.notify()
   }
 
   /** Calls `listener` when the view was replaced, so that the changes of its feeds have a gap. */

@@ -8,7 +8,7 @@
 import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { LiveRecord } from '../record/record.ts'
-import { Entry, type ShownInstance } from '../table/entry.ts'
+import { Entry, type LastBeat, type ShownInstance } from '../table/entry.ts'
 
 /** The heartbeats of an instance have stopped. Durations mean the same on every node. */
 export interface Silence {
@@ -21,12 +21,6 @@ export interface Silence {
 /** `elsewhere`: only its home knows. Undefined: its heartbeats arrive, or none are expected here. */
 export type Heard = Silence | 'elsewhere' | undefined
 
-/** The last heartbeat in plane time, and the time between it and the one before. */
-export interface LastBeat {
-  readonly atMs: number
-  readonly gapMs: number
-}
-
 /** Shares of the ttl. Most clients renew after a third of it, and all after half at the latest. */
 const OVERDUE_SHARE = 0.5
 /** Reports of checks follow no convention, and Spring sends them after two thirds. */
@@ -37,12 +31,16 @@ const GAP_FACTOR = 1.25
 /** For a heartbeat that another node is still forwarding. */
 const TRAVEL_MS = 1_000
 
-/** `reports` has the last report of each instance with checks. */
-export function heardOf(
-  core: PlaneCore,
-  entry: ShownInstance,
-  reports: Pick<WeakMap<Entry, LastBeat>, 'get'>,
-): Heard {
+/** Call it when a client has renewed a persistent instance, here or at a node that has forwarded it. */
+export function noteReport(core: PlaneCore, entry: Entry, atMs: number): void {
+  const checks = entry.record.content?.persistence?.checks
+  if (!checks) return
+  const lastMs = core.lastReports.get(entry)?.atMs ?? atMs
+  if (atMs >= lastMs) core.lastReports.set(entry, { atMs, gapMs: atMs - lastMs })
+  if (checks.some(({ isLapsed }) => isLapsed === true)) core.persistentChanges.notify(entry)
+}
+
+export function heardOf(core: PlaneCore, entry: ShownInstance): Heard {
   if (!(entry instanceof Entry) || !entry.home || entry.homeZone) return undefined
   if (entry.heldSinceMs > 0 || !core.canLapse(entry)) return undefined
   const { persistence } = entry.record.content
@@ -51,7 +49,7 @@ export function heardOf(
   if (ttlMs === undefined || core.neighbours.isolation.isCutOff) return undefined
   const nowMs = core.time.lastMs
   if (entry.home.standing === 'own') {
-    if (persistence) return silenceOfCheck(reports.get(entry), ttlMs, nowMs)
+    if (persistence) return silenceOfCheck(core.lastReports.get(entry), ttlMs, nowMs)
     const forMs = nowMs - entry.lastRenewalMs
     const isOverdue = forMs > overdueAfterMs(ttlMs, OVERDUE_SHARE, entry.renewalGapMs)
     return isOverdue ? { forMs, leftMs: Math.max(0, ttlMs - forMs) } : undefined

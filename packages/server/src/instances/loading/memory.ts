@@ -6,6 +6,7 @@
  * @module
  */
 
+import { Listeners } from '@rollcall/runtime'
 import type { Entry } from '../table/entry.ts'
 import type { HybridClock } from '../record/hybrid-clock.ts'
 import type { InstanceRecord } from '../record/record.ts'
@@ -34,9 +35,7 @@ export class Memory implements KeptMemory {
   hasUnmetPeers = false
   /** Entries from disk that are too old for the digest. They stay on this node until it has met its peers. */
   readonly aged = new Set<Entry>()
-
-  /** Called when `peerCount` has changed. */
-  onChange: () => void = () => {}
+  readonly peerCountChanges = new Listeners()
 
   /** Call it when syncs no longer contain a record. */
   forget(record: InstanceRecord): void {

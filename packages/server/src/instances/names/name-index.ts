@@ -6,6 +6,7 @@
  */
 
 import { foldedEnds, foldName } from '@rollcall/protocol'
+import { Listeners } from '@rollcall/runtime'
 import type { Entry, ServiceTable } from '../table/entry.ts'
 
 /** Reads the other names of an instance from its fact `foreign`. All results are stored names. */
@@ -43,8 +44,8 @@ export class NameIndex {
   readonly byAlias = new ServicesByKey()
   /** See `foldedEnds`. */
   readonly byEnd = new ServicesByKey()
-  /** Called with the key of an alias when an instance that has or had it may have changed. */
-  onAlias: (key: string) => void = () => {}
+  /** An instance that has or had this alias may have changed. */
+  readonly aliasChanges = new Listeners<[key: string]>()
   /** Only the visible entries that have aliases. */
   readonly #aliases = new Map<Entry, readonly string[]>()
   readonly #reader: Aliases
@@ -67,14 +68,14 @@ export class NameIndex {
     const foreign = shownForeign(entry)
     if (foreign === '' && foreignBefore === '') return
     const before = this.#aliases.get(entry) ?? []
-    for (const key of before) this.onAlias(key)
+    for (const key of before) this.aliasChanges.notify(key)
     if (foreign === foreignBefore) return
     const after = this.#reader.of(service.name, foreign).map(foldName)
     this.byAlias.count(before, service, -1)
     this.byAlias.count(after, service, 1)
     if (after.length > 0) this.#aliases.set(entry, after)
     else this.#aliases.delete(entry)
-    for (const key of after) this.onAlias(key)
+    for (const key of after) this.aliasChanges.notify(key)
   }
 }
 

@@ -31,9 +31,7 @@ export class NameWaits {
       if (!this.#ofOne.isEmpty) this.#ofOne.wake(foldName(service))
       this.#ofAll.wake(ALL)
     })
-    table.names.onAlias = (key) => {
-      this.#ofOne.wake(key)
-    }
+    table.names.aliasChanges.add((key) => this.#ofOne.wake(key))
   }
 
   /**

@@ -15,6 +15,7 @@ type Add = (service: string, count: number, env: string) => void
 
 export class InstanceCounts {
   readonly #core: PlaneCore
+  #unfollow: (() => void) | undefined
 
   constructor(core: PlaneCore) {
     this.#core = core
@@ -45,16 +46,21 @@ export class InstanceCounts {
       report(service, seen.has(service) ? difference : service.ownCount)
       seen.add(service)
     }
-    this.#core.table.onOwnCount = see
+    this.#follow(see)
     for (const service of this.#core.table.services()) {
       see(service, 0)
       yield 1
     }
-    this.#core.table.onOwnCount = report
+    this.#follow(report)
     seen.clear()
   }
 
   endCensus(): void {
-    this.#core.table.onOwnCount = undefined
+    this.#unfollow?.()
+  }
+
+  #follow(listener: (service: ServiceTable, difference: number) => void): void {
+    this.endCensus()
+    this.#unfollow = this.#core.table.ownCountChanges.add(listener)
   }
 }

@@ -89,7 +89,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
     ({ env, name }) => env === similar[0]?.env && name === similar[0].service,
   )
   const aliasFor = isAlias ? core.options.aliases.foundBy : undefined
-  const zones = core.zones?.views(query) ?? []
+  const zones = core.neighbours.zones?.views(query) ?? []
   const { verdict, because } = entry
     ? verdictOf(core, entry, overdue)
     : verdictOfAbsent(query, { elsewhere, similar, zones, gap: gapOf(core), aliasFor })

@@ -144,7 +144,7 @@ export class Meetings {
     this.#countedAtMs = time.lastMs
     if (count === memory.peerCount) return
     memory.peerCount = count
-    memory.onChange()
+    memory.peerCountChanges.notify()
   }
 
   /** An earlier release reports no memory, so assume the worst: it has run all the time. */

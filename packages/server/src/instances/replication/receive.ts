@@ -5,6 +5,7 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
+import { noteReport } from '../liveness/overdue.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS, UNKNOWN } from '../constants.ts'
 import { claim, watchDeadline } from '../liveness/deadline.ts'
 import type { Entry } from '../table/entry.ts'
@@ -232,7 +233,7 @@ export function receiveRenewal(core: PlaneCore, entry: Entry, renewedAtMs: numbe
   if (!isLive(entry.record) || !core.canLapse(entry)) return false
   if (entry.home?.standing !== 'own') return true
   noteForwarded(entry)
-  if (entry.record.content.persistence) core.onReport(entry, renewedAtMs)
+  if (entry.record.content.persistence) noteReport(core, entry, renewedAtMs)
   if (renewedAtMs <= entry.lastRenewalMs) return false
   core.renewed(entry, renewedAtMs)
   watchDeadline(core, entry)

@@ -6,14 +6,14 @@
 
 import type { Logger } from '@rollcall/runtime'
 import type { Metrics } from '../../telemetry/index.ts'
-import type { InstancePlane } from '../plane.ts'
+import type { PlaneCore } from '../plane-core.ts'
 import type { ZoneSettings } from '../zones/zones.ts'
 import type { BootEnd } from './boot.ts'
 import type { PeerListener, PeerTransport } from './peer-transport.ts'
 import type { ReplicationState } from './replication-state.ts'
 
 export interface ReplicatorOptions {
-  readonly plane: InstancePlane
+  readonly core: PlaneCore
   /** Creates the transport for a listener. */
   readonly transport: (listener: PeerListener) => PeerTransport
   /** Configured addresses (`host:port`) of other nodes. */

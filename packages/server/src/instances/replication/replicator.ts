@@ -74,10 +74,9 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   #isLeaving = false
   #state = BEGINNING
 
-  /** Connects itself to the plane. Does not dial before `start`. */
+  /** Pass it to `connect` of the core. It does not dial before `start`. */
   constructor(options: ReplicatorOptions) {
-    const { plane, metrics } = options
-    const { core } = plane
+    const { core, metrics } = options
     this.#options = options
     this.core = core
     this.#transport = shareChannels(this, options.transport)
@@ -93,11 +92,11 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.routes = new Routes({ node: core.options.node, transport: this.#transport, metrics })
     const { members, routes } = this
     const beats = () => this.#heartbeats.all()
-    this.replacements = new Replacements({ ...options, core, members, routes })
+    this.replacements = new Replacements({ ...options, members, routes })
     const { replacements } = this
     this.isolation = new Isolation({ core, members, replacements, log: options.log })
-    this.#membershipLog = new MembershipLog({ ...options, core, members })
-    this.#dialling = new Dialling({ ...options, core, routes, transport: this.#transport })
+    this.#membershipLog = new MembershipLog({ ...options, members })
+    this.#dialling = new Dialling({ ...options, routes, transport: this.#transport })
     this.#rejoinLog = new RejoinLog({ members, routes, log: options.log })
     const rejoinLog = this.#rejoinLog
     this.batches = new Batches({ core, routes, rejoinLog, metrics, beats })
@@ -129,8 +128,6 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
         this.#synced(sync)
       },
     })
-    plane.useNeighbours(this)
-    core.zones = this.zones
   }
 
   /** Begins to boot: dials the seeds and copies their instances. */

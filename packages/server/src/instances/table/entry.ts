@@ -93,6 +93,12 @@ export class Entry implements Timed<Entry> {
   }
 }
 
+/** The last heartbeat in plane time, and the time between it and the one before. */
+export interface LastBeat {
+  readonly atMs: number
+  readonly gapMs: number
+}
+
 /**
  * The state of a home, as this node sees it. `own`: the current incarnation of this node.
  * `trusted`: alive and synchronized. `doubted`: alive again, or not heard from yet. `lost`: without

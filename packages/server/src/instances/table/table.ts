@@ -4,7 +4,7 @@
  * @module
  */
 
-import { compareText, countOfFirst } from '@rollcall/runtime'
+import { compareText, countOfFirst, Listeners } from '@rollcall/runtime'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
 import { type Entry, ServiceTable } from './entry.ts'
 import { NameIndex, shownForeign, type Aliases } from '../names/name-index.ts'
@@ -16,8 +16,7 @@ interface Placed {
 
 export class Table {
   readonly names: NameIndex
-  /** Called after `ownCount` of a service has changed. */
-  onOwnCount: ((service: ServiceTable, difference: number) => void) | undefined
+  readonly ownCountChanges = new Listeners<[service: ServiceTable, difference: number]>()
   /** By env, then by name. Two look-ups are cheaper than building a joined key. */
   readonly #envs = new Map<string, Map<string, ServiceTable>>()
   /** A cache for lists, which is never changed in place. Undefined before the first list. */
@@ -76,7 +75,8 @@ export class Table {
     change()
     service.count(entry, 1)
     this.names.follow(entry, foreignBefore)
-    if (service.ownCount !== ownBefore) this.onOwnCount?.(service, service.ownCount - ownBefore)
+    if (service.ownCount !== ownBefore)
+      this.ownCountChanges.notify(service, service.ownCount - ownBefore)
   }
 
   /** The services with a name in all envs. */

@@ -66,10 +66,10 @@ export class Timeline implements Actor {
     const nowMs = this.#options.clock.wallMs()
     this.#segments = segments
     segments.begin(nowMs)
-    core.onStatus = (entry, before, note) => {
+    core.statusChanges.add((entry, before, note) => {
       this.#pending.push(changeOf(entry, { before, note, atMs: this.#options.clock.wallMs() }))
       if (this.#pending.length > PENDING_MAX) this.#lose('the disk does not respond')
-    }
+    })
     this.#pending.push(startOf(core, nowMs))
   }
 

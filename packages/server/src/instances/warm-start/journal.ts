@@ -79,15 +79,15 @@ export class Journal implements Actor {
   /** Starts to append changes. `bytes`: the size of the journal that an earlier process has left. */
   open(snapshot: Header, bytes: number): void {
     this.#current = partOf(snapshot, bytes)
-    this.#options.core.memory.onChange = () => {
+    this.#options.core.memory.peerCountChanges.add(() => {
       this.#hasNewMemory = true
       this.#wake?.()
-    }
-    this.#options.core.onChange = (entry) => {
+    })
+    this.#options.core.changes.add((entry) => {
       this.#changed.add(entry)
       this.#wake?.()
       if (this.#changed.size > this.#limits.waitingMax) this.#giveUp()
-    }
+    })
   }
 
   /** Call it before the first instance of a new snapshot is read from the table. */

@@ -71,12 +71,11 @@ export class LeadingFile implements Actor {
     const { leading, clock } = this.#options
     while (!signal.aborted) {
       const leap = new AbortController()
-      leading.onLeap = () => {
-        leap.abort()
-      }
+      const unfollow = leading.leaps.add(() => leap.abort())
       using either = new LinkedSignal(signal, leap.signal)
       if (await this.#write()) await clock.sleep(EVERY_MS, either.signal)
       else await untilAborted(either.signal)
+      unfollow()
     }
     await this.#write()
   }

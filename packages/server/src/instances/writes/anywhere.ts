@@ -37,7 +37,9 @@ export async function cancelAnywhere(
   const { session, principal } = context
   const guests = guestsOf(core, ref, context)
   const cancelGuests = (): Promise<unknown> =>
-    Promise.all(guests.map(async (guest) => core.zones?.writes.cancel(guest, session, principal)))
+    Promise.all(
+      guests.map(async (guest) => core.neighbours.zones?.writes.cancel(guest, session, principal)),
+    )
   if (guests.some(({ hidden }) => !hidden)) {
     await cancelGuests()
     return

@@ -5,8 +5,7 @@
  */
 
 import { claim } from '../liveness/deadline.ts'
-import type { Entry, ShownInstance } from '../table/entry.ts'
-import type { LastBeat } from '../liveness/overdue.ts'
+import type { ShownInstance } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
@@ -36,21 +35,18 @@ export function cancelledRevision({ life, content }: InstanceRecord): number | u
 }
 
 export class PersistentRecords {
-  /** Removes a definition for a cancel. Returns undefined if there is none. The keeper sets it. */
-  undefine: (key: InstanceKey, ifRevision?: number) => Promise<void> | undefined = () => undefined
-  /** Not a field of the entry, which would cost memory for every instance. */
-  readonly reports = new WeakMap<Entry, LastBeat>()
   readonly #core: PlaneCore
 
   constructor(core: PlaneCore) {
     this.#core = core
-    core.onReport = (entry, atMs) => {
-      const checks = entry.record.content?.persistence?.checks
-      if (!checks) return
-      const lastMs = this.reports.get(entry)?.atMs ?? atMs
-      if (atMs >= lastMs) this.reports.set(entry, { atMs, gapMs: atMs - lastMs })
-      if (checks.some(({ isLapsed }) => isLapsed === true)) core.onPersistent(entry)
-    }
+  }
+
+  /** Removes the definition of an instance, for a cancel. Returns undefined if it is not persistent. */
+  undefine(key: InstanceKey, ifRevision?: number): Promise<void> | undefined {
+    const { definitions } = this.#core.options
+    const record = this.recordOf(key)
+    const isPersistent = isLive(record) && record.content.persistence !== null
+    return isPersistent || definitions?.get(key) ? definitions?.remove(key, ifRevision) : undefined
   }
 
   /** The time of the plane, which excludes stalls. */
@@ -66,15 +62,13 @@ export class PersistentRecords {
   renewalsOf(key: InstanceKey): { readonly renewedAtMs: number; readonly isHome: boolean } {
     const core = this.#core
     const entry = core.table.find(key)
-    const renewedAtMs = (entry && this.reports.get(entry)?.atMs) ?? -Infinity
+    const renewedAtMs = (entry && core.lastReports.get(entry)?.atMs) ?? -Infinity
     return { renewedAtMs, isHome: entry !== undefined && core.isHome(entry) }
   }
 
   /** Calls `listener` during each change of a record that is or was persistent. It must not write yet. */
   follow(listener: (key: InstanceKey) => void): void {
-    this.#core.onPersistent = (entry) => {
-      listener(keyOf(entry))
-    }
+    this.#core.persistentChanges.add((entry) => listener(keyOf(entry)))
   }
 
   /** Completes the facts of a definition. Throws `limit_exceeded`, `invalid_argument`, `forbidden`. */

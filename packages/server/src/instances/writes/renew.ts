@@ -4,6 +4,7 @@
  * @module
  */
 
+import { noteReport } from '../liveness/overdue.ts'
 import type { InstanceRef } from '../record/instance-key.ts'
 import { REFRESH_MS } from '../constants.ts'
 import { claim, isStale, refresh, watchDeadline } from '../liveness/deadline.ts'
@@ -117,7 +118,7 @@ function isLatestContent(
 
 /** Renews a live entry. If this node is not its home, forwards the renewal or claims the entry. */
 export function renewEntry(core: PlaneCore, entry: Entry, nowMs: number): void {
-  if (entry.record.content?.persistence) core.onReport(entry, nowMs)
+  if (entry.record.content?.persistence) noteReport(core, entry, nowMs)
   extend(core, entry, nowMs)
 }
 

@@ -83,5 +83,5 @@ export function receiveWrite(core: PlaneCore, message: WriteMessage, from: strin
   const way = { isNewChange: true, isBooting: false, handOver: () => {} }
   if (receive(core, message, way) !== 'merged') return
   core.neighbours.wrote(entry, false)
-  core.onZoneWrite({ ...message, from })
+  core.zoneWrites.notify({ ...message, from })
 }

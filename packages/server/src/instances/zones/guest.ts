@@ -53,7 +53,7 @@ function present(core: PlaneCore, guest: Guest, as: 'shown' | 'replaced' | 'gone
     return
   const note = isShown ? changeNote(guest, { record, wasShown }) : removalNote(guest, as)
   core.remember(guest, note)
-  if (shownStatus(guest) !== statusBefore) core.onStatus(guest, statusBefore, note)
+  if (shownStatus(guest) !== statusBefore) core.statusChanges.notify(guest, statusBefore, note)
   if (as === 'replaced') return
   core.feed.append(guest, note.reason)
   core.options.metrics.changes.inc()

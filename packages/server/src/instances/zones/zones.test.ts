@@ -109,7 +109,7 @@ test('every node of both zones names the principal of a forwarded write', async 
   const nodes = [e1, e2, w1, w2]
   const received: unknown[] = []
   for (const { plane } of nodes)
-    plane.core.onZoneWrite = ({ from, principal }) => received.push([from, principal])
+    plane.core.zoneWrites.add(({ from, principal }) => received.push([from, principal]))
   put(w1, 'a')
   run(50)
   await settle(e2.plane.setAnywhere(ref, { weight: 7 }, { principal: 'wanda' }))

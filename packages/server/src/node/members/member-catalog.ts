@@ -243,7 +243,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
 
   /** Uses the nodes of the instance plane from now on. Nothing starts before. */
   follow(cluster: InstanceCluster): void {
-    this.neighbours.view = cluster.view
+    this.neighbours.follow(cluster.view)
     this.#followed.resolve(cluster)
   }
 

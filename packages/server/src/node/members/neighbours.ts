@@ -23,19 +23,23 @@ export interface NeighboursOptions {
 }
 
 export class Neighbours {
-  /** The nodes of the instance plane; undefined until that runs. */
-  view: Pick<ClusterView, 'members'> | undefined
   readonly #options: NeighboursOptions
   /** By the id of the node. A report stays while its node is silent, and is a member. */
   readonly #reports = new Map<string, Report>()
   /** Addresses that have led to another node. That of a load balancer leads to this node at times. */
   readonly #foreign = new Set<string>()
+  #view: Pick<ClusterView, 'members'> | undefined
   #areTunnelsClosed = false
   /** Which processes were alive at the last round, if that has left no question open. */
   #settled: { readonly alive: string; readonly atMs: number } | undefined
 
   constructor(options: NeighboursOptions) {
     this.#options = options
+  }
+
+  /** Call it when the instance plane runs, which needs `seeds` first. Until then, `others` is empty. */
+  follow(view: Pick<ClusterView, 'members'>): void {
+    this.#view = view
   }
 
   /** The addresses of nodes from which this node learns the others. */
@@ -46,7 +50,7 @@ export class Neighbours {
 
   /** The other nodes of the instance plane, also lost and removed ones whose address is known. */
   get others(): readonly MemberStatus[] {
-    return (this.view?.members() ?? []).filter(({ self, address }) => !self && address !== '')
+    return (this.#view?.members() ?? []).filter(({ self, address }) => !self && address !== '')
   }
 
   get alive(): readonly MemberStatus[] {

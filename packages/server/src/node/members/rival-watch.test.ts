@@ -37,7 +37,7 @@ test('a node that follows its member into another cluster opens no tunnel before
   const config = { id: 'n4', zone: 'default', join: [], peers: [] }
   const parts = { config, cluster, clock: new FakeClock(), log: silentLog }
   const neighbours = new Neighbours({ ...parts, certificate: undefined })
-  neighbours.view = { members: () => [{ id: 'n1', address, state: 'alive' } as MemberStatus] }
+  neighbours.follow({ members: () => [{ id: 'n1', address, state: 'alive' } as MemberStatus] })
   const unused = { any: new AnyMember([], parts.clock), hasOwnCatalog: () => false, onReached() {} }
   const memory = new ClusterMemory({ ...parts, ...unused, neighbours, prefix: '/rollcall' })
   expect(neighbours.tunnelAddresses).toEqual([address])

@@ -146,7 +146,7 @@ export class NodeProcess {
     this.#warmStart = this.#createWarmStart(seed)
     const { id, address } = node.options
     this.replicator = new Replicator({
-      plane: this.plane,
+      core: this.plane.core,
       transport: (listener) => {
         const { sim, version } = this
         return network.attach({ node: id, address, version, process: sim }, listener)
@@ -166,6 +166,7 @@ export class NodeProcess {
         node.options.onClash()
       },
     })
+    this.plane.core.connect(this.replicator)
   }
 
   start(): void {

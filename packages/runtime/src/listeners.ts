@@ -1,0 +1,23 @@
+/**
+ * An event of a part, for the parts that are created after it. A part that exists first is passed
+ * to the constructor instead.
+ */
+export class Listeners<Args extends readonly unknown[] = []> {
+  readonly #all = new Set<(...args: Args) => void>()
+
+  /** Lets a hot path skip the work for the arguments of `notify`. */
+  get isEmpty(): boolean {
+    return this.#all.size === 0
+  }
+
+  /** Returns a function that removes the listener. */
+  add(listener: (...args: Args) => void): () => void {
+    this.#all.add(listener)
+    return () => void this.#all.delete(listener)
+  }
+
+  /** Calls the listeners at once, in the order in which they were added. */
+  notify(...args: Args): void {
+    for (const listener of this.#all) listener(...args)
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * Creates the instance plane of a node and its warm-start files, with their limits and metrics.
+ *
+ * @module
+ */
+
+import type { Clock, Logger, Random } from '@rollcall/runtime'
+import { ALIASES } from '../bridges/aliases.ts'
+import type { Catalog } from '../catalog/index.ts'
+import type { Config } from '../config/index.ts'
+import { InstancePlane, WarmStart } from '../instances/index.ts'
+import type { Metrics } from '../telemetry/index.ts'
+import { gaugeInstances } from './gauges.ts'
+import { fitToMemory, ownMemoryLimit } from './memory.ts'
+
+export interface PlaneParts {
+  readonly config: Config
+  readonly metrics: Metrics
+  readonly clock: Clock
+  readonly random: Random
+  readonly log: Logger
+}
+
+/** Limit of the last write of the table, if the journal has failed. */
+const WRITE_WITHIN_MS = 5_500
+
+export function createPlane(parts: PlaneParts & { readonly catalog: Catalog }): InstancePlane {
+  const { config, catalog, metrics, clock, random, log } = parts
+  const instances = new InstancePlane({
+    node: config.id,
+    env: config.env,
+    zone: config.zone,
+    clock,
+    random,
+    log,
+    metrics,
+    limits: fitToMemory(config.limits, ownMemoryLimit(config)),
+    aliases: ALIASES,
+    definitions: catalog.definitions,
+  })
+  gaugeInstances(metrics, instances)
+  return instances
+}
+
+/** `folder` is the data folder. */
+export function createWarmStart(
+  parts: PlaneParts & { readonly folder: string; readonly instances: InstancePlane },
+): WarmStart {
+  const { config, folder, instances, metrics, clock, random, log } = parts
+  const { timelineKeepMs, timelineMaxBytes } = config.limits
+  return new WarmStart({
+    folder,
+    plane: instances,
+    timelineLimits: { keepMs: timelineKeepMs, maxBytes: timelineMaxBytes },
+    clock,
+    random,
+    log,
+    stopWithinMs: WRITE_WITHIN_MS,
+    onWrite: (outcome, bytes) => {
+      metrics.warmStartWrites[outcome].inc()
+      if (outcome === 'written') metrics.warmStartBytes.set(bytes)
+    },
+  })
+}
