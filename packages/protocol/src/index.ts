@@ -33,6 +33,7 @@ export {
   CHECKS_METADATA_KEY,
   CONSUL_NODE_SERVICE,
   DISCOVERY_SERVICE,
+  HOST_NAME,
   HOST_NAME_PATTERN,
   isForApplications,
   isName,

@@ -5,7 +5,7 @@
  */
 
 import { isIP } from 'node:net'
-import { HOST_NAME_PATTERN, invalidArgument, isLoopback, PORT_MAX } from '@rollcall/protocol'
+import { invalidArgument, isLoopback, PORT_MAX, HOST_NAME } from '@rollcall/protocol'
 
 export interface NodePlace {
   readonly host: string
@@ -25,7 +25,6 @@ const NODES_MAX = 9
 const TRIAL_RAFT_STEP = 100
 /** The clients of Nacos add this to the port that they are given. */
 const NACOS_GRPC_STEP = 1_000
-const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
 const NODE = /^(?:\[(?<ipv6>[^\]]+)\]|(?<name>[^:]+))(?::(?<port>\d{1,5}))?$/
 
 /** Throws `invalid_argument`. */

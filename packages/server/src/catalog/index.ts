@@ -4,7 +4,7 @@
  * @module
  */
 
-export type { ReadPoint, ReadQuery, Written } from './catalog-core.ts'
+export { type ReadPoint, type ReadQuery, type Written, type CatalogNodes } from './catalog-core.ts'
 export { Catalog } from './catalog.ts'
 export type { Engine, EngineCluster, EngineMember, KeyValue } from './engine.ts'
 export type { LastChange } from './history/kv-history.ts'
@@ -48,7 +48,7 @@ export {
   type Shard,
   type ShardSource,
 } from './groups/group-records.ts'
-export type { GroupEntry, WorkerEntry } from './groups/group-table.ts'
+export { failingOf, reportOf, type GroupEntry, type WorkerEntry } from './groups/group-table.ts'
 export type { Groups } from './groups/groups.ts'
 export { Demand } from './groups/desired-members.ts'
 export {
@@ -58,7 +58,7 @@ export {
   type PlanRequest,
   type Unassigned,
 } from './groups/plan.ts'
-export { failingOf, reportOf, ackOf, unreleased } from './groups/release.ts'
+export { ackOf, unreleased } from './groups/release.ts'
 export { firstRevision } from './engine/first-revision.ts'
 export type { Holding, LeaseFacts, LeaseFilter } from './leases/find-lease.ts'
 export type { KeyedLeases } from './leases/keyed-leases.ts'
@@ -89,13 +89,13 @@ export type { Ending } from './search/work.ts'
 export type { SentinelMachines } from './sentinel/sentinel-machines.ts'
 export type { StoredRules } from './sentinel/rule-table.ts'
 export type { RulesWritten, SentinelRuleSets } from './sentinel/sentinel-rules.ts'
-export type { SentinelRecord } from './sentinel/sentinel-record.ts'
-export type { StoredMachine } from './sentinel/sentinel-table.ts'
+export { type SentinelRecord, type StoredMachine } from './sentinel/sentinel-table.ts'
 export {
   Definition,
   type CalledCheck,
   type Edits,
   type ReportedCheck,
+  type SelfRegistration,
 } from './definitions/definition-record.ts'
 export type { StoredDefinition } from './definitions/definition-table.ts'
 export type { Definitions } from './definitions/definitions.ts'
@@ -107,6 +107,4 @@ export type { Session } from './sessions/session-table.ts'
 export type { NewSession, Sessions } from './sessions/sessions.ts'
 export { WriteQueue } from './concurrency/write-queue.ts'
 export { normalIp } from './machines/ip-index.ts'
-export type { SelfRegistration } from './definitions/definition-record.ts'
 export type { ShardShares } from './groups/shard-budget.ts'
-export type { CatalogNodes } from './catalog-core.ts'

@@ -4,7 +4,10 @@
  * @module
  */
 
-import { FIELDS, SECTIONS, type ConfigField } from './fields.ts'
+import { FIELDS, SECTIONS, kebabCase, type ConfigField } from './fields.ts'
+
+/** Flags as a parser of command lines returns them. Undefined means "not given". */
+export type Flags = Readonly<Record<string, unknown>>
 
 /** Where a value comes from. A later origin in this list overrides an earlier one. */
 const ORIGINS = ['default', 'file', 'env', 'flag'] as const
@@ -44,4 +47,18 @@ export function shown(raw: unknown): string {
 
 function lettersOf(text: string): string {
   return text.replaceAll(/[^A-Za-z0-9]/g, '').toLowerCase()
+}
+
+/** Reads the flags by the names of their fields (`logLevel`), except `config`, which names the file. */
+export function flagLayer(flags: Flags): Layer {
+  const settings: RawSetting[] = []
+  const problems: string[] = []
+  for (const [name, raw] of Object.entries(flags)) {
+    if (raw === undefined || name === 'config') continue
+    const label = `--${kebabCase(name)}`
+    const field = FIELDS.find(({ flagName, key }) => flagName !== undefined && key === name)
+    if (field === undefined) problems.push(unknownKey(label, undefined))
+    else settings.push({ field, raw, label })
+  }
+  return { origin: 'flag', settings, problems }
 }

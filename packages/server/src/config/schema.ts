@@ -5,25 +5,23 @@
  * @module
  */
 
-import { LIMITS, NAME_PATTERN } from '@rollcall/protocol'
+import { LIMITS, NAME_PATTERN, durationMsOf } from '@rollcall/protocol'
 import { Type, type Static, type TStringOptions } from 'typebox'
-import { ACCESS_FIELDS, AUDIT_FIELDS, CALL_FIELDS, TLS_FIELDS } from './options/access.ts'
-import { BACKUP_FIELDS } from './options/backup.ts'
-import { DNS_FIELDS } from './options/dns.ts'
-import { NACOS_FIELDS } from './options/nacos.ts'
-import { ETCD_FIELDS } from './options/etcd.ts'
 import { notes, path, type OptionNotes } from './field-notes.ts'
-import { LimitsSchema } from './options/limits.ts'
-import { MachinesSchema } from './options/machines.ts'
-import { MEMBER_FIELDS } from './options/member.ts'
 import {
   LISTEN_ADDRESS_FORM,
   PEER_ADDRESS_FORM,
   ORIGIN_FORM,
   type ListenAddress,
 } from './listen-address.ts'
+import { ACCESS_FIELDS, AUDIT_FIELDS, CALL_FIELDS, TLS_FIELDS } from './options/access.ts'
+import { BACKUP_FIELDS } from './options/backup.ts'
+import { DNS_FIELDS } from './options/dns.ts'
+import { ETCD_FIELDS } from './options/etcd.ts'
+import { LimitsSchema } from './options/limits.ts'
+import { MachinesSchema } from './options/machines.ts'
+import { MEMBER_FIELDS } from './options/member.ts'
 import { SentinelSchema } from './options/sentinel.ts'
-import { STOP_FIELDS } from './options/stop.ts'
 import { ZONE_FIELDS } from './options/zone.ts'
 
 /** The storage engines of a catalog that belongs to one node. */
@@ -205,11 +203,34 @@ export const ConfigSchema = Type.Object(
           '`debug` slows down busy nodes; `error` hides problems that the node worked around.',
       }),
     }),
-    ...STOP_FIELDS,
+    stopDelay: Type.String({
+      default: '0s',
+      pattern: '^(0|[0-9]{1,5}ms|[0-9]{1,3}s|[0-9]m)$',
+      ...notes({
+        description:
+          'Time for which the node still serves all requests after the signal to stop, while `/readyz` already fails, so that load balancers can choose other nodes. A second signal ends it.',
+        placeholder: 'DURATION',
+        form: 'a whole number with a unit, such as 10s, of at most 99999ms, 999s or 9m',
+        changing:
+          'The stop takes up to 10 seconds more than this. The service manager must wait that long before it kills the node.',
+      }),
+    }),
     ...AUDIT_FIELDS,
     ...BACKUP_FIELDS,
     ...DNS_FIELDS,
-    ...NACOS_FIELDS,
+    nacosGrpc: Type.Optional(
+      Type.String({
+        ...notes({
+          description:
+            'Address at which this node serves the gRPC clients of Nacos. They expect its port 1000 above that of `http`. Any address other than loopback needs `token`, `access` or `insecure`.',
+          placeholder: 'HOST:PORT',
+          form: LISTEN_ADDRESS_FORM,
+          defaultText: 'none',
+          changing:
+            'Clients of Nacos 2 and later cannot connect unless the port is 1000 above the one that they are given.',
+        }),
+      }),
+    ),
     machines: MachinesSchema,
     sentinel: SentinelSchema,
     limits: LimitsSchema,
@@ -266,4 +287,9 @@ export interface Config extends Readonly<
 
 function text(constraints: TStringOptions, about: OptionNotes) {
   return Type.String({ ...constraints, ...about })
+}
+
+/** `stopDelay` must have passed the schema. */
+export function stopDelayMs({ stopDelay }: { readonly stopDelay: string }): number {
+  return durationMsOf(stopDelay) ?? Number.NaN
 }

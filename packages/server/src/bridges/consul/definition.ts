@@ -5,7 +5,7 @@
  */
 
 import { isIP } from 'node:net'
-import { HOST_NAME_PATTERN, isLoopback, LIMITS, type CheckStatus } from '@rollcall/protocol'
+import { isLoopback, LIMITS, HOST_NAME, type CheckStatus } from '@rollcall/protocol'
 import type { CalledCheck, ReportedCheck } from '../../catalog/index.ts'
 import type { PersistentBody } from '../checks/define.ts'
 import { NODE_CHECKS } from './maintenance.ts'
@@ -22,7 +22,6 @@ export interface WantedCheck {
   readonly result?: { readonly status: CheckStatus; readonly note: string }
 }
 
-const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
 /** The nodes report it themselves; see `consul-nodes/liveness.ts`. */
 const MACHINE_CHECK: ReportedCheck = { key: NODE_CHECKS.alive, firstStatus: 'passing' }
 

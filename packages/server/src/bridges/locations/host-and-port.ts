@@ -5,10 +5,9 @@
  */
 
 import { isIP } from 'node:net'
-import { HOST_NAME_PATTERN, isLoopback, PORT_MAX, type Whereabouts } from '@rollcall/protocol'
+import { isLoopback, PORT_MAX, HOST_NAME, type Whereabouts } from '@rollcall/protocol'
 
 const ADDRESS = /^([^:]+):\/\/(?:\[(.*?)\]|([^:]+)):(\d+)/
-const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
 
 export interface HostAndPort {
   /** As it was written. */

@@ -1,7 +1,7 @@
 /**
  * The queues of one use of elections, such as all locks. Each use has its own names.
  *
- * A candidate that has become the first in its queue stays it until it leaves the queue, so even an
+ * The first candidate of a queue remains the first until it leaves the queue, so even an
  * old view never shows two first candidates with the same token.
  *
  * @module
@@ -18,6 +18,7 @@ import type {
   CandidateWritten,
   Elections,
   ResignRequest,
+  ProclaimRequest,
 } from './elections.ts'
 
 export interface QueueUse {
@@ -139,4 +140,52 @@ export class Queues {
     if (written.done) return written
     throw this.#use.notHolder(request)
   }
+}
+
+/** The elections of users. The first candidate in the queue leads, and publishes a value. */
+export class Leaders extends Queues {
+  constructor(core: CatalogCore, elections: Elections) {
+    super(core, elections, {
+      noun: 'election',
+      notHolder: ({ name, candidate, token }) => {
+        const message = `"${candidate}" does not lead "${name}" with token ${token}; stop what only the leader may do, and campaign again.`
+        return new RegistryError('not_holder', message, { details: { name, candidate, token } })
+      },
+    })
+  }
+
+  /** Changes the value of the leader. Rejects with `not_holder` if the candidate does not lead. */
+  async proclaim(request: ProclaimRequest): Promise<CandidateWritten> {
+    return this.mustBeDone(request, await this.elections.proclaim(this.stored(request)))
+  }
+}
+
+/** Locks. The candidates are owners, and the first one in the queue holds the lock. */
+export class Locks extends Queues {
+  constructor(core: CatalogCore, elections: Elections) {
+    super(core, elections, {
+      noun: 'lock',
+      notHolder: ({ name, candidate: owner, token }) => {
+        const message = `"${owner}" does not hold lock "${name}" with token ${token}; stop what the lock protects, and acquire it again.`
+        return new RegistryError('not_holder', message, { details: { name, owner, token } })
+      },
+    })
+  }
+
+  /** Acquires a lock that has no queue. Otherwise rejects with `lock_held`, and writes nothing. */
+  enterIfFree(request: CampaignRequest): Promise<CampaignAnswer> {
+    return this.enter({ ...request, unlessLed: (holder) => lockHeld(request.name, holder) })
+  }
+
+  /** Returns the error for a lock that another owner holds. */
+  held(name: string): RegistryError {
+    return lockHeld(name, this.first(name))
+  }
+}
+
+function lockHeld(name: string, holder: Candidacy | undefined): RegistryError {
+  const by = holder ? `"${holder.candidate}" holds lock "${name}"` : `Lock "${name}" was held`
+  const message = `${by}; wait until it is free, or try again later.`
+  const details = { owner: holder?.candidate ?? null, token: holder?.token ?? null }
+  return new RegistryError('lock_held', message, { details })
 }

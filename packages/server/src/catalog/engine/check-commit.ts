@@ -7,7 +7,7 @@
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { Commit, Compare, Operation } from '../engine.ts'
 import { checkKey, checkPrefix } from './check-key.ts'
-import { firstBelow } from './first-below.ts'
+import { firstBelow } from './key-order.ts'
 import { checkLeaseId } from './lease-terms.ts'
 import { COMMIT_LIMITS } from './limits.ts'
 

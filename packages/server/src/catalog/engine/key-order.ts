@@ -5,6 +5,8 @@
  * @module
  */
 
+import { countOfFirst } from '@rollcall/runtime'
+
 const SURROGATES_FROM = 0xd8_00
 const AFTER_SURROGATES = 0xe0_00
 
@@ -27,4 +29,19 @@ function isAstral(unit: number): boolean {
 
 function astralLast(unit: number): number {
   return isAstral(unit) ? 1 : -1
+}
+
+/** Returns a key that begins with one of the prefixes, if there is one. */
+export function firstBelow(
+  prefixes: readonly string[],
+  keys: readonly string[],
+): string | undefined {
+  if (prefixes.length === 0 || keys.length === 0) return undefined
+  const sorted = keys.toSorted()
+  for (const prefix of prefixes) {
+    // In sorted text, keys with a prefix follow directly after the prefix.
+    const first = sorted[countOfFirst(sorted, (key) => key < prefix)]
+    if (first?.startsWith(prefix) === true) return first
+  }
+  return undefined
 }

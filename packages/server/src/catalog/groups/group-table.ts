@@ -20,8 +20,10 @@ import {
   type GenerationRecord,
   type GroupSpec,
   type WorkerRecord,
+  type Report,
 } from './group-records.ts'
 import type { Member } from './plan.ts'
+import { ackOf } from './release.ts'
 
 /** A record with the revision of its last change. */
 export type At<Stored> = Stored & { readonly revision: number }
@@ -168,4 +170,16 @@ export class GroupTable implements Reducer {
     keys?.delete(stored)
     if (keys?.size === 0) this.#byLease.delete(lease)
   }
+}
+
+/** Returns the last report of a member that is present. */
+export function reportOf({ members, acks }: GroupEntry, member: string): Report | undefined {
+  return ackOf(acks, member, members.get(member)?.inc ?? 0)?.report
+}
+
+/** Returns how many shards of a group fail. */
+export function failingOf(group: GroupEntry): number {
+  let failing = 0
+  for (const member of group.acks.keys()) failing += reportOf(group, member)?.failing ?? 0
+  return failing
 }

@@ -1,11 +1,10 @@
 /**
- * What the acknowledgement of a member says about its shards: which it has released, and which fail.
+ * Which shards a member has released, according to its acknowledgement.
  *
  * @module
  */
 
-import type { Ack, Assignment, Revocation, Report } from './group-records.ts'
-import type { GroupEntry } from './group-table.ts'
+import type { Ack, Assignment, Revocation } from './group-records.ts'
 
 /** Returns the acknowledgement of one membership of a member. */
 export function ackOf<Stored extends Ack>(
@@ -30,16 +29,4 @@ export function unreleased(
       ([shard, { since }]) => since > done && (since > reported || stopping.has(shard)),
     ),
   )
-}
-
-/** Returns the last report of a member that is present. */
-export function reportOf({ members, acks }: GroupEntry, member: string): Report | undefined {
-  return ackOf(acks, member, members.get(member)?.inc ?? 0)?.report
-}
-
-/** Returns how many shards of a group fail. */
-export function failingOf(group: GroupEntry): number {
-  let failing = 0
-  for (const member of group.acks.keys()) failing += reportOf(group, member)?.failing ?? 0
-  return failing
 }

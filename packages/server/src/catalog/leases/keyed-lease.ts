@@ -11,8 +11,7 @@ import type { CatalogCore } from '../catalog-core.ts'
 import { leaseNotFound } from '../engine/lease-terms.ts'
 import { leaseMetaKey, leasePrefix } from '../key-schema.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import type { LeaseMeta } from './lease-meta.ts'
-import { KEYED_GRACE_MS } from './ttl.ts'
+import { KEYED_GRACE_MS, type LeaseMeta } from './lease-meta.ts'
 
 /** A key inside a raftd lease. */
 export interface KeyedLeaseEntry {

@@ -8,7 +8,15 @@ import {
   type KeyedLeaseEntry,
   type TimedEntry,
 } from './keyed-lease.ts'
-import { putMeta, putUsed, summarize, type LeaseSummary, type LeaseMeta } from './lease-meta.ts'
+import {
+  putMeta,
+  putUsed,
+  summarize,
+  checkTtl,
+  KEYED_GRACE_MS,
+  type LeaseSummary,
+  type LeaseMeta,
+} from './lease-meta.ts'
 import { grantedTtlMs, leaseNotFound } from '../engine/lease-terms.ts'
 import type { KeyValue, Operation } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
@@ -17,7 +25,6 @@ import { LEASE_LIMITS } from '../limits.ts'
 import { checkKey, checkText, checkValue } from '../refusals.ts'
 import { isAmong, knownLease, leaseFromElsewhere, type AmongLeases } from './find-lease.ts'
 import { putOwner, type Owned } from './lease-owners.ts'
-import { checkTtl, KEYED_GRACE_MS } from './ttl.ts'
 
 type FoundEntry = KeyedLeaseEntry & { readonly lease: LeaseSummary }
 

@@ -4,9 +4,16 @@
  * @module
  */
 
+import { invalidArgument } from '@rollcall/protocol/errors'
 import type { KeyValue, Operation } from '../engine.ts'
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { leaseMetaKey } from '../key-schema.ts'
+import { LEASE_LIMITS } from '../limits.ts'
+
+/**
+ * The record of a raftd lease lives this much longer than its keys, so that they never end early.
+ */
+export const KEYED_GRACE_MS = 2_000
 
 /** `CREATE` until the lease has had a key, then `ALIVE`. */
 type LeaseUse = 'CREATE' | 'ALIVE'
@@ -74,4 +81,11 @@ export function isMeta(value: Uint8Array): boolean {
   } catch {
     return false
   }
+}
+
+/** Throws `invalid_argument`. */
+export function checkTtl(ttlMs: number, maxMs: number = LEASE_LIMITS.ttlMs): void {
+  if (Number.isFinite(ttlMs) && ttlMs > 0 && ttlMs <= maxMs) return
+  const message = `The ttl of a lease must be above 0 and at most ${maxMs} ms.`
+  throw invalidArgument(message, { field: 'ttlMs' })
 }

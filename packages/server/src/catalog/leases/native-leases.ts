@@ -1,6 +1,6 @@
 import { hasCode, limitExceeded } from '@rollcall/protocol/errors'
 import { leaseNotFound } from '../engine/lease-terms.ts'
-import { putMeta, summarize, type LeaseSummary, type LeaseMeta } from './lease-meta.ts'
+import { putMeta, summarize, checkTtl, type LeaseSummary, type LeaseMeta } from './lease-meta.ts'
 import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import { compareKeys } from '../engine/key-order.ts'
@@ -10,7 +10,6 @@ import { checkText, unavailable } from '../refusals.ts'
 import { endKeyedLease, engineLeasesOf, keyedLeaseState } from './keyed-lease.ts'
 import { isAmong, knownLease, leaseFromElsewhere, type AmongLeases } from './find-lease.ts'
 import { putOwner, type Owned } from './lease-owners.ts'
-import { checkTtl } from './ttl.ts'
 
 export interface LeaseDetail extends LeaseSummary {
   readonly remainingMs: number

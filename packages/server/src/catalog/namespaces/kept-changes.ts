@@ -5,14 +5,26 @@
  * @module
  */
 
-import { FAMILY } from '../key-schema.ts'
+import type { Batch } from '../engine.ts'
+import { FAMILY, namespaceKey, parseNamespaceKey } from '../key-schema.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import { presentRow, type Resource } from '../resources/present-row.ts'
 import type { ChangedList } from '../resources/changed-rows.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
+import type { NamespaceNode, NamespacePlace, NamespaceTable } from './namespace-table.ts'
 import { presentNode, type Namespace } from './present-node.ts'
-import type { NamespacePlace, NamespaceTable } from './namespace-table.ts'
-import type { NodesBefore, PlacedNode } from './nodes-before.ts'
+
+/** A namespace and its place. */
+export interface PlacedNode {
+  readonly node: NamespaceNode
+  readonly place: NamespacePlace
+}
+
+/** Every namespace that a batch changes, by id; undefined if it did not exist. */
+export type NodesBefore = ReadonlyMap<string, PlacedNode | undefined>
+
+const PREFIX = namespaceKey('')
+const NONE: NodesBefore = new Map()
 
 export type NamespaceChange =
   | { readonly kind: 'created' | 'changed'; readonly namespace: Namespace }
@@ -131,4 +143,18 @@ function lengthOf(properties: Properties): number {
   let length = 0
   for (const name in properties) length += name.length + (properties[name] as string).length
   return length
+}
+
+/** Returns the places of namespaces before a batch changes them, since listeners there must be notified too. */
+export function nodesBefore({ changes }: Batch, namespaces: NamespaceTable): NodesBefore {
+  let nodes: Map<string, PlacedNode | undefined> | undefined
+  for (const change of changes) {
+    const key = change.kind === 'put' ? change.entry.key : change.key
+    if (!key.startsWith(PREFIX)) continue
+    const id = parseNamespaceKey(key)
+    const node = namespaces.get(id)
+    nodes ??= new Map()
+    nodes.set(id, node && { node, place: namespaces.place(node) })
+  }
+  return nodes ?? NONE
 }

@@ -1,11 +1,15 @@
 import { RegistryError } from '@rollcall/protocol/errors'
+import type { CatalogCore } from '../catalog-core.ts'
 import type { Properties } from '../resources/resource-record.ts'
+import type { ResourceTable } from '../resources/resource-table.ts'
+import { AGENT_RULE } from './known-types.ts'
 import type { ResourceType } from './type-table.ts'
 import { compileSchema, type Schema } from './schema.ts'
 import { sentenceOf, type Misfit } from './schema-words.ts'
 
 /**
- * Checks resources against the schemas of their types. Compiles a schema when it is first needed.
+ * Checks resources when they are written: against the schemas of their types, which are compiled when
+ * first needed, and against the form of an agent rule.
  */
 export class SchemaChecks {
   /** By the schema object of the view. A changed schema is another object. */
@@ -29,4 +33,35 @@ export class SchemaChecks {
     const message = `The resource does not fit the description of the type ${type.type}: ${sentenceOf(misfit)}.`
     throw new RegistryError('schema_violation', message, { details: { path, reason } })
   }
+}
+
+/**
+ * Returns the check for one write of agent rules, or undefined for another type. A catalog may use the
+ * name `agent-rule` for a type of its own: it has described the type, or has resources of it that are
+ * no rules.
+ */
+export function agentRuleCheck(
+  { tables, options }: CatalogCore,
+  type: ResourceType,
+): ((properties: Properties) => void) | undefined {
+  if (type.type !== AGENT_RULE || tables.types.isDescribed(AGENT_RULE)) return undefined
+  const { checkAgentRule } = options
+  let isOwnType: boolean | undefined
+  return (properties) => {
+    try {
+      checkAgentRule?.(properties)
+    } catch (error) {
+      isOwnType ??= hasOthers(tables.resources) || hasOthers(tables.templates)
+      if (!isOwnType) throw error
+    }
+  }
+}
+
+function hasOthers(table: ResourceTable): boolean {
+  for (const nsId of table.namespacesOf(AGENT_RULE)) {
+    for (const { properties } of table.rows(AGENT_RULE, nsId)) {
+      if (properties['match'] === undefined) return true
+    }
+  }
+  return false
 }

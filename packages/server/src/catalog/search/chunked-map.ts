@@ -13,8 +13,11 @@ export interface Entries<Key, Value> {
 export type CountBelow<Key> = (sorted: readonly Key[], key: Key) => number
 
 /**
- * A sorted map in one level of chunks. Its main operation finds a key, or the place to insert it,
- * in a single descent.
+ * A sorted map in one level of chunks, only for the index of search; all else uses `OrderedMap`.
+ *
+ * Building the index of half a million rows took 9.6 s of CPU with places in chunks, and 16.4 s with
+ * rows in trees, both on a busy machine. `countWhile` also counts a range by the lengths of its
+ * chunks, while the tree of `OrderedMap` would have to visit each key.
  */
 export class ChunkedMap<Key, Value> {
   readonly #countBelow: CountBelow<Key>

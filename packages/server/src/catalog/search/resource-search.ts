@@ -2,15 +2,21 @@ import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { CatalogOptions } from '../catalog-core.ts'
 import { SEARCH_LIMITS } from '../limits.ts'
 import { namespaceNotFound, unavailable } from '../refusals.ts'
+import {
+  SEARCH_TUNING,
+  SearchRun,
+  type SearchTuning,
+  type SearchHit,
+  type SearchPage,
+} from './search-run.ts'
 import { Gate, Work, type Ending, type SearchWork } from './work.ts'
-import { SearchRun, type SearchHit, type SearchPage } from './search-run.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import type { ViewTables } from '../view/tables.ts'
 import { valueMatcher, type Condition, type SearchMode } from './matcher.ts'
 import { Page } from './page.ts'
 import { Scope } from './scope.ts'
-import { cheapestOf, lookUp, SEARCH_TUNING, type SearchTuning } from './search-plan.ts'
+import { cheapestOf, lookUp } from './search-plan.ts'
 
 export interface SearchCondition {
   /** A property, or `_id`. Undefined: any of them. */

@@ -4,9 +4,22 @@ import type { Page } from './page.ts'
 import type { PlaceSet } from './place-set.ts'
 import type { Scope } from './scope.ts'
 import { STEPS_PER_CHANGE, type SearchIndex } from './search-index.ts'
-import type { SearchTuning } from './search-plan.ts'
 import type { SearchWork } from './work.ts'
 import type { Resource } from '../resources/present-row.ts'
+
+/** The relative costs of the ways to answer a search, measured with half a million resources. */
+export interface SearchTuning {
+  /** So many rows are tested without comparing costs. */
+  readonly few: number
+  /** The cost of testing a row, in values. */
+  readonly rowCost: number
+  /** The cost of a row while reading all rows in order, relative to one found by its value. */
+  readonly walkCost: number
+  /** Rows or values that are read before a pause. */
+  readonly batch: number
+}
+
+export const SEARCH_TUNING: SearchTuning = { few: 500, rowCost: 8, walkCost: 8, batch: 128 }
 
 export interface SearchHit extends Resource {
   /** The properties that matched. */

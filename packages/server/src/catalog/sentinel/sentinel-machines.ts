@@ -2,8 +2,7 @@ import type { CatalogCore } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { sentinelKey, type SentinelPlace } from '../key-schema.ts'
-import { encodeRecord, type SentinelRecord } from './sentinel-record.ts'
-import type { StoredMachine } from './sentinel-table.ts'
+import { encodeRecord, type SentinelRecord, type StoredMachine } from './sentinel-table.ts'
 
 type Apps = ReadonlyMap<string, ReadonlyMap<string, StoredMachine>>
 

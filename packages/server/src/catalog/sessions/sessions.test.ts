@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest'
 import { gathered, inPieces } from '../../testing/backup-files.ts'
 import { setUpCatalog, type CatalogHarness } from '../../testing/catalog-harness.ts'
 import { until } from '@rollcall/runtime/testing'
-import { DeletedKeys } from '../kv/deleted-keys.ts'
+import { DeletedKeys } from '../kv/kv-feed.ts'
 import type { Catalog, NewSession } from '../index.ts'
 
 const value = new Uint8Array([1])

@@ -2,13 +2,38 @@ import { Listeners, type Clock } from '@rollcall/runtime'
 import type { RingLimits } from '../collections/change-ring.ts'
 import type { Batch } from '../engine.ts'
 import { KvFeed } from '../kv/kv-feed.ts'
-import { nodesBefore } from '../namespaces/nodes-before.ts'
+import { PrefixListeners } from '../kv/prefix-listeners.ts'
+import { nodesBefore } from '../namespaces/kept-changes.ts'
 import { NamespaceFeed } from '../namespaces/namespace-feed.ts'
 import { unavailable } from '../refusals.ts'
 import { RevisionTimes } from './revision-times.ts'
 import type { RevisionWaiters } from './revision-waiters.ts'
-import { KeyFeed } from './key-feed.ts'
 import type { ViewTables } from './tables.ts'
+
+/** Calls listeners after each change below a prefix of stored keys. They read it from the view. */
+class KeyFeed {
+  readonly #listeners = new PrefixListeners<void>()
+
+  /** Call it when the view contains the changes. */
+  append({ changes }: Batch): void {
+    if (this.#listeners.isEmpty) return
+    const changed = new Set<string>()
+    for (const change of changes) {
+      const key = change.kind === 'put' ? change.entry.key : change.key
+      for (const prefix of this.#listeners.prefixesOf(key)) changed.add(prefix)
+    }
+    for (const prefix of changed) this.#listeners.notify(prefix)
+  }
+
+  /** Call it when the view was replaced, which may have changed every key. */
+  restart(): void {
+    for (const prefix of Array.from(this.#listeners.prefixes())) this.#listeners.notify(prefix)
+  }
+
+  subscribe(prefix: string, listener: () => void): () => void {
+    return this.#listeners.add(prefix, listener)
+  }
+}
 
 export type RestartReason = 'restored' | 'compacted'
 

@@ -15,7 +15,7 @@ import {
 } from '../../operations/index.ts'
 import { streamByName } from '../shared/answers/by-name.ts'
 import { UP, WAITING } from '../shared/discovery-instances.ts'
-import { lookUpsOf } from '../shared/look-ups.ts'
+import { lookUpsOf } from '../shared/readers.ts'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
 import { Memo } from '../../http/memo.ts'
 import { answerOf, checkCallback, envelope, headersOf, send, sharedAnswerOf } from './answers.ts'

@@ -26,9 +26,8 @@ import {
 } from '../../operations/index.ts'
 import { fixedInstance } from '../shared/answers/present-instance.ts'
 import { idOf, storedFields } from './fields.ts'
-import { isReserved } from './names.ts'
+import { isReserved, SHOWN, STATUSES } from './names.ts'
 import type { Row } from './rows.ts'
-import { SHOWN, STATUSES } from './statuses.ts'
 
 /** Callers on the machine of the node, and all others. */
 export const NEAR = 1

@@ -1,12 +1,23 @@
 /**
- * Translates the names of applications and the ids of instances.
+ * Translates the names of applications, and the ids and statuses of instances.
  *
  * @module
  */
 
 import { createHash } from 'node:crypto'
-import { RESERVED_PREFIX } from '@rollcall/protocol'
+import { RESERVED_PREFIX, INSTANCE_STATUSES, type InstanceStatus } from '@rollcall/protocol'
 import { faultOfName, nameIn } from '../shared/requests/foreign-names.ts'
+
+/** Sorted as in the hash of a list. */
+export const STATUSES = ['DOWN', 'OUT_OF_SERVICE', 'STARTING', 'UNKNOWN', 'UP'] as const
+export type Status = (typeof STATUSES)[number]
+
+export const SHOWN: Readonly<Record<InstanceStatus, Status>> = {
+  up: 'UP',
+  starting: 'STARTING',
+  out_of_service: 'OUT_OF_SERVICE',
+  down: 'DOWN',
+}
 
 /** Together with a digest, it fits into a name. */
 const KEPT_OF_ID = 95
@@ -31,4 +42,9 @@ export function storedId(id: string): string {
   if (id === '' || faultOfName(id) === undefined) return nameIn('The id', id)
   const digest = createHash('sha256').update(id).digest('hex')
   return `${id.slice(0, KEPT_OF_ID).replaceAll(/[^A-Za-z0-9]/g, '-')}-${digest.slice(0, 32)}`
+}
+
+/** Returns undefined for `UNKNOWN`, and for a text that is no status. */
+export function nativeStatus(text: string | undefined): InstanceStatus | undefined {
+  return INSTANCE_STATUSES.find((status) => SHOWN[status] === text)
 }

@@ -6,17 +6,26 @@
 
 import { isIPv6 } from 'node:net'
 import {
-  HOST_NAME_PATTERN,
   invalidArgument,
   LIMITS,
   PORT_MAX,
+  HOST_NAME,
   type InstanceStatus,
 } from '@rollcall/protocol'
 import { refusal } from '../../http/problem.ts'
 import { foreignFact, type FactsRequest } from '../../operations/index.ts'
-import { idOf, objectIn, pairsOf, PORT, readFields, SECURE_PORT, textIn } from './fields.ts'
-import type { Fields, Sent } from './fields.ts'
-import { nativeStatus } from './statuses.ts'
+import {
+  idOf,
+  objectIn,
+  pairsOf,
+  PORT,
+  readFields,
+  SECURE_PORT,
+  textIn,
+  type Fields,
+  type Sent,
+} from './fields.ts'
+import { nativeStatus } from './names.ts'
 import { readXml } from './xml.ts'
 
 export interface Registration {
@@ -28,8 +37,6 @@ export interface Registration {
 
 export const LEASE_S = 90
 export const RENEWAL_S = 30
-
-const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
 
 /** `app` is in capitals. Throws `invalid_argument` with the original's words, and `invalid_json`. */
 export function readRegistration(app: string, body: string): Registration {

@@ -11,10 +11,10 @@ import {
   type HostAndPort,
   type ShownInstance,
 } from '../../operations/index.ts'
-import { isSecureScheme } from '../shared/secure-schemes.ts'
+import { isSecureScheme } from '../shared/answers/present-instance.ts'
 import { PORT, SECURE_PORT, storedFields, TEXTS, type Fields, type Pairs } from './fields.ts'
 import { LEASE_S, RENEWAL_S } from './registration.ts'
-import { SHOWN, type Status } from './statuses.ts'
+import { SHOWN, type Status } from './names.ts'
 
 /** Immutable: each change of an instance creates a new row. */
 export interface Row {

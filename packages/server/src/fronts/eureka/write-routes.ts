@@ -26,9 +26,8 @@ import {
 } from '../../operations/index.ts'
 import { instanceKeyOf } from '../shared/answers/present-instance.ts'
 import { dirtyTimeIn, pairsOf, storedFields, timeIn, type Fields } from './fields.ts'
-import { isReserved, serviceOf, storedId } from './names.ts'
+import { isReserved, serviceOf, storedId, nativeStatus, STATUSES } from './names.ts'
 import { readRegistration } from './registration.ts'
-import { nativeStatus, STATUSES } from './statuses.ts'
 
 type Params = { readonly app: string; readonly id: string }
 type Request = PlainRequest<{ Params: Params }>

@@ -1,17 +1,22 @@
 /**
- * The envelope of this protocol: `{httpstatus, data, msg}`, with the same status in HTTP.
+ * The envelope of this protocol: `{httpstatus, data, msg}`, with the same status in HTTP. Its error
+ * messages have the names and phrases of the original.
  *
  * @module
  */
 
+import { RegistryError, type ErrorCode } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { INTERNAL, retryHeader } from '../../http/problem.ts'
 import type { Failed } from '../shared/answer-failures.ts'
 import { bytesOf, streamOf } from '../shared/answers/long-text.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
-import { messageOf } from './words.ts'
+import { nsOf, type Tree } from './ns.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
+
+/** The details that contain catalog paths. */
+const PATHS = ['path', 'ns', 'parent'] as const
 
 const OK = 200
 const SUCCESS = 'success'
@@ -72,4 +77,30 @@ function* enveloped(pieces: Iterable<string>): Iterable<string> {
   yield `{"httpstatus":${OK},"data":`
   yield* pieces
   yield ',"msg":""}'
+}
+
+/** Returns the message of an error, with the namespaces in the notation of this protocol. */
+function messageOf({ message, details }: RegistryError, tree: Tree): string {
+  let text = message
+  for (const name of PATHS) {
+    const path = details[name]
+    if (typeof path === 'string') text = text.replaceAll(`"${path}"`, `"${nsOf(path, tree)}"`)
+  }
+  return text
+}
+
+/**
+ * Returns a handler for `catch` that prefixes errors of these codes with the original's message, on
+ * which people or programs may rely.
+ */
+export function saying(
+  words: Readonly<Partial<Record<ErrorCode, string>>>,
+): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof RegistryError)) throw error
+    const { code, message, details } = error
+    const phrase = words[code]
+    if (phrase === undefined) throw error
+    throw new RegistryError(code, `${phrase}: ${message}`, { details, cause: error })
+  }
 }

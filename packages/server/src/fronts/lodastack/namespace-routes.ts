@@ -8,11 +8,10 @@ import { invalidArgument, limitExceeded } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { NamespaceKind, Namespaces, NamespaceTree } from '../../operations/index.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
-import { sendData, sendDone } from './answers.ts'
+import { sendData, sendDone, saying } from './answers.ts'
 import { copied } from './resources/completed.ts'
 import { firstGroups } from './people/groups.ts'
 import { nsOf, pathOf } from './ns.ts'
-import { saying } from './words.ts'
 
 /** The pattern of a namespace in which machines do not register themselves. */
 const NO_MATCH = '^$'

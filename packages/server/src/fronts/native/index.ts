@@ -16,7 +16,7 @@ import { mustAccept } from './accepts.ts'
 import { catalogRoutes } from './catalog-routes.ts'
 import { clusterRoutes } from './cluster/cluster-routes.ts'
 import { consumerRoutes } from './instances/consumer-routes.ts'
-import { principalRoutes } from './cluster/principal-routes.ts'
+import { principalRoutes, signInRoutes, type SignInOptions } from './cluster/access-routes.ts'
 import { explainRoutes } from './instances/explain-routes.ts'
 import { heartbeatRoutes } from './instances/heartbeat-routes.ts'
 import { instanceRoutes } from './instances/instance-routes.ts'
@@ -25,7 +25,6 @@ import { mustCheck } from './preconditions.ts'
 import { prometheusRoutes, type PrometheusOptions } from './prometheus/index.ts'
 import { registrationRoutes } from './instances/registration-routes.ts'
 import { serviceRoutes } from './instances/service-routes.ts'
-import { signInRoutes, type SignInOptions } from './cluster/sign-in-routes.ts'
 
 export interface NativeOptions extends PrometheusOptions, SignInOptions {
   readonly node: string

@@ -10,7 +10,7 @@ import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { toOperate } from '../../operations/index.ts'
 import { takeAsJson } from '../shared/requests/body-parsers.ts'
-import { notACluster } from '../shared/not-a-cluster.ts'
+import { notACluster } from '../shared/separate-catalogs.ts'
 
 const FIELDS = ['httpAddr', 'raftAddr', 'id']
 

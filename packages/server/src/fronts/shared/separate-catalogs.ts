@@ -5,9 +5,10 @@
  * @module
  */
 
+import type { RegistryError } from '@rollcall/protocol'
 import type { preHandlerHookHandler } from 'fastify'
-import type { Catalog, ClusterView } from '../../operations/index.ts'
 import { refusal } from '../../http/problem.ts'
+import type { Catalog, ClusterView } from '../../operations/index.ts'
 
 export interface CatalogOfCluster {
   readonly cluster: Pick<ClusterView, 'hasOthers'>
@@ -38,4 +39,14 @@ function mustShare(harm: string): preHandlerHookHandler {
     checkShared(operations, harm)
     done()
   }
+}
+
+/** Returns the error for a change of the members of a catalog that this registry does not manage. */
+export function notACluster(catalog: Pick<Catalog, 'status'>): RegistryError {
+  const { engine } = catalog.status()
+  const message =
+    engine === 'etcd'
+      ? 'The catalog of this node is stored in an external etcd; change its members there.'
+      : `The catalog of this node is stored on one machine (engine ${engine}) and cannot have other members.`
+  return refusal('not_a_cluster', message, { engine })
 }

@@ -27,7 +27,10 @@ const NO_SECRET =
   'the connection uses TLS, which nodes with a --cluster-secret do, and this node has none; if the other end is a client, use http:// instead of https://, or set --tls-cert'
 const NO_CERTIFICATE =
   'the connection uses TLS without the certificate of a node; clients must use http:// instead of https://, unless the node has --tls-cert'
-/** Usually because it does not trust the certificate of this node, which the other end reports. */
+/**
+ * The other end does not trust the certificate of this node, or has stopped waiting for it. Both look
+ * the same here; only the other end knows the cause, and reports it.
+ */
 const ENDED =
   'the other end closed the connection during the TLS handshake; if it is a node, start both with the same --cluster-secret; if it is a client, use http:// instead of https://, or set --tls-cert'
 const STALLED = 'the TLS handshake was not complete in time; check the network between the nodes'

@@ -1,8 +1,19 @@
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
+import { API_BASE } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import { CLUSTER_HEADER, TUNNEL_PATH, TUNNEL_PROTOCOL, ZONE_HEADER } from './constants.ts'
 import { openRequest, type OtherNode } from './open-request.ts'
+
+/**
+ * The protocol of the tunnel between nodes: an HTTP upgrade at this path, and then the bytes of one
+ * connection to a member of etcd.
+ */
+export const TUNNEL_PATH = `${API_BASE}/cluster/catalog`
+export const TUNNEL_PROTOCOL = 'rollcall-catalog'
+/** The token of the cluster. A node that has not joined a cluster omits it. */
+export const CLUSTER_HEADER = 'rollcall-cluster'
+/** Instances are not replicated between zones, so a cluster has nodes of one zone. */
+export const ZONE_HEADER = 'rollcall-zone'
 
 /** A node answers at once, unless it is overloaded or lost. Then another one may answer. */
 const ANSWER_WITHIN_MS = 3_000

@@ -14,8 +14,13 @@ import { logRefusal } from '../callers/refusal-log.ts'
 import type { PeerAcceptor } from '../connections/upgrades.ts'
 import { shuttingDown } from '../waiters.ts'
 import { answerText } from '../connections/wire-errors.ts'
-import { CLUSTER_HEADER, TUNNEL_PATH, TUNNEL_PROTOCOL, ZONE_HEADER } from './constants.ts'
-import type { TunnelPlace } from './dial-tunnel.ts'
+import {
+  CLUSTER_HEADER,
+  TUNNEL_PATH,
+  TUNNEL_PROTOCOL,
+  ZONE_HEADER,
+  type TunnelPlace,
+} from './dial-tunnel.ts'
 import { joinSockets } from './join-sockets.ts'
 
 export interface TunnelAcceptorOptions {

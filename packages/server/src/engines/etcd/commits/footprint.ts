@@ -8,7 +8,7 @@
  * @module
  */
 
-import { firstBelow } from '../../../catalog/engine/first-below.ts'
+import { firstBelow } from '../../../catalog/engine/key-order.ts'
 import type { Commit } from '../../../catalog/engine.ts'
 
 export interface Touched {

@@ -13,7 +13,7 @@ import {
 } from '../../../http/frequent-calls.ts'
 import type { Waiting } from '../../../http/waiting.ts'
 import type { Catalog, Watched } from '../../../operations/index.ts'
-import { lookUpsOf } from '../../shared/look-ups.ts'
+import { lookUpsOf } from '../../shared/readers.ts'
 import { answerBlocking, type BlockingResult } from '../blocking.ts'
 import { HIDDEN, type ConsulOptions } from '../options.ts'
 import { Query } from '../query.ts'

@@ -8,16 +8,24 @@ import { invalidArgument } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { URGENT } from '../../../http/order/urgent-routes.ts'
-import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
-import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import {
+  declareFrequent,
+  sendPlain,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../../http/frequent-calls.ts'
 import { NODE_CHECKS } from '../../../bridges/consul/index.ts'
-import { noteFields } from '../../../operations/index.ts'
-import type { NewSession, Operations, Session } from '../../../operations/index.ts'
+import {
+  noteFields,
+  type NewSession,
+  type Operations,
+  type Session,
+} from '../../../operations/index.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
 import { collected, listOf } from '../../shared/answers/long-text.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
-import { viewerOf } from '../../shared/viewer-of.ts'
+import { viewerOf } from '../../shared/readers.ts'
 import { agentOf, ownNodeName } from '../agent.ts'
 import { indexedAnswer, textAnswer, unsupported, YES } from '../answers.ts'
 import { declareRead, type Named } from './catalog-reads.ts'

@@ -9,14 +9,13 @@ import { COLLECT, hasCode, invalidArgument, RegistryError } from '@rollcall/prot
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { ResourceOperation, Resources, Transfer } from '../../../operations/index.ts'
 import { FormFields } from '../../shared/requests/form-fields.ts'
-import { sendDone } from '../answers.ts'
+import { sendDone, saying } from '../answers.ts'
 import { Body } from '../bodies.ts'
 import { collectsNamed, collectsOf } from './collects.ts'
 import { idsOf, itemsOf } from '../comma-list.ts'
 import { added, copied, replacing, updating } from './completed.ts'
 import { pathOf, placeOf, typeOf } from '../ns.ts'
 import { resourceOf, storedAt } from './rows.ts'
-import { saying } from '../words.ts'
 
 const WORDS = { already_exists: 'resource pk already in new ns' } as const
 

@@ -15,7 +15,7 @@ import {
   type ServiceKey,
   type ShownInstance,
 } from '../../../operations/index.ts'
-import { isSecureScheme } from '../../shared/secure-schemes.ts'
+import { isSecureScheme } from '../../shared/answers/present-instance.ts'
 import { groupAndNameOf, isShortened, storedAs, type NacosService } from '../names.ts'
 import { DEFAULT_CLUSTER, inBrackets, usualId, type Kept } from './instance.ts'
 import { beatsOf, exactWeight, WEIGHT_KEY, type Metadata } from './metadata.ts'

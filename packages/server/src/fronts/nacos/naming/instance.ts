@@ -7,11 +7,11 @@
 
 import { isIPv6 } from 'node:net'
 import {
-  HOST_NAME_PATTERN,
   LIMITS,
   PORT_MAX,
   nacosServiceName,
   withNacosGroup,
+  HOST_NAME,
   type InstanceStatus,
 } from '@rollcall/protocol'
 import { foreignFact, type InstanceRef } from '../../../operations/index.ts'
@@ -65,7 +65,6 @@ export interface NacosFacts {
 
 const CLUSTER_MAX_LENGTH = 64
 const ID_MAX_LENGTH = 1_024
-const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
 const SCHEME = /^[a-z][a-z0-9+.-]{0,31}$/
 
 /** Takes the fields `ip`, `port` and `clusterName`. Throws `invalid_argument`. */

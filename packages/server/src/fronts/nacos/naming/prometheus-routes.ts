@@ -14,7 +14,7 @@ import {
 } from '../../../operations/index.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { listOf, streamOf } from '../../shared/answers/long-text.ts'
-import { lookUpsOf } from '../../shared/look-ups.ts'
+import { lookUpsOf } from '../../shared/readers.ts'
 import { envOf, serviceIn } from '../names.ts'
 import { hostOf, serviceAt, type Host } from './host.ts'
 import { bare, inBrackets } from './instance.ts'

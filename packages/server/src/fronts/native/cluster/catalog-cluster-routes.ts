@@ -15,7 +15,7 @@ import {
   type EngineCluster,
 } from '../../../operations/index.ts'
 import { route, WithStatus } from '../../shared/declared-routes.ts'
-import { notACluster } from '../../shared/not-a-cluster.ts'
+import { notACluster } from '../../shared/separate-catalogs.ts'
 import { refusal } from '../../../http/problem.ts'
 import { isNode } from '../../../http/connections/node-connections.ts'
 import type { Readiness } from '../../../http/readiness.ts'

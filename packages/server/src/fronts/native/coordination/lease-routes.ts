@@ -4,16 +4,25 @@
  * @module
  */
 
-import { invalidArgument, LEASE_ID_PATTERN, limitExceeded, LIMITS } from '@rollcall/protocol'
+import {
+  invalidArgument,
+  LEASE_ID_PATTERN,
+  limitExceeded,
+  LIMITS,
+  type LeaseList,
+} from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
 import type { FastifyPluginAsync } from 'fastify'
 import { URGENT } from '../../../http/order/urgent-routes.ts'
-import { leaseNotFound } from '../../../operations/index.ts'
+import { leaseNotFound, type LeaseSummary, type NativeLeases } from '../../../operations/index.ts'
 import { frequentRoute, NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
+import { foreignCursor, pageSizeOf } from '../cursors.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { goneFirst } from '../../shared/renewal-errors.ts'
 import { catalogAnswer, readable, tellWritten } from '../catalog-reads.ts'
-import { leasePageOf } from './lease-pages.ts'
 import { ownerOf } from '../../../security/index.ts'
+
+const CURSOR = /^([1-9][0-9]{0,15}) (.*)$/s
 
 const ID = new RegExp(LEASE_ID_PATTERN)
 
@@ -83,4 +92,37 @@ function idOf(params: { readonly id: string }): number {
   const id = ID.test(params.id) ? Number(params.id) : NaN
   if (Number.isSafeInteger(id)) return id
   throw invalidArgument('The id of a lease must be below 2^53.', { field: 'path.id' })
+}
+
+/** Returns one page; `next` is the cursor of the following one. Throws `invalid_argument`, `limit_exceeded`. */
+function leasePageOf(
+  leases: NativeLeases,
+  query: QueryOf<'GET /leases'>,
+  pageMax: number,
+): LeaseList {
+  const { name: namePrefix = '', cursor } = query
+  const limit = pageSizeOf(query, pageMax)
+  const after = cursor === undefined ? undefined : parseCursor(cursor, namePrefix)
+  const page = leases.list({ namePrefix, after, limit })
+  const last = page.leases.at(-1)
+  return {
+    leases: page.leases.map(present),
+    next: page.more && last ? formatCursor(last) : null,
+  }
+}
+
+function present({ id, name, kind, ttlMs, state }: LeaseSummary): LeaseSummary {
+  return { id, name, kind, ttlMs, state }
+}
+
+/** A cursor contains the last lease of the previous page. */
+function formatCursor({ name, id }: Pick<LeaseSummary, 'name' | 'id'>): string {
+  return Buffer.from(`${id} ${name}`).toString('base64url')
+}
+
+function parseCursor(cursor: string, namePrefix: string): Pick<LeaseSummary, 'name' | 'id'> {
+  const [, id = '', name = ''] = CURSOR.exec(Buffer.from(cursor, 'base64url').toString()) ?? []
+  const place = { name, id: Number(id) }
+  if (name.startsWith(namePrefix) && formatCursor(place) === cursor) return place
+  throw foreignCursor()
 }

@@ -23,7 +23,7 @@ import {
 import { withHeader } from '../../shared/answers/shared-body.ts'
 import { frequentRoute, route, type PlainRequestTo } from '../../shared/declared-routes.ts'
 import { instanceFilter } from '../../shared/requests/instance-filter.ts'
-import { lookUpsOf } from '../../shared/look-ups.ts'
+import { lookUpsOf } from '../../shared/readers.ts'
 import { presentProtection } from '../../shared/answers/present-instance.ts'
 import type { Waiting } from '../../../http/waiting.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'

@@ -15,7 +15,7 @@ import { Piece, piecesOf } from '../../shared/answers/pieces.ts'
 import { foreignCursor, pageSizeOf } from '../cursors.ts'
 import { presentEntry } from './present-entry.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
-import { viewerOf } from '../../shared/viewer-of.ts'
+import { viewerOf } from '../../shared/readers.ts'
 
 type KvPageQuery = Omit<QueryOf<'GET /kv'>, 'keysOnly'> & { readonly keysOnly?: boolean }
 

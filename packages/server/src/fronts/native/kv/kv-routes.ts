@@ -22,7 +22,7 @@ import {
   type RequestTo,
 } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
-import { lookUpsOf } from '../../shared/look-ups.ts'
+import { lookUpsOf } from '../../shared/readers.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
 import { catalogAnswer, readable, readPointOf, tellRead, tellWritten } from '../catalog-reads.ts'
 import { isSeen, preconditionOf } from '../preconditions.ts'

@@ -15,9 +15,8 @@ import {
   type Operations,
   type ServiceKey,
 } from '../../../operations/index.ts'
-import { News } from './news.ts'
+import { News, Viewer } from './viewer.ts'
 import { Rolls } from './rolls.ts'
-import { Viewer } from './viewer.ts'
 
 export interface OverviewOptions {
   /** Those of any viewer, since all have the same rights. */

@@ -13,7 +13,7 @@ import { checkComplete, placesOf, toReadSome } from '../../../operations/index.t
 import type { LookUps, ServiceKey } from '../../../operations/index.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
-import { lookUpsOf } from '../../shared/look-ups.ts'
+import { lookUpsOf } from '../../shared/readers.ts'
 import { sorted } from '../../shared/answers/sorted.ts'
 import { groupOf, type Subject } from './groups.ts'
 import { checkQuery, filterOf } from './query.ts'

@@ -5,7 +5,7 @@
  */
 
 import { isIP } from 'node:net'
-import { isLoopback, MACHINE_SERVICE, isReserved } from '@rollcall/protocol'
+import { isLoopback, MACHINE_SERVICE, isReserved, HOST_NAME } from '@rollcall/protocol'
 import type { Slices } from '@rollcall/runtime'
 import {
   effectiveStatus,
@@ -30,7 +30,6 @@ export interface Reading {
 }
 
 const PAGE = 500
-const HOST_NAME = /^[\w.-]+$/
 /** A name that no env has, so `elsewhere` returns all envs. */
 const NO_ENV = ''
 

@@ -18,6 +18,8 @@ import {
   type InstanceKey,
 } from '../../../operations/index.ts'
 
+const SECURE = /^(?:https|wss|grpcs)$/i
+
 /** Presents an instance for the native API. */
 export function presentInstance(shown: ShownInstance): Instance {
   const { service, zone, id, record, revision, heldSinceMs, homeZone } = shown
@@ -83,4 +85,9 @@ export function fixedInstance(shown: ShownInstance): ShownInstance {
 
 export function instanceKeyOf({ service, zone, id }: ShownInstance): InstanceKey {
   return { env: service.env, service: service.name, zone, id }
+}
+
+/** Whether a client has to use TLS for an address with this scheme. */
+export function isSecureScheme(scheme: string): boolean {
+  return SECURE.test(scheme)
 }

@@ -1,5 +1,6 @@
 /**
- * Tells browsers and commands where people sign in. The node takes no part in the sign-in itself.
+ * Who may call: the principals, and where browsers and commands let people sign in. The node takes no
+ * part in the sign-in itself.
  *
  * @module
  */
@@ -8,6 +9,26 @@ import type { FastifyPluginAsync, FastifyRequest } from 'fastify'
 import { credentialsOf } from '../../../http/callers/credentials.ts'
 import { unlessRefused, type Authorize, type SignIn } from '../../../security/index.ts'
 import { route } from '../../shared/declared-routes.ts'
+import { nextOf, pageOf } from '../cursors.ts'
+
+const LIST = ['principals']
+
+/** Lists the principals of the access file, for operators. */
+export const principalRoutes: FastifyPluginAsync<{
+  readonly limits: { readonly pageMax: number }
+}> = async (app, { limits }) => {
+  route(app, 'GET /principals', async ({ operations, query }) => {
+    const { last, ...page } = await operations.principals.list(pageOf(query, LIST, limits.pageMax))
+    const principals = page.principals.map((principal) => {
+      const use = operations.limits.useOf(principal.name)
+      const shares = operations.limits.sharesOf(principal.name)
+      return use.length > 0
+        ? { ...principal, limits: use, ...(shares.length > 0 && { shares }) }
+        : principal
+    })
+    return { ...page, principals, next: nextOf(last, LIST) }
+  })
+}
 
 export interface SignInOptions {
   readonly authorize: Authorize

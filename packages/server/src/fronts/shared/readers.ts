@@ -1,6 +1,7 @@
 import { HEADERS } from '@rollcall/protocol'
 import type { PlainRequest } from '../../http/frequent-calls.ts'
-import type { LookUps, ReadingProtocol } from '../../operations/index.ts'
+import type { LookUps, ReadingProtocol, Operations } from '../../operations/index.ts'
+import { ownerOf } from '../../security/index.ts'
 
 /** Returns the place to note what a request reads. Clients of every protocol can name their service. */
 export function lookUpsOf(
@@ -9,4 +10,10 @@ export function lookUpsOf(
 ): LookUps {
   const claim = headers[HEADERS.consumer]
   return operations.lookUps(protocol, typeof claim === 'string' ? claim : undefined)
+}
+
+/** Equal for callers that see the same keys and sessions. Rights alone are not enough, since a session has an owner. */
+export function viewerOf({ caller }: Operations): string {
+  const { rights } = caller
+  return rights.isAll ? 'all' : JSON.stringify([rights.digest, ownerOf(caller)])
 }
