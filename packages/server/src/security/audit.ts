@@ -11,7 +11,7 @@ import type { Caller } from './caller.ts'
 
 type Field = Exclude<keyof AuditLine, 'time' | 'node' | 'principal' | 'by' | 'operation' | 'result'>
 
-/** What a call concerns. Never a value. */
+/** The names that a call concerns. It never contains a stored value. */
 export type AuditSubject = { readonly [K in Field]?: AuditLine[K] | undefined }
 
 export interface AuditAttempt extends AuditSubject {
@@ -28,7 +28,7 @@ export interface AuditEvent extends AuditAttempt {
 export type AuditPlace = readonly [timeMs: number, inode: number, start: number, end: number]
 
 export interface AuditSearch extends AuditFilter {
-  /** A second form of `name`, as which services are stored. */
+  /** `name` in the escaped form in which services are stored. A line may match either form. */
   readonly escapedName?: string | undefined
   /** The first line to look at. If it is no longer there, the search begins at its time. */
   readonly from?: AuditPlace | undefined
@@ -52,7 +52,7 @@ export interface AuditOptions {
   readonly refusals: { inc(): void }
   /** Is called when a known principal lacks the right for a write. */
   readonly onRefusedWrite?: ((attempt: AuditAttempt, error: RegistryError) => void) | undefined
-  /** Whether the node has an access file. Without it, the name of a principal tells nothing. */
+  /** Whether the node has an access file. Without one, there are only the built-in principals. */
   readonly hasPrincipals: boolean
 }
 
@@ -81,7 +81,7 @@ export function isRefusal(error: unknown): error is RegistryError {
   return error instanceof RegistryError && isRefusalCode(error.code)
 }
 
-/** Treats what the caller may not read as missing. */
+/** Returns the result of a read, or undefined if the caller lacks the right for it. */
 export function unlessRefused<T>(read: () => T): T | undefined {
   try {
     return read()
@@ -107,7 +107,10 @@ export class Audit {
     this.#options.log?.write(event)
   }
 
-  /** An error passes several layers. Only the first, which knows most about the call, records it. */
+  /**
+   * Records a refusal once. Each layer that it passes reports it, and the first knows most about
+   * the call.
+   */
   refused(error: RegistryError, attempt: AuditAttempt): void {
     if (this.#recorded.has(error)) return
     this.#recorded.add(error)

@@ -28,7 +28,7 @@ const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz', ...NAC
 const FILES = /^\/($|ui$|ui\/)/
 /** The sign-in of lodastack has the token in its form, and checks it there. */
 const SIGN_IN = '/api/v1/user/signin'
-/** Tells a person without a token where to get one. */
+/** Lists the issuers at which a person without a token can sign in. */
 const ISSUERS = '/registry/v1/sign-in'
 /** The health indicator of Spring Cloud Consul calls these without its token. */
 const CONSUL_PROBES: ReadonlySet<string> = new Set(['/v1/status/leader', '/v1/catalog/services'])
@@ -81,7 +81,7 @@ export function createAuthorize(token: string | undefined, options: AccessOption
       if (caller) return caller
       if (isConsulProbe(credentials)) return at(address, CALLERS.anonymous)
     }
-    // Before the header is parsed, which would read all of a long token.
+    // The cache of verified tokens comes first, since `bearerToken` reads every character of a long JWT.
     const bearer = list && issued?.callerOf(afterScheme(authorizationHeader), list, address)
     if (bearer) return bearer
     const shown = bearerToken(authorizationHeader)
@@ -113,7 +113,7 @@ function unknownCertificate(name: string): string {
   return `No principal has the certificate ${JSON.stringify(name)}; add the name to the access file of the node, or send a token.`
 }
 
-/** The refusal of an expired token has its `principal` and its name, `token`, in `details`. */
+/** Returns the caller with a token of the file, and notes the use. Throws if the token has expired. */
 function callerWith(
   { principal: { name, rights }, hash, name: tokenName, endsAtMs }: OwnedToken,
   address: string | undefined,
@@ -135,7 +135,7 @@ function callerWith(
   throw new RegistryError('unauthenticated', message, { details })
 }
 
-/** Returns undefined for an anonymous caller who may do nothing. */
+/** Identifies a caller by its certificate or network, or else as `anonymous` if that has any right. */
 function withoutToken(
   list: AccessList,
   certificateNames: Credentials['certificateNames'],
@@ -166,7 +166,7 @@ function bearerToken(header: string | undefined): string | undefined {
   return header === undefined ? undefined : /^Bearer +([!-~]+) *$/i.exec(header)?.[1]
 }
 
-/** The same without a check of the characters of the token; empty for another scheme. */
+/** Reads the token without checking its characters; empty when the scheme is not Bearer. */
 function afterScheme(header = ''): string {
   return /^Bearer /i.test(header) ? header.slice('Bearer '.length).trim() : ''
 }
@@ -181,7 +181,7 @@ function isConsulProbe({ method, path }: Credentials): boolean {
   return method === 'GET' && CONSUL_PROBES.has(path)
 }
 
-/** Compares as many bytes whatever was sent, so that the time reveals nothing about the token. */
+/** Always compares as many bytes as the token has, so that the time reveals nothing about it. */
 function isSame(shown: Buffer, expected: Buffer): boolean {
   const isAsLong = shown.length === expected.length
   return timingSafeEqual(isAsLong ? shown : expected, expected) && isAsLong

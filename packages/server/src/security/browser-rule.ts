@@ -102,7 +102,7 @@ function isAlwaysOwn(name: string): boolean {
 
 /** Parses an origin, or a host with or without a port. */
 function parse(text: string): { readonly host: string; readonly hostname: string } | undefined {
-  if (text === '' || text.length > ORIGIN_MAX_LENGTH) return undefined
+  if (text.length > ORIGIN_MAX_LENGTH) return undefined
   const url = /^https?:\/\//.test(text) ? text : `http://${text}`
   if (!URL.canParse(url)) return undefined
   const { host, hostname } = new URL(url)

@@ -43,7 +43,7 @@ const NEVER = networksOf([
   '64:ff9b::a9fe:0/112',
   'fd00:ec2::254',
 ])
-/** Has `::` and the obsolete form of IPv4 in IPv6, but also `::1`. */
+/** Contains `::` and the obsolete form of IPv4 in IPv6, which are refused, and `::1`, which is loopback. */
 const LOW_IPV6 = networksOf(['::/96'])
 
 /** Returns the address of a client, or undefined if its request has passed a proxy. */
@@ -105,7 +105,10 @@ export class CallRule {
     return `other machines can reach this node, and ${ip} is not in --call-networks`
   }
 
-  /** A name may resolve to any address, so its port is refused everywhere. */
+  /**
+   * If a node listens on a host name, its port is refused at every address, since the name may
+   * resolve to any.
+   */
   #isRegistry(ip: string, port: number): boolean {
     return this.#settings.registry.some((listener) => {
       if (listener.port !== port) return false

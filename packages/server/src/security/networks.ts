@@ -54,8 +54,9 @@ export function networksOf(texts: readonly string[]): Networks<true> {
 }
 
 /**
- * Returns the last address on the way of a request that is no trusted proxy, since a client can
- * write the earlier ones itself. Undefined if a trusted proxy has sent something else than an address.
+ * Returns the address of a client. It reads `X-Forwarded-For` from the end and stops at the first
+ * address that is no trusted proxy, since a client can write the entries before that itself. Returns
+ * undefined if a trusted proxy has added an entry that is no address.
  */
 export function clientAddress(
   connected: string | undefined,

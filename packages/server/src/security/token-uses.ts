@@ -85,7 +85,10 @@ export class TokenUses {
     return news
   }
 
-  /** Takes the later uses from a note of another node. */
+  /**
+   * Takes over the use and the refusal in a note of another node, if they are later than the known
+   * ones.
+   */
   merge(other: TokenNote): void {
     const note = this.#notes.get(other.hash)
     for (const kind of KINDS) {
@@ -101,7 +104,7 @@ export class TokenUses {
     this.merge(stored)
   }
 
-  /** Returns whether it is news. */
+  /** Stores a use or a refusal, and returns whether it is news. */
   #set(note: TokenNote, kind: SightingKind, sighting: Sighting): boolean {
     const isNews = minuteOf(note[kind]) !== minuteOf(sighting)
     note[kind] = sighting

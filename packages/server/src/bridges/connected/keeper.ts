@@ -42,10 +42,13 @@ interface KeeperOptions {
   readonly clock: Clock
 }
 
-/** It only runs out when the node is gone. Clients may take 20 s to notice that and to reconnect. */
+/** The ttl runs out only when this node is gone. Clients may take 20 s to notice that and to reconnect. */
 export const CONNECTED_TTL_MS = 30_000
 const SWEEP_EVERY_MS = 5_000
-/** For a client that is expected to reconnect. A sweep ends it within the ttl. */
+/**
+ * How long a hold outlives its connection if its client is expected to reconnect. The next sweep
+ * then ends it, within the ttl.
+ */
 const MOVE_MS = CONNECTED_TTL_MS - SWEEP_EVERY_MS
 /** For this time after a long stall, a close may mean that the client has given up on this node. */
 const AFTER_STALL_MS = 15_000
@@ -56,7 +59,7 @@ const AFTER_STALL_MS = 15_000
 const AFTER_MOVE_MS = 30_000
 /** How long a cancel waits for another connection with the same instance to answer. */
 const HAND_OVER_MS = 1_000
-/** A sweep queues so many holds at a time, so that the end of a connection does not wait for it. */
+/** A sweep queues only this many holds at a time, so that a close does not wait for the whole sweep. */
 const VISITS_AT_ONCE = 256
 
 export class HoldKeeper {
@@ -64,7 +67,7 @@ export class HoldKeeper {
   readonly #byName = new Map<string, Hold[]>()
   /** The holds to visit next. */
   readonly #queue = new Set<Hold>()
-  /** One for all calls, since many connections may close in the same turn of the event loop. */
+  /** All calls share one slice, since many connections may close in the same turn of the event loop. */
   #slices: Slices
   #sweep: Iterator<readonly Hold[]> | undefined
   #size = 0

@@ -17,7 +17,10 @@ export type Growth = Partial<Record<Exclude<UseName, 'writesPerSecond' | 'watche
 /** Further refusals are delayed, so that a client without a backoff cannot keep the node busy. */
 const REFUSALS_PER_SECOND = 100
 const DELAY_MAX_MS = 1_000
-/** Below the timeout of the SDK, so that the next batch of an import gets through. */
+/**
+ * The longest wait after a large batch of writes. It is below the timeout of the SDK, so an import
+ * goes on.
+ */
 const DEBT_MAX_MS = 5_000
 
 export class Account {
@@ -99,7 +102,7 @@ class Bucket {
 
   /** Returns the time until the bucket has a token. */
   waitMs(nowMs: number): number {
-    // Rounding drops the error of the sums.
+    // Rounding removes the floating-point error that `take` adds up.
     const waitMs = Math.round(this.#fullAtMs - nowMs - 1_000 + 1_000 / this.#perSecond)
     return Math.max(0, waitMs)
   }

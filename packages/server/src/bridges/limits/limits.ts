@@ -55,7 +55,7 @@ export class Limits {
   readonly #shared: Readonly<Partial<Record<UseName, SharedLimit>>>
   readonly #stocks = new Map<UseName, Stock>()
   #accounts = new Map<string, Account>()
-  /** Of all principals, since a reload may set a limit while watches are open. */
+  /** Also counts principals without limits, since a reload may set a limit while their watches are open. */
   readonly #watchers = new Map<string, number>()
   #allWatchers = 0
 
@@ -81,7 +81,10 @@ export class Limits {
     return this.#accounts.values()
   }
 
-  /** A group of instances or machines grows without a call, so the coordinator asks for each plan. */
+  /**
+   * Returns how many shards a group may gain within the shares of the principals that may write it. A
+   * group of instances or machines grows without a call, so the coordinator asks before each plan.
+   */
   shardsLeft(name: string): number {
     const [{ shards, totalShards }, total] = [GROUP_LIMITS, this.#total('shards')]
     if (total + shards <= shareOf(totalShards, 0)) return Infinity
@@ -139,12 +142,12 @@ export class Limits {
     })
   }
 
-  /** Refuses a call unless a principal has room for so much more, in its limit and in its share. */
+  /** Refuses a call if `growth` would take a principal over its limit or over its share. */
   checkRoom(account: Account, what: UseName, growth: number): void {
     if (growth <= 0) return
     const used = this.#used(account, what)
     const actual = used + (account.reserved[what as keyof Growth] ?? 0) + growth
-    // A full node refuses by itself, and names its own limit.
+    // On a full node the share does not apply, so that the caller gets the error about the node's limit.
     const ceiling = this.#isFull(what)
       ? ownLimit(account, what)
       : this.#ceiling(account, what, used)
@@ -199,7 +202,7 @@ export class Limits {
     return isInCatalog ? this.#options.catalog.usage.total(what) : 0
   }
 
-  /** Searches are only reserved, while they run. */
+  /** Returns 0 for searches: those that run are in `account.reserved`. */
   #used(account: Account, what: UseName): number {
     const { principal, rights } = account
     if (what === 'watchers') return this.#watchers.get(principal) ?? 0

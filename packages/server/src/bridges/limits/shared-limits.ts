@@ -22,7 +22,10 @@ export type SharedLimit =
   /** The node has no count for all callers, so the share does not depend on the others. */
   | { readonly each: number }
 
-/** The area whose rules say for which principals an amount counts. The others count by their caller. */
+/**
+ * These amounts count for each principal that may write their name in this area. Others count for
+ * their caller.
+ */
 export const STOCK_AREAS = {
   instances: 'services',
   keyBytes: 'keys',
@@ -57,8 +60,8 @@ export function sharedLimitsOf(node: NodeLimits): Readonly<Record<ShareName, Sha
 }
 
 /**
- * Returns four fifths of what the others leave. A fixed part would let a principal take the rest of a
- * node that is well filled.
+ * Returns the share of a principal: four fifths of the room that all other callers leave. With a fixed
+ * share, a principal could take the whole rest of a node that is nearly full.
  */
 export function shareOf(max: number, usedByOthers: number): number {
   return Math.max(0, Math.floor(((max - Math.max(0, usedByOthers)) * 4) / 5))

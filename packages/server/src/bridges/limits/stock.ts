@@ -41,7 +41,7 @@ export class Stock {
     return this.#tally.of(rights)
   }
 
-  /** Counts for these rights from now on. A new token or another limit causes no new count. */
+  /** Counts for these rights from now on. It counts again only if they differ from the last ones. */
   follow(all: readonly Rights[]): void {
     const known = this.#rights
     this.#rights = new Map(all.map((rights) => [rights.digest, rights]))
@@ -49,7 +49,7 @@ export class Stock {
     if (!isSame) this.recount()
   }
 
-  /** A small registry is counted before this returns. */
+  /** Starts a new count, and abandons a running one. A small registry is counted before this returns. */
   recount(): void {
     this.#source.endCensus()
     this.#tally = new Tally(this.#area)

@@ -19,7 +19,7 @@ interface Sum {
 interface Cell {
   /** As the rules have it. */
   readonly prefix: string
-  /** Of the rights with a rule that allows writes for exactly this prefix. */
+  /** The sums of the rights that have a rule for writes with exactly this prefix. */
   readonly writers: Sum[]
   /** The sums that its names belong to, by env. Undefined stands for the envs that no rule names. */
   readonly sums: Map<string | undefined, readonly Sum[]>
@@ -31,7 +31,7 @@ export class Tally {
   readonly #sums = new Map<string, Sum>()
   readonly #cells = new Map<string, Cell>()
   readonly #envs = new Set<string | undefined>()
-  /** Of the prefixes, the longest first. */
+  /** The lengths of the prefixes, the longest first. */
   readonly #lengths: number[] = []
 
   constructor(area: Area) {
@@ -92,7 +92,8 @@ export class Tally {
     const { prefix: name } = cell
     const key = this.#keyOf(name)
     const writers = this.#lengths.flatMap((at) => this.#cells.get(key.slice(0, at))?.writers ?? [])
-    // The decision for a write also compares other spellings, which do not follow the cells.
+    // Asks for a read and looks at the deciding rule. The decision for a write would also compare other
+    // spellings of the name, which may belong to other cells.
     const need = { area: this.#area, may: 'read', name, env } as const
     const sums = [...new Set(writers)].filter(
       ({ rights }) => rights.decide(need).rule?.may === 'write',

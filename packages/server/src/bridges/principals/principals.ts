@@ -1,7 +1,7 @@
 /**
- * Lists the principals, with the last use of each token in the cluster. A wrong "unused" is the
- * harmful answer, so the node asks all others, and each node sends them its news beforehand: a use
- * is then still known when its node is gone.
+ * Lists the principals, with the last use of each token in the cluster. An operator may remove a token
+ * that is shown as unused, so no use may be missed: the node asks all other nodes for each list. Each
+ * node also sends its new uses to the others every second, so that they outlive it.
  *
  * @module
  */
@@ -33,7 +33,7 @@ export interface PrincipalsQuery {
 }
 
 interface Share {
-  /** Of the access file of the node. */
+  /** The digest of the access file of the node. */
   readonly digest: string | undefined
   readonly isStored: boolean
   readonly notes: readonly TokenNote[]
@@ -43,7 +43,7 @@ const ANSWER_WITHIN_MS = 2_000
 /** A node that stops waits for the news that it is sending. */
 const NEWS_WITHIN_MS = 500
 const NEWS_EVERY_MS = 1_000
-/** The rules and tokens of a page, and the notes of a message. */
+/** Limits the rules and tokens of a page, and the notes of a message. */
 const ITEMS_MAX = 2_000
 
 export class Principals implements Actor {

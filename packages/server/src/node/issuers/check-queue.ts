@@ -1,6 +1,6 @@
 /**
- * Lets clients take turns at the checks of signatures. So a flood of wrong tokens waits for itself,
- * and leaves the event loop and the thread pool to other requests.
+ * Queues the checks of signatures, and serves the addresses of clients in turn. A client that sends
+ * many wrong tokens then delays only its own tokens, and cannot fill the event loop or the thread pool.
  *
  * @module
  */
@@ -15,12 +15,13 @@ const WAITING_MAX = 10_000
 export class CheckQueue {
   /** By the address of the client. The first one is next. */
   readonly #waiting = new Map<string, (() => void)[]>()
+  /** The tasks that run or wait. */
   #count = 0
 
   /** Rejects with `unavailable` if too many tasks wait. */
   async run<T>(client: string, task: () => Promise<T>): Promise<T> {
     const line = this.#waiting.get(client) ?? []
-    // A client without a waiting task always gets a place; the limit of connections bounds these.
+    // Even a full queue takes the first task of a client. The limit of connections bounds their number.
     if (line.length >= (this.#count < WAITING_MAX ? WAITING_OF_CLIENT_MAX : 1)) {
       const message = 'Too many new tokens from this address wait for their check; retry.'
       throw new RegistryError('unavailable', message)

@@ -28,7 +28,7 @@ const CLOCK_TOLERANCE_S = 60
 const DATE_MAX_MS = 8.64e15
 const SHOWN_MAX_LENGTH = 200
 
-/** Each imports its keys once. */
+/** The function that finds a key in each set. It is kept, since it imports each key only once. */
 const FINDERS = new WeakMap<KeySet, ReturnType<typeof createLocalJWKSet>>()
 
 /** Returns the issuers with the URL of a token. Throws `unauthenticated` if no key could make it valid. */
@@ -74,7 +74,7 @@ export async function checkToken(
     const names = accepted.map(({ issuer }) => `"${issuer}"`).join(' and ')
     throw refusal(`fits the issuers ${names}; ask an operator to give each only its own keys`)
   }
-  // Only the issuer that has signed the token names its subject, and knows the real fault.
+  // Prefer the refusal of the issuer that has signed the token. Only that one names a subject.
   const reason = refusals.find(({ details }) => 'subject' in details) ?? refusals[0]
   if (accepted.length === 0 && reason) throw reason
   return accepted[0]
@@ -131,7 +131,7 @@ async function verifiedClaims(
   }
 }
 
-/** An issuer signs its other messages with the same keys, and for the same audience. */
+/** Recognizes other messages, such as a logout, which an issuer signs with the same keys and audience. */
 function otherPurposeOf(typ: unknown, claims: JWTPayload): string | undefined {
   if (typeof typ === 'string' && !TYPES_FOR_CALLS.test(typ)) return `has the type ${shown(typ)}`
   // A logout token need not have a type.
@@ -186,7 +186,7 @@ function dateOf(seconds = 0): string {
   return new Date(Math.min(Math.max(0, seconds * 1_000), DATE_MAX_MS)).toISOString()
 }
 
-/** Anybody can write the claims of a token that is not verified yet. */
+/** Makes a claim safe for a message, since the sender can write anything into an unverified token. */
 function shown(claim: unknown): string {
   const texts = [claim].flat().filter((one) => typeof one === 'string')
   const text = texts.join(', ').slice(0, SHOWN_MAX_LENGTH)

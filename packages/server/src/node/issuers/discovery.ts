@@ -14,6 +14,7 @@ import { keySetOf, type KeySet } from './key-set.ts'
 
 /** Kubernetes refuses a request for its keys that accepts only JSON. */
 const ACCEPT = 'application/json, application/jwk-set+json'
+
 export type DiscoveryDocument = NonNullable<SignIn['metadata']>
 
 export interface FetchOptions {
@@ -48,7 +49,7 @@ export async function fetchKeys(
   return keySetOf(await getJson(address, asking), address)
 }
 
-/** An issuer on another machine must not direct the node to the services of its own. */
+/** An issuer on another machine must not make the node call the node's own loopback address. */
 function mayCall(address: string, issuer: string): boolean {
   const isLocal = (url: string): boolean => isLoopback(new URL(url).hostname)
   return isProtectedUrl(address) && (isLocal(issuer) || !isLocal(address))
@@ -62,7 +63,7 @@ async function getJson(address: string, { clock, signal }: FetchOptions): Promis
   } catch (error) {
     if (!isError(error)) throw error
     const cause = limited.signal.aborted ? reasonOf(limited.signal) : error
-    // The error of several failed addresses has only a code.
+    // If all addresses of a host name fail, the error has a code but no message.
     const reason = cause.message || (cause as NodeJS.ErrnoException).code
     throw new RegistryError('unavailable', `Cannot read ${address} (${reason}).`, { cause })
   }
@@ -71,7 +72,7 @@ async function getJson(address: string, { clock, signal }: FetchOptions): Promis
 async function getText(url: URL, signal: AbortSignal): Promise<string> {
   const get = url.protocol === 'https:' ? getSecure : getPlain
   const request = get(url, { signal, agent: false, headers: { accept: ACCEPT } })
-  // After the head, the body reports each failure too.
+  // An error after the head of the response also ends the body, where it is handled.
   request.on('error', () => {})
   try {
     const [response] = (await once(request, 'response')) as [IncomingMessage]

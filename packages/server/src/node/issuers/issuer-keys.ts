@@ -25,7 +25,7 @@ export interface IssuerKeysOptions {
   readonly log: Logger
 }
 
-/** So long may a node accept a key that its issuer has withdrawn. */
+/** Also the longest time for which a node accepts a key that a reachable issuer has withdrawn. */
 const REFRESH_EVERY_MS = 600_000
 /** The least time between two requests that tokens cause, and the longest between two retries. */
 const ASK_EVERY_MS = 60_000
@@ -35,7 +35,7 @@ const NO_KEYS: KeySet = []
 export class IssuerKeys implements Actor {
   readonly issuer: Issuer
   current: PublishedKeys = { keys: NO_KEYS, metadata: undefined }
-  /** Resolves when `current` has what the disk and the file of keys have. */
+  /** Resolves when the keys in the data folder and in the file of keys have been read. */
   opened: Promise<void> = Promise.resolve()
   /** Why the last request to the issuer has failed. */
   failure: string | undefined
@@ -77,7 +77,7 @@ export class IssuerKeys implements Actor {
     await this.#asking
   }
 
-  /** For a token with an unknown key. Returns whether the issuer has sent its keys again. */
+  /** Asks the issuer for its keys, since a token has an unknown one. Returns whether it has sent them. */
   async lookAgain(): Promise<boolean> {
     if (this.issuer.keys !== undefined) return false
     if (this.#asking) return await this.#asking

@@ -25,7 +25,7 @@ export interface IssuersOptions extends Omit<IssuerKeysOptions, 'issuer' | 'onCh
 }
 
 const SWEEP_EVERY_MS = 60_000
-/** Tokens that wait until their issuer has sent its keys. */
+/** How many tokens with an unknown key may wait while their issuer is asked for its keys. */
 const LOOKING_MAX = 2_000
 
 export class Issuers implements Actor {
@@ -52,12 +52,15 @@ export class Issuers implements Actor {
     )
   }
 
-  /** Reports new keys and new endpoints. Tokens of withdrawn keys are forgotten by then. */
+  /**
+   * Calls the listener for new keys or endpoints, after the cache has dropped the tokens of
+   * withdrawn keys.
+   */
   onChange(listener: () => void): void {
     this.#listeners.push(listener)
   }
 
-  /** Sentences for `doctor`. */
+  /** The problems of the issuers and of their entries in the file, as sentences for `doctor`. */
   get risks(): string[] {
     const ofKeys = this.#all.flatMap(({ issuer: { name }, current, problems }) => {
       const effect =
@@ -115,7 +118,8 @@ export class Issuers implements Actor {
       const verified = await this.#checkQueue.run(address, () =>
         checkToken(token, used, clock.wallMs()),
       )
-      // A result counts only for the current file and keys.
+      // The access file or the keys may have changed during the check. The cache has then been
+      // cleared already, so it would keep this result although its key is withdrawn.
       const isCurrent = (source: IssuerKeys, at: number): boolean =>
         source.current.keys === used[at]?.keys && this.#all.includes(source)
       if (!sources.every(isCurrent)) continue
@@ -178,7 +182,7 @@ export class Issuers implements Actor {
     }
   }
 
-  /** Only new tokens make the cache grow, so they pay for removing the expired ones. */
+  /** Drops expired tokens from the cache. It needs no timer, since only `verify` makes the cache grow. */
   #sweep(): void {
     const { clock } = this.#options
     if (clock.monotonicMs() - this.#sweptMs < SWEEP_EVERY_MS) return

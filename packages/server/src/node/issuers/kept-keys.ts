@@ -24,7 +24,10 @@ export class KeptKeys {
   readonly #writes = new Serial()
   #onDisk = ''
 
-  /** The name of the file depends on the source, so another source never inherits these keys. */
+  /**
+   * The name of the file depends on `url` and `keys`, so an issuer with other values never gets
+   * these keys.
+   */
   constructor(folder: string, { url, keys }: Issuer) {
     this.#path = join(folder, 'issuers', `${digestOf([url, keys]).slice(0, 32)}.json`)
   }

@@ -17,7 +17,7 @@ export function issuerRisksOf(path: string, list: AccessList): Promise<string[]>
   })
 }
 
-/** Returns who a node with this file would take the sender of a token for. Rejects as a node would. */
+/** Identifies the sender of a token as a node with this file would, and rejects as that node would. */
 export function bearerOfToken(path: string, list: AccessList, token: string): Promise<Bearer> {
   return withIssuers(path, list, async (issuers) => {
     const { issuer, claims } = await issuers.verify(token, '').catch((error: unknown) => {

@@ -33,7 +33,7 @@ export function isPrintable(claim: unknown): claim is string {
   return typeof claim === 'string' && PRINTABLE.test(claim)
 }
 
-/** `issuer` is its name in the file. */
+/** Returns the id of the subject of a token, and its name for people. `issuer` is a name in the file. */
 export function subjectNamesOf(
   issuer: string,
   claims: Claims,
@@ -59,7 +59,7 @@ export function bearerOf(list: AccessList, issuer: string, claims: Claims): Bear
   }
 }
 
-/** A person can enter any address, so an unverified one neither names them nor gives them rights. */
+/** Omits an unverified email address, since a person can enter the address of anyone at the issuer. */
 function withoutUnverified(claims: Claims): Claims {
   if (!hasUnverifiedEmail(claims)) return claims
   const { email, ...rest } = claims

@@ -27,12 +27,12 @@ interface Branch<P> {
   readonly byValue: Map<string, { readonly rule: ClaimRule; readonly principal: P }[]>
 }
 
-/** The first claim of a rule that has none. */
+/** A rule without claims matches every token of its issuer, and is indexed under this claim. */
 const ANY: Claim = [[], '']
-/** Texts with spaces between their words: the scopes as RFC 9068 names them, and as Entra ID does. */
+/** These claims list scopes with spaces between them: `scope` in RFC 9068, `scp` at Entra ID. */
 const WORD_LISTS: ReadonlySet<string> = new Set(['scope', 'scp'])
 
-/** Indexed by the first claim of each rule, since a new version of the file judges all tokens again. */
+/** Finds rules by their first claim. It must be fast, since all tokens are matched again after a reload. */
 export class ClaimIndex<P extends Claimant> {
   readonly #byIssuer = new Map<string, Map<string, Branch<P>>>()
 
@@ -42,7 +42,7 @@ export class ClaimIndex<P extends Claimant> {
     }
   }
 
-  /** Sorted by name. */
+  /** Returns the principals that a token matches, sorted by name. */
   match(issuer: string, claims: Claims): P[] {
     const found = new Set<P>()
     for (const { path, byValue } of this.#byIssuer.get(issuer)?.values() ?? []) {
@@ -82,7 +82,7 @@ export function valuesAt(claims: Claims, path: readonly string[]): string[] {
     .map(String)
 }
 
-/** As in the file: `{ issuer: company, groups: payments }`. */
+/** Returns a rule as the file has it: `{ issuer: company, groups: payments }`. */
 export function claimRuleText({ issuer, claims }: ClaimRule): string {
   const texts = claims.map(
     ([path, value]) =>

@@ -22,7 +22,7 @@ export interface Verified {
 }
 
 export interface IssuedTokensOptions {
-  /** Rejects with a `RegistryError`. `address` is that of the client, which waits for its turn. */
+  /** Rejects with a `RegistryError`. Checks are queued by `address`, which is that of the client. */
   readonly verify: (token: string, address: string | undefined) => Promise<Verified>
   readonly clock: { wallMs(): number }
 }
@@ -37,8 +37,8 @@ interface CachedToken extends Verified {
 /** About 30,000 usual tokens, which take three times as much memory with their claims. */
 const CHARACTERS_MAX = 32 * 1_024 * 1_024
 /**
- * The end of the signature finds an entry, since the hash of a whole token takes too long. V8 makes
- * a longer part a slice, which a map compares more slowly.
+ * The key of a token in the cache is the end of its signature, since hashing a whole token takes too
+ * long. V8 would represent a longer part as a slice, which a map compares more slowly.
  */
 const KEY_LENGTH = 12
 const JWT = /^[\w-]+\.[\w-]+\.[\w-]*$/

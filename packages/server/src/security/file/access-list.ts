@@ -44,7 +44,7 @@ export class AccessList {
   readonly principals: ReadonlyMap<string, Principal>
   /** Equal for files that differ only in comments, layout and the order of principals. */
   readonly digest: string
-  /** Of the bytes of the file, as `sha256sum` prints it. */
+  /** The hash of the bytes of the file, as `sha256sum` prints it. */
   readonly sha256: string
   readonly networks: Networks<Principal>
   readonly issuers: readonly Issuer[]
@@ -54,7 +54,7 @@ export class AccessList {
   /** By their hash. */
   readonly tokens: ReadonlyMap<string, OwnedToken>
   readonly #byCertificate: ReadonlyMap<string, Principal>
-  /** Saves the hash. It has only valid tokens, and ends with this version of the file. */
+  /** Spares later requests the hash. It cannot grow beyond the tokens of this version of the file. */
   readonly #byToken = new Map<string, OwnedToken>()
 
   constructor(

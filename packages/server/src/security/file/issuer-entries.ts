@@ -12,7 +12,7 @@ export interface Issuer {
   readonly name: string
   /** Equal to `iss` in its tokens. */
   readonly url: string
-  /** `aud` must have one of them. */
+  /** The claim `aud` of a token must contain one of them. */
   readonly audiences: readonly string[]
   /** The id with which the dashboard and the commands sign in. */
   readonly client: string | undefined
@@ -31,7 +31,7 @@ export interface SignIn extends Issuer {
 const ISSUERS_MAX = 32
 const CLAIM_DEPTH_MAX = 4
 
-/** Whether nobody on the network can change what a node reads from this address. */
+/** Whether an answer from this URL cannot be changed on its way: it uses TLS, or is on loopback. */
 export function isProtectedUrl(text: string): boolean {
   if (!URL.canParse(text)) return false
   const { protocol, hostname, username, password } = new URL(text)
@@ -39,7 +39,7 @@ export function isProtectedUrl(text: string): boolean {
   return protocol === 'https:' || (protocol === 'http:' && isLoopback(hostname))
 }
 
-/** Sorted by name. */
+/** Returns the issuers, sorted by name. */
 export function readIssuers(yaml: YamlReader, item: Item): Issuer[] {
   const entries = [...yaml.entries(item, '"issuers"')]
   if (entries.length > ISSUERS_MAX) yaml.report(item, `the limit is ${ISSUERS_MAX} issuers`)

@@ -15,6 +15,7 @@ import type { Item, YamlReader } from '@rollcall/protocol/yaml'
 
 export type PrincipalLimits = { readonly [Name in LimitName]?: number }
 
+/** The limit that a call would exceed. */
 export interface Excess {
   readonly principal: string
   readonly what: LimitName | ShareName
@@ -23,7 +24,7 @@ export interface Excess {
   readonly isShare?: boolean
   /** For a size: the use with this call. */
   readonly actual?: number
-  /** Where waiting helps. Whole seconds, as in `Retry-After`. */
+  /** Only for limits at which waiting helps. It is a number of whole seconds, as in `Retry-After`. */
   readonly retryAfterMs?: number
 }
 
@@ -79,7 +80,10 @@ export function readLimits(yaml: YamlReader, item: Item): PrincipalLimits | unde
   return entries.length > 0 ? Object.fromEntries(entries) : undefined
 }
 
-/** The message has no figure that varies, so that the log counts its repetitions. */
+/**
+ * Returns the refusal of a call. Its message omits the current use, so that the log can count
+ * repetitions.
+ */
 export function overLimit(excess: Excess): RegistryError {
   const { principal, what, limit, isShare } = excess
   const start = `This request would take the principal "${principal}" over its`
@@ -89,7 +93,7 @@ export function overLimit(excess: Excess): RegistryError {
   return new RegistryError(CODES[what] ?? 'limit_exceeded', message, { details: { ...excess } })
 }
 
-/** Tells the errors of `overLimit` from those about the limits of a node. */
+/** Whether an error is about the limit of a principal, and not about a limit of the node. */
 export function isOverLimit(error: unknown): boolean {
   if (!(error instanceof RegistryError)) return false
   return 'principal' in error.details && 'limit' in error.details

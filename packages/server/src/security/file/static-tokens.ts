@@ -33,7 +33,7 @@ export function readTokens(
     const hash = readHash(fields?.hash ?? item)
     const details = fields && readDetails(yaml, fields)
     if (hash === undefined) return []
-    // The date of one entry would not hold for the other.
+    // A hash may repeat only in its plain form. Otherwise it would be unclear which date counts.
     if (isPlainByHash.has(hash) && (fields || isPlainByHash.get(hash) === false))
       yaml.report(item, 'the principal has this token twice; keep one entry')
     isPlainByHash.set(hash, !fields)
@@ -41,7 +41,7 @@ export function readTokens(
   })
 }
 
-/** An empty value is a mistake: it must not mean a token without an end. */
+/** An empty `expires:` is reported as a problem, since it must not mean that the token never expires. */
 function readDetails(
   yaml: YamlReader,
   { name, expires }: Record<'name' | 'expires', Item>,
@@ -76,7 +76,7 @@ export function stateOfToken({ endsAtMs }: StaticToken, nowMs: number): TokenVie
   return endsAtMs > nowMs ? 'expiring' : 'expired'
 }
 
-/** Completes "expires …". */
+/** Returns a date in words that complete "expires …". */
 export function dateWords(endsAtMs: number): string {
   const text = tokenDateText(endsAtMs)
   return text.includes('T') ? `at ${text}` : `on ${text} at 00:00 UTC`

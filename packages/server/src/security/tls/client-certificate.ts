@@ -24,15 +24,9 @@ export function clientNamesOf({
 
 /** Returns when a verified certificate, or one of its authorities, expires. */
 export function endOfChain(leaf: DetailedPeerCertificate, nowMs: number): number {
-  let endMs = Date.parse(leaf.valid_to)
-  let link: Partial<DetailedPeerCertificate> | undefined = leaf.issuerCertificate
-  for (let length = 1; link?.valid_to !== undefined && length < CHAIN_MAX_LENGTH; length += 1) {
-    const ownMs = Date.parse(link.valid_to)
-    // A client may also send an expired authority, which the verification has not used.
-    if (ownMs > nowMs) endMs = Math.min(endMs, ownMs)
-    link = link.issuerCertificate
-  }
-  return endMs
+  const endsMs = chainOf(leaf).map((link) => Date.parse(link.valid_to))
+  // A client may also send an expired authority, which the verification has not used.
+  return Math.min(Date.parse(leaf.valid_to), ...endsMs.filter((endMs) => endMs > nowMs))
 }
 
 /** Whether signatures lead from a certificate through its chain to one of the authorities. */
@@ -40,15 +34,21 @@ export function isIssuedBy(
   leaf: DetailedPeerCertificate,
   authorities: readonly X509Certificate[],
 ): boolean {
-  const chain: X509Certificate[] = []
-  let link: Partial<DetailedPeerCertificate> | undefined = leaf
-  // A root is its own issuer.
-  for (; link?.raw && chain.length < CHAIN_MAX_LENGTH; link = link.issuerCertificate) {
-    const certificate = new X509Certificate(link.raw)
-    const below = chain.at(-1)
+  let below: X509Certificate | undefined
+  for (const { raw } of chainOf(leaf)) {
+    const certificate = new X509Certificate(raw)
     if (below && !(certificate.ca && below.verify(certificate.publicKey))) return false
     if (authorities.some(({ publicKey }) => certificate.verify(publicKey))) return true
-    chain.push(certificate)
+    below = certificate
   }
   return false
+}
+
+/** Returns a certificate and its issuers. A root is its own issuer, so only the limit ends such a chain. */
+function chainOf(leaf: DetailedPeerCertificate): DetailedPeerCertificate[] {
+  const chain: DetailedPeerCertificate[] = []
+  let link = leaf as DetailedPeerCertificate | undefined
+  for (; link?.raw && chain.length < CHAIN_MAX_LENGTH; link = link.issuerCertificate)
+    chain.push(link)
+  return chain
 }

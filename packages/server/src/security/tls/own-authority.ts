@@ -29,11 +29,12 @@ export interface CertificateRequest extends Lifespan {
   readonly names: readonly string[]
 }
 
-/** A certificate is valid at once on a machine whose clock is behind. */
+/** A certificate begins in the past, so that a machine whose clock is behind accepts it at once. */
 const BACKDATED_MS = 86_400_000
 
 export async function createAuthority({ nowMs, forMs }: Lifespan): Promise<CertificateAndKey> {
-  // Some clients try only the first authority of a name, and trust two during a rotation.
+  // The name is unique: during a rotation clients trust two authorities, and some try only the
+  // first of a name.
   const subject = `CN=Rollcall authority ${randomBytes(4).toString('hex')}`
   const keys = await generateKeys()
   const holder = { subject, publicKey: keys.publicKey, ...datesOf(nowMs, nowMs + forMs) }
@@ -48,7 +49,8 @@ export async function issueWith(
 ): Promise<CertificateAndKey> {
   const { publicKey, privateKey } = await generateKeys()
   const endMs = Math.min(nowMs + forMs, Date.parse(authority.certificate.validTo))
-  // The access file matches a common name too, so it must not be the name of another client.
+  // The common name is fixed, since the access file matches it too, and it must not select another
+  // principal.
   const subject = `CN=Rollcall ${use === 'serverAuth' ? 'node' : 'client'}`
   const holder = { subject, publicKey, ...datesOf(nowMs, endMs) }
   const issuer = { subject: authority.certificate.subject, keys: await pairOf(authority.key) }
