@@ -233,6 +233,30 @@ test('without instances there is no timer', () => {
   expect(after).not.toHaveBeenCalled()
 })
 
+test('listens to the plane only while it has instances, and not after a stop', async () => {
+  const it = setUp()
+  const subscribeAll = it.plane.subscribeAll.bind(it.plane)
+  let listeners = 0
+  vi.spyOn(it.plane, 'subscribeAll').mockImplementation((listener) => {
+    const unsubscribe = subscribeAll(listener)
+    listeners += 1
+    return () => {
+      listeners -= 1
+      unsubscribe()
+    }
+  })
+  const connection = it.connect().register(['a', 'b'])
+  expect(listeners).toBe(1)
+  connection.close()
+  it.run(5_000)
+  expect(listeners).toBe(0)
+  it.connect().register(['a'])
+  expect(listeners).toBe(1)
+  await start(it.connected)[Symbol.asyncDispose]()
+  it.connect().register(['b'])
+  expect(listeners).toBe(0)
+})
+
 test('a sweep and a close work in slices', () => {
   const it = setUpPlane()
   const turns: (() => void)[] = []

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { silentLog, start } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { SignJWT, UnsecuredJWT } from 'jose'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { ChangingAccess } from '../../testing/access.ts'
 import { newKey, TestIssuer } from '../../testing/issuer.ts'
 import { soon } from '../../testing/soon.ts'
@@ -198,6 +198,40 @@ test('notices a withdrawn key without any token', async () => {
   expect(await t.check(token)).toContain('wrong signature')
 })
 
+/** Runs `change` in the middle of the next check of a signature. */
+function duringNextCheck(change: () => unknown): void {
+  const verify = crypto.subtle.verify.bind(crypto.subtle)
+  const spy = vi.spyOn(crypto.subtle, 'verify').mockImplementationOnce(async (...given) => {
+    await change()
+    return await verify(...given)
+  })
+  onTestFinished(() => spy.mockRestore())
+}
+
+test('refuses a token whose key is withdrawn while its signature is checked', async () => {
+  await using idp = await TestIssuer.start()
+  await using t = setUp(idp)
+  await t.issuers.settled()
+  const token = await idp.sign(alice)
+  idp.keys = [await newKey('second')]
+  duringNextCheck(async () => {
+    await t.clock.advance(600_000)
+    await t.issuers.settled()
+  })
+  expect(await t.check(token)).toContain('does not publish')
+  expect(t.isCached(token)).toBe(false)
+})
+
+test('refuses a token whose audience leaves the file while its signature is checked', async () => {
+  await using idp = await TestIssuer.start()
+  await using t = setUp(idp)
+  await t.issuers.settled()
+  const token = await idp.sign(alice)
+  duringNextCheck(() => t.access.write(t.text.replace('rollcall, ', '')))
+  expect(await t.check(token)).toContain('has the audience')
+  expect(t.isCached(token)).toBe(false)
+})
+
 test('an issuer that hangs delays only the tokens with an unknown key', async () => {
   await using idp = await TestIssuer.start()
   await using t = setUp(idp)
@@ -304,10 +338,10 @@ test('an issuer with another url inherits neither tokens nor keys', async () => 
   expect(await t.check(await next.sign(alice, idp.keys[0]))).toMatch(/^unavailable/)
 })
 
-test('a client with a flood of tokens waits for itself, and is refused beyond a limit', async () => {
-  const turns = new CheckQueue()
+test('a flood of tokens delays only its own client, which is refused beyond a limit', async () => {
+  const queue = new CheckQueue()
   const order: string[] = []
-  const run = (client: string) => turns.run(client, async () => order.push(client))
+  const run = (client: string) => queue.run(client, async () => order.push(client))
   const flood = Array.from({ length: 2_003 }, () => run('flood'))
   const ends = await Promise.allSettled([...flood, run('other')])
   expect(order.indexOf('other')).toBe(3)
