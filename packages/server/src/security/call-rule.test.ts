@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { CALL_SETTINGS } from '../testing/persistent-harness.ts'
-import { CallRule, directAddress, type CallSettings } from './call-rule.ts'
+import { CallRule, directAddress, isLoopbackIp, type CallSettings } from './call-rule.ts'
 
 const OPEN = { listensOnlyOnLoopback: false }
 const EVERYWHERE = { networks: ['0.0.0.0/0', '::/0'] }
@@ -36,6 +36,8 @@ test.for<Row>([
   ['10.0.0.1', '127.0.0.1', 80, { ...OPEN, networks: ['127.0.0.1'] }],
   ['10.0.0.5', '10.0.0.5', 7070, CLUSTER],
   ['10.0.0.5', '10.0.0.2', 2381, CLUSTER],
+  ['10.0.0.5', '10.0.0.1', 2380, CLUSTER],
+  ['10.0.0.5', '10.0.0.5', 2379, CLUSTER],
 ])('a registration from %s lets the node call %s, port %d, with %j', (row) => {
   expect(refusalOf(row)).toBeUndefined()
 })
@@ -101,3 +103,27 @@ test.for(['x-forwarded-for', 'x-forwarded-proto', 'forwarded', 'x-real-ip', 'via
     expect(directAddress('10.0.0.5', { host: 'n1', [name]: '' })).toBeUndefined()
   },
 )
+
+test('a header that only resembles one of a proxy does not count', () => {
+  expect(directAddress('10.0.0.5', { 'x-via': 'a', 'via-app': 'a' })).toBe('10.0.0.5')
+})
+
+test.for([
+  ['::ffff:10.0.0.5', { address: '10.0.0.5' }],
+  ['fe80::1%br-lan.7', { address: 'fe80::1' }],
+  ['10.0.0.1', { address: '10.0.0.1', machine: CALL_SETTINGS.machine }],
+  [undefined, {}],
+] as const)('a registration from %s is stored with the origin %j', ([from, origin]) => {
+  expect(new CallRule(CALL_SETTINGS).originOf(from)).toStrictEqual(origin)
+})
+
+test('a node that listens on all IPv6 addresses refuses its port on this machine only', () => {
+  const settings = { ...EVERYWHERE, registry: [{ host: '::', port: 7070 }] }
+  expect(refusalOf(['10.0.0.5', '10.0.0.1', 7070, settings])).toContain('belongs to the registry')
+  expect(refusalOf(['10.0.0.5', '10.0.0.5', 7070, settings])).toBeUndefined()
+})
+
+test('only an IP address counts as loopback, since a name may resolve to any address', () => {
+  const texts = ['127.0.0.9', '::1', '::ffff:7f00:1', 'localhost', '10.0.0.1']
+  expect(texts.filter(isLoopbackIp)).toEqual(['127.0.0.9', '::1', '::ffff:7f00:1'])
+})

@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest'
-import { assertSafeToListen, mayAdmitPeers, usesTls, type ListenChoice } from './listen-rule.ts'
+import { thrownBy } from '../testing/thrown.ts'
+import {
+  assertSafeToListen,
+  hostOfAddress,
+  mayAdmitPeers,
+  usesTls,
+  type ListenChoice,
+} from './listen-rule.ts'
 
 test('refuses to listen on a reachable address with neither a token nor `insecure`, and names both options', () => {
   const listen = (given: { token?: string; insecure: boolean }, host = '0.0.0.0') => {
@@ -95,4 +102,46 @@ test('refuses an old cluster secret unless another secret replaces it', () => {
   expect(listen({ oldClusterSecret: 'old' })).toThrow(advice)
   expect(listen({ oldClusterSecret: 'old', clusterSecret: 'old' })).toThrow(advice)
   expect(listen({ oldClusterSecret: 'old', clusterSecret: 'new' })).not.toThrow()
+})
+
+const LOCAL = { http: { host: '127.0.0.1', port: 7070 }, insecure: false }
+const refusalOf = (given: Partial<ListenChoice>) =>
+  thrownBy(() => assertSafeToListen({ ...LOCAL, ...given }))
+const peers = ['10.0.0.6:7070']
+
+test.each<[Partial<ListenChoice>, string]>([
+  [{ nacosGrpc: '10.0.0.5:9848' }, 'Refusing to listen on 10.0.0.5,'],
+  [{ dns: '10.0.0.5:53' }, 'Refusing to answer DNS queries on 10.0.0.5:53,'],
+  [{ dns: '10.0.0.5:53', token: 'a' }, 'queries carry no token'],
+  [{ access: 'a.yaml', peers }, 'with --access and --peers but without --cluster-secret'],
+  [{ tlsKey: 'k.pem' }, 'with --tls-key but without --tls-cert'],
+  [{ tlsClientCa: 'ca.pem' }, 'with --tls-client-ca but without --tls-cert'],
+  [{ tlsCert: 'c.pem', peers }, 'with --tls-cert and --peers but without --cluster-secret'],
+  [{ tlsCert: 'c.pem', clusterSecret: 'short' }, 'fewer than 16 characters'],
+])('refuses to start with %j', (given, words) => {
+  expect(refusalOf(given)?.message).toContain(words)
+})
+
+test.each<Partial<ListenChoice>>([
+  { nacosGrpc: '[::1]:9848' },
+  { nacosGrpc: '10.0.0.5:9848', access: 'a.yaml' },
+  { dns: '127.0.0.1:53' },
+  { dns: '10.0.0.5:53', access: 'a.yaml' },
+  { dns: '10.0.0.5:53', insecure: true },
+  { tlsCert: 'c.pem', tlsKey: 'k.pem', tlsClientCa: 'ca.pem' },
+  { tlsCert: 'c.pem', peers, clusterSecret: SECRET },
+  { tlsCert: 'c.pem', peers, tlsAllowPlain: true },
+  { oldClusterSecret: '' },
+])('starts with %j', (given) => {
+  expect(refusalOf(given)).toBeUndefined()
+})
+
+test('a refusal has the address of the node in its details', () => {
+  const http = { host: '10.0.0.5', port: 7070 }
+  expect(refusalOf({ http })).toMatchObject({ code: 'invalid_argument', details: http })
+})
+
+test('finds the host of an address', () => {
+  const addresses = ['n1.test:7070', '[fd00::1]:7070', '[fd00::1]']
+  expect(addresses.map(hostOfAddress)).toEqual(['n1.test', 'fd00::1', 'fd00::1'])
 })

@@ -2,7 +2,7 @@ import { isName, signatureOf, signerOf } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { parseAccessFile } from '../file/access-file.ts'
 import { bearerOf, withoutPrincipal } from './bearer.ts'
-import { claimRuleText } from './claims.ts'
+import { claimRuleText, valuesAt, type Claims } from './claims.ts'
 
 const FILE = `issuers:
   company: { url: https://login.example.org, audience: rollcall, client: ui }
@@ -118,4 +118,35 @@ test('a signature is a name that earlier releases accept, whatever the claims ar
     const signature = signatureOf({ ...signer, principal, subject: '长'.repeat(255) })
     expect([isName(signature), signerOf(signature).principal]).toEqual([true, principal])
   }
+})
+
+test.each([
+  [{ a: [1, true, 'x', null, {}] }, ['a'], ['1', 'true', 'x']],
+  [{ a: 'text' }, ['a', 'length'], []],
+  [Object.create({ a: 'inherited' }) as Claims, ['a'], []],
+  [{ sc: { ope: 'a b' } }, ['sc', 'ope'], ['a b']],
+])('in %j, the claim %j has the values %j', (claims, path, values) => {
+  expect(valuesAt(claims, path)).toEqual(values)
+})
+
+test('a token of an unknown issuer matches nothing, and a shared claim matches all its principals', () => {
+  const text = FILE.replace(
+    'staff:',
+    'all: { claims: { issuer: company } }\n  zoo: { claims: { issuer: company } }\n  staff:',
+  )
+  const shared = parseAccessFile('a', text)
+  expect(bearerOf(shared, 'company', {}).principals).toEqual(['all', 'staff', 'zoo'])
+  expect(bearerOf(shared, 'other', {}).principals).toEqual([])
+})
+
+test('quotes the texts of an entry that YAML could misread', () => {
+  expect(
+    claimRuleText({
+      issuer: 'idp',
+      claims: [
+        [['name'], "o'neil"],
+        [['groups'], '/pay'],
+      ],
+    }),
+  ).toBe("{ issuer: idp, name: 'o''neil', groups: '/pay' }")
 })

@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto'
+import { AREAS, escapeName } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { parseAccessFile } from './access-file.ts'
+import { indexAccess, parseAccessFile, readAccessContent } from './access-file.ts'
 import { hashToken } from './access-list.ts'
 import { createAuthorize, type Credentials } from '../authorize.ts'
 
@@ -119,4 +121,94 @@ test.each([
   const parse = () => parseAccessFile('a.yaml', FILE.replace(from, to))
   expect(parse).toThrow(problem)
   expect(parse).not.toThrow('hunter2')
+})
+
+test.each([
+  ['area: services, prefix: a, env: prod', { prefix: 'a', env: 'prod' }],
+  [
+    'area: services, prefix: 支付, env: 生产',
+    { prefix: escapeName('支付'), env: escapeName('生产') },
+  ],
+  ['area: keys, prefix: "/*e\u0301/"', { prefix: '/*e\u0301/' }],
+  ['area: namespaces, prefix: "/e\u0301/a/"', { prefix: 'é/a' }],
+  ['area: operator', { prefix: '' }],
+  ["area: operator, prefix: ''", { prefix: '' }],
+])('reads the rule { %s } in the form in which its area stores names', (fields, rule) => {
+  const text = `principals: { a: { policies: p } }\npolicies: { p: { ${fields}, may: none } }`
+  expect(parseAccessFile('a', text).principals.get('a')?.rights.rules).toStrictEqual([
+    { policy: 'p', area: /area: (\w+)/.exec(fields)?.[1], may: 'none', ...rule },
+  ])
+})
+
+const NAME = 'must be 1 to 128 of A-Z a-z 0-9 . _ - : /'
+const HASH =
+  'an entry of "tokens" must be sha256:HEX, not the token itself; "rollcall access token NAME" prints an entry'
+const CERTIFICATE =
+  'an entry of "certificate" must be a name in a client certificate, without wildcards'
+
+test.each([
+  ['principals: [a]', '"principals" must have the form "key: value"'],
+  ['principals: {}, policies: [a]', '"policies" must have the form "key: value"'],
+  ['principals: {}, issuers: [a]', '"issuers" must have the form "key: value"'],
+  ['principals: {}, users: {}', 'the file has the key "users"; use principals, policies, issuers'],
+  ['principals: { a b: {} }', `the name of a principal ${NAME}`],
+  ['principals: {}, policies: { a b: [] }', `the name of a policy ${NAME}`],
+  ['principals: { node: {} }', 'the principal "node" is built in; choose another name'],
+  [`principals: { a: { tokens: 'x${hashToken('a')}' } }`, HASH],
+  [`principals: { a: { tokens: ['${hashToken('a')}0'] } }`, HASH],
+  [`principals: { a: { certificate: '*.test' } }`, CERTIFICATE],
+  [`principals: { a: { certificate: 'a.*' } }`, CERTIFICATE],
+  [
+    'principals: { a: { networks: lan } }',
+    'an entry of "networks" must be an IP address or a network such as 10.1.0.0/16',
+  ],
+  [
+    'principals: { a: { certificate: A.test }, b: { certificate: a.test } }',
+    '"a" has the same entry in "certificate"; give it to one principal',
+  ],
+  [
+    'principals: { a: { policies: p } }',
+    'a policy must be defined under "policies", or be one of reader, agent, operator',
+  ],
+  [
+    'principals: {}, policies: { p: { area: keys, may: all } }',
+    '"may" must be one of none, read, write',
+  ],
+  ['principals: {}, policies: { p: { may: read } }', `"area" must be one of ${AREAS.join(', ')}`],
+  [
+    `principals: {}, policies: { p: { area: services, prefix: a, env: '', may: read } }`,
+    '"env" must be the name of an env, in a rule for services; omit it for all envs',
+  ],
+])('the file { %s } has exactly one problem', (text, problem) => {
+  expect(() => parseAccessFile('a', `{ ${text} }`)).toThrow(
+    `The access file has a problem: a:1: ${problem}.`,
+  )
+})
+
+test('after a syntax error, it reports no problems of content', () => {
+  const parse = () => parseAccessFile('a', 'users: [')
+  expect(parse).toThrow('not valid YAML')
+  expect(parse).not.toThrow('principals')
+})
+
+test('principals share rights only if they have the same policies', () => {
+  const { principals, unusedPolicies } = parseAccessFile(
+    'a',
+    `principals: { one: { policies: [a, b] }, two: { policies: [b, a, b] }, other: { policies: ab } }
+policies: { a: [], b: [], ab: { area: operator, may: write }, unused: [] }`,
+  )
+  const [one, two, other] = [...principals.values()].map(({ rights }) => rights)
+  expect([one === two, one?.isNone, other?.isNone]).toEqual([true, true, false])
+  expect(unusedPolicies).toEqual(['unused'])
+})
+
+test('has the hash of the bytes of the file, which may differ from those of its text', () => {
+  const bytes = Buffer.from(FILE, 'utf16le')
+  const sha256Of = (data: string | Buffer) => createHash('sha256').update(data).digest('hex')
+  expect(parseAccessFile('a', FILE).sha256).toBe(sha256Of(FILE))
+  expect(parseAccessFile('a', FILE, bytes).sha256).toBe(sha256Of(bytes))
+})
+
+test('reports the work for each policy and principal, so that a large file can be indexed in slices', () => {
+  expect([...indexAccess(readAccessContent('a', FILE))]).toEqual([4, 1, 1, 1])
 })

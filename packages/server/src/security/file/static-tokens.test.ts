@@ -3,6 +3,7 @@ import { parseAccessFile } from './access-file.ts'
 import { hashToken } from './access-list.ts'
 import { createAuthorize } from '../authorize.ts'
 import { digestOf } from '../rights.ts'
+import { idOfToken, stateOfToken } from './static-tokens.ts'
 
 const HASH = hashToken('one')
 const fileWith = (tokens: string) =>
@@ -50,4 +51,19 @@ test('a file of release 0.3.0 stays valid and keeps its digest, which a name or 
   const rights = principals.get('pay')?.rights.digest
   const old = { name: 'pay', tokens: [HASH], certificates: [], networks: [], rights }
   expect([digest, digests[0]]).toEqual(Array(2).fill(digestOf([JSON.stringify(old)])))
+})
+
+test.each([
+  [undefined, 'valid'],
+  [14 * 86_400_000 + 1, 'valid'],
+  [14 * 86_400_000, 'expiring'],
+  [1, 'expiring'],
+  [0, 'expired'],
+])('a token that ends in %s ms is %s', (leftMs, state) => {
+  const endsAtMs = leftMs === undefined ? undefined : 5_000 + leftMs
+  expect(stateOfToken({ hash: HASH, endsAtMs }, 5_000)).toBe(state)
+})
+
+test('the id of a token is the first six digits of its hash', () => {
+  expect(idOfToken({ hash: hashToken('abc') })).toBe('ba7816')
 })
