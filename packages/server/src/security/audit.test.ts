@@ -30,7 +30,7 @@ test.each([
 })
 
 test('a write counts as a change unless it has certainly failed', () => {
-  const results = ['ok', 'outcome_unknown', 'internal', 'forbidden', 'not_found', 'unavailable']
+  const results = ['ok', 'outcome_unknown', 'internal', 'forbidden', 'key_not_found', 'unavailable']
   expect(results.filter(isChange)).toEqual(['ok', 'outcome_unknown', 'internal'])
 })
 
@@ -41,7 +41,7 @@ test('a read without the right has no result, and other failures pass', () => {
     })
   expect(unlessRefused(() => 7)).toBe(7)
   expect(failWith(failure('forbidden'))()).toBeUndefined()
-  expect(failWith(failure('not_found'))).toThrow('It has failed.')
+  expect(failWith(failure('key_not_found'))).toThrow('It has failed.')
   expect(failWith(Object.assign(new Error('A bug.'), { code: 'forbidden' }))).toThrow('A bug.')
 })
 

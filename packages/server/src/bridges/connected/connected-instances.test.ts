@@ -18,6 +18,8 @@ function setUp(options?: PlaneSetUp) {
     lists,
     connect: () => new TestConnection(connected),
     explain: () => it.plane.explain({ ...WEB, id: 'a' }).sentence.replaceAll(/20\S+Z/g, 'TIME'),
+    /** Drops the record of an instance without a cancel. */
+    lose: (id: string) => it.plane.core.drop(it.entry({ id }) ?? expect.unreachable()),
     /** Lets connections answer. */
     settle: () => it.clock.advance(0),
   }
@@ -166,8 +168,7 @@ test('a cancel of an operator holds until a client registers again', async () =>
 test('an instance that is missing for any other reason is registered again', async () => {
   const it = setUp()
   it.connect().register(['a'], { version: '1' })
-  const entry = it.entry()
-  if (entry) it.plane.core.drop(entry)
+  it.lose('a')
   expect(it.ids()).toEqual([])
   await it.settle()
   expect(it.shown()?.record.content.version).toBe('1')
@@ -283,4 +284,157 @@ test('a sweep and a close work in slices', () => {
   expect(it.ids()).toHaveLength(640 - 64)
   finish()
   expect(it.ids()).toEqual([])
+})
+
+test('a request reports the instances that it has registered, changed and cancelled', async () => {
+  const it = setUp()
+  const request = { ...WEB, connection: it.connect() }
+  const change = async (...ids: string[]) => {
+    const instances = ids.map((id) => ({ id, facts: { addresses: [] } }))
+    const { registered, cancelled } = await it.connected.register({ ...request, instances })
+    return [registered, cancelled].map((keys) => keys.map(({ id }) => id))
+  }
+  expect(await change('a', 'b')).toEqual([['a', 'b'], []])
+  expect(await change('b', 'c')).toEqual([['c'], ['a']])
+  it.connect().register(['b'])
+  expect(it.connected.heldBy(request)).toMatchObject([{ id: 'c' }])
+  expect(await it.connected.cancel(request)).toMatchObject([{ id: 'c' }])
+  expect(it.ids()).toEqual(['b'])
+  // Without a cancel, the answer does not wait for another node.
+  expect(it.connected.cancel(request)).toEqual([])
+})
+
+test('a request may have 1,000 instances', () => {
+  const it = setUp()
+  it.connect().register(idsUpTo(1_000))
+  expect(it.ids()).toHaveLength(1_000)
+})
+
+test('instances that a connection has cancelled no longer count against the limit', () => {
+  const it = setUp({ limits: { instancesMax: 2 } })
+  const connection = it.connect().register(['a', 'b'])
+  void connection.cancel()
+  it.connect().register(['c'])
+  it.connect().register(['c'])
+  expect(() => connection.register(['c'])).toThrow('limits.instancesMax')
+  connection.register([]).close()
+  expect(() => it.connect().register(['c'])).toThrow('limits.instancesMax')
+})
+
+test('a deregistration records its principal, and ends an override of its own protocol', async () => {
+  const it = setUp()
+  const connection = it.connect().register(['a'])
+  it.plane.set(it.ref(), { statusOverride: 'out_of_service', protocol: 'nacos' })
+  await it.connected.cancel({ ...WEB, connection, protocol: 'nacos', principal: 'pay' })
+  expect(it.record()?.life?.principal).toBe('pay')
+  expect(it.record()?.override?.value).toBeNull()
+})
+
+test('a client that registers again on its new connection is still moving', () => {
+  const it = setUp()
+  it.connect().register(['a']).close('reset')
+  it.connect().register(['a']).register(['a']).close('left')
+  it.run(24_000)
+  expect(it.ids()).toEqual(['a'])
+  it.run(1_000)
+  expect(it.ids()).toEqual([])
+})
+
+test.each([
+  [14_000, ['a']],
+  [15_000, []],
+])('a close %d ms after a long stall leaves %j', (afterMs, ids) => {
+  const it = setUp()
+  const connection = it.connect().register(['a'])
+  it.stall(60_000)
+  it.run(afterMs)
+  connection.close()
+  expect(it.ids()).toEqual(ids)
+})
+
+test('a closed connection takes over no instance, and registers none again', async () => {
+  const it = setUp()
+  it.connect().register(['a', 'b']).close('reset')
+  it.connect().register(['a']).close()
+  expect(it.ids()).toEqual(['b'])
+  it.lose('b')
+  await it.settle()
+  expect(it.ids()).toEqual([])
+})
+
+/** Lets the test answer for a connection, and returns a function for each question so far. */
+function questionsTo(connection: TestConnection): ((isAlive: boolean) => void)[] {
+  const questions: ((isAlive: boolean) => void)[] = []
+  connection.answers = () => new Promise((resolve) => void questions.push(resolve))
+  return questions
+}
+
+type Meanwhile = (it: ReturnType<typeof setUp>, connection: TestConnection) => unknown
+
+test.each<[string, Meanwhile, version: string | undefined]>([
+  ['nothing happens', () => {}, '1'],
+  ['the client deregisters', (_, connection) => connection.cancel(), undefined],
+  ['the node sends the client away', (_, connection) => connection.close('reset'), undefined],
+  ['the node stops', (it) => start(it.connected)[Symbol.asyncDispose](), undefined],
+  ['another client registers it', (it) => it.register({}, { version: '2' }), '2'],
+])('asks once for a missing instance; before the answer, %s', async (_, meanwhile, version) => {
+  const it = setUp()
+  const connection = it.connect().register(['a'], { version: '1' })
+  const questions = questionsTo(connection)
+  it.lose('a')
+  await it.settle()
+  it.run(10_000)
+  expect(questions).toHaveLength(1)
+  await meanwhile(it, connection)
+  questions[0]?.(true)
+  await it.settle()
+  expect(it.shown()?.record.content.version).toBe(version)
+})
+
+test('does not ask a connection whose instance another client has', async () => {
+  const it = setUp()
+  const questions = questionsTo(it.connect().register(['a']))
+  const between = it.connect().register(['a'])
+  it.connect().register(['a'])
+  between.close()
+  it.run(10_000)
+  await it.settle()
+  expect(questions).toEqual([])
+})
+
+test('a missing instance returns when a full node has room again', async () => {
+  const it = setUp({ limits: { instancesMax: 1 } })
+  it.connect().register(['a'])
+  it.lose('a')
+  it.register({ id: 'b' })
+  await it.settle()
+  expect(it.ids()).toEqual(['b'])
+  it.plane.cancel(it.ref({ id: 'b' }))
+  it.run(5_000)
+  await it.settle()
+  expect(it.ids()).toEqual(['a'])
+})
+
+test.each<[string, Meanwhile, boolean, version: string | undefined]>([
+  ['it closes', () => {}, false, undefined],
+  ['a third has registered', (_, third) => third.register(['a'], { version: '3' }), true, '3'],
+  ['the node has stopped', (it) => start(it.connected)[Symbol.asyncDispose](), true, '2'],
+])('an earlier connection does not take over if %s', async (_, meanwhile, isAlive, version) => {
+  const it = setUp()
+  const questions = questionsTo(it.connect().register(['a'], { version: '1' }))
+  it.connect().register(['a'], { version: '2' }).close()
+  await meanwhile(it, it.connect())
+  questions[0]?.(isAlive)
+  await it.settle()
+  expect(it.shown()?.record.content.version).toBe(version)
+})
+
+test('its timers do not keep the process alive', () => {
+  const it = setUp()
+  const { pending } = it.clock
+  it.connect().register(['a']).isHalfOpen = true
+  expect(it.clock.pending).toBe(pending)
+  it.run(5_000)
+  it.connect().register(['a']).close()
+  expect(it.clock.pending).toBe(pending)
 })

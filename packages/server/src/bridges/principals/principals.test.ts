@@ -1,6 +1,6 @@
 import { start } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { hashToken, TokenUses } from '../../security/index.ts'
 import { accessText, ChangingAccess } from '../../testing/access.ts'
 import { LinkedShares } from '../../testing/linked-shares.ts'
@@ -119,4 +119,94 @@ principals:
       claims: [{ issuer: 'k8s', 'kubernetes.io.namespace': 'pay' }],
     },
   ])
+})
+
+test('shows the name, the date and the last refusal of a token, and never its hash', async () => {
+  const { clock, add } = setUp()
+  const a = add('a')
+  const shop = hashToken('shop')
+  const tokens = [{ hash: PAY, name: 'ci', expires: '2020-01-01' }, shop]
+  a.file.write(JSON.stringify({ principals: { pay: { tokens } } }))
+  a.uses.note(PAY, 'refusal', undefined)
+  const nowMs = clock.wallMs()
+  const list = await a.list()
+  expect(list).toMatchObject({ nowMs, nodes: [{ id: 'a' }] })
+  expect(list.principals[0]?.tokens).toStrictEqual([
+    {
+      id: PAY.slice(7, 13),
+      name: 'ci',
+      expiresAt: Date.UTC(2020, 0),
+      state: 'expired',
+      unusedSince: nowMs,
+      lastRefusal: { at: nowMs, node: 'a' },
+    },
+    { id: shop.slice(7, 13), state: 'valid', unusedSince: nowMs },
+  ])
+})
+
+test.each([
+  [{ limit: 2 }, ['a', 'b'], { last: 'b' }],
+  [{ limit: 2, after: 'b' }, ['c', 'd'], {}],
+  [{ limit: 9, after: 'bb' }, ['c', 'd'], {}],
+  [{ limit: 9, after: 'd' }, [], {}],
+])('the page %j has the principals %j', async (query, names, cursor) => {
+  const a = setUp().add('a')
+  a.file.write('principals: { c: {}, a: {}, d: {}, b: {} }')
+  const { principals, nowMs: _, ...rest } = await a.principals.list(query)
+  expect(principals.map(({ name }) => name)).toEqual(names)
+  expect(rest).toStrictEqual({ nodes: [{ id: 'a' }], complete: true, caveats: [], ...cursor })
+})
+
+test('a page ends when it has 2,000 rules and tokens', async () => {
+  const a = setUp().add('a')
+  const names = Array.from({ length: 30 }, (_, at) => `p${10 + at}`)
+  const principals = names.map(
+    (name) => [name, { tokens: hashToken(name), policies: 'wide' }] as const,
+  )
+  const wide = Array.from({ length: 99 }, (_, at) => ({ area: 'keys', prefix: at, may: 'read' }))
+  a.file.write(JSON.stringify({ principals: Object.fromEntries(principals), policies: { wide } }))
+  expect((await a.principals.list({ limit: 100 })).last).toBe(names[19])
+})
+
+test('a node without an access file has no principals, and differs from the others', async () => {
+  const { add, clock, cluster, links, members } = setUp()
+  add('a')
+  members.push({ id: 'b', state: 'alive', replacedBy: undefined })
+  const parts = { node: 'b', file: undefined, clock, cluster, shares: links.add('b') }
+  const b = new Principals({ ...parts, uses: new TokenUses(parts), isStored: () => true })
+  expect(await b.list({ limit: 1 })).toMatchObject({
+    principals: [],
+    nodes: [{ id: 'a' }, { id: 'b' }],
+    caveats: ['The node a has another access file than b, whose tokens these are.'],
+  })
+})
+
+test('a lost node makes the list incomplete, and a removed one does not', async () => {
+  const { add, members } = setUp()
+  const b = add('b')
+  members.push({ id: 'c', state: 'removed', replacedBy: undefined })
+  expect(await b.list()).toMatchObject({ complete: true, nodes: [{ id: 'b' }] })
+  members.push({ id: 'a', state: 'lost', replacedBy: undefined })
+  expect(await b.list()).toMatchObject({
+    complete: false,
+    nodes: [{ id: 'a' }, { id: 'b' }],
+    caveats: ['The node a is not reachable. Its uses may be missing.'],
+  })
+  expect(await b.pay()).not.toHaveProperty('unusedSince')
+})
+
+test('sends news to the other nodes in messages of 2,000, under names that all releases share', async () => {
+  const { clock, add, links, members } = setUp()
+  const a = add('a')
+  members.push({ id: 'b', state: 'alive', replacedBy: undefined })
+  const [b, sizes] = [links.add('b'), [] as number[]]
+  b.topic('token-news', 1, (notes: unknown[]) => sizes.push(notes.length))
+  b.topic('token-uses', 1, () => ({ digest: a.file.current.digest, isStored: true, notes: [] }))
+  expect((await a.list()).complete).toBe(true)
+
+  const note = { hash: PAY, sinceMs: 0 }
+  vi.spyOn(a.uses, 'takeNews').mockReturnValueOnce(Array.from({ length: 2_001 }, () => note))
+  await using _sending = start(a.principals)
+  await clock.advance(3_000)
+  expect(sizes).toEqual([2_000, 1])
 })

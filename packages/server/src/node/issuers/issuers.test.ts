@@ -9,7 +9,6 @@ import { ChangingAccess } from '../../testing/access.ts'
 import { newKey, TestIssuer } from '../../testing/issuer.ts'
 import { soon } from '../../testing/soon.ts'
 import { Issuers } from './issuers.ts'
-import { CheckQueue } from './check-queue.ts'
 
 const DISCOVERY = '/.well-known/openid-configuration'
 const LOGOUT = 'http://schemas.openid.net/event/backchannel-logout'
@@ -338,14 +337,103 @@ test('an issuer with another url inherits neither tokens nor keys', async () => 
   expect(await t.check(await next.sign(alice, idp.keys[0]))).toMatch(/^unavailable/)
 })
 
-test('a flood of tokens delays only its own client, which is refused beyond a limit', async () => {
-  const queue = new CheckQueue()
-  const order: string[] = []
-  const run = (client: string) => queue.run(client, async () => order.push(client))
-  const flood = Array.from({ length: 2_003 }, () => run('flood'))
-  const ends = await Promise.allSettled([...flood, run('other')])
-  expect(order.indexOf('other')).toBe(3)
-  expect(ends.filter(({ status }) => status === 'rejected')).toMatchObject([
-    { reason: { code: 'unavailable' } },
+test('a withdrawn key ends only its own tokens, and those of its issuer without a key id', async () => {
+  await using idp = await TestIssuer.start()
+  await using other = await TestIssuer.start()
+  await using t = setUp(idp)
+  t.access.write(
+    t.text
+      .replace('{ idp:', `{ other: { url: '${other.url}', audience: rollcall }, idp:`)
+      .replace('[{ issuer: idp }]', '[{ issuer: idp }, { issuer: other }]'),
+  )
+  await t.issuers.settled()
+  const [first = expect.unreachable(), second] = [idp.keys[0], await newKey('second')]
+  const { kid: _, ...withoutId } = first.jwk
+  const tokens = await Promise.all([
+    idp.sign(alice),
+    idp.sign(alice, { ...first, jwk: withoutId }),
+    other.sign(alice),
   ])
+  for (const token of tokens) await t.check(token)
+  const cachedAtEachChange: boolean[][] = []
+  t.issuers.onChange(() => cachedAtEachChange.push(tokens.map(t.isCached)))
+  for (const keys of [[first], [first, second], [second]]) {
+    idp.keys = keys
+    await t.clock.advance(600_000)
+    await t.issuers.settled()
+  }
+  expect(cachedAtEachChange).toEqual([
+    [true, true, true],
+    [false, false, true],
+  ])
+})
+
+test('a reload keeps the tokens and keys of unchanged issuers, and stops asking a removed one', async () => {
+  await using idp = await TestIssuer.start()
+  await using other = await TestIssuer.start()
+  await using t = setUp(idp)
+  const token = await idp.sign(alice)
+  await t.check(token)
+  t.access.write(t.text.replace('{ idp:', `{ other: { url: '${other.url}', audience: a }, idp:`))
+  await t.issuers.settled()
+  t.access.write(t.text)
+  expect([t.isCached(token), idp.requests.length, t.issuers.signIns]).toEqual([true, 2, []])
+  await t.clock.advance(0)
+  expect(t.clock.pending).toBe(1)
+})
+
+test('a new token removes the expired ones from the cache, at most once a minute', async () => {
+  await using idp = await TestIssuer.start()
+  await using t = setUp(idp)
+  const startS = t.clock.wallMs() / 1_000
+  const cachedAfter = async (ms: number, sub: string, lifeS: number) => {
+    await t.clock.advance(ms)
+    await t.check(await idp.sign({ sub, exp: startS + lifeS }))
+    const subjects: unknown[] = []
+    t.issuers.tokens.forget(({ claims }) => subjects.push(claims['sub']) === 0)
+    return subjects
+  }
+  await cachedAfter(0, 'a', 60)
+  await cachedAfter(0, 'b', 61)
+  expect(await cachedAfter(60_000, 'c', 999)).toEqual(['b', 'c'])
+  expect(await cachedAfter(59_999, 'd', 999)).toEqual(['b', 'c', 'd'])
+})
+
+test('without keys it retries with growing pauses, and with keys once a minute', async () => {
+  await using idp = await TestIssuer.start()
+  idp.state = 'failing'
+  await using t = setUp(idp)
+  const asksAfter = async (ms: number) => {
+    await t.issuers.settled()
+    await t.clock.advance(0)
+    const { length } = idp.requests
+    await t.clock.advance(ms - 1)
+    await t.issuers.settled()
+    expect(idp.requests).toHaveLength(length)
+    await t.clock.advance(1)
+    await t.issuers.settled()
+    expect(idp.requests[length]).toBe(DISCOVERY)
+  }
+  for (const seconds of [1, 2, 4]) await asksAfter(seconds * 1_000)
+  idp.state = 'up'
+  await asksAfter(8_000)
+  idp.state = 'failing'
+  for (const seconds of [600, 60, 60]) await asksAfter(seconds * 1_000)
+})
+
+test('an issuer with a file of keys is asked only for the endpoints of its client', async () => {
+  await using idp = await TestIssuer.start()
+  const folder = newFolder()
+  writeFileSync(join(folder, 'keys.json'), idp.jwks)
+  await using t = setUp(idp, { folder, more: ', keys: keys.json, client: ui' })
+  await t.issuers.settled()
+  expect(t.issuers.signIns).toMatchObject([{ client: 'ui', metadata: { issuer: idp.url } }])
+  idp.state = 'failing'
+  await t.clock.advance(600_000)
+  await t.issuers.settled()
+  expect(await t.check(await idp.sign(alice))).toBe('valid')
+  expect(await t.check(await idp.sign(alice, await newKey('new')))).toBe(
+    'unauthenticated: The token is signed with a key that the issuer "idp" does not publish; if the key is new, ask an operator to add it to the file of keys.',
+  )
+  expect(idp.requests).toEqual([DISCOVERY, DISCOVERY])
 })
