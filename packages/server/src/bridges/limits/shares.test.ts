@@ -233,5 +233,5 @@ test.each([
   for (const [name, count] of Object.entries(shards))
     t.catalog.usage.ledger('shards').add(name, count)
   t.reload({ pay: { watchers: 1 }, shop: { watchers: 1 } })
-  expect(t.catalog.groups.budget.shareLeft(group)).toBe(left)
+  expect(t.limits.shardsLeft(group)).toBe(left)
 })
