@@ -38,7 +38,7 @@ export { writeBackup } from './backup/write-backup.ts'
 export type { Candidacy } from './elections/election-table.ts'
 export type { QueuePlace, Queues, QueueSummary } from './elections/queues.ts'
 export { isPayload } from './groups/group-checks.ts'
-export type { Membership } from './groups/group-members.ts'
+export type { WorkerMembership } from './groups/group-members.ts'
 export {
   fixedCount,
   type Assignment,
@@ -54,7 +54,7 @@ export { Demand } from './groups/desired-members.ts'
 export {
   plan,
   unassignedUntil,
-  type Plan,
+  type GroupPlan,
   type PlanRequest,
   type Unassigned,
 } from './groups/plan.ts'
@@ -66,7 +66,7 @@ export type { KeyedLeaseEntry } from './leases/keyed-lease.ts'
 export type { LeaseSummary } from './leases/lease-meta.ts'
 export type { NativeLeases } from './leases/native-leases.ts'
 export type { Claiming } from './machines/host-claims.ts'
-export type { Viewer } from './machines/machine-reads.ts'
+export type { PathRights } from './machines/machine-reads.ts'
 export type { Machines } from './machines/machines.ts'
 export type { NamespacePatch } from './namespaces/change-namespace.ts'
 export type { NamespaceChange } from './namespaces/kept-changes.ts'

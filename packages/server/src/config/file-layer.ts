@@ -62,7 +62,9 @@ class FileReader {
     const label = `${key} (${this.#where(keyNode)})`
     const field = FIELDS.find((candidate) => candidate.key === key)
     if (field !== undefined) {
-      const raw = isSeq(value) ? value.items.map((item) => this.#itemOf(item)) : valueOf(value)
+      const raw = isSeq(value)
+        ? value.items.map((item) => this.#itemOf(item))
+        : settingOfNode(value)
       this.#settings.push({ field, raw, label })
     } else if (!SECTIONS.has(key)) {
       this.#problems.push(unknownKey(label, nearKey(key)))
@@ -74,7 +76,7 @@ class FileReader {
   }
 
   #itemOf(item: unknown): unknown {
-    return valueOf(this.#document.resolved(item))
+    return settingOfNode(this.#document.resolved(item))
   }
 
   #where(node: unknown): string {
@@ -93,7 +95,7 @@ function isEmpty(node: Node | null): boolean {
 }
 
 /** The value of a node. A table or a nested list becomes an empty one, since no field accepts it. */
-function valueOf(node: Node | null): unknown {
+function settingOfNode(node: Node | null): unknown {
   if (node === null) return null
   if (isScalar(node)) return node.value
   return isMap(node) ? {} : []

@@ -39,7 +39,7 @@ export function nearKey(text: string): string | undefined {
 }
 
 /** Formats a value for a message: shortened, and without the content of a list or a table. Not for secrets. */
-export function shown(raw: unknown): string {
+export function quotedValue(raw: unknown): string {
   if (typeof raw === 'object' && raw !== null) return Array.isArray(raw) ? 'a list' : 'a table'
   const text = typeof raw === 'string' ? JSON.stringify(raw) : String(raw)
   return text.length > 60 ? `${text.slice(0, 60)}…` : text

@@ -22,7 +22,7 @@ export interface ConfigEntry {
 /** Lists every field with its value and origin; secrets are masked. */
 export function configEntries({ config, origins }: LoadedConfig): readonly ConfigEntry[] {
   return FIELDS.map((field) => {
-    const value = valueOf(config, field)
+    const value = configValueOf(config, field)
     const isHidden = field.secret && value !== undefined
     return {
       key: field.key,
@@ -61,7 +61,7 @@ function lineOf(name: string, { value, origin }: ConfigEntry, secret: boolean): 
   return secret ? `# ${name}: ${text} (${origin})` : `${name}: ${text} # ${origin}`
 }
 
-export function valueOf(config: Config, { key, path }: ConfigField): ConfigValue | undefined {
+export function configValueOf(config: Config, { key, path }: ConfigField): ConfigValue | undefined {
   if (key === 'http') return formatListenAddress(config.http)
   let found: unknown = config
   for (const name of path) found = (found as Readonly<Record<string, unknown>>)[name]
@@ -73,6 +73,6 @@ export function changedOptions(before: LoadedConfig, after: LoadedConfig): reado
   return FIELDS.filter(
     (field) =>
       [before, after].some(({ origins }) => origins[field.key] !== 'default') &&
-      !isDeepStrictEqual(valueOf(before.config, field), valueOf(after.config, field)),
+      !isDeepStrictEqual(configValueOf(before.config, field), configValueOf(after.config, field)),
   ).map(({ key }) => key)
 }

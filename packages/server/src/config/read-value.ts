@@ -9,7 +9,7 @@ import { parseNetwork } from '../security/networks.ts'
 import { parseDomain, parseResolver } from './options/dns.ts'
 import { parseEtcdUrl } from './options/etcd.ts'
 import { SECRET_MASK, type ConfigField } from './fields.ts'
-import { shown, type RawSetting } from './layer.ts'
+import { quotedValue, type RawSetting } from './layer.ts'
 import { parseListenAddress, parsePeerAddress, parseOrigin } from './listen-address.ts'
 import { parseZoneRule } from './options/zone.ts'
 
@@ -43,16 +43,16 @@ const CREDENTIALS: Readonly<Record<string, string>> = {
 }
 
 /** The problem with a setting. Has no full stop, since several are joined. */
-export interface Misfit {
+export interface SettingProblem {
   readonly problem: string
 }
 
-export function isMisfit(value: ConfigValue | Misfit): value is Misfit {
+export function isMisfit(value: ConfigValue | SettingProblem): value is SettingProblem {
   return typeof value === 'object' && 'problem' in value
 }
 
 /** Reads a value of a file, where values have types. */
-export function readTyped(setting: RawSetting): ConfigValue | Misfit {
+export function readTyped(setting: RawSetting): ConfigValue | SettingProblem {
   const { field, raw } = setting
   // A list may also be written as text, as in a flag.
   if (field.kind === 'list' && typeof raw === 'string') return readText(setting)
@@ -65,7 +65,7 @@ export function readTyped(setting: RawSetting): ConfigValue | Misfit {
 }
 
 /** Reads a value of the environment or of a flag, which is text. The value of a switch may be a boolean. */
-export function readText(setting: RawSetting): ConfigValue | Misfit {
+export function readText(setting: RawSetting): ConfigValue | SettingProblem {
   const { field, raw } = setting
   if (raw === '') return empty(setting)
   if (field.kind === 'list' && typeof raw === 'string') return readList(setting, raw.split(','))
@@ -74,7 +74,7 @@ export function readText(setting: RawSetting): ConfigValue | Misfit {
 }
 
 /** Returns the normalized items without duplicates. */
-function readList(setting: RawSetting, items: readonly unknown[]): ConfigValue | Misfit {
+function readList(setting: RawSetting, items: readonly unknown[]): ConfigValue | SettingProblem {
   const addresses = new Set<string>()
   const parse = ITEMS[setting.field.key] ?? parsePeerAddress
   for (const item of items) {
@@ -106,14 +106,14 @@ function fits(field: ConfigField, value: unknown): value is ConfigValue {
   return !(field.secret && value === SECRET_MASK)
 }
 
-function empty({ label, field }: RawSetting): Misfit {
+function empty({ label, field }: RawSetting): SettingProblem {
   return { problem: `${label} is empty; omit it, or give ${field.form}` }
 }
 
-function misfit(setting: RawSetting, hint = ''): Misfit {
+function misfit(setting: RawSetting, hint = ''): SettingProblem {
   const { label, field, raw } = setting
   if (!field.secret && mayHoldPassword(field, raw)) return hidden(setting)
-  const found = field.secret ? '' : `, not ${shown(raw)}`
+  const found = field.secret ? '' : `, not ${quotedValue(raw)}`
   return { problem: `${label} must be ${field.form}${found}${hint}` }
 }
 
@@ -125,7 +125,7 @@ function mayHoldPassword({ key }: ConfigField, raw: unknown): boolean {
 }
 
 /** Rejects a value without showing it. */
-function hidden({ label, field }: RawSetting): Misfit {
+function hidden({ label, field }: RawSetting): SettingProblem {
   const hint = CREDENTIALS[field.key] ?? 'the value is not shown, since it may hold a password'
   return { problem: `${label} must be ${field.form}; ${hint}` }
 }

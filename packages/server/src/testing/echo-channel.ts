@@ -8,7 +8,7 @@ import { once } from 'node:events'
 import { connect as connectHttp2, type ClientHttp2Stream, type Settings } from 'node:http2'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { FakeClock } from '@rollcall/runtime/testing'
-import { CALL_PATH, CODES, Status, type Receiver } from '../fronts/nacos/grpc/channel.ts'
+import { CALL_PATH, CODES, GrpcStatus, type Receiver } from '../fronts/nacos/grpc/channel.ts'
 import { Http2Channel, type ChannelOptions } from '../fronts/nacos/grpc/http2/http2-channel.ts'
 import { soon } from './soon.ts'
 
@@ -41,7 +41,7 @@ export function statusOf(stream: ClientHttp2Stream): Promise<unknown> {
 function serve(socket: Socket, call: Receiver['call'], options: ChannelOptions): Served {
   const end = (cause = 'left'): void => {
     served.end ??= cause
-    served.channel.close(new Status(CODES.unavailable, 'closed'))
+    served.channel.close(new GrpcStatus(CODES.unavailable, 'closed'))
   }
   const receiver: Receiver = {
     call: (message) => (served.calls.push(message), call(message)),

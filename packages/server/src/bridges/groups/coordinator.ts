@@ -18,7 +18,7 @@ import {
   unassignedUntil,
   type Catalog,
   type GroupEntry,
-  type Plan,
+  type GroupPlan,
   type ShardShares,
   type Unassigned,
 } from '../../catalog/index.ts'
@@ -66,7 +66,7 @@ export class GroupCoordinator implements Actor {
   #schedules = new WeakMap<GroupEntry, GroupSchedule>()
   readonly #shown = new WeakMap<GroupEntry, Shown>()
   /** A plan has an entry for each shard without an owner, so only the last one is kept. */
-  #last: { readonly shown: Shown; readonly plan: Plan } | undefined
+  #last: { readonly shown: Shown; readonly plan: GroupPlan } | undefined
 
   constructor(options: GroupCoordinatorOptions) {
     const { instances, catalog, clock, log } = options
@@ -91,7 +91,7 @@ export class GroupCoordinator implements Actor {
   }
 
   /** Returns what this node would plan now, and the shards that have no owner until then. */
-  planOf(group: GroupEntry): Plan {
+  planOf(group: GroupEntry): GroupPlan {
     const list = this.#listOf(group)
     const known = this.#shownOf(group, list)
     if (this.#last && this.#last.shown === known) return this.#last.plan
@@ -165,7 +165,7 @@ export class GroupCoordinator implements Actor {
   async #publish(
     name: string,
     group: GroupEntry,
-    next: Plan & Pick<LimitedList, 'isComplete'> & { readonly members: number | undefined },
+    next: GroupPlan & Pick<LimitedList, 'isComplete'> & { readonly members: number | undefined },
   ): Promise<void> {
     const { clock, catalog } = this.#options
     const { changed, forgotten, members } = next
@@ -190,7 +190,7 @@ function stateOf({ changes }: GroupEntry, { version }: LimitedList): string {
   return `${changes} ${version}`
 }
 
-function count({ total, unassigned }: Plan): ShardCounts {
+function count({ total, unassigned }: GroupPlan): ShardCounts {
   const idle: Partial<Record<Unassigned, number>> = {}
   for (const reason of unassigned.values()) idle[reason] = (idle[reason] ?? 0) + 1
   return { total, unassigned: unassigned.size, idle }

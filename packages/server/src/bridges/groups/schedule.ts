@@ -11,7 +11,7 @@ import {
   type GroupEntry,
   type Groups,
   type GroupSpec,
-  type Plan,
+  type GroupPlan,
   type PlanRequest,
 } from '../../catalog/index.ts'
 import type { ShardList } from './shard-lists.ts'
@@ -48,7 +48,7 @@ export class GroupSchedule {
    * Returns a plan if one is due. Changes of settings, members and shards are collected for a while.
    * Acknowledgements are not delayed.
    */
-  next(group: GroupEntry, list: LimitedList, nowMs: number): Plan | undefined {
+  next(group: GroupEntry, list: LimitedList, nowMs: number): GroupPlan | undefined {
     this.#noteEnded(group, nowMs)
     const seen = `${group.inputs} ${list.version} ${list.isComplete}`
     if (seen !== this.#inputs) {
@@ -69,7 +69,7 @@ export class GroupSchedule {
   /** Returns how many members the group should have after a plan, and plans again when that may fall. */
   desiredMembers(
     group: GroupEntry,
-    { admitted, isComplete }: Pick<Plan, 'admitted'> & Pick<ShardList, 'isComplete'>,
+    { admitted, isComplete }: Pick<GroupPlan, 'admitted'> & Pick<ShardList, 'isComplete'>,
     nowMs: number,
   ): number | undefined {
     const { source, elastic } = specOf(group)
@@ -105,7 +105,7 @@ export function planGroup(
   group: GroupEntry,
   { shards, isComplete, quota }: LimitedList,
   endedForMs: PlanRequest['endedForMs'],
-): Plan {
+): GroupPlan {
   const { members, assignments, acks, checkpoints } = group
   const generation = group.generation?.generation ?? 0
   const state = { spec: specOf(group), generation, members, assignments, acks, checkpoints }

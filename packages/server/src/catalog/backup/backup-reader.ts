@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto'
 import { hasCode } from '@rollcall/protocol/errors'
 import type { SelfRegistrationOf } from '../definitions/definition-record.ts'
-import { checkKey } from '../engine/check-key.ts'
+import { checkStoredKey } from '../engine/check-key.ts'
 import {
   COMMIT_LIMITS,
   LARGE_ENTRY_BYTES,
@@ -224,7 +224,7 @@ export class BackupReader {
 
 function keyBytes(key: string, line: number): number {
   try {
-    return checkKey(key)
+    return checkStoredKey(key)
   } catch (error) {
     if (!hasCode(error, 'invalid_argument') && !hasCode(error, 'limit_exceeded')) throw error
     throw invalidBackup(line, 'key', error.message)

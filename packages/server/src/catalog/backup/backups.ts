@@ -6,7 +6,7 @@ import { restoreInProgress, unavailable } from '../refusals.ts'
 import { countData } from './data-records.ts'
 import type { Deletions } from './deletions.ts'
 import type { SelfRegisteredCounts } from './restored-definitions.ts'
-import { runRestore, type Step, type RestoreState } from './restore-run.ts'
+import { runRestore, type RestoreProgress, type RestoreState } from './restore-run.ts'
 import type { RestoreWarnings } from './restore-warnings.ts'
 import { Spool } from './spool.ts'
 import { writeBackup } from './write-backup.ts'
@@ -63,7 +63,7 @@ export class Backups {
   readonly #core: CatalogCore
   readonly #stopping = new AbortController()
   #open = 0
-  #step: Step | undefined
+  #step: RestoreProgress | undefined
   #error: RestoreStatus['error']
   #running: Promise<unknown> = Promise.resolve()
 

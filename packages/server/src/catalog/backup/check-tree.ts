@@ -14,7 +14,7 @@ import type { BackupEntry } from './parse-line.ts'
 /** Far more than a view can hold. The limit keeps a large file from filling the memory. */
 const NAMESPACES_MAX = 2_000_000
 
-interface Place {
+interface TreeLink {
   readonly parent: string
   readonly name: string
   readonly line: number
@@ -24,7 +24,7 @@ interface Place {
 
 /** Checks the entries of a backup in order: namespaces come before their content. */
 export class TreeCheck {
-  readonly #places = new Map<string, Place>()
+  readonly #places = new Map<string, TreeLink>()
 
   constructor() {
     for (const [id, { parent, name }] of BUILT_IN) {

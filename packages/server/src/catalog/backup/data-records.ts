@@ -10,7 +10,7 @@ import { Slices, type Clock } from '@rollcall/runtime'
 import type { Definition, SelfRegistrationOf } from '../definitions/definition-record.ts'
 import type { Engine } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
-import type { Restored } from '../engine/restore-check.ts'
+import type { RestoredEntry } from '../engine/restore-check.ts'
 import { FAMILY, GROUP_PART, GROUP_SPEC, parseDefinitionKey } from '../key-schema.ts'
 import { POOL_ID, ROOT_ID } from '../namespaces/namespace-record.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
@@ -30,7 +30,7 @@ const DATA = new RegExp(
 
 /** Expects a valid entry. */
 export function isData(
-  { key, value, lease }: Restored,
+  { key, value, lease }: RestoredEntry,
   selfRegistrationOf: SelfRegistrationOf | undefined,
 ): boolean {
   if (lease !== 0) return false

@@ -10,7 +10,7 @@ import type { KeyValue, Snapshot } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, GROUP_PART, GROUP_SPEC } from '../key-schema.ts'
 import { decodeRules } from '../sentinel/rule-table.ts'
-import type { Restored } from '../engine/restore-check.ts'
+import type { RestoredEntry } from '../engine/restore-check.ts'
 
 /** The stored keys that stand for one thing of each kind; see `key-schema.ts`. */
 const KINDS = {
@@ -40,7 +40,7 @@ export type Deletions = Readonly<Record<Kind | 'persistentInstances', number>>
 /** Reads `backup` to its end. Persistent instances have rules of their own, and are not counted. */
 export async function countDeletions(
   present: Snapshot,
-  backup: AsyncIterable<readonly Restored[]>,
+  backup: AsyncIterable<readonly RestoredEntry[]>,
   clock: Clock,
 ): Promise<Record<Kind, number>> {
   const counts = Object.fromEntries(PATTERNS.map(([kind]) => [kind, 0])) as Record<Kind, number>
@@ -67,15 +67,15 @@ export async function countDeletions(
 }
 
 /** The rules of one kind are one value, and have no ids. So a changed rule counts as deleted. */
-function lostRules(present: KeyValue, saved: Restored | undefined): number {
-  const textsOf = (entry: Restored | undefined): string[] =>
+function lostRules(present: KeyValue, saved: RestoredEntry | undefined): number {
+  const textsOf = (entry: RestoredEntry | undefined): string[] =>
     ((entry && decodeRules(entry.value)) ?? []).map((rule) => JSON.stringify(rule))
   const kept = new Set(textsOf(saved))
   return textsOf(present).filter((text) => !kept.has(text)).length
 }
 
 async function* entriesOf(
-  pages: AsyncIterable<readonly Restored[]>,
-): AsyncGenerator<Restored, undefined, undefined> {
+  pages: AsyncIterable<readonly RestoredEntry[]>,
+): AsyncGenerator<RestoredEntry, undefined, undefined> {
   for await (const page of pages) yield* page
 }

@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
 import { backupOf, fileOf, inPieces } from '../../testing/backup-files.ts'
 import { contentOf, doAll, put } from '../../testing/engine-contract/home.ts'
-import { runRestore, type Step } from './restore-run.ts'
+import { runRestore, type RestoreProgress } from './restore-run.ts'
 
 const entry = (at: number) => ({ k: `k/${String(at).padStart(5, '0')}`, v: 'bmV3' })
 const FILE = fileOf(Array.from({ length: 5_000 }, (_, at) => entry(at)))
@@ -23,7 +23,7 @@ async function setUp() {
     log: silentLog,
   })
   await doAll(engine, put('k/old', 'old'))
-  const run = (onStep: (step: Step) => void, upload = inPieces(FILE, 10_000)) =>
+  const run = (onStep: (step: RestoreProgress) => void, upload = inPieces(FILE, 10_000)) =>
     runRestore(upload, {
       engine,
       clock: systemClock,
@@ -39,7 +39,7 @@ async function setUp() {
 
 test('reports the steps in order, with growing progress', async () => {
   const { run, engine } = await setUp()
-  const steps: Step[] = []
+  const steps: RestoreProgress[] = []
   const { count, replaced } = await run((step) => steps.push(step))
   expect([count, replaced?.generation]).toEqual([5_000, 2])
   const states = steps.map(({ state }) => state).filter((state, at, all) => state !== all[at - 1])

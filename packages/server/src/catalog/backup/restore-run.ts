@@ -15,7 +15,7 @@ import { unavailable } from '../engine/refusals.ts'
 import { BackupReader, type BackupSummary } from './backup-reader.ts'
 import { countData } from './data-records.ts'
 import { countDeletions, type Deletions } from './deletions.ts'
-import type { Restored } from '../engine/restore-check.ts'
+import type { RestoredEntry } from '../engine/restore-check.ts'
 import {
   DEFINITIONS_PREFIX,
   restoredDefinitions,
@@ -38,7 +38,7 @@ const PAGE = { entries: 1_000, bytes: 512 * 1_024 }
 const LOOK_EVERY_BYTES = 1_024 * 1_024
 
 /** The progress of a restore. */
-export interface Step {
+export interface RestoreProgress {
   readonly state: Exclude<RestoreState, 'idle'>
   readonly progress: number | undefined
 }
@@ -52,7 +52,7 @@ export interface RestoreRunOptions extends DefinitionChoice {
   readonly bytes: number | undefined
   /** Cancels the restore, unless the new content is valid already. */
   readonly signal: AbortSignal
-  readonly onStep: (step: Step) => void
+  readonly onStep: (step: RestoreProgress) => void
 }
 
 export interface RestoreRunAnswer extends RestoreWarnings {
@@ -84,7 +84,7 @@ async function preview(
   options: RestoreRunOptions,
 ): Promise<Required<Pick<RestoreRunAnswer, 'selfRegistered' | 'deleted'>>> {
   const { engine, clock, signal } = options
-  const saved: Restored[] = []
+  const saved: RestoredEntry[] = []
   await using snapshot = await engine.snapshot()
   const pages = untilStopped(pagesOf(spool, { clock, saved, onProgress: () => {} }), signal)
   const others = await countDeletions(snapshot, pages, clock)
@@ -100,11 +100,11 @@ async function replace(
 ): Promise<Pick<RestoreRunAnswer, 'replaced' | 'selfRegistered'>> {
   const { engine, clock, signal, onStep } = options
   const begunAt = await engine.revision()
-  const saved: Restored[] = []
+  const saved: RestoredEntry[] = []
   const keptRevisions = new Set<number>()
   let hold: RestoreHold | undefined
   let selfRegistered: SelfRegisteredCounts | undefined
-  async function* definitions(): AsyncGenerator<readonly Restored[], void, undefined> {
+  async function* definitions(): AsyncGenerator<readonly RestoredEntry[], void, undefined> {
     onStep({ state: 'flipping', progress: undefined })
     hold = await holdDefinitions(engine, clock)
     const chosen = await restoredDefinitions(saved, options)
@@ -120,7 +120,7 @@ async function replace(
     onStep({ state: 'writing', progress })
   }
   try {
-    const pages = (): AsyncIterable<readonly Restored[]> =>
+    const pages = (): AsyncIterable<readonly RestoredEntry[]> =>
       pagesOf(spool, { clock, saved, onProgress })
     const last = { prefix: DEFINITIONS_PREFIX, pages: definitions }
     const replaced = await engine.restore({ revision, leases, pages, last }, signal)
@@ -197,17 +197,17 @@ function unlessStopped<T>(next: Promise<T>, signal: AbortSignal): Promise<T> {
   })
 }
 
-interface Reading {
+interface PageReadOptions {
   readonly clock: Clock
   /** Receives the definitions of persistent instances, which the pages omit. */
-  readonly saved: Restored[]
+  readonly saved: RestoredEntry[]
   readonly onProgress: (progress: number) => void
 }
 
 async function* pagesOf(
   spool: Spool,
-  { clock, saved, onProgress }: Reading,
-): AsyncGenerator<readonly Restored[], void, undefined> {
+  { clock, saved, onProgress }: PageReadOptions,
+): AsyncGenerator<readonly RestoredEntry[], void, undefined> {
   const reader = new BackupReader()
   const slices = new Slices(clock)
   const page = new EntryBuffer()
@@ -227,16 +227,16 @@ async function* pagesOf(
 }
 
 class EntryBuffer {
-  readonly #entries: Restored[] = []
+  readonly #entries: RestoredEntry[] = []
   #bytes = 0
 
   /** Adds an entry, and returns whether the page is full. */
-  fill(entry: Restored): boolean {
+  fill(entry: RestoredEntry): boolean {
     this.#bytes += entry.key.length + entry.value.length
     return this.#entries.push(entry) >= PAGE.entries || this.#bytes >= PAGE.bytes
   }
 
-  take(): readonly Restored[] {
+  take(): readonly RestoredEntry[] {
     this.#bytes = 0
     return this.#entries.splice(0)
   }

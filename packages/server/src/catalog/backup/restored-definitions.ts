@@ -16,7 +16,7 @@ import type { Engine, KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { definitionKey, FAMILY, parseDefinitionKey } from '../key-schema.ts'
-import type { Restored } from '../engine/restore-check.ts'
+import type { RestoredEntry } from '../engine/restore-check.ts'
 
 export const DEFINITIONS_PREFIX: string = `${FAMILY.definition}/`
 const PAGE_ENTRIES = 1_000
@@ -32,7 +32,7 @@ export interface SelfRegisteredCounts {
 
 export interface RestoredDefinitions {
   /** Sorted. */
-  readonly entries: Iterable<Restored>
+  readonly entries: Iterable<RestoredEntry>
   /** The entries that come from the present content. */
   readonly kept: readonly KeyValue[]
   readonly selfRegistered: SelfRegisteredCounts
@@ -50,7 +50,7 @@ export interface DefinitionChoice {
 
 /** `saved`: the entries of the backup below `DEFINITIONS_PREFIX`. */
 export async function restoredDefinitions(
-  saved: readonly Restored[],
+  saved: readonly RestoredEntry[],
   choice: DefinitionChoice,
 ): Promise<RestoredDefinitions> {
   const { engine, clock, withSelfRegistered } = choice
@@ -71,7 +71,7 @@ export async function restoredDefinitions(
     kept.push(entry)
   })
   const isWanted = withSelfRegistered || selfRegistered.kept === 0
-  const brought: Restored[] = []
+  const brought: RestoredEntry[] = []
   const broughtKeys = new Set<string>()
   await inSlices(clock, backup, ({ entry, owner, registration }) => {
     if (keptKeys.has(owner) || (registration !== undefined && isRunning(registration))) return
@@ -99,7 +99,7 @@ interface Classified<Entry> {
 }
 
 /** Expects sorted entries, in which a definition precedes its edits. */
-async function classify<Entry extends Restored>(
+async function classify<Entry extends RestoredEntry>(
   entries: readonly Entry[],
   { clock, selfRegistrationOf }: DefinitionChoice,
 ): Promise<Classified<Entry>[]> {
@@ -128,9 +128,9 @@ async function presentEntries(engine: Pick<Engine, 'range'>): Promise<KeyValue[]
 }
 
 function* inOrder(
-  left: readonly Restored[],
-  right: readonly Restored[],
-): Generator<Restored, void, undefined> {
+  left: readonly RestoredEntry[],
+  right: readonly RestoredEntry[],
+): Generator<RestoredEntry, void, undefined> {
   let at = 0
   for (const entry of left) {
     for (let next = right[at]; next && compareKeys(next.key, entry.key) < 0; next = right[at]) {

@@ -6,7 +6,7 @@
 
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { Commit, Compare, Operation } from '../engine.ts'
-import { checkKey, checkPrefix } from './check-key.ts'
+import { checkStoredKey, checkPrefix } from './check-key.ts'
 import { firstBelow } from './key-order.ts'
 import { checkLeaseId } from './lease-terms.ts'
 import { COMMIT_LIMITS } from './limits.ts'
@@ -42,12 +42,12 @@ export function operationBytes(operation: Operation): number {
 
 function checkCompare(compare: Compare): number {
   if ('prefix' in compare) return checkPrefix(compare.prefix)
-  return checkKey(compare.key) + (compare.kind === 'value' ? compare.value.byteLength : 0)
+  return checkStoredKey(compare.key) + (compare.kind === 'value' ? compare.value.byteLength : 0)
 }
 
 function checkOperation(operation: Operation): number {
   if (operation.kind === 'delete_prefix') return checkPrefix(operation.prefix)
-  const bytes = checkKey(operation.key)
+  const bytes = checkStoredKey(operation.key)
   if (operation.kind !== 'put') return bytes
   if (operation.lease !== undefined) checkLeaseId(operation.lease)
   return bytes + operation.value.byteLength

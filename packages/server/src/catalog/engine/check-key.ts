@@ -13,12 +13,12 @@ const LONE_SURROGATE = /\p{Surrogate}/u
 const MOST_BYTES_PER_UNIT = 3
 
 /** Throws `invalid_argument` or `limit_exceeded` for an invalid key. Returns its bytes. */
-export function checkKey(key: string): number {
+export function checkStoredKey(key: string): number {
   if (key === '') throw invalidArgument('A key must have at least one character.')
   return checkPrefix(key)
 }
 
-/** As `checkKey`, but the prefix may be empty, which stands for all keys. */
+/** As `checkStoredKey`, but the prefix may be empty, which stands for all keys. */
 export function checkPrefix(prefix: string): number {
   const bytes = byteLength(prefix)
   if (bytes > COMMIT_LIMITS.keyBytes)

@@ -7,14 +7,14 @@
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { Lease, Restorable } from '../engine.ts'
 import { compareKeys } from './key-order.ts'
-import { checkKey } from './check-key.ts'
+import { checkStoredKey } from './check-key.ts'
 import { checkLeaseId, grantedTtlMs } from './lease-terms.ts'
 import { COMMIT_LIMITS, LEASE_KEYS_LIMIT } from './limits.ts'
 
 /** More revisions than a source can have written after its snapshot. */
 const REVISION_LEAP = 1_000_000
 
-export type Restored = Parameters<RestoreCheck['entry']>[0]
+export type RestoredEntry = Parameters<RestoreCheck['entry']>[0]
 
 /**
  * Call this with every entry of a source, in order. Throws `invalid_argument` or `limit_exceeded`.
@@ -47,7 +47,7 @@ export class RestoreCheck {
   }
 
   entry({ key, value, lease }: { key: string; value: Uint8Array; lease: number }): void {
-    const bytes = checkKey(key) + value.byteLength
+    const bytes = checkStoredKey(key) + value.byteLength
     if (bytes > COMMIT_LIMITS.bytes) {
       throw limitExceeded('commit bytes', COMMIT_LIMITS.bytes, bytes)
     }

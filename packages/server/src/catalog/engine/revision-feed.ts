@@ -57,7 +57,7 @@ export class RevisionFeed {
   /** Passes new revisions to all watchers. */
   publish(batches: readonly Batch[]): void {
     for (const batch of batches) {
-      const bytes = batch.changes.reduce((sum, change) => sum + bytesOf(change), 0)
+      const bytes = batch.changes.reduce((sum, change) => sum + sizeOfChange(change), 0)
       this.#kept.push({ batch, bytes })
       this.#bytes += bytes
       this.#revision = batch.revision
@@ -182,7 +182,7 @@ interface Follower {
   readonly signal: AbortSignal
 }
 
-function bytesOf(change: Change): number {
+function sizeOfChange(change: Change): number {
   if (change.kind === 'delete') return BYTES_EACH + change.key.length
   return BYTES_EACH + change.entry.key.length + change.entry.value.byteLength
 }

@@ -24,7 +24,7 @@ export interface Load {
   readonly nowMs: number
 }
 
-export interface Wanted {
+export interface DesiredSize {
   /** Undefined while nothing is known about the shards. */
   readonly members: number | undefined
   /** When the number may fall without another change. */
@@ -47,7 +47,7 @@ export class Demand {
    * Rises at once. Falls to the greatest need within the cooldown, and only as far as a few more
    * shards would not raise it again. Exceeds the shards only for `min`, or if some may be missing.
    */
-  next({ shardsPerMember, min, max, cooldownMs }: ElasticSpec, load: Load): Wanted {
+  next({ shardsPerMember, min, max, cooldownMs }: ElasticSpec, load: Load): DesiredSize {
     const { shards, source, last, nowMs } = load
     const bounded = (members: number) => Math.min(max, Math.max(min, members))
     const needed = Math.ceil(shards / shardsPerMember)

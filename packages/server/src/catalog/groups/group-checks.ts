@@ -22,7 +22,7 @@ export function encodeSpec(spec: GroupSpec): Uint8Array {
   const { source, affinity, debounceMs, graceMs, elastic } = spec
   if ('count' in source) checkCount('shards in a group', source.count, GROUP_LIMITS.shards)
   if ('shards' in source) checkShards(source.shards)
-  if (affinity !== undefined) checkName('affinity', affinity)
+  if (affinity !== undefined) checkGroupName('affinity', affinity)
   checkCount('ms of debounceMs', debounceMs, GROUP_LIMITS.debounceMs)
   checkCount('ms of graceMs', graceMs, GROUP_LIMITS.waitMs)
   if (elastic) {
@@ -93,7 +93,7 @@ function checkShards(shards: readonly Shard[]): void {
   }
 }
 
-export function checkName(what: string, name: string): void {
+export function checkGroupName(what: string, name: string): void {
   if (name === '') throw invalidArgument(`The ${what} must not be empty.`, { field: what })
   checkText(what, name, GROUP_LIMITS.nameBytes)
 }

@@ -17,7 +17,7 @@ import { checkHolderTtl, useLeases } from '../leases/lease-use.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { alreadyExists } from '../refusals.ts'
 import { remember } from './drains.ts'
-import { checkMember, checkMemberLimit, checkName } from './group-checks.ts'
+import { checkMember, checkMemberLimit, checkGroupName } from './group-checks.ts'
 import {
   AWAY,
   LEFT,
@@ -44,7 +44,7 @@ export interface JoinRequest
 }
 
 /** One membership of a member. */
-export interface Membership extends WorkerPlace {
+export interface WorkerMembership extends WorkerPlace {
   /** The revision that created it. */
   readonly inc: number
 }
@@ -68,7 +68,7 @@ export class GroupMembers {
     request: JoinRequest,
   ): Promise<Written & { readonly inc: number; readonly created: boolean }> {
     const { group, member, lease, idempotency } = request
-    checkName('member name', member)
+    checkGroupName('member name', member)
     checkMember(request)
     try {
       const used = await useLeases(this.#core, [lease], request)
@@ -130,7 +130,7 @@ export class GroupMembers {
    * it does not, its drain is forgotten.
    */
   async leave(
-    membership: Membership,
+    membership: WorkerMembership,
     { returns }: { readonly returns?: boolean | undefined } = {},
   ): Promise<Written> {
     const { group, member, inc } = membership
@@ -175,21 +175,24 @@ export class GroupMembers {
   }
 
   /** Returns the member in the view. Throws `lease_lost` if the membership has ended. */
-  get({ group, member, inc }: Membership): WorkerEntry {
+  get({ group, member, inc }: WorkerMembership): WorkerEntry {
     const known = groupOf(this.#core, group).members.get(member)
     if (known?.inc === inc) return known
     throw membershipLost({ group, member })
   }
 
   /** Returns the shards of a membership if they are later than a generation. Throws `lease_lost`. */
-  assignmentAfter(membership: Membership, generation: number): Assignment | undefined {
+  assignmentAfter(membership: WorkerMembership, generation: number): Assignment | undefined {
     const { inc } = this.get(membership)
     const own = groupOf(this.#core, membership.group).assignments.get(membership.member)
     const assignment = own?.inc === inc ? own : { inc, generation: 0, shards: NONE, revoking: NONE }
     return assignment.generation > generation ? assignment : undefined
   }
 
-  #end({ group, member, inc }: Membership, { compares, then }: Commit): Promise<CommitResult> {
+  #end(
+    { group, member, inc }: WorkerMembership,
+    { compares, then }: Commit,
+  ): Promise<CommitResult> {
     const key = groupPartKey(group, 'member', member)
     return this.#core.commit({
       compares: [{ kind: 'revision', key, of: 'create', is: '=', revision: inc }, ...compares],

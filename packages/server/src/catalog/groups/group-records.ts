@@ -84,12 +84,12 @@ export interface Ack {
   readonly inc: number
   /** All shards that were revoked up to this generation have stopped. */
   readonly generation: number
-  readonly report?: Report | undefined
+  readonly report?: WorkerReport | undefined
   /** The membership was ended to revoke this lease. The member may work until a ttl after that. */
   readonly evicted?: { readonly lease: number; readonly ttlMs: number } | undefined
 }
 
-export interface Report {
+export interface WorkerReport {
   readonly sequence: number
   /** Of the shards that were revoked up to this generation, only those in `stopping` still run. */
   readonly generation: number

@@ -20,7 +20,7 @@ import {
   type GenerationRecord,
   type GroupSpec,
   type WorkerRecord,
-  type Report,
+  type WorkerReport,
 } from './group-records.ts'
 import type { Member } from './plan.ts'
 import { ackOf } from './release.ts'
@@ -173,7 +173,7 @@ export class GroupTable implements Reducer {
 }
 
 /** Returns the last report of a member that is present. */
-export function reportOf({ members, acks }: GroupEntry, member: string): Report | undefined {
+export function reportOf({ members, acks }: GroupEntry, member: string): WorkerReport | undefined {
   return ackOf(acks, member, members.get(member)?.inc ?? 0)?.report
 }
 

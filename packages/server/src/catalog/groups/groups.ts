@@ -23,7 +23,7 @@ import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import { revisionConflict } from '../refusals.ts'
 import { saveCheckpoint, type CheckpointRequest } from './checkpoints.ts'
 import type { Drains } from './drains.ts'
-import { checkName, encodeSpec } from './group-checks.ts'
+import { checkGroupName, encodeSpec } from './group-checks.ts'
 import { GroupMembers } from './group-members.ts'
 import type { GenerationRecord, GroupSpec } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
@@ -88,7 +88,7 @@ export class Groups {
     spec: GroupSpec,
     { ifRevision, idempotency, checkSource }: GroupPut = {},
   ): Promise<Written & { readonly created: boolean }> {
-    checkName('group name', name)
+    checkGroupName('group name', name)
     const value = encodeSpec(spec)
     const claims: Disposable[] = []
     const attempt = async (receipt: readonly Operation[]) => {

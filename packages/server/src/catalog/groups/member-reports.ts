@@ -10,12 +10,12 @@ import { encodeJson } from '../engine/json-value.ts'
 import { groupPartKey } from '../key-schema.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { checkShardIds } from './group-checks.ts'
-import type { GroupMembers, Membership } from './group-members.ts'
-import type { Ack, Failure, Report } from './group-records.ts'
+import type { GroupMembers, WorkerMembership } from './group-members.ts'
+import type { Ack, Failure, WorkerReport } from './group-records.ts'
 import { groupOf, put } from './group-writes.ts'
 import { ackOf } from './release.ts'
 
-export interface ReportRequest extends Pick<Report, 'sequence' | 'generation' | 'stopping'> {
+export interface ReportRequest extends Pick<WorkerReport, 'sequence' | 'generation' | 'stopping'> {
   readonly leaving?: boolean | undefined
   /** It may return, so it keeps its shards if the group has a grace. */
   readonly returns?: boolean | undefined
@@ -39,14 +39,14 @@ export class WorkerReports {
    * Confirms that a member has stopped all shards that were revoked up to a generation. Rejects with
    * `lease_lost`.
    */
-  async acknowledge(membership: Membership, generation: number): Promise<void> {
+  async acknowledge(membership: WorkerMembership, generation: number): Promise<void> {
     await this.#change(membership, (last) =>
       last.generation >= generation ? undefined : { ...last, generation },
     )
   }
 
   /** Replaces the last report of a member. Rejects with `lease_lost`. */
-  async report(membership: Membership, request: ReportRequest): Promise<void> {
+  async report(membership: WorkerMembership, request: ReportRequest): Promise<void> {
     const { sequence, generation, stopping, leaving = false, returns = false } = request
     const { failing = 0, failures: listed = [] } = request
     checkShardIds(stopping)
@@ -60,7 +60,7 @@ export class WorkerReports {
         error: error.replaceAll(UNPRINTABLE, ' '),
         sinceMs: failureOf(last, shard)?.sinceMs ?? this.#core.options.clock.wallMs(),
       }))
-      const report: Report = {
+      const report: WorkerReport = {
         sequence,
         generation,
         stopping,
@@ -75,7 +75,7 @@ export class WorkerReports {
 
   /** Stores what `next` makes of the acknowledgement in the view; undefined: nothing. */
   #change(
-    membership: Membership,
+    membership: WorkerMembership,
     next: (last: Ack) => Ack | undefined,
   ): Promise<Change | undefined> {
     const { group, member, inc } = membership
@@ -103,7 +103,7 @@ export class WorkerReports {
     })
   }
 
-  #log({ group, member }: Membership, { before, after }: Change): void {
+  #log({ group, member }: WorkerMembership, { before, after }: Change): void {
     const { failureLog: log } = this.#core
     for (const { shard, error: reason } of after?.failures ?? []) {
       if (failureOf(before, shard)?.error === reason) continue
@@ -116,10 +116,10 @@ export class WorkerReports {
 }
 
 interface Change {
-  readonly before: Report | undefined
-  readonly after: Report | undefined
+  readonly before: WorkerReport | undefined
+  readonly after: WorkerReport | undefined
 }
 
-function failureOf(report: Report | undefined, shard: string): Failure | undefined {
+function failureOf(report: WorkerReport | undefined, shard: string): Failure | undefined {
   return report?.failures.find((failure) => failure.shard === shard)
 }

@@ -61,7 +61,7 @@ export interface PlanRequest {
  */
 export type Unassigned = Idle | 'awaiting_release' | 'pending' | 'limit'
 
-export interface Plan {
+export interface GroupPlan {
   /** Changed assignments by member. Undefined: the assignment is deleted. */
   readonly changed: ReadonlyMap<string, Assignment | undefined>
   /** Shards with a checkpoint that do not exist any more. */
@@ -85,7 +85,7 @@ export interface Plan {
 const RELEASE_AFTER_MS = 1_000
 
 /** Plans the next generation. `changed` is empty if there is nothing to do. */
-export function plan(request: PlanRequest): Plan {
+export function plan(request: PlanRequest): GroupPlan {
   const { state } = request
   const holders = findHolders(request)
   const shards = existing(request)
@@ -203,7 +203,7 @@ function labelOf({ spec }: GroupState, member: Member | undefined): string | und
   return spec.affinity === undefined ? undefined : member?.labels[spec.affinity]
 }
 
-interface Wanted {
+interface Distribution {
   /** The shards that each member should have. */
   readonly owners: ReadonlyMap<string, readonly Shard[]>
   readonly idle: ReadonlyMap<string, Idle>
@@ -213,7 +213,7 @@ function assignAll(
   state: GroupState,
   shards: ReadonlyMap<string, Shard>,
   { owners: before }: Holders,
-): Wanted {
+): Distribution {
   const { spec, members } = state
   const workers: Worker[] = []
   const draining = new Set<string>()
@@ -286,7 +286,7 @@ function nextOf(
 
 /** Returns the shards on which no member works until the plan is published, with the reasons. */
 export function unassignedUntil(
-  { changed, unassigned }: Plan,
+  { changed, unassigned }: GroupPlan,
   { members, assignments }: Pick<GroupState, 'members' | 'assignments'>,
 ): ReadonlyMap<string, Unassigned> {
   const until = new Map(unassigned)

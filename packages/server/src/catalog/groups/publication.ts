@@ -12,9 +12,9 @@ import { GROUP_LIMITS } from '../limits.ts'
 import { encodeAssignment, NEW, type Assignment, type GenerationRecord } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
 import { put } from './group-writes.ts'
-import type { Plan } from './plan.ts'
+import type { GroupPlan } from './plan.ts'
 
-export interface Publication extends Pick<Plan, 'changed' | 'forgotten'> {
+export interface Publication extends Pick<GroupPlan, 'changed' | 'forgotten'> {
   readonly atMs: number
   readonly desired: GenerationRecord['desired']
   readonly admitted: GenerationRecord['admitted']

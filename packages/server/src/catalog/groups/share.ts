@@ -4,7 +4,7 @@
  * @module
  */
 
-export interface Share {
+export interface MemberLoad {
   /** 1 to 1,000. */
   readonly weight: number
   readonly capacity: number
@@ -23,7 +23,7 @@ const HALVINGS = 60
  * shares. The remaining shards go one by one to the members that are next; among these, to those
  * that own more than their share. If the capacity is exhausted, some shards remain.
  */
-export function shareOut(count: number, members: readonly Share[]): readonly number[] {
+export function shareOut(count: number, members: readonly MemberLoad[]): readonly number[] {
   const filledTo = (load: number) =>
     members.map(({ weight, capacity, taken }) =>
       Math.max(0, Math.min(capacity, Math.floor(load * weight)) - taken),

@@ -17,7 +17,7 @@ import { HISTORY_LIMITS } from '../limits.ts'
 const Bearer = Type.Object({ subject: Type.String(), user: Type.Optional(Type.String()) })
 export type Bearer = Static<typeof Bearer>
 
-const Head = Type.Object({
+const VersionHead = Type.Object({
   /** Absent: that of the commit that wrote the record. */
   revision: Type.Optional(Type.Integer({ minimum: 1 })),
   /** The newest revision that the writer knew. */
@@ -29,7 +29,7 @@ const Head = Type.Object({
   /** The length of the value; absent for a delete. If fewer bytes follow, the value is not kept. */
   bytes: Type.Optional(Type.Integer({ minimum: 0 })),
 })
-export type Head = Static<typeof Head>
+export type VersionHead = Static<typeof VersionHead>
 
 const Rule = Type.Object({
   versions: Type.Integer({ minimum: 0, maximum: HISTORY_LIMITS.versions }),
@@ -39,16 +39,19 @@ export type Rule = Static<typeof Rule>
 /** No commit comes so long after the newest revision that its writer knew, but a restore does. */
 const RESTORED_DISTANCE = 500_000
 
-export function encodeRecord(head: Head | Rule, value: Uint8Array = new Uint8Array()): Uint8Array {
+export function encodeHistoryRecord(
+  head: VersionHead | Rule,
+  value: Uint8Array = new Uint8Array(),
+): Uint8Array {
   return Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), value])
 }
 
 /** Returns undefined for another format. */
 export function decodeVersion(
   record: Uint8Array,
-): { readonly head: Head; readonly value: Uint8Array | undefined } | undefined {
+): { readonly head: VersionHead; readonly value: Uint8Array | undefined } | undefined {
   const head = firstLine(record)
-  if (!Check(Head, head)) return undefined
+  if (!Check(VersionHead, head)) return undefined
   const rest = record.subarray(record.indexOf(LINE_FEED) + 1)
   return { head, value: rest.length === head.bytes ? rest : undefined }
 }
@@ -60,7 +63,7 @@ export function decodeRule(record: Uint8Array): Rule | undefined {
 }
 
 /** Returns the revision of a version. It is estimated if a backup of release 0.2.0 has lost it. */
-export function revisionOf({ revision, after }: Head, modRevision: number): number {
+export function versionRevisionOf({ revision, after }: VersionHead, modRevision: number): number {
   const isLost = after !== undefined && modRevision - after > RESTORED_DISTANCE
   return revision ?? (isLost ? after + 1 : modRevision)
 }
@@ -69,8 +72,8 @@ export function revisionOf({ revision, after }: Head, modRevision: number): numb
 export function withOwnRevision(entry: KeyValue): KeyValue {
   const version = parseHistoryKey(entry.key)?.kind === 'version' && decodeVersion(entry.value)
   if (!version || version.head.revision !== undefined) return entry
-  const head = { ...version.head, revision: revisionOf(version.head, entry.modRevision) }
-  return { ...entry, value: encodeRecord(head, version.value) }
+  const head = { ...version.head, revision: versionRevisionOf(version.head, entry.modRevision) }
+  return { ...entry, value: encodeHistoryRecord(head, version.value) }
 }
 
 function firstLine(record: Uint8Array): unknown {

@@ -3,7 +3,7 @@ import { FAMILY, kvKey, parseHistoryKey, SENTINEL_RULES_PREFIX } from '../key-sc
 import { HISTORY_LIMITS, SENTINEL_RULE_LIMITS } from '../limits.ts'
 import { packValue } from '../view/packed-value.ts'
 import type { Reducer } from '../view/reducer.ts'
-import { decodeRule, decodeVersion, revisionOf } from './history-record.ts'
+import { decodeRule, decodeVersion, versionRevisionOf } from './history-record.ts'
 import type { StoredVersion } from './versions.ts'
 
 /** Keeps so many earlier versions of each user's key below a prefix. */
@@ -68,7 +68,7 @@ export class HistoryTable implements Reducer {
     const decoded = decodeVersion(record)
     if (!place || !decoded) return
     const { atMs, principal, bearer, bytes } = decoded.head
-    const revision = revisionOf(decoded.head, modRevision)
+    const revision = versionRevisionOf(decoded.head, modRevision)
     const value = decoded.value && packValue(decoded.value)
     const cost = record.length + Math.max(HISTORY_LIMITS.bytesEach, key.length)
     const versions = this.#bySubject.get(place.subject) ?? new Map<string, StoredVersion>()

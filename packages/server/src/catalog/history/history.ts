@@ -6,7 +6,7 @@ import { HISTORY_LIMITS } from '../limits.ts'
 import { unavailable } from '../refusals.ts'
 import { drawUuid } from '../uuid.ts'
 import type { ViewTables } from '../view/tables.ts'
-import { encodeRecord } from './history-record.ts'
+import { encodeHistoryRecord } from './history-record.ts'
 import { editsOf, planVersions, type Edit, type Known, type Subjects } from './plan-versions.ts'
 import { Trimmer } from './trimmer.ts'
 import { historyOf, type Version } from './versions.ts'
@@ -60,7 +60,7 @@ export class History {
     const write: Operation =
       versions === undefined
         ? { kind: 'delete', key }
-        : { kind: 'put', key, value: encodeRecord({ versions }) }
+        : { kind: 'put', key, value: encodeHistoryRecord({ versions }) }
     const { revision } = await this.#core.commit({ compares: [], then: [write] })
     const isBehind = !(await this.#core.waitForView(revision))
     const subjects = [...this.#core.tables.history.subjects()]

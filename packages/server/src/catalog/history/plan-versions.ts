@@ -11,7 +11,7 @@ import { versionKey } from '../key-schema.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import type { HeldKey } from '../view/kv-table.ts'
 import { unpackValue } from '../view/packed-value.ts'
-import { encodeRecord, type Bearer } from './history-record.ts'
+import { encodeHistoryRecord, type Bearer } from './history-record.ts'
 import type { HistoryTable } from './history-table.ts'
 import { changesOf, describes } from './versions.ts'
 
@@ -89,12 +89,16 @@ export function planVersions(
   // Time and principal have priority over a value, which the next change can still copy.
   const heads = edits.flatMap(({ branch, subject, value, isVersion }) => {
     const head = value ? { ...signed, bytes: value.length } : signed
-    const put = { kind: 'put', key: versionKey(subject, id), value: encodeRecord(head) } as const
+    const put = {
+      kind: 'put',
+      key: versionKey(subject, id),
+      value: encodeHistoryRecord(head),
+    } as const
     return isVersion && room.takes(operationBytes(put), 1) ? [{ branch, put, head, value }] : []
   })
   for (const { branch, put, head, value } of heads) {
     const isWhole = value && room.takes(value.length, 0)
-    added[branch].push(isWhole ? { ...put, value: encodeRecord(head, value) } : put)
+    added[branch].push(isWhole ? { ...put, value: encodeHistoryRecord(head, value) } : put)
   }
   const before = new Map<string, Operation>()
   let copiedBytes = 0
@@ -141,7 +145,10 @@ function copyOf(subject: string, { table, subjects }: Known): Operation | undefi
     kind: 'put',
     // Nodes that copy the same value write the same record.
     key: record?.key ?? versionKey(subject, String(revision)),
-    value: encodeRecord({ revision, ...signed, bytes: held.value.length }, unpackValue(held.value)),
+    value: encodeHistoryRecord(
+      { revision, ...signed, bytes: held.value.length },
+      unpackValue(held.value),
+    ),
   }
 }
 

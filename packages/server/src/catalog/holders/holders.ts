@@ -55,7 +55,7 @@ export interface LockedKey {
   readonly session: KeySession
 }
 
-export interface Page<Item> {
+export interface HolderPage<Item> {
   readonly items: Item[]
   readonly more: boolean
 }
@@ -71,7 +71,7 @@ export class Holders {
   }
 
   /** Returns leases and sessions, sorted as `HolderPlace` says. */
-  list(query: HolderQuery): Promise<Page<Holder>> {
+  list(query: HolderQuery): Promise<HolderPage<Holder>> {
     const core = this.#core
     return this.#page<LeaseMeta | Session, Holder>(
       query.limit,
@@ -87,7 +87,7 @@ export class Holders {
   }
 
   /** Ends up to `HOLDERS_ENDED` holders of an owner, and returns them. */
-  async end(query: OwnerQuery): Promise<Page<HolderPlace>> {
+  async end(query: OwnerQuery): Promise<HolderPage<HolderPlace>> {
     await this.#core.readable({ consistency: 'linearizable' })
     const { items, more } = await this.list({ ...query, namePrefix: '', limit: HOLDERS_ENDED })
     const { ended, hasFailed } = await endEach(this.#enders, items, query)
@@ -95,7 +95,7 @@ export class Holders {
   }
 
   /** Returns the keys that sessions hold, sorted. */
-  keys(query: LockedKeyQuery): Promise<Page<LockedKey>> {
+  keys(query: LockedKeyQuery): Promise<HolderPage<LockedKey>> {
     const { session, mayRead } = query
     const sessionOf = keySessions(this.#core.tables, query)
     return this.#page<readonly [string, string], LockedKey>(
@@ -161,7 +161,7 @@ export class Holders {
     limit: number,
     rowsAfter: (last: Row | undefined) => Iterable<Row>,
     itemOf: (row: Row) => Item | undefined,
-  ): Promise<Page<Item>> {
+  ): Promise<HolderPage<Item>> {
     const slices = new Slices(this.#core.options.clock)
     const items: Item[] = []
     for (let last: Row | undefined; ; await slices.pause()) {

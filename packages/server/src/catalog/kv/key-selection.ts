@@ -25,7 +25,9 @@ export class KeySelection {
   /** `has` must depend only on which of the prefixes a key starts with. */
   constructor(prefixes: readonly string[], has: (key: string) => boolean) {
     this.has = has
-    const borders = new Set(prefixes.flatMap((prefix) => [prefix, endOf(prefix) ?? prefix]))
+    const borders = new Set(
+      prefixes.flatMap((prefix) => [prefix, textAfterPrefix(prefix) ?? prefix]),
+    )
     this.#borders = [...borders].sort(compareKeys)
   }
 
@@ -38,13 +40,13 @@ export class KeySelection {
   rangesBelow(prefix: string): KeyRange[] {
     const inner = this.#borders.filter((border) => border !== prefix && border.startsWith(prefix))
     return [prefix, ...inner].flatMap((from, at) =>
-      this.has(from) ? [{ from, to: inner[at] ?? endOf(prefix) }] : [],
+      this.has(from) ? [{ from, to: inner[at] ?? textAfterPrefix(prefix) }] : [],
     )
   }
 }
 
 /** Returns the first text after all that start with a prefix; undefined if there is none. */
-export function endOf(prefix: string): string | undefined {
+export function textAfterPrefix(prefix: string): string | undefined {
   const points = Array.from(prefix, (character) => character.codePointAt(0) ?? 0)
   const at = points.findLastIndex((point) => point < LAST_CODE_POINT)
   const last = points[at]

@@ -74,7 +74,7 @@ export class KvFeed {
   #deleted: DeletedKeys | undefined
 
   constructor(limits?: RingLimits) {
-    this.#ring = new ChangeRing(bytesOf, limits)
+    this.#ring = new ChangeRing(sizeOfChange, limits)
   }
 
   /** Kept from the first use on, starting with the recent changes. */
@@ -126,7 +126,7 @@ export class KvFeed {
     // One pass, since a delete by prefix may remove thousands of keys that each have a listener.
     const byPrefix = new Map<string, KeptChange[]>()
     for (const change of changes) {
-      for (const prefix of this.#listeners.prefixesOf(keyOf(change))) {
+      for (const prefix of this.#listeners.prefixesOf(changedKeyOf(change))) {
         const known = byPrefix.get(prefix)
         if (known) known.push(change)
         else byPrefix.set(prefix, [change])
@@ -145,7 +145,7 @@ export function changesKey({ puts, deletes }: KvChanges, key: string): boolean {
 }
 
 /** Converts an entry of the engine to what users see. */
-export function presentEntry(entry: KeyValue): KeyValue {
+export function toUserEntry(entry: KeyValue): KeyValue {
   const { key, value, createRevision, modRevision, lease } = entry
   return { key: userKey(key), value, createRevision, modRevision, lease }
 }
@@ -154,7 +154,7 @@ function changesBelow(stored: string, changes: RevisionChanges<KeptChange>): KvC
   const puts: KeyValue[] = []
   const deletes: string[] = []
   for (const change of changes.changes) {
-    if (!keyOf(change).startsWith(stored)) continue
+    if (!changedKeyOf(change).startsWith(stored)) continue
     if (typeof change === 'string') deletes.push(userKey(change))
     else puts.push(presentHeld(change))
   }
@@ -162,10 +162,10 @@ function changesBelow(stored: string, changes: RevisionChanges<KeptChange>): KvC
   return { revision: changes.revision, puts, deletes }
 }
 
-function keyOf(change: KeptChange): string {
+function changedKeyOf(change: KeptChange): string {
   return typeof change === 'string' ? change : change.key
 }
 
-function bytesOf(change: KeptChange): number {
+function sizeOfChange(change: KeptChange): number {
   return typeof change === 'string' ? change.length : change.key.length + change.value.length
 }

@@ -7,7 +7,7 @@
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { kvKey, userKey } from '../key-schema.ts'
-import { endOf, type KeySelection } from './key-selection.ts'
+import { textAfterPrefix, type KeySelection } from './key-selection.ts'
 import type { LeaseFilter } from '../leases/find-lease.ts'
 import { KV_LIMITS } from '../limits.ts'
 import type { KeySession } from '../sessions/sessions.ts'
@@ -46,7 +46,7 @@ export function listKeys(table: KvTable, query: KvQuery): KvPage {
   const words = [...new Set(query.contains?.toLowerCase().match(/\S+/g))]
   const page = { entries: [] as KeyValue[], folders: [] as string[], last: after }
   const afterFolder = after === undefined ? undefined : folderOf(after, query)
-  let from = afterFolder === undefined ? (after ?? prefix) : endOf(afterFolder)
+  let from = afterFolder === undefined ? (after ?? prefix) : textAfterPrefix(afterFolder)
   if (from !== undefined && compareKeys(from, prefix) < 0) from = prefix
   let read = 0
   while (from !== undefined) {
@@ -72,7 +72,7 @@ export function listKeys(table: KvTable, query: KvQuery): KvPage {
       else {
         page.folders.push(folder)
         page.last = folder
-        from = endOf(folder)
+        from = textAfterPrefix(folder)
         break
       }
     }

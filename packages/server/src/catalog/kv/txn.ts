@@ -12,7 +12,7 @@ import type { Compare, Operation, OperationResult, KeyValue } from '../engine.ts
 import { firstBelow } from '../engine/key-order.ts'
 import type { History, Signed } from '../history/history.ts'
 import { kvKey, userKey } from '../key-schema.ts'
-import { presentEntry } from './kv-feed.ts'
+import { toUserEntry } from './kv-feed.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
 import { useLeases } from '../leases/lease-use.ts'
 import { KV_LIMITS, TXN_LIMITS } from '../limits.ts'
@@ -193,7 +193,7 @@ function presentResult(result: OperationResult | undefined, revision: number): T
   invariant(result !== undefined, 'an engine answers every operation')
   if (result.kind === 'put') return { put: { modRevision: revision } }
   if (result.kind === 'deleted') return { deleted: result.count }
-  return { get: result.entry ? presentEntry(result.entry) : null }
+  return { get: result.entry ? toUserEntry(result.entry) : null }
 }
 
 function twice(stored: string): RegistryError {

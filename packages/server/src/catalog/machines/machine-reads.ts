@@ -24,7 +24,7 @@ const SHARING_MAX = 64
 const ONLY_AT_HOME = { ip: null, addresses: null, status: null, sleep: null, deadSince: null }
 
 /** The namespaces of a caller with limited rights. */
-export interface Viewer {
+export interface PathRights {
   readonly mayRead: AmongPaths
   readonly mayWrite: AmongPaths
 }
@@ -46,7 +46,7 @@ export class MachineReads {
   }
 
   /** Returns every row of a hostname. */
-  find(hostname: string, viewer?: Viewer): readonly Resource[] {
+  find(hostname: string, viewer?: PathRights): readonly Resource[] {
     const rows = this.#seen(this.#core.tables.hosts.rows(hostname), viewer)
     return rows.map((row) => this.#present(row))
   }
@@ -55,7 +55,7 @@ export class MachineReads {
    * Returns the rows of a hostname by their path, and those of guests last and without their address
    * and status.
    */
-  describe(hostname: string, viewer?: Viewer): readonly Resource[] {
+  describe(hostname: string, viewer?: PathRights): readonly Resource[] {
     const rows = this.#seen(this.#core.tables.hosts.rows(hostname), viewer)
     const home = this.#homeRows(rows, viewer)
     const guests = rows
@@ -72,7 +72,7 @@ export class MachineReads {
    * Returns the home rows of the machine that a name in lower case stands for. A hostname that
    * differs only in case comes before other spellings, and lower case before capitals.
    */
-  lookUp(name: string, viewer?: Viewer): readonly Resource[] {
+  lookUp(name: string, viewer?: PathRights): readonly Resource[] {
     const all = this.#seen(this.#core.tables.hosts.spelled(name), viewer)
     const same = all.filter((row) => hostnameOf(row).toLowerCase() === name)
     const home = this.#homeRows(same.length > 0 ? same : all, viewer)
@@ -81,14 +81,14 @@ export class MachineReads {
   }
 
   /** Returns the sorted hostnames of the rows that have an address in their `ip`. */
-  namesAt(ip: string, viewer?: Viewer): readonly string[] {
+  namesAt(ip: string, viewer?: PathRights): readonly string[] {
     const rows = this.#core.tables.ips.rows(ip)
     if (rows.size > SHARING_MAX) return []
     return [...new Set(this.#seen([...rows], viewer).map(hostnameOf))].sort()
   }
 
   /** Whether a name is the end of a hostname with further labels. */
-  hasBelow(name: string, viewer?: Viewer): boolean {
+  hasBelow(name: string, viewer?: PathRights): boolean {
     const rows = this.#core.tables.hosts.below(name)
     return rows.size > BELOW_MAX || this.#seen([...rows], viewer).length > 0
   }
@@ -97,7 +97,7 @@ export class MachineReads {
    * Returns the namespaces of a machine and the rules in them. For a new machine, these are the ones
    * in which it would be placed. Throws `limit_exceeded`.
    */
-  agentRules(hostname: string, viewer?: Pick<Viewer, 'mayWrite'>): AgentRules {
+  agentRules(hostname: string, viewer?: Pick<PathRights, 'mayWrite'>): AgentRules {
     const { tables, placement } = this.#core
     const { namespaces, resources, hosts } = tables
     const rows = hosts.rows(hostname)
@@ -109,13 +109,13 @@ export class MachineReads {
       .sort()
       .map((nsId) => ({ nsId, hostname }))
     const home = this.#home(places, viewer)
-    const countOf = (some: readonly Place[]): number =>
+    const countOf = (some: readonly MachineInLeaf[]): number =>
       some.reduce((sum, { nsId }) => sum + resources.countOf(AGENT_RULE, nsId), 0)
     // Otherwise a guest could keep all rules from the agent.
     const sent = countOf(places) > AGENT_RULES_MAX ? home : places
     const count = countOf(sent)
     if (count > AGENT_RULES_MAX) throw limitExceeded('rules of a machine', AGENT_RULES_MAX, count)
-    const pathsOf = (some: readonly Place[]): string[] =>
+    const pathsOf = (some: readonly MachineInLeaf[]): string[] =>
       some.map(({ nsId }) => this.#reads.pathOf(nsId)).sort()
     return {
       namespaces: pathsOf(places),
@@ -126,13 +126,16 @@ export class MachineReads {
     }
   }
 
-  #homeRows(rows: readonly ResourceRow[], viewer: Viewer | undefined): readonly ResourceRow[] {
+  #homeRows(rows: readonly ResourceRow[], viewer: PathRights | undefined): readonly ResourceRow[] {
     const places = rows.map((row) => ({ row, nsId: row.nsId, hostname: hostnameOf(row) }))
     return this.#home(places, viewer).map(({ row }) => row)
   }
 
   /** The leaves that the viewer may write, or else those whose rule finds the machine, or else all. */
-  #home<T extends Place>(places: readonly T[], viewer?: Pick<Viewer, 'mayWrite'>): readonly T[] {
+  #home<T extends MachineInLeaf>(
+    places: readonly T[],
+    viewer?: Pick<PathRights, 'mayWrite'>,
+  ): readonly T[] {
     const { options, tables, placement } = this.#core
     if (places.length < 2 || options.hasPrincipals !== true) return places
     const own = places.filter(({ nsId }) => viewer?.mayWrite(this.#reads.pathOf(nsId)))
@@ -143,7 +146,7 @@ export class MachineReads {
     return placed.length > 0 ? placed : places
   }
 
-  #seen(rows: readonly ResourceRow[], viewer: Viewer | undefined): readonly ResourceRow[] {
+  #seen(rows: readonly ResourceRow[], viewer: PathRights | undefined): readonly ResourceRow[] {
     return viewer ? rows.filter(({ nsId }) => viewer.mayRead(this.#reads.pathOf(nsId))) : rows
   }
 
@@ -152,7 +155,7 @@ export class MachineReads {
   }
 }
 
-interface Place {
+interface MachineInLeaf {
   readonly nsId: string
   readonly hostname: string
 }

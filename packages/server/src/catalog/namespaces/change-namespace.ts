@@ -15,7 +15,13 @@ import {
   type NamespaceWrite,
 } from './namespace-write.ts'
 import { asParent, freeContent, otherKind, SAME_KIND } from './change-kind.ts'
-import { checkComment, checkDepth, checkKind, checkMatch, checkName } from './namespace-checks.ts'
+import {
+  checkComment,
+  checkDepth,
+  checkKind,
+  checkMatch,
+  checkNamespaceName,
+} from './namespace-checks.ts'
 import { presentNode } from './present-node.ts'
 import { ROOT_ID, type NamespaceKind, type NamespaceRecord } from './namespace-record.ts'
 import type { NamespaceNode } from './namespace-table.ts'
@@ -39,7 +45,8 @@ export async function changeNamespace(
   given: NamespacePatch,
 ): Promise<NamespaceWritten> {
   const { core, reads } = write
-  const patch = given.name === undefined ? given : { ...given, name: checkName(core, given.name) }
+  const patch =
+    given.name === undefined ? given : { ...given, name: checkNamespaceName(core, given.name) }
   if (patch.kind !== undefined) checkKind(patch.kind)
   if (patch.comment !== undefined) checkComment(patch.comment)
   if (patch.ifRevision !== undefined) checkRevision('ifRevision', patch.ifRevision)

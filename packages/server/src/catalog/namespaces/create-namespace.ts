@@ -11,7 +11,13 @@ import {
 } from './namespace-write.ts'
 import { asParent, freeContent } from './change-kind.ts'
 import { drawUuid } from '../uuid.ts'
-import { checkComment, checkDepth, checkKind, checkMatch, checkName } from './namespace-checks.ts'
+import {
+  checkComment,
+  checkDepth,
+  checkKind,
+  checkMatch,
+  checkNamespaceName,
+} from './namespace-checks.ts'
 import { presentNode } from './present-node.ts'
 import type { FirstContent, TemplateCopies } from './template-copies.ts'
 import type { NamespaceRecord, NamespaceKind } from './namespace-record.ts'
@@ -29,7 +35,7 @@ export async function createNamespace(
   { name: given, kind, match, comment = '', ...content }: NewNamespace,
 ): Promise<NamespaceWritten> {
   const { core, reads } = write
-  const name = checkName(core, given)
+  const name = checkNamespaceName(core, given)
   checkKind(kind)
   checkComment(comment)
   const fields = { name, kind, match: checkMatch(match), comment }

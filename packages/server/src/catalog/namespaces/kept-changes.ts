@@ -107,7 +107,7 @@ function keepRows(list: ChangedList, place: NamespacePlace): KeptRows {
 }
 
 /** The ids of the namespace and of those above it, before and after the change. */
-export function linesOf(kept: KeptChange): readonly (readonly string[])[] {
+export function ancestriesOf(kept: KeptChange): readonly (readonly string[])[] {
   return kept.kind === 'moved' ? [kept.from.line, kept.place.line] : [kept.place.line]
 }
 

@@ -22,7 +22,7 @@ const SPLIT_VOWELS = /[\u0e33\u0eb3]/g
 const EARLIER_NAME = /^[a-z0-9-]+$/
 
 /** Returns the name as it is stored: in NFC, so that it has one spelling. */
-export function checkName(core: Releases, given: string): string {
+export function checkNamespaceName(core: Releases, given: string): string {
   const { nameCharacters } = NAMESPACE_LIMITS
   const name = given.normalize()
   const { length } = Array.from(name)

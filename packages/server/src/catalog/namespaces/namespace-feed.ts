@@ -4,7 +4,7 @@ import type { NamespaceTable } from './namespace-table.ts'
 import {
   bytesOfKept,
   keepChanges,
-  linesOf,
+  ancestriesOf,
   presentChange,
   type KeptChange,
   type TreeChanges,
@@ -85,7 +85,7 @@ function changesAt(
   const own = line.at(-1) ?? ''
   const heard = changes.filter(
     (kept) =>
-      linesOf(kept).some((other) => other.includes(own)) ||
+      ancestriesOf(kept).some((other) => other.includes(own)) ||
       // A move above the namespace moves it too.
       (kept.kind === 'moved' && line.includes(kept.node.id)),
   )

@@ -20,7 +20,7 @@ import { planRows } from '../resources/row-commit.ts'
 import { RowDraft } from '../resources/row-draft.ts'
 import { KNOWN_TYPES } from './known-types.ts'
 import { SchemaChecks } from './schema-checks.ts'
-import { sentenceOf } from './schema-words.ts'
+import { violationSentence } from './schema-words.ts'
 import { encodeType, type TypeRecord } from './type-record.ts'
 
 /** The number of resources that an error lists. */
@@ -105,7 +105,7 @@ export class DescribeType {
     }
     const [first] = misfits
     if (!first) return
-    const message = `Some resources of the type "${become.type}" do not fit the new description, such as ${first.id} in "${first.ns}": ${sentenceOf(first)}.`
+    const message = `Some resources of the type "${become.type}" do not fit the new description, such as ${first.id} in "${first.ns}": ${violationSentence(first)}.`
     const resources = misfits.map((misfit) => ({ ...misfit }))
     throw new RegistryError('schema_violation', message, {
       details: { path: first.path, resources },

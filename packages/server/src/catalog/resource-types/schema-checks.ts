@@ -4,8 +4,8 @@ import type { Properties } from '../resources/resource-record.ts'
 import type { ResourceTable } from '../resources/resource-table.ts'
 import { AGENT_RULE } from './known-types.ts'
 import type { ResourceType } from './type-table.ts'
-import { compileSchema, type Schema } from './schema.ts'
-import { sentenceOf, type Misfit } from './schema-words.ts'
+import { compileSchema, type CompiledSchema } from './schema.ts'
+import { violationSentence, type SchemaViolation } from './schema-words.ts'
 
 /**
  * Checks resources when they are written: against the schemas of their types, which are compiled when
@@ -13,10 +13,13 @@ import { sentenceOf, type Misfit } from './schema-words.ts'
  */
 export class SchemaChecks {
   /** By the schema object of the view. A changed schema is another object. */
-  readonly #compiled = new WeakMap<object, Schema>()
+  readonly #compiled = new WeakMap<object, CompiledSchema>()
 
   /** Returns undefined if the properties fit. */
-  misfit({ schema }: Pick<ResourceType, 'schema'>, properties: Properties): Misfit | undefined {
+  misfit(
+    { schema }: Pick<ResourceType, 'schema'>,
+    properties: Properties,
+  ): SchemaViolation | undefined {
     if (typeof schema !== 'object' || schema === null) return undefined
     const known = this.#compiled.get(schema)
     if (known) return known(properties)
@@ -30,7 +33,7 @@ export class SchemaChecks {
     const misfit = this.misfit(type, properties)
     if (!misfit) return
     const { path, reason } = misfit
-    const message = `The resource does not fit the description of the type ${type.type}: ${sentenceOf(misfit)}.`
+    const message = `The resource does not fit the description of the type ${type.type}: ${violationSentence(misfit)}.`
     throw new RegistryError('schema_violation', message, { details: { path, reason } })
   }
 }

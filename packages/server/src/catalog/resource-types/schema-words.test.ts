@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { compileSchema } from './schema.ts'
-import { sentenceOf } from './schema-words.ts'
+import { violationSentence } from './schema-words.ts'
 
 const SIZE = { pattern: '^[0-9]+U$', description: 'The height in rack units.', examples: ['42U'] }
 const of = (size: unknown) => ({ properties: { size } })
@@ -55,7 +55,7 @@ test.each<[object, string]>([
   ],
 ])('explains why a resource does not fit %j', (schema, sentence) => {
   const misfit = compileSchema(schema)({ size: 'big' })
-  expect(misfit && sentenceOf(misfit)).toBe(sentence)
+  expect(misfit && violationSentence(misfit)).toBe(sentence)
 })
 
 test.each<[object, string]>([

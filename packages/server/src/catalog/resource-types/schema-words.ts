@@ -8,7 +8,7 @@
 import type { ErrorObject } from 'ajv/dist/2020.js'
 
 /** Where and why properties do not fit. */
-export interface Misfit {
+export interface SchemaViolation {
   /** A JSON pointer into the properties. */
   readonly path: string
   readonly reason: string
@@ -31,7 +31,7 @@ const TYPES: Readonly<Record<string, string>> = {
 }
 
 /** Explains why properties were rejected. The errors come from a validator in verbose mode. */
-export function misfitOf(errors: readonly ErrorObject[]): Misfit {
+export function misfitOf(errors: readonly ErrorObject[]): SchemaViolation {
   // The error of a union follows those of its alternatives, of which no single one is the reason.
   const error = errors.findLast(({ keyword }) => UNIONS.has(keyword)) ?? errors[0]
   if (!error) return { path: '', reason: OTHER_FORM }
@@ -44,7 +44,7 @@ export function misfitOf(errors: readonly ErrorObject[]): Misfit {
   const about = typeof missing === 'string' ? fieldsOf(schema['properties'])[missing] : schema
   const isAllowed = name === missing || error.propertyName !== undefined
   const subject = error.propertyName === undefined ? '' : 'has a name that '
-  const reason = UNIONS.has(error.keyword) ? ofUnion(error, errors) : reasonOf(error)
+  const reason = UNIONS.has(error.keyword) ? ofUnion(error, errors) : violationWords(error)
   return {
     path: error.instancePath + step,
     reason: subject + reason + (isAllowed ? noteOf(fieldsOf(about)) : ''),
@@ -52,7 +52,7 @@ export function misfitOf(errors: readonly ErrorObject[]): Misfit {
 }
 
 /** Returns a sentence without its full stop, such as `the property "size" is required`. */
-export function sentenceOf({ path, reason }: Misfit): string {
+export function violationSentence({ path, reason }: SchemaViolation): string {
   if (path === '') return `the resource ${reason}`
   return `the property "${unescapePointer(path.slice(1))}" ${reason}`
 }
@@ -62,12 +62,12 @@ export function faultOfSchema([error]: readonly ErrorObject[]): string {
   if (!error) return 'it does not follow JSON Schema 2020-12'
   const { type } = error.params as Fields
   const words = [type].flat().map((each) => TYPES[String(each)] ?? String(each))
-  const reason = error.keyword === 'type' ? `must be ${words.join(' or ')}` : reasonOf(error)
+  const reason = error.keyword === 'type' ? `must be ${words.join(' or ')}` : violationWords(error)
   const where = error.instancePath.slice(1).replaceAll('/', '.')
   return `"${where}" ${reason === OTHER_FORM ? 'does not follow JSON Schema 2020-12' : reason}`
 }
 
-function reasonOf({ keyword, params, parentSchema, instancePath }: ErrorObject): string {
+function violationWords({ keyword, params, parentSchema, instancePath }: ErrorObject): string {
   const { limit, property, type, multipleOf, allowedValue, allowedValues } = params as Fields
   switch (keyword) {
     case 'required':
@@ -131,7 +131,7 @@ function ofUnion(union: ErrorObject, errors: readonly ErrorObject[]): string {
     .filter(({ keyword }) => !UNIONS.has(keyword) && keyword !== 'propertyNames')
     .map((error) => {
       const misfit = misfitOf([error])
-      return misfit.path === union.instancePath ? `it ${misfit.reason}` : sentenceOf(misfit)
+      return misfit.path === union.instancePath ? `it ${misfit.reason}` : violationSentence(misfit)
     })
   return `fits no alternative of the schema: ${[...new Set(reasons)].join(', or ')}`
 }

@@ -11,10 +11,10 @@ import { isObject } from '../engine/json-value.ts'
 import { PatternCache } from '../patterns/patterns.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import { checkSchemaShape, refused } from './schema-weight.ts'
-import { faultOfSchema, misfitOf, type Misfit } from './schema-words.ts'
+import { faultOfSchema, misfitOf, type SchemaViolation } from './schema-words.ts'
 import { retyped, type TypedValues } from './typed-values.ts'
 
-export type Schema = (properties: Properties) => Misfit | undefined
+export type CompiledSchema = (properties: Properties) => SchemaViolation | undefined
 
 const patterns = new PatternCache()
 
@@ -46,7 +46,7 @@ const DIALECT = 'https://json-schema.org/draft/2020-12/schema'
 const META = new Ajv2020(OPTIONS)
 
 /** Throws `invalid_argument` with the reason, or `limit_exceeded`. */
-export function compileSchema(schema: unknown): Schema {
+export function compileSchema(schema: unknown): CompiledSchema {
   if (!isObject(schema)) {
     throw refused('it must be a JSON object')
   }

@@ -24,7 +24,7 @@ export function retyped(
   for (const error of errors) {
     const name = unescapePointer(error.instancePath.slice(1))
     const text = values[name]
-    const value = typeof text === 'string' ? valueOf(text) : undefined
+    const value = typeof text === 'string' ? parseScalar(text) : undefined
     if (value === undefined || !typesOf(error).includes(typeof value)) continue
     changed ??= { ...values }
     changed[name] = value
@@ -32,7 +32,7 @@ export function retyped(
   return changed
 }
 
-function valueOf(text: string): number | boolean | undefined {
+function parseScalar(text: string): number | boolean | undefined {
   if (BOOLEAN.test(text)) return text.toLowerCase() === 'true'
   return NUMBER.test(text) && Number.isFinite(Number(text)) ? Number(text) : undefined
 }

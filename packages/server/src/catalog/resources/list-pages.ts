@@ -11,20 +11,20 @@ import type { NamespaceNode, NamespaceTable } from '../namespaces/namespace-tabl
 import { presentRow, type Resource } from './present-row.ts'
 import type { ResourceTable } from './resource-table.ts'
 
-export interface PageQuery {
+export interface ResourcePageQuery {
   readonly type: string
   readonly after: string | undefined
   readonly limit: number
   readonly among: AmongPaths | undefined
 }
 
-export interface Page {
+export interface ResourcePage {
   readonly resources: readonly Resource[]
   readonly next: string | undefined
 }
 
 /** A namespace with its path. */
-export interface Place {
+export interface NodeAtPath {
   readonly node: NamespaceNode
   readonly path: string
 }
@@ -37,7 +37,11 @@ interface Cursor {
 const BETWEEN = ' '
 
 /** Reads namespaces one after another until the page is full. */
-export function pageOf(table: ResourceTable, places: Iterable<Place>, query: PageQuery): Page {
+export function resourcePageOf(
+  table: ResourceTable,
+  places: Iterable<NodeAtPath>,
+  query: ResourcePageQuery,
+): ResourcePage {
   const { type, limit, among } = query
   const cursor = parseCursor(query.after)
   const resources: Resource[] = []
@@ -59,7 +63,7 @@ export function* leavesFrom(
   namespaces: NamespaceTable,
   node: NamespaceNode,
   after: string | undefined,
-): Generator<Place, void, undefined> {
+): Generator<NodeAtPath, void, undefined> {
   const cursor = parseCursor(after)
   const names = cursor ? namesBelow(namespaces.path(node), cursor.path) : []
   for (const found of namespaces.belowFrom(node, names)) {

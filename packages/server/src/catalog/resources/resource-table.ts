@@ -89,7 +89,7 @@ export class ResourceTable implements Reducer {
     const row: ResourceRow = {
       nsId: list.nsId,
       type: list.type,
-      key: keyOf(name.key, properties),
+      key: sharedKeyText(name.key, properties),
       id,
       properties,
       revision: entry.modRevision,
@@ -219,7 +219,7 @@ function drop(lists: Map<string, Map<string, List>>, outer: string, inner: strin
 }
 
 /** The key is nearly always the value of a property, so reuse that string. */
-function keyOf(key: string, properties: Properties): string {
+function sharedKeyText(key: string, properties: Properties): string {
   for (const name in properties) if (properties[name] === key) return properties[name]
   return ownText(key)
 }

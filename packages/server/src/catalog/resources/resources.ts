@@ -23,7 +23,7 @@ import {
 } from './resource-writes.ts'
 import { presentRow, type Resource } from './present-row.ts'
 import type { ResourceWritten, RowWriter } from './row-writer.ts'
-import { leavesFrom, pageOf, type Page } from './list-pages.ts'
+import { leavesFrom, resourcePageOf, type ResourcePage } from './list-pages.ts'
 import type { ResourceRow } from './resource-index.ts'
 import type { RowWrite } from './row-attempt.ts'
 
@@ -78,7 +78,7 @@ export class Resources {
       readonly limit: number
       readonly among?: AmongPaths
     },
-  ): Page {
+  ): ResourcePage {
     const { type, ns, template = false, after, limit, among } = query
     if (!(limit >= 1)) throw invalidArgument('The limit must be at least 1.', { field: 'limit' })
     const { core, reads } = this.#options
@@ -86,8 +86,8 @@ export class Resources {
     const node = reads.get(ns)
     const page = { type, after, limit, among }
     return template
-      ? pageOf(templates, [{ node, path: ns }], page)
-      : pageOf(resources, leavesFrom(namespaces, node, after), page)
+      ? resourcePageOf(templates, [{ node, path: ns }], page)
+      : resourcePageOf(resources, leavesFrom(namespaces, node, after), page)
   }
 
   /** Returns the rows of an id, one for each namespace that has it. */

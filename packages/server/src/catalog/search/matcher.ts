@@ -57,6 +57,6 @@ export function namesOf(
 }
 
 /** Returns the value for a name from `namesOf`. */
-export function valueOf({ id, properties }: ResourceRow, name: string): string {
+export function searchedValueOf({ id, properties }: ResourceRow, name: string): string {
   return name === ID_KEY ? id : (properties[name] as string)
 }

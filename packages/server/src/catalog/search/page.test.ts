@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { ResourceRow } from '../resources/resource-index.ts'
-import { Page } from './page.ts'
+import { HitCollector } from './page.ts'
 
 const rowOf = (id: string): ResourceRow => ({
   nsId: 'ns',
@@ -18,7 +18,7 @@ test('a page has the rows with the first places after the cursor, in any order o
   const setUps = fc.record({ places, after: fc.integer({ min: -1, max: 60 }), limit: fc.nat(9) })
   fc.assert(
     fc.property(setUps, ({ places, after, limit }) => {
-      const page = new Page(after, limit + 1)
+      const page = new HitCollector(after, limit + 1)
       for (const place of places) page.add(place, rowOf(`${place}`))
       const due = places.filter((place) => place > after).sort((one, other) => one - other)
       const returned = due.slice(0, limit + 1)
@@ -33,7 +33,7 @@ test('a page has the rows with the first places after the cursor, in any order o
 })
 
 test('a row that replaces another takes its place on the page', () => {
-  const page = new Page(-1, 3)
+  const page = new HitCollector(-1, 3)
   for (const place of [2, 1, 3]) page.add(place, rowOf(`before ${place}`))
   page.add(1, rowOf('after 1'))
   const { rows, next } = page.close(() => true)
@@ -42,14 +42,14 @@ test('a row that replaces another takes its place on the page', () => {
 })
 
 test('a page that has lost rows continues after its last place, and an incomplete page ends the search', () => {
-  const page = new Page(-1, 2)
+  const page = new HitCollector(-1, 2)
   for (const place of [1, 2, 3, 4]) page.add(place, rowOf(`${place}`))
   expect(page.close((place) => place !== 2)).toMatchObject({
     rows: [{ id: '1' }, { id: '3' }],
     next: 3,
   })
   expect(page.close(() => false)).toEqual({ rows: [], next: 3 })
-  const short = new Page(-1, 2)
+  const short = new HitCollector(-1, 2)
   short.add(1, rowOf('1'))
   expect(short.close(() => false)).toEqual({ rows: [], next: undefined })
 })

@@ -5,7 +5,7 @@ import { numbersBelow } from './lower-bound.ts'
  * Collects a page: of all rows that were added, those with the first places. Keeps one row more
  * than requested, which shows whether there is another page.
  */
-export class Page {
+export class HitCollector {
   readonly #after: number
   readonly #limit: number
   /** Sorted. */

@@ -14,7 +14,7 @@ import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import type { ViewTables } from '../view/tables.ts'
 import { valueMatcher, type Condition, type SearchMode } from './matcher.ts'
-import { Page } from './page.ts'
+import { HitCollector } from './page.ts'
 import { Scope } from './scope.ts'
 import { cheapestOf, lookUp } from './search-plan.ts'
 
@@ -90,7 +90,7 @@ export class ResourceSearch {
       scope: new Scope({ namespaces, resources, node, type, among }),
       conditions,
       lead: cheapestOf(conditions, source.index, this.#tuning),
-      page: new Page(after === undefined ? -1 : parseCursor(after), limit),
+      page: new HitCollector(after === undefined ? -1 : parseCursor(after), limit),
       work: this.#workFor(ending),
       tuning: this.#tuning,
     })

@@ -1,6 +1,6 @@
 import type { ResourceRow } from '../resources/resource-index.ts'
-import { namesOf, stepsOf, valueOf, type Condition } from './matcher.ts'
-import type { Page } from './page.ts'
+import { namesOf, stepsOf, searchedValueOf, type Condition } from './matcher.ts'
+import type { HitCollector } from './page.ts'
 import type { PlaceSet } from './place-set.ts'
 import type { Scope } from './scope.ts'
 import { STEPS_PER_CHANGE, type SearchIndex } from './search-index.ts'
@@ -40,7 +40,7 @@ export interface SearchRunOptions {
   readonly conditions: readonly Condition[]
   /** The one of them that uses the index. */
   readonly lead: Condition
-  readonly page: Page
+  readonly page: HitCollector
   readonly work: SearchWork
   readonly tuning: SearchTuning
 }
@@ -203,7 +203,7 @@ export class SearchRun {
 
   #fulfils(row: ResourceRow, condition: Condition): boolean {
     for (const name of namesOf(row, condition.asked)) {
-      if (this.test(valueOf(row, name), condition)) return true
+      if (this.test(searchedValueOf(row, name), condition)) return true
     }
     return false
   }
@@ -212,7 +212,7 @@ export class SearchRun {
     for (const condition of this.#patterns) {
       let isFound = false
       for (const name of namesOf(row, condition.asked)) {
-        isFound = this.test(valueOf(row, name), condition)
+        isFound = this.test(searchedValueOf(row, name), condition)
         await this.options.work.step(stepsOf(condition.matcher))
         if (isFound) break
       }
@@ -238,7 +238,8 @@ export class SearchRun {
       const names = namesOf(row, undefined)
       let matched: readonly string[] = []
       for (const one of conditions) {
-        const found = one.asked ?? names.filter((name) => this.test(valueOf(row, name), one))
+        const found =
+          one.asked ?? names.filter((name) => this.test(searchedValueOf(row, name), one))
         matched = matched.length === 0 ? found : [...new Set([...matched, ...found])]
         if (one.matcher.mode === 'regex') await work.step(stepsOf(one.matcher) * names.length)
       }

@@ -2,7 +2,7 @@ import type { CatalogCore } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { sentinelKey, type SentinelPlace } from '../key-schema.ts'
-import { encodeRecord, type SentinelRecord, type StoredMachine } from './sentinel-table.ts'
+import { encodeSentinelRecord, type SentinelRecord, type StoredMachine } from './sentinel-table.ts'
 
 type Apps = ReadonlyMap<string, ReadonlyMap<string, StoredMachine>>
 
@@ -33,7 +33,7 @@ export class SentinelMachines {
   ): Promise<void> {
     const key = sentinelKey(place)
     const write: Operation = record
-      ? { kind: 'put', key, value: encodeRecord(record) }
+      ? { kind: 'put', key, value: encodeSentinelRecord(record) }
       : { kind: 'delete', key }
     const compares = ifRevision === undefined ? [] : [unchanged(key, ifRevision)]
     const { revision } = await this.#core.commit({ compares, then: [write] })

@@ -20,18 +20,23 @@ export interface SentinelRecord {
   readonly seenAtMs?: number | undefined
 }
 
-export function encodeRecord({ hostname, appType, version, seenAtMs }: SentinelRecord): Uint8Array {
+export function encodeSentinelRecord({
+  hostname,
+  appType,
+  version,
+  seenAtMs,
+}: SentinelRecord): Uint8Array {
   return encodeJson({ hostname, appType, version, seenAtMs })
 }
 
-export function decodeRecord(value: Uint8Array): SentinelRecord {
+export function decodeSentinelRecord(value: Uint8Array): SentinelRecord {
   return decodeJson(value) as SentinelRecord
 }
 
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
 export function isSentinelRecord(value: Uint8Array): boolean {
   try {
-    const record = decodeRecord(value) as Partial<SentinelRecord> | null
+    const record = decodeSentinelRecord(value) as Partial<SentinelRecord> | null
     const { hostname, appType, version, seenAtMs } = record ?? {}
     return (
       typeof hostname === 'string' &&
@@ -57,7 +62,7 @@ export class SentinelTable implements Reducer {
   put({ key, value, modRevision }: KeyValue): void {
     const place = parseSentinelKey(key)
     if (!place) return
-    const machine = { ...decodeRecord(value), revision: modRevision }
+    const machine = { ...decodeSentinelRecord(value), revision: modRevision }
     const machines = this.#apps.get(place.app)
     if (machines) machines.set(place.id, machine)
     else this.#apps.set(place.app, new Map([[place.id, machine]]))

@@ -65,7 +65,7 @@ export function isWriteStep({ kind }: Pick<KeyStep, 'kind'>): boolean {
 }
 
 type Outcome = Iterable<MarkedKey> | StepFailure['reason']
-type Step<Kind> = KeyStep & { readonly kind: Kind }
+type KeyStepOf<Kind> = KeyStep & { readonly kind: Kind }
 
 export class KeyDraft {
   /** The keys that each step has written, read or checked. */
@@ -112,7 +112,7 @@ export class KeyDraft {
           ? 'changed'
           : this.#put(step, found, found?.holder)
       case 'acquire':
-        return this.#acquire(step as Step<'acquire'>, found)
+        return this.#acquire(step as KeyStepOf<'acquire'>, found)
       case 'release':
         if (found?.holder !== step.session || !this.#isUsable(step.session)) return 'holder'
         return this.#put(step, found, undefined)
@@ -142,7 +142,7 @@ export class KeyDraft {
     return holds ? [found] : 'holder'
   }
 
-  #acquire(step: Step<'acquire'>, found: MarkedKey | undefined): Outcome {
+  #acquire(step: KeyStepOf<'acquire'>, found: MarkedKey | undefined): Outcome {
     const { tables, nowMs } = this.#source
     if (nowMs < (tables.marks.delays.get(step.key)?.untilMs ?? nowMs)) return 'delayed'
     if (!this.#isUsable(step.session)) return 'session'

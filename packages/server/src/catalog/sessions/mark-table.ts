@@ -64,13 +64,13 @@ export class MarkTable implements Reducer {
 
   get(key: string): MarkedKey | undefined {
     const held = this.#kv.get(kvKey(key))
-    return held && present(held, this.#flags, this.#holds)
+    return held && withMarks(held, this.#flags, this.#holds)
   }
 
   /** Returns a function that presents keys with the marks that they have now. */
   frozen(): (held: HeldKey) => MarkedKey {
     const [flags, holds] = [this.#flags.clone(), this.#holds.clone()]
-    return (held) => present(held, flags, holds)
+    return (held) => withMarks(held, flags, holds)
   }
 
   /** Returns undefined if the flags are 0. */
@@ -157,7 +157,7 @@ export class MarkTable implements Reducer {
   }
 }
 
-function present(held: HeldKey, ofFlags: Marks<'f'>, ofHolds: Marks<'h'>): MarkedKey {
+function withMarks(held: HeldKey, ofFlags: Marks<'f'>, ofHolds: Marks<'h'>): MarkedKey {
   const { key, value, createRevision, modRevision, lease } = presentHeld(held)
   const flags = ifCurrent(ofFlags.get(key), held)?.flags ?? '0'
   const { count: lockCount = 0, holder } = ifCurrent(ofHolds.get(key), held) ?? {}

@@ -8,7 +8,7 @@
 import { limitExceeded } from '@rollcall/protocol/errors'
 import { compareKeys } from '../engine/key-order.ts'
 import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
-import { endOf, KeySelection } from '../kv/key-selection.ts'
+import { textAfterPrefix, KeySelection } from '../kv/key-selection.ts'
 import { MARKED_LIMITS } from '../limits.ts'
 import type { HeldKey, KvTable } from '../view/kv-table.ts'
 import type { ViewTables } from '../view/tables.ts'
@@ -28,7 +28,7 @@ export interface MarkedList extends Iterable<MarkedKey> {
 }
 
 const ALL_KEYS = new KeySelection([], () => true)
-const KV_END = endOf(KV_PREFIX) as string
+const KV_END = textAfterPrefix(KV_PREFIX) as string
 
 /** Returns the ranges of stored keys, each with its first key and the first key after it. */
 export function storedRanges({ prefix, readable = ALL_KEYS }: Below): [string, string][] {

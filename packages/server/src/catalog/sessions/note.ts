@@ -25,15 +25,15 @@ export function noteFields(note: string): Readonly<Record<string, unknown>> {
 export function describedBy(note: string): Described {
   const { Name, Node, TTL } = noteFields(note)
   let ms = 0
-  for (const [, count, unit = ''] of textOf(TTL).matchAll(PART)) {
+  for (const [, count, unit = ''] of wellFormedText(TTL).matchAll(PART)) {
     // The other units are the spellings of microseconds.
     ms += Number(count) * (MS_OF[unit] ?? 1e-3)
   }
   const statedTtlMs = ms > 0 && Number.isFinite(ms) ? Math.round(ms) : undefined
-  return { name: textOf(Name), node: textOf(Node), statedTtlMs }
+  return { name: wellFormedText(Name), node: wellFormedText(Node), statedTtlMs }
 }
 
 /** Replaces lone surrogates. JSON allows them, but names go into cursors, which are UTF-8. */
-function textOf(field: unknown): string {
+function wellFormedText(field: unknown): string {
   return typeof field === 'string' ? Buffer.from(field).toString() : ''
 }

@@ -11,7 +11,7 @@ export interface Session extends SessionRecord, Described {
   readonly createRevision: number
 }
 
-type Place = Pick<Session, 'name' | 'id'>
+type SessionSortKey = Pick<Session, 'name' | 'id'>
 
 export class SessionTable implements Reducer {
   readonly family = FAMILY.session
@@ -22,7 +22,7 @@ export class SessionTable implements Reducer {
   /** The ids of the sessions with each tie. A session stays here until its keys are released. */
   readonly byTie = new Map<string, Set<string>>()
   readonly #records = new Map<string, Session>()
-  readonly #order = new OrderedMap<Place, Session>(undefined, comparePlaces)
+  readonly #order = new OrderedMap<SessionSortKey, Session>(undefined, comparePlaces)
   /** A tree, since `all` copies it in constant time. */
   readonly #living = new OrderedMap<string, Session>(undefined, compareKeys)
   readonly #leases = new Map<string, number>()
@@ -66,7 +66,7 @@ export class SessionTable implements Reducer {
   }
 
   /** Returns the living sessions after a place, sorted by name, then id. */
-  *after(place: Place): Generator<Session, void, undefined> {
+  *after(place: SessionSortKey): Generator<Session, void, undefined> {
     for (const [{ id }, session] of this.#order.entries(place)) {
       if (this.#leases.has(id) && comparePlaces(session, place) > 0) yield session
     }
@@ -126,6 +126,6 @@ export class SessionTable implements Reducer {
   }
 }
 
-function comparePlaces(left: Place, right: Place): number {
+function comparePlaces(left: SessionSortKey, right: SessionSortKey): number {
   return compareKeys(left.name, right.name) || compareKeys(left.id, right.id)
 }

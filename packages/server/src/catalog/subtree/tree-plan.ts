@@ -5,7 +5,7 @@
  */
 
 import type { CatalogCore } from '../catalog-core.ts'
-import { checkComment, checkMatch, checkName } from '../namespaces/namespace-checks.ts'
+import { checkComment, checkMatch, checkNamespaceName } from '../namespaces/namespace-checks.ts'
 import { ROOT_ID } from '../namespaces/namespace-record.ts'
 import type { NamespaceNode, NamespaceTable } from '../namespaces/namespace-table.ts'
 import { invalidParent } from '../refusals.ts'
@@ -37,7 +37,7 @@ export interface TreePlan {
 export function planTree(core: CatalogCore, saved: SavedSubtree, report: SubtreeReport): TreePlan {
   const { namespaces } = core.tables
   const added = (node: SavedNode): PlannedNode => {
-    checkName(core, node.name)
+    checkNamespaceName(core, node.name)
     report.add({ action: 'added', kind: 'namespace', ns: node.path })
     const id = namespaces.get(node.id) ? drawUuid(core.options.random) : node.id
     return { saved: node, id, isNew: true }

@@ -107,11 +107,14 @@ export class UsageTable implements ResourceIndex {
   }
 
   put(row: ResourceRow, before: ResourceRow | undefined): void {
-    this.ledgers.resourceBytes.add(row.nsId, bytesOf(row) - (before ? bytesOf(before) : 0))
+    this.ledgers.resourceBytes.add(
+      row.nsId,
+      sizeOfResource(row) - (before ? sizeOfResource(before) : 0),
+    )
   }
 
   delete(row: ResourceRow): void {
-    this.ledgers.resourceBytes.add(row.nsId, -bytesOf(row))
+    this.ledgers.resourceBytes.add(row.nsId, -sizeOfResource(row))
   }
 
   noteMove(id: string): void {
@@ -155,7 +158,7 @@ function ofGroupRecord({ groups }: Tables, key: string): Amount[] {
   ]
 }
 
-function bytesOf({ properties }: ResourceRow): number {
+function sizeOfResource({ properties }: ResourceRow): number {
   let bytes = RECORD_BYTES
   for (const name in properties) bytes += name.length + (properties[name]?.length ?? 0)
   return bytes

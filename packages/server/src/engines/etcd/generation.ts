@@ -20,7 +20,7 @@ export interface Generation {
 }
 
 /** The current location of the content. */
-export interface Place {
+export interface ContentLocation {
   readonly keyspace: Keyspace
   readonly generation: Generation
 }

@@ -10,7 +10,7 @@ import type { EngineCluster } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { asRefusal, engineFull, EtcdFailure } from './client/etcd-failure.ts'
 import type { EtcdMember, MemberStatus } from './client/messages.ts'
-import { nameOf } from './member-probes.ts'
+import { formatMemberId } from './member-probes.ts'
 import { METHODS } from './client/methods.ts'
 import type { LocalState } from './local-state.ts'
 
@@ -35,7 +35,7 @@ export interface HealthOptions {
 }
 
 /** The state that the current member reports. */
-export interface Seen extends Omit<EngineCluster, 'members'> {
+export interface MemberReport extends Omit<EngineCluster, 'members'> {
   readonly members: readonly EtcdMember[]
   readonly sizeBytes: number
   /** Undefined if there is no quota, or if etcd does not report it. */
@@ -49,7 +49,7 @@ export class Health {
   readonly #listeners = new Set<() => void>()
   #broken: string | undefined
   #fails = 0
-  #seen: Seen | undefined
+  #seen: MemberReport | undefined
   #warned = false
 
   constructor(options: HealthOptions) {
@@ -66,7 +66,7 @@ export class Health {
   }
 
   /** Undefined until etcd has answered. */
-  get seen(): Seen | undefined {
+  get seen(): MemberReport | undefined {
     return this.#seen
   }
 
@@ -138,7 +138,7 @@ export class Health {
 
 export const NO_LEADER = '0'
 
-function shownBy(status: MemberStatus | undefined): Omit<Seen, 'members' | 'term'> {
+function shownBy(status: MemberStatus | undefined): Omit<MemberReport, 'members' | 'term'> {
   if (!status) {
     return { version: '', leader: null, sizeBytes: 0, quotaBytes: undefined, freeBytes: undefined }
   }
@@ -146,7 +146,7 @@ function shownBy(status: MemberStatus | undefined): Omit<Seen, 'members' | 'term
   const quotaBytes = Number(dbSizeQuota) > 0 ? Number(dbSizeQuota) : undefined
   return {
     version,
-    leader: leader === NO_LEADER ? undefined : nameOf(leader),
+    leader: leader === NO_LEADER ? undefined : formatMemberId(leader),
     sizeBytes: Number(dbSize),
     quotaBytes,
     freeBytes: quotaBytes && Math.max(0, quotaBytes - Number(dbSizeInUse)),

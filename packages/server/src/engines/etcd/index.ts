@@ -10,7 +10,7 @@ export { AnyMember } from './member/any-member.ts'
 export { MemberLook, type MemberFacts } from './member/member-look.ts'
 export { isRunningAt } from './member/raft-api.ts'
 export { recoverCatalog } from './member/recover-catalog.ts'
-export { nameOf } from './member-probes.ts'
+export { formatMemberId } from './member-probes.ts'
 export type { EtcdMember } from './client/messages.ts'
 export {
   readCluster,

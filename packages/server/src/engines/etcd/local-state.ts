@@ -18,7 +18,7 @@ import {
   encodeGeneration,
   isAfter,
   type Generation,
-  type Place,
+  type ContentLocation,
 } from './generation.ts'
 import type { Keyspace } from './keyspace.ts'
 import { RESULT, TARGET, type EtcdKeyValue, type TxnResponse } from './client/messages.ts'
@@ -71,7 +71,7 @@ export class LocalState {
   }
 
   /** Throws `unavailable` before the first `ensure`. */
-  get place(): Place {
+  get place(): ContentLocation {
     if (!this.#generation)
       throw unavailable('etcd has not been reached yet; try again later.', 'starting')
     return { keyspace: this.keyspace, generation: this.#generation }

@@ -96,7 +96,7 @@ export function presentMember(
   state: EngineMember['state'],
 ): EngineMember {
   const address = (peerURLs[0] ?? '').replace(/^https?:\/\//, '')
-  return { id: nameOf(ID), name, address, hasVote: !isLearner, state }
+  return { id: formatMemberId(ID), name, address, hasVote: !isLearner, state }
 }
 
 /** Sends no token, since the address may belong to another process. A rejection is an answer too. */
@@ -117,6 +117,6 @@ function isUsable(url: string): boolean {
 }
 
 /** Formats the id of a member as etcd's own tools do. */
-export function nameOf(id: string): string {
+export function formatMemberId(id: string): string {
   return BigInt(id).toString(16)
 }

@@ -8,7 +8,7 @@ import { checkRange, snapshotPages, takePage } from '../../catalog/engine/page.t
 import { RANGE_BYTES } from '../../catalog/engine/limits.ts'
 import type { KeyValue, Lease, Range, RangeQuery, Snapshot } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
-import { toEntry, toLogical, type Generation, type Place } from './generation.ts'
+import { toEntry, toLogical, type Generation, type ContentLocation } from './generation.ts'
 import {
   RESULT,
   TARGET,
@@ -33,7 +33,7 @@ const NOW_MS = 1_000
 interface Found {
   readonly response: RangeResponse
   /** The generation that was read, and the revision of etcd. */
-  readonly place: Place
+  readonly place: ContentLocation
   readonly revision: number
 }
 
@@ -55,7 +55,7 @@ export class Reader {
   }
 
   /** A linearizable read of the generation that is active at that time. */
-  async now(spanIn: (place: Place) => RangeRequest): Promise<Found> {
+  async now(spanIn: (place: ContentLocation) => RangeRequest): Promise<Found> {
     const { client, local } = this.#options
     for (;;) {
       if (!local.isOpen) await local.ensure()
@@ -100,7 +100,7 @@ export class Reader {
   async range(query: RangeQuery): Promise<Range> {
     checkRange(query)
     const { prefix, after, limit } = query
-    const spanIn = ({ keyspace, generation }: Place): KeySpan => {
+    const spanIn = ({ keyspace, generation }: ContentLocation): KeySpan => {
       const span = keyspace.below(generation.number, prefix)
       if (after === undefined) return span
       const next = Buffer.concat([keyspace.entry(generation.number, after), Buffer.from([0])])
@@ -130,7 +130,7 @@ export class Reader {
    * Counts the revisions after a revision of etcd that wrote keys which still exist. Overwritten
    * puts and deletes leave no trace.
    */
-  async putsSince({ keyspace, generation }: Place, revision: number): Promise<number> {
+  async putsSince({ keyspace, generation }: ContentLocation, revision: number): Promise<number> {
     const span = keyspace.below(generation.number, '')
     const request = { ...span, min_mod_revision: revision + 1, keys_only: true }
     const { kvs } = await this.#options.client.read(METHODS.range, request, CHUNK_MS)
@@ -146,7 +146,7 @@ export class Reader {
   }
 
   /** `revision`: of etcd, at which the generation of `place` was active. */
-  async snapshotAt(place: Place, revision: number): Promise<Snapshot> {
+  async snapshotAt(place: ContentLocation, revision: number): Promise<Snapshot> {
     const { keyspace, generation } = place
     const leases: Lease[] = []
     for await (const chunk of this.chunks(keyspace.leases(generation.number), { revision })) {
@@ -205,7 +205,7 @@ export function isActive({
   keyspace,
   generation,
 }: {
-  readonly keyspace: Place['keyspace']
+  readonly keyspace: ContentLocation['keyspace']
   readonly generation: Generation
 }) {
   return {
@@ -218,7 +218,7 @@ export function isActive({
 
 /** Collects a page and, if possible, one more entry, which shows that more follow. */
 async function collect(
-  place: Place,
+  place: ContentLocation,
   chunks: AsyncIterable<readonly EtcdKeyValue[]>,
   limit: number,
 ): Promise<KeyValue[]> {
@@ -241,7 +241,7 @@ function nextChunk(kvs: readonly EtcdKeyValue[]): number {
   return Math.min(CHUNK_MAX, Math.max(FIRST_CHUNK, fits))
 }
 
-function entryOf(place: Place, stored: EtcdKeyValue): KeyValue {
+function entryOf(place: ContentLocation, stored: EtcdKeyValue): KeyValue {
   const key = place.keyspace.keyOf(place.generation.number, stored.key)
   return toEntry(place.generation, key ?? '', stored)
 }

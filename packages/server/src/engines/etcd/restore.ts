@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto'
 import { hasCode, type RegistryError } from '@rollcall/protocol/errors'
 import { chunksOf, invariant, start, type Clock } from '@rollcall/runtime'
 import { unavailable, restoreCancelled } from '../../catalog/engine/refusals.ts'
-import { RestoreCheck, type Restored as RestoredEntry } from '../../catalog/engine/restore-check.ts'
+import { RestoreCheck, type RestoredEntry } from '../../catalog/engine/restore-check.ts'
 import type { Restorable } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { EtcdFailure, outcomeUnknown } from './client/etcd-failure.ts'
@@ -46,7 +46,7 @@ export interface RestoreOptions {
   readonly renew: (lease: string) => Promise<unknown>
 }
 
-export interface Restored {
+export interface RestoredGeneration {
   /** The new active generation. */
   readonly generation: Generation
   /** The revision of etcd at which the restore began. */
@@ -54,7 +54,7 @@ export interface Restored {
 }
 
 /** Rejects as `Engine.restore`. */
-export async function restoreInto(options: RestoreOptions): Promise<Restored> {
+export async function restoreInto(options: RestoreOptions): Promise<RestoredGeneration> {
   const { local, source, clock, number, renew } = options
   const check = new RestoreCheck(source)
   // Checks the revisions of the source before it writes anything.
@@ -88,7 +88,7 @@ class Restore {
     this.#check = check
   }
 
-  async run(): Promise<Restored> {
+  async run(): Promise<RestoredGeneration> {
     const begunAt = await this.#revision()
     await this.#grantLeases()
     for (const part of this.#check.parts()) {

@@ -7,7 +7,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Snapshot } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
-import { decodeGeneration, toLogical, type Place } from './generation.ts'
+import { decodeGeneration, toLogical, type ContentLocation } from './generation.ts'
 import { METHODS } from './client/methods.ts'
 import { Reader } from './reader.ts'
 import type { LocalState } from './local-state.ts'
@@ -16,7 +16,7 @@ type Member = Pick<EtcdClient, 'read'>
 
 interface Copy {
   readonly member: Member
-  readonly place: Place
+  readonly place: ContentLocation
   /** Of etcd. */
   readonly revision: number
 }

@@ -21,7 +21,7 @@ import {
   generationChanged,
   toEntry,
   toLogical,
-  type Place,
+  type ContentLocation,
 } from './generation.ts'
 import { EVENT, type WatchResponse } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
@@ -54,7 +54,7 @@ export class Watcher {
   }
 
   async *#follow(
-    begun: Place | undefined,
+    begun: ContentLocation | undefined,
     { fromRevision, signal }: { readonly fromRevision: number; readonly signal: AbortSignal },
   ): AsyncGenerator<readonly Batch[]> {
     const { local, delivered, clock, closing } = this.#options
@@ -91,7 +91,7 @@ export class Watcher {
     }
   }
 
-  async #open(): Promise<Place> {
+  async #open(): Promise<ContentLocation> {
     await this.#options.local.ensure()
     return this.#options.local.place
   }
@@ -133,7 +133,7 @@ export class Watcher {
    * the engine does not request fragments. Before 3.5.22 and 3.6.2, a member that catches up from a
    * snapshot also sends older revisions.
    */
-  #batchesOf(place: Place, { events }: WatchResponse, from: number): readonly Batch[] {
+  #batchesOf(place: ContentLocation, { events }: WatchResponse, from: number): readonly Batch[] {
     const { local, delivered } = this.#options
     const { keyspace, generation } = place
     let previous = from - 1

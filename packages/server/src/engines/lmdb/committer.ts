@@ -14,7 +14,7 @@ import type { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { StoredContent } from './content.ts'
-import { Group } from './group.ts'
+import { WriteGroup } from './group.ts'
 import type { Health } from './health.ts'
 import { JobQueue, tooBusy, type Decided } from './job-queue.ts'
 import { readAhead } from './read-ahead.ts'
@@ -61,7 +61,7 @@ export class Committer {
   readonly #gathering: Gathering
   readonly #tasks: (() => Promise<void>)[] = []
   readonly #quiet: (() => void)[] = []
-  #group: Group | undefined
+  #group: WriteGroup | undefined
   #groupEnd: Promise<void> = Promise.resolve()
   #working: Promise<void> | undefined
   #isClosed = false
@@ -89,7 +89,7 @@ export class Committer {
    */
   submit<T>(
     bytes: number,
-    decide: (group: Group) => T,
+    decide: (group: WriteGroup) => T,
     { prefixes = [], isFreeing = false }: SubmitOptions = {},
   ): Promise<T> {
     const refusal = this.#refusal(bytes, isFreeing)
@@ -244,7 +244,7 @@ export class Committer {
   async #runGroup(): Promise<void> {
     const { store, book, metrics, io } = this.#options
     const startedMs = io.monotonicMs()
-    const group = new Group({ store, content: this.#content, book }, this.#state)
+    const group = new WriteGroup({ store, content: this.#content, book }, this.#state)
     const { promise, resolve: ended } = deferred()
     this.#groupEnd = promise
     this.#group = group
@@ -281,7 +281,7 @@ export class Committer {
     if (!(await reserve.provide(growthOf(writes), isFreeing))) throw health.diskFull()
   }
 
-  async #readAhead(group: Group): Promise<void> {
+  async #readAhead(group: WriteGroup): Promise<void> {
     let left = READ_AHEAD_KEYS
     for (const prefix of new Set(this.#queue.prefixes)) {
       const heads = await readAhead(this.#content, prefix, this.#options.io)
@@ -291,7 +291,7 @@ export class Committer {
     }
   }
 
-  async #encode(group: Group): Promise<readonly StoreWrite[]> {
+  async #encode(group: WriteGroup): Promise<readonly StoreWrite[]> {
     const { io } = this.#options
     const writes: StoreWrite[] = []
     await this.#turnIfWide(group)
@@ -300,12 +300,12 @@ export class Committer {
     return writes
   }
 
-  async #turnIfWide({ writes }: Group): Promise<void> {
+  async #turnIfWide({ writes }: WriteGroup): Promise<void> {
     if (writes > WIDE_GROUP) await pause(this.#options.io, 0)
   }
 
   /** Throws the error for all jobs of the group if it was not written, or possibly not. */
-  async #keepGroup(group: Group, decided: Decided[]): Promise<void> {
+  async #keepGroup(group: WriteGroup, decided: Decided[]): Promise<void> {
     const { store, health } = this.#options
     const writes = await this.#encode(group)
     await this.#checkSpace(writes, isFreeing(decided))
@@ -348,7 +348,7 @@ export class Committer {
     }
   }
 
-  #apply(group: Group): void {
+  #apply(group: WriteGroup): void {
     const { book, feed } = this.#options
     this.#state = group.state
     for (const [lease, by] of group.leaseKeyChanges) this.#content.addLeaseKeys(lease, by)

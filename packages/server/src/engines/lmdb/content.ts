@@ -10,7 +10,7 @@ import {
   after,
   decodeEntry,
   decodeHead,
-  endOf,
+  keyAfterPrefix,
   entryKey,
   idOfLease,
   keyOfEntry,
@@ -53,7 +53,7 @@ export class StoredContent {
   *below(prefix: string, afterKey?: string): Iterable<KeyHead> {
     const first = entryKey(this.generation, prefix)
     const start = afterKey === undefined ? first : after(entryKey(this.generation, afterKey))
-    for (const bytes of this.#store.kv.getKeys({ start, end: endOf(first) })) {
+    for (const bytes of this.#store.kv.getKeys({ start, end: keyAfterPrefix(first) })) {
       const head = this.head(keyOfEntry(bytes))
       if (head) yield head
     }
@@ -70,14 +70,17 @@ export class StoredContent {
 
   *leases(): Iterable<Lease> {
     const start = entryKey(this.generation, '')
-    for (const { key, value } of this.#store.leases.getRange({ start, end: endOf(start) })) {
+    for (const { key, value } of this.#store.leases.getRange({
+      start,
+      end: keyAfterPrefix(start),
+    })) {
       yield { id: idOfLease(key), ttlMs: readNumber(value, 0) }
     }
   }
 
   *keysOf(lease: number): Iterable<KeyHead> {
     const start = leaseKey(this.generation, lease)
-    for (const bytes of this.#store.leased.getKeys({ start, end: endOf(start) })) {
+    for (const bytes of this.#store.leased.getKeys({ start, end: keyAfterPrefix(start) })) {
       const head = this.head(keyOfLeased(bytes))
       if (head) yield head
     }
@@ -87,7 +90,7 @@ export class StoredContent {
     const known = this.#leaseKeys.get(lease)
     if (known !== undefined) return known
     const start = leaseKey(this.generation, lease)
-    const keys = this.#store.leased.getKeysCount({ start, end: endOf(start) })
+    const keys = this.#store.leased.getKeysCount({ start, end: keyAfterPrefix(start) })
     this.#leaseKeys.set(lease, keys)
     return keys
   }
@@ -111,7 +114,7 @@ export class StoredContent {
     const next = afterKey === undefined ? first : after(entryKey(this.generation, afterKey))
     const start = Buffer.compare(first, next) < 0 ? next : first
     const table = options.transaction ? this.#store.pooledKv : this.#store.kv
-    const range = table.getRange({ start, end: endOf(first), ...options })
+    const range = table.getRange({ start, end: keyAfterPrefix(first), ...options })
     for (const { key, value } of range) yield decodeEntry(keyOfEntry(key), value, this.#base)
   }
 }

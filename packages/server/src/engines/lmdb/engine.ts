@@ -36,7 +36,7 @@ import { restoring, shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { ChangeLog } from './change-log.ts'
 import { Committer } from './committer.ts'
-import type { Group } from './group.ts'
+import type { WriteGroup } from './group.ts'
 import { Health } from './health.ts'
 import { isFreeing } from './is-freeing.ts'
 import { LmdbLeases } from './leases.ts'
@@ -175,7 +175,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
 
   async commit(commit: Commit): Promise<CommitResult> {
     const bytes = checkCommit(commit)
-    const act = (group: Group) => {
+    const act = (group: WriteGroup) => {
       const { succeeded, results, writes } = decide(commit, group)
       return { revision: group.add(writes), succeeded, results }
     }

@@ -35,7 +35,7 @@ interface Attached {
   readonly isOn: boolean
 }
 
-export class Group implements Content {
+export class WriteGroup implements Content {
   revision: number
   /** Set if a job failed after it had changed the group, which is a bug. */
   failure: { readonly error: unknown } | undefined

@@ -7,7 +7,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Clock } from '@rollcall/runtime'
 import { unavailable } from '../../catalog/engine/refusals.ts'
-import type { Group } from './group.ts'
+import type { WriteGroup } from './group.ts'
 
 /** Limits of the queue. */
 const QUEUE = { jobs: 20_000, bytes: 256 * 1_024 * 1_024 }
@@ -20,7 +20,7 @@ export interface Job {
   readonly prefixes: readonly string[]
   /** Whether the job is also possible on a full disk, because it frees space. */
   readonly isFreeing: boolean
-  readonly decide: (group: Group) => unknown
+  readonly decide: (group: WriteGroup) => unknown
   readonly resolve: (answer: unknown) => void
   readonly reject: (error: unknown) => void
 }
@@ -76,7 +76,7 @@ export class JobQueue {
   }
 
   /** Decides the jobs of the next group, at least one, and removes them from the queue. */
-  decideInto(group: Group, io: Pick<Clock, 'monotonicMs'>): Decided[] {
+  decideInto(group: WriteGroup, io: Pick<Clock, 'monotonicMs'>): Decided[] {
     const startMs = io.monotonicMs()
     const decided: Decided[] = []
     let bytes = 0
@@ -101,7 +101,7 @@ export function tooBusy(): RegistryError {
   return unavailable(message, 'queue_full')
 }
 
-function decideOne(job: Job, group: Group): Decided {
+function decideOne(job: Job, group: WriteGroup): Decided {
   const { writes } = group
   try {
     const answer = job.decide(group)

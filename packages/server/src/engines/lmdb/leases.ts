@@ -19,7 +19,7 @@ import {
 import type { Lease, Leases, LeaseState } from '../../catalog/engine.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { Committer } from './committer.ts'
-import type { Group } from './group.ts'
+import type { WriteGroup } from './group.ts'
 
 /** Size of a job without values. */
 const JOB_BYTES = 64
@@ -44,7 +44,7 @@ export class LmdbLeases implements Leases {
     const { committer, random } = this.#options
     const ttlMs = grantedTtlMs(request.ttlMs)
     if (request.id !== undefined) checkLeaseId(request.id)
-    const decide = (group: Group) => {
+    const decide = (group: WriteGroup) => {
       const lease = { id: request.id ?? drawLeaseId(random, (id) => group.hasLease(id)), ttlMs }
       if (group.hasLease(lease.id)) throw leaseExists(lease.id)
       group.grant(lease)
@@ -61,7 +61,7 @@ export class LmdbLeases implements Leases {
   }
 
   async revoke(id: number): Promise<{ readonly revision: number }> {
-    const decide = (group: Group) => {
+    const decide = (group: WriteGroup) => {
       if (!group.hasLease(id)) throw leaseNotFound(id)
       return { revision: end(group, id) }
     }
@@ -98,7 +98,7 @@ export class LmdbLeases implements Leases {
 
   async #endOne(due: Due): Promise<boolean> {
     const { book, committer } = this.#options
-    const decide = (group: Group) => {
+    const decide = (group: WriteGroup) => {
       if (!group.hasLease(due.id) || !book.isStillDue(due)) return false
       end(group, due.id)
       return true
@@ -107,7 +107,7 @@ export class LmdbLeases implements Leases {
   }
 }
 
-function end(group: Group, id: number): number {
+function end(group: WriteGroup, id: number): number {
   const revision = group.add(endOfLease(group.keysOf(id)))
   group.endLease(id)
   return revision

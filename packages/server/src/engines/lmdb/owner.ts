@@ -23,7 +23,7 @@ export interface Owner {
 }
 
 export function thisProcess(): Owner {
-  const bootId = textOf('/proc/sys/kernel/random/boot_id')?.trim() ?? null
+  const bootId = tryReadFile('/proc/sys/kernel/random/boot_id')?.trim() ?? null
   return { pid: process.pid, bootId, startedAt: look(process.pid)?.startedAt ?? null }
 }
 
@@ -56,7 +56,7 @@ function isTaken(pid: number): boolean {
 
 /** Reads the state of a process. Returns undefined if the system does not tell. */
 function look(pid: number): { readonly startedAt: string; readonly isEnded: boolean } | undefined {
-  const text = textOf(`/proc/${pid}/stat`)
+  const text = tryReadFile(`/proc/${pid}/stat`)
   // The second field is the name of the program in brackets, and may contain any character.
   const fields = text?.slice(text.lastIndexOf(')') + 2).split(' ')
   const [state] = fields ?? []
@@ -65,7 +65,7 @@ function look(pid: number): { readonly startedAt: string; readonly isEnded: bool
   return { startedAt, isEnded: state === 'Z' || state === 'X' }
 }
 
-function textOf(path: string): string | undefined {
+function tryReadFile(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8')
   } catch {

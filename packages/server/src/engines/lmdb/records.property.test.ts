@@ -8,7 +8,7 @@ import {
   decodeEntry,
   encodeBatch,
   encodeEntry,
-  endOf,
+  keyAfterPrefix,
   entryKey,
   idOfLease,
   keyOfEntry,
@@ -48,7 +48,7 @@ test('keys survive a round trip, and sort correctly within their generation', ()
       expect(keyOfEntry(entryKey(number, left))).toBe(left)
       const order = Buffer.compare(entryKey(number, left), entryKey(number, right))
       expect(Math.sign(order)).toBe(Math.sign(compareKeys(left, right)))
-      expect(Buffer.compare(entryKey(number, left), endOf(entryKey(number, '')))).toBe(-1)
+      expect(Buffer.compare(entryKey(number, left), keyAfterPrefix(entryKey(number, '')))).toBe(-1)
       expect(Buffer.compare(entryKey(number, left), entryKey(number + 1, ''))).toBe(-1)
     }),
   )
@@ -59,7 +59,7 @@ test('the end of a prefix sorts after all keys that begin with it', () => {
     fc.property(fc.uint8Array({ minLength: 1, maxLength: 4 }), fc.uint8Array(), (start, rest) => {
       fc.pre(start.some((byte) => byte < 0xff))
       const prefix = Buffer.from(start)
-      const end = endOf(prefix)
+      const end = keyAfterPrefix(prefix)
       expect(Buffer.compare(Buffer.concat([prefix, rest]), end)).toBe(-1)
       expect(Buffer.compare(prefix, end)).toBe(-1)
     }),
@@ -72,7 +72,7 @@ test('leases and their keys survive a round trip', () => {
       expect(idOfLease(leaseKey(number, lease))).toBe(lease)
       const bytes = leasedKey(number, lease, text)
       expect(keyOfLeased(bytes)).toBe(text)
-      expect(Buffer.compare(bytes, endOf(leaseKey(number, lease)))).toBe(-1)
+      expect(Buffer.compare(bytes, keyAfterPrefix(leaseKey(number, lease)))).toBe(-1)
     }),
   )
 })

@@ -87,7 +87,7 @@ export function generationOf(bytes: Buffer): number {
  * Returns the first key after all that begin with these bytes. Generations and UTF-8 text do not
  * end in 0xff, but a lease id can.
  */
-export function endOf(prefix: Buffer): Buffer {
+export function keyAfterPrefix(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix)
   for (let at = end.length - 1; at >= 0; at -= 1) {
     const byte = end[at] ?? 0

@@ -121,7 +121,7 @@ export class Store {
       await committed
       await this.#root.flushed
     } catch (error) {
-      throw await reasonOf(error)
+      throw await causeOfCommitFailure(error)
     }
   }
 
@@ -210,7 +210,7 @@ function pooledCopy(source: Buffer, start: number, end: number): Buffer {
   return copy
 }
 
-async function reasonOf(failure: unknown): Promise<unknown> {
+async function causeOfCommitFailure(failure: unknown): Promise<unknown> {
   try {
     await (failure as CommitFailure).commitError
     return failure

@@ -5,7 +5,7 @@
  */
 
 import type { Committer } from './committer.ts'
-import { endOf, entryKey, generationOf } from './records.ts'
+import { keyAfterPrefix, entryKey, generationOf } from './records.ts'
 import type { Store, Table } from './store.ts'
 
 const SLICE = 2_000
@@ -83,8 +83,8 @@ export class Sweeper {
     const last = Math.max(current, this.#restoring ?? 0)
     const gaps = [
       { start: entryKey(0, ''), end: entryKey(current, '') },
-      { start: endOf(entryKey(current, '')), end: entryKey(last, '') },
-      { start: endOf(entryKey(last, '')), end: NO_GENERATION },
+      { start: keyAfterPrefix(entryKey(current, '')), end: entryKey(last, '') },
+      { start: keyAfterPrefix(entryKey(last, '')), end: NO_GENERATION },
     ]
     let left = SLICE
     for (const gap of gaps) {

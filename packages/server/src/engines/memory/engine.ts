@@ -20,7 +20,7 @@ import type {
 } from '../../catalog/engine.ts'
 import { snapshotPages, checkRange, takePage } from '../../catalog/engine/page.ts'
 import { restoreCancelled, restoring, shuttingDown } from '../../catalog/engine/refusals.ts'
-import { RestoreCheck, type Restored } from '../../catalog/engine/restore-check.ts'
+import { RestoreCheck, type RestoredEntry } from '../../catalog/engine/restore-check.ts'
 import { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
 import { decide, endOfLease, type Write } from '../../catalog/engine/decide.ts'
@@ -32,7 +32,7 @@ import { MemoryLeases } from './leases.ts'
 
 interface ReadSource {
   readonly check: RestoreCheck
-  readonly entries: readonly Restored[]
+  readonly entries: readonly RestoredEntry[]
 }
 
 /** The history for watchers. It is short, because a view in memory can be rebuilt quickly. */
@@ -217,7 +217,7 @@ async function readRestorable(
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<ReadSource> {
   const check = new RestoreCheck(source)
-  const entries: Restored[] = []
+  const entries: RestoredEntry[] = []
   for (const part of check.parts()) {
     for await (const page of part.pages()) {
       if (signal.aborted) throw restoreCancelled()

@@ -16,7 +16,7 @@ import {
   UP,
   encodeTimes,
   lastChangeOf,
-  type Seen,
+  type OuterTimes,
 } from '../shared/discovery-instances.ts'
 import { takeAsJson } from '../shared/requests/body-parsers.ts'
 import { streamByName } from '../shared/answers/by-name.ts'
@@ -146,7 +146,7 @@ function* fetched(instances: Instances, key: ServiceKey, status: number): Steps<
 
 function encodeInstance(
   shown: ShownInstance,
-  seen: Seen,
+  seen: OuterTimes,
   { env, name }: { readonly env: string; readonly name: string } = shown.service,
 ): string {
   const { addresses, version } = shown.record.content

@@ -7,9 +7,14 @@
 import { invalidArgument, LIMITS, isObject, type InstanceStatus } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import type { FactsRequest, Instances, ShownInstance } from '../../operations/index.ts'
-import { statusBitOf, encodeTimes, lastChangeOf, type Seen } from '../shared/discovery-instances.ts'
+import {
+  statusBitOf,
+  encodeTimes,
+  lastChangeOf,
+  type OuterTimes,
+} from '../shared/discovery-instances.ts'
 import { nameAsJson } from '../shared/requests/foreign-names.ts'
-import { membersOf, textOf } from './json-texts.ts'
+import { membersOf, unquoted } from './json-texts.ts'
 import type { Parameters } from './parameters.ts'
 
 /** The registry has no regions, so a region is kept as a tag with this prefix. */
@@ -17,7 +22,7 @@ const REGION_TAG = 'region='
 const WEIGHT = /^\d{1,7}$/
 
 /** An instance with its last renewal. */
-export type Found = ReturnType<Instances['instance']>
+export type RenewedInstance = ReturnType<Instances['instance']>
 
 /** Overrides for the shown env and zone of an instance. */
 export interface ShownAs {
@@ -33,7 +38,7 @@ export function parseStatus(text: string): InstanceStatus {
 }
 
 /** Encodes an instance as JSON. */
-export function encodeInstance(shown: ShownInstance, seen: Seen, as: ShownAs = {}): string {
+export function encodeInstance(shown: ShownInstance, seen: OuterTimes, as: ShownAs = {}): string {
   const { service, zone, id, record } = shown
   const { addresses, version, metadata, tags } = record.content
   const region = tags.find((tag) => tag.startsWith(REGION_TAG))?.slice(REGION_TAG.length) ?? ''
@@ -48,7 +53,7 @@ export function encodeInstance(shown: ShownInstance, seen: Seen, as: ShownAs = {
 }
 
 /** Encodes an instance as JSON, with its current times. */
-export function encodeNow({ instance, lastRenewedAtMs }: Found): string {
+export function encodeNow({ instance, lastRenewedAtMs }: RenewedInstance): string {
   const latest = lastChangeOf(instance.service)
   return encodeInstance(instance, { latest, renewedAtMs: lastRenewedAtMs })
 }
@@ -64,7 +69,7 @@ export function readFacts(parameters: Parameters): FactsRequest {
     status: parseStatus(parameters.text('status')),
     version: parameters.shortText('version', LIMITS.versionMaxLength),
     metadata,
-    weight: weightIn(metadata),
+    weight: weightInMetadata(metadata),
     tags: region === '' ? [] : [`${REGION_TAG}${region}`],
   }
 }
@@ -79,10 +84,12 @@ export function parseMetadata(text: string): Readonly<Record<string, string>> {
   }
   if (Object.values(value).every((part) => typeof part === 'string'))
     return value as Record<string, string>
-  return Object.fromEntries(Array.from(membersOf(text), ([key, part]) => [key, textOf(part)]))
+  return Object.fromEntries(Array.from(membersOf(text), ([key, part]) => [key, unquoted(part)]))
 }
 
 /** Returns the weight from the metadata, if it is an integer in the range of the registry. */
-export function weightIn({ weight = '' }: Readonly<Record<string, string>>): number | undefined {
+export function weightInMetadata({
+  weight = '',
+}: Readonly<Record<string, string>>): number | undefined {
   return WEIGHT.test(weight) && Number(weight) <= LIMITS.weightMax ? Number(weight) : undefined
 }

@@ -11,7 +11,7 @@ const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s"{}[\],:]+/g
 export function* membersOf(json: string): Iterable<readonly [string, string]> {
   let name: string | undefined
   for (const part of partsOf(json)) {
-    if (name === undefined) name = textOf(part)
+    if (name === undefined) name = unquoted(part)
     else {
       yield [name, part]
       name = undefined
@@ -20,12 +20,12 @@ export function* membersOf(json: string): Iterable<readonly [string, string]> {
 }
 
 /** Returns the JSON of the items of a list, or else of the value itself. Omits `null`. */
-export function itemsOf(json: string): readonly string[] {
+export function jsonItemsOf(json: string): readonly string[] {
   return (json.startsWith('[') ? [...partsOf(json)] : [json]).filter((item) => item !== 'null')
 }
 
 /** Returns the content of a string, nothing for `null`, and any other value as it is written. */
-export function textOf(json: string): string {
+export function unquoted(json: string): string {
   if (json === 'null') return ''
   return json.startsWith('"') ? (JSON.parse(json) as string) : json
 }

@@ -33,14 +33,14 @@ export class KnownEmpties {
 
   /** Whether the client knows that the app is empty as of `latest`. */
   has(poller: PollerState, latest: bigint): boolean {
-    return this.#latest.get(textOf(poller)) === latest
+    return this.#latest.get(pollerKeyOf(poller)) === latest
   }
 
   add(poller: PollerState, latest: bigint): void {
-    this.#latest.set(textOf(poller), latest)
+    this.#latest.set(pollerKeyOf(poller), latest)
   }
 }
 
-function textOf({ address, hostname, env, zone = '', app, since }: PollerState): string {
+function pollerKeyOf({ address, hostname, env, zone = '', app, since }: PollerState): string {
   return [address, hostname, env, zone, app, since].join(' ')
 }

@@ -11,7 +11,7 @@ import { tryJson } from '@rollcall/runtime'
 import { Memo } from '../../http/memo.ts'
 import { refusal } from '../../http/problem.ts'
 import { nameIn } from '../shared/requests/foreign-names.ts'
-import { itemsOf, membersOf, textOf } from './json-texts.ts'
+import { jsonItemsOf, membersOf, unquoted } from './json-texts.ts'
 
 export interface Sources {
   readonly url: string
@@ -128,7 +128,7 @@ export class Parameters {
     if (tryJson(json) === undefined) throw refusal('invalid_json', 'The body is not JSON.')
     if (!json.startsWith('{')) return
     for (const [name, value] of membersOf(json)) {
-      for (const item of itemsOf(value)) this.#add(name, textOf(item))
+      for (const item of jsonItemsOf(value)) this.#add(name, unquoted(item))
     }
   }
 

@@ -41,7 +41,7 @@ export interface Poll {
   readonly hostname: string
 }
 
-export interface Found {
+export interface PollResult {
   /** The apps that are newer than the state of the client. */
   readonly changed: readonly AppBody[]
   /** The apps without instances. */
@@ -64,7 +64,7 @@ export class LongPolls {
    * Resolves with the changes, or undefined on timeout or if the client disconnects. Throws
    * `too_many_watchers`, and `shutting_down` when the node stops.
    */
-  async wait(reply: FastifyReply, request: Poll): Promise<Found | undefined> {
+  async wait(reply: FastifyReply, request: Poll): Promise<PollResult | undefined> {
     const { apps, waits } = this.#options
     const reading = this.#bodies(request)
     const bodies = reading instanceof Promise ? await reading : reading
@@ -109,7 +109,7 @@ export class LongPolls {
     }
   }
 
-  #found(poll: Poll, bodies: readonly AppBody[]): Found {
+  #found(poll: Poll, bodies: readonly AppBody[]): PollResult {
     const changed = bodies.filter((body) => isNewer(poll, body))
     for (const body of changed) {
       if (body.isEmpty) this.#options.knownEmpties.add(stateOf(poll, body), body.latest)

@@ -29,8 +29,8 @@ import {
   parseMetadata,
   parseStatus,
   readFacts,
-  weightIn,
-  type Found,
+  weightInMetadata,
+  type RenewedInstance,
 } from './instances.ts'
 import { Parameters, type Sources } from './parameters.ts'
 
@@ -40,7 +40,7 @@ const schema = { hide: true }
 /** The code and the instance of an answer. */
 interface Outcome {
   readonly code: number
-  readonly found?: Found | undefined
+  readonly found?: RenewedInstance | undefined
 }
 
 type Operation = (instances: Instances, parameters: Parameters) => Outcome | Promise<Outcome>
@@ -157,7 +157,7 @@ function readPatches(parameters: Parameters, count: number): readonly Patch[] {
   return Array.from({ length: count }, (_, at): Patch => {
     const status = statuses[at]
     const pairs = metadata[at]
-    const weight = pairs && weightIn(pairs)
+    const weight = pairs && weightInMetadata(pairs)
     return {
       ...(status !== undefined && { statusOverride: status }),
       ...(pairs && { metadata: pairs }),
@@ -201,7 +201,7 @@ function newerThan(
   return { code: CONFLICT, found }
 }
 
-function lookUp(instances: Instances, key: InstanceKey): Found | undefined {
+function lookUp(instances: Instances, key: InstanceKey): RenewedInstance | undefined {
   try {
     return instances.instance(key)
   } catch (error) {

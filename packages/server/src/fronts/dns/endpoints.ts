@@ -14,7 +14,7 @@ import {
   parseHost,
   targetOf,
   type EncodedRecord,
-  type Host,
+  type DnsHost,
 } from './records.ts'
 
 const ENDPOINTS_MAX = 20_000
@@ -28,7 +28,7 @@ export interface Srv {
 export class EncodedEndpoint {
   /** Folded. */
   readonly scheme: string
-  readonly host: Host
+  readonly host: DnsHost
   /** Equal for endpoints with the same host and port. */
   readonly place: string
   /** A, AAAA or CNAME. */
@@ -38,7 +38,7 @@ export class EncodedEndpoint {
   readonly #ttl: number
   #last: (Srv & EncodedRecord) | undefined
 
-  constructor({ scheme, port }: ListenPlace, host: Host, ttl: number) {
+  constructor({ scheme, port }: ListenPlace, host: DnsHost, ttl: number) {
     this.scheme = fold(scheme)
     this.host = host
     this.place = `${host.text} ${port}`

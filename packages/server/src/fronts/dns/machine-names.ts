@@ -9,7 +9,7 @@ import { isLoopback } from '@rollcall/protocol'
 import { MACHINE, type Operations, type Resource } from '../../operations/index.ts'
 import { joinLabels } from './names.ts'
 import { createRecordCache } from './record-cache.ts'
-import { addressRecords, NO_RECORDS, parseHost, type Host, type RecordSet } from './records.ts'
+import { addressRecords, NO_RECORDS, parseHost, type DnsHost, type RecordSet } from './records.ts'
 import { unlessRefused } from '../../security/index.ts'
 
 /** More addresses fit into no message. */
@@ -65,7 +65,7 @@ export class MachineNames {
   }
 
   #recordsOf(rows: readonly Resource[], { caller }: Operations): RecordSet {
-    const isOffered = ({ text }: Host): boolean =>
+    const isOffered = ({ text }: DnsHost): boolean =>
       !isLoopback(text) || isLoopback(caller.address ?? '')
     return addressRecords(
       rows.flatMap((row) => mainHosts(hostsOf(row).filter(isOffered))),
@@ -78,7 +78,7 @@ function isPunycode(label: string): boolean {
   return /^xn--[a-z0-9-]+$/.test(label)
 }
 
-function hostsOf({ properties }: Resource): Host[] {
+function hostsOf({ properties }: Resource): DnsHost[] {
   return (properties['ip'] ?? '').split(',').flatMap((text) => parseHost(text.trim()) ?? [])
 }
 
@@ -86,7 +86,7 @@ function hostsOf({ properties }: Resource): Host[] {
  * The first address of each family, and all in 10.0.0.0/8, which lodastack answers. The others often
  * belong to bridges for containers.
  */
-function mainHosts(hosts: readonly Host[]): Host[] {
+function mainHosts(hosts: readonly DnsHost[]): DnsHost[] {
   return hosts.filter(
     (host) => host.text.startsWith('10.') || host === hosts.find(({ type }) => type === host.type),
   )

@@ -24,7 +24,7 @@ export interface Name {
 }
 
 /** One way to read the labels of a service. */
-export interface Reading {
+export interface ServiceLabels {
   readonly service: string
   /** A tag or a scheme. */
   readonly selector: string | undefined
@@ -57,7 +57,7 @@ export function parseName(labels: readonly string[]): Name | undefined {
 }
 
 /** Returns the readings of the labels before `service`, the longest service name first. */
-export function* readingsOf(head: readonly string[]): Iterable<Reading> {
+export function* readingsOf(head: readonly string[]): Iterable<ServiceLabels> {
   const last = head.at(-1) ?? ''
   if (last.startsWith('_')) {
     const service = joinLabels(head.slice(0, -1)).replace(/^_/, '')

@@ -54,14 +54,14 @@ export interface RecordSet {
 /** A name without records, such as one that only has names below it. */
 export const NO_RECORDS: RecordSet = {}
 
-export interface Host {
+export interface DnsHost {
   readonly type: 'a' | 'aaaa' | 'cname'
   /** Normalized, so that equal hosts have equal texts. */
   readonly text: string
 }
 
 /** Returns undefined for a host that DNS cannot express, such as an address with an interface. */
-export function parseHost(given: string): Host | undefined {
+export function parseHost(given: string): DnsHost | undefined {
   const text = given.replace(/^\[|\]$|\.$/g, '').toLowerCase()
   // No resolver asks another server for this name.
   if (text === 'localhost') return { type: 'a', text: '127.0.0.1' }
@@ -73,27 +73,27 @@ export function parseHost(given: string): Host | undefined {
 }
 
 /** The target of an SRV record: the host name, or `HEX.addr.DOMAIN`. */
-export function targetOf({ type, text }: Host, domain: string): string {
+export function targetOf({ type, text }: DnsHost, domain: string): string {
   if (type === 'cname') return text
   return `${Buffer.from(ipaddr.parse(text).toByteArray()).toString('hex')}.addr.${domain}`
 }
 
 /** Returns the address in the first label of such a target. */
-export function hostOfHex(label: string): Host | undefined {
+export function hostOfHex(label: string): DnsHost | undefined {
   if (!/^([\da-f]{8}|[\da-f]{32})$/.test(label)) return undefined
   return parseHost(ipaddr.fromByteArray([...Buffer.from(label, 'hex')]).toString())
 }
 
-export function hostRecord({ type, text }: Host, ttl: number): EncodedRecord {
+export function hostRecord({ type, text }: DnsHost, ttl: number): EncodedRecord {
   const name = ({ a: 'A', aaaa: 'AAAA', cname: 'CNAME' } as const)[type]
   const record = encodeRecord({ name: '.', type: name, ttl, data: text })
   return type === 'cname' ? { ...record, hostName: text } : record
 }
 
 /** The address records of hosts, each address once. */
-export function addressRecords(hosts: readonly Host[], ttl: number): RecordSet {
+export function addressRecords(hosts: readonly DnsHost[], ttl: number): RecordSet {
   const distinct = [...new Map(hosts.map((host) => [host.text, host])).values()]
-  const of = (type: Host['type']): Tiers | undefined =>
+  const of = (type: DnsHost['type']): Tiers | undefined =>
     tiersOf([distinct.filter((host) => host.type === type).map((host) => hostRecord(host, ttl))])
   return { a: of('a'), aaaa: of('aaaa') }
 }

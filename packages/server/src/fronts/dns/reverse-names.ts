@@ -11,7 +11,7 @@ import ipaddr from 'ipaddr.js'
 import type { Operations, ServiceKey } from '../../operations/index.ts'
 import type { MachineNames } from './machine-names.ts'
 import { fold, labelsOf } from './names.ts'
-import { encodeRecord, hostRecord, parseHost, TYPES, type Host } from './records.ts'
+import { encodeRecord, hostRecord, parseHost, TYPES, type DnsHost } from './records.ts'
 import type { LaterReply, Query, Reply } from './wire.ts'
 
 const NO_DATA: Reply = { rcode: 'noerror' }
@@ -76,7 +76,7 @@ export class ReverseNames {
 }
 
 /** Returns `above` for a network, and undefined for loopback and for labels that are no address. */
-function hostIn(labels: readonly string[]): Host | 'above' | undefined {
+function hostIn(labels: readonly string[]): DnsHost | 'above' | undefined {
   const form = FORMS.get(labels.at(-2) ?? '')
   const parts = labels.slice(0, -2).reverse()
   if (!form || parts.length > form.length) return undefined

@@ -16,7 +16,7 @@ import {
 import { fixedInstance } from '../shared/answers/present-instance.ts'
 import { StillBuilding } from './building.ts'
 import { createEndpoints, type EndpointOf } from './endpoints.ts'
-import { readingsOf, type Name, type Reading } from './names.ts'
+import { readingsOf, type Name, type ServiceLabels } from './names.ts'
 import { createRecordCache, type Cached } from './record-cache.ts'
 import { NO_RECORDS, type RecordSet } from './records.ts'
 import { serviceRecords, UNUSABLE, type Selection } from './service-records.ts'
@@ -33,7 +33,7 @@ export interface Asking {
   readonly domain: string
 }
 
-interface Wanted extends Pick<Reading, 'selector'> {
+interface AskedService extends Pick<ServiceLabels, 'selector'> {
   /** The service with the name, if there is one. */
   readonly key: ServiceKey | undefined
   /** The services with instances that have the name as an alias. */
@@ -107,7 +107,7 @@ export class ServiceRecords {
       : { records: undefined, service: known ?? whole }
   }
 
-  #read(wanted: Wanted, asking: Asking): RecordSet | undefined {
+  #read(wanted: AskedService, asking: Asking): RecordSet | undefined {
     const { key, aliased, name, selector, zone } = wanted
     const { operations, domain } = asking
     const revisions = [key ?? [], aliased]
@@ -152,7 +152,7 @@ export class ServiceRecords {
     throw new StillBuilding(building)
   }
 
-  *#ofAll(wanted: Wanted, asking: Asking): Steps<Built> {
+  *#ofAll(wanted: AskedService, asking: Asking): Steps<Built> {
     const all = yield* instancesOf(wanted, asking.operations)
     const local: ShownInstance[] = []
     for (const one of all) {
@@ -163,12 +163,12 @@ export class ServiceRecords {
     return { records: yield* serviceRecords(all, this.#selectionOf(wanted, asking)) }
   }
 
-  *#ofCaller(wanted: Wanted, asking: Asking): Steps<Built> {
+  *#ofCaller(wanted: AskedService, asking: Asking): Steps<Built> {
     const all = yield* instancesOf(wanted, asking.operations)
     return { records: yield* serviceRecords(all, this.#selectionOf(wanted, asking)) }
   }
 
-  #selectionOf({ selector, zone }: Wanted, { operations, domain }: Asking): Selection {
+  #selectionOf({ selector, zone }: AskedService, { operations, domain }: Asking): Selection {
     return {
       selector,
       zone,
@@ -195,7 +195,7 @@ function closestFirst(keys: ServiceKey[], asked: ServiceKey): ServiceKey[] {
 }
 
 /** Whether the service or an alias is spelled as in the query, and not with `-` or `_` for a dot. */
-function hasSameDots({ key, aliased, name }: Wanted, { instances }: Operations): boolean {
+function hasSameDots({ key, aliased, name }: AskedService, { instances }: Operations): boolean {
   if (key?.service.toLowerCase() === name) return true
   for (const one of aliased) {
     for (const { record } of instances.snapshot(one).instances) {
@@ -207,7 +207,7 @@ function hasSameDots({ key, aliased, name }: Wanted, { instances }: Operations):
 }
 
 function* instancesOf(
-  { key, aliased, name }: Wanted,
+  { key, aliased, name }: AskedService,
   { instances }: Operations,
 ): Steps<ShownInstance[]> {
   const found: ShownInstance[] = []

@@ -14,7 +14,7 @@ import {
   NO_RECORDS,
   tiersOf,
   type EncodedRecord,
-  type Host,
+  type DnsHost,
   type RecordSet,
   type Tiers,
 } from './records.ts'
@@ -135,7 +135,7 @@ function* recordsOf(members: readonly Member[], selection: Selection): Steps<Rec
     tiers.push(tier.slice(0, RECORDS_MAX))
   }
   const hosts = new Map<string, EncodedRecord>()
-  const ofType = (type: Host['type']): Tiers | undefined =>
+  const ofType = (type: DnsHost['type']): Tiers | undefined =>
     tiersOf(tiers.map((tier) => newHosts(tier, type, hosts)))
   const [a, aaaa] = [ofType('a'), ofType('aaaa')]
   const cname = (a ?? aaaa) ? undefined : ofType('cname')
@@ -165,7 +165,7 @@ function* preferred(
 /** The record of each host that is already in a list. */
 type Hosts = Map<string, EncodedRecord>
 
-function newHosts(tier: readonly Member[], type: Host['type'], hosts: Hosts): EncodedRecord[] {
+function newHosts(tier: readonly Member[], type: DnsHost['type'], hosts: Hosts): EncodedRecord[] {
   const records: EncodedRecord[] = []
   for (const { endpoints } of tier) {
     for (const { host, record } of endpoints) {

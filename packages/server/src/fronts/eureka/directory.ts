@@ -40,7 +40,7 @@ export const DELTA_MS = 180_000
 const FOLLOW_MS = 1_000
 
 /** Rows that the same callers see. */
-export interface Share extends Pick<Row, 'service' | 'audiences'> {
+export interface RowCounts extends Pick<Row, 'service' | 'audiences'> {
   /** In the order of `STATUSES`. */
   readonly counts: number[]
 }
@@ -50,7 +50,7 @@ export interface App {
   readonly state: number
   /** By id. */
   readonly rows: ReadonlyMap<string, Row>
-  readonly shares: readonly Share[]
+  readonly shares: readonly RowCounts[]
 }
 
 /** One of the services of an application, and the time of their last change. */
@@ -59,7 +59,7 @@ interface Changed {
   readonly atMs: number
 }
 
-export interface Change {
+export interface RowChange {
   readonly row: Row
   readonly atMs: number
 }
@@ -74,7 +74,7 @@ export class Directory implements Disposable {
   /** By name in capitals. Current after `update`, like all properties. */
   readonly apps = new Map<string, App>()
   /** The latest change of each instance with a recent one, by application, the oldest first. */
-  readonly recent = new Map<string, readonly Change[]>()
+  readonly recent = new Map<string, readonly RowChange[]>()
   /** Changes with any row. */
   state = 0
   /** Changes with the recent rows, and with any row. */
@@ -167,7 +167,7 @@ export class Directory implements Disposable {
     const { instances } = all
     const before = this.apps.get(app)?.rows
     const rows = new Map<string, Row>()
-    const shares: Share[] = []
+    const shares: RowCounts[] = []
     const changed = new Map<string, Row>()
     for (const key of instances.names.inAnyCase({ env: instances.place.env, service })) {
       // Sorted, so that all nodes give an id that is used twice to the same instance.
@@ -262,11 +262,11 @@ export class Directory implements Disposable {
 }
 
 function* withChanges(
-  earlier: readonly Change[],
+  earlier: readonly RowChange[],
   changed: ReadonlyMap<string, Row>,
   atMs: number,
-): Steps<Change[]> {
-  const changes: Change[] = []
+): Steps<RowChange[]> {
+  const changes: RowChange[] = []
   for (const change of earlier) {
     if (!changed.has(change.row.id)) changes.push(change)
     yield 1
@@ -278,7 +278,7 @@ function* withChanges(
   return changes
 }
 
-function count({ service, audiences, status }: Row, shares: Share[]): void {
+function count({ service, audiences, status }: Row, shares: RowCounts[]): void {
   let share = shares.find((one) => one.service === service && one.audiences === audiences)
   if (!share) shares.push((share = { service, audiences, counts: STATUSES.map(() => 0) }))
   const at = STATUSES.indexOf(status)

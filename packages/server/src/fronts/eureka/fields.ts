@@ -29,7 +29,7 @@ export const TEXTS = [
 ] as const
 
 /** Omits default values, since the fact is stored for each instance. */
-export type Fields = { readonly [Name in (typeof TEXTS)[number]]?: string | undefined } & {
+export type EurekaFields = { readonly [Name in (typeof TEXTS)[number]]?: string | undefined } & {
   readonly instanceId?: string | undefined
   readonly ipAddr: string
   readonly sid?: string | undefined
@@ -55,11 +55,11 @@ const DIRTY_TIME = /^eureka \{"lastDirtyTimestamp":(\d+),/
 const DIGITS = /^-?\d{1,19}$/
 
 /** Drops unknown fields, as the original does. Throws `invalid_argument`. */
-export function readFields(sent: Sent): Fields {
+export function readFields(sent: Sent): EurekaFields {
   const lease = objectIn(sent, 'leaseInfo') ?? {}
   const sid = textIn(sent, 'sid')
   const countryId = intIn(sent, 'countryId')
-  const fields: { -readonly [Name in keyof Fields]: Fields[Name] } = {
+  const fields: { -readonly [Name in keyof EurekaFields]: EurekaFields[Name] } = {
     // First, for `dirtyTimeIn`.
     lastDirtyTimestamp: timeIn(sent, 'lastDirtyTimestamp'),
     instanceId: textIn(sent, 'instanceId') || undefined,
@@ -82,7 +82,7 @@ export function readFields(sent: Sent): Fields {
 }
 
 /** Returns undefined for an instance of another protocol, and for a fact that this release cannot read. */
-export function storedFields(fact: string): Fields | undefined {
+export function storedFields(fact: string): EurekaFields | undefined {
   const stored = foreignFields('eureka', fact)
   try {
     return stored?.['ipAddr'] ? readFields(stored) : undefined
@@ -99,7 +99,7 @@ export function dirtyTimeIn(fact: string): number | undefined {
 }
 
 /** The id by which clients know an instance. */
-export function idOf({ instanceId, dataCenterInfo }: Fields, hostName: string): string {
+export function idOf({ instanceId, dataCenterInfo }: EurekaFields, hostName: string): string {
   return instanceId ?? (dataCenterInfo?.metadata?.['instance-id'] || hostName)
 }
 
@@ -162,7 +162,7 @@ function portIn(sent: Sent, name: string, usual: Port): Port | undefined {
 }
 
 /** The Java class follows from the name. Java's clients reject a name that they do not know. */
-function dataCenterIn(sent: Sent | undefined): Fields['dataCenterInfo'] {
+function dataCenterIn(sent: Sent | undefined): EurekaFields['dataCenterInfo'] {
   if (sent?.['name'] === 'Netflix') return { name: 'Netflix' }
   if (sent?.['name'] !== 'Amazon') return undefined
   return { name: 'Amazon', metadata: pairsOf(objectIn(sent, 'metadata')) }

@@ -8,12 +8,12 @@
 import { limitExceeded } from '@rollcall/protocol'
 import type { Later, Steps } from '@rollcall/runtime'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
-import type { AnswerCache, Wanted } from '../shared/answers/answer-cache.ts'
+import type { AnswerCache, CacheRecipe } from '../shared/answers/answer-cache.ts'
 import { VARY } from '../shared/answers/gzip.ts'
 import { crcOf, Piece } from '../shared/answers/pieces.ts'
 import { SharedBody, type Slot } from '../shared/answers/shared-body.ts'
 import { formatFor, type Format, type Frame } from './formats.ts'
-import { present, type Row } from './rows.ts'
+import { presentEurekaRow, type Row } from './rows.ts'
 
 export interface List {
   /** Contains all that the answer depends on, except the state and the headers of the request. */
@@ -59,7 +59,7 @@ export function listAnswer(
   request: Pick<PlainRequest, 'headers'>,
 ): Later<PlainAnswer> {
   const format = formatFor(request.headers)
-  const wanted: Wanted<SharedBody> = {
+  const wanted: CacheRecipe<SharedBody> = {
     id: `eureka ${format.type} ${list.id}`,
     version: () => list.state,
     make: (slot, before) => bodyOf({ list, format, slot }, before),
@@ -95,7 +95,7 @@ function* runsOf(rows: readonly Row[], format: Format, before: readonly Piece[])
     const after = rows[from - 1]?.app
     let run = known.get(own[0]?.serial)
     if (!run || run.after !== after || !hasRows(run, own)) {
-      run = new Run(yield* textOf(own, after, format), own, after)
+      run = new Run(yield* encodeRows(own, after, format), own, after)
     }
     if (rows.length > PLAIN_ROWS_MAX) run.packed()
     else run.checksum()
@@ -114,12 +114,16 @@ function hasRows({ serials }: Run, rows: readonly Row[]): boolean {
   return serials.length === rows.length && rows.every(({ serial }, at) => serial === serials[at])
 }
 
-function* textOf(rows: readonly Row[], after: string | undefined, format: Format): Steps<string> {
+function* encodeRows(
+  rows: readonly Row[],
+  after: string | undefined,
+  format: Format,
+): Steps<string> {
   let [text, app] = ['', after]
   for (const row of rows) {
     if (app !== undefined) text += (row.app === app ? '' : format.endOfApp) + format.separator
     if (row.app !== app) text += format.startOfApp(row.app)
-    text += format.instance(present(row))
+    text += format.instance(presentEurekaRow(row))
     app = row.app
     yield 1
   }

@@ -5,7 +5,7 @@
  */
 
 import type { Steps } from '@rollcall/runtime'
-import type { App, Change } from './directory.ts'
+import type { App, RowChange } from './directory.ts'
 import type { Row } from './rows.ts'
 
 type Fits = (row: Row) => boolean
@@ -26,7 +26,7 @@ export function* rowsOf(apps: readonly App[], fits: Fits): Steps<Row[]> {
  * and undoes only later removals. But eureka-js-client removes by host and port, so a removal comes
  * before a new instance at the same address.
  */
-export function* rowsOfDelta(apps: readonly (readonly Change[])[], fits: Fits): Steps<Row[]> {
+export function* rowsOfDelta(apps: readonly (readonly RowChange[])[], fits: Fits): Steps<Row[]> {
   const found: Row[] = []
   for (const changes of apps) {
     const [live, removed]: [Row[], Row[]] = [[], []]

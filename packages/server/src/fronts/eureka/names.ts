@@ -10,9 +10,9 @@ import { faultOfName, nameIn } from '../shared/requests/foreign-names.ts'
 
 /** Sorted as in the hash of a list. */
 export const STATUSES = ['DOWN', 'OUT_OF_SERVICE', 'STARTING', 'UNKNOWN', 'UP'] as const
-export type Status = (typeof STATUSES)[number]
+export type EurekaStatus = (typeof STATUSES)[number]
 
-export const SHOWN: Readonly<Record<InstanceStatus, Status>> = {
+export const SHOWN: Readonly<Record<InstanceStatus, EurekaStatus>> = {
   up: 'UP',
   starting: 'STARTING',
   out_of_service: 'OUT_OF_SERVICE',

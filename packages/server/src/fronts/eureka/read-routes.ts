@@ -12,11 +12,11 @@ import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http
 import { checkComplete, checkStarted, inCapitals, toReadSome } from '../../operations/index.ts'
 import type { AnswerCache } from '../shared/answers/answer-cache.ts'
 import { lookUpsOf } from '../shared/readers.ts'
-import { Directory, FAR, NEAR, type DirectoryOptions, type Share } from './directory.ts'
+import { Directory, FAR, NEAR, type DirectoryOptions, type RowCounts } from './directory.ts'
 import { formatFor } from './formats.ts'
 import { listAnswer, type List } from './list-answers.ts'
 import { rowsOf, rowsOfDelta } from './list-rows.ts'
-import { present, type Row } from './rows.ts'
+import { presentEurekaRow, type Row } from './rows.ts'
 import { STATUSES } from './names.ts'
 import { NOT_FOUND } from './write-routes.ts'
 
@@ -29,7 +29,7 @@ type Read = (reader: EurekaReads, request: Request, view: View) => Answer
 interface View {
   /** Equal for callers who see the same. */
   readonly id: string
-  readonly sees: (share: Pick<Share, 'service' | 'audiences'>) => boolean
+  readonly sees: (share: Pick<RowCounts, 'service' | 'audiences'>) => boolean
 }
 
 /** A client whose hash differs asks for the whole list right after the delta. */
@@ -206,7 +206,7 @@ export class EurekaReads implements Disposable {
     const { lastRenewedAtMs } = instances.instance({ env: instances.place.env, service, zone, id })
     const format = formatFor(headers)
     const [start, end] = format.root('instance')
-    const body = start + format.instance(present(row, lastRenewedAtMs)) + end
+    const body = start + format.instance(presentEurekaRow(row, lastRenewedAtMs)) + end
     return { status: 200, headers: { 'content-type': format.type }, body }
   }
 

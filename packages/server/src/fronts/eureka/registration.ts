@@ -22,15 +22,15 @@ import {
   readFields,
   SECURE_PORT,
   textIn,
-  type Fields,
+  type EurekaFields,
   type Sent,
 } from './fields.ts'
 import { nativeStatus } from './names.ts'
 import { readXml } from './xml.ts'
 
-export interface Registration {
+export interface EurekaRegistration {
   readonly id: string
-  readonly fields: Fields
+  readonly fields: EurekaFields
   readonly facts: FactsRequest
   readonly override: InstanceStatus | undefined
 }
@@ -39,7 +39,7 @@ export const LEASE_S = 90
 export const RENEWAL_S = 30
 
 /** `app` is in capitals. Throws `invalid_argument` with the original's words, and `invalid_json`. */
-export function readRegistration(app: string, body: string): Registration {
+export function readRegistration(app: string, body: string): EurekaRegistration {
   const sent = instanceIn(body)
   const status = nativeStatus(textIn(sent, 'status')?.toUpperCase() ?? 'UP')
   const fields = readFields(status ? sent : { ...sent, status: 'UNKNOWN' })
@@ -86,14 +86,14 @@ function readJson(text: string): Sent {
 }
 
 /** The original waits for twice the lease, so clients get away with a lease of one interval. */
-function ttlMsOf({ leaseInfo }: Fields): number {
+function ttlMsOf({ leaseInfo }: EurekaFields): number {
   const intervalS = leaseInfo?.renewalIntervalInSecs ?? 0
   const wantedMs = 1_000 * Math.max(leaseInfo?.durationInSecs ?? LEASE_S, 2 * intervalS)
   return Math.min(Math.max(wantedMs, LIMITS.ttlMinMs), LIMITS.ttlMaxMs)
 }
 
 /** Follows Spring, which calls `hostName` and prefers the secure port. Omits what is no address. */
-function addressesOf(fields: Fields, hostName: string): string[] {
+function addressesOf(fields: EurekaFields, hostName: string): string[] {
   const { ipAddr, port = PORT, securePort = SECURE_PORT } = fields
   const host = hostOf(hostName) ?? hostOf(ipAddr)
   const addresses: string[] = []

@@ -12,9 +12,9 @@ import {
   type ShownInstance,
 } from '../../operations/index.ts'
 import { isSecureScheme } from '../shared/answers/present-instance.ts'
-import { PORT, SECURE_PORT, storedFields, TEXTS, type Fields, type Pairs } from './fields.ts'
+import { PORT, SECURE_PORT, storedFields, TEXTS, type EurekaFields, type Pairs } from './fields.ts'
 import { LEASE_S, RENEWAL_S } from './registration.ts'
-import { SHOWN, type Status } from './names.ts'
+import { SHOWN, type EurekaStatus } from './names.ts'
 
 /** Immutable: each change of an instance creates a new row. */
 export interface Row {
@@ -30,7 +30,7 @@ export interface Row {
   readonly zone: string
   readonly storedId: string
   readonly record: ShownInstance['record']
-  readonly status: Status
+  readonly status: EurekaStatus
   readonly action: 'ADDED' | 'MODIFIED' | 'DELETED'
   /** Epoch milliseconds of the removal, or 0. */
   readonly removedAtMs: number
@@ -49,7 +49,7 @@ const NO_PAIRS = { '@class': 'java.util.Collections$EmptyMap' }
 const UNUSABLE_KEY = /^(?:@class)?$|\p{Surrogate}/u
 
 /** Returns the JSON form, in the original's order. A renewal is no change, so lists lack its time. */
-export function present(row: Row, renewedAtMs?: number): object {
+export function presentEurekaRow(row: Row, renewedAtMs?: number): object {
   const { record, target } = row
   const { content } = record
   const fields = target ? fieldsFor(row, target) : (storedFields(content.foreign) ?? { ipAddr: '' })
@@ -89,7 +89,7 @@ export function present(row: Row, renewedAtMs?: number): object {
 }
 
 /** Spring finds a service by `vipAddress`, and uses the secure port if that is enabled. */
-function fieldsFor({ ownId, service, record }: Row, target: HostAndPort): Fields {
+function fieldsFor({ ownId, service, record }: Row, target: HostAndPort): EurekaFields {
   const { scheme, host, port } = target
   const isSecure = isSecureScheme(scheme)
   const durationInSecs = Math.ceil(record.content.ttlMs / 1_000)

@@ -25,7 +25,7 @@ import {
   type ShownInstance,
 } from '../../operations/index.ts'
 import { instanceKeyOf } from '../shared/answers/present-instance.ts'
-import { dirtyTimeIn, pairsOf, storedFields, timeIn, type Fields } from './fields.ts'
+import { dirtyTimeIn, pairsOf, storedFields, timeIn, type EurekaFields } from './fields.ts'
 import { isReserved, serviceOf, storedId, nativeStatus, STATUSES } from './names.ts'
 import { readRegistration } from './registration.ts'
 
@@ -110,7 +110,7 @@ function register(request: Request): PlainAnswer {
 }
 
 /** Whether a registration was overtaken by a later one. */
-function isOlder({ lastDirtyTimestamp: sent }: Fields, { record }: ShownInstance): boolean {
+function isOlder({ lastDirtyTimestamp: sent }: EurekaFields, { record }: ShownInstance): boolean {
   return sent !== undefined && sent < (dirtyTimeIn(record.content.foreign) ?? -Infinity)
 }
 

@@ -32,17 +32,19 @@ export function readXml(text: string): Sent {
   }
   try {
     const { root } = parseXml(text)
-    return root ? { [root.name]: valueOf(root) } : {}
+    return root ? { [root.name]: elementAsJson(root) } : {}
   } catch (error) {
     if (!(error instanceof XmlError)) throw error
     throw invalidArgument(`The body is not XML: see line ${error.line}, column ${error.column}.`)
   }
 }
 
-function valueOf({ children, attributes, text }: XmlElement): unknown {
+function elementAsJson({ children, attributes, text }: XmlElement): unknown {
   const elements = children.filter((child) => child instanceof XmlElement)
   if (elements.length > 0) {
-    return Object.fromEntries(elements.map((child) => [keyOf(child.name), valueOf(child)]))
+    return Object.fromEntries(
+      elements.map((child) => [unescapedName(child.name), elementAsJson(child)]),
+    )
   }
   const enabled = attributes['enabled']
   return enabled === undefined ? text : { $: text, '@enabled': enabled }
@@ -81,7 +83,7 @@ function nameOf(key: string): string {
   })
 }
 
-function keyOf(name: string): string {
+function unescapedName(name: string): string {
   return name.replace(ESCAPED_IN_NAME, (escape) => {
     if (escape.length === 2) return escape === '__' ? '_' : '$'
     return String.fromCharCode(Number.parseInt(escape.slice(2), 16))

@@ -10,12 +10,12 @@ import type { FastifyInstance } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
 import { reportedIps, type Operations, type ShownInstance } from '../../operations/index.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
-import { listOf } from '../shared/answers/long-text.ts'
+import { jsonListPieces } from '../shared/answers/long-text.ts'
 import { sendData, sendDone, sendPieces } from './answers.ts'
 import { Body, propertiesOf } from './bodies.ts'
 import { nsOf, pathOf } from './ns.ts'
 import { readReport, isLater, presentReport, reportsOf, type ReportJson } from './reports.ts'
-import { asMachine, hostnameOf, resourceOf } from './resources/rows.ts'
+import { asMachine, requiredHostname, resourceOf } from './resources/rows.ts'
 
 const schema = { hide: true }
 
@@ -24,7 +24,7 @@ export function addAgentWrites(api: FastifyInstance): void {
   api.post('/agent/ns', { schema }, async ({ body, operations }, reply) => {
     const { namespaces, machines } = operations.catalog
     const machine = propertiesOf('body', body ?? {})
-    const hostname = hostnameOf(machine)
+    const hostname = requiredHostname(machine)
     const { properties: given } = resourceOf(machine)
     const { places } = await machines.register(hostname, asMachine(withIp(given)))
     operations.machineReports.renew(hostname)
@@ -50,7 +50,11 @@ export function addAgentReads(api: FastifyInstance, clock: Clock): void {
   api.get('/agents', { schema }, async ({ operations }, reply) => {
     const encode = (shown: ShownInstance): string =>
       `${JSON.stringify(shown.id)}:${JSON.stringify(presentReport(operations, shown))}`
-    return sendPieces(reply, clock, listOf(await reportsOf(operations, clock), encode, ['{', '}']))
+    return sendPieces(
+      reply,
+      clock,
+      jsonListPieces(await reportsOf(operations, clock), encode, ['{', '}']),
+    )
   })
 
   api.get('/agent', { schema }, async (request, reply) => {
@@ -65,7 +69,7 @@ export function addAgentReads(api: FastifyInstance, clock: Clock): void {
       catalog.machines.find(shown.id).some((row) => isAtOrBelow(row.ns, path))
         ? JSON.stringify(presentReport(operations, shown))
         : ''
-    return sendPieces(reply, clock, listOf(await reportsOf(operations, clock), encode))
+    return sendPieces(reply, clock, jsonListPieces(await reportsOf(operations, clock), encode))
   })
 }
 

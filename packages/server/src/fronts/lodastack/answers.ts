@@ -10,7 +10,7 @@ import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { INTERNAL, retryHeader } from '../../http/problem.ts'
 import type { Failed } from '../shared/answer-failures.ts'
-import { bytesOf, streamOf } from '../shared/answers/long-text.ts'
+import { joinInSlices, streamOf } from '../shared/answers/long-text.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
 import { nsOf, type Tree } from './ns.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
@@ -44,7 +44,7 @@ export async function sendJoined(
   clock: Clock,
   pieces: Iterable<string>,
 ): Promise<FastifyReply> {
-  const body = await bytesOf(clock, enveloped(pieces))
+  const body = await joinInSlices(clock, enveloped(pieces))
   return reply.code(OK).type(JSON_TYPE).send(body)
 }
 
@@ -58,7 +58,7 @@ export function sendDone(reply: FastifyReply, made?: { readonly id: string }): F
 /** Answers a failure. */
 export function fail(reply: FastifyReply, { failure = INTERNAL, request }: Failed): FastifyReply {
   void reply.headers(retryHeader(failure))
-  const message = messageOf(failure, request.operations.catalog.namespaces)
+  const message = lodastackMessageOf(failure, request.operations.catalog.namespaces)
   return send(reply, { status: PLAIN_STATUS_OF[failure.code], data: null, message })
 }
 
@@ -80,7 +80,7 @@ function* enveloped(pieces: Iterable<string>): Iterable<string> {
 }
 
 /** Returns the message of an error, with the namespaces in the notation of this protocol. */
-function messageOf({ message, details }: RegistryError, tree: Tree): string {
+function lodastackMessageOf({ message, details }: RegistryError, tree: Tree): string {
   let text = message
   for (const name of PATHS) {
     const path = details[name]

@@ -8,7 +8,7 @@ import { OWN_TYPES, type Operations, type Resource } from '../../operations/inde
 import { Body } from './bodies.ts'
 import { OwnRecords, repeatOnConflict } from './own-records.ts'
 
-export interface Target {
+export interface PanelTarget {
   readonly ns: string
   readonly measurement: string
   readonly function: string
@@ -18,7 +18,7 @@ export interface Target {
 export interface Panel {
   title: string
   type: string
-  readonly targets: Target[]
+  readonly targets: PanelTarget[]
 }
 
 export interface Dashboard {
@@ -40,7 +40,7 @@ export function readPanel(body: Body): Panel {
   return { title: body.text('title'), type: body.text('type'), targets }
 }
 
-export function readTarget(body: Body): Target {
+export function readTarget(body: Body): PanelTarget {
   return {
     ns: body.text('ns'),
     measurement: body.text('measurement'),

@@ -29,7 +29,7 @@ import { addDashboardForms, addDashboardWrites } from './dashboard-routes.ts'
 import { addGroupRoutes } from './people/group-routes.ts'
 import { addNamespaceWrites, getNamespaces } from './namespace-routes.ts'
 import { addResourceLists } from './resources/resource-lists.ts'
-import { listResources, searchResources, type Reader } from './resources/resource-reads.ts'
+import { listResources, searchResources, type Audience } from './resources/resource-reads.ts'
 import { addResourceForms, addResourceWrites } from './resources/resource-writes.ts'
 import { addSignInRoutes, type SignInOptions } from './people/sign-in-routes.ts'
 import { addUserRoutes } from './people/user-routes.ts'
@@ -117,7 +117,7 @@ function addReads(api: FastifyInstance, { clock }: LodastackOptions): void {
   }
 }
 
-function readerAt(prefix: string): Reader {
+function readerAt(prefix: string): Audience {
   return prefix === '' ? 'page' : 'service'
 }
 

@@ -25,7 +25,7 @@ import {
   type ServiceBodies,
   type ServiceBody,
 } from '../shared/answers/service-bodies.ts'
-import { revisionOf } from './coordination/present-election.ts'
+import { leaderRevisionOf } from './coordination/present-election.ts'
 
 const WAIT = new RegExp(WAIT_PATTERN)
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 }
@@ -150,7 +150,7 @@ export async function pollLeader(
   { name, after = 0, waitMs }: LeaderPoll,
 ): Promise<boolean> {
   const { leaders } = reply.request.operations.catalog
-  const hasNews = (): boolean => revisionOf(leaders.first(name)) !== after
+  const hasNews = (): boolean => leaderRevisionOf(leaders.first(name)) !== after
   if (hasNews()) return true
   const news = await waits.wait<true>(waitingOf(reply), waitMs, (tell) =>
     leaders.subscribe(name, () => {

@@ -16,7 +16,7 @@
 import { capitalized } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
 
-export interface Schema {
+export interface OpenApiSchema {
   readonly $ref?: string
   readonly type?: string | readonly string[]
   readonly format?: string
@@ -24,22 +24,22 @@ export interface Schema {
   readonly description?: string
   readonly examples?: readonly unknown[]
   readonly enum?: readonly unknown[]
-  readonly anyOf?: readonly Schema[]
-  readonly items?: Schema
-  readonly properties?: Readonly<Record<string, Schema>>
+  readonly anyOf?: readonly OpenApiSchema[]
+  readonly items?: OpenApiSchema
+  readonly properties?: Readonly<Record<string, OpenApiSchema>>
   readonly required?: readonly string[]
-  readonly additionalProperties?: Schema | boolean
+  readonly additionalProperties?: OpenApiSchema | boolean
 }
 
 /** Collects the named schemas of a document. */
 export class Components {
-  readonly schemas: Record<string, Schema> = {}
+  readonly schemas: Record<string, OpenApiSchema> = {}
   /** The given schemas with their names, by their shape. */
-  readonly #known = new Map<string, readonly [string, Schema]>()
+  readonly #known = new Map<string, readonly [string, OpenApiSchema]>()
   /** What each of `schemas` was converted from. */
-  readonly #sources = new Map<string, Schema>()
+  readonly #sources = new Map<string, OpenApiSchema>()
 
-  constructor(named: Readonly<Record<string, Schema>>) {
+  constructor(named: Readonly<Record<string, OpenApiSchema>>) {
     for (const [name, given] of Object.entries(named)) {
       const schema = withoutNull(given)
       this.#known.set(shapeOf(schema), [name, schema])
@@ -47,14 +47,14 @@ export class Components {
   }
 
   /** Returns the schema for the document. An object without a name of its own gets `place` as its name. */
-  use(given: Schema, place: string): Schema {
+  use(given: OpenApiSchema, place: string): OpenApiSchema {
     const schema = withoutNull(given)
     const used = this.#reference(schema, place) ?? this.#convert(schema, place)
     const { description } = given
     return { ...(schema === given ? used : orNull(used)), ...(description && { description }) }
   }
 
-  #reference(schema: Schema, place: string): Schema | undefined {
+  #reference(schema: OpenApiSchema, place: string): OpenApiSchema | undefined {
     // A recursive schema names itself.
     if (schema.$ref !== undefined) return referenceTo(schema.$ref)
     const known = this.#known.get(shapeOf(schema))
@@ -70,7 +70,7 @@ export class Components {
     return referenceTo(name)
   }
 
-  #convert(given: Schema, name: string): Schema {
+  #convert(given: OpenApiSchema, name: string): OpenApiSchema {
     // Generators would prefer the title to the name.
     const { title: _title, ...schema } = withoutUnion(given)
     const { items, properties, required = [], additionalProperties: values } = schema
@@ -89,16 +89,20 @@ export class Components {
   }
 }
 
-function referenceTo(name: string): Schema {
+function referenceTo(name: string): OpenApiSchema {
   return { $ref: `#/components/schemas/${name}` }
 }
 
 /** TypeBox copies a schema to make it optional or to describe it, so its identity says nothing. */
-function shapeOf({ description: _description, examples: _examples, ...schema }: Schema): string {
+function shapeOf({
+  description: _description,
+  examples: _examples,
+  ...schema
+}: OpenApiSchema): string {
   return JSON.stringify(schema)
 }
 
-function scalar(schema: Schema): Schema {
+function scalar(schema: OpenApiSchema): OpenApiSchema {
   const { enum: values, ...others } = schema
   if (schema.type === 'integer') return { ...schema, format: 'int64' }
   if (schema.type === 'number') return { ...schema, format: 'double' }
@@ -107,20 +111,20 @@ function scalar(schema: Schema): Schema {
   return values ? { type: 'string', ...schema } : schema
 }
 
-function withoutNull(schema: Schema): Schema {
+function withoutNull(schema: OpenApiSchema): OpenApiSchema {
   const { anyOf = [], ...others } = schema
   const members = anyOf.filter(({ type }) => type !== 'null')
   if (members.length === anyOf.length) return schema
   return members.length === 1 ? { ...members[0], ...others } : { ...others, anyOf: members }
 }
 
-function orNull(schema: Schema): Schema {
+function orNull(schema: OpenApiSchema): OpenApiSchema {
   const { type, enum: values } = schema
   if (typeof type !== 'string') return { anyOf: [schema, { type: 'null' }] }
   return { ...schema, type: [type, 'null'], ...(values && { enum: [...values, null] }) }
 }
 
-function withoutUnion(schema: Schema): Schema {
+function withoutUnion(schema: OpenApiSchema): OpenApiSchema {
   const { anyOf: members, ...others } = schema
   if (!members) return schema
   if (members.every(({ properties }) => properties)) return merged(members, others.description)
@@ -132,7 +136,7 @@ function withoutUnion(schema: Schema): Schema {
 }
 
 /** Returns an object with the fields of all members. Its description says which go together. */
-function merged(members: readonly Schema[], description = ''): Schema {
+function merged(members: readonly OpenApiSchema[], description = ''): OpenApiSchema {
   const fields = members.flatMap(({ properties = {} }) => Object.entries(properties))
   const properties = Object.fromEntries(fields)
   const required = Object.keys(properties).filter((field) =>
@@ -148,7 +152,7 @@ function merged(members: readonly Schema[], description = ''): Schema {
   }
 }
 
-function outlineOf({ properties = {}, required = [] }: Schema): string {
+function outlineOf({ properties = {}, required = [] }: OpenApiSchema): string {
   const fields = Object.keys(properties).map((name) =>
     required.includes(name) ? name : `${name}?`,
   )

@@ -9,7 +9,7 @@ import { afterAll, expect, test } from 'vitest'
 import { NOT_A_CLUSTER } from '../../testing/bad-catalog-rows.ts'
 import { memoryAudit, operationsOf, setUpApp } from '../../testing/index.ts'
 import { lineOf, Sequence, SOUND } from '../../testing/sound-calls.ts'
-import type { Schema } from './components.ts'
+import type { OpenApiSchema } from './components.ts'
 import type { ApiDocument } from './for-generators.ts'
 
 const JSON_TYPE = 'application/json'
@@ -23,14 +23,14 @@ const document = (await t.ask('GET /openapi.json')).body
 const { components } = document as unknown as ApiDocument
 const operations = await operationsOf(t.app)
 
-type Placed = readonly [place: string, schema: Schema]
+type Placed = readonly [place: string, schema: OpenApiSchema]
 
 /** The schemas of the parameters, bodies and answers. */
 const ofOperations = operations.flatMap(({ name, parameters = [], requestBody, responses }) =>
   [requestBody, ...Object.values(responses)]
     .flatMap((body) => Object.values(body?.content ?? {}))
     .concat(parameters)
-    .map(({ schema }): Placed => [name, schema as Schema]),
+    .map(({ schema }): Placed => [name, schema as OpenApiSchema]),
 )
 const named = Object.entries(components.schemas)
 const inner = [...ofOperations, ...named].flatMap(within)
@@ -45,11 +45,14 @@ function within([place, schema]: Placed): Placed[] {
   ].flatMap((placed) => [placed, ...within(placed)])
 }
 
-function placesOf(schemas: readonly Placed[], isWrong: (schema: Schema) => unknown): string[] {
+function placesOf(
+  schemas: readonly Placed[],
+  isWrong: (schema: OpenApiSchema) => unknown,
+): string[] {
   return schemas.filter(([, schema]) => isWrong(schema)).map(([place]) => place)
 }
 
-const has = ({ type = [] }: Schema, wanted: string) => [type].flat().includes(wanted)
+const has = ({ type = [] }: OpenApiSchema, wanted: string) => [type].flat().includes(wanted)
 const reference = (name: string) => ({ $ref: `#/components/schemas/${name}` })
 
 test('names its licence and its server', () => {
@@ -97,7 +100,7 @@ test('has a schema for each type of the protocol that the SDK exports', () => {
 
 test('has enumerations only of texts, and unions only with null', () => {
   expect(placesOf(all, (one) => one.enum && !has(one, 'string'))).toEqual([])
-  const isOptional = ([one, other, ...more]: readonly Schema[]) =>
+  const isOptional = ([one, other, ...more]: readonly OpenApiSchema[]) =>
     one?.$ref !== undefined && other?.type === 'null' && more.length === 0
   expect(placesOf(all, ({ anyOf }) => anyOf && !isOptional(anyOf))).toEqual([])
 })

@@ -6,9 +6,9 @@
 
 import { capitalized } from '@rollcall/protocol'
 import { PROBLEM_TYPE } from '../../http/problem.ts'
-import { Components, type Schema } from './components.ts'
+import { Components, type OpenApiSchema } from './components.ts'
 
-type Content = Readonly<Record<string, { readonly schema: Schema }>>
+type Content = Readonly<Record<string, { readonly schema: OpenApiSchema }>>
 
 interface Body {
   readonly content?: Content
@@ -16,14 +16,14 @@ interface Body {
 
 interface Operation {
   readonly operationId: string
-  readonly parameters?: readonly { readonly name: string; readonly schema: Schema }[]
+  readonly parameters?: readonly { readonly name: string; readonly schema: OpenApiSchema }[]
   readonly requestBody?: Body
   readonly responses: Readonly<Record<string, Body>>
 }
 
 export interface ApiDocument {
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>
-  readonly components: { readonly schemas: Readonly<Record<string, Schema>> }
+  readonly components: { readonly schemas: Readonly<Record<string, OpenApiSchema>> }
 }
 
 const JSON_TYPE = 'application/json'

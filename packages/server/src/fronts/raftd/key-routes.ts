@@ -26,7 +26,7 @@ export function addKeyRoutes(api: FastifyInstance, bodyLimit: number): void {
   api.get<KeyRoute>(PATH, { schema }, async (request, reply) => {
     const { catalog } = request.operations
     await catalog.readable(consistencyOf(request.url))
-    const key = keyOf(request)
+    const key = keyInPath(request)
     const entry = catalog.kv.get(key)
     if (!entry) throw keyNotFound(key)
     return reply.type('application/octet-stream').send(bufferOf(entry.value))
@@ -35,14 +35,14 @@ export function addKeyRoutes(api: FastifyInstance, bodyLimit: number): void {
   api.put<KeyRoute>(PATH, { schema, bodyLimit }, async (request, reply) => {
     const { catalog } = request.operations
     const { body } = request
-    await catalog.kv.put(keyOf(request), Buffer.isBuffer(body) ? body : new Uint8Array())
+    await catalog.kv.put(keyInPath(request), Buffer.isBuffer(body) ? body : new Uint8Array())
     return reply.send()
   })
 
   api.delete<KeyRoute>(PATH, { schema }, async (request, reply) => {
     const { catalog } = request.operations
     // Deleting a missing key succeeds, since the original's clients send each delete twice.
-    await catalog.kv.delete(keyOf(request)).catch((error: unknown) => {
+    await catalog.kv.delete(keyInPath(request)).catch((error: unknown) => {
       if (!hasCode(error, 'key_not_found')) throw error
     })
     return reply.send()
@@ -51,7 +51,7 @@ export function addKeyRoutes(api: FastifyInstance, bodyLimit: number): void {
   refuseOtherMethods(api)
 }
 
-function keyOf({ params }: FastifyRequest<KeyRoute>): string {
+function keyInPath({ params }: FastifyRequest<KeyRoute>): string {
   const key = params['*']
   if (key === '') throw invalidArgument('The key must not be empty.')
   return key

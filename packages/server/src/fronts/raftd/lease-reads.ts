@@ -9,7 +9,7 @@ import type { FastifyInstance } from 'fastify'
 import type { Catalog, KeyedLeaseEntry, LeaseSummary } from '../../operations/index.ts'
 import { consistencyOf } from './consistency.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
-import { bytesOf, listOf, streamOf } from '../shared/answers/long-text.ts'
+import { joinInSlices, jsonListPieces, streamOf } from '../shared/answers/long-text.ts'
 import { sendJson } from './lease-routes.ts'
 import { jsonOf } from './values.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
@@ -41,8 +41,8 @@ export function addLeaseReads(api: FastifyInstance, clock: Clock): void {
         key: key === EVERY_KEY ? undefined : key,
         match: fields.text('match') === 'prefix' ? 'prefix' : 'exact',
       })
-      const items = listOf(found, (entries) => entries.map(present).join(','))
-      return sendJson(reply, await bytesOf(clock, items))
+      const items = jsonListPieces(found, (entries) => entries.map(present).join(','))
+      return sendJson(reply, await joinInSlices(clock, items))
     },
   })
 
@@ -50,7 +50,9 @@ export function addLeaseReads(api: FastifyInstance, clock: Clock): void {
     const { catalog } = request.operations
     const namePrefix = new FormFields(request).text('prefix')
     await catalog.readable(consistencyOf(request.url))
-    return reply.type(JSON_TYPE).send(streamOf(clock, listOf(named(catalog, namePrefix), listed)))
+    return reply
+      .type(JSON_TYPE)
+      .send(streamOf(clock, jsonListPieces(named(catalog, namePrefix), listed)))
   })
 }
 

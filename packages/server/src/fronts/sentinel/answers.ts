@@ -11,7 +11,7 @@ import type { FastifyReply } from 'fastify'
 import type { ListedMachine, SentinelApp, SentinelDirectory } from '../../operations/index.ts'
 import type { Failed } from '../shared/answer-failures.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
-import { listOf, streamOf } from '../shared/answers/long-text.ts'
+import { jsonListPieces, streamOf } from '../shared/answers/long-text.ts'
 
 /** The code of invalid requests. */
 const INVALID = -1
@@ -47,7 +47,7 @@ export function sendApps(
     return app ? JSON.stringify(presentApp(app)) : ''
   }
   const around = ['{"success":true,"code":0,"msg":"success","data":[', ']}'] as const
-  const pieces = listOf(appNames(directory), encode, around)
+  const pieces = jsonListPieces(appNames(directory), encode, around)
   return reply.code(200).type(JSON_TYPE).send(streamOf(clock, pieces))
 }
 

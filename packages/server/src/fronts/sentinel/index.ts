@@ -15,7 +15,7 @@ import type { Readiness } from '../../http/readiness.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeForms } from '../shared/requests/form-fields.ts'
 import { appNames, fail, presentMachine, refuse, sendApps, succeed } from './answers.ts'
-import { addressOf, heartbeatOf } from './requests.ts'
+import { removedMachineOf, heartbeatOf } from './requests.ts'
 
 export interface SentinelOptions {
   readonly readiness: Readiness
@@ -64,7 +64,7 @@ function addWrites(api: FastifyInstance): void {
       const app = escapeName(request.params.app)
       request.operations.demand('sentinel.remove', [toWrite({ env: SENTINEL_ENV, service: app })])
       if (!sentinel.find(app)) return succeed(reply)
-      const address = addressOf(request)
+      const address = removedMachineOf(request)
       const isRemoved = address !== undefined && (await sentinel.remove(app, address))
       return isRemoved ? succeed(reply) : fail(reply, 'remove failed', REMOVE_FAILED)
     },

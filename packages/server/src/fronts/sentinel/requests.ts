@@ -44,7 +44,9 @@ export function heartbeatOf(request: FastifyRequest): Heartbeat {
 }
 
 /** Returns the address of a machine to remove; undefined if it is incomplete. */
-export function addressOf(request: FastifyRequest): { ip: string; port: number } | undefined {
+export function removedMachineOf(
+  request: FastifyRequest,
+): { ip: string; port: number } | undefined {
   const fields = new FormFields(request)
   const port = integerOf(fields, 'port')
   return port === undefined ? undefined : { ip: fields.text('ip'), port }

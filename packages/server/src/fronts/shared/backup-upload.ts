@@ -45,7 +45,7 @@ export function backupUpload(
     )
   }
   const sent = limited(received(body instanceof Readable ? body : Readable.from([])), bytesMax)
-  const whole = andThen(sent, onEnd)
+  const whole = withEnd(sent, onEnd)
   if (encoding === 'gzip') return { chunks: limited(unpacked(whole), bytesMax), bytes: undefined }
   return { chunks: whole, bytes: Number.isNaN(announced) ? undefined : announced }
 }
@@ -59,7 +59,7 @@ async function* received(body: Readable): AsyncGenerator<Uint8Array, void, undef
   }
 }
 
-async function* andThen(
+async function* withEnd(
   chunks: AsyncIterable<Uint8Array>,
   act: () => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {

@@ -7,7 +7,7 @@
 import { invalidArgument } from '@rollcall/protocol'
 
 /** Decodes canonical base64. Throws `invalid_argument` for anything else. */
-export function bytesOf(text: string, field: string): Uint8Array {
+export function decodeBase64(text: string, field: string): Uint8Array {
   const bytes = Buffer.from(text, 'base64')
   // Node.js skips invalid characters, which would truncate the value silently.
   if (bytes.toString('base64') === text) return bytes

@@ -41,7 +41,7 @@ export function contentTimeOf({ record }: ShownInstance): bigint {
 }
 
 /** Times that the record of an instance does not contain. */
-export interface Seen {
+export interface OuterTimes {
   /** When its service last changed. */
   readonly latest: bigint
   /** The last renewal of the instance, if this node knows it. */
@@ -49,7 +49,7 @@ export interface Seen {
 }
 
 /** Encodes the five times of an instance as fields of JSON, under the names that these protocols share. */
-export function encodeTimes(shown: ShownInstance, { latest, renewedAtMs }: Seen): string {
+export function encodeTimes(shown: ShownInstance, { latest, renewedAtMs }: OuterTimes): string {
   const { registeredAtMs, upSinceMs, contentVersion } = shown.record.content
   const changed = String(latest)
   return (

@@ -10,7 +10,7 @@ import type { Credentials } from '../../security/index.ts'
 import { certificateNamesOf } from '../connections/client-connections.ts'
 import { formField, queryOf } from '../form-field.ts'
 
-export interface Head {
+export interface RequestHead {
   readonly method: string
   readonly url: string
   readonly headers: IncomingHttpHeaders
@@ -21,7 +21,7 @@ export interface Head {
 const BASIC = /^Basic +(\S+) *$/i
 
 /** `path` is that of the matching route: another spelling of a URL must not bypass a check. */
-export function credentialsOf(request: Head, path: string, socket: Socket): Credentials {
+export function credentialsOf(request: RequestHead, path: string, socket: Socket): Credentials {
   const { method, headers } = request
   const token = foreignToken(path, request)
   return {
@@ -35,7 +35,7 @@ export function credentialsOf(request: Head, path: string, socket: Socket): Cred
 }
 
 /** Whether the caller is known only when the body has arrived. */
-export function awaitsForm(request: Head, path: string): boolean {
+export function awaitsForm(request: RequestHead, path: string): boolean {
   const { method, headers } = request
   if (!hasTokenInForm(path) || method === 'GET' || method === 'HEAD') return false
   return headers.authorization === undefined && nacosTokenInHead(request) === undefined
@@ -47,7 +47,7 @@ export function hasTokenInForm(path: string): boolean {
 }
 
 /** Returns the token that the clients of another protocol send in their own way, only on its routes. */
-function foreignToken(path: string, request: Head): string | undefined {
+function foreignToken(path: string, request: RequestHead): string | undefined {
   const { url, headers, body } = request
   const { authorization } = headers
   if (path.startsWith('/eureka/')) return passwordOf(authorization)
@@ -68,7 +68,7 @@ function passwordOf(authorization: string | undefined): string | undefined {
   return pair.includes(':') ? pair.slice(pair.indexOf(':') + 1) : undefined
 }
 
-function nacosTokenInHead({ url, headers }: Head): string | undefined {
+function nacosTokenInHead({ url, headers }: RequestHead): string | undefined {
   const token = nacosTokenIn(queryOf(url)) ?? (headers['accesstoken'] || headers['password'])
   return token?.toString() || undefined
 }

@@ -89,7 +89,7 @@ export class NodeConnections {
       },
     )
     server.on('tlsClientError', (error, socket) => {
-      this.#report(socket, reasonOf(error, socket))
+      this.#report(socket, handshakeFailureOf(error, socket))
       // Node.js only reports a handshake that has timed out.
       socket.destroy()
     })
@@ -108,7 +108,7 @@ export class NodeConnections {
   }
 }
 
-function reasonOf(error: NodeJS.ErrnoException, socket: TLSSocket): string {
+function handshakeFailureOf(error: NodeJS.ErrnoException, socket: TLSSocket): string {
   if (error.code === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE') return NO_CERTIFICATE
   if (error.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') return STALLED
   // Node.js sets this property when it rejects the certificate of the other end.

@@ -12,9 +12,9 @@ import { invariant, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { isFromBrowser, type Caller, type Credentials } from '../../security/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
-import { credentialsOf, hasTokenInForm, type Head } from '../callers/credentials.ts'
+import { credentialsOf, hasTokenInForm, type RequestHead } from '../callers/credentials.ts'
 import { KEEP_ALIVE_MS, type Respond, type Wire } from './fast-connection.ts'
-import { FastRoute, type Compile, type Fields } from './fast-route.ts'
+import { FastRoute, type Compile, type UrlFields } from './fast-route.ts'
 import type { PlainAnswer, PlainRequest } from '../frequent-calls.ts'
 import { Memo } from '../memo.ts'
 import { OpenCallers, type OpenCallersOptions } from '../callers/open-callers.ts'
@@ -46,10 +46,10 @@ interface Served {
 }
 
 /** What a valid URL asks for. */
-interface Target {
+interface MatchedCall {
   readonly served: Served
-  readonly params: Fields
-  readonly query: Fields
+  readonly params: UrlFields
+  readonly query: UrlFields
 }
 
 const KEEP_ALIVE = `Connection: keep-alive\r\nKeep-Alive: timeout=${KEEP_ALIVE_MS / 1_000}\r\n\r\n`
@@ -70,7 +70,7 @@ export class FastPath {
   /** The bytes of shared answers, which contain the date. */
   readonly #wires = new WeakMap<PlainAnswer, { readonly date: string; readonly wire: Wire }>()
   /** By the URL of a read. */
-  readonly #targets = new Memo<Target>(2_048)
+  readonly #targets = new Memo<MatchedCall>(2_048)
   readonly #open: OpenCallers
   #second = -1
   #date = ''
@@ -159,7 +159,7 @@ export class FastPath {
     return { ...wire, sent }
   }
 
-  #targetOf({ method, url }: PlainHead): Target | undefined {
+  #targetOf({ method, url }: PlainHead): MatchedCall | undefined {
     for (const served of this.#byMethod.get(method) ?? []) {
       const match = served.route.match(url)
       if (!match) continue
@@ -236,7 +236,7 @@ export class FastPath {
   }
 }
 
-function withForm(head: PlainHead, route: FastRoute, bytes: Buffer | undefined): Head {
+function withForm(head: PlainHead, route: FastRoute, bytes: Buffer | undefined): RequestHead {
   if (!bytes || !hasTokenInForm(route.url)) return head
   return { method: head.method, url: head.url, headers: head.headers, body: bytes.toString() }
 }

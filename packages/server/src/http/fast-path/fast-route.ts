@@ -13,7 +13,7 @@ import type { PlainHead } from './plain-head.ts'
 /** Compiles the schema of a part of a request, as for the framework. Valid data gives `true`. */
 export type Compile = (part: { schema: object; httpPart: string }) => Validate
 type Validate = (data: unknown) => unknown
-export type Fields = Record<string, string>
+export type UrlFields = Record<string, string>
 
 export interface FastRouteOptions {
   readonly call: FrequentCall
@@ -32,7 +32,7 @@ const JSON_TYPE = /^application\/json(?:;|$)/
 const FORM_TYPE = /^application\/x-www-form-urlencoded(?:;|$)/
 /** The framework looks for keys that could change a prototype. */
 const RISKY_JSON = /__proto__|constructor|\\u00[5-7]/
-const NO_FIELDS: Fields = Object.freeze({})
+const NO_FIELDS: UrlFields = Object.freeze({})
 
 export class FastRoute {
   readonly call: FrequentCall
@@ -42,7 +42,7 @@ export class FastRoute {
   readonly #bodyMaxBytes: number
   readonly #checks: Record<'params' | 'querystring' | 'headers' | 'body', Validate | undefined>
   /** Valid queries by their text, which clients repeat. */
-  readonly #queries = new Memo<Fields>(256)
+  readonly #queries = new Memo<UrlFields>(256)
 
   constructor({ call, url, bodyMaxBytes, compile }: FastRouteOptions) {
     this.call = call
@@ -79,9 +79,9 @@ export class FastRoute {
     )
   }
 
-  paramsOf(match: RegExpExecArray): Fields | undefined {
+  paramsOf(match: RegExpExecArray): UrlFields | undefined {
     if (match[0].length > PATH_MAX_LENGTH) return undefined
-    const params: Fields = {}
+    const params: UrlFields = {}
     let at = 0
     for (const name of this.#names) {
       const value = decoded(match[(at += 1)] ?? '')
@@ -92,7 +92,7 @@ export class FastRoute {
   }
 
   /** A call without a schema for its query reads the query from the URL itself. */
-  queryOf(match: RegExpExecArray): Fields | undefined {
+  queryOf(match: RegExpExecArray): UrlFields | undefined {
     const check = this.#checks.querystring
     if (!check) return NO_FIELDS
     const text = match.input.slice(match[0].length)
@@ -130,8 +130,8 @@ function passes(check: Validate | undefined, data: unknown): boolean {
   return !check || check(data) === true
 }
 
-function fieldsOf(query: string): Fields | undefined {
-  const fields: Fields = {}
+function fieldsOf(query: string): UrlFields | undefined {
+  const fields: UrlFields = {}
   if (query === '') return fields
   for (const pair of query.replaceAll('+', ' ').split('&')) {
     const equals = pair.indexOf('=')

@@ -30,6 +30,6 @@ export function openRequest(
 }
 
 /** Returns the reason of a failed request, with a remedy if there is one. */
-export function reasonOf(error: unknown): string {
+export function requestFailureOf(error: unknown): string {
   return tlsReasonOf(error) ?? messageOf(error)
 }

@@ -7,7 +7,7 @@
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { RegistryError } from '@rollcall/protocol'
-import { openRequest, reasonOf, type OtherNode } from './open-request.ts'
+import { openRequest, requestFailureOf, type OtherNode } from './open-request.ts'
 
 export interface NodeRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE'
@@ -39,7 +39,9 @@ export async function requestNode(node: OtherNode, request: NodeRequest): Promis
     return { status: answer.statusCode ?? 0, body: await readJson(answer) }
   } catch (error) {
     const { address } = node
-    const reason = signal.aborted ? `it did not answer within ${timeoutMs} ms` : reasonOf(error)
+    const reason = signal.aborted
+      ? `it did not answer within ${timeoutMs} ms`
+      : requestFailureOf(error)
     const message = `The node at ${address} is not available: ${reason}.`
     throw new RegistryError('unavailable', message, { details: { address }, cause: error })
   }

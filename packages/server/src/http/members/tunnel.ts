@@ -16,7 +16,7 @@ import type { Clock, Logger } from '@rollcall/runtime'
 import type { NodeCertificate } from '../../security/index.ts'
 import { dialTunnel, type TunnelPlace } from './dial-tunnel.ts'
 import { joinSockets } from './join-sockets.ts'
-import { reasonOf } from './open-request.ts'
+import { requestFailureOf } from './open-request.ts'
 
 export interface TunnelOptions {
   /** An existing folder with a short path, for the socket. Only the user of the node can open it. */
@@ -126,7 +126,7 @@ export class Tunnel implements AsyncDisposable {
         this.#problem = undefined
         return remote
       } catch (error) {
-        reasons[address] = reasonOf(error)
+        reasons[address] = requestFailureOf(error)
       }
     }
     const problems = Object.entries(reasons).map(([address, reason]) => `${address}: ${reason}`)

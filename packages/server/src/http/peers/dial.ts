@@ -120,7 +120,7 @@ export class Dial implements Actor {
   }
 
   /** Dials once and keeps the channel. Resolves when it has ended. */
-  #attempt({ url, tls }: Target, signal: AbortSignal): Promise<AttemptEnd> {
+  #attempt({ url, tls }: DialAddress, signal: AbortSignal): Promise<AttemptEnd> {
     const { listener, clock, metrics, mayFallBack } = this.#options
     let isReached = false
     const onReached = () => {
@@ -219,7 +219,7 @@ export class Dial implements Actor {
   }
 }
 
-interface Target {
+interface DialAddress {
   /** Without the scheme. */
   readonly url: string
   readonly tls?: ClientOptions | undefined

@@ -11,7 +11,7 @@ import type { Config } from '../../config/index.ts'
 import {
   hasStableName,
   MemberLook,
-  nameOf,
+  formatMemberId,
   type OwnMember,
   type MemberHistory,
   stableName,
@@ -114,7 +114,7 @@ export class LocalMember {
   get problem(): string | undefined {
     const { members, view } = this
     const own = members.find(
-      ({ ID, name }) => nameOf(ID) === view.memberId || name === this.#options.config.id,
+      ({ ID, name }) => formatMemberId(ID) === view.memberId || name === this.#options.config.id,
     )
     const isStranded = own && !own.peerURLs.includes(view.url) && !members.some(hasStableName)
     if (this.hasLeader || !isStranded) return this.keeper.problem
@@ -139,7 +139,7 @@ export class LocalMember {
     const { revision } = this.#facts ?? {}
     return {
       ...view,
-      ...(ID !== undefined && { memberId: nameOf(ID) }),
+      ...(ID !== undefined && { memberId: formatMemberId(ID) }),
       ...(revision !== undefined && { revision: base + revision }),
       ...(recoveredAtMs > 0 && { recoveredAt: recoveredAtMs }),
     }
@@ -174,9 +174,11 @@ export class LocalMember {
   /** Returns the current addresses of the members that this one knows at another address. */
   #moved(members: readonly EtcdMember[]): Map<string, string> {
     const moved = this.#options.neighbours.reports.flatMap(({ member: other }) => {
-      const known = members.find(({ ID }) => nameOf(ID) === other?.memberId)
+      const known = members.find(({ ID }) => formatMemberId(ID) === other?.memberId)
       if (!other || !known || known.peerURLs.includes(other.url)) return []
-      return [[stableName(nameOf(known.ID)), other.url.replace(/^https?:\/\//, '')] as const]
+      return [
+        [stableName(formatMemberId(known.ID)), other.url.replace(/^https?:\/\//, '')] as const,
+      ]
     })
     return new Map(moved)
   }

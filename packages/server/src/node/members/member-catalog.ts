@@ -21,7 +21,7 @@ import {
   type Random,
 } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
-import { AnyMember, isRunningAt, Membership, nameOf } from '../../engines/etcd/index.ts'
+import { AnyMember, isRunningAt, Membership, formatMemberId } from '../../engines/etcd/index.ts'
 import { readHistory, OwnMember, unlessFailed } from '../../engines/etcd/index.ts'
 import type { EtcdEngineOptions, EtcdMember, OwnMemberOptions } from '../../engines/etcd/index.ts'
 import type { OwnMemberStatus } from '../../engines/etcd/index.ts'
@@ -235,7 +235,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const own = this.local?.view
     // etcd decides by the list of the member, and ends for good if that gives it no vote.
     const voters = (this.local?.members ?? []).flatMap(({ ID, name, isLearner }) => {
-      return isLearner ? [] : nameOf(ID) === own?.memberId ? id : name
+      return isLearner ? [] : formatMemberId(ID) === own?.memberId ? id : name
     })
     assertMayRecover({ id, scheme, own, hasMajority, voters, reports })
     await this.local?.keeper.recover()
@@ -338,7 +338,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const { certificate: tls } = this.#options
     const { reports } = await this.neighbours.ask()
     const isReported = reports.some(
-      ({ member: other }) => other?.memberId === nameOf(member.ID) && other.state !== 'removed',
+      ({ member: other }) =>
+        other?.memberId === formatMemberId(member.ID) && other.state !== 'removed',
     )
     return isReported || (await isRunningAt(member, { tls }))
   }

@@ -6,7 +6,7 @@
 
 import { MACHINE_SERVICE } from '@rollcall/protocol'
 import type { MachineReports } from '../../bridges/index.ts'
-import type { Claiming, Machines, Viewer } from '../../catalog/index.ts'
+import type { Claiming, Machines, PathRights } from '../../catalog/index.ts'
 import { costOfMachine, costOfReport } from '../costs.ts'
 import { area, checkedLater, someName, type RowNeed, type Rows, type Scope } from '../rows.ts'
 
@@ -103,7 +103,7 @@ export function withHostRights<Options extends object>(
 }
 
 /** An agent learns the namespaces of a machine, as it does from `register`. */
-function viewerOf(scope: Scope): Viewer {
+function viewerOf(scope: Scope): PathRights {
   const { may } = scope
   return {
     mayRead: (name) => may(name) || may(rightToReport(scope)),

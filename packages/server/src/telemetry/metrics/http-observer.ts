@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Count, Histogram, type Definition, type Publish, type Sample } from './kinds.ts'
+import { Count, Histogram, type MetricDefinition, type Publish, type Sample } from './kinds.ts'
 
 const REQUESTS = {
   name: 'rollcall_http_requests_total',
@@ -12,7 +12,7 @@ const REQUESTS = {
   unit: 'requests',
   help: 'Answered requests. route: the pattern, or unmatched.',
   labels: ['method', 'route', 'status'],
-} satisfies Definition
+} satisfies MetricDefinition
 
 const DURATIONS = {
   name: 'rollcall_http_request_duration_seconds',
@@ -21,7 +21,7 @@ const DURATIONS = {
   help: 'Time from the first byte of a request to the last byte of its response. Excludes streams and long polls.',
   labels: ['method', 'route'],
   buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
-} satisfies Definition
+} satisfies MetricDefinition
 
 const METHODS: ReadonlySet<string> = new Set('GET HEAD POST PUT PATCH DELETE OPTIONS'.split(' '))
 

@@ -14,7 +14,7 @@ interface Description {
 }
 
 /** All that `/metrics` and the reference say about a metric. */
-export interface Definition extends Description {
+export interface MetricDefinition extends Description {
   readonly type: 'gauge' | 'counter' | 'histogram'
   readonly labels?: readonly string[]
   /** The values of its only label, if they are known in advance. */
@@ -30,7 +30,7 @@ export interface Sample {
 }
 
 /** Adds a metric to the page of a node, which calls `read` at each scrape. */
-export type Publish = (definition: Definition, read: () => readonly Sample[]) => void
+export type Publish = (definition: MetricDefinition, read: () => readonly Sample[]) => void
 
 /** A defined metric. Each node calls it once, and gets a handle with its own values. */
 export type Metric<Handle> = (publish: Publish) => Handle

@@ -3,10 +3,10 @@ import { until } from '@rollcall/runtime/testing'
 import { register as globalRegistry } from 'prom-client'
 import { expect, test } from 'vitest'
 import { createHandles } from './handles.ts'
-import type { Definition } from './kinds.ts'
+import type { MetricDefinition } from './kinds.ts'
 import { createMetrics } from './node-metrics.ts'
 
-const DEFINITIONS: Definition[] = []
+const DEFINITIONS: MetricDefinition[] = []
 createHandles((definition) => DEFINITIONS.push(definition))
 
 /** The samples of a scrape, by name with labels. */

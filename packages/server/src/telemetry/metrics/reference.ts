@@ -5,7 +5,7 @@
  */
 
 import { createHandles } from './handles.ts'
-import type { Definition } from './kinds.ts'
+import type { MetricDefinition } from './kinds.ts'
 
 const INTRODUCTION = `# Metrics
 
@@ -27,9 +27,10 @@ descriptors, heap, garbage collection, event loop. They are the default metrics 
 
 /** Renders the whole document. */
 export function renderMetricsReference(): string {
-  const all: Definition[] = []
+  const all: MetricDefinition[] = []
   createHandles((definition) => all.push(definition))
-  const tableOf = (type: Definition['type']): string => table(all.filter((of) => of.type === type))
+  const tableOf = (type: MetricDefinition['type']): string =>
+    table(all.filter((of) => of.type === type))
   return [
     INTRODUCTION,
     '## Gauges\n',
@@ -45,7 +46,7 @@ export function renderMetricsReference(): string {
   ].join('\n')
 }
 
-function table(definitions: readonly Definition[]): string {
+function table(definitions: readonly MetricDefinition[]): string {
   const rows = definitions.map(({ name, unit, labels = [], values, help }) => {
     const names = labels.map((label) => `\`${label}\``).join(', ')
     const known = values ? `: ${values.join(', ')}` : ''

@@ -61,9 +61,11 @@ function typeOf({ name, comment, fieldsArray }: Type, isRequest: boolean): strin
     .map((field) => {
       const optional = field.partOf || isOptional(field) ? '?' : ''
       const note = isOptional(field) ? '' : noteOf(field.comment, '  ')
-      return `${note}  readonly ${field.name}${optional}: ${valueOf(field, isRequest)}\n`
+      return `${note}  readonly ${field.name}${optional}: ${renderFieldType(field, isRequest)}\n`
     })
-  const union = choices.map((field) => `  | { readonly ${field.name}: ${valueOf(field, true)} }\n`)
+  const union = choices.map(
+    (field) => `  | { readonly ${field.name}: ${renderFieldType(field, true)} }\n`,
+  )
   const shapes = [
     lines.length > 0 && `{\n${lines.join('')}}`,
     union.length > 0 && `(\n${union.join('')})`,
@@ -71,7 +73,10 @@ function typeOf({ name, comment, fieldsArray }: Type, isRequest: boolean): strin
   return `${noteOf(comment, '')}export type ${name} = ${shapes.filter(Boolean).join(' & ') || 'object'}`
 }
 
-function valueOf({ name, type, repeated, resolvedType }: Field, isRequest: boolean): string {
+function renderFieldType(
+  { name, type, repeated, resolvedType }: Field,
+  isRequest: boolean,
+): string {
   const ofRequest = WIDE.test(name) ? 'Int64' : 'number'
   const known: Readonly<Record<string, string>> = {
     int64: isRequest ? ofRequest : 'string',

@@ -11,7 +11,7 @@
  */
 
 import { GROUP, isWithinWidth, WIDTH_LIMIT, type BatchPart } from './cut-batch.ts'
-import type { Place } from '../generation.ts'
+import type { ContentLocation } from '../generation.ts'
 import {
   RESULT,
   TARGET,
@@ -28,7 +28,7 @@ export interface BatchRequest {
   readonly id: string
   readonly putsLane: boolean
   /** The location of the content when the batch was built. */
-  readonly place: Place
+  readonly place: ContentLocation
   readonly request: TxnRequest
   /** Returns the responses of each part, in the order of the parts. */
   readonly answers: (response: TxnResponse) => readonly (readonly ResponseOp[])[]

@@ -22,7 +22,7 @@ import { COMMIT_LIMITS } from '../../../catalog/engine/limits.ts'
 import { invariant } from '@rollcall/runtime'
 import type { Commit, CommitResult, Operation, OperationResult } from '../../../catalog/engine.ts'
 import { comparesOf } from './compare-request.ts'
-import type { Place } from '../generation.ts'
+import type { ContentLocation } from '../generation.ts'
 import type {
   CompareRequest,
   RequestOp,
@@ -49,7 +49,7 @@ export interface CommitRequest extends BatchPart {
 }
 
 /** Throws `limit_exceeded` if the commit exceeds the limits of etcd. */
-export function commitRequest(place: Place, commit: Commit): CommitRequest {
+export function commitRequest(place: ContentLocation, commit: Commit): CommitRequest {
   if (isPlain(commit)) return plainRequest(place, commit.then)
   const compare = comparesOf(place, commit.compares)
   if (compare.length > WIDTH_MAX - BRANCH_WIDTH_MIN) {
@@ -81,7 +81,7 @@ function isPlain({ compares, then }: Commit): boolean {
   return compares.length === 0 && then.length <= PLAIN && leasesOf(then).length === 0
 }
 
-function plainRequest(place: Place, operations: readonly Operation[]): CommitRequest {
+function plainRequest(place: ContentLocation, operations: readonly Operation[]): CommitRequest {
   const { requests, decode } = operationRequests(place, operations)
   return {
     requests,
@@ -99,7 +99,7 @@ interface BranchRequest {
 }
 
 function branchRequest(
-  place: Place,
+  place: ContentLocation,
   operations: readonly Operation[],
   free: number,
 ): BranchRequest {
@@ -150,11 +150,11 @@ function missingOf(leases: readonly number[], { responses }: TxnResponse): numbe
   return lease
 }
 
-function recordOf({ keyspace, generation }: Place, id: number): Buffer {
+function recordOf({ keyspace, generation }: ContentLocation, id: number): Buffer {
   return keyspace.lease(generation.number, id)
 }
 
-function isThere(place: Place, id: number): CompareRequest {
+function isThere(place: ContentLocation, id: number): CompareRequest {
   const key = recordOf(place, id)
   return { key, result: RESULT.greater, target: TARGET.create, create_revision: 0 }
 }

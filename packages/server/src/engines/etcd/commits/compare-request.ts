@@ -8,7 +8,7 @@
  */
 
 import type { Compare } from '../../../catalog/engine.ts'
-import type { Place } from '../generation.ts'
+import type { ContentLocation } from '../generation.ts'
 import { etcdLease } from '../keyspace.ts'
 import { RESULT, TARGET, type CompareRequest, type KeySpan } from '../client/messages.ts'
 
@@ -16,11 +16,14 @@ const RESULT_OF = { '=': RESULT.equal, '<': RESULT.less, '>': RESULT.greater } a
 /** No key has this revision. */
 const NEVER = -1
 
-export function comparesOf(place: Place, compares: readonly Compare[]): readonly CompareRequest[] {
+export function comparesOf(
+  place: ContentLocation,
+  compares: readonly Compare[],
+): readonly CompareRequest[] {
   return compares.flatMap((compare) => requestsOf(place, compare))
 }
 
-function requestsOf(place: Place, compare: Compare): readonly CompareRequest[] {
+function requestsOf(place: ContentLocation, compare: Compare): readonly CompareRequest[] {
   const { keyspace, generation } = place
   if (compare.kind === 'empty') {
     return [createdAt(keyspace.below(generation.number, compare.prefix), RESULT.equal, 0)]

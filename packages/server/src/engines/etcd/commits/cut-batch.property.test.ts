@@ -4,17 +4,17 @@ import { expect, test } from 'vitest'
 import type { Commit } from '../../../catalog/engine.ts'
 import { Model } from '../../../testing/engine-contract/model.ts'
 import { conflictingCommit } from '../../../testing/engine-contract/serial-order.ts'
-import { BATCH_BYTES, cutBatch, isWithinWidth, type Waiting } from './cut-batch.ts'
+import { BATCH_BYTES, cutBatch, isWithinWidth, type QueuedCommit } from './cut-batch.ts'
 import { footprintOf, hasPrefix, type Footprint, type Touched } from './footprint.ts'
 
 const GET = { request_range: { key: Buffer.from('k') } }
 
-interface Numbered extends Waiting {
+interface Numbered extends QueuedCommit {
   readonly commit: Commit
   readonly at: number
 }
 
-const waiting = (commit: Commit, at: number, more: Partial<Waiting> = {}): Numbered => {
+const waiting = (commit: Commit, at: number, more: Partial<QueuedCommit> = {}): Numbered => {
   const footprint = footprintOf(commit)
   return {
     commit,

@@ -27,7 +27,7 @@ export interface BatchPart {
   readonly width: number
 }
 
-export interface Waiting extends BatchPart {
+export interface QueuedCommit extends BatchPart {
   readonly footprint: Footprint
   readonly bytes: number
   readonly serial: string | undefined
@@ -43,7 +43,7 @@ export interface Cut<T> {
  * the batch. Later commits that conflict with a waiting one wait, too. So no commit overtakes
  * another one on the same key, and the first is always taken. A commit with a prefix is sent alone.
  */
-export function cutBatch<T extends Waiting>(queue: readonly T[]): Cut<T> {
+export function cutBatch<T extends QueuedCommit>(queue: readonly T[]): Cut<T> {
   const taken: T[] = []
   const left: T[] = []
   const inBatch = new Occupied()

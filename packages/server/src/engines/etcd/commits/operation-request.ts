@@ -6,7 +6,7 @@
 
 import { invariant } from '@rollcall/runtime'
 import type { Operation, OperationResult } from '../../../catalog/engine.ts'
-import { toEntry, type Place } from '../generation.ts'
+import { toEntry, type ContentLocation } from '../generation.ts'
 import { etcdLease } from '../keyspace.ts'
 import type { RequestOp, ResponseOp } from '../client/messages.ts'
 
@@ -17,7 +17,7 @@ export interface OperationRequests {
 }
 
 export function operationRequests(
-  place: Place,
+  place: ContentLocation,
   operations: readonly Operation[],
 ): OperationRequests {
   const known = knownValues(operations)
@@ -42,7 +42,7 @@ function knownValues(operations: readonly Operation[]): readonly (Uint8Array | u
 }
 
 function toRequest(
-  { keyspace, generation: { number } }: Place,
+  { keyspace, generation: { number } }: ContentLocation,
   operation: Operation,
   known: Uint8Array | undefined,
 ): RequestOp {
@@ -58,7 +58,7 @@ function toRequest(
 }
 
 function toResult(
-  { generation }: Place,
+  { generation }: ContentLocation,
   {
     operation,
     response,

@@ -12,7 +12,7 @@ import type { Commit, CommitResult, KeyValue } from '../../../catalog/engine.ts'
 import { leasesOf } from './commit-request.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
 import { footprintOf } from './footprint.ts'
-import { toEntry, toLogical, type Place } from '../generation.ts'
+import { toEntry, toLogical, type ContentLocation } from '../generation.ts'
 import type { EtcdKeyValue, RangeRequest } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
 
@@ -37,7 +37,7 @@ export class PastContent implements Content {
   static async before(
     etcdRevision: number,
     commits: readonly Commit[],
-    { client, place }: { readonly client: EtcdClient; readonly place: Place },
+    { client, place }: { readonly client: EtcdClient; readonly place: ContentLocation },
   ): Promise<PastContent> {
     const { keyspace, generation } = place
     const content = new PastContent(toLogical(generation, etcdRevision) - 1)
@@ -90,11 +90,15 @@ export class PastContent implements Content {
     return 0
   }
 
-  #keep({ generation }: Place, key: string, stored: EtcdKeyValue | undefined): void {
+  #keep({ generation }: ContentLocation, key: string, stored: EtcdKeyValue | undefined): void {
     if (stored) this.#entries.set(key, toEntry(generation, key, stored))
   }
 
-  #keepBelow({ keyspace, generation }: Place, prefix: string, stored: readonly EtcdKeyValue[]) {
+  #keepBelow(
+    { keyspace, generation }: ContentLocation,
+    prefix: string,
+    stored: readonly EtcdKeyValue[],
+  ) {
     const heads = stored.map((one) =>
       toEntry(generation, keyspace.keyOf(generation.number, one.key) ?? '', one),
     )

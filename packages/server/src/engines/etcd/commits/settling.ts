@@ -7,15 +7,15 @@
 import { hasCode, RegistryError } from '@rollcall/protocol/errors'
 import type { Commit, CommitResult } from '../../../catalog/engine.ts'
 import type { CommitRequest } from './commit-request.ts'
-import type { BatchPart, Waiting } from './cut-batch.ts'
+import type { BatchPart, QueuedCommit } from './cut-batch.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
 import { outcomeUnknown } from '../client/etcd-failure.ts'
-import { toLogical, type Generation, type Place } from '../generation.ts'
+import { toLogical, type Generation, type ContentLocation } from '../generation.ts'
 import type { ResponseOp } from '../client/messages.ts'
 import { PastContent } from './replay.ts'
 
 /** A commit in the queue, and the promise of its caller. */
-export interface Job extends Waiting, Omit<CommitRequest, keyof BatchPart> {
+export interface Job extends QueuedCommit, Omit<CommitRequest, keyof BatchPart> {
   /** The active generation when the commit was submitted. */
   readonly generation: Generation
   /** Absent for the engine's own writes, which have no conditions. */
@@ -26,7 +26,7 @@ export interface Job extends Waiting, Omit<CommitRequest, keyof BatchPart> {
 
 /** Where a batch was executed, and at which revision of etcd. */
 export interface DoneAt {
-  readonly place: Place
+  readonly place: ContentLocation
   readonly etcdRevision: number
 }
 

@@ -9,7 +9,7 @@ import { limitExceeded } from '@rollcall/protocol/errors'
 import { LEASE_KEYS_LIMIT } from '../../../catalog/engine/limits.ts'
 import type { Commit } from '../../../catalog/engine.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
-import type { Place } from '../generation.ts'
+import type { ContentLocation } from '../generation.ts'
 import { etcdLease } from '../keyspace.ts'
 import { METHODS } from '../client/methods.ts'
 
@@ -40,7 +40,7 @@ export class LeaseKeyLimit {
   }
 
   /** Rejects with `limit_exceeded` if the commit would attach too many keys to a lease. */
-  async take(place: Place, { then, otherwise = [] }: Commit): Promise<void> {
+  async take(place: ContentLocation, { then, otherwise = [] }: Commit): Promise<void> {
     const keysOf = new Map<number, Set<string>>()
     for (const operation of [...then, ...otherwise]) {
       const lease = leaseOf(operation)
@@ -51,7 +51,7 @@ export class LeaseKeyLimit {
     for (const [id, keys] of keysOf) await this.#takeOf(place, id, keys)
   }
 
-  async #takeOf(place: Place, id: number, keys: ReadonlySet<string>): Promise<void> {
+  async #takeOf(place: ContentLocation, id: number, keys: ReadonlySet<string>): Promise<void> {
     const lease = etcdLease(place.generation.number, id)
     const free = this.#free.get(lease)
     if (free !== undefined && free >= keys.size) {
@@ -70,7 +70,10 @@ export class LeaseKeyLimit {
   }
 
   /** Excludes the record of the lease, which is attached to it, too. */
-  #heldBy({ keyspace, generation }: Place, stored: readonly Buffer[]): ReadonlySet<string> {
+  #heldBy(
+    { keyspace, generation }: ContentLocation,
+    stored: readonly Buffer[],
+  ): ReadonlySet<string> {
     return new Set(stored.flatMap((key) => keyspace.keyOf(generation.number, key) ?? []))
   }
 

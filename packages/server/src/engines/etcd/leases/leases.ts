@@ -18,7 +18,7 @@ import { unavailable } from '../../../catalog/engine/refusals.ts'
 import type { Committer } from '../commits/committer.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
 import { EtcdFailure, outcomeUnknown } from '../client/etcd-failure.ts'
-import { toLogical, type Place } from '../generation.ts'
+import { toLogical, type ContentLocation } from '../generation.ts'
 import { KeepAliveStream, type Renewed } from './keep-alive-stream.ts'
 import { etcdLease } from '../keyspace.ts'
 import { LeaseReader } from './lease-reader.ts'
@@ -131,7 +131,7 @@ export class EtcdLeases implements Leases {
    * Returns the ttl in seconds, or 0 if the lease has ended. `LeaseReader` explains the additional
    * read.
    */
-  async #renewConfirmed({ keyspace, generation }: Place, id: number): Promise<number> {
+  async #renewConfirmed({ keyspace, generation }: ContentLocation, id: number): Promise<number> {
     for (let tries = 0; tries < TRIES; tries += 1) {
       const { seconds, term } = await this.renew(etcdLease(generation.number, id))
       const seen = await this.#reader.see(keyspace.lease(generation.number, id))
@@ -142,7 +142,7 @@ export class EtcdLeases implements Leases {
     throw unavailable('etcd is changing its leader; try again now.', 'no_leader')
   }
 
-  async #place(): Promise<Place> {
+  async #place(): Promise<ContentLocation> {
     const { committer, local } = this.#options
     committer.checkOpen()
     if (!local.isOpen) await local.ensure()
@@ -150,7 +150,7 @@ export class EtcdLeases implements Leases {
   }
 
   /** Returns undefined if the id is in use. */
-  async #grant(place: Place, id: number, seconds: number): Promise<Lease | undefined> {
+  async #grant(place: ContentLocation, id: number, seconds: number): Promise<Lease | undefined> {
     const { keyLimit } = this.#options
     const ID = etcdLease(place.generation.number, id)
     const granted = await this.#grantOnce(place, id, seconds)
@@ -160,7 +160,11 @@ export class EtcdLeases implements Leases {
     return { id, ttlMs: granted * SECOND_MS }
   }
 
-  async #grantOnce(place: Place, id: number, seconds: number): Promise<number | undefined> {
+  async #grantOnce(
+    place: ContentLocation,
+    id: number,
+    seconds: number,
+  ): Promise<number | undefined> {
     const { client } = this.#options
     const ID = etcdLease(place.generation.number, id)
     for (let tries = 1; ; tries += 1) {
@@ -181,7 +185,7 @@ export class EtcdLeases implements Leases {
   }
 
   async #record(
-    { keyspace, generation }: Place,
+    { keyspace, generation }: ContentLocation,
     { id, seconds, ID }: { readonly id: number; readonly seconds: number; readonly ID: string },
   ): Promise<void> {
     const key = keyspace.lease(generation.number, id)
@@ -201,7 +205,7 @@ export class EtcdLeases implements Leases {
     })
   }
 
-  async #isRecorded({ keyspace, generation }: Place, id: number): Promise<boolean> {
+  async #isRecorded({ keyspace, generation }: ContentLocation, id: number): Promise<boolean> {
     const key = keyspace.lease(generation.number, id)
     const { kvs } = await this.#options.client.read(METHODS.range, { key })
     return kvs.length > 0

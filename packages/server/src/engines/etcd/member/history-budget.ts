@@ -14,7 +14,7 @@ const GROWTH_SHARE = 1 / 3
 /** The growth between two samples, as a part of the quota. It limits their number. */
 const STEP_SHARE = 0.005
 
-export interface Usage {
+export interface DatabaseUsage {
   readonly revision: number
   readonly usedBytes: number
 }
@@ -22,14 +22,14 @@ export interface Usage {
 export class HistoryBudget {
   readonly #quotaBytes: number
   /** Since the last compaction, with growing sizes. */
-  #samples: Usage[] = []
+  #samples: DatabaseUsage[] = []
 
   constructor(quotaBytes: number) {
     this.#quotaBytes = quotaBytes
   }
 
   /** Records the usage, and returns the revision up to which to compact now, if any. */
-  note(now: Usage): number | undefined {
+  note(now: DatabaseUsage): number | undefined {
     const stepBytes = STEP_SHARE * this.#quotaBytes
     // The usage falls when etcd or another node compacts.
     const samples = this.#samples.filter(({ usedBytes }) => usedBytes <= now.usedBytes)

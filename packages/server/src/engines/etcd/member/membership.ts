@@ -15,7 +15,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import { unavailable } from '../../../catalog/engine/refusals.ts'
 import { EtcdFailure } from '../client/etcd-failure.ts'
 import type { EtcdMember, RequestOp } from '../client/messages.ts'
-import { nameOf } from '../member-probes.ts'
+import { formatMemberId } from '../member-probes.ts'
 import { METHODS, type Method } from '../client/methods.ts'
 import type { InitialMember } from './etcd-arguments.ts'
 
@@ -54,7 +54,7 @@ export interface Admission {
 }
 
 /** Where the other members shall reach a member. */
-export interface MemberPlace {
+export interface MemberAddress {
   /** Its id in etcd. */
   readonly ID: string
   readonly raft: string
@@ -72,7 +72,7 @@ export function hasStableName({ ID, peerURLs }: EtcdMember): boolean {
 }
 
 function stableUrl(ID: string): string {
-  return `unix://${stableName(nameOf(ID))}`
+  return `unix://${stableName(formatMemberId(ID))}`
 }
 
 export class Membership {
@@ -132,7 +132,7 @@ export class Membership {
    *
    * Changes no learner: etcd would list it as a voter from then on, and never give it a vote.
    */
-  async move({ ID, raft, isNamed }: MemberPlace): Promise<void> {
+  async move({ ID, raft, isNamed }: MemberAddress): Promise<void> {
     const url = this.urlOf(raft)
     const members = await this.list()
     const own = members.find((member) => member.ID === ID)
@@ -225,7 +225,7 @@ function admissionOf(
   { id, members }: { readonly id: string; readonly members: readonly EtcdMember[] },
 ): Admission {
   return {
-    memberId: nameOf(ID),
+    memberId: formatMemberId(ID),
     initialCluster: members.flatMap((member) =>
       member.peerURLs.map((url) => ({ name: member.ID === ID ? id : member.name, url })),
     ),

@@ -10,16 +10,16 @@ import type { EtcdProgram } from './find-etcd.ts'
 import type { RaftTls } from './raft-api.ts'
 import { releaseOf } from './releases.ts'
 import { askRunning, readStored, type ClusterFacts } from './version-facts.ts'
-import { isForgetful, isOutdated, stepProblem, type Step } from './version-step.ts'
+import { isForgetful, isOutdated, stepProblem, type VersionStep } from './version-step.ts'
 
-export interface MemberPlace {
+export interface MemberFolder {
   /** The folder of the member. */
   readonly folder: string
   /** The certificate of this node, if the cluster has a secret. */
   readonly tls?: RaftTls | undefined
 }
 
-export interface LaunchOptions extends MemberPlace {
+export interface LaunchOptions extends MemberFolder {
   readonly program: EtcdProgram
 }
 
@@ -58,7 +58,7 @@ export async function assertMayJoin(
 }
 
 /** Whether a member at etcd 3.5 needs a repair before etcd 3.6. The member may run. */
-export async function needsRepair({ folder, tls }: MemberPlace): Promise<boolean> {
+export async function needsRepair({ folder, tls }: MemberFolder): Promise<boolean> {
   const stored = await readStored(folder)
   if (!stored || releaseOf(stored.clusterVersion) !== '3.5') return false
   return (await compared(stored, tls)).isListOutdated
@@ -67,7 +67,7 @@ export async function needsRepair({ folder, tls }: MemberPlace): Promise<boolean
 async function compared(
   { clusterVersion, members }: ClusterFacts,
   tls: RaftTls | undefined,
-): Promise<Omit<Step, 'program'>> {
+): Promise<Omit<VersionStep, 'program'>> {
   const running = await askRunning(
     members.map(({ url }) => url),
     tls,

@@ -25,7 +25,7 @@ export interface ListedMember {
   readonly hasStarted: boolean
 }
 
-export interface Step {
+export interface VersionStep {
   readonly program: { readonly path: string; readonly version: string }
   /** The versions of the cluster that the database and other members report. They only grow. */
   readonly clusterVersions: readonly string[]
@@ -34,7 +34,7 @@ export interface Step {
 }
 
 /** Returns why the program must not run, and the step that works; undefined if it may run. */
-export function stepProblem(step: Step): string | undefined {
+export function stepProblem(step: VersionStep): string | undefined {
   const { program, clusterVersions, isListOutdated } = step
   const cluster = clusterRelease(clusterVersions)
   const release = releaseOf(program.version)

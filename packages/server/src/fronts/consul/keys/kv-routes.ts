@@ -14,9 +14,9 @@ import {
   atOnce,
   type AnswerCache,
   type Sized,
-  type Wanted,
+  type CacheRecipe,
 } from '../../shared/answers/answer-cache.ts'
-import { collected, listOf } from '../../shared/answers/long-text.ts'
+import { collected, jsonListPieces } from '../../shared/answers/long-text.ts'
 import { lengthOf, piecesOf } from '../../shared/answers/pieces.ts'
 import { checkShared } from '../../shared/separate-catalogs.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
@@ -99,7 +99,7 @@ function listRead(answers: AnswerCache, { request, key: prefix, query }: Asked):
   const separator = query.has('keys') ? given : undefined
   const id = `consul keys ${caller.rights.digest}${JSON.stringify([prefix, separator])}`
   // Finding the index walks over all keys of the list, so its watchers share that too.
-  const indexed: Wanted<Sized & { readonly index: number }> = {
+  const indexed: CacheRecipe<Sized & { readonly index: number }> = {
     id: `${id} index`,
     version: () => catalog.readNow()?.revision,
     make: () => atOnce({ index: marked.changedBelow(prefix), heldBytes: 0 }),
@@ -124,8 +124,8 @@ function* listBody(
   const { prefix, separator, index } = list
   const text = yield* collected(
     separator === undefined
-      ? listOf(marked.list(prefix), keyJson)
-      : listOf(marked.names(prefix, separator), (name) => JSON.stringify(name)),
+      ? jsonListPieces(marked.list(prefix), keyJson)
+      : jsonListPieces(marked.names(prefix, separator), (name) => JSON.stringify(name)),
   )
   const pieces = text.pieces()
   const isFound = lengthOf(pieces) > '[]'.length || (separator !== undefined && prefix === '')

@@ -22,7 +22,7 @@ import {
   type Session,
 } from '../../../operations/index.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
-import { collected, listOf } from '../../shared/answers/long-text.ts'
+import { collected, jsonListPieces } from '../../shared/answers/long-text.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { viewerOf } from '../../shared/readers.ts'
@@ -92,13 +92,15 @@ export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): 
       },
     })
   }
-  addRead('list', (sessions) => listOf(sessions.list(), encode))
+  addRead('list', (sessions) => jsonListPieces(sessions.list(), encode))
   addRead('info/*', (sessions, request) =>
-    listOf([sessions.get(nameIn(request, 'session'))], encode),
+    jsonListPieces([sessions.get(nameIn(request, 'session'))], encode),
   )
   addRead('node/*', (sessions, request) => {
     const name = nameIn(request, 'node name').toLowerCase()
-    return listOf(sessions.list(), (one) => (one?.node.toLowerCase() === name ? encode(one) : ''))
+    return jsonListPieces(sessions.list(), (one) =>
+      one?.node.toLowerCase() === name ? encode(one) : '',
+    )
   })
 }
 

@@ -14,10 +14,10 @@ import {
   type MarkedKey,
   type StepFailure,
 } from '../../../operations/index.ts'
-import { bytesOf } from '../../shared/base64.ts'
+import { decodeBase64 } from '../../shared/base64.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
-import { listOf } from '../../shared/answers/long-text.ts'
+import { jsonListPieces } from '../../shared/answers/long-text.ts'
 import { checkShared } from '../../shared/separate-catalogs.ts'
 import { ownAnswer } from '../../shared/answers/shared-body.ts'
 import { unsupported } from '../answers.ts'
@@ -63,7 +63,10 @@ async function run(request: PlainRequest, clock: Clock): Promise<PlainAnswer> {
     }
   }
   const encode = (entry: MarkedKey): string => `{"KV":${keyJson(entry)}}`
-  const texts = listOf(shownKeys(results, steps), encode, ['{"Results":[', `],"Errors":null${end}`])
+  const texts = jsonListPieces(shownKeys(results, steps), encode, [
+    '{"Results":[',
+    `],"Errors":null${end}`,
+  ])
   return ownAnswer({ clock, takesGzip: acceptsGzip(request) }, { status: 200, headers }, texts)
 }
 
@@ -87,7 +90,7 @@ function stepOf(operation: BodyFields): KeyStep {
   }
   const key = fields.text('Key') ?? ''
   const session = fields.text('Session') ?? ''
-  const value = bytesOf(fields.text('Value') ?? '', 'Value')
+  const value = decodeBase64(fields.text('Value') ?? '', 'Value')
   const content = { key, value, flags: numberIn(fields, 'Flags') }
   const index = Number(numberIn(fields, 'Index'))
   const steps = new Map<string, KeyStep>([

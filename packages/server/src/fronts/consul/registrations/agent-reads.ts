@@ -20,7 +20,7 @@ import { digestOf } from '../../../security/index.ts'
 import { DATACENTER } from '../../shared/servers.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
 import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
-import { listOf } from '../../shared/answers/long-text.ts'
+import { jsonListPieces } from '../../shared/answers/long-text.ts'
 import { ownAnswer } from '../../shared/answers/shared-body.ts'
 import type { WithId } from './agent-routes.ts'
 import { agentOf } from '../agent.ts'
@@ -185,7 +185,7 @@ function fieldOf(name: string, value: object): string {
 
 /** One address may have registered thousands of services, as a proxy or a mirror does. */
 function jsonList(read: Read, brackets: '{}' | '[]', items: Iterable<string>): Steps<PlainAnswer> {
-  const texts = listOf(items, (item) => item, [brackets.charAt(0), brackets.charAt(1)])
+  const texts = jsonListPieces(items, (item) => item, [brackets.charAt(0), brackets.charAt(1)])
   const client = { clock: read.clock, takesGzip: acceptsGzip(read.request) }
   return awaited(ownAnswer(client, { status: 200, headers: JSON_HEADERS }, texts))
 }

@@ -16,8 +16,8 @@ import {
 } from '../../../operations/index.ts'
 import { FormFields } from '../../shared/requests/form-fields.ts'
 import { sendData, sendDone } from '../answers.ts'
-import { itemsOf } from '../comma-list.ts'
-import { groupOf, STANDARD_GROUPS, usersIn } from './groups.ts'
+import { commaItemsOf } from '../comma-list.ts'
+import { peopleGroupOf, STANDARD_GROUPS, usersIn } from './groups.ts'
 import { groupName, nsOf, pathOf } from '../ns.ts'
 import { everyRecord, OwnRecords } from '../own-records.ts'
 
@@ -30,7 +30,7 @@ export function addGroupRoutes(api: FastifyInstance): void {
   for (const url of ['/perm/group', '/event/group']) {
     api.get(url, { schema }, (request, reply) => {
       const { gname, stored } = groupIn(request, 'read')
-      return sendData(reply, groupOf(gname, stored?.properties))
+      return sendData(reply, peopleGroupOf(gname, stored?.properties))
     })
   }
 
@@ -42,7 +42,7 @@ export function addGroupRoutes(api: FastifyInstance): void {
     const names = [...new Set([...STANDARD_GROUPS, ...stored.keys()])].sort()
     return sendData(
       reply,
-      names.map((name) => groupOf(groupName(ns, name), stored.get(name))),
+      names.map((name) => peopleGroupOf(groupName(ns, name), stored.get(name))),
     )
   })
 
@@ -59,7 +59,7 @@ export function addGroupRoutes(api: FastifyInstance): void {
     await records.add(name, {
       gname,
       ...peopleIn(fields),
-      items: itemsOf(fields.text('items')).join(','),
+      items: commaItemsOf(fields.text('items')).join(','),
     })
     return sendDone(reply)
   })
@@ -72,7 +72,7 @@ export function addGroupRoutes(api: FastifyInstance): void {
 
   api.put('/perm/group/item', { schema }, async (request, reply) => {
     const { records, name, gname } = groupIn(request, 'write')
-    const items = itemsOf(new FormFields(request).required('items')).join(',')
+    const items = commaItemsOf(new FormFields(request).required('items')).join(',')
     await records.put(name, { items }, { gname })
     return sendDone(reply)
   })
@@ -122,9 +122,9 @@ function groupIn(request: FastifyRequest, may: May): Found {
   throw new RegistryError('resource_not_found', `group not found: there is no group "${given}".`)
 }
 
-type Place = { readonly ns: string; readonly name: string } | undefined
+type GroupName = { readonly ns: string; readonly name: string } | undefined
 
-function byPath({ catalog: { namespaces } }: Operations, gname: string): Place {
+function byPath({ catalog: { namespaces } }: Operations, gname: string): GroupName {
   const [, line = '', name = ''] = /^([^/]+)-([^-]+)$/.exec(gname) ?? []
   const [root, ...names] = line.split('.')
   if (root !== namespaces.rootName.toLowerCase() || names.includes('')) return undefined
@@ -133,7 +133,7 @@ function byPath({ catalog: { namespaces } }: Operations, gname: string): Place {
 }
 
 /** Alarms keep the name of a group when its namespace is renamed or moved. */
-function byFirstName({ catalog }: Operations, gname: string): Place {
+function byFirstName({ catalog }: Operations, gname: string): GroupName {
   for (const { ns, properties } of everyRecord(catalog, type)) {
     if (properties['gname'] === gname) return { ns, name: properties['name'] ?? '' }
   }

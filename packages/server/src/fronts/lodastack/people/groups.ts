@@ -7,7 +7,7 @@
 import { invalidArgument } from '@rollcall/protocol'
 import { OWN_TYPES, type Operations, type Properties } from '../../../operations/index.ts'
 import type { FormFields } from '../../shared/requests/form-fields.ts'
-import { itemsOf } from '../comma-list.ts'
+import { commaItemsOf } from '../comma-list.ts'
 import { DEVELOPERS, groupName, OPERATORS } from '../ns.ts'
 
 /** Every namespace has these groups. They are empty until they have a record. */
@@ -16,18 +16,23 @@ export const STANDARD_GROUPS: readonly string[] = [DEVELOPERS, OPERATORS]
 /** The event service puts these names into a URL without an escape, and in front of a mail domain. */
 const USERNAME = /^[^\s,&#%+;?\p{C}]{1,128}$/u
 
-export interface Group {
+export interface PeopleGroup {
   readonly gname: string
   readonly managers: readonly string[]
   readonly members: readonly string[]
   readonly items: readonly string[]
 }
 
-export function groupOf(
+export function peopleGroupOf(
   gname: string,
   { managers = '', members = '', items = '' }: Properties = {},
-): Group {
-  return { gname, managers: itemsOf(managers), members: itemsOf(members), items: itemsOf(items) }
+): PeopleGroup {
+  return {
+    gname,
+    managers: commaItemsOf(managers),
+    members: commaItemsOf(members),
+    items: commaItemsOf(items),
+  }
 }
 
 /** Reads a username, which has no case. Throws `invalid_argument`. */
@@ -39,7 +44,7 @@ export function usernameOf(text: string, field: string): string {
 
 /** Reads a list of users, and returns it as it is stored. Throws `invalid_argument`. */
 export function usersIn(fields: FormFields, field: string): string {
-  return itemsOf(fields.text(field).toLowerCase())
+  return commaItemsOf(fields.text(field).toLowerCase())
     .map((name) => usernameOf(name, field))
     .join(',')
 }

@@ -15,7 +15,7 @@ import {
 } from '../../../operations/index.ts'
 import { FormFields } from '../../shared/requests/form-fields.ts'
 import { sendData, sendDone } from '../answers.ts'
-import { itemsOf } from '../comma-list.ts'
+import { commaItemsOf } from '../comma-list.ts'
 import { usernameOf } from './groups.ts'
 import { groupName, nsOf } from '../ns.ts'
 import { everyRecord, OwnRecords, repeatOnConflict } from '../own-records.ts'
@@ -41,7 +41,7 @@ export function addUserRoutes(api: FastifyInstance): void {
 
   for (const url of ['/perm/user/list', '/event/user/list']) {
     api.get(url, { schema }, (request, reply) => {
-      const names = itemsOf(new FormFields(request).text('usernames').toLowerCase())
+      const names = commaItemsOf(new FormFields(request).text('usernames').toLowerCase())
       return sendData(reply, Object.fromEntries(usersOf(request.operations, names)))
     })
   }
@@ -100,7 +100,7 @@ function usersOf(operations: Operations, names: readonly string[]): ReadonlyMap<
   const groups = new Map(names.map((name) => [name, [] as string[]]))
   for (const { ns, properties } of everyRecord(catalog, OWN_TYPES.group)) {
     const { name = '', managers = '', members = '' } = properties
-    for (const user of itemsOf(`${managers},${members}`)) {
+    for (const user of commaItemsOf(`${managers},${members}`)) {
       groups.get(user)?.push(groupName(nsOf(ns, catalog.namespaces), name))
     }
   }
@@ -118,13 +118,13 @@ function userOf(
 
 async function leaveGroups(catalog: Catalog, user: string): Promise<void> {
   const without = (list: string) =>
-    itemsOf(list)
+    commaItemsOf(list)
       .filter((name) => name !== user)
       .join(',')
   const groups = Array.from(everyRecord(catalog, OWN_TYPES.group))
   for (const { type, id, ns, template, properties, revision } of groups) {
     const { managers = '', members = '' } = properties
-    if (!itemsOf(`${managers},${members}`).includes(user)) continue
+    if (!commaItemsOf(`${managers},${members}`).includes(user)) continue
     const patch = { managers: without(managers), members: without(members) }
     await catalog.resources.merge({ type, id, ns, template }, patch, { ifRevision: revision })
   }

@@ -25,7 +25,7 @@ import {
 } from '../../../operations/index.ts'
 import { shownAlarm } from './alarms.ts'
 import { nsOf, type Tree } from '../ns.ts'
-import { asMachine, resourceOf, rowOf, updateOf } from './rows.ts'
+import { asMachine, resourceOf, flatResourceOf, updateOf } from './rows.ts'
 
 type Kind = Pick<ResourcePlace, 'type' | 'template'>
 
@@ -51,7 +51,7 @@ export function replacing(
 ): Properties {
   if (kind.type === MACHINE) return given
   if (!stored) return added(kind, given)
-  const forms = [stored.properties, resourceOf(shown(kind, stored, tree)).properties]
+  const forms = [stored.properties, resourceOf(presentCompleted(kind, stored, tree)).properties]
   const own = withoutComputed(kind.type, given)
   const isSame = forms.some((form) => isDeepStrictEqual(own, withoutComputed(kind.type, form)))
   return isSame ? stored.properties : added(kind, given)
@@ -80,13 +80,13 @@ export function updating(kind: Kind, update: Properties, stored: Properties = {}
 }
 
 /** Presents a resource as if this protocol had written it. A template stays as it is stored. */
-export function shown(
+export function presentCompleted(
   { template }: Pick<Kind, 'template'>,
   resource: Resource,
   tree: Tree,
 ): Properties {
   const { type, ns, properties } = resource
-  const own = withoutComputed(type, rowOf(resource))
+  const own = withoutComputed(type, flatResourceOf(resource))
   const derived = template === true ? own : withDerived(type, own)
   const row = type === ALARM && template !== true ? shownAlarm(derived, nsOf(ns, tree)) : derived
   const faults = incompleteOf(type, properties)
@@ -120,7 +120,7 @@ function withGroups(
   return alarm
 }
 
-/** Removes the fields that `shown` computes, which a client may send back. */
+/** Removes the fields that `presentCompleted` computes, which a client may send back. */
 function withoutComputed(type: string, row: Properties): Properties {
   if (!BUILT_IN_FIELDS.has(type)) return row
   const { [INCOMPLETE]: _incomplete, ...marked } = row

@@ -86,7 +86,7 @@ function deletesOf(catalog: Catalog, items: readonly Body[]): readonly ResourceO
   return Array.from(unique.values(), (target) => ({ delete: target }))
 }
 
-interface Target {
+interface ResourceRef {
   readonly ns: string
   readonly id: string
 }
@@ -95,7 +95,7 @@ function targetsOf(
   { machines, namespaces }: Catalog,
   item: Body,
   isHostname: boolean,
-): readonly Target[] {
+): readonly ResourceRef[] {
   if (!isHostname) {
     const ns = pathOf(item.text('ns'), namespaces)
     return idsOf(item.text('resourceid')).map((id) => ({ ns, id }))

@@ -19,16 +19,16 @@ import {
 } from '../../../operations/index.ts'
 import { FormFields } from '../../shared/requests/form-fields.ts'
 import { whenGone } from '../../../http/when-gone.ts'
-import { listOf } from '../../shared/answers/long-text.ts'
+import { jsonListPieces } from '../../shared/answers/long-text.ts'
 import { sendData, sendJoined, sendPieces } from '../answers.ts'
-import { shown } from './completed.ts'
+import { presentCompleted } from './completed.ts'
 import { nsOf, pathOf, placeOf, typeOf } from '../ns.ts'
 
 /** The page shows incomplete resources, so that people can repair them. Services do not receive them. */
-export type Reader = 'page' | 'service'
+export type Audience = 'page' | 'service'
 
-interface Reading {
-  readonly reader: Reader
+interface ResourceReadOptions {
+  readonly reader: Audience
   readonly clock: Clock
 }
 
@@ -41,7 +41,7 @@ const PATTERN = /[\\^$.*+?()[\]{}|]/
 export function listResources(
   request: FastifyRequest,
   reply: FastifyReply,
-  { reader, clock }: Reading,
+  { reader, clock }: ResourceReadOptions,
 ): FastifyReply {
   const { catalog } = request.operations
   const fields = new FormFields(request)
@@ -50,8 +50,8 @@ export function listResources(
   const first = pageOf(catalog, place)
   const isSent = sentTo(reader, request.operations)
   const encode = (resource: Resource): string =>
-    isSent(resource) ? JSON.stringify(shown(place, resource, catalog.namespaces)) : ''
-  return sendPieces(reply, clock, listOf(resourcesFrom(catalog, place, first), encode))
+    isSent(resource) ? JSON.stringify(presentCompleted(place, resource, catalog.namespaces)) : ''
+  return sendPieces(reply, clock, jsonListPieces(resourcesFrom(catalog, place, first), encode))
 }
 
 function* resourcesFrom(
@@ -66,7 +66,7 @@ function* resourcesFrom(
 }
 
 /** Returns the test for the resources that a reader receives. `doctor` reports the others. */
-function sentTo(reader: Reader, { shortfalls }: Operations): (resource: Resource) => boolean {
+function sentTo(reader: Audience, { shortfalls }: Operations): (resource: Resource) => boolean {
   return ({ type, ns, id, properties }) => {
     const faults = reader === 'service' && incompleteOf(type, properties)
     if (!faults) return true
@@ -88,7 +88,7 @@ function pageOf({ resources }: Catalog, place: ResourcePlace, after?: string) {
 export async function searchResources(
   request: FastifyRequest,
   reply: FastifyReply,
-  { reader, clock }: Reading,
+  { reader, clock }: ResourceReadOptions,
 ): Promise<FastifyReply> {
   const { catalog } = request.operations
   const { namespaces } = catalog
@@ -120,7 +120,7 @@ function* piecesOf(byNs: ReadonlyMap<string, readonly Properties[]>): Iterable<s
   yield '{'
   for (const [ns, rows] of byNs) {
     yield `${separator}${JSON.stringify(ns)}:`
-    yield* listOf(rows, (row) => JSON.stringify(row))
+    yield* jsonListPieces(rows, (row) => JSON.stringify(row))
     separator = ','
   }
   yield '}'
@@ -174,7 +174,7 @@ async function collect(
     for (const resource of page.hits) {
       if (!isSent(resource)) continue
       const ns = nsOf(resource.ns, namespaces)
-      const row = shown({}, resource, namespaces)
+      const row = presentCompleted({}, resource, namespaces)
       const rows = byNs.get(ns)
       if (rows) rows.push(row)
       else byNs.set(ns, [row])

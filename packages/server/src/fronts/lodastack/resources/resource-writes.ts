@@ -12,7 +12,7 @@ import { FormFields } from '../../shared/requests/form-fields.ts'
 import { sendDone, saying } from '../answers.ts'
 import { Body } from '../bodies.ts'
 import { collectsNamed, collectsOf } from './collects.ts'
-import { idsOf, itemsOf } from '../comma-list.ts'
+import { idsOf, commaItemsOf } from '../comma-list.ts'
 import { added, copied, replacing, updating } from './completed.ts'
 import { pathOf, placeOf, typeOf } from '../ns.ts'
 import { resourceOf, storedAt } from './rows.ts'
@@ -91,7 +91,7 @@ export function addResourceForms(api: FastifyInstance): void {
     const { namespaces, resources } = request.operations.catalog
     const fields = new FormFields(request)
     const ns = pathOf(fields.text('ns'), namespaces)
-    const names = collectsOf(itemsOf(fields.text('measurements')))
+    const names = collectsOf(commaItemsOf(fields.text('measurements')))
     if (names.length === 0) {
       throw invalidArgument('measurements does not name a collect.', { field: 'measurements' })
     }

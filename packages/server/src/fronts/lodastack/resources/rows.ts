@@ -20,7 +20,7 @@ const STATUS = 'status'
 const ONLINE = 'online'
 
 /** Presents a resource. */
-export function rowOf({ id, properties }: Resource): Properties {
+export function flatResourceOf({ id, properties }: Resource): Properties {
   return { [ID]: id, ...withoutId(properties) }
 }
 
@@ -65,7 +65,7 @@ export function asMachine(properties: Properties): Properties {
 }
 
 /** Returns the hostname of a machine. Throws `invalid_argument` if it is missing. */
-export function hostnameOf(properties: Properties): string {
+export function requiredHostname(properties: Properties): string {
   const hostname = properties[HOSTNAME] ?? ''
   if (hostname !== '') return hostname
   throw invalidArgument('hostname is missing.', { field: HOSTNAME })

@@ -7,10 +7,16 @@
 import { hasCode, invalidArgument } from '@rollcall/protocol'
 import { andThen, stepwise, type Later } from '@rollcall/runtime'
 import { oncePerRights } from '../../../operations/index.ts'
-import type { Connection, Fields, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
+import type {
+  Connection,
+  MessageFields,
+  GrpcPart,
+  GrpcPartOptions,
+  GrpcRequest,
+} from '../grpc/calls.ts'
 import { encodeAnswer, type Message } from '../grpc/messages.ts'
 import { anyTextIn, objectIn } from '../values.ts'
-import { MISSING_TEXT, nameIn, Publisher, readConfig, removeConfig } from './configs.ts'
+import { MISSING_TEXT, configNameIn, Publisher, readConfig, removeConfig } from './configs.ts'
 import type { ConfigFields } from './configs.ts'
 import { checkListeners, copiesOf, type SentCopy } from './copies.ts'
 import { Listeners } from './listeners.ts'
@@ -59,7 +65,10 @@ export function configCalls(options: GrpcPartOptions): GrpcPart {
   }
 }
 
-function batchListen({ clock, waiters }: GrpcPartOptions): (request: GrpcRequest) => Later<Fields> {
+function batchListen({
+  clock,
+  waiters,
+}: GrpcPartOptions): (request: GrpcRequest) => Later<MessageFields> {
   const noticesOf = oncePerRights(({ catalog }) => new Notices(catalog, clock))
   const known = new WeakMap<Connection, Listeners>()
   const open = (connection: Connection): Listeners => {
@@ -90,6 +99,6 @@ function sentCopiesIn(contexts: unknown): SentCopy[] {
   checkListeners(contexts.length)
   return contexts.map((context) => {
     const sent = objectIn('each of configListenContexts', context)
-    return { name: nameIn(sent), md5: anyTextIn('md5', sent['md5']) }
+    return { name: configNameIn(sent), md5: anyTextIn('md5', sent['md5']) }
   })
 }

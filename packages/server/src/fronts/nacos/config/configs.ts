@@ -39,12 +39,15 @@ export const MISSING_TEXT = 'config data not exist'
 
 const GRAY_FIELDS = ['tag', 'betaIps', 'grayName']
 
-export function nameIn(sent: Sent): ConfigName {
+export function configNameIn(sent: Sent): ConfigName {
   const part = (field: keyof ConfigName): string => anyTextIn(field, sent[field])
   return { tenant: part('tenant'), group: part('group'), dataId: part('dataId') }
 }
 
-export function keyOf({ instances }: Operations, { tenant, group, dataId }: ConfigName): string {
+export function configKeyOf(
+  { instances }: Operations,
+  { tenant, group, dataId }: ConfigName,
+): string {
   return nacosKey({ namespace: tenant, group, dataId }, instances.place.env)
 }
 
@@ -123,7 +126,7 @@ export async function removeConfig(operations: Operations, sent: Sent): Promise<
 /** Refuses a request for a gray release, which would otherwise reach all clients. */
 function keyIn(operations: Operations, sent: Sent): string {
   if (GRAY_FIELDS.some((field) => anyTextIn(field, sent[field]) !== '')) throw notOffered('gray')
-  return keyOf(operations, nameIn(sent))
+  return configKeyOf(operations, configNameIn(sent))
 }
 
 function contentIn(sent: Sent): Buffer {

@@ -7,7 +7,7 @@
 import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol'
 import { awaited, type Steps } from '@rollcall/runtime'
 import type { CopyState, Operations } from '../../../operations/index.ts'
-import { keyOf, type ConfigName } from './configs.ts'
+import { configKeyOf, type ConfigName } from './configs.ts'
 
 export interface SentCopy {
   readonly name: ConfigName
@@ -49,13 +49,13 @@ export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): St
   }
   if (copies.length > 0) return copies
   // This throws the reason why the first one was omitted.
-  if (sent[0]) keyTexts.get(keyOf(operations, sent[0].name))
+  if (sent[0]) keyTexts.get(configKeyOf(operations, sent[0].name))
   throw invalidArgument('The request names no configuration to listen to.')
 }
 
 function validKeyOf(operations: Operations, name: ConfigName): string | undefined {
   try {
-    return keyOf(operations, name)
+    return configKeyOf(operations, name)
   } catch (error) {
     if (hasCode(error, 'invalid_argument')) return undefined
     throw error

@@ -13,7 +13,7 @@ import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
 import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
 import { piecesOf } from '../../shared/answers/pieces.ts'
-import { SharedBody, type Head, type Slot } from '../../shared/answers/shared-body.ts'
+import { SharedBody, type AnswerHead, type Slot } from '../../shared/answers/shared-body.ts'
 import { NOT_CACHED, resultAnswer, TEXT_HEADERS, textAnswer } from '../answers.ts'
 import { Parameters } from '../parameters.ts'
 import { notOffered } from '../refusals.ts'
@@ -101,7 +101,7 @@ function sentIn(request: PlainRequest): Sent {
   }
 }
 
-function rawAnswer(fields: ConfigFields): PlainAnswer & Head {
+function rawAnswer(fields: ConfigFields): PlainAnswer & AnswerHead {
   // A browser must not run a configuration as a page, so HTML and XML are sent as text.
   const type = fields.contentType === 'json' ? JSON_HEADERS : TEXT_HEADERS
   const headers = { ...type, ...headersOf(fields), 'x-content-type-options': 'nosniff' }

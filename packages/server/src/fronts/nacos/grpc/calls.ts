@@ -12,11 +12,11 @@ import type { Metrics } from '../../../telemetry/index.ts'
 import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
 import type { Message, Push } from './messages.ts'
 
-export type Fields = Readonly<Record<string, unknown>>
+export type MessageFields = Readonly<Record<string, unknown>>
 
 export interface GrpcRequest {
   /** A JSON object that nothing has checked. Clients send `null` for many fields. */
-  readonly body: Fields
+  readonly body: MessageFields
   /** Those inside the payload, by lower-case name. */
   readonly headers: Readonly<Record<string, string>>
   /** Of the token of this request. */
@@ -28,7 +28,7 @@ export interface GrpcCall {
   /** The type of the answer, also of a failed one. */
   readonly answer: string
   /** Returns the fields of the answer, or all of it. Throws a `RegistryError` for a failure. */
-  handle(request: GrpcRequest): Later<Fields | Message>
+  handle(request: GrpcRequest): Later<MessageFields | Message>
 }
 
 export interface GrpcPart {

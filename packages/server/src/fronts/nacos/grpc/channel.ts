@@ -20,11 +20,11 @@ export const CODES = {
 } as const
 
 /** Ends a call or the stream without an answer of Nacos. */
-export class Status {
+export class GrpcStatus {
   readonly code: (typeof CODES)[keyof typeof CODES]
   readonly message: string
 
-  constructor(code: Status['code'], message: string) {
+  constructor(code: GrpcStatus['code'], message: string) {
     this.code = code
     this.message = message
   }
@@ -33,7 +33,7 @@ export class Status {
 /** Gets messages without their prefix. Their bytes share memory with others, so it keeps none for long. */
 export interface Receiver {
   /** Returns the answer with its prefix. Never throws or rejects. */
-  call(message: Buffer): Later<Buffer | Status>
+  call(message: Buffer): Later<Buffer | GrpcStatus>
   /** A message on the stream. */
   receive(message: Buffer): void
   /** The channel is no longer congested. */
@@ -46,7 +46,7 @@ export interface Receiver {
   cutOff(): void
 }
 
-export interface Channel {
+export interface GrpcChannel {
   /** Whether a message on the stream would have to wait for the client. */
   readonly isCongested: boolean
   /** Whether it has held many bytes for some ticks, while the port is short of room. */
@@ -56,5 +56,5 @@ export interface Channel {
   /** Sends a message, with its prefix, on the stream. */
   send(message: Buffer): void
   /** Ends the stream, and closes the connection without waiting for the client. */
-  close(status: Status): void
+  close(status: GrpcStatus): void
 }

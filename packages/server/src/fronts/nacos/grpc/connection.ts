@@ -10,16 +10,16 @@ import { RegistryError, isObject } from '@rollcall/protocol'
 import { ownText, type Clock, type Later, type Logger } from '@rollcall/runtime'
 import type { Metrics } from '../../../telemetry/index.ts'
 import { objectIn } from '../values.ts'
-import type { Connection, ConnectionEnd, Fields } from './calls.ts'
-import { CODES, Status, type Channel, type Receiver } from './channel.ts'
+import type { Connection, ConnectionEnd, MessageFields } from './calls.ts'
+import { CODES, GrpcStatus, type GrpcChannel, type Receiver } from './channel.ts'
 import { encodePush, type Push } from './messages.ts'
 import { Outbox } from './outbox.ts'
 import { decodePayload } from './payload.ts'
 
 /** What all connections of a listener share. */
 export interface ConnectionOptions {
-  readonly openChannel: (socket: Socket, receiver: Receiver) => Channel
-  readonly answer: (connection: ClientConnection, message: Buffer) => Later<Buffer | Status>
+  readonly openChannel: (socket: Socket, receiver: Receiver) => GrpcChannel
+  readonly answer: (connection: ClientConnection, message: Buffer) => Later<Buffer | GrpcStatus>
   readonly nextId: () => string
   /** Whether load balancers may cut connections, since the probes of the node fail. */
   readonly isLeaving: () => boolean
@@ -52,7 +52,10 @@ const SETUP_ACK = encodePush('SetupAckRequest', {
 const DETECTION = encodePush('ClientDetectionRequest', {})
 const RESET = encodePush('ConnectResetRequest', {})
 /** Python's client connects again only if its stream ends with an error. */
-const CLOSED = new Status(CODES.unavailable, 'The node has closed the connection; connect again.')
+const CLOSED = new GrpcStatus(
+  CODES.unavailable,
+  'The node has closed the connection; connect again.',
+)
 
 type Cause = keyof Metrics['nacosCloses']
 
@@ -67,7 +70,7 @@ export class ClientConnection implements Connection, Receiver {
   /** Whether this node has asked the client to connect anew. */
   isReset = false
   readonly #options: ConnectionOptions
-  readonly #channel: Channel
+  readonly #channel: GrpcChannel
   readonly #listeners: ((end: ConnectionEnd) => void)[] = []
   #outbox: Outbox | undefined
   #silentTicks = 0
@@ -139,7 +142,7 @@ export class ClientConnection implements Connection, Receiver {
     } else if (this.#silentTicks === DETECT_AFTER_TICKS) this.#channel.send(DETECTION.bytes)
   }
 
-  call(message: Buffer): Later<Buffer | Status> {
+  call(message: Buffer): Later<Buffer | GrpcStatus> {
     this.#hear()
     return this.#options.answer(this, message)
   }
@@ -182,7 +185,7 @@ export class ClientConnection implements Connection, Receiver {
     this.#asking = undefined
   }
 
-  #setUp({ labels, clientVersion, abilityTable }: Fields): void {
+  #setUp({ labels, clientVersion, abilityTable }: MessageFields): void {
     if (this.isSetUp) return
     this.isSetUp = true
     this.labels = labelsOf(labels)
@@ -191,7 +194,7 @@ export class ClientConnection implements Connection, Receiver {
     if (abilityTable) this.#channel.send(SETUP_ACK.bytes)
   }
 
-  #acknowledge({ requestId }: Fields): void {
+  #acknowledge({ requestId }: MessageFields): void {
     if (typeof requestId === 'string') this.#outbox?.acknowledge(requestId)
   }
 

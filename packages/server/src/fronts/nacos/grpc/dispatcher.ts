@@ -17,8 +17,8 @@ import type { Operations } from '../../../operations/index.ts'
 import { attributionOf, isOverLimit, isRefusal, type Audit } from '../../../security/index.ts'
 import { objectIn } from '../values.ts'
 import { Callers, type CallersOptions } from './callers.ts'
-import type { Fields, GrpcCall, GrpcPart, GrpcPartOptions } from './calls.ts'
-import { CODES, Status } from './channel.ts'
+import type { MessageFields, GrpcCall, GrpcPart, GrpcPartOptions } from './calls.ts'
+import { CODES, GrpcStatus } from './channel.ts'
 import type { ClientConnection } from './connection.ts'
 import { encodeFailure, NOT_SET_UP_ANSWER, refuseType, switchNode } from './failures.ts'
 import { encodeAnswer, Message } from './messages.ts'
@@ -47,7 +47,7 @@ interface Exchange {
 }
 
 /** For the checks of a connection. With a failed answer of Nacos, most clients would stay. */
-const GO_ELSEWHERE = new Status(
+const GO_ELSEWHERE = new GrpcStatus(
   CODES.unavailable,
   'This node is not ready, or has no stream on this connection; connect again.',
 )
@@ -75,11 +75,11 @@ export class Dispatcher {
     }
   }
 
-  answer(connection: ClientConnection, message: Buffer): Later<Buffer | Status> {
+  answer(connection: ClientConnection, message: Buffer): Later<Buffer | GrpcStatus> {
     const { tls, readiness, order } = this.#options
     if (tls?.allowsPlain === false && !(connection.socket instanceof TLSSocket)) {
       this.#logRefusal(connection, PLAIN)
-      return new Status(CODES.unavailable, PLAIN.message)
+      return new GrpcStatus(CODES.unavailable, PLAIN.message)
     }
     const payload = this.#decode(connection, message)
     if (Buffer.isBuffer(payload)) return payload
@@ -122,7 +122,7 @@ export class Dispatcher {
     }
   }
 
-  #run(exchange: Exchange, json: Buffer): Later<Fields | Message> {
+  #run(exchange: Exchange, json: Buffer): Later<MessageFields | Message> {
     const { connection, headers } = exchange
     const admit = (): Later<Operations> => this.#callers.admit(connection, headers)
     const earlier = this.#admitting.get(connection)
@@ -143,7 +143,7 @@ export class Dispatcher {
     admitted.then(release, release)
   }
 
-  #succeed({ served, startMs }: Exchange, answer: Fields | Message): Buffer {
+  #succeed({ served, startMs }: Exchange, answer: MessageFields | Message): Buffer {
     const { bytes } = answer instanceof Message ? answer : encodeAnswer(served.call.answer, answer)
     served.succeeded(this.#options.clock.monotonicMs() - startMs)
     return bytes

@@ -12,7 +12,7 @@ import type { RegistryError } from '@rollcall/protocol'
 import { STATUS_OF } from '../../../http/problem.ts'
 import { sentenceOf } from '../errors.ts'
 import { notOffered } from '../refusals.ts'
-import type { Fields } from './calls.ts'
+import type { MessageFields } from './calls.ts'
 import { encodeAnswer } from './messages.ts'
 
 const [NOT_SET_UP, UNKNOWN_TYPE] = [301, 302]
@@ -53,6 +53,6 @@ export function refuseType(type: string): Buffer {
   return failure(answer, { errorCode: UNKNOWN_TYPE, message })
 }
 
-function failure(type: string, fields: Fields): Buffer {
+function failure(type: string, fields: MessageFields): Buffer {
   return encodeAnswer(type, { resultCode: 500, success: false, ...fields }).bytes
 }

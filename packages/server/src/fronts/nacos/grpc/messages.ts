@@ -6,15 +6,15 @@
 
 import { encodePayload } from './payload.ts'
 
-type Fields = Readonly<Record<string, unknown>>
+type MessageFields = Readonly<Record<string, unknown>>
 /** An object, or the JSON between its braces, whole or in pieces. */
-type Content = Fields | string | readonly (string | Buffer)[]
+type Content = MessageFields | string | readonly (string | Buffer)[]
 
 /** Python's client reads `errorCode` and needs a text in `message`; the others read the rest. */
 const SUCCESS = { resultCode: 200, errorCode: 0, success: true, message: '' }
 const SUCCESS_START = JSON.stringify(SUCCESS).slice(0, -1)
 /** Nacos sends these also in a failed answer, and the clients for Rust and Python need them. */
-const DEFAULTS_OF: Readonly<Record<string, Fields>> = {
+const DEFAULTS_OF: Readonly<Record<string, MessageFields>> = {
   ConfigQueryResponse: { lastModified: 0, beta: false },
   ConfigChangeBatchListenResponse: { changedConfigs: [] },
   ServiceListResponse: { count: 0, serviceNames: [] },
@@ -64,11 +64,11 @@ export function encodePush(type: string, content: Content): Push {
   return new Push(encodePayload(type, objectOf(`{"headers":{},"requestId":"${id}"`, inside)), id)
 }
 
-function objectOf(start: string, inside: Exclude<Content, Fields>): (string | Buffer)[] {
+function objectOf(start: string, inside: Exclude<Content, MessageFields>): (string | Buffer)[] {
   if (inside.length === 0) return [`${start}}`]
   return typeof inside === 'string' ? [`${start},${inside}}`] : [`${start},`, ...inside, '}']
 }
 
-function isFields(content: Content): content is Fields {
+function isFields(content: Content): content is MessageFields {
   return typeof content === 'object' && !Array.isArray(content)
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Channel } from './channel.ts'
+import type { GrpcChannel } from './channel.ts'
 import type { Push } from './messages.ts'
 
 /** The wait for an acknowledgement doubles with each repetition. */
@@ -27,7 +27,7 @@ export interface OutboxMetrics {
 }
 
 export class Outbox {
-  readonly #channel: Pick<Channel, 'isCongested' | 'send'>
+  readonly #channel: Pick<GrpcChannel, 'isCongested' | 'send'>
   readonly #metrics: OutboxMetrics
   readonly #bySubject = new Map<string, Entry>()
   /** By the id of `sent`. */
@@ -35,7 +35,7 @@ export class Outbox {
   /** These wait for the channel, and take turns. */
   readonly #due = new Set<Entry>()
 
-  constructor(channel: Pick<Channel, 'isCongested' | 'send'>, metrics: OutboxMetrics) {
+  constructor(channel: Pick<GrpcChannel, 'isCongested' | 'send'>, metrics: OutboxMetrics) {
     this.#channel = channel
     this.#metrics = metrics
   }

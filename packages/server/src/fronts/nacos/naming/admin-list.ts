@@ -9,7 +9,7 @@ import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { checkComplete, type Operations, type ServiceKey } from '../../../operations/index.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
-import { listOf, streamOf } from '../../shared/answers/long-text.ts'
+import { jsonListPieces, streamOf } from '../../shared/answers/long-text.ts'
 import { envOf } from '../names.ts'
 import { Parameters } from '../parameters.ts'
 import { notOffered } from '../refusals.ts'
@@ -61,7 +61,7 @@ function* clusterPieces(clusters: ReadonlyMap<string, readonly string[]>): Itera
   let separator = ''
   for (const [name, hosts] of clusters) {
     const start = `${separator}${JSON.stringify(name)}:{"hosts":[`
-    yield* listOf(hosts, (host) => host, [start, ']}'])
+    yield* jsonListPieces(hosts, (host) => host, [start, ']}'])
     separator = ','
   }
 }

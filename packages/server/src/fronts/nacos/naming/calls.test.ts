@@ -6,7 +6,7 @@ import { setUpApp, soon } from '../../../testing/index.ts'
 import { memoryAudit } from '../../../testing/memory-audit.ts'
 import type { NacosClient } from '../../../testing/nacos-client.ts'
 import { setUpNacosGrpc } from '../../../testing/nacos-harness.ts'
-import type { Host } from './host.ts'
+import type { NacosHost } from './host.ts'
 import { setUpNacos } from '../testing/calls.ts'
 
 const WEB = { namespace: 'public', groupName: 'DEFAULT_GROUP', serviceName: 'web' }
@@ -21,7 +21,7 @@ const batch = (ports: number[]) => ({
   instances: ports.map(at),
 })
 const hostsIn = ({ serviceInfo }: Readonly<Record<string, unknown>>) =>
-  (serviceInfo as { hosts: Host[] }).hosts
+  (serviceInfo as { hosts: NacosHost[] }).hosts
 const portsIn = (body: Readonly<Record<string, unknown>>) => hostsIn(body).map(({ port }) => port)
 const query = async (client: NacosClient) => portsIn(await client.ask('ServiceQueryRequest', WEB))
 const pushed = async (client: NacosClient) => portsIn((await client.nextPush(NOTIFY)).body)

@@ -7,12 +7,12 @@
 import { andThen, type Clock, type Later } from '@rollcall/runtime'
 import { checkStarted } from '../../../operations/index.ts'
 import { lookUpsOfCall } from '../consumers.ts'
-import type { Fields, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
+import type { MessageFields, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
 import { encodeAnswer, type Message } from '../grpc/messages.ts'
 import { serviceIn } from '../names.ts'
 import { flagIn } from '../values.ts'
 import { changeBatch, changeInstance, changePersistent } from './instance-calls.ts'
-import { clustersIn, NacosLists, type ListQuery, type NacosList } from './lists.ts'
+import { clustersIn, NacosLists, type InstanceListQuery, type NacosList } from './lists.ts'
 import { serviceNames } from './service-list.ts'
 import { Subscriptions } from './subscriptions.ts'
 
@@ -64,13 +64,13 @@ function queryOf(
   { body, operations }: GrpcRequest,
   clusters: unknown,
   healthyOnly: boolean,
-): ListQuery {
+): InstanceListQuery {
   const service = serviceIn(operations.instances.place.env, body)
   return { service, clusters: clustersIn(clusters), healthyOnly, form: 'grpc' }
 }
 
 /** Gateways remove the routes of services that are missing from the list. */
-function listServices({ body, operations }: GrpcRequest, clock: Clock): Later<Fields> {
+function listServices({ body, operations }: GrpcRequest, clock: Clock): Later<MessageFields> {
   checkStarted(operations.instances)
   const page = serviceNames(operations, clock, body)
   return andThen(page, ({ count, names }) => ({ count, serviceNames: names }))

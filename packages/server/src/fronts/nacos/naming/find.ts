@@ -14,13 +14,13 @@ import type {
   ShownInstance,
 } from '../../../operations/index.ts'
 import { type NacosService } from '../names.ts'
-import { hostOf, type Host } from './host.ts'
+import { hostOf, type NacosHost } from './host.ts'
 import { bare, refOf, type Spot } from './instance.ts'
 import { offerTo } from './lists.ts'
 
-export interface Found {
+export interface InstanceWithHost {
   readonly instance: ShownInstance
-  readonly host: Host
+  readonly host: NacosHost
 }
 
 interface Sought {
@@ -42,7 +42,10 @@ export function refAt(
  * Prefers the named cluster. Also finds the instances of other protocols, which have other ids. Throws
  * `instance_not_found`.
  */
-export function findHost(operations: Operations, { service, spot }: Sought): Later<Found> {
+export function findHost(
+  operations: Operations,
+  { service, spot }: Sought,
+): Later<InstanceWithHost> {
   const { instances, locations } = operations
   const own = instanceAt(instances, refAt(operations, { service, spot }))
   const place = { host: bare(spot.ip), port: spot.port }

@@ -20,7 +20,7 @@ import { groupAndNameOf, isShortened, storedAs, type NacosService } from '../nam
 import { DEFAULT_CLUSTER, inBrackets, usualId, type Kept } from './instance.ts'
 import { beatsOf, exactWeight, WEIGHT_KEY, type Metadata } from './metadata.ts'
 
-export interface Host {
+export interface NacosHost {
   readonly instanceId: string
   readonly ip: string
   readonly port: number
@@ -48,7 +48,7 @@ export function hostOf(
   service: NacosService,
   instance: ShownInstance,
   offer: Offer,
-): Host | undefined {
+): NacosHost | undefined {
   const { content } = instance.record
   const isOwn = protocolOf(content) === 'nacos'
   const place = hostAndPortOf(isOwn ? content.addresses : offer(instance))

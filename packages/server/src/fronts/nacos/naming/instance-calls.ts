@@ -6,11 +6,11 @@
  */
 
 import { andThen, type Later } from '@rollcall/runtime'
-import type { Fields, GrpcRequest } from '../grpc/calls.ts'
+import type { MessageFields, GrpcRequest } from '../grpc/calls.ts'
 import { encodeAnswer, type Message } from '../grpc/messages.ts'
 import { serviceIn, type NacosService } from '../names.ts'
 import { fault, flagIn, objectIn } from '../values.ts'
-import { factsOf, instanceIn, refOf, spotIn, type NacosInstance } from './instance.ts'
+import { nacosFactsOf, instanceIn, refOf, spotIn, type NacosInstance } from './instance.ts'
 import { deregister, registerPersistent } from './writes.ts'
 
 const REGISTER = 'registerInstance'
@@ -18,7 +18,7 @@ const DEREGISTER = 'deregisterInstance'
 const BATCH = 'batchRegisterInstance'
 const REGISTERED = encodeAnswer('InstanceResponse', { type: REGISTER })
 
-export function changeInstance(request: GrpcRequest): Later<Fields | Message> {
+export function changeInstance(request: GrpcRequest): Later<MessageFields | Message> {
   const { body } = request
   const sent = objectIn('instance', body['instance'])
   if (flagIn('ephemeral', sent['ephemeral']) === false) return changePersistent(request)
@@ -28,7 +28,7 @@ export function changeInstance(request: GrpcRequest): Later<Fields | Message> {
 }
 
 /** Clients deregister from a batch with a shorter one, which may be empty. */
-export function changeBatch(request: GrpcRequest): Later<Fields> {
+export function changeBatch(request: GrpcRequest): Later<MessageFields> {
   const type = typeIn(request.body, [BATCH])
   const sent = request.body['instances']
   if (!Array.isArray(sent)) throw fault('instances', 'must be a list')
@@ -39,7 +39,7 @@ export function changeBatch(request: GrpcRequest): Later<Fields> {
   return andThen(replace(request, instances), () => ({ type }))
 }
 
-export async function changePersistent(request: GrpcRequest): Promise<Fields> {
+export async function changePersistent(request: GrpcRequest): Promise<MessageFields> {
   const { body, operations, connection } = request
   const type = typeIn(body, [REGISTER, DEREGISTER])
   const sender = { operations, from: connection.address }
@@ -55,7 +55,7 @@ function replace(request: GrpcRequest, sent: readonly NacosInstance[]): Later<un
   const { env, service: name } = service.key
   const instances = sent.map((one) => ({
     id: refOf(service, one).id,
-    facts: factsOf(service, one),
+    facts: nacosFactsOf(service, one),
   }))
   return operations.connected.register({
     env,
@@ -75,7 +75,7 @@ function serviceOf({ body, operations }: GrpcRequest): NacosService {
   return serviceIn(operations.instances.place.env, body)
 }
 
-function typeIn(body: Fields, types: readonly string[]): string {
+function typeIn(body: MessageFields, types: readonly string[]): string {
   const type = types.find((one) => one === body['type'])
   if (type === undefined) throw fault('type', `must be ${types.join(' or ')}`)
   return type

@@ -106,7 +106,7 @@ export function refOf({ key: { env, service } }: NacosService, spot: Spot): Inst
 }
 
 /** The ttl is that for a client which sends heartbeats. */
-export function factsOf(service: NacosService, instance: NacosInstance): NacosFacts {
+export function nacosFactsOf(service: NacosService, instance: NacosInstance): NacosFacts {
   const { ip, port, weight, metadata, enabled, healthy } = instance
   const hostname = bare(ip)
   const whole = wholeWeight(weight)

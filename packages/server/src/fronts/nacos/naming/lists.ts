@@ -21,7 +21,7 @@ import { type NacosService } from '../names.ts'
 import { textIn } from '../values.ts'
 import { hostOf, type Offer } from './host.ts'
 
-export interface ListQuery {
+export interface InstanceListQuery {
   readonly service: NacosService
   /** Separated by commas; empty for all. See `clustersIn`. */
   readonly clusters: string
@@ -72,7 +72,7 @@ export interface ListsOptions {
 export class NacosLists {
   readonly #bodies: ServiceBodies
   readonly #options: ListsOptions
-  readonly #ids = new WeakMap<ListQuery, string>()
+  readonly #ids = new WeakMap<InstanceListQuery, string>()
 
   constructor(options: ListsOptions) {
     this.#options = options
@@ -80,7 +80,7 @@ export class NacosLists {
   }
 
   /** Returns the current list. Throws `forbidden`, `unauthenticated`, `invalid_argument`. */
-  get(operations: Operations, query: ListQuery): Later<NacosList> {
+  get(operations: Operations, query: InstanceListQuery): Later<NacosList> {
     const id = this.#idOf(query)
     return andThen(this.#current(operations, query, { id, offer: allAddresses }), (list) => {
       if (!list.isPerCaller) return list
@@ -89,7 +89,7 @@ export class NacosLists {
     })
   }
 
-  #idOf(query: ListQuery): string {
+  #idOf(query: InstanceListQuery): string {
     let id = this.#ids.get(query)
     if (id === undefined) {
       const { service, clusters, healthyOnly, form } = query
@@ -101,7 +101,7 @@ export class NacosLists {
 
   #current(
     { instances }: Operations,
-    query: ListQuery,
+    query: InstanceListQuery,
     { id, offer }: { readonly id: string; readonly offer: Offer },
   ): Later<NacosList> {
     const { key } = query.service
@@ -141,7 +141,7 @@ const allAddresses: Offer = ({ record }) => record.content.addresses
 function* encode(
   snapshot: ServiceSnapshot,
   slot: Slot,
-  { query, offer }: { readonly query: ListQuery; readonly offer: Offer },
+  { query, offer }: { readonly query: InstanceListQuery; readonly offer: Offer },
 ): Steps<Body> {
   const { service, clusters, healthyOnly } = query
   const wanted = clusters === '' ? undefined : new Set(clusters.split(','))
@@ -161,7 +161,10 @@ function* encode(
   return Object.assign(new Encoded(slot, JSON_HEADERS, text.bytes()), { revision, isPerCaller })
 }
 
-function startOf({ service, clusters, form }: ListQuery, snapshot: ServiceSnapshot): string {
+function startOf(
+  { service, clusters, form }: InstanceListQuery,
+  snapshot: ServiceSnapshot,
+): string {
   if (form === 'v3') return `${RESULT}[`
   const fields = JSON.stringify({
     name: form === 'grpc' ? service.name : withNacosGroup(service),
@@ -176,6 +179,6 @@ function startOf({ service, clusters, form }: ListQuery, snapshot: ServiceSnapsh
   return `${form === 'v2' ? RESULT : ''}${fields.slice(0, -1)},"hosts":[`
 }
 
-function endOf({ form }: ListQuery, lastRefTime: number): string {
+function endOf({ form }: InstanceListQuery, lastRefTime: number): string {
   return form === 'v3' ? ']}' : `],"lastRefTime":${lastRefTime}}${form === 'v2' ? '}' : ''}`
 }

@@ -13,10 +13,10 @@ import {
   type ServiceKey,
 } from '../../../operations/index.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
-import { listOf, streamOf } from '../../shared/answers/long-text.ts'
+import { jsonListPieces, streamOf } from '../../shared/answers/long-text.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { envOf, serviceIn } from '../names.ts'
-import { hostOf, serviceAt, type Host } from './host.ts'
+import { hostOf, serviceAt, type NacosHost } from './host.ts'
 import { bare, inBrackets } from './instance.ts'
 import { offerTo } from './lists.ts'
 
@@ -40,7 +40,7 @@ export function addPrometheusRoutes(api: FastifyInstance, clock: Clock): void {
         checkStarted(operations.instances)
         // Before the stream, so that a refusal can still be the answer.
         const hosts = hostsOf(operations, instances.list({ env }), name)
-        return reply.type(JSON_TYPE).send(streamOf(clock, listOf(hosts, targetOf)))
+        return reply.type(JSON_TYPE).send(streamOf(clock, jsonListPieces(hosts, targetOf)))
       },
     )
   }
@@ -51,7 +51,7 @@ function* hostsOf(
   operations: Operations,
   services: Iterable<ServiceKey>,
   name: string | undefined,
-): Iterable<Host | undefined> {
+): Iterable<NacosHost | undefined> {
   const { instances } = operations
   const offer = offerTo(operations)
   for (const key of services) {
@@ -64,7 +64,7 @@ function* hostsOf(
 }
 
 /** One invalid label makes Prometheus reject the whole list, and those with `__` control the scrape. */
-function targetOf(host: Host | undefined): string {
+function targetOf(host: NacosHost | undefined): string {
   if (!host || host.port === 0) return ''
   const labels: Record<string, string> = { __meta_clusterName: host.clusterName }
   for (const [key, value] of Object.entries(host.metadata)) {

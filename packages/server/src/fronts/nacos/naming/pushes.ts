@@ -9,7 +9,7 @@ import { Slices, type Clock } from '@rollcall/runtime'
 import { hasStarted, type Operations } from '../../../operations/index.ts'
 import type { Connection } from '../grpc/calls.ts'
 import { encodePush, type Push } from '../grpc/messages.ts'
-import type { ListQuery, NacosList, NacosLists } from './lists.ts'
+import type { InstanceListQuery, NacosList, NacosLists } from './lists.ts'
 
 export interface PushesOptions {
   readonly lists: NacosLists
@@ -17,14 +17,14 @@ export interface PushesOptions {
 }
 
 /** One list, with its subscribers. */
-export interface Topic {
+export interface SubscribedList {
   readonly id: string
-  readonly query: ListQuery
+  readonly query: InstanceListQuery
   readonly subscribers: Set<Subscriber>
 }
 
 export interface Subscriber {
-  readonly topic: Topic
+  readonly topic: SubscribedList
   readonly connection: Connection
   readonly operations: Operations
   /** The content of its last push. A provider that reconnects changes the service, but not the list. */
@@ -47,9 +47,9 @@ const PUSH_START = '"module":"naming","serviceInfo":'
 export class Pushes {
   readonly #options: PushesOptions
   /** In the order of their turns. */
-  readonly #due = new Map<Topic, Set<Subscriber>>()
+  readonly #due = new Map<SubscribedList, Set<Subscriber>>()
   /** The topics whose round waits for a long list or for its next slice. */
-  readonly #running = new Set<Topic>()
+  readonly #running = new Set<SubscribedList>()
   /** The monotonic time of each greeting, the earliest first. */
   readonly #greetings = new Map<Subscriber, number>()
   readonly #encoded = new WeakMap<NacosList, Push>()
@@ -63,7 +63,7 @@ export class Pushes {
     this.#slices = new Slices(options.clock)
   }
 
-  changed(topic: Topic): void {
+  changed(topic: SubscribedList): void {
     const due = this.#dueOf(topic)
     for (const subscriber of topic.subscribers) due.add(subscriber)
     void this.#send()
@@ -84,7 +84,7 @@ export class Pushes {
     connection.forget(topic.id)
   }
 
-  #dueOf(topic: Topic): Set<Subscriber> {
+  #dueOf(topic: SubscribedList): Set<Subscriber> {
     const due = this.#due.get(topic) ?? new Set()
     this.#due.set(topic, due)
     return due
@@ -128,7 +128,7 @@ export class Pushes {
   }
 
   /** All subscribers share the bytes of one list, unless it changes between two slices. */
-  async #round(topic: Topic, due: ReadonlySet<Subscriber>): Promise<void> {
+  async #round(topic: SubscribedList, due: ReadonlySet<Subscriber>): Promise<void> {
     this.#running.add(topic)
     let list: NacosList | undefined
     for (const subscriber of due) {

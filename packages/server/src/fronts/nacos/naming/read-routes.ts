@@ -16,10 +16,10 @@ import { lookUpsOf } from '../../shared/readers.ts'
 import { resultAnswer } from '../answers.ts'
 import { Parameters } from '../parameters.ts'
 import { findHost } from './find.ts'
-import type { Host } from './host.ts'
-import { clustersIn, NacosLists, type ListQuery, type ListsOptions } from './lists.ts'
+import type { NacosHost } from './host.ts'
+import { clustersIn, NacosLists, type InstanceListQuery, type ListsOptions } from './lists.ts'
 import { sentService, sentSpot } from './sent.ts'
-import { serviceNames, type Page } from './service-list.ts'
+import { serviceNames, type ServiceNamePage } from './service-list.ts'
 
 const schema = { hide: true }
 
@@ -35,7 +35,7 @@ const V2_PAGE_SIZE = 20
 export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void {
   const { clock } = options
   const lists = new NacosLists(options)
-  const queries = new Memo<ListQuery>(QUERIES_MAX)
+  const queries = new Memo<InstanceListQuery>(QUERIES_MAX)
   for (const [form, url] of LISTS) {
     const handle = (request: PlainRequest): Later<PlainAnswer> => {
       const query = queries.get(request.url) ?? queryOf(request, form, queries)
@@ -67,9 +67,9 @@ export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void
 /** Remembers the query by its URL, which a client repeats. */
 function queryOf(
   { url, operations }: PlainRequest,
-  form: ListQuery['form'],
-  queries: Memo<ListQuery>,
-): ListQuery {
+  form: InstanceListQuery['form'],
+  queries: Memo<InstanceListQuery>,
+): InstanceListQuery {
   const sent = new Parameters({ url })
   const query = {
     service: sentService(operations, sent),
@@ -80,7 +80,7 @@ function queryOf(
   return url.length > REMEMBERED_URL_MAX_LENGTH ? query : queries.offer(url, query)
 }
 
-async function detailOf(request: PlainRequest): Promise<Host> {
+async function detailOf(request: PlainRequest): Promise<NacosHost> {
   const { operations } = request
   const sent = new Parameters(request)
   const [service, spot] = [sentService(operations, sent), sentSpot(sent)]
@@ -88,7 +88,7 @@ async function detailOf(request: PlainRequest): Promise<Host> {
   return (await findHost(operations, { service, spot })).host
 }
 
-function pageOf(request: PlainRequest, clock: Clock, usualSize?: number): Later<Page> {
+function pageOf(request: PlainRequest, clock: Clock, usualSize?: number): Later<ServiceNamePage> {
   const sent = new Parameters(request)
   checkStarted(request.operations.instances)
   return serviceNames(request.operations, clock, {

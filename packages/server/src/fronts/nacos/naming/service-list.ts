@@ -19,20 +19,24 @@ export interface SentPage {
   readonly pageSize?: unknown
 }
 
-export interface Page {
+export interface ServiceNamePage {
   /** Of all pages. */
   readonly count: number
   readonly names: string[]
 }
 
 /** Omits the services that the caller may not read, and those of the registry itself. Throws `invalid_argument`. */
-export function serviceNames({ instances }: Operations, clock: Clock, sent: SentPage): Later<Page> {
+export function serviceNames(
+  { instances }: Operations,
+  clock: Clock,
+  sent: SentPage,
+): Later<ServiceNamePage> {
   const group = groupIn(sent.groupName)
   const size = Math.max(0, numberIn('pageSize', sent.pageSize) ?? Number.MAX_SAFE_INTEGER)
   const from = (Math.max(1, numberIn('pageNo', sent.pageNo) ?? 1) - 1) * size
   const env = envOf(sent.namespace, instances.place.env)
   const services = instances.list({ env, prefix: prefixOf(group) })
-  function* collect(): Steps<Page> {
+  function* collect(): Steps<ServiceNamePage> {
     const names: string[] = []
     let count = 0
     for (const key of services) {

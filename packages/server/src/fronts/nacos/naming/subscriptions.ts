@@ -12,8 +12,8 @@ import { ConnectionWatchers, type Waiters } from '../../../http/waiters.ts'
 import { serviceKeyText, type Operations } from '../../../operations/index.ts'
 import { lookUpsOfCall } from '../consumers.ts'
 import type { Connection, GrpcRequest } from '../grpc/calls.ts'
-import type { ListQuery } from './lists.ts'
-import { Pushes, type PushesOptions, type Subscriber, type Topic } from './pushes.ts'
+import type { InstanceListQuery } from './lists.ts'
+import { Pushes, type PushesOptions, type Subscriber, type SubscribedList } from './pushes.ts'
 
 export interface SubscriptionsOptions extends PushesOptions {
   readonly waiters: Pick<Waiters, 'enter'>
@@ -25,7 +25,7 @@ interface Subscription extends Subscriber {
   readonly use: Disposable
 }
 
-interface FollowedTopic extends Topic {
+interface FollowedTopic extends SubscribedList {
   readonly unsubscribe: () => void
 }
 
@@ -48,7 +48,7 @@ export class Subscriptions {
   }
 
   /** Idempotent. Throws `forbidden`, `unauthenticated`, `too_many_watchers`, `limit_exceeded`. */
-  add(request: GrpcRequest, query: ListQuery): void {
+  add(request: GrpcRequest, query: InstanceListQuery): void {
     const { connection, operations } = request
     const { key } = query.service
     // Checks the right, since the topic may exist already.
@@ -68,7 +68,7 @@ export class Subscriptions {
     this.#pushes.greet(subscription)
   }
 
-  remove(connection: Connection, query: ListQuery): void {
+  remove(connection: Connection, query: InstanceListQuery): void {
     const own = this.#connections.get(connection)
     const subscription = own?.byTopic.get(idOf(query))
     if (own && subscription) this.#end(own, subscription)
@@ -91,7 +91,7 @@ export class Subscriptions {
     watchers.growTo(size + 1, operations)
   }
 
-  #open(query: ListQuery, { instances }: Operations): FollowedTopic {
+  #open(query: InstanceListQuery, { instances }: Operations): FollowedTopic {
     const topic: FollowedTopic = {
       id: idOf(query),
       query,
@@ -118,6 +118,6 @@ export class Subscriptions {
 }
 
 /** A key has only one spelling in Nacos. */
-function idOf({ service, clusters }: ListQuery): string {
+function idOf({ service, clusters }: InstanceListQuery): string {
   return `list ${serviceKeyText(service.key)} ${clusters}`
 }

@@ -5,7 +5,7 @@ import { CALLERS } from '../../../security/index.ts'
 import { setUpOnce } from '../../../testing/set-up-once.ts'
 import { serviceIn } from '../names.ts'
 import { setUpNacos } from '../testing/calls.ts'
-import { NacosLists, type ListQuery } from './lists.ts'
+import { NacosLists, type InstanceListQuery } from './lists.ts'
 
 const shared = setUpOnce(setUpNacos)
 
@@ -169,7 +169,7 @@ async function listsOf(serviceName: string) {
   const t = await shared()
   const lists = new NacosLists(t.options)
   const service = serviceIn('default', { serviceName })
-  const query: ListQuery = {
+  const query: InstanceListQuery = {
     service,
     clusters: '',
     healthyOnly: false,

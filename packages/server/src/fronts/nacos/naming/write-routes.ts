@@ -15,8 +15,15 @@ import { INSTANCE_NOT_FOUND } from '../errors.ts'
 import type { NacosService } from '../names.ts'
 import { Parameters } from '../parameters.ts'
 import { fault, isAbsent, objectIn } from '../values.ts'
-import { findHost, refAt, type Found } from './find.ts'
-import { factsOf, instanceIn, refOf, spotIn, type NacosInstance, type Spot } from './instance.ts'
+import { findHost, refAt, type InstanceWithHost } from './find.ts'
+import {
+  nacosFactsOf,
+  instanceIn,
+  refOf,
+  spotIn,
+  type NacosInstance,
+  type Spot,
+} from './instance.ts'
 import { beatsOf, metadataIn, weightIn, type Metadata } from './metadata.ts'
 import { sentCluster, sentEnabled, sentInstance, sentService, sentSpot } from './sent.ts'
 import { deregister, registerPersistent, setHealth, update, type Writer } from './writes.ts'
@@ -104,7 +111,7 @@ function registerEphemeral(
   instance: NacosInstance,
 ): void {
   const ref = refAt(operations, { service, spot: instance }, false)
-  operations.instances.register({ ref, facts: factsOf(service, instance), protocol: 'nacos' })
+  operations.instances.register({ ref, facts: nacosFactsOf(service, instance), protocol: 'nacos' })
 }
 
 /** A full beat describes its instance, and registers an unknown one: some clients never register twice. */
@@ -163,7 +170,11 @@ async function report(request: PlainRequest, sent: Parameters): Promise<void> {
 }
 
 /** Refuses a caller without the right first, which would otherwise get 404. */
-function findToWrite(operations: Operations, sent: Parameters, operation: string): Later<Found> {
+function findToWrite(
+  operations: Operations,
+  sent: Parameters,
+  operation: string,
+): Later<InstanceWithHost> {
   const [service, spot] = [sentService(operations, sent), sentSpot(sent)]
   const { service: name, env, id } = refOf(service, spot)
   operations.demand(operation, [toWrite(service.key)], { name, env, id })

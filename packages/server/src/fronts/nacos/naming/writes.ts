@@ -14,7 +14,7 @@ import {
 import { instanceKeyOf } from '../../shared/answers/present-instance.ts'
 import type { NacosService } from '../names.ts'
 import { refAt } from './find.ts'
-import { factsOf, type NacosInstance, type Spot } from './instance.ts'
+import { nacosFactsOf, type NacosInstance, type Spot } from './instance.ts'
 import { WEIGHT_KEY, wholeWeight, type Metadata } from './metadata.ts'
 
 export interface Writer {
@@ -36,7 +36,7 @@ export async function registerPersistent(
   service: NacosService,
   instance: NacosInstance,
 ): Promise<void> {
-  const { ttlMs: _ttlMs, ...facts } = factsOf(service, instance)
+  const { ttlMs: _ttlMs, ...facts } = nacosFactsOf(service, instance)
   await operations.persistent.register({
     ref: refAt(operations, { service, spot: instance }, true),
     body: { ...facts, persistent: true },

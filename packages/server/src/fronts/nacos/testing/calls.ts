@@ -5,7 +5,7 @@
  */
 
 import { setUpApp, type Answer, type AppHarness, type AppSetUp } from '../../../testing/index.ts'
-import type { Host } from '../naming/host.ts'
+import type { NacosHost } from '../naming/host.ts'
 
 type Fields = Readonly<Record<string, string | number | boolean | object>>
 
@@ -26,7 +26,7 @@ export interface NacosHarness extends AppHarness {
   /** Registers `ORDERS` with these fields. */
   enter(fields?: Fields): Promise<Answer>
   /** Lists `orders`, unless the fields name another service. */
-  hosts(fields?: Fields): Promise<Host[]>
+  hosts(fields?: Fields): Promise<NacosHost[]>
 }
 
 export async function setUpNacos(setUp: AppSetUp = {}): Promise<NacosHarness> {
@@ -39,7 +39,7 @@ export async function setUpNacos(setUp: AppSetUp = {}): Promise<NacosHarness> {
     enter: (fields?: Fields) => nacos('POST /v1/ns/instance', { ...ORDERS, ...fields }),
     async hosts(fields?: Fields) {
       const { body } = await nacos('GET /v1/ns/instance/list', { serviceName: 'orders', ...fields })
-      return body['hosts'] as Host[]
+      return body['hosts'] as NacosHost[]
     },
   })
 }

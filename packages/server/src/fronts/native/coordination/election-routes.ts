@@ -6,7 +6,7 @@
 
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
-import { bytesOf } from '../../shared/base64.ts'
+import { decodeBase64 } from '../../shared/base64.ts'
 import {
   NO_CONTENT,
   NOT_MODIFIED,
@@ -35,7 +35,7 @@ export const electionRoutes: FastifyPluginAsync<ElectionOptions> = async (app, o
     const { leaders } = operations.catalog
     const { name } = params
     const { candidate, lease, valueBase64 } = body
-    const value = valueBase64 === undefined ? undefined : valueOf(valueBase64)
+    const value = valueBase64 === undefined ? undefined : decodeValue(valueBase64)
     const entering = { queues: leaders, name, candidate, lease, value, keepsPlace: true }
     const { token, position } = await enterAndWait(options, reply, entering)
     const leader = presentLeader(leaders.first(name))
@@ -45,7 +45,7 @@ export const electionRoutes: FastifyPluginAsync<ElectionOptions> = async (app, o
   route(app, 'POST /elections/{name}/proclaim', async (request, reply) => {
     const { leaders } = request.operations.catalog
     const { valueBase64, ...place } = { ...request.params, ...request.body }
-    const value = valueOf(valueBase64)
+    const value = decodeValue(valueBase64)
     const written = await leaders.proclaim({ ...place, value, idempotency: idempotencyOf(request) })
     tellWritten(reply, written)
     return { token: place.token, modRevision: written.revision }
@@ -100,6 +100,6 @@ async function readElection(
   return presentElection(name, catalog.leaders.queue(name))
 }
 
-function valueOf(valueBase64: string): Uint8Array {
-  return bytesOf(valueBase64, 'body.valueBase64')
+function decodeValue(valueBase64: string): Uint8Array {
+  return decodeBase64(valueBase64, 'body.valueBase64')
 }

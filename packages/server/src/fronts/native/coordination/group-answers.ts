@@ -27,7 +27,7 @@ import {
   type GroupEntry,
   type Groups,
   type WorkerEntry,
-  type Plan,
+  type GroupPlan,
   type ShardCounts,
 } from '../../../operations/index.ts'
 import { nextOf, pageOf, type PageQuery } from '../cursors.ts'
@@ -134,7 +134,11 @@ export interface ShardPageQuery extends PageQuery {
 
 /** Returns one page of the shards of a group, by id. */
 export function shardPageOf(
-  { name, group, plan }: { readonly name: string; readonly group: GroupEntry; readonly plan: Plan },
+  {
+    name,
+    group,
+    plan,
+  }: { readonly name: string; readonly group: GroupEntry; readonly plan: GroupPlan },
   query: ShardPageQuery,
   pageMax: number,
 ): ShardList {

@@ -7,7 +7,7 @@
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
 import { waitingOf } from '../../../http/waiting.ts'
-import type { Assignment, Membership } from '../../../operations/index.ts'
+import type { Assignment, WorkerMembership } from '../../../operations/index.ts'
 import { NO_CONTENT, NOT_MODIFIED, route, WithStatus } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
@@ -80,7 +80,7 @@ export const groupMemberRoutes: FastifyPluginAsync<MemberRoutesOptions> = async 
 }
 
 interface AssignmentPoll {
-  readonly membership: Membership
+  readonly membership: WorkerMembership
   readonly waitMs: number
   readonly after: number
 }

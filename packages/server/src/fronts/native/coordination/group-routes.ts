@@ -7,7 +7,7 @@
 import { GROUP_DEFAULTS, HEADERS, invalidArgument, type GroupSettings } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import type { GroupSpec } from '../../../operations/index.ts'
-import { bytesOf } from '../../shared/base64.ts'
+import { decodeBase64 } from '../../shared/base64.ts'
 import { NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
@@ -39,7 +39,7 @@ export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, o
     const { groups } = request.operations.catalog
     const { name: group, shard } = request.params
     const { dataBase64, ...owner } = request.body
-    const data = bytesOf(dataBase64, 'body.dataBase64')
+    const data = decodeBase64(dataBase64, 'body.dataBase64')
     const sequence = sequenceOf(request.headers[HEADERS.sequence])
     tellWritten(reply, await groups.saveCheckpoint({ ...owner, group, shard, data, sequence }))
     return NO_CONTENT

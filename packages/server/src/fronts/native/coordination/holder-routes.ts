@@ -23,7 +23,7 @@ export const holderRoutes: FastifyPluginAsync<HolderRoutesOptions> = async (app,
     const query = { namePrefix, kind, owner, limit, after: placeIn(after) }
     const { items, more } = await request.operations.catalog.holders.list(query)
     const last = more ? items.at(-1) : undefined
-    return { holders: items, next: nextOf(last && textOf(last), list) }
+    return { holders: items, next: nextOf(last && cursorTextOf(last), list) }
   })
 
   route(app, 'DELETE /holders', async ({ operations, query: { owner, kind } }) => {
@@ -53,7 +53,7 @@ export const holderRoutes: FastifyPluginAsync<HolderRoutesOptions> = async (app,
 
 const PLACE = /^(?:lease (\d+)|session (\S+)) (.*)$/s
 
-function textOf({ kind, id, name }: HolderPlace): string {
+function cursorTextOf({ kind, id, name }: HolderPlace): string {
   return `${kind} ${id} ${name}`
 }
 

@@ -106,12 +106,12 @@ function leasePageOf(
   const page = leases.list({ namePrefix, after, limit })
   const last = page.leases.at(-1)
   return {
-    leases: page.leases.map(present),
+    leases: page.leases.map(presentLease),
     next: page.more && last ? formatCursor(last) : null,
   }
 }
 
-function present({ id, name, kind, ttlMs, state }: LeaseSummary): LeaseSummary {
+function presentLease({ id, name, kind, ttlMs, state }: LeaseSummary): LeaseSummary {
   return { id, name, kind, ttlMs, state }
 }
 

@@ -9,7 +9,7 @@ import type { Candidacy, QueueSummary } from '../../../operations/index.ts'
 import { base64Of } from '../../shared/base64.ts'
 
 /** Returns the revision that identifies a leader with its value; 0 if there is no leader. */
-export function revisionOf(leader: Candidacy | undefined): number {
+export function leaderRevisionOf(leader: Candidacy | undefined): number {
   return leader?.modRevision ?? 0
 }
 
@@ -19,7 +19,7 @@ export function presentElection(name: string, queue: readonly Candidacy[]): Elec
     name,
     leader: presentLeader(leader),
     queue: queue.map(({ candidate, token }) => ({ candidate, token })),
-    revision: revisionOf(leader),
+    revision: leaderRevisionOf(leader),
   }
 }
 

@@ -17,7 +17,7 @@ import { presentProtection } from '../../shared/answers/present-instance.ts'
 import { foreignCursor, pageSizeOf } from '../cursors.ts'
 
 /** Returns one page; `next` is the cursor of the following one. Throws `invalid_argument`, `limit_exceeded`. */
-export function pageOf(
+export function servicePageOf(
   instances: Instances,
   query: QueryOf<'GET /services'>,
   pageMax: number,
@@ -34,12 +34,12 @@ export function pageOf(
   for (const summary of instances.list({ env, prefix, after })) {
     const last = services.at(-1)
     if (services.length === limit && last) return { services, next: formatCursor(last) }
-    services.push(present(summary))
+    services.push(presentService(summary))
   }
   return { services, next: null }
 }
 
-function present(summary: ServiceSummary): ServiceList['services'][number] {
+function presentService(summary: ServiceSummary): ServiceList['services'][number] {
   const { service, env, instanceCount, upCount, zones, revision } = summary
   return {
     service,

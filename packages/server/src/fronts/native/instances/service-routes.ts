@@ -29,7 +29,7 @@ import type { Waiting } from '../../../http/waiting.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
 import { tagsIn } from '../preconditions.ts'
 import { pollService, parseWait } from '../long-polls.ts'
-import { pageOf } from './service-pages.ts'
+import { servicePageOf } from './service-pages.ts'
 
 type Read = 'GET /services/{service}'
 type Answer = PlainAnswer<ServiceView>
@@ -51,7 +51,7 @@ export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (ap
     })
 
     route(reads, 'GET /services', ({ operations, query }) =>
-      pageOf(operations.instances, query, limits.pageMax),
+      servicePageOf(operations.instances, query, limits.pageMax),
     )
 
     frequentRoute(reads, 'GET /services/{service}', {
@@ -63,7 +63,7 @@ export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (ap
   })
 
   route(app, 'POST /services/{service}/protection', (request) => {
-    const state = request.operations.instances.protect(keyOf(request), request.body.action)
+    const state = request.operations.instances.protect(askedServiceOf(request), request.body.action)
     return { protected: presentProtection(state.protected), forbidden: state.forbidden }
   })
 }
@@ -71,7 +71,7 @@ export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (ap
 function readNow(bodies: ServiceBodies, request: PlainRequestTo<Read>): Answer | Promise<Answer> {
   const { query, headers } = request
   const { instances } = request.operations
-  const key = keyOf(request)
+  const key = askedServiceOf(request)
   const body = bodies.get(instances, key, instanceFilter(query, headers))
   lookUpsOf(request, 'native').service(key)
   return andThen(body, (read) => answerOf(read, request))
@@ -80,7 +80,7 @@ function readNow(bodies: ServiceBodies, request: PlainRequestTo<Read>): Answer |
 function answerOf(body: ServiceBody, request: PlainRequestTo<Read>): Later<Answer> {
   const { headers, operations } = request
   const { instances } = operations
-  if (!body.known) throw serviceNotFound(instances, keyOf(request), body.token)
+  if (!body.known) throw serviceNotFound(instances, askedServiceOf(request), body.token)
   const seen = headers['if-none-match']
   if (seen !== undefined && tagsIn(seen).includes(body.token)) return notModified(body, instances)
   return serviceAnswer(body, request)
@@ -93,7 +93,7 @@ async function readChanged(
 ): Promise<Answer> {
   const { query, headers } = request
   const { instances } = request.operations
-  const key = keyOf(request)
+  const key = askedServiceOf(request)
   const filter = instanceFilter(query, headers)
   const waitMs = parseWait(query.wait, options.limits.waitMaxMs)
   const after = query.after ?? tagsIn(headers['if-none-match'])[0]
@@ -102,7 +102,11 @@ async function readChanged(
   return isNews ? serviceAnswer(body, request) : notModified(body, instances)
 }
 
-function keyOf({ operations, params, query }: Omit<PlainRequestTo<Read>, 'body'>): ServiceKey {
+function askedServiceOf({
+  operations,
+  params,
+  query,
+}: Omit<PlainRequestTo<Read>, 'body'>): ServiceKey {
   return { env: query.env ?? operations.instances.place.env, service: params.service }
 }
 

@@ -17,10 +17,10 @@ export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
     const { revision } = request.query
     const { versions, changed, ...facts } = request.operations.catalog.kvHistory.of(key)
     const history = { ...facts, ...(changed && { changed: presentChange(changed) }) }
-    if (revision === undefined) return { key, ...history, versions: versions.map(present) }
+    if (revision === undefined) return { key, ...history, versions: versions.map(presentVersion) }
     const version = versions.find((one) => one.revision === revision)
     if (!version) throw versionNotFound(key, revision)
-    return { key, ...history, versions: [{ ...present(version), ...valueOf(version) }] }
+    return { key, ...history, versions: [{ ...presentVersion(version), ...presentValue(version) }] }
   })
 
   route(app, 'GET /kv-retention', async (request, reply) => {
@@ -40,7 +40,7 @@ export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
   })
 }
 
-function present({ revision, atMs, principal, bearer, bytes, value }: Version): KvVersion {
+function presentVersion({ revision, atMs, principal, bearer, bytes, value }: Version): KvVersion {
   return {
     revision,
     ...(atMs !== undefined && { at: atMs }),
@@ -56,7 +56,7 @@ function presentChange({ atMs, source, principal, bearer }: LastChange): KvChang
   return { at: atMs, source, ...(principal !== undefined && { principal }), ...bearer }
 }
 
-function valueOf({ value }: Version): Pick<KvVersion, 'valueBase64'> {
+function presentValue({ value }: Version): Pick<KvVersion, 'valueBase64'> {
   if (value === undefined) return {}
   const bytes = typeof value === 'string' ? Buffer.from(value, 'latin1') : Buffer.from(value)
   return { valueBase64: bytes.toString('base64') }

@@ -7,7 +7,7 @@
 import type { TxnAnswer, TxnBody } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import type { Txn, TxnCompare, TxnOperation, TxnResult } from '../../../operations/index.ts'
-import { base64Of, bytesOf } from '../../shared/base64.ts'
+import { base64Of, decodeBase64 } from '../../shared/base64.ts'
 import { route } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { tellWritten } from '../catalog-reads.ts'
@@ -45,7 +45,7 @@ function compareOf(
   valueField: string,
 ): TxnCompare {
   if (!('valueBase64' in compare)) return compare
-  return { key: compare.key, value: bytesOf(compare.valueBase64, valueField) }
+  return { key: compare.key, value: decodeBase64(compare.valueBase64, valueField) }
 }
 
 function operationOf(
@@ -54,7 +54,7 @@ function operationOf(
 ): TxnOperation {
   if (!('put' in operation)) return operation
   const { valueBase64, ...put } = operation.put
-  return { put: { ...put, value: bytesOf(valueBase64, valueField) } }
+  return { put: { ...put, value: decodeBase64(valueBase64, valueField) } }
 }
 
 function presentResult(result: TxnResult): TxnAnswer['results'][number] {

@@ -28,7 +28,7 @@ export interface Subject {
 const META = '__meta_rollcall_'
 
 /** Uses the first place with HTTP, or else the first. Undefined without a place or a port. */
-export function groupOf(
+export function targetGroupOf(
   subject: Subject,
   places: readonly ListenPlace[],
   givenPort: number | undefined,

@@ -15,9 +15,9 @@ import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { sorted } from '../../shared/answers/sorted.ts'
-import { groupOf, type Subject } from './groups.ts'
+import { targetGroupOf, type Subject } from './groups.ts'
 import { checkQuery, filterOf } from './query.ts'
-import { instancesOf, machinesOf, servicesOf, type Reading } from './subjects.ts'
+import { instancesOf, machinesOf, servicesOf, type TargetsRequest } from './subjects.ts'
 
 export interface PrometheusOptions {
   readonly clock: Clock
@@ -47,7 +47,7 @@ export const prometheusRoutes: FastifyPluginAsync<PrometheusOptions> = async (ap
 
 function note(
   lookUps: LookUps,
-  { operations, query }: Reading,
+  { operations, query }: TargetsRequest,
   services: readonly ServiceKey[],
 ): void {
   const { env = operations.instances.place.env, prefix, service } = query
@@ -55,7 +55,11 @@ function note(
   else for (const key of services) lookUps.service(key)
 }
 
-function checkReading({ operations: { instances, catalog }, query, hasCatalog }: Reading): void {
+function checkReading({
+  operations: { instances, catalog },
+  query,
+  hasCatalog,
+}: TargetsRequest): void {
   checkComplete(instances)
   if (hasCatalog && !catalog.readNow()) {
     const message =
@@ -69,7 +73,7 @@ function checkReading({ operations: { instances, catalog }, query, hasCatalog }:
 /** Reads each list at its turn, and continues at the speed of the client. */
 async function* encode(
   lists: readonly (() => Promise<Subject[]> | Subject[])[],
-  { operations, query, slices }: Reading,
+  { operations, query, slices }: TargetsRequest,
   clock: Clock,
 ): AsyncGenerator<string> {
   const fits = filterOf(query)
@@ -80,7 +84,7 @@ async function* encode(
       if (slices.isOver()) await slices.pause()
       if (!fits(subject)) continue
       const addresses = operations.locations.offered(subject, operations.caller.address)
-      const group = groupOf(subject, placesOf(subject.facts, addresses), query.port)
+      const group = targetGroupOf(subject, placesOf(subject.facts, addresses), query.port)
       if (!group) continue
       text += separator + JSON.stringify(group)
       separator = ','

@@ -21,7 +21,7 @@ import {
 import type { Subject } from './groups.ts'
 import { listOf, type TargetsQuery } from './query.ts'
 
-export interface Reading {
+export interface TargetsRequest {
   readonly operations: Operations
   readonly query: TargetsQuery
   readonly slices: Slices
@@ -34,7 +34,7 @@ const PAGE = 500
 const NO_ENV = ''
 
 /** Returns the services by env and name. Throws `forbidden`. */
-export function servicesOf({ operations: { instances }, query }: Reading): ServiceKey[] {
+export function servicesOf({ operations: { instances }, query }: TargetsRequest): ServiceKey[] {
   const { env = instances.place.env, prefix = '' } = query
   const names = [...new Set(listOf(query.service))].sort()
   if (names.length > 0 && env !== '*') {
@@ -52,7 +52,7 @@ export function servicesOf({ operations: { instances }, query }: Reading): Servi
   return [...instances.list({ env: env === '*' ? undefined : env, prefix })].filter(isWanted)
 }
 
-export async function instancesOf(reading: Reading, key: ServiceKey): Promise<Subject[]> {
+export async function instancesOf(reading: TargetsRequest, key: ServiceKey): Promise<Subject[]> {
   const { operations, slices, hasCatalog } = reading
   const { machines } = operations.catalog
   const subjects: Subject[] = []
@@ -67,7 +67,7 @@ export async function instancesOf(reading: Reading, key: ServiceKey): Promise<Su
 }
 
 /** Joins the instances of `infra.machine` with the resources of the same hostname. */
-export async function machinesOf(reading: Reading): Promise<Subject[]> {
+export async function machinesOf(reading: TargetsRequest): Promise<Subject[]> {
   const { operations, query, slices } = reading
   const { instances } = operations
   const { env = '*', prefix = '' } = query
@@ -101,7 +101,7 @@ export async function machinesOf(reading: Reading): Promise<Subject[]> {
 }
 
 /** Returns the rows of each hostname, the deciding ones first. */
-async function resourcesOf(reading: Reading): Promise<Map<string, readonly Resource[]>> {
+async function resourcesOf(reading: TargetsRequest): Promise<Map<string, readonly Resource[]>> {
   const { operations, slices, hasCatalog } = reading
   const rows = new Map<string, readonly Resource[]>()
   if (!hasCatalog) return rows

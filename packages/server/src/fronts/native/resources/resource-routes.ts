@@ -81,12 +81,12 @@ function targetOf({ params: { type, id }, query: { ns, template } }: Targeted) {
   return { type, id, ns, template: isTemplate(template) }
 }
 
-interface Place {
+interface ResourceLocation {
   readonly ns: string
   readonly template: boolean
 }
 
-function locationOf({ type, id }: Resource, { ns, template }: Place): string {
+function locationOf({ type, id }: Resource, { ns, template }: ResourceLocation): string {
   const [ofType, ofId, ofPlace] = [type, id, ns].map(encodeURIComponent)
   return `${API_BASE}/resources/${ofType}/${ofId}?ns=${ofPlace}${template ? '&template=1' : ''}`
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { encodeAnswer } from './search-answer.ts'
+import { encodeSearchAnswer } from './search-answer.ts'
 
 const text = fc.oneof(fc.string(), fc.string({ unit: 'binary' }))
 const hit = fc.record({
@@ -21,7 +21,7 @@ const answer = fc.record({
 test('encodes an answer like JSON.stringify', () => {
   fc.assert(
     fc.property(answer, (one) => {
-      expect(String(encodeAnswer(one))).toBe(JSON.stringify(one))
+      expect(String(encodeSearchAnswer(one))).toBe(JSON.stringify(one))
     }),
   )
 })

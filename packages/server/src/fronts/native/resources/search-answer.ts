@@ -7,7 +7,7 @@ export type Answer = Omit<SearchAnswer, 'hits'> & { readonly hits: readonly Sear
 const json = new JsonBytes()
 
 /** Encodes an answer to the same JSON as `JSON.stringify`, and marks the hits that are incomplete. */
-export function encodeAnswer({ hits, next, tookMs, scanned }: Answer): Buffer {
+export function encodeSearchAnswer({ hits, next, tookMs, scanned }: Answer): Buffer {
   json.begin()
   json.raw('{"hits":[')
   let separator = ''

@@ -14,7 +14,7 @@ import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { readable } from '../catalog-reads.ts'
 import { nextOf, pageOf } from '../cursors.ts'
-import { encodeAnswer } from './search-answer.ts'
+import { encodeSearchAnswer } from './search-answer.ts'
 
 export interface SearchRoutesOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>
@@ -37,7 +37,7 @@ export const searchRoutes: FastifyPluginAsync<SearchRoutesOptions> = async (app,
     const startedMs = clock.monotonicMs()
     try {
       const found = await request.operations.catalog.search({ ...sought, ...page }, ending)
-      const answer = encodeAnswer({
+      const answer = encodeSearchAnswer({
         hits: found.hits,
         next: nextOf(found.next, list),
         tookMs: Math.round((clock.monotonicMs() - startedMs) * 1_000) / 1_000,

@@ -22,7 +22,7 @@ export const ruleRoutes: FastifyPluginAsync<RuleRoutesOptions> = async (app, { l
   route(app, 'GET /sentinel/apps/{app}/rules/{kind}', async (request, reply) => {
     const { operations, params } = request
     await readable(request, reply)
-    return present(params, operations.catalog.sentinelRules.get(params.app, params.kind))
+    return presentRules(params, operations.catalog.sentinelRules.get(params.app, params.kind))
   })
 
   route(app, 'GET /sentinel/apps/{app}/rules/{kind}/history', async (request, reply) => {
@@ -74,9 +74,9 @@ export const ruleRoutes: FastifyPluginAsync<RuleRoutesOptions> = async (app, { l
 
 function answer(reply: FastifyReply, params: Params, written: RulesWritten): SentinelRules {
   tellWritten(reply, written)
-  return present(params, written.stored)
+  return presentRules(params, written.stored)
 }
 
-function present({ app, kind }: Params, stored: RulesWritten['stored']): SentinelRules {
+function presentRules({ app, kind }: Params, stored: RulesWritten['stored']): SentinelRules {
   return { app, kind, revision: stored?.revision ?? 0, rules: [...(stored?.rules ?? [])] }
 }

@@ -10,10 +10,10 @@
 
 import type { ResyncReason } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { TopicSource, RevisionChanges } from './topic-source.ts'
-import { joined } from './frames.ts'
+import type { TopicSource, EncodableRevision } from './topic-source.ts'
+import { joinFrames } from './frames.ts'
 import { Missed } from './missed.ts'
-import type { Opening, Topic, TopicFrame, TopicListener } from './topic.ts'
+import type { Opening, WatchTopic, TopicFrame, TopicListener } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 export interface CatalogTopicOptions {
@@ -30,7 +30,7 @@ const COLLECT_MAX_MS = 100
 /** Collected changes beyond this size are sent at once. */
 const COLLECT_MAX_BYTES = 256 * 1_024
 
-export class CatalogTopic implements Topic {
+export class CatalogTopic implements WatchTopic {
   readonly #options: CatalogTopicOptions
   readonly #listeners = new Set<TopicListener>()
   #unsubscribe: (() => void) | undefined
@@ -83,7 +83,7 @@ export class CatalogTopic implements Topic {
   flush(): void {
     this.#cancelFlush?.()
     this.#cancelFlush = undefined
-    const all = joined(this.#collected)
+    const all = joinFrames(this.#collected)
     if (!all) return
     this.#collected = []
     this.#collectedBytes = 0
@@ -111,7 +111,7 @@ export class CatalogTopic implements Topic {
     })
   }
 
-  #take(changes: RevisionChanges): void {
+  #take(changes: EncodableRevision): void {
     this.#page = undefined
     const encoded = changes.encode()
     this.#collected.push(encoded)

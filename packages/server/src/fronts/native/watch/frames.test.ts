@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { frame } from '../../../http/event-stream.ts'
-import { joined, withRevision } from './frames.ts'
+import { joinFrames, withRevision } from './frames.ts'
 
 const events = (revision: number, ...names: string[]) => {
   const [first = '', ...others] = names
@@ -19,7 +19,7 @@ test('only the last event of a revision has an id', () => {
 })
 
 test('joined frames keep the events and their order, with and without ids', () => {
-  const all = joined([events(7, 'a', 'b'), events(8, 'c'), events(9, 'd', 'e')])
+  const all = joinFrames([events(7, 'a', 'b'), events(8, 'c'), events(9, 'd', 'e')])
   const withIds = textOf(all?.eventWithId)
   expect([...withIds.matchAll(/^event: (\w+)$/gm)].map((m) => m[1])).toEqual([
     'a',
@@ -40,7 +40,7 @@ test('joined frames keep the events and their order, with and without ids', () =
 
 test('joining one frame returns it, joining none returns undefined', () => {
   const one = events(7, 'a')
-  expect(joined([one])).toBe(one)
+  expect(joinFrames([one])).toBe(one)
   expect(one.earlier).toBeUndefined()
-  expect(joined([])).toBeUndefined()
+  expect(joinFrames([])).toBeUndefined()
 })

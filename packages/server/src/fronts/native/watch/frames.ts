@@ -26,7 +26,7 @@ export function withRevision(
 }
 
 /** Joins frames, so that each watcher needs only one write. */
-export function joined(frames: readonly TopicFrame[]): TopicFrame | undefined {
+export function joinFrames(frames: readonly TopicFrame[]): TopicFrame | undefined {
   const last = frames.at(-1)
   if (!last || frames.length === 1) return last
   const events = frames.flatMap(({ earlier, event }) => (earlier ? [earlier, event] : [event]))

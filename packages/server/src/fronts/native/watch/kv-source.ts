@@ -9,7 +9,7 @@ import { frame } from '../../../http/event-stream.ts'
 import type { Catalog, KvChanges, KeyValue } from '../../../operations/index.ts'
 import { base64Of } from '../../shared/base64.ts'
 import { withRevision } from './frames.ts'
-import type { TopicSource, PagedTopic, SourceListener, RevisionChanges } from './topic-source.ts'
+import type { TopicSource, PagedTopic, SourceListener, EncodableRevision } from './topic-source.ts'
 import { KvSnapshot } from './kv-snapshot.ts'
 import type { PrefixSet } from './prefix-set.ts'
 import type { Opening, TopicFrame } from './topic.ts'
@@ -44,7 +44,7 @@ export class KvSource implements TopicSource {
     }
   }
 
-  since(revision: number): readonly RevisionChanges[] | ResyncReason {
+  since(revision: number): readonly EncodableRevision[] | ResyncReason {
     const changes = this.#prefixes.changesSince(this.#catalog.kv, revision)
     return changes?.map(revisionChangesOf) ?? whyUnknown(this.#catalog, revision)
   }
@@ -59,7 +59,7 @@ export function whyUnknown(catalog: Catalog, revision: number): ResyncReason {
   return revision > catalog.status().viewRevision ? 'other_node' : 'compacted'
 }
 
-function revisionChangesOf(changes: KvChanges): RevisionChanges {
+function revisionChangesOf(changes: KvChanges): EncodableRevision {
   return { revision: changes.revision, encode: () => changesFrame(changes) }
 }
 

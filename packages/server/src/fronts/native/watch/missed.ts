@@ -10,9 +10,9 @@ import {
   STEP_MAX_ENTRIES,
   type TopicSource,
   type PagedTopic,
-  type RevisionChanges,
+  type EncodableRevision,
 } from './topic-source.ts'
-import { joined } from './frames.ts'
+import { joinFrames } from './frames.ts'
 import type { Opening, StartOver, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
@@ -22,7 +22,7 @@ export interface MissedOptions {
   /** The last revision that the watcher knows. */
   readonly revision: number
   /** The changes after it. */
-  readonly missed: readonly RevisionChanges[]
+  readonly missed: readonly EncodableRevision[]
 }
 
 export class Missed implements Opening {
@@ -31,7 +31,7 @@ export class Missed implements Opening {
   readonly topic: PagedTopic
   readonly #source: TopicSource
   readonly #turns: Turns
-  #missed: readonly RevisionChanges[]
+  #missed: readonly EncodableRevision[]
   #at = 0
   #revision: number
 
@@ -63,7 +63,7 @@ export class Missed implements Opening {
       frames.push(encoded)
       bytes += encoded.eventWithId.length
     }
-    return joined(frames)
+    return joinFrames(frames)
   }
 
   /** Reads the changes that arrived in the meantime. */

@@ -9,7 +9,7 @@ import { frame } from '../../../http/event-stream.ts'
 import type { Catalog, NamespaceChanges, NamespaceChange } from '../../../operations/index.ts'
 import { presentNamespace, presentResource } from '../resources/present-resources.ts'
 import { withRevision } from './frames.ts'
-import type { TopicSource, PagedTopic, SourceListener, RevisionChanges } from './topic-source.ts'
+import type { TopicSource, PagedTopic, SourceListener, EncodableRevision } from './topic-source.ts'
 import { whyUnknown } from './kv-source.ts'
 import { NsSnapshot } from './ns-snapshot.ts'
 import type { PathSet } from './path-set.ts'
@@ -45,10 +45,10 @@ export class NsSource implements TopicSource {
     }
   }
 
-  since(revision: number): readonly RevisionChanges[] | ResyncReason {
+  since(revision: number): readonly EncodableRevision[] | ResyncReason {
     const changes = this.#catalog.namespaces.changesSince(ROOT, revision)
     if (!changes) return whyUnknown(this.#catalog, revision)
-    const missed: RevisionChanges[] = []
+    const missed: EncodableRevision[] = []
     for (const each of changes) {
       const ours = this.#paths.of(each)
       if (ours === 'moved_in') return ours
@@ -62,7 +62,7 @@ export class NsSource implements TopicSource {
   }
 }
 
-function revisionChangesOf(changes: NamespaceChanges): RevisionChanges {
+function revisionChangesOf(changes: NamespaceChanges): EncodableRevision {
   return { revision: changes.revision, encode: () => namespacesFrame(changes) }
 }
 

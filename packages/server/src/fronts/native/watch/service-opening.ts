@@ -5,7 +5,7 @@
  */
 
 import type { ServiceBody } from '../../shared/answers/service-bodies.ts'
-import type { Opening, Topic, TopicFrame } from './topic.ts'
+import type { Opening, WatchTopic, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 export interface SnapshotSource {
@@ -18,12 +18,12 @@ export interface SnapshotSource {
 /** Waits until it has all its frames, which the stream then sends without a pause. */
 export class ServiceOpening implements Opening {
   readonly isLong = false
-  readonly topic: Topic
+  readonly topic: WatchTopic
   readonly #source: SnapshotSource | undefined
   #body: ServiceBody | Promise<ServiceBody> | undefined
   #frames: TopicFrame[] | undefined
 
-  constructor(topic: Topic, content: SnapshotSource | TopicFrame[]) {
+  constructor(topic: WatchTopic, content: SnapshotSource | TopicFrame[]) {
     this.topic = topic
     if (Array.isArray(content)) this.#frames = content
     else this.#source = content

@@ -12,7 +12,7 @@ import { presentInstance } from '../../shared/answers/present-instance.ts'
 import type { ServiceBodies, ServiceBody } from '../../shared/answers/service-bodies.ts'
 import { frame, idLine } from '../../../http/event-stream.ts'
 import { ServiceOpening } from './service-opening.ts'
-import type { Opening, Topic, TopicFrame, TopicListener } from './topic.ts'
+import type { Opening, WatchTopic, TopicFrame, TopicListener } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 export interface ServiceTopicOptions {
@@ -24,7 +24,7 @@ export interface ServiceTopicOptions {
   readonly filter: InstanceFilter
 }
 
-export class ServiceTopic implements Topic {
+export class ServiceTopic implements WatchTopic {
   readonly part = 'services'
   readonly #options: ServiceTopicOptions
   readonly #listeners = new Set<TopicListener>()

@@ -42,7 +42,7 @@ export interface TopicListener {
 
 /** Brings one watcher up to date with one topic. */
 export interface Opening {
-  readonly topic: Topic
+  readonly topic: WatchTopic
   /** Returns the next frame with the current state; undefined once the watcher is up to date. */
   next(): TopicFrame | StartOver | undefined
   /** Whether a change that arrives now must be sent separately. If not, `next` will include it. */
@@ -53,7 +53,7 @@ export interface Opening {
   mayGoOn(then: () => void): boolean
 }
 
-export interface Topic {
+export interface WatchTopic {
   readonly part: WatchPart
   readonly isWatched: boolean
   /** Reports every later change to `listener`. Sends pending changes to the other listeners first. */

@@ -11,7 +11,7 @@ import type { CatalogTopic } from './catalog-topic.ts'
 import type { ServiceTopic } from './service-topic.ts'
 import type { Opening } from './topic.ts'
 import type { WatchPoint } from './watch-id.ts'
-import type { Plan } from './watch-stream.ts'
+import type { WatchPlan } from './watch-stream.ts'
 
 export interface Begun {
   readonly services: readonly ServiceTopic[]
@@ -22,11 +22,11 @@ export interface Begun {
 }
 
 /** Returns the first steps of a watch. Subscribe to the topics before the call. */
-export function planOf(instances: Instances, { services, ofCatalog, point }: Begun): Plan {
+export function planOf(instances: Instances, { services, ofCatalog, point }: Begun): WatchPlan {
   const isOfOne = ofCatalog.length + Math.min(services.length, 1) === 1
   const resync = (reason: ResyncReason, part: WatchPart): ResyncEvent =>
     isOfOne ? { reason } : { reason, part }
-  const stepsOf = (part: WatchPart, steps: readonly Step[]) =>
+  const stepsOf = (part: WatchPart, steps: readonly OpeningStep[]) =>
     steps.map((step) => (typeof step === 'string' ? resync(step, part) : step))
   return [
     ...stepsOf('services', ofServices(instances, services, point.token)),
@@ -34,14 +34,14 @@ export function planOf(instances: Instances, { services, ofCatalog, point }: Beg
   ]
 }
 
-type Step = Opening | ResyncReason
+type OpeningStep = Opening | ResyncReason
 
 /** Returns the missed changes. If one service must start over, all of them do. */
 function ofServices(
   instances: Instances,
   topics: readonly ServiceTopic[],
   after: string | undefined,
-): Step[] {
+): OpeningStep[] {
   const snapshots = topics.map((topic) => topic.snapshot())
   if (after === undefined) return snapshots
   const missed: Opening[] = []
@@ -55,7 +55,7 @@ function ofServices(
   return missed
 }
 
-function ofTopic(topic: CatalogTopic, after: number | undefined): Step[] {
+function ofTopic(topic: CatalogTopic, after: number | undefined): OpeningStep[] {
   if (after === undefined) return [topic.snapshot()]
   const missed = topic.missed(after)
   return typeof missed === 'string' ? [missed, topic.snapshot()] : [missed]

@@ -12,7 +12,7 @@ import type { Writable } from 'node:stream'
 import type { ResyncEvent, ResyncReason, WatchPart } from '@rollcall/protocol'
 import { frame, idLine, PREAMBLE } from '../../../http/event-stream.ts'
 import { LONG_BYTES } from '../../../http/connections/unread-answers.ts'
-import type { Opening, Topic, TopicFrame } from './topic.ts'
+import type { Opening, WatchTopic, TopicFrame } from './topic.ts'
 import { NOTHING_ID } from './watch-id.ts'
 
 export interface WatchStreamOptions {
@@ -21,7 +21,7 @@ export interface WatchStreamOptions {
    * then never emit `drain`.
    */
   readonly raw: Writable
-  readonly topics: readonly Topic[]
+  readonly topics: readonly WatchTopic[]
   /**
    * Returns the id for everything that the topics have delivered. `sent`: the last revision that
    * this stream has sent, for each part of the catalog.
@@ -35,7 +35,7 @@ export interface WatchStreamOptions {
 }
 
 /** The steps before the stream sends changes only: openings, and the reasons for new snapshots. */
-export type Plan = readonly (Opening | ResyncEvent)[]
+export type WatchPlan = readonly (Opening | ResyncEvent)[]
 
 /**
  * Replaces the last id of the client. If it resumed from that id after half of a snapshot, it would
@@ -65,7 +65,7 @@ export class WatchStream {
   }
 
   /** Whether the stream watches a part of the node. */
-  isOf(part: Topic['part']): boolean {
+  isOf(part: WatchTopic['part']): boolean {
     return this.#options.topics.some((topic) => topic.part === part)
   }
 
@@ -85,7 +85,7 @@ export class WatchStream {
   }
 
   /** Starts the stream with the plan; changes follow. */
-  open(plan: Plan): void {
+  open(plan: WatchPlan): void {
     this.#options.raw.write(PREAMBLE)
     this.#plan = [...plan]
     this.#goOn()
@@ -116,7 +116,7 @@ export class WatchStream {
     this.#release()
   }
 
-  #change(topic: Topic, change: TopicFrame): void {
+  #change(topic: WatchTopic, change: TopicFrame): void {
     if (this.#isBehind || (this.#plan.length > 0 && this.#isPlanned(topic))) return
     const { queueMaxBytes, queueMaxChanges } = this.#options
     const bytes = this.#queuedBytes + change.eventWithId.length
@@ -133,21 +133,21 @@ export class WatchStream {
   }
 
   /** Whether the plan will include a change of the topic that arrives now. */
-  #isPlanned(topic: Topic): boolean {
+  #isPlanned(topic: WatchTopic): boolean {
     const [current] = this.#plan
     return this.#plan.some(
       (step) => isOpening(step) && step.topic === topic && !(step === current && step.needsChanges),
     )
   }
 
-  #restart(topic: Topic, reason: ResyncReason): void {
+  #restart(topic: WatchTopic, reason: ResyncReason): void {
     if (this.#isBehind) return
     this.#planAnew(topic, reason)
     if (!this.#options.raw.writableNeedDrain) this.#goOn()
   }
 
   /** Moves a topic to the end of the plan, with a new snapshot. */
-  #planAnew(topic: Topic, reason: ResyncReason): void {
+  #planAnew(topic: WatchTopic, reason: ResyncReason): void {
     const { topics } = this.#options
     const others = this.#plan.filter((step) => !isOpening(step) || step.topic !== topic)
     const isOnly = topics.every(({ part }) => part === topic.part)
@@ -210,7 +210,7 @@ export class WatchStream {
    * Writes events. The last one has an id if the client may resume from it. The id of a stream with
    * several topics covers all of them, so there is none before the first snapshots are complete.
    */
-  #write(topic: Topic, frame: TopicFrame, mayResume: boolean): boolean {
+  #write(topic: WatchTopic, frame: TopicFrame, mayResume: boolean): boolean {
     const { raw, topics, deliveredToken } = this.#options
     const { earlier, event, eventWithId, revision } = frame
     if (revision !== undefined) this.#sent.set(topic.part, revision)

@@ -33,7 +33,7 @@ export interface Sized {
 /** Undefined identifies no state, so the value is not kept. */
 type Version = number | string | undefined
 
-export interface Wanted<Value extends Sized> {
+export interface CacheRecipe<Value extends Sized> {
   /**
    * Starts with the name of the front, and contains all that the value depends on except the state.
    * It contains the rights of the caller, unless `version` throws for a caller that may not read it.
@@ -57,7 +57,7 @@ interface Making {
   readonly value: Promise<Sized>
   /** Requests that came after a further change share the next value. */
   next?: Promise<Sized>
-  latest: Wanted<Sized>
+  latest: CacheRecipe<Sized>
 }
 
 export class AnswerCache implements Actor {
@@ -76,13 +76,13 @@ export class AnswerCache implements Actor {
   }
 
   /** Returns a value with all changes up to now: at once, unless it takes more than a slice to make. */
-  get<Value extends Sized>(wanted: Wanted<Value>): Later<Value> {
+  get<Value extends Sized>(wanted: CacheRecipe<Value>): Later<Value> {
     const { id } = wanted
     const version = wanted.version()
     const clock = this.#clock
     if (version === undefined) return stepwise(clock, wanted.make({ clock }, undefined))
     const entry = this.#read(id)
-    const before = valueOf(entry) as Value | undefined
+    const before = keptValueOf(entry) as Value | undefined
     if (before && entry?.version === version) return before
     const making = this.#making.get(id)
     if (making) return this.#join(making, wanted, version) as Promise<Value>
@@ -99,7 +99,7 @@ export class AnswerCache implements Actor {
 
   /** Returns the current body as an answer, compressed if the client accepts that. */
   answer<Body extends SharedBody>(
-    wanted: Wanted<Body>,
+    wanted: CacheRecipe<Body>,
     request: Pick<PlainRequest, 'headers'>,
   ): Later<PlainAnswer> {
     return andThen(this.get(wanted), (body) => body.answer(acceptsGzip(request)))
@@ -107,7 +107,7 @@ export class AnswerCache implements Actor {
 
   /** Returns the last value with this id, whatever its state is. */
   last(id: string): Sized | undefined {
-    return valueOf(this.#read(id))
+    return keptValueOf(this.#read(id))
   }
 
   /** Keeps a value for `last`, or drops it. */
@@ -128,7 +128,7 @@ export class AnswerCache implements Actor {
     return entry
   }
 
-  #join(making: Making, wanted: Wanted<Sized>, version: Version): Promise<Sized> {
+  #join(making: Making, wanted: CacheRecipe<Sized>, version: Version): Promise<Sized> {
     if (making.version === version) return making.value
     making.latest = wanted
     const again = (): Later<Sized> => this.get(making.latest)
@@ -139,7 +139,7 @@ export class AnswerCache implements Actor {
   #slotOf(id: string): Slot {
     const resized = (): void => {
       const entry = this.#entries.peek(id)
-      const value = valueOf(entry)
+      const value = keptValueOf(entry)
       if (value) this.#store(id, value, entry?.version)
     }
     return { clock: this.#clock, resized }
@@ -176,6 +176,6 @@ export function* atOnce<Value>(value: Value): Steps<Value> {
   return value
 }
 
-function valueOf(entry: Entry | undefined): Sized | undefined {
+function keptValueOf(entry: Entry | undefined): Sized | undefined {
   return entry?.value instanceof WeakRef ? entry.value.deref() : entry?.value
 }

@@ -14,7 +14,7 @@ import {
   type ShownInstance,
 } from '../../../operations/index.ts'
 import { nameAsJson } from '../requests/foreign-names.ts'
-import { listOf, streamOf } from './long-text.ts'
+import { jsonListPieces, streamOf } from './long-text.ts'
 import { lastChangeOf } from '../discovery-instances.ts'
 
 export interface ByName {
@@ -59,7 +59,7 @@ function* piecesOf(
   yield `${before}{`
   for (const [name, keys] of named) {
     yield `${separator}${nameAsJson(name)}:`
-    yield* listOf(inServices(keys), (shown) => encode(shown, latest))
+    yield* jsonListPieces(inServices(keys), (shown) => encode(shown, latest))
     separator = ','
   }
   yield `}${after}`

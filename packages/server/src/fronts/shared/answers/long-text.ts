@@ -60,17 +60,17 @@ export class LongText {
 }
 
 /** Joins pieces in slices. Yield an empty piece for an omitted item, so that a search pauses too. */
-export function bytesOf(clock: Clock, pieces: Iterable<string>): Buffer | Promise<Buffer> {
+export function joinInSlices(clock: Clock, pieces: Iterable<string>): Buffer | Promise<Buffer> {
   return andThen(stepwise(clock, collected(pieces)), (text) => text.bytes())
 }
 
-/** Like `bytesOf`, but reads the pieces at the speed of the client, so that they are never all in memory. */
+/** Like `joinInSlices`, but reads the pieces at the speed of the client, so that they are never all in memory. */
 export function streamOf(clock: Clock, pieces: Iterable<string>): Readable {
   return Readable.from(chunksOf(new Slices(clock), pieces), { objectMode: false })
 }
 
 /** Yields the pieces of a JSON list. Omits an item whose text is empty. */
-export function* listOf<Item>(
+export function* jsonListPieces<Item>(
   items: Iterable<Item>,
   encode: (item: Item) => string,
   [start, end]: readonly [string, string] = ['[', ']'],

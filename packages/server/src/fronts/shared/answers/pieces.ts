@@ -108,7 +108,7 @@ export function gzipOf(pieces: readonly Piece[], length: number): Buffer[] {
 }
 
 /** Copies into a buffer that keeps no larger one in memory, as those of zlib and of Node's pool do. */
-export function joined(buffers: readonly Buffer[]): Buffer {
+export function joinBuffers(buffers: readonly Buffer[]): Buffer {
   const whole = Buffer.allocUnsafeSlow(lengthOf(buffers))
   let at = 0
   for (const buffer of buffers) at += buffer.copy(whole, at)
@@ -123,7 +123,7 @@ export function lengthOf(items: readonly { readonly length: number }[]): number 
 function bytesOf(text: Buffer | string): Buffer {
   if (typeof text !== 'string') return text
   const bytes = Buffer.from(text)
-  return bytes.length < bytes.buffer.byteLength ? joined([bytes]) : bytes
+  return bytes.length < bytes.buffer.byteLength ? joinBuffers([bytes]) : bytes
 }
 
 function deflated(plain: Buffer): Buffer {
@@ -131,7 +131,7 @@ function deflated(plain: Buffer): Buffer {
   if (length < DEFLATE_MIN_BYTES) {
     const head = Buffer.alloc(BLOCK_HEAD_BYTES)
     head.writeUInt16LE(~length & 0xff_ff, head.writeUInt16LE(length, 1))
-    return joined([head, plain])
+    return joinBuffers([head, plain])
   }
   const isSmall = length <= SMALL_BYTES
   const blocks = deflateRawSync(plain, {
@@ -142,7 +142,7 @@ function deflated(plain: Buffer): Buffer {
     // Node takes a buffer below 4 KiB from its pool.
     chunkSize: isSmall ? 4_000 : constants.Z_DEFAULT_CHUNK,
   })
-  return joined([blocks])
+  return joinBuffers([blocks])
 }
 
 function shiftOf(length: number): number {

@@ -9,7 +9,7 @@ import { andThen, Slices, stepwise, type Clock, type Later, type Steps } from '@
 import type { LongBody, PlainAnswer } from '../../../http/frequent-calls.ts'
 import { GZIP_MIN_BYTES, VARY } from './gzip.ts'
 import { collected } from './long-text.ts'
-import { gzipOf, joined, lengthOf, type Piece } from './pieces.ts'
+import { gzipOf, joinBuffers, lengthOf, type Piece } from './pieces.ts'
 
 /** A longer text that is compressed already is decompressed for each client that needs that. */
 export const PLAIN_MAX_BYTES = 16 * 1_024 * 1_024
@@ -27,7 +27,7 @@ export interface Slot {
   readonly resized?: () => void
 }
 
-export interface Head extends Pick<PlainAnswer, 'status' | 'headers'> {
+export interface AnswerHead extends Pick<PlainAnswer, 'status' | 'headers'> {
   /** A shorter text is sent plain to all clients. Default: `GZIP_MIN_BYTES`. */
   readonly gzipMinBytes?: number
 }
@@ -35,14 +35,14 @@ export interface Head extends Pick<PlainAnswer, 'status' | 'headers'> {
 export class SharedBody {
   readonly pieces: readonly Piece[]
   readonly #slot: Slot
-  readonly #head: Head
+  readonly #head: AnswerHead
   readonly #length: number
   #plain: Later<PlainAnswer> | undefined
   #gzip: Later<PlainAnswer> | undefined
   #heldBytes: number
   #joinedBytes = 0
 
-  constructor(slot: Slot, head: Head, pieces: readonly Piece[]) {
+  constructor(slot: Slot, head: AnswerHead, pieces: readonly Piece[]) {
     this.pieces = pieces
     this.#slot = slot
     this.#head = head
@@ -100,7 +100,7 @@ export class SharedBody {
     if (!isShort) {
       return { status, headers, parts: this.#partsOf(buffers, (bytes) => bytes), isShared: true }
     }
-    const body = buffers.length > 1 ? joined(buffers) : (buffers[0] as Buffer)
+    const body = buffers.length > 1 ? joinBuffers(buffers) : (buffers[0] as Buffer)
     return { status, headers, body, isShared: true }
   }
 
@@ -133,7 +133,7 @@ type Read<Item> = (item: Item) => Buffer
 /** Returns the answer to one request, in parts if it is long. `texts` must not change. */
 export function ownAnswer(
   { clock, takesGzip }: { readonly clock: Clock; readonly takesGzip: boolean },
-  head: Head,
+  head: AnswerHead,
   texts: Iterable<string>,
 ): Later<PlainAnswer> {
   return andThen(stepwise(clock, collected(texts)), (text) =>

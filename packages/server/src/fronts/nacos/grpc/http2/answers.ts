@@ -6,7 +6,7 @@
 
 import type { OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2'
 import { setImmediate } from 'node:timers'
-import type { Status } from '../channel.ts'
+import type { GrpcStatus } from '../channel.ts'
 
 const HEAD = { ':status': 200, 'content-type': 'application/grpc' }
 const WITH_TRAILER = { waitForTrailers: true, sendDate: false }
@@ -30,14 +30,14 @@ function succeed(this: ServerHttp2Stream): void {
 }
 
 /** Also tells the client to stop, if it is still sending. */
-export function failWith(stream: ServerHttp2Stream, status: Status): void {
+export function failWith(stream: ServerHttp2Stream, status: GrpcStatus): void {
   stream.respond({ ...HEAD, ...trailerOf(status) }, WITHOUT_BODY)
   // In the same turn, the reset could overtake the status.
   if (!stream.readableEnded) setImmediate(() => stream.close())
 }
 
 /** The message is printable ASCII without a percent sign. */
-function trailerOf({ code, message }: Status): OutgoingHttpHeaders {
+function trailerOf({ code, message }: GrpcStatus): OutgoingHttpHeaders {
   return { 'grpc-status': String(code), 'grpc-message': message }
 }
 
@@ -64,7 +64,7 @@ export class PushWriter {
     this.#pump()
   }
 
-  end(status: Status): void {
+  end(status: GrpcStatus): void {
     const stream = this.#stream
     // A client would report half a message as an error of the protocol.
     if (isOver(stream) || this.#queue.length > 0) return

@@ -5,7 +5,7 @@ import { Client, credentials, Metadata } from '@grpc/grpc-js'
 import { expect, test } from 'vitest'
 import { setUpChannels, statusOf, withPrefix } from '../../../../testing/echo-channel.ts'
 import { soon } from '../../../../testing/soon.ts'
-import { CALL_PATH, CODES, Status, STREAM_PATH } from '../channel.ts'
+import { CALL_PATH, CODES, GrpcStatus, STREAM_PATH } from '../channel.ts'
 
 const DEAF = { initialWindowSize: 0 }
 const SMALL = withPrefix(Buffer.alloc(1))
@@ -143,7 +143,7 @@ test('all connections share one budget, which small calls do not need', async ()
   const hoarding = [deaf, slow, good].map(({ served }) => served.channel.isHoarding)
   expect(hoarding).toEqual([true, true, false])
   half.close(constants.NGHTTP2_CANCEL)
-  deaf.served.channel.close(new Status(CODES.unavailable, 'closed'))
+  deaf.served.channel.close(new GrpcStatus(CODES.unavailable, 'closed'))
   await soon('nothing is counted', () => s.backlog.bytes === 0)
 })
 
@@ -200,7 +200,7 @@ test('ends the stream with its status, and waits for no client', async () => {
     await once(stream, 'response')
     statuses.push(statusOf(stream))
     c.served.channel.send(SMALL)
-    c.served.channel.close(new Status(CODES.unavailable, 'closed'))
+    c.served.channel.close(new GrpcStatus(CODES.unavailable, 'closed'))
     await once(c.served.socket, 'close')
   }
   expect(await Promise.all(statuses)).toEqual([CODES.unavailable, undefined])

@@ -8,7 +8,14 @@ import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 
 import type { Socket } from 'node:net'
 import { setImmediate } from 'node:timers'
 import type { Clock } from '@rollcall/runtime'
-import { CALL_PATH, CODES, Status, STREAM_PATH, type Channel, type Receiver } from '../channel.ts'
+import {
+  CALL_PATH,
+  CODES,
+  GrpcStatus,
+  STREAM_PATH,
+  type GrpcChannel,
+  type Receiver,
+} from '../channel.ts'
 import { answerWith, failWith, isOver, PushWriter } from './answers.ts'
 import { BacklogShare, type Backlog } from './backlog.ts'
 import { Inflow } from './inflow.ts'
@@ -29,7 +36,7 @@ interface Flow {
   answerBytes: number
   /** Whether more of its request is expected. */
   isArriving: boolean
-  refusal: Status | undefined
+  refusal: GrpcStatus | undefined
 }
 
 const WAITING_MAX_BYTES = 16 * 1_024 * 1_024
@@ -45,19 +52,19 @@ const [STREAM_BYTES, STREAM_MS] = [2_048, 0.05]
 /** Of small frames in a tick, without those that begin a message. Each takes about 2 µs. */
 const [CRUMBS_MAX, CRUMB_BYTES] = [30_000, 1_024]
 
-const UNKNOWN = new Status(
+const UNKNOWN = new GrpcStatus(
   CODES.unimplemented,
   'This port has the calls of Nacos, and one stream for each connection.',
 )
-const NOT_ONE = new Status(CODES.internal, 'A call must have exactly one message.')
-const TOO_MUCH = new Status(
+const NOT_ONE = new GrpcStatus(CODES.internal, 'A call must have exactly one message.')
+const TOO_MUCH = new GrpcStatus(
   CODES.exhausted,
   'Too many bytes wait on this node; make fewer large calls at once, and try again.',
 )
-const TOO_MANY = new Status(CODES.exhausted, `Make at most ${STREAMS_MAX} calls at once.`)
-const LATE = new Status(CODES.late, `A message must arrive within ${ARRIVE_WITHIN_TICKS} s.`)
+const TOO_MANY = new GrpcStatus(CODES.exhausted, `Make at most ${STREAMS_MAX} calls at once.`)
+const LATE = new GrpcStatus(CODES.late, `A message must arrive within ${ARRIVE_WITHIN_TICKS} s.`)
 
-export class Http2Channel implements Channel {
+export class Http2Channel implements GrpcChannel {
   readonly #socket: Socket
   readonly #receiver: Receiver
   readonly #options: ChannelOptions
@@ -111,7 +118,7 @@ export class Http2Channel implements Channel {
     this.#writer?.send(message)
   }
 
-  close(status: Status): void {
+  close(status: GrpcStatus): void {
     if (this.#isClosed) return
     this.#isClosed = true
     this.#writer?.end(status)
@@ -164,7 +171,7 @@ export class Http2Channel implements Channel {
     this.#session.destroy()
   }
 
-  #refusalOf(flow: Flow): Status | undefined {
+  #refusalOf(flow: Flow): GrpcStatus | undefined {
     const { inflow } = flow
     const { messageMaxBytes } = this.#options
     const held = this.#arrivingBytes + this.#runningBytes
@@ -184,7 +191,7 @@ export class Http2Channel implements Channel {
     }
   }
 
-  #refuse(flow: Flow, status: Status): void {
+  #refuse(flow: Flow, status: GrpcStatus): void {
     this.#stopReading(flow)
     flow.refusal = status
     if (flow === this.#pushing) this.#receiver.ended(status.message)
@@ -234,7 +241,11 @@ export class Http2Channel implements Channel {
     else this.#answer(flow, answer)
   }
 
-  async #answerLater(flow: Flow, later: Promise<Buffer | Status>, bytes: number): Promise<void> {
+  async #answerLater(
+    flow: Flow,
+    later: Promise<Buffer | GrpcStatus>,
+    bytes: number,
+  ): Promise<void> {
     this.#running += 1
     this.#runningBytes += bytes
     const answer = await later
@@ -244,10 +255,10 @@ export class Http2Channel implements Channel {
     this.#count()
   }
 
-  #answer(flow: Flow, answer: Buffer | Status): void {
+  #answer(flow: Flow, answer: Buffer | GrpcStatus): void {
     const { stream } = flow
     if (isOver(stream)) return
-    if (answer instanceof Status) return failWith(stream, answer)
+    if (answer instanceof GrpcStatus) return failWith(stream, answer)
     const hasRoom = this.#unreadBytes <= WAITING_MAX_BYTES && this.#share.hasRoom(this.#unreadBytes)
     if (answer.length > SMALL_BYTES && !hasRoom) return failWith(stream, TOO_MUCH)
     flow.answerBytes = answer.length

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { CODES, Status } from '../channel.ts'
+import { CODES, GrpcStatus } from '../channel.ts'
 import { PREFIX_BYTES } from '../payload.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 
-const COMPRESSED = new Status(CODES.unimplemented, 'Send the message without compression.')
-const TOO_LARGE = new Status(
+const COMPRESSED = new GrpcStatus(CODES.unimplemented, 'Send the message without compression.')
+const TOO_LARGE = new GrpcStatus(
   CODES.exhausted,
   'The message is too large; send less, or raise limits.catalogBodyMaxBytes.',
 )
@@ -40,7 +40,7 @@ export class Inflow {
   }
 
   /** Returns why the first message is not acceptable, as soon as that is known. */
-  refusal(messageMaxBytes: number): Status | undefined {
+  refusal(messageMaxBytes: number): GrpcStatus | undefined {
     if (this.length < PREFIX_BYTES) return undefined
     if (this.#bytes[0] !== 0) return COMPRESSED
     return this.#messageBytes() > messageMaxBytes ? TOO_LARGE : undefined
