@@ -5,7 +5,7 @@
  */
 
 import type { ZoneView } from '@rollcall/protocol'
-import type { Entry, Guest, Standing } from './table/entry.ts'
+import type { Entry, RemoteEntry, Standing } from './table/entry.ts'
 import type { ServiceKey } from './record/instance-key.ts'
 import type { Patch } from './record/record.ts'
 import type { Origin } from './record/stamp.ts'
@@ -68,7 +68,7 @@ export interface OtherZones {
   changed(entry: Entry): void
   views(service?: ServiceKey): ZoneView[]
   readonly writes: {
-    set(guest: Guest, patch: Patch, principal?: string): Promise<void>
-    cancel(guest: Guest, session: number | undefined, principal?: string): Promise<void>
+    set(remote: RemoteEntry, patch: Patch, principal?: string): Promise<void>
+    cancel(remote: RemoteEntry, session: number | undefined, principal?: string): Promise<void>
   }
 }

@@ -13,7 +13,7 @@ import {
   type Protocol,
   type ZoneView,
 } from '@rollcall/protocol'
-import { cancelAnywhere, guestsOf, shipped } from './writes/anywhere.ts'
+import { cancelAnywhere, remotesOf, shipped } from './writes/anywhere.ts'
 import { cancel } from './writes/cancel.ts'
 import { gapOf, type Gap } from './reads/completeness.ts'
 import type { AnyChangeListener, ChangeListener } from './changes/change-feed.ts'
@@ -226,12 +226,12 @@ export class InstancePlane implements Actor {
     patch: Patch,
     context: WriteContext = {},
   ): Promise<ShownInstance> {
-    const guest = guestsOf(this.#core, ref, { ...context, protocol: patch.protocol }).find(
+    const remote = remotesOf(this.#core, ref, { ...context, protocol: patch.protocol }).find(
       ({ hidden }) => !hidden,
     )
-    if (!guest) return this.set(ref, patch, context)
-    await this.#core.neighbours.zones?.writes.set(guest, patch, context.principal)
-    return shown(guest, ref)
+    if (!remote) return this.set(ref, patch, context)
+    await this.#core.neighbours.zones?.writes.set(remote, patch, context.principal)
+    return shown(remote, ref)
   }
 
   /** Like `cancel` and then `shipped`, but a reference with a zone also means the instances of other sites. */

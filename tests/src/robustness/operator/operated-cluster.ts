@@ -67,7 +67,7 @@ export class OperatedCluster implements AsyncDisposable {
   }
 
   /** The node without a member. */
-  get guest(): OperatedNode {
+  get withoutMember(): OperatedNode {
     return this.nodes[3]
   }
 
@@ -80,7 +80,7 @@ export class OperatedCluster implements AsyncDisposable {
     this.#option = option
     const list = this.voters.map(({ line }) => line.http).join(',')
     for (const [at, node] of this.nodes.entries()) {
-      node.set({ others: [node === this.guest ? '--join' : option, list] })
+      node.set({ others: [node === this.withoutMember ? '--join' : option, list] })
       this.urls[at] = node.url
     }
   }

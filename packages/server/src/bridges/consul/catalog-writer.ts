@@ -86,8 +86,8 @@ export class CatalogWriter {
     const old = nodeFieldsOf(known.registration)
     if (keepsNode || node.nodeAddress === undefined || isOfAgent(known)) return old
     // Teams put their services on a node that they may not write, and need not repeat its metadata.
-    const isGuest = !isService(known) && !this.#mayWriteNode(node.node)
-    return isGuest && node.nodeAddress === old.nodeAddress ? old : node
+    const isOutsider = !isService(known) && !this.#mayWriteNode(node.node)
+    return isOutsider && node.nodeAddress === old.nodeAddress ? old : node
   }
 
   #nodeWrite({ checks, from }: CatalogEntry, node: NodeFields, known: Indexed | undefined): Write {

@@ -74,7 +74,7 @@ export class ServiceNames {
       const service = table.service(key)
       const own = service?.get(options.zone, ref.id)
       if (own?.isShown()) return own
-      const found = [...(service?.shown(service.withGuests(ref.id)) ?? [])]
+      const found = [...(service?.shown(service.withRemotes(ref.id)) ?? [])]
       if (found.length > 0) return found.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a))
     }
     return undefined

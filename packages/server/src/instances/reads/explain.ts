@@ -33,7 +33,7 @@ import { registrantOf } from '../record/registrant.ts'
 import { OverdueText } from './overdue-text.ts'
 import { similarNames } from './similar.ts'
 import { inEnvOrder } from '../table/table.ts'
-import { whyAbsent } from '../zones/guest.ts'
+import { whyAbsent } from '../zones/remote.ts'
 import { whereToAsk } from '../zones/selection.ts'
 
 export interface ExplainQuery extends ServiceKey {
@@ -318,7 +318,7 @@ function bestEntry(entries: readonly Entry[], heartbeats: OverdueText): Entry | 
 }
 
 function entriesOf(core: PlaneCore, query: ExplainQuery): Entry[] {
-  const all = core.table.service(query)?.withGuests(query.id) ?? []
+  const all = core.table.service(query)?.withRemotes(query.id) ?? []
   return [...all].filter(({ id, zone }) => id !== POLICY_ID && (query.zone ?? zone) === zone)
 }
 
@@ -333,7 +333,7 @@ function placesElsewhere(core: PlaneCore, query: ExplainQuery): Place[] {
   const places: Place[] = []
   for (const service of inEnvOrder([...core.table.named(query.service)])) {
     if (query.among?.({ env: service.env, service: service.name }) === false) continue
-    for (const entry of service.withGuests(query.id)) {
+    for (const entry of service.withRemotes(query.id)) {
       const asked = service.env === query.env && (query.zone ?? entry.zone) === entry.zone
       if (asked || !entry.isShown()) continue
       places.push({ env: service.env, zone: entry.zone, id: entry.id })

@@ -40,7 +40,7 @@ export function rollOf(service: ServiceTable | undefined, wallMs: number): Roll 
     return group
   }
   const [shown, absent]: [ShownInstance[], Entry[]] = [[], []]
-  for (const entry of service?.withGuests() ?? []) {
+  for (const entry of service?.withRemotes() ?? []) {
     if (entry.isShown()) shown.push(entry)
     else absent.push(entry)
   }
@@ -110,8 +110,8 @@ function goneSince(absent: readonly Entry[], sinceMs: number): GoneInstance[] {
     const at = life?.tombAtMs || (history.at(-1)?.atMs ?? 0)
     if (!life || at <= sinceMs) continue
     if (
-      service.guests &&
-      [...service.shown(service.withGuests(id))].some((other) => other.zone === zone)
+      service.remotes &&
+      [...service.shown(service.withRemotes(id))].some((other) => other.zone === zone)
     )
       continue
     const reason = life.cancelled ? 'cancelled' : life.evicted ? 'evicted' : 'hidden'

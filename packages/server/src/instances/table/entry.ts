@@ -73,7 +73,7 @@ export class Entry implements Timed<Entry> {
   heldSinceMs = 0
   revision = 0
   history: History = NO_HISTORY
-  /** Only a `Guest` has it. */
+  /** Only a `RemoteEntry` has it. */
   declare readonly homeZone?: HomeZone
 
   constructor(service: ServiceTable, zone: string, id: string) {
@@ -115,7 +115,7 @@ export interface HomeGroup {
   walker: Entry | null
 }
 
-/** The zone that holds a guest, as this node sees it. Immutable. */
+/** The zone that holds a remote instance, as this node sees it. Immutable. */
 export interface HomeZone {
   readonly zone: string
   /** `expired`: unreachable for longer than the operator's limit. */
@@ -124,18 +124,18 @@ export interface HomeZone {
   readonly unreachableSinceMs: number
 }
 
-export class Guest extends Entry {
+export class RemoteEntry extends Entry {
   declare homeZone: HomeZone
   /** The latest state from its zone. `record` is the state that readers here have seen. */
   copy: Copy = { record: EMPTY_RECORD, isListed: false, heldSinceMs: 0 }
   /** The last stream that contained it. */
   stream = 0
-  readonly mirror: { readonly homeZone: HomeZone; shownCount: number }
+  readonly replica: { readonly homeZone: HomeZone; shownCount: number }
 
-  constructor({ service, zone, id }: Place, mirror: Guest['mirror']) {
+  constructor({ service, zone, id }: Place, replica: RemoteEntry['replica']) {
     super(service, zone, id)
-    this.mirror = mirror
-    this.homeZone = mirror.homeZone
+    this.replica = replica
+    this.homeZone = replica.homeZone
   }
 }
 
@@ -166,7 +166,7 @@ export class ServiceTable {
   /** Visible instances that the nodes of this zone hold. */
   ownCount = 0
   /** The instances of other zones, by id. Only readers use them. Undefined while there are none. */
-  guests: Map<string, readonly Guest[]> | undefined
+  remotes: Map<string, readonly RemoteEntry[]> | undefined
   /** The state of protection. Created at the first registration. */
   losses: LossSet<Entry> | undefined
   /** Entries that are visible only because this node is cut off, the oldest first. Created when that happens. */
@@ -246,23 +246,23 @@ export class ServiceTable {
     for (const { entries } of this.#zones.values()) yield* entries.values()
   }
 
-  addGuest(guest: Guest): void {
-    this.guests ??= new Map()
-    this.guests.set(guest.id, [...(this.guests.get(guest.id) ?? []), guest])
+  addRemote(remote: RemoteEntry): void {
+    this.remotes ??= new Map()
+    this.remotes.set(remote.id, [...(this.remotes.get(remote.id) ?? []), remote])
   }
 
-  dropGuest(guest: Guest): void {
-    const left = this.guests?.get(guest.id)?.filter((other) => other !== guest) ?? []
-    if (left.length > 0) this.guests?.set(guest.id, left)
-    else this.guests?.delete(guest.id)
-    if (this.guests?.size === 0) this.guests = undefined
+  dropRemote(remote: RemoteEntry): void {
+    const left = this.remotes?.get(remote.id)?.filter((other) => other !== remote) ?? []
+    if (left.length > 0) this.remotes?.set(remote.id, left)
+    else this.remotes?.delete(remote.id)
+    if (this.remotes?.size === 0) this.remotes = undefined
   }
 
-  /** The entries of this zone and then the guests: all, or those with an id. */
+  /** The entries of this zone and then the remote instances: all, or those with an id. */
   *withGuests(id?: string): Iterable<Entry> {
     yield* id === undefined ? this.entries() : this.withId(id)
-    if (id !== undefined) yield* this.guests?.get(id) ?? []
-    else for (const guests of this.guests?.values() ?? []) yield* guests
+    if (id !== undefined) yield* this.remotes?.get(id) ?? []
+    else for (const remotes of this.remotes?.values() ?? []) yield* remotes
   }
 
   *shown(entries = this.withGuests()): Iterable<ShownInstance> {

@@ -7,7 +7,7 @@
 import type { Protocol } from '@rollcall/protocol'
 import { RegistryError } from '@rollcall/protocol/errors'
 import { addressInId, type InstanceKey, type InstanceRef } from '../record/instance-key.ts'
-import type { Entry, Guest } from './entry.ts'
+import type { Entry, RemoteEntry } from './entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { EMPTY_RECORD, isLive } from '../record/record.ts'
 import { protocolOf } from '../record/registrant.ts'
@@ -67,15 +67,15 @@ export function refAtAddress(core: PlaneCore, ref: InstanceRef, kind: OwnKind): 
 export function findShown(core: PlaneCore, ref: InstanceRef): Entry | undefined {
   const own = find(core, ref)
   if (own?.isShown()) return own
-  const shown = findGuests(core, ref).filter(({ hidden }) => !hidden)
+  const shown = findRemotes(core, ref).filter(({ hidden }) => !hidden)
   if (shown.length > 1) throw ambiguousZone(ref, shown.map(({ zone }) => zone).sort())
   return shown[0]
 }
 
 /** Finds the instances that other sites list under a reference. */
-export function findGuests(core: PlaneCore, ref: InstanceRef): Guest[] {
-  const guests = core.table.service(ref)?.guests?.get(ref.id) ?? []
-  return guests.filter(({ zone, copy }) => copy.isListed && (ref.zone ?? zone) === zone)
+export function findRemotes(core: PlaneCore, ref: InstanceRef): RemoteEntry[] {
+  const remotes = core.table.service(ref)?.remotes?.get(ref.id) ?? []
+  return remotes.filter(({ zone, copy }) => copy.isListed && (ref.zone ?? zone) === zone)
 }
 
 export function instanceNotFound({ service, env, zone, id }: InstanceRef): RegistryError {

@@ -59,7 +59,7 @@ export class Table {
   }
 
   dropIfEmpty(service: ServiceTable): void {
-    if (service.records > 0 || service.guests) return
+    if (service.records > 0 || service.remotes) return
     this.#env(service.env).delete(service.name)
     if (this.#env(service.env).size === 0) this.#envs.delete(service.env)
     this.names.count(service, -1)

@@ -9,8 +9,8 @@ import { SHIP_WAIT_MS } from '../constants.ts'
 import { NO_PEERS } from '../neighbours.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { InstanceRef } from '../record/instance-key.ts'
-import type { Guest } from '../table/entry.ts'
-import { find, findGuests, resolve } from '../table/find.ts'
+import type { RemoteEntry } from '../table/entry.ts'
+import { find, findRemotes, resolve } from '../table/find.ts'
 import { cancel } from './cancel.ts'
 import { cancelledRevision, type PersistentRecords } from './persistent.ts'
 import { checkName } from './register.ts'
@@ -23,9 +23,13 @@ interface Plane {
 }
 
 /** The instances of other sites that a write means. Throws `forbidden` for a reserved name. */
-export function guestsOf(core: PlaneCore, ref: InstanceRef, context: CancelContext): Guest[] {
+export function remotesOf(
+  core: PlaneCore,
+  ref: InstanceRef,
+  context: CancelContext,
+): RemoteEntry[] {
   checkName(ref, context.protocol)
-  return ref.zone === undefined || context.local === true ? [] : findGuests(core, ref)
+  return ref.zone === undefined || context.local === true ? [] : findRemotes(core, ref)
 }
 
 export async function cancelAnywhere(
@@ -35,13 +39,15 @@ export async function cancelAnywhere(
 ): Promise<void> {
   const { core, persistent } = plane
   const { session, principal } = context
-  const guests = guestsOf(core, ref, context)
-  const cancelGuests = (): Promise<unknown> =>
+  const remotes = remotesOf(core, ref, context)
+  const cancelRemotes = (): Promise<unknown> =>
     Promise.all(
-      guests.map(async (guest) => core.neighbours.zones?.writes.cancel(guest, session, principal)),
+      remotes.map(async (remote) =>
+        core.neighbours.zones?.writes.cancel(remote, session, principal),
+      ),
     )
-  if (guests.some(({ hidden }) => !hidden)) {
-    await cancelGuests()
+  if (remotes.some(({ hidden }) => !hidden)) {
+    await cancelRemotes()
     return
   }
   // First, since the zone is unknown once the instance is cancelled.
@@ -52,7 +58,7 @@ export async function cancelAnywhere(
   if (!removal || persistent.recordOf(key).life?.cancelled === false) cancel(core, key, context)
   liftOwnOverride(core, key, context)
   // A site that the client has left may be unreachable. The instance lapses there by itself.
-  if (context.local !== true) await Promise.allSettled([shipped(plane, key), cancelGuests()])
+  if (context.local !== true) await Promise.allSettled([shipped(plane, key), cancelRemotes()])
 }
 
 export async function shipped({ core, persistent }: Plane, ref: InstanceRef): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * Keeps a mirror current, with one stream at a time.
+ * Keeps a replica current, with one stream at a time.
  *
  * All times are monotonic times of this node. The age of a page counts from when its request was
  * sent, so a page that waited in a socket does not look fresh.
@@ -10,13 +10,13 @@
 import type { Clock } from '@rollcall/runtime'
 import { OVERLAP_MS, REPEAT_MS, SOURCE_SILENT_MS, SYNC_SILENT_MS } from './constants.ts'
 import type { EndMessage, FollowMessage, NextMessage, PageMessage, Send } from './messages.ts'
-import type { Mirror } from './mirror.ts'
+import type { Replica } from './replica.ts'
 import type { Sources } from './sources.ts'
 
 export interface FollowerOptions {
   readonly zone: string
   readonly selection: readonly string[]
-  readonly mirror: Mirror
+  readonly replica: Replica
   readonly sources: Sources
   readonly clock: Clock
   readonly send: Send
@@ -31,9 +31,9 @@ interface Asking {
 }
 
 export class Follower {
-  /** When the mirror last contained every change of its zone. */
+  /** When the replica last contained every change of its zone. */
   currentAtMs = -Infinity
-  /** When the mirror last changed. A new source must be more recent, or it would undo changes. */
+  /** When the replica last changed. A new source must be more recent, or it would undo changes. */
   changedAtMs = -Infinity
   readonly #options: FollowerOptions
   #asking: Asking | undefined
@@ -55,11 +55,11 @@ export class Follower {
 
   /** Repeats a request, leaves a silent source, and opens a stream to a better one. */
   tick(): void {
-    const { mirror, sources, clock } = this.#options
+    const { replica, sources, clock } = this.#options
     const nowMs = clock.monotonicMs()
     if (this.#asking) this.#sendOrGiveUp(this.#asking, nowMs)
     const source = sources.choose(this)
-    if (source === this.source || mirror.isBusy) return
+    if (source === this.source || replica.isBusy) return
     if (source === undefined) this.stop()
     else this.#open(source, nowMs)
   }
@@ -78,22 +78,22 @@ export class Follower {
   }
 
   #open(source: string, nowMs: number): void {
-    const { zone, selection, mirror } = this.#options
+    const { zone, selection, replica } = this.#options
     const stream = (this.#streams += 1)
     const asOfMs = Math.max(
       Number.MIN_SAFE_INTEGER,
       Math.ceil(this.changedAtMs + OVERLAP_MS - nowMs),
     )
-    const sums = mirror.sums.slice()
+    const sums = replica.sums.slice()
     this.#ask(source, { kind: 'zone-follow', zone, stream, selection, sums, asOfMs }, 'opening')
   }
 
   #take({ source, askedAtMs }: Asking, page: PageMessage): void {
-    const { zone, mirror, clock } = this.#options
+    const { zone, replica, clock } = this.#options
     const { stream, copies, sweep = [], isSynced, isLast } = page
-    mirror.apply(page)
-    mirror.heardAtMs = Math.max(mirror.heardAtMs, askedAtMs + page.asOfMs)
-    if (isLast) this.currentAtMs = mirror.heardAtMs
+    replica.apply(page)
+    replica.heardAtMs = Math.max(replica.heardAtMs, askedAtMs + page.asOfMs)
+    if (isLast) this.currentAtMs = replica.heardAtMs
     if (copies.length + sweep.length > 0) this.changedAtMs = clock.monotonicMs()
     this.#ask(
       source,

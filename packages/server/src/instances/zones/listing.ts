@@ -1,12 +1,12 @@
 /**
- * What a stream reads: the instances of the own zone, or the mirror of another one.
+ * What a stream reads: the instances of the own zone, or the replica of another one.
  *
  * @module
  */
 
 import { gapOf, type Gap } from '../reads/completeness.ts'
 import { keyOf } from '../table/digest.ts'
-import { type Entry, Guest } from '../table/entry.ts'
+import { type Entry, RemoteEntry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { EMPTY_RECORD } from '../record/record.ts'
@@ -44,8 +44,8 @@ export function ownListing(core: PlaneCore): Listing {
 
 /** Of an instance that is not listed, only its life is needed, which contains the reason. */
 export function copyOf(entry: Entry): KeyedCopy {
-  const { record, heldSinceMs } = entry instanceof Guest ? entry.copy : entry
-  const isListed = entry instanceof Guest ? entry.copy.isListed : entry.isShown()
+  const { record, heldSinceMs } = entry instanceof RemoteEntry ? entry.copy : entry
+  const isListed = entry instanceof RemoteEntry ? entry.copy.isListed : entry.isShown()
   const parts = isListed ? record : { ...EMPTY_RECORD, life: record.life }
   return { key: keyOf(entry), record: parts, isListed, heldSinceMs }
 }

@@ -1,5 +1,5 @@
 /**
- * One other zone: its mirror, the follower that fills it, and whether the zone is reachable.
+ * One other zone: its replica, the follower that fills it, and whether the zone is reachable.
  *
  * @module
  */
@@ -9,12 +9,12 @@ import { addressOf, schemeOf, type Scheme } from '../replication/members/members
 import { UNREACHABLE_MS } from './constants.ts'
 import type { Contact, Contacts } from './contacts.ts'
 import { Follower } from './follower.ts'
-import type { Guest, HomeZone } from '../table/entry.ts'
+import type { RemoteEntry, HomeZone } from '../table/entry.ts'
 import type { Send, ZoneNote } from './messages.ts'
-import { Mirror, type MirrorOptions } from './mirror.ts'
+import { Replica, type ReplicaOptions } from './replica.ts'
 import { Sources } from './sources.ts'
 
-export interface OtherZoneOptions extends MirrorOptions {
+export interface OtherZoneOptions extends ReplicaOptions {
   readonly selection: readonly string[]
   readonly hideAfterMs: number
   readonly contacts: Contacts
@@ -24,7 +24,7 @@ export interface OtherZoneOptions extends MirrorOptions {
 export class OtherZone {
   readonly zone: string
   readonly selection: readonly string[]
-  readonly mirror: Mirror
+  readonly replica: Replica
   readonly sources: Sources
   readonly follower: Follower
   /** See `ZoneNote`. */
@@ -37,16 +37,21 @@ export class OtherZone {
     this.#options = options
     this.zone = options.zone
     this.selection = options.selection
-    this.mirror = new Mirror(options)
+    this.replica = new Replica(options)
     this.sources = new Sources({ ...options, self, clock })
-    this.follower = new Follower({ ...options, clock, mirror: this.mirror, sources: this.sources })
+    this.follower = new Follower({
+      ...options,
+      clock,
+      replica: this.replica,
+      sources: this.sources,
+    })
   }
 
   get isRemoved(): boolean {
     return isRemoval(this.epoch)
   }
 
-  /** Whether the mirror was ever filled. */
+  /** Whether the replica was ever filled. */
   get hasCopy(): boolean {
     return this.follower.currentAtMs > -Infinity
   }
@@ -58,30 +63,30 @@ export class OtherZone {
     if (!this.isRemoved) return
     this.follower.stop()
     this.follower.currentAtMs = -Infinity
-    this.mirror.gap = 'starting'
+    this.replica.gap = 'starting'
     this.review()
   }
 
   tick(): void {
-    // A peer of an older release cannot show guests. Wait for its upgrade, or the answers of this
+    // A peer of an older release cannot show remote instances. Wait for its upgrade, or the answers of this
     // zone would depend on the node that a client asks.
     const isWaiting = !this.hasCopy && this.#options.contacts.hasOlderPeer
     if (this.isRemoved || isWaiting) this.follower.stop()
     else this.follower.tick()
     this.review()
-    this.mirror.tick()
+    this.replica.tick()
   }
 
   /** Updates the state of the zone, which its instances show as `homeZone`. */
   review(): void {
-    const { zone, mirror } = this
+    const { zone, replica } = this
     const { clock, log } = this.#options.core.options
-    const silentMs = clock.monotonicMs() - mirror.heardAtMs
+    const silentMs = clock.monotonicMs() - replica.heardAtMs
     const state = this.#stateAfter(silentMs)
-    if (state === mirror.homeZone.state) return
+    if (state === replica.homeZone.state) return
     const isSilent = state === 'unreachable' || state === 'expired'
-    const facts = { zone, instances: mirror.shownCount }
-    mirror.enter({
+    const facts = { zone, instances: replica.shownCount }
+    replica.enter({
       zone,
       state,
       unreachableSinceMs: isSilent ? Math.round(clock.wallMs() - silentMs) : 0,
@@ -106,8 +111,8 @@ export class OtherZone {
   }
 
   view(): ZoneView {
-    const { zone, mirror, follower, selection, hasCopy } = this
-    const { state } = mirror.homeZone
+    const { zone, replica, follower, selection, hasCopy } = this
+    const { state } = replica.homeZone
     const waits = this.#options.contacts.hasOlderPeer ? 'waiting_for_upgrade' : 'connecting'
     const nodes = this.contacts().filter(({ isListed }) => isListed)
     return {
@@ -115,7 +120,7 @@ export class OtherZone {
       state: hasCopy && state !== 'removed' ? state : waits,
       reachable: hasCopy && state === 'reachable',
       lagMs: this.note().ageMs ?? null,
-      instances: mirror.shownCount - this.#nodes().filter((node) => node.isShown()).length,
+      instances: replica.shownCount - this.#nodes().filter((node) => node.isShown()).length,
       services: [...selection],
       via: follower.phase === 'opening' ? null : (follower.source?.replace(' ', '/') ?? null),
       nodes: nodes.map(({ node, scheme, address }) => ({
@@ -133,21 +138,21 @@ export class OtherZone {
     })
   }
 
-  #nodes(): Guest[] {
-    const nodes: Guest[] = []
-    for (const { guests } of this.#options.core.table.named(DISCOVERY_SERVICE)) {
-      for (const ofSameId of guests?.values() ?? []) {
-        for (const guest of ofSameId)
-          if (guest.mirror === this.mirror && guest.copy.record.content) nodes.push(guest)
+  #nodes(): RemoteEntry[] {
+    const nodes: RemoteEntry[] = []
+    for (const { remotes } of this.#options.core.table.named(DISCOVERY_SERVICE)) {
+      for (const ofSameId of remotes?.values() ?? []) {
+        for (const remote of ofSameId)
+          if (remote.replica === this.replica && remote.copy.record.content) nodes.push(remote)
       }
     }
     return nodes
   }
 
   #stateAfter(silentMs: number): HomeZone['state'] {
-    const { state } = this.mirror.homeZone
+    const { state } = this.replica.homeZone
     if (this.isRemoved) return 'removed'
-    // Before the end of a sync, the mirror may contain instances that have ended.
+    // Before the end of a sync, the replica may contain instances that have ended.
     if (silentMs < UNREACHABLE_MS) return this.follower.phase === 'synced' ? 'reachable' : state
     if (silentMs === Infinity || (state === 'removed' && !this.hasCopy)) return state
     return silentMs < this.#options.hideAfterMs ? 'unreachable' : 'expired'

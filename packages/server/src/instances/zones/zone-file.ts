@@ -1,5 +1,5 @@
 /**
- * Keeps the mirrors in `zones.ndjson`, so that a restart removes nothing while a zone is unreachable.
+ * Keeps the replicas in `zones.ndjson`, so that a restart removes nothing while a zone is unreachable.
  *
  * The first line is the wall time of the write. The others are messages: the notes of this node, and
  * the pages that a new follower would receive.
@@ -44,7 +44,7 @@ export class ZoneFile implements Actor {
   readonly #options: ZoneFileOptions
   readonly #path: string
   readonly #log: Logger
-  /** Half-filled mirrors must not replace the file. */
+  /** Half-filled replicas must not replace the file. */
   #isRead = false
 
   constructor(options: ZoneFileOptions) {
@@ -53,7 +53,7 @@ export class ZoneFile implements Actor {
     this.#log = withoutRepeats(options.log, options.clock)
   }
 
-  /** Fills the mirrors, before replication starts. Skips damaged lines, since a sync repairs the copy. */
+  /** Fills the replicas, before replication starts. Skips damaged lines, since a sync repairs the copy. */
   async read(): Promise<void> {
     const decoder = new MessageDecoder()
     let writtenAgoMs: number | undefined
@@ -78,7 +78,7 @@ export class ZoneFile implements Actor {
     let [written, tookMs] = ['', 0]
     while (await clock.sleep(Math.max(PAUSE_MS, REST_FACTOR * tookMs), signal)) {
       const sinceMs = clock.monotonicMs()
-      const states = Array.from(zones.others.values(), ({ mirror }) => mirror.homeZone.state)
+      const states = Array.from(zones.others.values(), ({ replica }) => replica.homeZone.state)
       const version = [zones.changes, Math.floor(sinceMs / REFRESH_MS), ...states].join()
       if (version === written) continue
       if (await this.#write(signal)) written = version
@@ -94,7 +94,7 @@ export class ZoneFile implements Actor {
     const other = this.#options.zones.learn(note)
     if (!other || note.ageMs === undefined) return
     const atMs = this.#options.clock.monotonicMs() - writtenAgoMs - note.ageMs
-    other.mirror.heardAtMs = atMs
+    other.replica.heardAtMs = atMs
     other.follower.currentAtMs = atMs
     other.review()
   }
@@ -106,7 +106,7 @@ export class ZoneFile implements Actor {
     const selects = selector(other.selection)
     const copies = page.copies.filter(({ key }) => selects(key.service))
     const names = page.names.filter(({ service }) => !selects(service))
-    other.mirror.apply({ stream: 0, copies, names, sweep: undefined })
+    other.replica.apply({ stream: 0, copies, names, sweep: undefined })
   }
 
   async #write(signal: AbortSignal): Promise<boolean> {
@@ -127,8 +127,8 @@ export class ZoneFile implements Actor {
     const others = [...this.#options.zones.others.values()]
     yield `${this.#options.clock.wallMs()}\n`
     yield `${encodeMessage({ kind: 'zone-notes', notes: others.map((other) => other.note()) })}\n`
-    for (const { zone, mirror, selection } of others) {
-      const stream = new Stream(mirror, { selection, sums: noSums() })
+    for (const { zone, replica, selection } of others) {
+      const stream = new Stream(replica, { selection, sums: noSums() })
       const head = { kind: 'zone-page', zone, stream: 0, after: 0, page: 0, asOfMs: 0 } as const
       while (stream.hasPending) yield `${encodeMessage({ ...head, ...stream.take() })}\n`
     }

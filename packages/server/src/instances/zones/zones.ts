@@ -17,8 +17,8 @@ import { peerName, type PeerIdentity, type PeerTransport } from '../replication/
 import { ZONES_PEER_VERSION } from '../replication/wire/peer-version.ts'
 import { RETRY_SOURCE_MS, SOURCE_SILENT_MS, ZONES_MAX } from './constants.ts'
 import { Contacts, type Contact } from './contacts.ts'
-import { GuestWrites, receiveWrite } from './guest-writes.ts'
-import { showGuests } from './guest.ts'
+import { RemoteWrites, receiveWrite } from './remote-writes.ts'
+import { showRemotes } from './remote.ts'
 import { ownListing, type Listing } from './listing.ts'
 import type { FollowMessage, Send, ZoneMessage, ZoneNote } from './messages.ts'
 import { isRemoval, OtherZone } from './other-zone.ts'
@@ -46,8 +46,8 @@ export class Zones {
   /** Includes removed zones. */
   readonly others = new Map<string, OtherZone>()
   readonly contacts: Contacts
-  readonly writes: GuestWrites
-  /** Grows with each change of a mirror. */
+  readonly writes: RemoteWrites
+  /** Grows with each change of a replica. */
   changes = 0
   readonly #options: ZonesOptions
   readonly #own: Listing
@@ -71,20 +71,20 @@ export class Zones {
     this.#log = withoutRepeats(core.options.log, clock)
     this.#own = ownListing(core)
     this.contacts = new Contacts({ zone, transport, peers: settings.peers })
-    this.writes = new GuestWrites({ core, contacts: this.contacts, send })
+    this.writes = new RemoteWrites({ core, contacts: this.contacts, send })
     this.#source = new Source({ clock, send, listingFor: (request) => this.#listingFor(request) })
   }
 
   /** Handles a visible change of an instance of the own zone. */
   changed(entry: Entry): void {
     const { core } = this.#options
-    showGuests(core, entry)
+    showRemotes(core, entry)
     this.#source.changed(core.options.zone, entry)
   }
 
   /** The zones that are not removed, by name. With `service`: those that have it, if it is not selected. */
   views(service?: ServiceKey): ZoneView[] {
-    const found = this.#linked().filter(({ mirror }) => !service || mirror.has(service))
+    const found = this.#linked().filter(({ replica }) => !service || replica.has(service))
     return found
       .map((other) => other.view())
       .sort((left, right) => (left.zone < right.zone ? -1 : 1))
@@ -211,7 +211,7 @@ export class Zones {
   /** Forgets one removed zone. Returns false if there is none. */
   #makeSpaceFor(zone: string): boolean {
     for (const other of this.others.values()) {
-      if (other.isRemoved && other.mirror.isEmpty) return this.others.delete(other.zone)
+      if (other.isRemoved && other.replica.isEmpty) return this.others.delete(other.zone)
     }
     this.#log.warn({ zone, limit: ZONES_MAX }, 'ignored a zone beyond the limit of zones')
     return false
@@ -221,7 +221,7 @@ export class Zones {
     const { core, isReady } = this.#options
     if (zone === core.options.zone) return isReady() ? this.#own : undefined
     const other = this.others.get(zone)
-    return other?.hasCopy && other.selection.join() === selection.join() ? other.mirror : undefined
+    return other?.hasCopy && other.selection.join() === selection.join() ? other.replica : undefined
   }
 
   #linked(): OtherZone[] {

@@ -49,7 +49,7 @@ export async function swapAddresses(scene: Scene): Promise<void> {
 /** All nodes get a secret at once, or lose it. */
 export async function switchSecret(scene: Scene): Promise<void> {
   const { cluster, random, note } = scene
-  const secrets = cluster.guest.line.secrets.length > 0 ? [] : [newSecret(random)]
+  const secrets = cluster.withoutMember.line.secrets.length > 0 ? [] : [newSecret(random)]
   await endAll(scene, cluster.nodes)
   note(secrets.length > 0 ? 'all nodes get a secret' : 'all nodes lose their secret')
   for (const node of cluster.nodes) node.set({ secrets })
@@ -58,12 +58,12 @@ export async function switchSecret(scene: Scene): Promise<void> {
 
 export async function rotateSecret(scene: Scene): Promise<void> {
   const { cluster, random } = scene
-  if (cluster.guest.line.secrets.length === 0) {
+  if (cluster.withoutMember.line.secrets.length === 0) {
     await switchSecret(scene)
     await cluster.untilWhole()
   }
   const secret = newSecret(random)
-  for (const secrets of [[secret, ...cluster.guest.line.secrets], [secret]]) {
+  for (const secrets of [[secret, ...cluster.withoutMember.line.secrets], [secret]]) {
     await roll(scene, (node) => {
       node.set({ secrets })
     })

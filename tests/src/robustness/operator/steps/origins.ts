@@ -81,7 +81,7 @@ export async function upgradePeers(scene: Scene): Promise<void> {
     await cluster.untilReady(node)
   }
   clients.catalog.begin()
-  cluster.start(cluster.guest)
+  cluster.start(cluster.withoutMember)
   await cluster.untilWhole()
   for (const node of cluster.nodes) await expectKeys(node, founder)
 }

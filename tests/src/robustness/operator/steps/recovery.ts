@@ -28,7 +28,7 @@ export async function recover(scene: Scene): Promise<void> {
   }
   // The round ends while the lost members can still confirm its final state.
   const round = await clients.endRound()
-  await using watch = await EventStream.open(cluster.guest.url + WATCH)
+  await using watch = await EventStream.open(cluster.withoutMember.url + WATCH)
   const { id = '' } = await watch.next('a position', (event) => event.id !== undefined)
   await endAll(scene, lost)
   clients.catalog.begin()

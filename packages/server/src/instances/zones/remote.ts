@@ -1,11 +1,11 @@
 /**
- * A guest is an instance that the nodes of another zone hold. Readers see it like any other, but it
+ * A remote instance is an instance that the nodes of another zone hold. Readers see it like any other, but it
  * has no deadline here, and neither writes nor protection nor the digest of this zone find it.
  *
  * @module
  */
 
-import { shownStatus, type Guest, type HomeZone, type Place } from '../table/entry.ts'
+import { shownStatus, type RemoteEntry, type HomeZone, type Place } from '../table/entry.ts'
 import { cancelText, overrideNote } from '../reads/history.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { isSameToClients } from '../record/likeness.ts'
@@ -13,54 +13,55 @@ import { statusOverride, type InstanceRecord } from '../record/record.ts'
 
 /**
  * Updates what readers see under one key. A client that moves between sites is held by two of them
- * for a while. Readers then see the instance of this site, or else the best guest.
+ * for a while. Readers then see the instance of this site, or else the best remote instance.
  */
-export function showGuests(core: PlaneCore, { service, zone, id }: Place): void {
-  const guests = service.guests?.get(id)?.filter((guest) => guest.zone === zone)
-  if (!guests) return
+export function showRemotes(core: PlaneCore, { service, zone, id }: Place): void {
+  const remotes = service.remotes?.get(id)?.filter((remote) => remote.zone === zone)
+  if (!remotes) return
   const isOwn = service.get(zone, id)?.isShown() === true
-  const [best] = isOwn ? [] : guests.filter(mayBeShown).sort(bestFirst)
+  const [best] = isOwn ? [] : remotes.filter(mayBeShown).sort(bestFirst)
   const others = isOwn || best ? 'replaced' : 'gone'
-  for (const guest of guests) if (guest !== best) present(core, guest, others)
+  for (const remote of remotes) if (remote !== best) present(core, remote, others)
   if (best) present(core, best, 'shown')
 }
 
-function mayBeShown({ copy, mirror: { homeZone } }: Guest): boolean {
+function mayBeShown({ copy, replica: { homeZone } }: RemoteEntry): boolean {
   return copy.isListed && (homeZone.state === 'reachable' || homeZone.state === 'unreachable')
 }
 
-function bestFirst(left: Guest, right: Guest): number {
-  const isReachable = ({ mirror }: Guest): number => Number(mirror.homeZone.state === 'reachable')
-  const version = ({ copy }: Guest): number => copy.record.content?.contentVersion.at ?? 0
+function bestFirst(left: RemoteEntry, right: RemoteEntry): number {
+  const isReachable = ({ replica }: RemoteEntry): number =>
+    Number(replica.homeZone.state === 'reachable')
+  const version = ({ copy }: RemoteEntry): number => copy.record.content?.contentVersion.at ?? 0
   return isReachable(right) - isReachable(left) || version(right) - version(left)
 }
 
-function present(core: PlaneCore, guest: Guest, as: 'shown' | 'replaced' | 'gone'): void {
-  const { copy, mirror, record, homeZone, heldSinceMs } = guest
-  const statusBefore = shownStatus(guest)
+function present(core: PlaneCore, remote: RemoteEntry, as: 'shown' | 'replaced' | 'gone'): void {
+  const { copy, replica, record, homeZone, heldSinceMs } = remote
+  const statusBefore = shownStatus(remote)
   const [wasShown, isShown] = [statusBefore !== undefined, as === 'shown']
   const isHeld = isShown && copy.heldSinceMs > 0
-  core.recount(guest, () => {
-    guest.record = copy.record
-    guest.hidden = !isShown
+  core.recount(remote, () => {
+    remote.record = copy.record
+    remote.hidden = !isShown
     // Keep the first time: each node of the other zone reports another one for the same hold.
-    guest.heldSinceMs = isHeld ? heldSinceMs || copy.heldSinceMs : 0
-    guest.homeZone = mirror.homeZone
+    remote.heldSinceMs = isHeld ? heldSinceMs || copy.heldSinceMs : 0
+    remote.homeZone = replica.homeZone
   })
-  mirror.shownCount += Number(isShown) - Number(wasShown)
-  const isSameHold = heldSinceMs === guest.heldSinceMs && homeZone === guest.homeZone
+  replica.shownCount += Number(isShown) - Number(wasShown)
+  const isSameHold = heldSinceMs === remote.heldSinceMs && homeZone === remote.homeZone
   if (isShown === wasShown && (!isShown || (isSameHold && isSameToClients(record, copy.record))))
     return
-  const note = isShown ? changeNote(guest, { record, wasShown }) : removalNote(guest, as)
-  core.remember(guest, note)
-  if (shownStatus(guest) !== statusBefore) core.statusChanges.notify(guest, statusBefore, note)
+  const note = isShown ? changeNote(remote, { record, wasShown }) : removalNote(remote, as)
+  core.remember(remote, note)
+  if (shownStatus(remote) !== statusBefore) core.statusChanges.notify(remote, statusBefore, note)
   if (as === 'replaced') return
-  core.feed.append(guest, note.reason)
+  core.feed.append(remote, note.reason)
   core.options.metrics.changes.inc()
 }
 
 function changeNote(
-  { record, homeZone, heldSinceMs }: Guest,
+  { record, homeZone, heldSinceMs }: RemoteEntry,
   before: { readonly record: InstanceRecord; readonly wasShown: boolean },
 ): ChangeNote {
   const detail = `in zone "${homeZone.zone}"`
@@ -74,7 +75,7 @@ function changeNote(
   return { event: heldSinceMs > 0 ? 'held' : 'released', detail }
 }
 
-function removalNote({ record: { life }, homeZone }: Guest, as: string): ChangeNote {
+function removalNote({ record: { life }, homeZone }: RemoteEntry, as: string): ChangeNote {
   const detail = `in zone "${homeZone.zone}"`
   if (life?.cancelled)
     return { event: 'cancelled', detail: cancelText(life, detail), reason: 'cancelled' }
@@ -83,7 +84,7 @@ function removalNote({ record: { life }, homeZone }: Guest, as: string): ChangeN
   return { event: 'hidden', detail: why, reason: 'hidden' }
 }
 
-/** Why a guest is hidden although its life has not ended. */
+/** Why a remote instance is hidden although its life has not ended. */
 export function whyAbsent({ zone, state, unreachableSinceMs }: HomeZone): string {
   if (state === 'removed') return `zone "${zone}" was removed`
   if (state !== 'expired') return `zone "${zone}" no longer lists it`

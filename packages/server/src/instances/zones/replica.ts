@@ -9,37 +9,37 @@ import { HORIZON_MS, VISITS_PER_TICK } from '../constants.ts'
 import { keyOf } from '../table/digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
-import { showGuests } from './guest.ts'
-import { Guest, type HomeZone } from '../table/entry.ts'
+import { showRemotes } from './remote.ts'
+import { RemoteEntry, type HomeZone } from '../table/entry.ts'
 import type { Listing } from './listing.ts'
 import type { Copy, KeyedCopy, PageMessage, ServiceName } from './messages.ts'
 import type { Item } from './stream.ts'
 import { bucketOf, count, noSums } from './sums.ts'
 
-export interface MirrorOptions {
+export interface ReplicaOptions {
   readonly zone: string
   readonly core: PlaneCore
   readonly metrics: Metrics
   readonly onChange: (item: Item) => void
 }
 
-export class Mirror implements Listing {
+export class Replica implements Listing {
   homeZone: HomeZone
   readonly sums = noSums()
-  /** The guests that readers see. */
+  /** The remote instances that readers see. */
   shownCount = 0
   heardAtMs = -Infinity
   gap: Listing['gap'] = 'starting'
-  readonly #options: MirrorOptions
-  readonly #guests = new Set<Guest>()
+  readonly #options: ReplicaOptions
+  readonly #remotes = new Set<RemoteEntry>()
   /** Guests that are kept for `explain`, with the plane time of their end. Oldest first. */
-  readonly #unlisted = new Map<Guest, number>()
+  readonly #unlisted = new Map<RemoteEntry, number>()
   /** The services that are not selected, with the last stream that contained them. */
   readonly #names = new Map<string, ServiceKey & { readonly stream: number }>()
-  /** Walks over all guests, which continue at each tick. */
+  /** Walks over all remote instances, which continue at each tick. */
   readonly #walks: Iterator<void>[] = []
 
-  constructor(options: MirrorOptions) {
+  constructor(options: ReplicaOptions) {
     this.#options = options
     this.homeZone = { zone: options.zone, state: 'reachable', unreachableSinceMs: 0 }
   }
@@ -49,13 +49,13 @@ export class Mirror implements Listing {
     return this.#walks.length > 0
   }
 
-  entries(): Iterable<Guest> {
-    return this.#guests
+  entries(): Iterable<RemoteEntry> {
+    return this.#remotes
   }
 
   /** Whether it has neither instances nor their tombstones. */
   get isEmpty(): boolean {
-    return this.#guests.size === 0
+    return this.#remotes.size === 0
   }
 
   services(): Iterable<ServiceKey> {
@@ -77,67 +77,67 @@ export class Mirror implements Listing {
     if (!sweep) return
     const buckets = new Set(sweep)
     this.gap = undefined
-    this.#sweep(stream, (guest) => buckets.size > 0 && buckets.has(bucketOf(keyOf(guest))))
+    this.#sweep(stream, (remote) => buckets.size > 0 && buckets.has(bucketOf(keyOf(remote))))
   }
 
-  /** Sets the state of the zone, and shows or hides all guests accordingly. */
+  /** Sets the state of the zone, and shows or hides all remote instances accordingly. */
   enter(homeZone: HomeZone): void {
     this.homeZone = homeZone
     if (homeZone.state === 'removed') this.#sweep(Infinity, () => true)
-    this.#walk((guest) => showGuests(this.#options.core, guest))
+    this.#walk((remote) => showRemotes(this.#options.core, remote))
   }
 
-  /** Continues the walks, and drops guests that have been gone for long. */
+  /** Continues the walks, and drops remote instances that have been gone for long. */
   tick(): void {
     const { table, time, options } = this.#options.core
     let visits = 0
     for (; this.isBusy && visits < VISITS_PER_TICK; visits += 1) {
       if (this.#walks[0]?.next().done) this.#walks.shift()
     }
-    for (const [guest, atMs] of this.#unlisted) {
+    for (const [remote, atMs] of this.#unlisted) {
       const isKept =
         time.lastMs - atMs < HORIZON_MS && this.#unlisted.size <= options.limits.tombstonesMax
       if (isKept || (visits += 1) > VISITS_PER_TICK) return
-      this.#unlisted.delete(guest)
-      this.#guests.delete(guest)
-      guest.service.dropGuest(guest)
-      table.dropIfEmpty(guest.service)
+      this.#unlisted.delete(remote)
+      this.#remotes.delete(remote)
+      remote.service.dropRemote(remote)
+      table.dropIfEmpty(remote.service)
     }
   }
 
   #put({ key, record, isListed, heldSinceMs }: KeyedCopy, stream: number): void {
-    const guests = this.#options.core.table.service(key)?.guests?.get(key.id)
-    const known = guests?.find(({ mirror, zone }) => mirror === this && zone === key.zone)
-    const guest = known ?? this.#add(key)
-    if (!guest) return
-    guest.stream = stream
-    const whole = isListed ? record : { ...guest.copy.record, life: record.life }
-    this.#set(guest, { record: whole, isListed, heldSinceMs })
+    const remotes = this.#options.core.table.service(key)?.remotes?.get(key.id)
+    const known = remotes?.find(({ replica, zone }) => replica === this && zone === key.zone)
+    const remote = known ?? this.#add(key)
+    if (!remote) return
+    remote.stream = stream
+    const whole = isListed ? record : { ...remote.copy.record, life: record.life }
+    this.#set(remote, { record: whole, isListed, heldSinceMs })
   }
 
-  #add(key: InstanceKey): Guest | undefined {
+  #add(key: InstanceKey): RemoteEntry | undefined {
     const { core, metrics } = this.#options
-    if (this.#guests.size - this.#unlisted.size >= core.options.limits.instancesMax) {
+    if (this.#remotes.size - this.#unlisted.size >= core.options.limits.instancesMax) {
       metrics.peerRecordsRefused.limit.inc()
       return undefined
     }
     const service = core.table.takeService(key, core.feed.revision)
-    const guest = new Guest({ ...key, service }, this)
-    service.addGuest(guest)
-    this.#guests.add(guest)
-    return guest
+    const remote = new RemoteEntry({ ...key, service }, this)
+    service.addRemote(remote)
+    this.#remotes.add(remote)
+    return remote
   }
 
-  #set(guest: Guest, copy: Copy): void {
+  #set(remote: RemoteEntry, copy: Copy): void {
     const { core, onChange } = this.#options
-    const key = keyOf(guest)
-    count(this.sums, [key, guest.copy], -1)
+    const key = keyOf(remote)
+    count(this.sums, [key, remote.copy], -1)
     count(this.sums, [key, copy], 1)
-    if (copy.isListed) this.#unlisted.delete(guest)
-    else if (!this.#unlisted.has(guest)) this.#unlisted.set(guest, core.time.lastMs)
-    guest.copy = copy
-    showGuests(core, guest)
-    onChange(guest)
+    if (copy.isListed) this.#unlisted.delete(remote)
+    else if (!this.#unlisted.has(remote)) this.#unlisted.set(remote, core.time.lastMs)
+    remote.copy = copy
+    showRemotes(core, remote)
+    onChange(remote)
   }
 
   #name({ env, service, isListed }: ServiceName, stream: number): void {
@@ -147,23 +147,26 @@ export class Mirror implements Listing {
     this.#options.onChange(name)
   }
 
-  /** Removes the names and the covered guests that are older than a stream. */
-  #sweep(stream: number, covers: (guest: Guest) => boolean): void {
+  /** Removes the names and the covered remote instances that are older than a stream. */
+  #sweep(stream: number, covers: (remote: RemoteEntry) => boolean): void {
     for (const name of this.#names.values()) {
       if (name.stream < stream) this.#name({ ...name, isListed: false }, stream)
     }
-    this.#walk((guest) => {
-      const isGone = guest.copy.isListed && guest.stream < stream && covers(guest)
-      if (isGone) this.#set(guest, { ...guest.copy, isListed: false })
+    this.#walk((remote) => {
+      const isGone = remote.copy.isListed && remote.stream < stream && covers(remote)
+      if (isGone) this.#set(remote, { ...remote.copy, isListed: false })
     })
   }
 
-  #walk(visit: (guest: Guest) => void): void {
-    this.#walks.push(visiting(this.#guests, visit))
+  #walk(visit: (remote: RemoteEntry) => void): void {
+    this.#walks.push(visiting(this.#remotes, visit))
     this.tick()
   }
 }
 
-function* visiting(guests: Iterable<Guest>, visit: (guest: Guest) => void): Iterator<void> {
-  for (const guest of guests) yield visit(guest)
+function* visiting(
+  remotes: Iterable<RemoteEntry>,
+  visit: (remote: RemoteEntry) => void,
+): Iterator<void> {
+  for (const remote of remotes) yield visit(remote)
 }

@@ -1,6 +1,6 @@
 /**
- * Patches and cancels of guests. The zone that holds the instance merges the write like one of a peer,
- * so it can be repeated until the mirror contains it.
+ * Patches and cancels of remote instances. The zone that holds the instance merges the write like one of a peer,
+ * so it can be repeated until the replica contains it.
  *
  * @module
  */
@@ -16,59 +16,72 @@ import { EMPTY_RECORD, isLive, signed, type InstanceRecord, type Patch } from '.
 import { receive } from '../replication/receive.ts'
 import { patchedParts } from '../writes/set.ts'
 import type { Contacts } from './contacts.ts'
-import type { Guest } from '../table/entry.ts'
+import type { RemoteEntry } from '../table/entry.ts'
 import type { Send, WriteMessage } from './messages.ts'
 
 const ATTEMPTS = 6
 const ATTEMPT_MS = 500
 const POLL_EVERY_MS = 10
 
-export interface GuestWritesOptions {
+export interface RemoteWritesOptions {
   readonly core: PlaneCore
   readonly contacts: Pick<Contacts, 'nodesOf'>
   readonly send: Send
 }
 
 /** Both writes reject with `unavailable` or `outcome_unknown` if the zone does not answer. */
-export class GuestWrites {
-  readonly #options: GuestWritesOptions
+export class RemoteWrites {
+  readonly #options: RemoteWritesOptions
 
-  constructor(options: GuestWritesOptions) {
+  constructor(options: RemoteWritesOptions) {
     this.#options = options
   }
 
-  async set(guest: Guest, patch: Patch, principal?: string): Promise<void> {
-    const { record } = guest.copy
+  async set(remote: RemoteEntry, patch: Patch, principal?: string): Promise<void> {
+    const { record } = remote.copy
     if (!isLive(record)) return
     const parts = patchedParts(this.#options.core, record, { ...patch, principal })
-    await this.#write(guest, parts, principal)
+    await this.#write(remote, parts, principal)
   }
 
   /** Has no effect for the session of another process. */
-  async cancel(guest: Guest, session: number | undefined, principal?: string): Promise<void> {
+  async cancel(
+    remote: RemoteEntry,
+    session: number | undefined,
+    principal?: string,
+  ): Promise<void> {
     checkSession(session)
-    const { life } = guest.copy.record
+    const { life } = remote.copy.record
     if (!life || (session !== undefined && compareSession(session, life) !== 'same')) return
     const tomb = signed(tombstoneOf(this.#options.core, life, life.lifetime), principal)
-    await this.#write(guest, { life: tomb }, principal)
+    await this.#write(remote, { life: tomb }, principal)
   }
 
-  async #write(guest: Guest, parts: Partial<InstanceRecord>, principal?: string): Promise<void> {
+  async #write(
+    remote: RemoteEntry,
+    parts: Partial<InstanceRecord>,
+    principal?: string,
+  ): Promise<void> {
     const { core, contacts, send } = this.#options
-    const { zone, state } = guest.homeZone
+    const { zone, state } = remote.homeZone
     const record = { ...EMPTY_RECORD, ...parts }
     const isDone = (): boolean =>
-      !guest.copy.isListed || merge(guest.copy.record, record) === guest.copy.record
+      !remote.copy.isListed || merge(remote.copy.record, record) === remote.copy.record
     const nodes = state === 'reachable' ? contacts.nodesOf(zone) : []
     for (let attempt = 0; !isDone(); attempt += 1) {
       const node = nodes[attempt % nodes.length]
       if (node === undefined || attempt === ATTEMPTS) {
-        const message = `Zone "${zone}" holds instance "${guest.id}" and does not answer; send the request to a node of that zone, or try again later.`
+        const message = `Zone "${zone}" holds instance "${remote.id}" and does not answer; send the request to a node of that zone, or try again later.`
         throw new RegistryError(attempt === 0 ? 'unavailable' : 'outcome_unknown', message, {
           details: { zone },
         })
       }
-      send(node, { kind: 'zone-write', key: keyOf(guest), record, ...(principal && { principal }) })
+      send(node, {
+        kind: 'zone-write',
+        key: keyOf(remote),
+        record,
+        ...(principal && { principal }),
+      })
       for (let waitedMs = 0; waitedMs < ATTEMPT_MS && !isDone(); waitedMs += POLL_EVERY_MS) {
         await pause(core.options.clock, POLL_EVERY_MS)
       }
