@@ -69,14 +69,14 @@ function entriesOf(request: ImportRequest, stock: Stock, difference: Difference)
       return []
     }
     if (place === true || stock.isLeaf) {
-      return isTwin(row) ? [] : [{ row, home: place === true ? undefined : ns }]
+      return isTwin(row) ? [] : [{ row, targetNs: place === true ? undefined : ns }]
     }
-    const home = row.ns?.normalize().replace(/^\/|\/$/g, '')
-    if (home === undefined || isWithin(home, ns ?? '')) return [{ row, home }]
+    const targetNs = row.ns?.normalize().replace(/^\/|\/$/g, '')
+    if (targetNs === undefined || isWithin(targetNs, ns ?? '')) return [{ row, targetNs }]
     difference.refuse(
       row,
       'invalid_argument',
-      `The namespace "${home}" is not below "${ns ?? ''}".`,
+      `The namespace "${targetNs}" is not below "${ns ?? ''}".`,
     )
     return []
   })
@@ -96,11 +96,11 @@ function twinFinder(rules: DifferenceRules): (row: Row) => boolean {
 
 /** Returns the namespaces in which the resource of a row belongs, or why it has none. */
 function targetsOf(
-  { row, home, found }: Match,
+  { row, targetNs, found }: Match,
   { ns, place, update }: ImportRequest,
   { rules, placements }: Stock,
 ): readonly string[] | Omit<ImportProblem, 'rows'> {
-  if (home !== undefined) return [home]
+  if (targetNs !== undefined) return [targetNs]
   const present = found.map((resource) => resource.ns)
   if (place !== true) {
     if (present.length > 0) return present
@@ -127,7 +127,7 @@ function pruneScope(
   entries: readonly Entry[],
 ): (resource: Resource) => boolean {
   if (ns !== undefined || place === true) return (resource) => isWithin(resource.ns, ns ?? '')
-  const named = new Set(entries.map(({ home }) => home))
+  const named = new Set(entries.map(({ targetNs }) => targetNs))
   return (resource) => named.has(resource.ns)
 }
 

@@ -13,7 +13,7 @@ import { MACHINE, valueOf } from './properties.ts'
 export interface Entry {
   readonly row: Row
   /** The namespace that the request or the row names. Undefined: wherever the resource is. */
-  readonly home: string | undefined
+  readonly targetNs: string | undefined
 }
 
 export interface Match extends Entry {
@@ -59,7 +59,7 @@ export function matchRows(
     for (const entry of distinct) {
       const value = found.has(entry) ? undefined : lookup.of(entry.row)
       if (value === undefined) continue
-      const resources = find(value, isMove ? undefined : entry.home, isMove)
+      const resources = find(value, isMove ? undefined : entry.targetNs, isMove)
       if (resources.length > 0) found.set(entry, resources)
       for (const resource of resources) taken.add(resource)
     }
@@ -82,7 +82,7 @@ function withNamesakes(
   const byName = groupBy(others, ({ properties }) => valueOf(properties, primaryKey))
   return matches.map((match) => {
     const name = valueOf(match.found[0]?.properties ?? {}, primaryKey) ?? ''
-    const namesakes = match.home === undefined ? byName.get(name) : undefined
+    const namesakes = match.targetNs === undefined ? byName.get(name) : undefined
     if (!namesakes) return match
     byName.delete(name)
     return { ...match, found: [...match.found, ...namesakes] }
@@ -152,10 +152,10 @@ function withoutRepeats(
   for (const [at, { name, of }] of lookups.entries()) {
     if (name === undefined) continue
     // Rows without a namespace may share a primary key if their ids lead to different namespaces.
-    const isKnownOtherwise = ({ row, home }: Entry): boolean =>
-      home === undefined && lookups.slice(0, at).some((other) => other.of(row) !== undefined)
+    const isKnownOtherwise = ({ row, targetNs }: Entry): boolean =>
+      targetNs === undefined && lookups.slice(0, at).some((other) => other.of(row) !== undefined)
     const groups = groupBy(entries, (entry) =>
-      isKnownOtherwise(entry) ? undefined : slot(entry.home ?? '*', of(entry.row)),
+      isKnownOtherwise(entry) ? undefined : slot(entry.targetNs ?? '*', of(entry.row)),
     )
     for (const group of groups.values()) {
       if (group.length === 1) continue

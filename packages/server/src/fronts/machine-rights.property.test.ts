@@ -43,9 +43,11 @@ async function seenByHr(dns: DnsHarness) {
   const seen: Record<string, unknown> = {}
   for (const hostname of HOSTNAMES) {
     const list = await get<AgentRuleList>('agent', `/agent-rules?hostname=${hostname}`)
-    const isHome = (ns: string) => hostname !== shared || !list.guests?.includes(ns)
-    const names = list.rules.filter(({ ns }) => isHome(ns)).map((rule) => rule.properties['name'])
-    seen[`rules ${hostname}`] = [list.namespaces.filter(isHome), names]
+    const isPrimary = (ns: string) => hostname !== shared || !list.guests?.includes(ns)
+    const names = list.rules
+      .filter(({ ns }) => isPrimary(ns))
+      .map((rule) => rule.properties['name'])
+    seen[`rules ${hostname}`] = [list.namespaces.filter(isPrimary), names]
   }
   for (const [who, source] of Object.entries(SOURCES)) {
     const names = [...HOSTNAMES.map((hostname) => `${hostname}.node`), 'hr.namespace']

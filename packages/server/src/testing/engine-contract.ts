@@ -7,7 +7,7 @@
 
 import { describe } from 'vitest'
 import { commitContract } from './engine-contract/commits.ts'
-import type { EngineKind } from './engine-contract/home.ts'
+import type { EngineKind } from './engine-contract/storage.ts'
 import { leaseContract } from './engine-contract/leases.ts'
 import { limitContract } from './engine-contract/limits.ts'
 import { reopeningContract } from './engine-contract/reopening.ts'
@@ -15,7 +15,7 @@ import { serialOrderContract } from './engine-contract/serial-order.ts'
 import { snapshotContract } from './engine-contract/snapshots.ts'
 import { watchContract } from './engine-contract/watch.ts'
 
-export type { EngineKind } from './engine-contract/home.ts'
+export type { EngineKind } from './engine-contract/storage.ts'
 
 /** Declares the tests for one kind of engine. */
 export function runEngineContract(kind: EngineKind): void {

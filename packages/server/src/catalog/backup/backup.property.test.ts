@@ -8,7 +8,7 @@ import { expect, test } from 'vitest'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
 import { openLmdbEngine } from '../../engines/lmdb/index.ts'
 import { backupOf, contentLines, restoreFile } from '../../testing/backup-files.ts'
-import { contentOf, doAll } from '../../testing/engine-contract/home.ts'
+import { contentOf, doAll } from '../../testing/engine-contract/storage.ts'
 import type { Engine, Operation } from '../engine.ts'
 
 const parts = { clock: systemClock, random: seededRandom(3), log: silentLog }

@@ -8,7 +8,7 @@ import { seededRandom, silentLog, systemClock } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
 import { backupOf, fileOf, inPieces } from '../../testing/backup-files.ts'
-import { contentOf, doAll, put } from '../../testing/engine-contract/home.ts'
+import { contentOf, doAll, put } from '../../testing/engine-contract/storage.ts'
 import { runRestore, type RestoreProgress } from './restore-run.ts'
 
 const entry = (at: number) => ({ k: `k/${String(at).padStart(5, '0')}`, v: 'bmV3' })

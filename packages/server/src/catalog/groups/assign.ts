@@ -50,13 +50,13 @@ export function assign({ shards, workers, ownerOf }: AssignRequest): Assigned {
   }
   const place = (group: readonly Shard[], able: readonly Worker[], without: Idle) => {
     const vacancies = vacanciesFor(group, { workers: able, taken, ownerOf })
-    const homeless = group.filter(({ id }) => {
+    const unplaced = group.filter(({ id }) => {
       const owner = ownerOf(id)
       return owner === undefined || !occupy(id, owner)
     })
     const free = vacancies.keys()
     let next = free.next()
-    for (const { id } of homeless) {
+    for (const { id } of unplaced) {
       while (!next.done && !occupy(id, next.value)) next = free.next()
       if (next.done) idle.set(id, able.length === 0 ? without : 'capacity')
     }

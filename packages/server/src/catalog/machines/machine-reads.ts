@@ -1,6 +1,6 @@
 /**
  * What DNS, Prometheus and agents get for a machine. With an access file, the rows of a machine may
- * belong to several teams. Some of them are then its *home* and decide, and the others are *guests*.
+ * belong to several teams. Some of its leaves are then *primary* and decide, and the others are *guests*.
  *
  * @module
  */
@@ -57,27 +57,27 @@ export class MachineReads {
    */
   describe(hostname: string, viewer?: PathRights): readonly Resource[] {
     const rows = this.#seen(this.#core.tables.hosts.rows(hostname), viewer)
-    const home = this.#homeRows(rows, viewer)
+    const primary = this.#primaryRows(rows, viewer)
     const guests = rows
-      .filter((row) => !home.includes(row))
+      .filter((row) => !primary.includes(row))
       .map((row) => ({ ...row, properties: mergeProperties(row.properties, ONLY_AT_HOME) }))
     // A slash sorts first, as in the list of a subtree.
     const orderOf = ({ ns }: Resource): string => ns.replaceAll('/', ' ')
-    return [home, guests].flatMap((part) =>
+    return [primary, guests].flatMap((part) =>
       part.map((row) => this.#present(row)).sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1)),
     )
   }
 
   /**
-   * Returns the home rows of the machine that a name in lower case stands for. A hostname that
+   * Returns the primary rows of the machine that a name in lower case stands for. A hostname that
    * differs only in case comes before other spellings, and lower case before capitals.
    */
   lookUp(name: string, viewer?: PathRights): readonly Resource[] {
     const all = this.#seen(this.#core.tables.hosts.spelled(name), viewer)
     const same = all.filter((row) => hostnameOf(row).toLowerCase() === name)
-    const home = this.#homeRows(same.length > 0 ? same : all, viewer)
-    const hostname = home.map(hostnameOf).sort().at(-1)
-    return home.filter((row) => hostnameOf(row) === hostname).map((row) => this.#present(row))
+    const primary = this.#primaryRows(same.length > 0 ? same : all, viewer)
+    const hostname = primary.map(hostnameOf).sort().at(-1)
+    return primary.filter((row) => hostnameOf(row) === hostname).map((row) => this.#present(row))
   }
 
   /** Returns the sorted hostnames of the rows that have an address in their `ip`. */
@@ -108,31 +108,31 @@ export class MachineReads {
     )
       .sort()
       .map((nsId) => ({ nsId, hostname }))
-    const home = this.#home(places, viewer)
+    const primary = this.#primary(places, viewer)
     const countOf = (some: readonly MachineInLeaf[]): number =>
       some.reduce((sum, { nsId }) => sum + resources.countOf(AGENT_RULE, nsId), 0)
     // Otherwise a guest could keep all rules from the agent.
-    const sent = countOf(places) > AGENT_RULES_MAX ? home : places
+    const sent = countOf(places) > AGENT_RULES_MAX ? primary : places
     const count = countOf(sent)
     if (count > AGENT_RULES_MAX) throw limitExceeded('rules of a machine', AGENT_RULES_MAX, count)
     const pathsOf = (some: readonly MachineInLeaf[]): string[] =>
       some.map(({ nsId }) => this.#reads.pathOf(nsId)).sort()
     return {
       namespaces: pathsOf(places),
-      guests: pathsOf(places.filter((place) => !home.includes(place))),
+      guests: pathsOf(places.filter((place) => !primary.includes(place))),
       rules: sent.flatMap(({ nsId }) =>
         Array.from(resources.rows(AGENT_RULE, nsId), (row) => this.#present(row)),
       ),
     }
   }
 
-  #homeRows(rows: readonly ResourceRow[], viewer: PathRights | undefined): readonly ResourceRow[] {
+  #primaryRows(rows: readonly ResourceRow[], viewer: PathRights | undefined): readonly ResourceRow[] {
     const places = rows.map((row) => ({ row, nsId: row.nsId, hostname: hostnameOf(row) }))
-    return this.#home(places, viewer).map(({ row }) => row)
+    return this.#primary(places, viewer).map(({ row }) => row)
   }
 
   /** The leaves that the viewer may write, or else those whose rule finds the machine, or else all. */
-  #home<T extends MachineInLeaf>(
+  #primary<T extends MachineInLeaf>(
     places: readonly T[],
     viewer?: Pick<PathRights, 'mayWrite'>,
   ): readonly T[] {

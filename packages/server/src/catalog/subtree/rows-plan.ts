@@ -172,7 +172,7 @@ export class RowsPlan {
     return claimsOf(this.#options.core, this.#options)?.mayAdd(hostname) ?? true
   }
 
-  /** The pool is no new home of a machine: its agent puts it there when its namespace is gone. */
+  /** A machine in the pool has not been moved on purpose: its agent puts it there when its namespace is gone. */
   #hasMoved({ family }: List, row: ResourceRow): boolean {
     const { saved, tree } = this.#options
     if (tree.inside.has(row.nsId) || (row.type === MACHINE && row.nsId === POOL_ID)) return false

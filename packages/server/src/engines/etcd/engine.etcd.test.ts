@@ -21,7 +21,7 @@ runEngineContract({
   keeps: true,
   leasesRest: false,
   lateMs: 1_500,
-  home: async () => {
+  storage: async () => {
     homes += 1
     const prefix = `/test/${homes}`
     const options = { prefix, node: 'n1', clock: systemClock, random: systemRandom, log: silentLog }

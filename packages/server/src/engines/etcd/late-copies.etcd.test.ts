@@ -9,7 +9,14 @@ import { status as STATUS } from '@grpc/grpc-js'
 import { systemClock } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Commit, Restorable } from '../../catalog/engine.ts'
-import { bytes, contentOf, doAll, put, read, remove } from '../../testing/engine-contract/home.ts'
+import {
+  bytes,
+  contentOf,
+  doAll,
+  put,
+  read,
+  remove,
+} from '../../testing/engine-contract/storage.ts'
 import { etcdOfFile, runEtcdEngine } from '../../testing/etcd-engines.ts'
 import { EtcdProxy, type ProxiedCall, type Passage } from '../../testing/etcd-proxy.ts'
 import { askEtcd } from '../../testing/etcd-members.ts'

@@ -2,7 +2,13 @@ import { status as STATUS } from '@grpc/grpc-js'
 import { RegistryError } from '@rollcall/protocol/errors'
 import { sleepOn, start, systemClock, systemRandom, type Clock } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
-import { contentOf, doAll, nextChange, put, watched } from '../../testing/engine-contract/home.ts'
+import {
+  contentOf,
+  doAll,
+  nextChange,
+  put,
+  watched,
+} from '../../testing/engine-contract/storage.ts'
 import { recordingLog } from '../../testing/recording-log.ts'
 import { ScriptedEtcd, type ScriptedCall } from '../../testing/scripted-etcd.ts'
 import { soon } from '../../testing/soon.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Lease, Restorable } from '../../catalog/engine.ts'
-import { bytes, contentOf, doAll, put } from '../../testing/engine-contract/home.ts'
+import { bytes, contentOf, doAll, put } from '../../testing/engine-contract/storage.ts'
 import { etcdOfFile, runEtcdEngine } from '../../testing/etcd-engines.ts'
 import { askEtcd } from '../../testing/etcd-members.ts'
 import type { EtcdEngine } from './index.ts'

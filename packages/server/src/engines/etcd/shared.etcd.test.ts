@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest'
-import { contentOf, doAll, nextChange, put, watched } from '../../testing/engine-contract/home.ts'
+import {
+  contentOf,
+  doAll,
+  nextChange,
+  put,
+  watched,
+} from '../../testing/engine-contract/storage.ts'
 import { etcdOfFile, runEtcdEngine, type RunningEngineOptions } from '../../testing/etcd-engines.ts'
 import { askEtcd } from '../../testing/etcd-members.ts'
 import type { EtcdEngine } from './index.ts'

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLog, systemClock, systemRandom } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
-import { contentOf, doAll, nextChange, put } from '../../testing/engine-contract/home.ts'
+import { contentOf, doAll, nextChange, put } from '../../testing/engine-contract/storage.ts'
 import { EtcdMembers, type EtcdTlsFiles } from '../../testing/etcd-members.ts'
 import { openEtcdEngine, type EtcdAccess } from './index.ts'
 

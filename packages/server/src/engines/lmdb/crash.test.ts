@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { seededRandom, silentLog, systemClock } from '@rollcall/runtime'
 import { byRun, Child, FROM_SOURCE } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { contentOf, watched } from '../../testing/engine-contract/home.ts'
+import { contentOf, watched } from '../../testing/engine-contract/storage.ts'
 import { Model } from '../../testing/engine-contract/model.ts'
 import { openLmdbEngine } from './index.ts'
 

@@ -7,7 +7,7 @@ import { seededRandom, silentLog, start, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Engine } from '../../catalog/engine.ts'
-import { contentOf, doAll, put, watched } from '../../testing/engine-contract/home.ts'
+import { contentOf, doAll, put, watched } from '../../testing/engine-contract/storage.ts'
 import { openLmdbEngine } from './index.ts'
 
 const MIB = 1_024 * 1_024

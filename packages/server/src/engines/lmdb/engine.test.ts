@@ -12,7 +12,7 @@ runEngineContract({
   keeps: true,
   leasesRest: true,
   lateMs: 0,
-  home: async () => {
+  storage: async () => {
     const folder = mkdtempSync(join(tmpdir(), 'rollcall-lmdb-'))
     onTestFinished(() => {
       rmSync(folder, { recursive: true, force: true })

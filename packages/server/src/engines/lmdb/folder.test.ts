@@ -15,7 +15,7 @@ import { seededRandom, silentLog, start, systemClock } from '@rollcall/runtime'
 import { Child, FROM_SOURCE, until } from '@rollcall/runtime/testing'
 import { open as openDatabase } from 'lmdb'
 import { expect, onTestFinished, test } from 'vitest'
-import { contentOf, doAll, put, watched } from '../../testing/engine-contract/home.ts'
+import { contentOf, doAll, put, watched } from '../../testing/engine-contract/storage.ts'
 import { openLmdbEngine } from './index.ts'
 
 const PAGE = 4_096
@@ -41,10 +41,10 @@ function overwrite(file: string, from: number, length: number): void {
 }
 
 async function withContent() {
-  const home = setUp()
-  await using engine = await home.open()
+  const storage = setUp()
+  await using engine = await storage.open()
   await doAll(engine, ...Array.from({ length: 500 }, (_, at) => put(`k/${at}`, 'x'.repeat(500))))
-  return home
+  return storage
 }
 
 test('only this user can access the folder', async () => {

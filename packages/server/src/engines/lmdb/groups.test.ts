@@ -5,7 +5,7 @@ import { pause, seededRandom, silentLog, systemClock } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { createHandles } from '../../telemetry/metrics/handles.ts'
-import { put } from '../../testing/engine-contract/home.ts'
+import { put } from '../../testing/engine-contract/storage.ts'
 import { openLmdbEngine } from './index.ts'
 
 const HALF = 8

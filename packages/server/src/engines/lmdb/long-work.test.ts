@@ -6,7 +6,7 @@ import { inLongRun, FakeClock, until } from '@rollcall/runtime/testing'
 import { open as openDatabase } from 'lmdb'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Restorable } from '../../catalog/engine.ts'
-import { contentOf, doAll, put, watched } from '../../testing/engine-contract/home.ts'
+import { contentOf, doAll, put, watched } from '../../testing/engine-contract/storage.ts'
 import { openLmdbEngine, type LmdbEngine } from './index.ts'
 
 const MINUTE_MS = 60_000

@@ -6,7 +6,7 @@ import { seededRandom, silentLog, start, systemClock } from '@rollcall/runtime'
 import { byRun, Child, FROM_SOURCE, until } from '@rollcall/runtime/testing'
 import { open as openDatabase } from 'lmdb'
 import { expect, onTestFinished, test } from 'vitest'
-import { contentOf, doAll, put } from '../../testing/engine-contract/home.ts'
+import { contentOf, doAll, put } from '../../testing/engine-contract/storage.ts'
 import { openLmdbEngine } from './index.ts'
 
 const SCRIPT = fileURLToPath(new URL('testing/restoring-process.ts', import.meta.url))

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { seededRandom, silentLog, start } from '@rollcall/runtime'
 import { FakeClock, until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { contentOf, doAll, inShort, put, watched } from '../../testing/engine-contract/home.ts'
+import { contentOf, doAll, inShort, put, watched } from '../../testing/engine-contract/storage.ts'
 import { openLmdbEngine } from './index.ts'
 
 const TTL_MS = 5_000

@@ -8,7 +8,7 @@ runEngineContract({
   keeps: false,
   leasesRest: true,
   lateMs: 0,
-  home: async () => {
+  storage: async () => {
     const clock = new FakeClock()
     return await Promise.resolve({
       open: async (startRevision = 0) =>

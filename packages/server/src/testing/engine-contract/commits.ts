@@ -20,7 +20,7 @@ import {
   removeBelow,
   watched,
   type EngineKind,
-} from './home.ts'
+} from './storage.ts'
 
 export function commitContract(kind: EngineKind): void {
   test('a commit executes its whole branch in one revision', async () => {

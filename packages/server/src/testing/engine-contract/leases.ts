@@ -15,7 +15,7 @@ import {
   put,
   read,
   type EngineKind,
-} from './home.ts'
+} from './storage.ts'
 
 const ABSENT = 4_711
 
@@ -47,14 +47,14 @@ export function leaseContract(kind: EngineKind): void {
   })
 
   test('a lease ends soon after its ttl, not before, and with all its keys at once', async () => {
-    const { engine, home } = await live(kind)
+    const { engine, storage } = await live(kind)
     const { id, ttlMs } = await engine.leases.grant({ ttlMs: 3_000 })
     await doAll(engine, put('stays'))
     const { revision } = await doAll(engine, put('a', '', id), put('b', '', id))
-    await home.elapse(ttlMs - 500)
+    await storage.elapse(ttlMs - 500)
     expect(await contentOf(engine)).toHaveProperty('a')
     expect((await engine.leases.timeToLive(id))?.remainingMs).toBeGreaterThan(0)
-    await home.elapse(500 + kind.lateMs)
+    await storage.elapse(500 + kind.lateMs)
     const [, ...end] = await nextChange(engine, revision + 1)
     expect(end).toEqual(['-a', '-b'])
     expect(await contentOf(engine)).toEqual({ stays: '' })
@@ -63,12 +63,12 @@ export function leaseContract(kind: EngineKind): void {
   })
 
   test('renews many leases at once, and answers in the order of the ids', async () => {
-    const { engine, home } = await live(kind)
+    const { engine, storage } = await live(kind)
     const kept = await engine.leases.grant({ ttlMs: 4_000 })
     const left = await engine.leases.grant({ ttlMs: 4_000 })
     await doAll(engine, put('kept', '', kept.id), put('left', '', left.id))
     for (let times = 0; times < 3; times += 1) {
-      await home.elapse(3_000)
+      await storage.elapse(3_000)
       const renewed = await engine.leases.keepAlive([ABSENT, kept.id])
       expect(renewed).toEqual([undefined, kept])
     }

@@ -24,7 +24,7 @@ import {
   read,
   removeBelow,
   type EngineKind,
-} from './home.ts'
+} from './storage.ts'
 
 const repeat = <T>(count: number, make: (at: number) => T): T[] =>
   Array.from({ length: count }, (_, at) => make(at))

@@ -16,7 +16,7 @@ import {
   remove,
   watched,
   type EngineKind,
-} from './home.ts'
+} from './storage.ts'
 
 /** In the year 2023. */
 const START = 1_700_000_000_000_000
@@ -38,7 +38,7 @@ export function reopeningContract(kind: EngineKind): void {
   })
 
   test('a new catalog begins after its start revision, and an existing one continues', async () => {
-    const { engine, home, stop } = await live(kind, undefined, START)
+    const { engine, storage, stop } = await live(kind, undefined, START)
     const { revision } = await doAll(engine, put('a'))
     expect(revision).toBeGreaterThan(START)
     const { entries } = await engine.range({ prefix: '', limit: 1 })
@@ -48,20 +48,20 @@ export function reopeningContract(kind: EngineKind): void {
     await expect(watched(engine, 7, revision)).rejects.toMatchObject({ code: 'compacted' })
     if (!kind.keeps) return
     await stop()
-    const { engine: again } = await live(kind, home, 2 * START)
+    const { engine: again } = await live(kind, storage, 2 * START)
     expect((await doAll(again, put('b'))).revision).toBeLessThan(2 * START)
   })
 
   if (!kind.keeps) return
 
   test('everything survives a restart, and revisions continue', async () => {
-    const { engine, home, stop } = await live(kind)
+    const { engine, storage, stop } = await live(kind)
     const lease = await engine.leases.grant({ ttlMs: 60_000 })
     const { revision } = await doAll(engine, put('a', '1'), put('gone'), put('l', '', lease.id))
     const second = await doAll(engine, put('a', '2'), remove('gone'))
     const before = (await engine.range({ prefix: '', limit: 10 })).entries.map(plain)
     await stop()
-    const { engine: again } = await live(kind, home)
+    const { engine: again } = await live(kind, storage)
     expect(await again.revision()).toBeGreaterThanOrEqual(second.revision)
     expect((await again.range({ prefix: '', limit: 10 })).entries.map(plain)).toEqual(before)
     const third = await doAll(again, put('b'))
@@ -79,14 +79,14 @@ export function reopeningContract(kind: EngineKind): void {
     kind.leasesRest ? leasesHaveTheirFullTtl(kind) : leasesWentOn(kind))
 
   test('restored content survives a restart, and the content before it does not return', async () => {
-    const { engine, home, stop } = await live(kind)
+    const { engine, storage, stop } = await live(kind)
     await doAll(engine, put('a', '1'))
     await using snapshot = await engine.snapshot()
     await doAll(engine, put('old'))
     const { revision } = await engine.restore(snapshot, new AbortController().signal)
     await doAll(engine, put('b', '2'))
     await stop()
-    const { engine: again } = await live(kind, home)
+    const { engine: again } = await live(kind, storage)
     expect(await contentOf(again)).toEqual({ a: '1', b: '2' })
     expect(await again.revision()).toBeGreaterThan(revision)
     await expect(watched(again, revision, revision)).rejects.toMatchObject({ code: 'compacted' })
@@ -95,28 +95,28 @@ export function reopeningContract(kind: EngineKind): void {
 
 /** For engines that keep their leases themselves. */
 async function leasesHaveTheirFullTtl(kind: EngineKind): Promise<void> {
-  const { engine, home, stop } = await live(kind)
+  const { engine, storage, stop } = await live(kind)
   const { id, ttlMs } = await engine.leases.grant({ ttlMs: 4_000 })
   const { revision } = await doAll(engine, put('a', '', id))
-  await home.elapse(3_000)
+  await storage.elapse(3_000)
   await stop()
-  await home.elapse(10_000)
-  const { engine: again } = await live(kind, home)
-  await home.elapse(ttlMs - 500)
+  await storage.elapse(10_000)
+  const { engine: again } = await live(kind, storage)
+  await storage.elapse(ttlMs - 500)
   expect(Object.keys(await contentOf(again))).toEqual(['a'])
-  await home.elapse(500 + kind.lateMs)
+  await storage.elapse(500 + kind.lateMs)
   expect((await nextChange(again, revision + 1)).slice(1)).toEqual(['-a'])
 }
 
 /** For engines whose leases continue in another process. */
 async function leasesWentOn(kind: EngineKind): Promise<void> {
-  const { engine, home, stop } = await live(kind)
+  const { engine, storage, stop } = await live(kind)
   const short = await engine.leases.grant({ ttlMs: 2_000 })
   const long = await engine.leases.grant({ ttlMs: 60_000 })
   const { revision } = await doAll(engine, put('a', '', short.id), put('b', '', long.id))
   await stop()
-  await home.elapse(2_000 + kind.lateMs)
-  const { engine: again } = await live(kind, home)
+  await storage.elapse(2_000 + kind.lateMs)
+  const { engine: again } = await live(kind, storage)
   expect((await nextChange(again, revision + 1)).slice(1)).toEqual(['-a'])
   expect(Object.keys(await contentOf(again))).toEqual(['b'])
   expect((await again.leases.timeToLive(long.id))?.remainingMs).toBeLessThan(59_000)

@@ -9,7 +9,7 @@ import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Commit, CommitResult, Compare, Engine, Operation } from '../../catalog/engine.ts'
-import { live, watched, type EngineKind } from './home.ts'
+import { live, watched, type EngineKind } from './storage.ts'
 import { Model } from './model.ts'
 
 const RUNS = byRun(3, 15)

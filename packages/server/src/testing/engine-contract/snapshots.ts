@@ -19,7 +19,7 @@ import {
   put,
   watched,
   type EngineKind,
-} from './home.ts'
+} from './storage.ts'
 
 const never = new AbortController().signal
 

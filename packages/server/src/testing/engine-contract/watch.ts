@@ -20,7 +20,7 @@ import {
   removeBelow,
   watched,
   type EngineKind,
-} from './home.ts'
+} from './storage.ts'
 
 /** The key of the last commit. */
 const END = 'end'

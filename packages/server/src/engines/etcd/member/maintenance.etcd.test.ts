@@ -5,14 +5,14 @@ import { recordingLog } from '../../../testing/recording-log.ts'
 import { ALARM_TYPE } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
 import { Maintenance, type MaintenanceOptions } from './maintenance.ts'
-import { ask, FOUND, joinCluster, memberHome, RELEASES } from './testing/member-home.ts'
+import { ask, FOUND, joinCluster, setUpMember, RELEASES } from './testing/member-fixture.ts'
 import { isTurnOf } from './turns.ts'
 
 const MIB = 1_024 * 1_024
 
 /** Starts a member, and a function that starts its maintenance. */
-async function setUp(options: Parameters<typeof memberHome>[0] = {}) {
-  const { open } = await memberHome(options)
+async function setUp(options: Parameters<typeof setUpMember>[0] = {}) {
+  const { open } = await setUpMember(options)
   const member = open()
   await member.begin(FOUND)
   const { url } = member
@@ -120,8 +120,8 @@ test('defragments a file that is much larger than its content', async () => {
 })
 
 test('a leader hands over before it defragments', async () => {
-  const first = await memberHome()
-  const second = await memberHome({ name: 'n2' })
+  const first = await setUpMember()
+  const second = await setUpMember({ name: 'n2' })
   const [leader, other] = [first.open(), second.open()]
   await leader.begin(FOUND)
   const { url } = leader

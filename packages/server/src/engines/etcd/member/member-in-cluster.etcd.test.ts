@@ -15,18 +15,18 @@ import {
   ask,
   FOUND,
   joinCluster,
-  memberHome,
+  setUpMember,
   put,
   RELEASES,
   run,
   valueAt,
-} from './testing/member-home.ts'
+} from './testing/member-fixture.ts'
 
 test.each(RELEASES)('%s: stops when the cluster has removed the member', async (release) => {
-  const first = await memberHome({ release })
+  const first = await setUpMember({ release })
   const founder = first.open()
   await founder.begin(FOUND)
-  const second = await memberHome({ release, name: 'n2' })
+  const second = await setUpMember({ release, name: 'n2' })
   const member = second.open()
   const ID = await joinCluster(member, second.raft, {
     url: founder.url,
@@ -56,10 +56,10 @@ test.each(RELEASES)('%s: stops when the cluster has removed the member', async (
 test.each(RELEASES)(
   '%s: without a majority, a member starts and says how current it is',
   async (release) => {
-    const first = await memberHome({ release })
+    const first = await setUpMember({ release })
     const founder = first.open()
     await founder.begin(FOUND)
-    const second = await memberHome({ release, name: 'n2' })
+    const second = await setUpMember({ release, name: 'n2' })
     const member = second.open()
     await joinCluster(member, second.raft, { url: founder.url, name: 'n1', raft: first.raft })
     await put(founder.url, 'last')
@@ -86,7 +86,7 @@ test.each(RELEASES)(
 )
 
 test('a learner whose node has ended makes room for another one', async () => {
-  const first = await memberHome()
+  const first = await setUpMember()
   const founder = first.open()
   await founder.begin(FOUND)
   const membership = new Membership({
@@ -95,13 +95,13 @@ test('a learner whose node has ended makes room for another one', async () => {
     scheme: 'http',
     isRunning: (member) => isRunningAt(member, {}),
   })
-  const second = await memberHome({ name: 'n2' })
+  const second = await setUpMember({ name: 'n2' })
   const learner = second.open()
   const { initialCluster } = await membership.add({ id: 'n2', raft: second.raft })
   await learner.begin({ kind: 'join', token: FOUND.token, initialCluster })
   const forget = { request_delete_range: spanOf('/rollcall/!join/') }
   await ask(founder.url, METHODS.txn, { compare: [], success: [forget] })
-  const next = { id: 'n3', raft: (await memberHome()).raft }
+  const next = { id: 'n3', raft: (await setUpMember()).raft }
   await expect(membership.add(next)).rejects.toBeInstanceOf(RegistryError)
   expect((await membership.list()).map(({ name }) => name).toSorted()).toEqual(['n1', 'n2'])
 
@@ -114,7 +114,7 @@ test.each(RELEASES)('%s: members accept only certificates of their authority', a
   // The members connect from another address than that of the certificate, as behind a NAT.
   const host = '127.0.0.2'
   const [tls, foreign] = [certificate(host), certificate(host)]
-  const first = await memberHome({ release, host, tls })
+  const first = await setUpMember({ release, host, tls })
   const founder = first.open()
   await founder.begin(FOUND)
   const key = join(first.options.folder, 'peer-key.pem')
@@ -122,11 +122,11 @@ test.each(RELEASES)('%s: members accept only certificates of their authority', a
 
   const { url } = founder
   const peer = { url, name: 'n1', raft: first.raft, scheme: 'https' }
-  const second = await memberHome({ release, host, name: 'n2', tls })
+  const second = await setUpMember({ release, host, name: 'n2', tls })
   await joinCluster(second.open(), second.raft, peer)
   await put(url, 'shared')
 
-  const third = await memberHome({ release, host, name: 'n3', tls: foreign })
+  const third = await setUpMember({ release, host, name: 'n3', tls: foreign })
   const initialCluster = [
     { name: 'n1', url: `https://${first.raft}` },
     { name: 'n2', url: `https://${second.raft}` },

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { ETCD_VERSIONS } from '../../../testing/etcd-members.ts'
-import { FOUND, memberHome, put, RELEASES, run, valueAt } from './testing/member-home.ts'
+import { FOUND, setUpMember, put, RELEASES, run, valueAt } from './testing/member-fixture.ts'
 
 const NODE = fileURLToPath(new URL('testing/member-process.ts', import.meta.url))
 
@@ -25,7 +25,7 @@ function processesOf(folder: string, program: 'etcd' | 'sh' = 'etcd'): number[] 
 test.each(RELEASES)(
   '%s: keeps its content when it is stopped and started again',
   async (release) => {
-    const { open, options } = await memberHome({ release })
+    const { open, options } = await setUpMember({ release })
     const first = open()
     expect(await first.hasData()).toBe(false)
     await first.begin(FOUND)
@@ -47,7 +47,7 @@ test.each(RELEASES)(
 test.each(RELEASES)(
   '%s: reports a kill -9, and starts again at the same socket',
   async (release) => {
-    const { open, options } = await memberHome({ release })
+    const { open, options } = await setUpMember({ release })
     const member = open()
     await member.begin(FOUND)
     run(member)
@@ -65,7 +65,7 @@ test.each(RELEASES)(
 test.each(RELEASES)(
   '%s: ends with a node that is killed, and starts again with it',
   async (release) => {
-    const { options, raft } = await memberHome({ release })
+    const { options, raft } = await setUpMember({ release })
     const { path, version } = await options.program()
     const startNode = async () => {
       const args = ['--conditions=rollcall-source', '--import', 'tsx', NODE]
@@ -94,9 +94,9 @@ test.each(RELEASES)(
 )
 
 test('works in a data folder with a long path', async () => {
-  const { root, open } = await memberHome()
+  const { root, open } = await setUpMember()
   const folder = join(root, 'long'.repeat(40), 'member')
-  const { open: openThere } = await memberHome({ folder })
+  const { open: openThere } = await setUpMember({ folder })
   const member = openThere()
   await member.begin(FOUND)
   await put(member.url, 'there')
@@ -105,7 +105,7 @@ test('works in a data folder with a long path', async () => {
 })
 
 test('names a raft port that is in use, and starts when it is free', async () => {
-  const { raft, open } = await memberHome()
+  const { raft, open } = await setUpMember()
   const [host, port] = raft.split(':')
   const other = createServer().listen(Number(port), host)
   await once(other, 'listening')
@@ -121,7 +121,7 @@ test('names a raft port that is in use, and starts when it is free', async () =>
 })
 
 test.each(RELEASES)('%s: names the problem of damaged data', async (release) => {
-  const { open, options } = await memberHome({ release })
+  const { open, options } = await setUpMember({ release })
   const member = open()
   await member.begin(FOUND)
   await member.close()
@@ -136,7 +136,7 @@ test.each(RELEASES)('%s: names the problem of damaged data', async (release) => 
 })
 
 test('prepares the content before the engine can connect', async () => {
-  const { open } = await memberHome()
+  const { open } = await setUpMember()
   const member = open()
   await member.begin(FOUND, async (url) => {
     await put(url, 'prepared')
@@ -146,7 +146,7 @@ test('prepares the content before the engine can connect', async () => {
 })
 
 test('stops the process if the preparation fails', async () => {
-  const { open, options } = await memberHome()
+  const { open, options } = await setUpMember()
   const member = open()
   const problem = new Error('no content')
   await expect(member.begin(FOUND, () => Promise.reject(problem))).rejects.toBe(problem)
@@ -155,7 +155,7 @@ test('stops the process if the preparation fails', async () => {
 })
 
 test('ends a start that it has not finished', async () => {
-  const { open, options } = await memberHome()
+  const { open, options } = await setUpMember()
   const member = open()
   const begun = member.begin(FOUND, () => new Promise(() => {}))
   begun.catch(() => {})
@@ -166,7 +166,7 @@ test('ends a start that it has not finished', async () => {
 })
 
 test.each(RELEASES)('%s: starts again beside the socket of a killed process', async (release) => {
-  const { open, options } = await memberHome({ release })
+  const { open, options } = await setUpMember({ release })
   const member = open()
   const killed = member.begin(FOUND, async (url) => {
     for (const pid of processesOf(options.folder)) process.kill(pid, 'SIGKILL')

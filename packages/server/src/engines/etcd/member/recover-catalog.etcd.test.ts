@@ -3,16 +3,16 @@ import { join } from 'node:path'
 import { silentLog, systemClock, systemRandom } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { contentOf, doAll, put } from '../../../testing/engine-contract/home.ts'
+import { contentOf, doAll, put } from '../../../testing/engine-contract/storage.ts'
 import { runEtcdEngine } from '../../../testing/etcd-engines.ts'
 import { recoverCatalog } from './recover-catalog.ts'
-import { FOUND, memberHome } from './testing/member-home.ts'
+import { FOUND, setUpMember } from './testing/member-fixture.ts'
 
 const never = new AbortController().signal
 
 /** An engine that has written more than its member has, after the member has gone back to a copy. */
 async function setUp() {
-  const { root, options, open } = await memberHome()
+  const { root, options, open } = await setUpMember()
   const member = open()
   const place = { url: member.url, prefix: '/rollcall', node: 'n4' }
   const copy = join(root, 'copy')

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import type { EtcdRelease } from '../../../testing/etcd-members.ts'
 import { METHODS } from '../client/methods.ts'
 import { readBuckets } from './bolt-file.ts'
-import { ask, FOUND, joinCluster, memberHome } from './testing/member-home.ts'
+import { ask, FOUND, joinCluster, setUpMember } from './testing/member-fixture.ts'
 import { assertMayJoin, assertMayLaunch, launchProblem, needsRepair } from './version-check.ts'
 import { readStored } from './version-facts.ts'
 
@@ -18,21 +18,21 @@ const refused = (part: string, reason = 'etcd_version') => ({
 })
 
 async function founded(release: EtcdRelease) {
-  const home = await memberHome({ release })
-  const member = home.open()
+  const fixture = await setUpMember({ release })
+  const member = fixture.open()
   await member.begin(FOUND)
-  const { folder } = home.options
+  const { folder } = fixture.options
   await until(
     'the version is saved',
     async () => (await readStored(folder))?.clusterVersion || undefined,
   )
   return {
-    ...home,
+    ...fixture,
     member,
     folder,
     launch: (version: string) => assertMayLaunch({ folder, program: programOf(version) }),
     join: (version: string) =>
-      assertMayJoin({ program: programOf(version) }, [`http://${home.raft}`, 'unix://n1:0']),
+      assertMayJoin({ program: programOf(version) }, [`http://${fixture.raft}`, 'unix://n1:0']),
   }
 }
 
@@ -55,9 +55,9 @@ test('a cluster of 3.5.16 needs a repair before 3.6 as soon as a member has join
   await expect(t.join('3.4.23')).rejects.toMatchObject(refused('Install etcd 3.5,'))
   await expect(t.join('3.6.18')).rejects.toMatchObject(refused('First run etcd 3.5.32'))
 
-  const home = await memberHome({ name: 'n2' })
-  const second = home.open()
-  await joinCluster(second, home.raft, { url: t.member.url, name: 'n1', raft: t.raft })
+  const fixture = await setUpMember({ name: 'n2' })
+  const second = fixture.open()
+  await joinCluster(second, fixture.raft, { url: t.member.url, name: 'n1', raft: t.raft })
   await until('the check finds it', async () => (await needsRepair(t)) || undefined)
 
   await second.close()

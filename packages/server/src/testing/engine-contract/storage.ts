@@ -16,7 +16,7 @@ import type {
 } from '../../catalog/engine.ts'
 
 /** A place for one engine. Its content is still there when the engine is opened again. */
-export interface EngineHome {
+export interface EngineStorage {
   /** A new catalog starts after `startRevision`. */
   open(startRevision?: number): Promise<Engine>
   /** Advances the clock that ends leases. */
@@ -34,30 +34,30 @@ export interface EngineKind {
   readonly leasesRest: boolean
   /** How many milliseconds after its ttl a lease may end. */
   readonly lateMs: number
-  home(): Promise<EngineHome>
+  storage(): Promise<EngineStorage>
 }
 
 /** A running engine, and how to stop it. */
 export interface RunningEngine {
   readonly engine: Engine
-  readonly home: EngineHome
+  readonly storage: EngineStorage
   readonly stop: () => Promise<void>
 }
 
-/** Opens an engine in a new or existing home, and stops it at the end of the test. */
+/** Opens an engine in a new or existing storage, and stops it at the end of the test. */
 export async function live(
   kind: EngineKind,
-  home?: EngineHome,
+  storage?: EngineStorage,
   startRevision: number = 0,
 ): Promise<RunningEngine> {
-  const place = home ?? (await kind.home())
+  const place = storage ?? (await kind.storage())
   const engine = await place.open(startRevision)
   const running: Running = start(engine)
   const stop = async () => {
     await running[Symbol.asyncDispose]()
   }
   onTestFinished(stop)
-  return { engine, home: place, stop }
+  return { engine, storage: place, stop }
 }
 
 export const bytes = (text: string): Uint8Array => Buffer.from(text)

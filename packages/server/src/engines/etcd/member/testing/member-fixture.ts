@@ -19,17 +19,17 @@ import { OwnMember, type OwnMemberOptions } from '../own-member.ts'
 export const RELEASES = Object.keys(ETCD_VERSIONS) as EtcdRelease[]
 export const FOUND = { kind: 'found', token: 'one' } as const
 
-export interface MemberHomeOptions extends Partial<OwnMemberOptions> {
+export interface MemberSetUp extends Partial<OwnMemberOptions> {
   readonly release?: EtcdRelease
   readonly host?: string
 }
 
 /** A place for one member. Each opened member ends with the test. */
-export async function memberHome({
+export async function setUpMember({
   release = 'trixie',
   host = '127.0.0.1',
   ...options
-}: MemberHomeOptions = {}) {
+}: MemberSetUp = {}) {
   const root = mkdtempSync(join(tmpdir(), 'rollcall-own-'))
   onTestFinished(() => {
     rmSync(root, { recursive: true, force: true })
