@@ -29,7 +29,7 @@ import { RowWriter } from './resources/row-writer.ts'
 import { ResourceSearch } from './search/resource-search.ts'
 import { SentinelMachines } from './sentinel/sentinel-machines.ts'
 import { SentinelRuleSets } from './sentinel/sentinel-rules.ts'
-import { Horizon } from './sessions/horizon.ts'
+import { IndexFloor } from './sessions/index-floor.ts'
 import { MarkedKeys } from './sessions/marked-keys.ts'
 import { Sessions } from './sessions/sessions.ts'
 import { Sweeper } from './sessions/sweeper.ts'
@@ -121,11 +121,11 @@ export class Catalog implements Actor {
     this.kvHistory = new KvHistory(core, this.#history)
     this.keySizes = new KeySizes(core)
     this.usage = new Usage(core)
-    const horizon = new Horizon(core)
+    const indexFloor = new IndexFloor(core)
     this.#sweeper = new Sweeper(core, this.#history)
-    this.marked = new MarkedKeys(core, this.#history, horizon)
+    this.marked = new MarkedKeys(core, this.#history, indexFloor)
     this.keyTexts = new KeyTexts(core, this.marked)
-    this.sessions = new Sessions(core, this.#sweeper, horizon)
+    this.sessions = new Sessions(core, this.#sweeper, indexFloor)
     this.groups = new Groups(core, idempotent)
     this.leases = new NativeLeases(core, idempotent, (meta) => this.groups.members.evict(meta))
     this.holders = new Holders(core, { leases: this.leases, sessions: this.sessions })

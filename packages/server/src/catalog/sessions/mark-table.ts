@@ -5,7 +5,7 @@ import { FAMILY, KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import { presentHeld, type HeldKey, type KvTable } from '../view/kv-table.ts'
 import type { Reducer } from '../view/reducer.ts'
-import { decode, HORIZON_KEY, markKey, MARKS, parseMarkKey, type Mark } from './records.ts'
+import { decode, INDEX_FLOOR_KEY, markKey, MARKS, parseMarkKey, type Mark } from './records.ts'
 import type { SessionTable } from './session-table.ts'
 
 export interface MarkedKey extends KeyValue {
@@ -44,8 +44,8 @@ export class MarkTable implements Reducer {
   readonly delays = new Map<string, Delay>()
   /** Tells the sweeper to set its timer for the end of a lock delay. The sweeper resets it. */
   hasNewDelay = false
-  /** The revision of the horizon key; see `Horizon`. */
-  horizon = 0
+  /** The revision of the key of the floor; see `IndexFloor`. */
+  indexFloor = 0
   /** Trees, since `frozen` copies them in constant time. */
   readonly #flags = new OrderedMap<string, Mark<'f'> & Revised>(undefined, compareText)
   readonly #holds = new OrderedMap<string, Mark<'h'> & Revised>(undefined, compareText)
@@ -115,7 +115,7 @@ export class MarkTable implements Reducer {
   }
 
   put({ key: stored, value, modRevision }: KeyValue): void {
-    if (stored === HORIZON_KEY) this.horizon = modRevision
+    if (stored === INDEX_FLOOR_KEY) this.indexFloor = modRevision
     const place = parseMarkKey(stored)
     if (!place) return
     this.delete(stored)

@@ -7,7 +7,7 @@ import { KV_LIMITS, MARKED_LIMITS } from '../limits.ts'
 import { Lost, untilWon } from '../concurrency/lost-races.ts'
 import { checkFlags, checkKey, checkText, checkValue } from '../refusals.ts'
 import { WriteQueue } from '../concurrency/write-queue.ts'
-import type { Horizon } from './horizon.ts'
+import type { IndexFloor } from './index-floor.ts'
 import {
   hasContent,
   isWriteStep,
@@ -39,13 +39,13 @@ type StepOptions = Signed & AmongLeases & Readable
 export class MarkedKeys {
   readonly #core: CatalogCore
   readonly #history: History
-  readonly #horizon: Horizon
+  readonly #indexFloor: IndexFloor
   readonly #queue = new WriteQueue()
 
-  constructor(core: CatalogCore, history: History, horizon: Horizon) {
+  constructor(core: CatalogCore, history: History, indexFloor: IndexFloor) {
     this.#core = core
     this.#history = history
-    this.#horizon = horizon
+    this.#indexFloor = indexFloor
   }
 
   get(key: string): MarkedKey | undefined {
@@ -71,9 +71,9 @@ export class MarkedKeys {
     return sharedStart(this.#core.tables.kv, { prefix, readable })
   }
 
-  /** Waits until all nodes use the same horizon. Call it before `changedAt` and `changedBelow`. */
+  /** Waits until all nodes use the same index floor. Call it before `changedAt` and `changedBelow`. */
   agree(): Promise<void> | undefined {
-    return this.#horizon.waitUntilShared()
+    return this.#indexFloor.waitUntilShared()
   }
 
   /** Returns a revision since which a key has not changed. It rises with each put and delete. */
@@ -81,7 +81,7 @@ export class MarkedKeys {
     const { tables, view } = this.#core
     const stored = kvKey(key)
     const held = tables.kv.get(stored)
-    return held?.modRevision ?? Math.max(this.#horizon.revision, view.feed.deleted.of(stored))
+    return held?.modRevision ?? Math.max(this.#indexFloor.revision, view.feed.deleted.of(stored))
   }
 
   /**
@@ -96,7 +96,7 @@ export class MarkedKeys {
     visitBelow(tables.kv, { prefix, readable }, ({ modRevision }) => {
       if (modRevision > last) last = modRevision
     })
-    last = Math.max(last || view.revision, this.#horizon.revision)
+    last = Math.max(last || view.revision, this.#indexFloor.revision)
     for (const [from, to] of storedRanges({ prefix, readable })) {
       last = Math.max(last, view.feed.deleted.lastBetween(from, to))
     }

@@ -5,7 +5,7 @@
  * m/f/<key>     the flags of a user's key, unless they are 0
  * m/h/<key>     how often the key was acquired, and the session that holds it
  * m/w/<key>     the key cannot be acquired for a while, since the session of its holder has ended
- * m/!horizon    see `horizon.ts`
+ * m/!horizon    see `index-floor.ts`
  * u/<id>        a session; it stays until its keys are released
  * u/<id>/alive  exists while the session lives; attached to an engine lease if it has a ttl
  * ```
@@ -46,7 +46,7 @@ export const SessionRecord = Type.Object({
 })
 export type SessionRecord = Static<typeof SessionRecord>
 
-export const HORIZON_KEY = `${FAMILY.mark}/!horizon`
+export const INDEX_FLOOR_KEY = `${FAMILY.mark}/!horizon`
 export const SESSION_PREFIX = `${FAMILY.session}/`
 const ALIVE = '/alive'
 

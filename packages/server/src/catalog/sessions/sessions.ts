@@ -9,7 +9,7 @@ import { SESSION_LIMITS } from '../limits.ts'
 import { checkText, unavailable } from '../refusals.ts'
 import { drawUuid } from '../uuid.ts'
 import type { ViewTables } from '../view/tables.ts'
-import type { Horizon } from './horizon.ts'
+import type { IndexFloor } from './index-floor.ts'
 import { aliveKey, putRecord, SESSION_PREFIX, sessionKey, type SessionRecord } from './records.ts'
 import type { Session } from './session-table.ts'
 import type { Sweeper } from './sweeper.ts'
@@ -63,12 +63,12 @@ export function keySessions(tables: ViewTables, how: AmongLeases): (id: string) 
 export class Sessions {
   readonly #core: CatalogCore
   readonly #sweeper: Sweeper
-  readonly #horizon: Horizon
+  readonly #indexFloor: IndexFloor
 
-  constructor(core: CatalogCore, sweeper: Sweeper, horizon: Horizon) {
+  constructor(core: CatalogCore, sweeper: Sweeper, indexFloor: IndexFloor) {
     this.#core = core
     this.#sweeper = sweeper
-    this.#horizon = horizon
+    this.#indexFloor = indexFloor
   }
 
   /** The subject, or else the principal, becomes its owner. */
@@ -136,7 +136,7 @@ export class Sessions {
 
   /** Returns a revision since which no session has started or ended. See `MarkedKeys.agree`. */
   changedAt(): number {
-    return Math.max(this.#horizon.revision, this.#core.tables.sessions.changedAt)
+    return Math.max(this.#indexFloor.revision, this.#core.tables.sessions.changedAt)
   }
 
   /** Calls `listener` when `changedAt` may have changed. */

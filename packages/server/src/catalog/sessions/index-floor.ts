@@ -2,16 +2,16 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import { LinkedSignal } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import { WRITE_WAIT_MS } from '../limits.ts'
-import { HORIZON_KEY, putRecord } from './records.ts'
+import { INDEX_FLOOR_KEY, putRecord } from './records.ts'
 
 const RETRY_MS = 10_000
 
 /**
  * The least index that a blocking query can get. A node does not know which keys were
  * deleted before it built its view, so it must assume that any prefix changed at that revision. It
- * then puts the horizon key, whose revision all nodes use, so that they return the same index.
+ * then puts the key of the floor, whose revision all nodes use, so that they return the same index.
  */
-export class Horizon {
+export class IndexFloor {
   readonly #core: CatalogCore
   #advancing: Promise<void> | undefined
   #retryAtMs = Number.NEGATIVE_INFINITY
@@ -23,16 +23,16 @@ export class Horizon {
   /** At least 1. */
   get revision(): number {
     const { view, tables } = this.#core
-    return Math.max(1, tables.marks.horizon, view.feed.deleted.floor)
+    return Math.max(1, tables.marks.indexFloor, view.feed.deleted.floor)
   }
 
   /**
-   * Advances the stored horizon if it is older than the deletes that this node knows, and waits for
+   * Advances the stored index floor if it is older than the deletes that this node knows, and waits for
    * that for at most a second. Returns undefined if there is nothing to wait for. Never rejects.
    */
   waitUntilShared(): Promise<void> | undefined {
     const { view, tables, options, freshness } = this.#core
-    if (tables.marks.horizon >= view.feed.deleted.floor) return undefined
+    if (tables.marks.indexFloor >= view.feed.deleted.floor) return undefined
     if (this.#advancing) return this.#advancing
     if (!this.#core.isShared || freshness.staleMs() !== undefined) return undefined
     if (options.clock.monotonicMs() < this.#retryAtMs) return undefined
@@ -52,7 +52,7 @@ export class Horizon {
 
   async #advance(): Promise<void> {
     try {
-      const then = [putRecord(HORIZON_KEY, {})]
+      const then = [putRecord(INDEX_FLOOR_KEY, {})]
       const { revision } = await this.#core.commit({ compares: [], then })
       if (await this.#core.waitForView(revision)) this.#retryAtMs = Number.NEGATIVE_INFINITY
     } catch (error) {
