@@ -151,7 +151,7 @@ export type GroupPart = keyof typeof GROUP_PART
 
 /** The records that a group has once. */
 export const GROUP_SPEC = 'spec'
-export const GROUP_GENERATION = 'gen'
+export const GROUP_PUBLICATION = 'gen'
 
 /** The prefix of all records of a group. */
 export function groupPrefix(group: string): string {
@@ -162,8 +162,8 @@ export function groupSpecKey(group: string): string {
   return groupPrefix(group) + GROUP_SPEC
 }
 
-export function groupGenerationKey(group: string): string {
-  return groupPrefix(group) + GROUP_GENERATION
+export function groupPublicationKey(group: string): string {
+  return groupPrefix(group) + GROUP_PUBLICATION
 }
 
 export function groupPartKey(group: string, part: GroupPart, id: string): string {

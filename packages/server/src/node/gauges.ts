@@ -99,8 +99,8 @@ export function gaugeBridges(
     Array.from(groups.from(''), ([name, { members }]) => [name, members.size] as const),
   )
   metrics.groupDesiredMembers.collect(() =>
-    [...groups.from('')].flatMap(([name, { generation }]) => {
-      const desired = generation?.desired
+    [...groups.from('')].flatMap(([name, { published }]) => {
+      const desired = published?.desired
       return desired ? [[name, desired.members] as const] : []
     }),
   )

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { encodeJson } from '../../catalog/engine/json-value.ts'
 import { failingOf, type GroupSpec, type WorkerRecord } from '../../catalog/index.ts'
 import { publicationOf } from '../../catalog/groups/publication.ts'
-import { groupGenerationKey, groupSpecKey } from '../../catalog/key-schema.ts'
+import { groupPublicationKey, groupSpecKey } from '../../catalog/key-schema.ts'
 import { backupOf, inPieces } from '../../testing/backup-files.ts'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
 import { setUpPlane } from '../../testing/plane-harness.ts'
@@ -210,7 +210,7 @@ async function store({ harness, clock }: SetUp, name: string, spec: GroupSpec): 
     compares: [],
     then: [
       { kind: 'put', key: groupSpecKey(name), value: encodeJson(spec) },
-      { kind: 'put', key: groupGenerationKey(name), value: encodeJson(first) },
+      { kind: 'put', key: groupPublicationKey(name), value: encodeJson(first) },
     ],
   })
   await clock.advance(0)
@@ -452,7 +452,7 @@ test('the desired number falls when fewer members were enough for the cooldown',
   const t = await setUp(spec)
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
-  const desired = () => t.groups.get('g').generation?.desired?.members
+  const desired = () => t.groups.get('g').published?.desired?.members
   await t.pass(8_000)
   await t.groups.put('g', { ...spec, source: { count: 5 } })
   await t.pass(4_500)

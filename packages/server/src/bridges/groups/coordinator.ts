@@ -171,7 +171,7 @@ export class GroupCoordinator implements Actor {
     const { changed, forgotten, members } = next
     const { source } = specOf(group)
     const atMs = clock.wallMs()
-    const last = group.generation?.desired
+    const last = group.published?.desired
     const renewed = members === undefined ? undefined : { members, sinceMs: atMs }
     const desired = members === last?.members ? last : renewed
     const isFixed = fixedCount(source) !== undefined
@@ -180,7 +180,7 @@ export class GroupCoordinator implements Actor {
       : catalog.groups.budget.admittedBy(group, next.admitted, next.isComplete)
     if (next.admitted < next.total)
       this.#log.warn({ group: name, reason: NO_ROOM }, 'left shards without an owner')
-    const isCounted = isFixed || admitted === group.generation?.admitted
+    const isCounted = isFixed || admitted === group.published?.admitted
     if (changed.size + forgotten.length === 0 && desired === last && isCounted) return
     await catalog.groups.publish(name, { changed, forgotten, desired, admitted, atMs })
   }

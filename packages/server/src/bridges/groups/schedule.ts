@@ -79,7 +79,7 @@ export class GroupSchedule {
       shards: admitted,
       source: fixedCount(source) === undefined ? found : 'fixed',
       members: group.members.size,
-      last: group.generation?.desired?.members,
+      last: group.published?.desired?.members,
       nowMs,
     })
     this.#againAtMs = Math.min(this.#againAtMs, againAtMs)
@@ -107,7 +107,7 @@ export function planGroup(
   endedForMs: PlanRequest['endedForMs'],
 ): GroupPlan {
   const { members, assignments, acks, checkpoints } = group
-  const generation = group.generation?.generation ?? 0
+  const generation = group.published?.generation ?? 0
   const state = { spec: specOf(group), generation, members, assignments, acks, checkpoints }
   return plan({ state, shards, isComplete, quota, endedForMs })
 }

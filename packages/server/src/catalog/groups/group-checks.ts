@@ -6,12 +6,12 @@
 
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
-import { GROUP_GENERATION, GROUP_SPEC } from '../key-schema.ts'
+import { GROUP_PUBLICATION, GROUP_SPEC } from '../key-schema.ts'
 import { GROUP_LIMITS, KV_LIMITS } from '../limits.ts'
 import { checkText } from '../refusals.ts'
 import type {
   Checkpoint,
-  GenerationRecord,
+  PublicationRecord,
   GroupSpec,
   WorkerRecord,
   Shard,
@@ -60,9 +60,9 @@ export function checkShardIds(ids: readonly string[]): void {
 /** Whether bytes can be read as a part of a group. Check this before reading foreign data. */
 export function isGroupRecord(part: string, value: Uint8Array): boolean {
   try {
-    const record = decodeJson(value) as Partial<GroupSpec & GenerationRecord & Checkpoint> | null
+    const record = decodeJson(value) as Partial<GroupSpec & PublicationRecord & Checkpoint> | null
     if (part === GROUP_SPEC) return encodeSpec(record as GroupSpec).length > 0
-    if (part === GROUP_GENERATION) {
+    if (part === GROUP_PUBLICATION) {
       return Number.isSafeInteger(record?.generation) && Array.isArray(record?.recent)
     }
     return Number.isSafeInteger(record?.token) && typeof record?.dataBase64 === 'string'

@@ -181,7 +181,7 @@ export class GroupMembers {
     throw membershipLost({ group, member })
   }
 
-  /** Returns the shards of a membership if they are later than a generation. Throws `lease_lost`. */
+  /** Returns the shards of a membership if they are later than a publication. Throws `lease_lost`. */
   assignmentAfter(membership: WorkerMembership, generation: number): Assignment | undefined {
     const { inc } = this.get(membership)
     const own = groupOf(this.#core, membership.group).assignments.get(membership.member)

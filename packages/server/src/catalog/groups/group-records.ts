@@ -65,7 +65,7 @@ export interface Grant {
 export interface Assignment {
   /** The membership that the shards were granted to. */
   readonly inc: number
-  /** The generation of the last change. */
+  /** The publication of the last change. */
   readonly generation: number
   readonly shards: ReadonlyMap<string, Grant>
   /** Shards that the member has to stop. */
@@ -73,7 +73,7 @@ export interface Assignment {
 }
 
 export interface Revocation {
-  /** The generation that the member must acknowledge. */
+  /** The publication that the member must acknowledge. */
   readonly since: number
   /** That of the grant. Undefined if a node of 0.2.0 has written the assignment. */
   readonly token: number | undefined
@@ -82,7 +82,7 @@ export interface Revocation {
 /** What a member has said. Nodes of 0.2.0 know only `inc` and `generation`. */
 export interface Ack {
   readonly inc: number
-  /** All shards that were revoked up to this generation have stopped. */
+  /** All shards that were revoked up to this publication have stopped. */
   readonly generation: number
   readonly report?: WorkerReport | undefined
   /** The membership was ended to revoke this lease. The member may work until a ttl after that. */
@@ -91,7 +91,7 @@ export interface Ack {
 
 export interface WorkerReport {
   readonly sequence: number
-  /** Of the shards that were revoked up to this generation, only those in `stopping` still run. */
+  /** Of the shards that were revoked up to this publication, only those in `stopping` still run. */
   readonly generation: number
   readonly stopping: readonly string[]
   /** The member starts no more work, and hands over all that is not in `stopping`. */
@@ -116,7 +116,7 @@ export interface Checkpoint {
   readonly sequence?: number | undefined
 }
 
-/** Acknowledged by a member that has left. No generation is greater. */
+/** Acknowledged by a member that has left. No publication is greater. */
 export const LEFT = Number.MAX_SAFE_INTEGER
 /** Acknowledged by a member that has stopped all work, and may return for its shards. */
 export const AWAY = LEFT - 1
@@ -130,7 +130,8 @@ interface RecentChange {
 }
 
 /** Each publication compares this record and writes it again. */
-export interface GenerationRecord {
+export interface PublicationRecord {
+  /** The number of the publication. All stored records and the API have this name for it. */
   readonly generation: number
   /** The latest changes, newest first. */
   readonly recent: readonly RecentChange[]

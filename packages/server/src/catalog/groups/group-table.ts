@@ -3,7 +3,7 @@ import { decodeJson } from '../engine/json-value.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import {
   FAMILY,
-  GROUP_GENERATION,
+  GROUP_PUBLICATION,
   GROUP_PART,
   GROUP_SPEC,
   parseGroupKey,
@@ -17,7 +17,7 @@ import {
   type Ack,
   type Assignment,
   type Checkpoint,
-  type GenerationRecord,
+  type PublicationRecord,
   type GroupSpec,
   type WorkerRecord,
   type WorkerReport,
@@ -37,7 +37,7 @@ export class GroupEntry {
   readonly name: string
   spec: GroupSpec | undefined
   specRevision = 0
-  generation: At<GenerationRecord> | undefined
+  published: At<PublicationRecord> | undefined
   readonly members = new Map<string, WorkerEntry>()
   readonly assignments = new Map<string, At<Assignment>>()
   readonly acks = new Map<string, At<Ack>>()
@@ -60,8 +60,8 @@ export class GroupEntry {
         this.specRevision = revision
         this.inputs += 1
         break
-      case GROUP_GENERATION:
-        this.generation = { ...(decodeJson(value) as GenerationRecord), revision }
+      case GROUP_PUBLICATION:
+        this.published = { ...(decodeJson(value) as PublicationRecord), revision }
         break
       case GROUP_PART.member:
         this.members.set(id, { ...(decodeJson(value) as WorkerRecord), inc, lease, revision })
@@ -82,7 +82,7 @@ export class GroupEntry {
   delete({ part, id }: GroupKey): void {
     this.changes += 1
     if (part === GROUP_SPEC) this.spec = undefined
-    else if (part === GROUP_GENERATION) this.generation = undefined
+    else if (part === GROUP_PUBLICATION) this.published = undefined
     else if (part === GROUP_PART.assignment) this.assignments.delete(id)
     else if (part === GROUP_PART.ack) this.acks.delete(id)
     else if (part === GROUP_PART.checkpoint) this.checkpoints.delete(id)
@@ -91,13 +91,13 @@ export class GroupEntry {
 
   /** The shards that count against the limit for all groups. */
   get size(): number {
-    return this.spec ? (fixedCount(this.spec.source) ?? this.generation?.admitted ?? 0) : 0
+    return this.spec ? (fixedCount(this.spec.source) ?? this.published?.admitted ?? 0) : 0
   }
 
   get isEmpty(): boolean {
-    const { spec, generation, members, assignments, acks, checkpoints } = this
+    const { spec, published, members, assignments, acks, checkpoints } = this
     const records = members.size + assignments.size + acks.size + checkpoints.size
-    return spec === undefined && generation === undefined && records === 0
+    return spec === undefined && published === undefined && records === 0
   }
 }
 

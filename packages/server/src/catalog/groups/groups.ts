@@ -13,7 +13,7 @@ import { encodeJson } from '../engine/json-value.ts'
 import type { IdempotentWrites, WriteOptions } from '../idempotency/idempotency.ts'
 import {
   drainPrefix,
-  groupGenerationKey,
+  groupPublicationKey,
   groupPartKey,
   groupPrefix,
   groupSpecKey,
@@ -25,7 +25,7 @@ import { saveCheckpoint, type CheckpointRequest } from './checkpoints.ts'
 import type { Drains } from './drains.ts'
 import { checkGroupName, encodeSpec } from './group-checks.ts'
 import { GroupMembers } from './group-members.ts'
-import type { GenerationRecord, GroupSpec } from './group-records.ts'
+import type { PublicationRecord, GroupSpec } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
 import { groupOf, put, writeGroup, type GroupWriteParts, type SourceCheck } from './group-writes.ts'
 import { WorkerReports } from './member-reports.ts'
@@ -103,13 +103,13 @@ export class Groups {
         throw limitExceeded('worker groups', GROUP_LIMITS.groups, groups.size + 1)
       }
       claims.push(this.budget.claim(name, spec.source))
-      const first: GenerationRecord = { generation: 0, recent: [], admitted: 0 }
+      const first: PublicationRecord = { generation: 0, recent: [], admitted: 0 }
       const key = groupSpecKey(name)
       const revision = await commitOrLose(this.#core, {
         compares: [unchanged(key, actual)],
         then: [
           put(key, value),
-          ...(created ? [put(groupGenerationKey(name), encodeJson(first))] : []),
+          ...(created ? [put(groupPublicationKey(name), encodeJson(first))] : []),
           ...receipt,
         ],
       })
@@ -150,7 +150,7 @@ export class Groups {
     return saveCheckpoint(this.#parts, request)
   }
 
-  /** Writes the next generation of a group. Resolves false if another coordinator was faster. */
+  /** Writes the next publication of a group. Resolves false if another coordinator was faster. */
   async publish(name: string, publication: Publication): Promise<boolean> {
     const commit = publicationOf(name, this.get(name), publication)
     const { revision, succeeded } = await this.#core.commit(commit)

@@ -36,7 +36,7 @@ export class WorkerReports {
   }
 
   /**
-   * Confirms that a member has stopped all shards that were revoked up to a generation. Rejects with
+   * Confirms that a member has stopped all shards that were revoked up to a publication. Rejects with
    * `lease_lost`.
    */
   async acknowledge(membership: WorkerMembership, generation: number): Promise<void> {

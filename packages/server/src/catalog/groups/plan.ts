@@ -84,7 +84,7 @@ export interface GroupPlan {
  */
 const RELEASE_AFTER_MS = 1_000
 
-/** Plans the next generation. `changed` is empty if there is nothing to do. */
+/** Plans the next publication. `changed` is empty if there is nothing to do. */
 export function plan(request: PlanRequest): GroupPlan {
   const { state } = request
   const holders = findHolders(request)

@@ -1,5 +1,5 @@
 /**
- * The commit that publishes a plan as the next generation of a group.
+ * The commit that publishes a plan of a group.
  *
  * @module
  */
@@ -7,20 +7,20 @@
 import type { Commit, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { encodeJson } from '../engine/json-value.ts'
-import { groupGenerationKey, groupPartKey } from '../key-schema.ts'
+import { groupPublicationKey, groupPartKey } from '../key-schema.ts'
 import { GROUP_LIMITS } from '../limits.ts'
-import { encodeAssignment, NEW, type Assignment, type GenerationRecord } from './group-records.ts'
+import { encodeAssignment, NEW, type Assignment, type PublicationRecord } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
 import { put } from './group-writes.ts'
 import type { GroupPlan } from './plan.ts'
 
 export interface Publication extends Pick<GroupPlan, 'changed' | 'forgotten'> {
   readonly atMs: number
-  readonly desired: GenerationRecord['desired']
-  readonly admitted: GenerationRecord['admitted']
+  readonly desired: PublicationRecord['desired']
+  readonly admitted: PublicationRecord['admitted']
 }
 
-/** A commit may contain more, for the keys and the record of the generation. */
+/** A commit may contain more, for the keys and the record of the publication. */
 const ASSIGNMENTS_BYTES = 1_024 * 1_024
 /** Checkpoints that one commit deletes. */
 const FORGOTTEN_AT_ONCE = 1_000
@@ -31,7 +31,7 @@ const FORGOTTEN_AT_ONCE = 1_000
  */
 export function publicationOf(
   name: string,
-  { assignments, acks, generation: last }: GroupEntry,
+  { assignments, acks, published: last }: GroupEntry,
   { changed, forgotten, atMs, desired, admitted }: Publication,
 ): Commit {
   const operations: Operation[] = forgotten
@@ -60,8 +60,8 @@ export function publicationOf(
   const generation = (last?.generation ?? 0) + 1
   const change = { generation, atMs, ...tally(written, generation) }
   const recent = [change, ...(last?.recent ?? [])].slice(0, GROUP_LIMITS.recent)
-  const record: GenerationRecord = { generation, recent, desired, admitted }
-  const key = groupGenerationKey(name)
+  const record: PublicationRecord = { generation, recent, desired, admitted }
+  const key = groupPublicationKey(name)
   return {
     compares: [unchanged(key, last?.revision ?? 0)],
     then: [put(key, encodeJson(record)), ...operations],

@@ -35,7 +35,7 @@ export class ShardBudget {
   claim(name: string, source: ShardSource): Disposable {
     const group = this.#table().get(name)
     // A new group of instances or machines needs room for at least one.
-    const size = fixedCount(source) ?? (group ? (group.generation?.admitted ?? 0) : 1)
+    const size = fixedCount(source) ?? (group ? (group.published?.admitted ?? 0) : 1)
     const growth = size - (group?.size ?? 0)
     const total = growth > 0 ? this.#total(name) + growth : 0
     if (total > GROUP_LIMITS.totalShards) throw tooManyShards(name, total)
@@ -47,14 +47,14 @@ export class ShardBudget {
   /** Returns how many shards a plan of the group may contain. */
   quotaOf(group: GroupEntry, shares: ShardShares): number {
     const isFixed = group.spec && fixedCount(group.spec.source) !== undefined
-    if (isFixed || group.generation?.admitted === undefined) return Infinity
+    if (isFixed || group.published?.admitted === undefined) return Infinity
     const left = Math.min(GROUP_LIMITS.totalShards - this.#total(), shares.shardsLeft(group.name))
     return group.size + Math.max(0, left)
   }
 
   /** Returns the number that the publication of a plan stores as `admitted`. */
   admittedBy(group: GroupEntry, planned: number, isComplete: boolean): number | undefined {
-    const last = group.generation?.admitted
+    const last = group.published?.admitted
     if (last === undefined) return isComplete ? planned : undefined
     // Above the limit, a group could not get back what it returns while its instances restart.
     const mayShrink = isComplete && this.#table().shards <= GROUP_LIMITS.totalShards

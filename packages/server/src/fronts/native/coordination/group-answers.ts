@@ -77,7 +77,7 @@ export function groupView({ groups, coordinator }: Sources, name: string): Group
     drained: [...groups.drainsOf(name).keys()].filter((id) => !group.members.has(id)).sort(),
     failures: failuresOf(group).slice(0, FAILURE_LIMITS.perGroup),
     idle: counts.idle,
-    recent: (group.generation?.recent ?? []).map(({ atMs: at, ...change }) => ({ ...change, at })),
+    recent: (group.published?.recent ?? []).map(({ atMs: at, ...change }) => ({ ...change, at })),
   }
 }
 
@@ -182,12 +182,12 @@ export function assignmentView({ inc, generation, shards, revoking }: Assignment
 function summaryOf(name: string, group: GroupEntry, counts: ShardCounts): GroupSummary {
   return {
     name,
-    generation: group.generation?.generation ?? 0,
+    generation: group.published?.generation ?? 0,
     members: group.members.size,
     shards: counts.total,
     unassigned: counts.unassigned,
     failing: failingOf(group),
-    desiredMembers: group.generation?.desired?.members ?? null,
+    desiredMembers: group.published?.desired?.members ?? null,
   }
 }
 
