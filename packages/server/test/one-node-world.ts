@@ -167,7 +167,7 @@ export class OneNodeWorld {
   #register(client: Client): void {
     const { service, id, version } = client
     const facts = { version: `v${version}`, ttlMs: TTL_MS }
-    const { instance } = this.#node.register({ service, id }, facts, this.#sessionOf(client))
+    const { instance } = this.#node.register({ service, id }, facts, this.#processStartOf(client))
     client.isRegistered = true
     client.content = instance.record.content.contentVersion.at
     this.tally.registered += 1
@@ -177,7 +177,7 @@ export class OneNodeWorld {
   #renew(client: Client): void {
     const { service, id, content, key } = client
     try {
-      this.#node.renew({ service, id }, { session: this.#sessionOf(client), content })
+      this.#node.renew({ service, id }, { session: this.#processStartOf(client), content })
     } catch (error) {
       must(hasCode(error, 'instance_not_found'), `${key} renews and gets ${String(error)}`)
       // Registers again, like a real client.
@@ -192,7 +192,7 @@ export class OneNodeWorld {
     const { service, id, key } = client
     const isThere = this.#node.shown({ service, id }) !== undefined
     const cancel = () => {
-      this.#node.plane.cancel(this.#node.ref({ service, id }), this.#sessionOf(client))
+      this.#node.plane.cancel(this.#node.ref({ service, id }), this.#processStartOf(client))
     }
     if (isThere) cancel()
     else ignore('instance_not_found', cancel)
@@ -207,7 +207,7 @@ export class OneNodeWorld {
     this.tally.superseded += 1
   }
 
-  #sessionOf({ hasSession, session }: Client): number | undefined {
+  #processStartOf({ hasSession, session }: Client): number | undefined {
     return hasSession ? session : undefined
   }
 

@@ -69,6 +69,10 @@ export interface OtherZones {
   views(service?: ServiceKey): ZoneView[]
   readonly writes: {
     set(remote: RemoteEntry, patch: Patch, principal?: string): Promise<void>
-    cancel(remote: RemoteEntry, session: number | undefined, principal?: string): Promise<void>
+    cancel(
+      remote: RemoteEntry,
+      processStartMs: number | undefined,
+      principal?: string,
+    ): Promise<void>
   }
 }

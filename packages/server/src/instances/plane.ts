@@ -202,8 +202,8 @@ export class InstancePlane implements Actor {
   }
 
   /** Throws `instance_not_found`, `ambiguous_zone`, `forbidden`, `invalid_argument`. */
-  cancel(ref: InstanceRef, session?: number, { local, principal }: WriteContext = {}): void {
-    cancel(this.#core, ref, { session, local, principal })
+  cancel(ref: InstanceRef, processStartMs?: number, { local, principal }: WriteContext = {}): void {
+    cancel(this.#core, ref, { processStartMs, local, principal })
   }
 
   /**
@@ -235,8 +235,12 @@ export class InstancePlane implements Actor {
   }
 
   /** Like `cancel` and then `shipped`, but a reference with a zone also means the instances of other sites. */
-  cancelAnywhere(ref: InstanceRef, session?: number, context: CancelContext = {}): Promise<void> {
-    return cancelAnywhere(this, ref, { session, ...context })
+  cancelAnywhere(
+    ref: InstanceRef,
+    processStartMs?: number,
+    context: CancelContext = {},
+  ): Promise<void> {
+    return cancelAnywhere(this, ref, { processStartMs, ...context })
   }
 
   /** The other zones with instances of a service that this node does not copy. */

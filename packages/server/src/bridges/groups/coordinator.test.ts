@@ -73,7 +73,7 @@ test('six shards on two members are three and three; a third member takes one fr
   const c = await t.join('c')
   await t.pass(2_000, a, b, c)
   expect(t.loads(a, b, c)).toEqual([2, 2, 2])
-  const { recent = [] } = t.groups.get('g').generation ?? {}
+  const { recent = [] } = t.groups.get('g').published ?? {}
   expect(recent.reduce((moves, { revoked }) => moves + revoked, 0)).toBe(2)
 })
 

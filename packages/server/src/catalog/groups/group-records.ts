@@ -116,7 +116,7 @@ export interface Checkpoint {
   readonly sequence?: number | undefined
 }
 
-/** Acknowledged by a member that has left. No publication is greater. */
+/** Acknowledged by a member that has left. No publication has a greater number. */
 export const LEFT = Number.MAX_SAFE_INTEGER
 /** Acknowledged by a member that has stopped all work, and may return for its shards. */
 export const AWAY = LEFT - 1

@@ -172,7 +172,7 @@ export class RowsPlan {
     return claimsOf(this.#options.core, this.#options)?.mayAdd(hostname) ?? true
   }
 
-  /** A machine in the pool has not been moved on purpose: its agent puts it there when its namespace is gone. */
+  /** A row in the pool is no sign of a move: the agent puts its machine there when its namespace is gone. */
   #hasMoved({ family }: List, row: ResourceRow): boolean {
     const { saved, tree } = this.#options
     if (tree.inside.has(row.nsId) || (row.type === MACHINE && row.nsId === POOL_ID)) return false

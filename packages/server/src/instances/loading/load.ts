@@ -88,7 +88,7 @@ function currentParts(
 
 /**
  * Equal lifetimes are not enough: after a tombstone was dropped, the client may have registered
- * again with the same `session`.
+ * again with the same process start.
  */
 function isSameLife({ life }: InstanceRecord, known: InstanceRecord): boolean {
   if (!life || !known.life || compareStamps(life.lifetime, known.life.lifetime) !== 0) return false

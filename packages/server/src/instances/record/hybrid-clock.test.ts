@@ -2,7 +2,14 @@ import { expect, test } from 'vitest'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { FOLLOW_MS } from '../constants.ts'
 import { HybridClock } from './hybrid-clock.ts'
-import { compareStamps, lifetimeOf, sessionOf, stampAt, wallMsOf, type Stamp } from './stamp.ts'
+import {
+  compareStamps,
+  lifetimeOf,
+  processStartOf,
+  stampAt,
+  wallMsOf,
+  type Stamp,
+} from './stamp.ts'
 
 function setUp() {
   const clock = new FakeClock()
@@ -91,9 +98,9 @@ test('orders equal numbers by node, then by incarnation; the same write is equal
 test('converts a session to a lifetime and back, and the next session is newer', () => {
   const session = 1_700_000_000_123
   const lifetime = lifetimeOf(session)
-  expect(sessionOf(lifetime)).toBe(session)
+  expect(processStartOf(lifetime)).toBe(session)
   const inside = { at: lifetime.at + 2_047, by: by('z', 9) }
-  expect(sessionOf(inside)).toBe(session)
+  expect(processStartOf(inside)).toBe(session)
   expect(compareStamps(lifetimeOf(session + 1), inside)).toBeGreaterThan(0)
   expect(Number.isSafeInteger(lifetimeOf(4_000_000_000_000).at)).toBe(true)
 })

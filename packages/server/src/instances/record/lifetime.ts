@@ -8,39 +8,44 @@ import { RegistryError, invalidArgument } from '@rollcall/protocol/errors'
 import { LIMITS } from '@rollcall/protocol'
 import type { InstanceRef } from './instance-key.ts'
 import type { Life } from './record.ts'
-import { compareStamps, lifetimeOf, sessionOf, type Stamp } from './stamp.ts'
+import { compareStamps, lifetimeOf, processStartOf, type Stamp } from './stamp.ts'
 
-/** The lifetime of a client, compared with the registered one; `none` without a session. */
-export type SessionOrder = 'none' | 'older' | 'same' | 'newer'
+/** The lifetime of a client, compared with the registered one; `none` without a process start. */
+export type ProcessOrder = 'none' | 'older' | 'same' | 'newer'
 
-export function compareSession(session: number | undefined, life: Life | null): SessionOrder {
-  if (session === undefined) return 'none'
+export function compareProcess(
+  processStartMs: number | undefined,
+  life: Life | null,
+): ProcessOrder {
+  if (processStartMs === undefined) return 'none'
   if (life === null) return 'newer'
-  const order = compareStamps(lifetimeOf(session), life.lifetime)
+  const order = compareStamps(lifetimeOf(processStartMs), life.lifetime)
   if (order === 0) return 'same'
   return order < 0 ? 'older' : 'newer'
 }
 
 /** Rejects a number that cannot be the start time of a client process. */
-export function checkSession(session: number | undefined): void {
-  if (session === undefined || session >= LIMITS.sessionMin) return
+export function checkProcessStart(processStartMs: number | undefined): void {
+  if (processStartMs === undefined || processStartMs >= LIMITS.sessionMin) return
   const message = 'session must be the start time of the client process in epoch milliseconds.'
-  throw invalidArgument(message, { field: 'session', session })
+  throw invalidArgument(message, { field: 'session', session: processStartMs })
 }
 
 /**
- * Rejects a new session that other nodes might not accept. Messages of a known session need no
+ * Rejects a new process start that other nodes might not accept. Requests of a known process need no
  * check: a wrong clock must not end the life of an instance.
  */
-export function checkNewSession(session: number, wallMs: number): void {
-  if (session <= wallMs + LIMITS.sessionAheadMaxMs) return
+export function checkNewProcessStart(processStartMs: number, wallMs: number): void {
+  if (processStartMs <= wallMs + LIMITS.sessionAheadMaxMs) return
   const message =
     'session is more than 23 hours ahead of the clock of this node; correct the clock of the client or of the node.'
-  throw invalidArgument(message, { field: 'session', session, nodeTime: wallMs })
+  throw invalidArgument(message, { field: 'session', session: processStartMs, nodeTime: wallMs })
 }
 
 /** The error for an old process of an instance. `lifetime` is the registered one. */
 export function superseded({ service, id }: InstanceRef, lifetime: Stamp): RegistryError {
   const message = `A newer process has registered instance "${id}" of "${service}", or this session was cancelled; stop this process, or register with a greater session.`
-  return new RegistryError('superseded', message, { details: { session: sessionOf(lifetime) } })
+  return new RegistryError('superseded', message, {
+    details: { session: processStartOf(lifetime) },
+  })
 }

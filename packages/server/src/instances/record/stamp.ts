@@ -19,7 +19,7 @@ export interface Stamp {
   readonly by: Origin
 }
 
-/** The origin of lifetimes from client sessions. Equal sessions have the same lifetime on every node. */
+/** The origin of the lifetimes that clients name. Equal process starts have the same lifetime on every node. */
 export const CLIENT: Origin = { node: '', inc: 0 }
 
 const COUNTERS_PER_MS = 2_048
@@ -34,13 +34,13 @@ export function stampAt(wallMs: number): number {
   return wallMs * COUNTERS_PER_MS
 }
 
-/** The lifetime of a client's session. */
-export function lifetimeOf(session: number): Stamp {
-  return { at: session * COUNTERS_PER_MS, by: CLIENT }
+/** The lifetime of a client process. */
+export function lifetimeOf(processStartMs: number): Stamp {
+  return { at: processStartMs * COUNTERS_PER_MS, by: CLIENT }
 }
 
-/** The session of a lifetime. A client with a greater session is newer. */
-export function sessionOf(lifetime: Stamp): number {
+/** The process start that a lifetime stands for. A client with a later one is newer. */
+export function processStartOf(lifetime: Stamp): number {
   return Math.floor(lifetime.at / COUNTERS_PER_MS)
 }
 

@@ -259,13 +259,13 @@ export class ServiceTable {
   }
 
   /** The entries of this zone and then the remote instances: all, or those with an id. */
-  *withGuests(id?: string): Iterable<Entry> {
+  *withRemotes(id?: string): Iterable<Entry> {
     yield* id === undefined ? this.entries() : this.withId(id)
     if (id !== undefined) yield* this.remotes?.get(id) ?? []
     else for (const remotes of this.remotes?.values() ?? []) yield* remotes
   }
 
-  *shown(entries = this.withGuests()): Iterable<ShownInstance> {
+  *shown(entries = this.withRemotes()): Iterable<ShownInstance> {
     for (const entry of entries) if (entry.isShown()) yield entry
   }
 

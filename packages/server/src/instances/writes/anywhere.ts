@@ -35,15 +35,15 @@ export function remotesOf(
 export async function cancelAnywhere(
   plane: Plane,
   ref: InstanceRef,
-  context: CancelContext & { readonly session: number | undefined },
+  context: CancelContext & { readonly processStartMs: number | undefined },
 ): Promise<void> {
   const { core, persistent } = plane
-  const { session, principal } = context
+  const { processStartMs, principal } = context
   const remotes = remotesOf(core, ref, context)
   const cancelRemotes = (): Promise<unknown> =>
     Promise.all(
       remotes.map(async (remote) =>
-        core.neighbours.zones?.writes.cancel(remote, session, principal),
+        core.neighbours.zones?.writes.cancel(remote, processStartMs, principal),
       ),
     )
   if (remotes.some(({ hidden }) => !hidden)) {
@@ -52,7 +52,7 @@ export async function cancelAnywhere(
   }
   // First, since the zone is unknown once the instance is cancelled.
   const key = resolve(core, ref)
-  const removal = session === undefined ? persistent.undefine(key) : undefined
+  const removal = processStartMs === undefined ? persistent.undefine(key) : undefined
   if (removal) await removal
   // The definition may have had no record yet, or another node may have ended it meanwhile.
   if (!removal || persistent.recordOf(key).life?.cancelled === false) cancel(core, key, context)

@@ -10,7 +10,7 @@ import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { instanceNotFound, resolve } from '../table/find.ts'
 import { byPrincipal, principalText } from '../reads/history.ts'
-import { checkNewSession, checkSession, compareSession } from '../record/lifetime.ts'
+import { checkNewProcessStart, checkProcessStart, compareProcess } from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { WriteContext } from './write-context.ts'
@@ -19,57 +19,61 @@ import { checkName } from './register.ts'
 import { lifetimeOf, type Stamp } from '../record/stamp.ts'
 
 /**
- * Has no effect, and does not throw, for a session that is older than the registered one. For a
- * session that is not known yet it leaves a tombstone, which rejects a late registration of that
- * session. Throws `instance_not_found`, `ambiguous_zone`, `forbidden`.
+ * Has no effect, and does not throw, for a process that is older than the registered one. For a
+ * process that is not known yet it leaves a tombstone, which rejects a late registration of that
+ * process. Throws `instance_not_found`, `ambiguous_zone`, `forbidden`.
  */
 export function cancel(
   core: PlaneCore,
   ref: InstanceRef,
-  { session, local, principal }: { readonly session: number | undefined } & WriteContext,
+  {
+    processStartMs,
+    local,
+    principal,
+  }: { readonly processStartMs: number | undefined } & WriteContext,
 ): void {
   checkName(ref)
   const nowMs = core.time.nowMs()
-  checkSession(session)
+  checkProcessStart(processStartMs)
   const key = resolve(core, ref)
   const entry = core.table.find(key)
   const life = entry?.record.life ?? null
-  const order = compareSession(session, life)
+  const order = compareProcess(processStartMs, life)
   if (order === 'older') return
-  if (session !== undefined && entry?.record.content?.persistence && isLive(entry.record)) {
+  if (processStartMs !== undefined && entry?.record.content?.persistence && isLive(entry.record)) {
     const message = `Instance "${key.id}" of "${key.service}" is persistent, and belongs to no session. Cancel it without one.`
     throw invalidArgument(message, { field: 'session' })
   }
-  if (session !== undefined && order === 'newer') {
-    checkNewSession(session, core.options.clock.wallMs())
-    const lifetime = lifetimeOf(session)
+  if (processStartMs !== undefined && order === 'newer') {
+    checkNewProcessStart(processStartMs, core.options.clock.wallMs())
+    const lifetime = lifetimeOf(processStartMs)
     end(core, entry ?? core.table.take(key, core.feed.revision), {
       life,
       lifetime,
       nowMs,
       local,
       principal,
-      detail: detailOf(session, principal),
+      detail: detailOf(processStartMs, principal),
     })
     if (!life) throw instanceNotFound(key)
     return
   }
   if (!entry || !life || life.cancelled) throw instanceNotFound(key)
-  const detail = detailOf(session, principal)
-  // A peer that this node has not met may have a later lifetime. A cancel without a `session` must
+  const detail = detailOf(processStartMs, principal)
+  // A peer that this node has not met may have a later lifetime. A cancel without a process start must
   // end that too, so it takes a new lifetime.
-  const mayHaveLater = session === undefined && !isLatest(core, life.lifetime)
+  const mayHaveLater = processStartMs === undefined && !isLatest(core, life.lifetime)
   const lifetime = mayHaveLater ? core.stamps.next(life.lifetime) : life.lifetime
   end(core, entry, { life, lifetime, nowMs, local, principal, detail })
 }
 
 const BY_CLIENT = 'by its client'
-/** The SDK sends a session; operators and clients of foreign protocols do not. */
+/** The SDK sends its process start; operators and clients of foreign protocols do not. */
 const BY_OTHERS = 'by an operator, or by a client without a session'
 
-function detailOf(session: number | undefined, principal: string | undefined): string {
-  if (principal === undefined) return session === undefined ? BY_OTHERS : BY_CLIENT
-  return session === undefined
+function detailOf(processStartMs: number | undefined, principal: string | undefined): string {
+  if (principal === undefined) return processStartMs === undefined ? BY_OTHERS : BY_CLIENT
+  return processStartMs === undefined
     ? byPrincipal(principal)
     : `${BY_CLIENT}, ${principalText(principal)}`
 }

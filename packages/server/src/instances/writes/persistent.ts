@@ -26,7 +26,7 @@ export interface PersistentWrite {
 }
 
 /**
- * Returns the revision of the definition that a cancel has ended. A cancel with a `session` ends
+ * Returns the revision of the definition that a cancel has ended. A cancel with a process start ends
  * only the life of that process, and never a definition.
  */
 export function cancelledRevision({ life, content }: InstanceRecord): number | undefined {

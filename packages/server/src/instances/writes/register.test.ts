@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { recount, setUpPlane, toldOthers } from '../../testing/index.ts'
 import { REFRESH_MS } from '../constants.ts'
-import { compareStamps, lifetimeOf, sessionOf, wallMsOf } from '../record/stamp.ts'
+import { compareStamps, lifetimeOf, processStartOf, wallMsOf } from '../record/stamp.ts'
 
 const failure = (code: string): unknown => expect.objectContaining({ code })
 const HORIZON_MS = 7_200_000
@@ -215,7 +215,7 @@ test('versions stay near the clock of the node when a session is hours ahead', (
   it.plane.cancel(it.ref())
   const { created, instance } = it.register()
   expect(created).toBe(true)
-  expect(sessionOf(instance.record.life.lifetime)).toBe(aheadMs)
+  expect(processStartOf(instance.record.life.lifetime)).toBe(aheadMs)
   expect(isNear()).toBe(true)
 })
 

@@ -21,7 +21,12 @@ import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
 import { find, keyOf } from '../table/find.ts'
-import { checkNewSession, checkSession, compareSession, superseded } from '../record/lifetime.ts'
+import {
+  checkNewProcessStart,
+  checkProcessStart,
+  compareProcess,
+  superseded,
+} from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { WriteContext } from './write-context.ts'
@@ -54,25 +59,26 @@ export type RegisterOutcome = 'created' | 'changed' | 'renewed'
  * `already_exists` for a persistent instance, and `superseded` when a newer process owns the instance.
  */
 export function register(core: PlaneCore, request: RegisterRequest) {
-  const { ref, session, local } = request
+  const { ref, session: processStartMs, local } = request
   const { clock, limits, metrics } = core.options
   checkNewName(ref, request.protocol)
   const nowMs = core.time.nowMs()
-  checkSession(session)
+  checkProcessStart(processStartMs)
   const given = completeFacts(request.facts, limits.defaultTtlMs)
   const facts = { ...given, registrant: registrantText(request) }
   const found = find(core, ref)
   checkPorts(facts.addresses, found && isLive(found.record) ? found.record.content.addresses : [])
   const known = found?.record.life ?? null
-  const order = compareSession(session, known)
+  const order = compareProcess(processStartMs, known)
   if (found?.record.content?.persistence && isLive(found.record)) throw persistentExists(ref)
   if (known && (order === 'older' || (order === 'same' && known.cancelled))) {
     metrics.registrations.superseded.inc()
     throw superseded(ref, known.lifetime)
   }
-  if (session !== undefined && order === 'newer') checkNewSession(session, clock.wallMs())
+  if (processStartMs !== undefined && order === 'newer')
+    checkNewProcessStart(processStartMs, clock.wallMs())
   const entry = core.takeForLife(keyOf(core, ref, found), found)
-  const lifetime = session !== undefined ? lifetimeOf(session) : undefined
+  const lifetime = processStartMs !== undefined ? lifetimeOf(processStartMs) : undefined
   const outcome = applyRegistration(core, {
     entry,
     facts,
@@ -124,7 +130,7 @@ interface Registration extends WriteContext {
   readonly entry: Entry
   readonly facts: Facts
   readonly lifetime: Stamp | undefined
-  /** The session of the client is newer than the registered one. */
+  /** The process of the client is newer than the registered one. */
   readonly newer: boolean
   readonly nowMs: number
 }
@@ -176,7 +182,7 @@ function beginLife(core: PlaneCore, { entry, facts, lifetime, nowMs, local }: Re
 }
 
 /**
- * Returns the lifetime for a registration without a `session`. It must be later than the earlier
+ * Returns the lifetime for a registration without a process start. It must be later than the earlier
  * one, whose client may have a clock that is hours ahead. Only the lifetime jumps ahead then, so
  * that versions keep the order of the writes.
  */

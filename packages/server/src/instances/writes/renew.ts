@@ -10,7 +10,7 @@ import { REFRESH_MS } from '../constants.ts'
 import { claim, isStale, refresh, watchDeadline } from '../liveness/deadline.ts'
 import type { Entry } from '../table/entry.ts'
 import { find } from '../table/find.ts'
-import { checkSession, compareSession } from '../record/lifetime.ts'
+import { checkProcessStart, compareProcess } from '../record/lifetime.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive, type Content } from '../record/record.ts'
 import { noteDirect } from '../liveness/roaming.ts'
@@ -40,7 +40,7 @@ const MISSING: Renewal = { outcome: 'missing' }
 /** Extends the deadline, or returns why it did not. Throws `ambiguous_zone`. */
 export function renew(core: PlaneCore, ref: InstanceRef, expected: Expected): Renewal {
   const nowMs = core.time.nowMs()
-  checkSession(expected.session)
+  checkProcessStart(expected.session)
   const renewal = renewFound(core, find(core, ref), { expected, nowMs })
   core.options.metrics.renewals[renewal.outcome].inc()
   return renewal
@@ -65,7 +65,7 @@ export function renewMany(
   items: readonly (InstanceRef & Expected)[],
 ): readonly Renewal[] {
   const nowMs = core.time.nowMs()
-  for (const { session } of items) checkSession(session)
+  for (const { session: processStartMs } of items) checkProcessStart(processStartMs)
   const entries = items.map((item) => find(core, item))
   const counts = { renewed: 0, missing: 0, superseded: 0 }
   const renewals = items.map((expected, at) => {
@@ -89,9 +89,9 @@ function renewFound(
   return renewal
 }
 
-function outcomeOf(entry: Entry, { session, content }: Expected): Renewal {
+function outcomeOf(entry: Entry, { session: processStartMs, content }: Expected): Renewal {
   const { record } = entry
-  const order = compareSession(session, record.life)
+  const order = compareProcess(processStartMs, record.life)
   if (order === 'older') return { outcome: 'superseded', entry }
   if (order === 'newer' || !isLive(record)) return MISSING
   if (content !== undefined && !isLatestContent(record.content, content, order === 'same')) {
@@ -104,7 +104,7 @@ function outcomeOf(entry: Entry, { session, content }: Expected): Renewal {
  * True when this node has the latest content that the client registered, with or without a patch of
  * an operator. Otherwise the client has to register again: this node may lack a later registration
  * at another node, or an earlier registration or a patch may have won because of different clocks.
- * A client without a session may name an older version, since another process may have registered
+ * A client without a process start may name an older version, since another process may have registered
  * in between.
  */
 function isLatestContent(

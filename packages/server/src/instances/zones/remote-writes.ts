@@ -10,7 +10,7 @@ import { pause } from '@rollcall/runtime'
 import { tombstoneOf } from '../writes/cancel.ts'
 import { keyOf } from '../table/digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { checkSession, compareSession } from '../record/lifetime.ts'
+import { checkProcessStart, compareProcess } from '../record/lifetime.ts'
 import { merge } from '../record/merge.ts'
 import { EMPTY_RECORD, isLive, signed, type InstanceRecord, type Patch } from '../record/record.ts'
 import { receive } from '../replication/receive.ts'
@@ -44,15 +44,16 @@ export class RemoteWrites {
     await this.#write(remote, parts, principal)
   }
 
-  /** Has no effect for the session of another process. */
+  /** Has no effect if another process has registered the instance. */
   async cancel(
     remote: RemoteEntry,
-    session: number | undefined,
+    processStartMs: number | undefined,
     principal?: string,
   ): Promise<void> {
-    checkSession(session)
+    checkProcessStart(processStartMs)
     const { life } = remote.copy.record
-    if (!life || (session !== undefined && compareSession(session, life) !== 'same')) return
+    if (!life || (processStartMs !== undefined && compareProcess(processStartMs, life) !== 'same'))
+      return
     const tomb = signed(tombstoneOf(this.#options.core, life, life.lifetime), principal)
     await this.#write(remote, { life: tomb }, principal)
   }

@@ -1,5 +1,5 @@
 /**
- * A remote instance is an instance that the nodes of another zone hold. Readers see it like any other, but it
+ * A remote instance is one that the nodes of another zone hold. Readers see it like any other, but it
  * has no deadline here, and neither writes nor protection nor the digest of this zone find it.
  *
  * @module

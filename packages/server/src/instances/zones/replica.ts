@@ -32,7 +32,7 @@ export class Replica implements Listing {
   gap: Listing['gap'] = 'starting'
   readonly #options: ReplicaOptions
   readonly #remotes = new Set<RemoteEntry>()
-  /** Guests that are kept for `explain`, with the plane time of their end. Oldest first. */
+  /** Remote instances that are kept for `explain`, with the plane time of their end. Oldest first. */
   readonly #unlisted = new Map<RemoteEntry, number>()
   /** The services that are not selected, with the last stream that contained them. */
   readonly #names = new Map<string, ServiceKey & { readonly stream: number }>()
