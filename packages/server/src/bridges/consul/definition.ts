@@ -22,7 +22,7 @@ export interface WantedCheck {
   readonly result?: { readonly status: CheckStatus; readonly note: string }
 }
 
-/** The nodes report it themselves; see `consul-nodes/liveness.ts`. */
+/** The nodes report it themselves; see `liveness.ts`. */
 const MACHINE_CHECK: ReportedCheck = { key: NODE_CHECKS.alive, firstStatus: 'passing' }
 
 export function definitionOf(

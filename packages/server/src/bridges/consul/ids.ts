@@ -30,7 +30,7 @@ export interface LocalId {
   readonly id: string
 }
 
-/** `gone`: the caller had the id, and only others have it now. */
+/** `gone`: the agent of the caller once had the id, and now only other agents have it. */
 export type Meant = Indexed | 'unknown' | 'gone' | 'ambiguous'
 
 export interface Arrival {
@@ -56,7 +56,7 @@ export function ownedBy({ index, among }: Finder, { agent, by, id }: LocalId): I
   return own.length > 0 ? own : on('host')
 }
 
-/** For a caller that owns nothing with the id, such as the script of an operator. */
+/** Resolves an id for a caller that has no registration with it, such as the script of an operator. */
 export function meantByOther({ index, among }: Finder, { agent, by, id }: LocalId): Meant {
   const [first, second] = firstOfAgents(index.find(by, id), 2, among)
   if (!first) return 'unknown'
@@ -66,7 +66,7 @@ export function meantByOther({ index, among }: Finder, { agent, by, id }: LocalI
   return second ? 'ambiguous' : first
 }
 
-/** Returns what the registration would replace. */
+/** Returns the registrations with its id that a new one replaces: on its node, or at its host and port. */
 export function replacedBy({ index, among }: Finder, registration: Registration): Indexed[] {
   const holders = index.find('id', registration.id)
   const agent = agentIn(registration)
@@ -105,7 +105,7 @@ export function storedIdOf(
 
 /**
  * Returns the registrations that share an id with this one, and the `agents` that all of them must
- * have. Where there are many, earlier registrations have updated the others.
+ * have. It returns only the oldest of many, since the later ones got their `agents` when they arrived.
  */
 export function sharersOf(
   { index, among }: Finder,
@@ -144,7 +144,7 @@ export function mayBeReplica({ key, instance, registration }: Indexed, arrival: 
   return status !== 'down' || (upSinceMs === 0 && arrival.nowMs - registeredAtMs < STARTING_MS)
 }
 
-/** Omits nodes, whose checks are never meant by a caller on another machine. */
+/** Returns the oldest services of agents. A caller on another machine never means the check of a node. */
 function firstOfAgents(
   set: ReadonlySet<Indexed>,
   count: number,

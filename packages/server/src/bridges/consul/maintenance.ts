@@ -10,7 +10,7 @@ import type { Patch, ShownInstance } from '../../instances/index.ts'
 /** The ids of the checks that clients apply to every service of a node. */
 export const NODE_CHECKS = { alive: 'serfHealth', maintenance: '_node_maintenance' } as const
 
-/** The id of the service follows. */
+/** With the id of a service after it, the id of the check that shows its maintenance. */
 export const MAINTENANCE_CHECK = '_service_maintenance:'
 
 export function isCheckOfNode(id: string): boolean {
@@ -20,7 +20,7 @@ export function isCheckOfNode(id: string): boolean {
 const MAINTENANCE_KEYS = [MAINTENANCE_KEY, NODE_MAINTENANCE_KEY] as const
 export type MaintenanceKey = (typeof MAINTENANCE_KEYS)[number]
 
-/** A patch of the registrar, which has checked the rights for the node. */
+/** `kind` tells the operations that the registrar has checked the rights for the services of the node. */
 type MaintenancePatch = Patch & { readonly kind: MaintenanceKey }
 
 export function beginMaintenance(key: MaintenanceKey, reason: string): MaintenancePatch {

@@ -4,10 +4,6 @@ const NONE: ReadonlySet<never> = new Set()
 export class MultiMap<Value extends object> {
   readonly #values = new Map<string, Value | Set<Value>>()
 
-  get isEmpty(): boolean {
-    return this.#values.size === 0
-  }
-
   /** In the order in which they were added. */
   get(text: string): ReadonlySet<Value> {
     const found = this.#values.get(text)

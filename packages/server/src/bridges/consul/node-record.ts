@@ -33,34 +33,21 @@ export function nodeOfAgent({ name, address = name }: Agent): NodeFields {
   return { node: name, ...(address !== name && { nodeAddress: address }) }
 }
 
-/** Omits all other fields, and those that are undefined. */
-export function nodeFieldsOf(
-  registration: Pick<NodeFields, 'node'> & {
-    [Name in keyof NodeFields]?: NodeFields[Name] | undefined
-  },
-): NodeFields {
+/** Omits all other fields. A field that is not set is undefined, so the results can be compared. */
+export function nodeFieldsOf(registration: NodeFields): NodeFields {
   const { node, nodeAddress, nodeId, nodeMeta, nodeTagged } = registration
-  return {
-    node,
-    ...(nodeAddress !== undefined && { nodeAddress }),
-    ...(nodeId !== undefined && { nodeId }),
-    ...(nodeMeta && { nodeMeta }),
-    ...(nodeTagged && { nodeTagged }),
-  }
+  return { node, nodeAddress, nodeId, nodeMeta, nodeTagged }
 }
 
-export function withNode(registration: Registration, fields: NodeFields): Registration {
-  const { id, node: _node, nodeAddress: _at, nodeId: _id, ...rest } = registration
-  const { nodeMeta: _meta, nodeTagged: _tagged, ...others } = rest
-  return { id, ...nodeFieldsOf(fields), ...others }
+/** The fields of the node follow the id, since their order is stored. */
+export function withNode(registration: Registration, node: NodeFields): Registration {
+  const fields = nodeFieldsOf(node)
+  return Object.assign({ id: registration.id }, fields, registration, fields)
 }
 
 /** An agent takes over a node that `catalog/register` has created under its name. */
-export function takenOver(
-  { via: _via, ...registration }: Registration,
-  by: NodeFields,
-): Registration {
-  return withNode(registration, by)
+export function takenOver(registration: Registration, by: NodeFields): Registration {
+  return withNode({ ...registration, via: undefined }, by)
 }
 
 /** Whether it is the stored node of an agent without checks, machine and maintenance, which can be removed. */

@@ -1,5 +1,6 @@
 /**
- * The writes of one caller to registrations with local ids.
+ * The writes of one caller to registrations. A request takes several operations, and each of them checks
+ * the rights and limits of the caller, and writes its own audit line.
  *
  * @module
  */
@@ -17,16 +18,8 @@ import {
   type ServiceFacts,
   type WantedCheck,
 } from './definition.ts'
-import {
-  isOfAgent,
-  isService,
-  mayBeReplica,
-  replacedBy,
-  sharersOf,
-  storedIdOf,
-  UNIQUE_IDS,
-} from './ids.ts'
-import type { LocalId } from './ids.ts'
+import { isOfAgent, isService, mayBeReplica, replacedBy, sharersOf, storedIdOf } from './ids.ts'
+import { UNIQUE_IDS, type LocalId } from './ids.ts'
 import type { SharedState } from './parts.ts'
 import { beginMaintenance, endMaintenance, maintenanceOf } from './maintenance.ts'
 import { isCheckOfNode } from './maintenance.ts'
@@ -43,7 +36,7 @@ export interface ServiceRegistration {
   readonly facts: ServiceFacts
   readonly registration: Registration
   readonly checks: readonly WantedCheck[]
-  /** Otherwise, earlier checks with other ids stay. */
+  /** Whether the earlier checks end. Otherwise, those with other ids stay. */
   readonly replacesChecks: boolean
   /** See `directAddress`. */
   readonly from: string | undefined
@@ -56,7 +49,7 @@ export interface RegistrationChange extends Pick<ServiceRegistration, 'from'> {
   readonly tags?: ServiceFacts['tags']
   /** Returns the new registration for the current one. */
   readonly edit?: (registration: Registration) => Registration
-  /** Only rejects if the change would. */
+  /** Changes nothing, but rejects as the change would. */
   readonly isDryRun?: boolean
 }
 
@@ -65,7 +58,7 @@ type Stored = Omit<ServiceRegistration, 'service' | 'replacesChecks'> &
   Pick<PersistentRequest, 'keepsOrigin'> &
   Pick<RegistrationChange, 'isDryRun'>
 
-/** By then, the registrations of the same moment on other nodes have arrived. */
+/** After this time, the registrations that other nodes accepted at the same moment have arrived. */
 const REVIEW_AFTER_MS = 1_000
 
 export class Registrar {
@@ -109,7 +102,7 @@ export class Registrar {
     return this.changeAll(this.resolver.toWrite('persistent.register', target), change)
   }
 
-  /** Returns false if all have ended before their turn. */
+  /** Returns false if all these registrations have ended while the change waited for its turn. */
   changeAll(all: readonly Indexed[], change: RegistrationChange): Promise<boolean> {
     return this.#eachInTurn(all, (current) => this.#change(current, change))
   }
@@ -137,7 +130,7 @@ export class Registrar {
     })
   }
 
-  /** `unknown` also stands for a check that the nodes call. */
+  /** Takes the result of a TTL check. A check that the nodes call is `unknown` too. */
   report(agent: Agent, report: Report): 'done' | 'unknown' | 'ambiguous' {
     const asked = { agent, by: 'check', id: report.key } as const
     const meant = this.resolver.meantToWrite('persistent.report', asked)
@@ -146,7 +139,7 @@ export class Registrar {
     return outcome === 'unknown' || outcome === 'called' ? 'unknown' : 'done'
   }
 
-  /** Without a reason, it ends the maintenance. Returns false if the service is unknown. */
+  /** Begins the maintenance of a service, or ends it without a reason. Returns false if the service is unknown. */
   async maintain(asked: LocalId, reason: string | undefined): Promise<boolean> {
     const found = this.resolver.toWrite('instances.set', asked)
     await this.#maintain(found, MAINTENANCE_KEY, reason)
@@ -199,11 +192,8 @@ export class Registrar {
     const instances = this.#instances
     const { writable } = this.resolver
     const { service } = wanted
-    const arrival = {
-      service,
-      registration: wanted.registration,
-      nowMs: this.#shared.clock.wallMs(),
-    }
+    const nowMs = this.#shared.clock.wallMs()
+    const arrival = { service, registration: wanted.registration, nowMs }
     const replaced = replacedBy(writable, wanted.registration)
     const replica = replaced.find((old) => mayBeReplica(old, arrival))
     if (replica) await this.#refuseBeside(replica)
@@ -264,7 +254,7 @@ export class Registrar {
     return this.#shared.queue.run({ exclusive: [name] }, change)
   }
 
-  /** Returns false if all have ended before their turn. */
+  /** Returns false if all these registrations have ended while the change waited for its turn. */
   async #eachInTurn(
     all: readonly Indexed[],
     change: (current: Indexed) => Promise<void>,
@@ -279,7 +269,7 @@ export class Registrar {
     return (await Promise.all(changes)).includes(true)
   }
 
-  /** A drain outlives its instance, but maintenance ends with the service. */
+  /** Names the protocol, so that the cancel ends a maintenance, but not the drain of an operator. */
   #cancel({ key }: Indexed): Promise<void> {
     return this.#instances.cancelAnywhere(key, undefined, { protocol: 'consul' })
   }

@@ -12,7 +12,7 @@ import type { Registration } from './registration.ts'
 
 export interface Indexed {
   readonly key: InstanceKey
-  /** Its record is the current one. Read it before you await. */
+  /** The entry of the plane, whose record changes. Read it before you await. */
   readonly instance: ShownInstance
   readonly registration: Registration
   readonly foreign: string
@@ -39,8 +39,8 @@ export class RegistrationIndex {
     node: new MultiMap(),
     bare: new MultiMap(),
   }
-  /** By service and stored id. */
-  readonly #services = new Map<string, MultiMap<Indexed>>()
+  /** By the stored id, which has the host, so few services share one. */
+  readonly #stored = new MultiMap<Indexed>()
   #changed: Changed[] = []
 
   constructor(instances: Instances) {
@@ -54,7 +54,7 @@ export class RegistrationIndex {
     })
   }
 
-  /** Consume the results before you await. */
+  /** The set changes with the index, so read it before you await. */
   find(by: By, text: string): ReadonlySet<Indexed> {
     this.#catchUp()
     return this.#sets[by].get(by === 'node' || by === 'bare' ? text.toLowerCase() : text)
@@ -80,8 +80,8 @@ export class RegistrationIndex {
   }
 
   #at(service: string, zone: string, id: string): Indexed | undefined {
-    for (const one of this.#services.get(service)?.get(id) ?? []) {
-      if (one.key.zone === zone) return one
+    for (const one of this.#stored.get(id)) {
+      if (one.key.service === service && one.key.zone === zone) return one
     }
     return undefined
   }
@@ -89,8 +89,7 @@ export class RegistrationIndex {
   /** The plane is in the middle of a change, so the entry is indexed afterwards. */
   #note(entry: Changed): void {
     const { content } = entry.record
-    const mayMatter =
-      this.#services.has(entry.service.name) || (content && hasRegistration(content))
+    const mayMatter = this.#stored.get(entry.id).size > 0 || (content && hasRegistration(content))
     if (!mayMatter || this.#changed.push(entry) > 1) return
     queueMicrotask(() => {
       this.#catchUp()
@@ -119,22 +118,17 @@ export class RegistrationIndex {
     if (!registration) return
     const key = { env: service.env, service: service.name, zone, id }
     const indexed = { key, instance, registration, foreign }
-    const ofService = this.#services.get(service.name) ?? new MultiMap<Indexed>()
-    this.#services.set(service.name, ofService)
-    ofService.add(id, indexed)
+    this.#stored.add(id, indexed)
     for (const [by, text] of textsOf(registration)) this.#sets[by].add(text, indexed)
   }
 
   #remove(indexed: Indexed): void {
-    const { service, id } = indexed.key
-    const ofService = this.#services.get(service)
-    ofService?.delete(id, indexed)
-    if (ofService?.isEmpty === true) this.#services.delete(service)
+    this.#stored.delete(indexed.key.id, indexed)
     for (const [by, text] of textsOf(indexed.registration)) this.#sets[by].delete(text, indexed)
   }
 }
 
-/** Costs as much as the smaller set is large. */
+/** Returns the intersection, in a time that depends only on the smaller set. */
 export function inBoth(left: ReadonlySet<Indexed>, right: ReadonlySet<Indexed>): Indexed[] {
   if (left.size > right.size) return inBoth(right, left)
   const found: Indexed[] = []

@@ -27,6 +27,9 @@ export const PROXY = ''
 /** No service has this id. */
 export const NODE_ID = ''
 
+/** An optional field may also be undefined, since encoding the record drops it. */
+type Sparse<T> = { [Name in keyof T]: undefined extends T[Name] ? T[Name] | undefined : T[Name] }
+
 const Text = Type.Optional(Type.String())
 const Texts = Type.Optional(Type.Record(Type.String(), Type.String()))
 
@@ -38,7 +41,7 @@ const KeptCheck = Type.Object({
   type: Type.Optional(Type.Enum(['http', 'tcp', 'grpc', 'ttl'])),
   removeAfterMs: Type.Optional(Type.Integer()),
 })
-export type KeptCheck = Static<typeof KeptCheck>
+export type KeptCheck = Sparse<Static<typeof KeptCheck>>
 
 const Registration = Type.Object({
   /** `NODE_ID` in the registration of the node itself. */
@@ -68,7 +71,9 @@ const Registration = Type.Object({
   /** Whether a replica with this id and agent was refused. It may still send calls with the id. */
   isContested: Type.Optional(Type.Boolean()),
 })
-export type Registration = Static<typeof Registration>
+export type Registration = Sparse<Omit<Static<typeof Registration>, 'checks'>> & {
+  checks?: KeptCheck[]
+}
 
 let validator: Validator | undefined
 

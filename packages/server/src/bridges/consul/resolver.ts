@@ -33,7 +33,7 @@ export class Resolver {
     this.writable = { index, among: ({ key }) => this.rights.may('write', key) }
   }
 
-  /** For a read. Throws if the id is ambiguous. */
+  /** Returns the registration that a read means. Throws if the id is ambiguous. */
   find(asked: LocalId): Indexed | undefined {
     this.rights.demandSome('instances.list', asked.id)
     const own = this.#meant(this.writable, asked)
@@ -42,7 +42,7 @@ export class Resolver {
     return typeof meant === 'string' ? undefined : meant
   }
 
-  /** What the caller may read of the registrations of an agent. Those that it may write come last. */
+  /** The readable registrations of an agent. Those that the caller may write come last. */
   ofAgent({ name }: Agent): Indexed[] {
     this.rights.demandSome('instances.list', '')
     const all = this.#onNode({ node: name }).filter(isOfAgent).filter(this.#readable.among)
@@ -72,7 +72,7 @@ export class Resolver {
     return all.find(this.writable.among) ?? all.find(this.#readable.among)
   }
 
-  /** For a write. Throws if the id is ambiguous, or means only what the caller may not write. */
+  /** Returns the targets of a write. Throws if the id is ambiguous, or the caller may write none of them. */
   toWrite(operation: GuardedOperation, target: AskedRegistrations): Indexed[] {
     if ('node' in target) return this.#toWriteOnNode(operation, target)
     const meant = this.meantToWrite(operation, target)
@@ -111,7 +111,7 @@ export class Resolver {
     return by === undefined ? [...all] : inBoth(all, this.#index.find(by, id))
   }
 
-  /** A caller that may write the services of several teams means first what it has registered itself. */
+  /** If several registrations of the agent have the id, those of the caller's own principal come first. */
   #meant(finder: Finder, asked: LocalId): Meant {
     const owned = ownedBy(finder, asked)
     const isOwn = ({ instance }: Indexed): boolean =>

@@ -23,8 +23,9 @@ import {
   registrationIn,
 } from '../../bridges/consul/index.ts'
 import type { MaintenanceKey, NodeFields, Registration } from '../../bridges/consul/index.ts'
-import { checksOf, statusOverride } from '../../operations/index.ts'
-import type { ListenPlace, ShownInstance } from '../../operations/index.ts'
+import { checksOf, placesOf, statusOverride } from '../../operations/index.ts'
+import type { ShownInstance } from '../../operations/index.ts'
+import { DATACENTER } from '../shared/servers.ts'
 
 type Texts = Readonly<Record<string, string>>
 type Content = ShownInstance['record']['content']
@@ -72,12 +73,6 @@ export interface ConsulEntry {
   readonly Checks: readonly ConsulCheck[]
 }
 
-export interface EntryOptions {
-  readonly datacenter: string
-  /** Where an instance of another protocol listens. */
-  readonly place?: ListenPlace | undefined
-}
-
 type CheckState = Pick<ConsulCheck, 'CheckID' | 'Name' | 'Status'> & Partial<ConsulCheck>
 
 const OF_NODE = { ServiceID: '', ServiceName: '', ServiceTags: [] }
@@ -100,8 +95,8 @@ const NO_SERVICE: ConsulService = {
   EnableTagOverride: false,
 }
 
-export function entryOf(instance: ShownInstance, options: EntryOptions): ConsulEntry {
-  const registration = registrationOf(instance.id, instance.record.content, options.place)
+export function consulEntryOf(instance: ShownInstance): ConsulEntry {
+  const registration = registrationOf(instance.id, instance.record.content)
   const service = serviceOf(instance, registration)
   const own = statesOf(instance, registration, service.Service)
   const states = [
@@ -119,34 +114,26 @@ export function entryOf(instance: ShownInstance, options: EntryOptions): ConsulE
     Definition: {},
     ...state,
   }))
-  return { Node: nodeOf(registration, options.datacenter), Service: service, Checks: checks }
+  return { Node: nodeOf(registration), Service: service, Checks: checks }
 }
 
 /** The entry of a node that has no registration, but that `agent/self` names. */
-export function entryOfAgent(node: NodeFields, datacenter: string): ConsulEntry {
+export function entryOfAgent(node: NodeFields): ConsulEntry {
   const Checks = [{ Node: node.node, Notes: '', Type: '', Definition: {}, ...SERF_HEALTH }]
-  return { Node: nodeOf({ id: NODE_ID, ...node }, datacenter), Service: NO_SERVICE, Checks }
+  return { Node: nodeOf({ id: NODE_ID, ...node }), Service: NO_SERVICE, Checks }
 }
 
-export function registrationOf(id: string, content: Content, place?: ListenPlace): Registration {
-  return registrationIn(content.foreign) ?? asIf(id, place)
+/** Returns the registration of an instance, or the one that an instance of another protocol would have. */
+export function registrationOf(storedId: string, content: Content): Registration {
+  const own = registrationIn(content.foreign)
+  if (own) return own
+  const id = originalName(storedId)
+  const { host: address = '', port = 0 } = placesOf(content)[0] ?? {}
+  const checks = [{ id: `service:${id}`, type: 'ttl' } as const]
+  return { id, node: address || id, nodeAddress: address, address, port, checks }
 }
 
-/** The registration that an instance of another protocol would have. */
-function asIf(stored: string, place: ListenPlace | undefined): Registration {
-  const id = originalName(stored)
-  const address = place?.host ?? ''
-  return {
-    id,
-    node: address === '' ? id : address,
-    nodeAddress: address,
-    address,
-    port: place?.port ?? 0,
-    checks: [{ id: `service:${id}`, type: 'ttl' }],
-  }
-}
-
-function nodeOf(registration: Registration, datacenter: string): ConsulNode {
+function nodeOf(registration: Registration): ConsulNode {
   const { node, nodeAddress: address = node, nodeId = '', nodeTagged, nodeMeta } = registration
   const isAgent = registration.via !== 'catalog'
   const tagged = taggedAs(address, address)
@@ -154,7 +141,7 @@ function nodeOf(registration: Registration, datacenter: string): ConsulNode {
     ID: nodeId,
     Node: node,
     Address: address,
-    Datacenter: datacenter,
+    Datacenter: DATACENTER,
     TaggedAddresses: isAgent ? { lan: address, wan: address, ...tagged } : (nodeTagged ?? null),
     Meta: isAgent ? {} : (nodeMeta ?? null),
   }

@@ -6,6 +6,7 @@
  */
 
 import { isObject, invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 import { Memo } from '../../http/memo.ts'
 import { refusal } from '../../http/problem.ts'
 import { durationMsOf } from './durations.ts'
@@ -25,11 +26,9 @@ interface Field {
 export function jsonIn(body: unknown): unknown {
   const text = Buffer.isBuffer(body) ? body.toString() : ''
   if (text.trim() === '') return undefined
-  try {
-    return JSON.parse(text)
-  } catch {
-    throw refusal('invalid_json', 'Request decode failed: the body is not JSON.')
-  }
+  const value = tryJson(text)
+  if (value !== undefined) return value
+  throw refusal('invalid_json', 'Request decode failed: the body is not JSON.')
 }
 
 /** Each method returns undefined for a field that is not set, and throws `invalid_argument` for another type. */

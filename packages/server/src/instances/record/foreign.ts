@@ -7,6 +7,7 @@
  */
 
 import type { Protocol } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 
 export function foreignFact(protocol: Protocol, fields: object): string {
   return `${protocol} ${JSON.stringify(fields)}`
@@ -22,14 +23,10 @@ export function foreignFields(
   fact: string,
 ): Readonly<Record<string, unknown>> | undefined {
   if (!isForeignOf(protocol, fact)) return undefined
-  try {
-    return JSON.parse(fact.slice(protocol.length + 1)) as Record<string, unknown>
-  } catch {
-    return undefined
-  }
+  return tryJson(fact.slice(protocol.length + 1)) as Record<string, unknown> | undefined
 }
 
-/** A quick test, which saves decoding most facts. False if the fact has no such field at any depth. */
+/** Saves decoding most facts. If it is false, the name of no field starts with `nameStart`. */
 export function mayHaveField(fact: string, nameStart: string): boolean {
   return fact.includes(nameStart)
 }

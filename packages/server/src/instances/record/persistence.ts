@@ -37,9 +37,9 @@ export interface CheckState {
 interface NodeCheck {
   readonly node: string
   readonly kind: InstanceCheck['kind']
-  readonly name?: string
-  readonly notes?: string
-  readonly type?: string
+  readonly name?: string | undefined
+  readonly notes?: string | undefined
+  readonly type?: string | undefined
 }
 
 export interface Persistence {

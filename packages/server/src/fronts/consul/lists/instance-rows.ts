@@ -7,15 +7,9 @@
 
 import { hash } from 'node:crypto'
 import { NODE_ID, type NodeFields } from '../../../bridges/consul/index.ts'
-import { placesOf, wallMsOf, type ShownInstance } from '../../../operations/index.ts'
-import {
-  entryOf,
-  entryOfAgent,
-  registrationOf,
-  type ConsulCheck,
-  type ConsulEntry,
-} from '../entry.ts'
-import { DATACENTER } from '../../shared/servers.ts'
+import { wallMsOf, type ShownInstance } from '../../../operations/index.ts'
+import { consulEntryOf, entryOfAgent, registrationOf } from '../entry.ts'
+import type { ConsulCheck, ConsulEntry } from '../entry.ts'
 
 /** An item of a list. */
 export interface ListRow {
@@ -34,34 +28,28 @@ const NODE_INDEXES = { CreateIndex: 1, ModifyIndex: 1 }
 const NO_PROXY = { MeshGateway: {}, Expose: {} }
 const NO_MESH = { Proxy: NO_PROXY, Connect: {} }
 
-interface Placement extends Pick<InstanceRows, 'zone' | 'rank'> {
+interface Placement {
+  readonly zone: string
+  /** Among the registrations that describe one node, the lowest decides: the node's own, or the oldest. */
+  readonly rank: number
   /** Distinguishes instances with the same node and id. */
   readonly key: string
   readonly indexes: typeof NODE_INDEXES
 }
 
 export class InstanceRows {
-  readonly zone: string
   readonly entry: ConsulEntry
-  /** Among the registrations that describe one node, the lowest decides: the node's own, or the oldest. */
-  readonly rank: number
-  readonly #key: string
-  readonly #indexes: typeof NODE_INDEXES
+  readonly placement: Placement
 
-  private constructor(entry: ConsulEntry, { zone, rank, key, indexes }: Placement) {
+  private constructor(entry: ConsulEntry, placement: Placement) {
     this.entry = entry
-    this.zone = zone
-    this.rank = rank
-    this.#key = key
-    this.#indexes = indexes
+    this.placement = placement
   }
 
   /** `record` is a current or an earlier one of the instance. */
   static of(instance: ShownInstance, record: ShownInstance['record']): InstanceRows {
     const { zone, id, service } = instance
-    const [place] = placesOf(record.content)
-    const then = { service, zone, id, record, revision: 0, heldSinceMs: 0 }
-    const entry = entryOf(then, { datacenter: DATACENTER, place })
+    const entry = consulEntryOf({ service, zone, id, record, revision: 0, heldSinceMs: 0 })
     const { registeredAtMs, contentVersion } = record.content
     const overriddenAtMs = record.override ? wallMsOf(record.override.over) : 0
     const indexes = {
@@ -76,7 +64,7 @@ export class InstanceRows {
   /** A node that has no registration. Any registration on it decides in its place. */
   static ofAgent(node: NodeFields, zone: string): InstanceRows {
     const placement = { zone, rank: Number.MAX_SAFE_INTEGER, key: '', indexes: NODE_INDEXES }
-    return new InstanceRows(entryOfAgent(node, DATACENTER), placement)
+    return new InstanceRows(entryOfAgent(node), placement)
   }
 
   get isNode(): boolean {
@@ -114,7 +102,7 @@ export class InstanceRows {
   }
 
   get service(): object {
-    return Object.assign(joined(this.entry.Service, NO_MESH), this.#indexes)
+    return Object.assign(joined(this.entry.Service, NO_MESH), this.placement.indexes)
   }
 
   /** The form of `/v1/catalog/service`. */
@@ -139,23 +127,24 @@ export class InstanceRows {
       ServiceEnableTagOverride: Service.EnableTagOverride,
       ServiceProxy: NO_PROXY,
       ServiceConnect: {},
-      ...this.#indexes,
+      ...this.placement.indexes,
     }
   }
 
   #indexed(check: ConsulCheck): object {
-    return joined(check, check.ServiceID === '' ? NODE_INDEXES : this.#indexes)
+    return joined(check, check.ServiceID === '' ? NODE_INDEXES : this.placement.indexes)
   }
 
   #row(id: string, value: object, isOfNode: boolean = false): ListRow {
-    const key = `${this.entry.Node.Node}\0${id}`.toLowerCase() + (isOfNode ? '' : this.#key)
+    const { entry, placement } = this
+    const key = `${entry.Node.Node}\0${id}`.toLowerCase() + (isOfNode ? '' : placement.key)
     return { key, json: JSON.stringify(value), of: this }
   }
 }
 
 /** Returns the name of the node in lower case, without making the whole entry. */
 export function nodeNameOf({ id }: ShownInstance, { content }: ShownInstance['record']): string {
-  return registrationOf(id, content, placesOf(content)[0]).node.toLowerCase()
+  return registrationOf(id, content).node.toLowerCase()
 }
 
 /**

@@ -191,8 +191,8 @@ export class ListForm {
   kept({ key, json, unsent = '', of }: ListRow, count: number): KeptRow {
     const placed = this.#near === '' ? undefined : of
     const isNear = placed?.entry.Node.Node.toLowerCase() === this.#near
-    const zone = placed?.zone ?? ''
-    return { key, rank: of?.rank ?? 0, json, unsent, zone, isNear, count, hash: 0 }
+    const zone = placed?.placement.zone ?? ''
+    return { key, rank: of?.placement.rank ?? 0, json, unsent, zone, isNear, count, hash: 0 }
   }
 
   /** Takes ordered rows. `zone` is that of the node of `near`, if the list has it. */

@@ -17,7 +17,7 @@ import {
   type Indexed,
 } from '../../../bridges/consul/index.ts'
 import { digestOf } from '../../../security/index.ts'
-import { DATACENTER } from '../../shared/servers.ts'
+import { fixedInstance } from '../../shared/answers/present-instance.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
 import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
 import { jsonListPieces } from '../../shared/answers/long-text.ts'
@@ -25,7 +25,7 @@ import { ownAnswer } from '../../shared/answers/shared-body.ts'
 import type { WithId } from './agent-routes.ts'
 import { agentOf } from '../agent.ts'
 import { textAnswer, unsupported } from '../answers.ts'
-import { entryOf, type ConsulCheck, type ConsulEntry } from '../entry.ts'
+import { consulEntryOf, type ConsulCheck, type ConsulEntry } from '../entry.ts'
 import { compileFilter } from '../filter.ts'
 import { HIDDEN, type ConsulOptions } from '../options.ts'
 import { Query } from '../query.ts'
@@ -151,7 +151,7 @@ function worstOf(found: readonly Aggregated[]): Aggregated {
 function entryById({ request, resolver }: Read): ConsulEntry | undefined {
   const asked = { agent: agentOf(request), by: 'id', id: request.params['*'] } as const
   const found = resolver.find(asked)
-  return found && entryOf(found.instance, { datacenter: DATACENTER })
+  return found && consulEntryOf(found.instance)
 }
 
 function ownOf({ request, resolver }: Read): Indexed[] {
@@ -164,11 +164,8 @@ function servicesOf(read: Read): Indexed[] {
 
 /** Presents the registrations as they are now, also if they change between two slices. */
 function* forEachEntry(all: readonly Indexed[], act: (entry: ConsulEntry) => void): Steps {
-  const fixed = all.map(({ instance: { service, zone, id, record, revision, heldSinceMs } }) => {
-    return { service, zone, id, record, revision, heldSinceMs }
-  })
-  for (const instance of fixed) {
-    act(entryOf(instance, { datacenter: DATACENTER }))
+  for (const instance of all.map((one) => fixedInstance(one.instance))) {
+    act(consulEntryOf(instance))
     yield ENTRY_STEPS
   }
 }

@@ -45,14 +45,15 @@ export function checkIn(fields: BodyFields, defaultId: string): WantedCheck | un
   const firstStatus = statusIn(fields)
   const { type, called, removeAfterMs } = settingsIn(fields)
   const ttlMs = fields.durationMs('TTL') ?? 0
-  const kept = { id, name: textIn(fields, 'Name'), notes: textIn(fields, 'Notes'), removeAfterMs }
+  const [name, notes] = [textIn(fields, 'Name'), textIn(fields, 'Notes')]
+  const kept = { id, name, notes, type: type ?? 'ttl', removeAfterMs }
   fields.refuseUnread()
   if (called && ttlMs > 0) throw invalidCheck('Interval and TTL cannot both be specified')
   if (called?.intervalMs === 0) throw invalidCheck('Interval must be > 0 for HTTP, TCP and gRPC')
   const first = firstStatus && { firstStatus }
-  if (called) return { kept: keptOf(kept, type), called: { ...called, key: id, ...first } }
-  if (ttlMs > 0) return { kept: keptOf(kept, 'ttl'), reported: { key: id, ttlMs, ...first } }
-  if (isEmpty([kept.name, kept.notes, removeAfterMs, firstStatus])) return undefined
+  if (called) return { kept, called: { ...called, key: id, ...first } }
+  if (ttlMs > 0) return { kept, reported: { key: id, ttlMs, ...first } }
+  if (isEmpty([name, notes, removeAfterMs, firstStatus])) return undefined
   throw invalidCheck('TTL must be > 0 for TTL checks, or set HTTP, TCP or GRPC')
 }
 
@@ -64,7 +65,7 @@ export function catalogCheckIn(fields: BodyFields): WantedCheck {
   const firstStatus = statusIn(fields) ?? 'critical'
   const definition = fields.object('Definition')
   const { type, called, removeAfterMs } = definition ? settingsIn(definition) : NO_SETTINGS
-  const kept = keptOf({ id, name: name ?? '', notes: textIn(fields, 'Notes'), removeAfterMs }, type)
+  const kept = { id, name: name ?? '', notes: textIn(fields, 'Notes'), type, removeAfterMs }
   if (!called) {
     const result = { status: firstStatus, note: fields.text('Output') ?? '' }
     return { kept, reported: { key: id, firstStatus }, result }
@@ -88,13 +89,6 @@ interface Settings {
   readonly type?: KeptCheck['type']
   readonly called?: CalledCheck
   readonly removeAfterMs?: number | undefined
-}
-
-interface Described {
-  readonly id: string
-  readonly name: string | undefined
-  readonly notes: string | undefined
-  readonly removeAfterMs: number | undefined
 }
 
 const NO_SETTINGS: Settings = {}
@@ -164,14 +158,4 @@ function headersIn(header: unknown): [string, string][] {
     if (!Array.isArray(values) || values.some((value) => typeof value !== 'string')) throw wrong()
     return values.map((value: string): [string, string] => [name, value])
   })
-}
-
-function keptOf({ id, name, notes, removeAfterMs }: Described, type: KeptCheck['type']): KeptCheck {
-  return {
-    id,
-    ...(name !== undefined && { name }),
-    ...(notes !== undefined && { notes }),
-    ...(type && { type }),
-    ...(removeAfterMs && { removeAfterMs }),
-  }
 }

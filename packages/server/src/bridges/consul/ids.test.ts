@@ -1,7 +1,7 @@
 import { afterAll, beforeEach, describe, expect, test } from 'vitest'
-import { setUpConsulAgent, spring } from '../../../testing/consul-agent-harness.ts'
-import { meantByOther } from '../../../bridges/consul/ids.ts'
-import { RegistrationIndex } from '../../../bridges/consul/registration-index.ts'
+import { setUpConsulAgent, spring } from '../../testing/consul-agent-harness.ts'
+import { meantByOther } from './ids.ts'
+import { RegistrationIndex } from './registration-index.ts'
 
 const t = await setUpConsulAgent({
   limits: { changeRingSize: 16 },
