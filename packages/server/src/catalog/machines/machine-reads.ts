@@ -126,7 +126,10 @@ export class MachineReads {
     }
   }
 
-  #primaryRows(rows: readonly ResourceRow[], viewer: PathRights | undefined): readonly ResourceRow[] {
+  #primaryRows(
+    rows: readonly ResourceRow[],
+    viewer: PathRights | undefined,
+  ): readonly ResourceRow[] {
     const places = rows.map((row) => ({ row, nsId: row.nsId, hostname: hostnameOf(row) }))
     return this.#primary(places, viewer).map(({ row }) => row)
   }
