@@ -52,10 +52,10 @@ test('notes the use of a token of the file', () => {
   expect(note.mock.calls).toEqual([[tokenHash, 'use', address]])
 })
 
-test.each([
+test.for<[string, string | undefined, string, object]>([
   ['named', address, 'The token "ci"', { address, token: 'ci' }],
   ['dated', undefined, 'This token', {}],
-])('refuses the expired token %s from %s, and notes that', (token, from, which, details) => {
+])('refuses the expired token %s from %s, and notes that', ([token, from, which, details]) => {
   const { clock, call, note } = setUp()
   clock.advanceNow(1)
   expect(

@@ -79,7 +79,8 @@ export function createAuthorize(token: string | undefined, options: AccessOption
     if (authorizationHeader === undefined) {
       const caller = list && withoutToken(list, certificateNames, address)
       if (caller) return caller
-      if (isConsulProbe(credentials)) return at(address, CALLERS.anonymous)
+      if (credentials.method === 'GET' && CONSUL_PROBES.has(credentials.path))
+        return at(address, CALLERS.anonymous)
     }
     // The cache of verified tokens comes first, since `bearerToken` reads every character of a long JWT.
     const bearer = list && issued?.callerOf(afterScheme(authorizationHeader), list, address)
@@ -175,10 +176,6 @@ function isOpen({ method, path }: Credentials): boolean {
   if (HEALTH_PATHS.has(path) || (method === 'OPTIONS' && path === '/')) return true
   if (method === 'POST' && path === SIGN_IN) return true
   return (method === 'GET' || method === 'HEAD') && (path === ISSUERS || FILES.test(path))
-}
-
-function isConsulProbe({ method, path }: Credentials): boolean {
-  return method === 'GET' && CONSUL_PROBES.has(path)
 }
 
 /** Always compares as many bytes as the token has, so that the time reveals nothing about it. */

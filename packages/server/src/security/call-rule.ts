@@ -42,9 +42,9 @@ const NEVER = networksOf([
   'ff00::/8',
   '64:ff9b::a9fe:0/112',
   'fd00:ec2::254',
+  // `::` and the obsolete form of IPv4 in IPv6. `refusal` exempts `::1`, which is loopback.
+  '::/96',
 ])
-/** Contains `::` and the obsolete form of IPv4 in IPv6, which are refused, and `::1`, which is loopback. */
-const LOW_IPV6 = networksOf(['::/96'])
 
 /** Returns the address of a client, or undefined if its request has passed a proxy. */
 export function directAddress(
@@ -83,7 +83,7 @@ export class CallRule {
   refusal(origin: CallOrigin, address: string, port: number): string | undefined {
     const ip = plain(address)
     if (ip === undefined) return `${address} is no IP address`
-    if (!isLoopback(ip) && (NEVER.find(ip) ?? LOW_IPV6.find(ip))) {
+    if (!isLoopback(ip) && NEVER.find(ip)) {
       return `${ip} is a link-local, unspecified, multicast or metadata address, which --call-networks cannot allow`
     }
     if (this.#isRegistry(ip, port)) {

@@ -11,12 +11,12 @@ test.each([
   expect(BUILT_IN_POLICIES.get(policy)?.rules).toEqual(rules)
 })
 
-test.each([
+test.for([
   ['root', 'root', 'token', true],
   ['node', 'node', 'secret', true],
   ['anyone', 'anonymous', 'nothing', true],
   ['anonymous', 'anonymous', 'nothing', false],
-] as const)('the caller %s is %s by %s, and has rights: %s', (name, principal, by, isAll) => {
+] as const)('the caller %s is %s by %s, and has rights: %s', ([name, principal, by, isAll]) => {
   expect(CALLERS[name]).toMatchObject({ principal, by, rights: { isAll, isNone: !isAll } })
 })
 

@@ -415,11 +415,11 @@ test('a missing instance returns when a full node has room again', async () => {
   expect(it.ids()).toEqual(['a'])
 })
 
-test.each<[string, Meanwhile, boolean, version: string | undefined]>([
+test.for<[string, Meanwhile, boolean, version: string | undefined]>([
   ['it closes', () => {}, false, undefined],
   ['a third has registered', (_, third) => third.register(['a'], { version: '3' }), true, '3'],
   ['the node has stopped', (it) => start(it.connected)[Symbol.asyncDispose](), true, '2'],
-])('an earlier connection does not take over if %s', async (_, meanwhile, isAlive, version) => {
+])('an earlier connection does not take over if %s', async ([, meanwhile, isAlive, version]) => {
   const it = setUp()
   const questions = questionsTo(it.connect().register(['a'], { version: '1' }))
   it.connect().register(['a'], { version: '2' }).close()

@@ -9,7 +9,7 @@ import { LIMITS, RegistryError } from '@rollcall/protocol'
 import { createLocalJWKSet, decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose'
 import type { JWTPayload, JWTVerifyOptions } from 'jose'
 import { isPrintable, subjectNamesOf, type Issuer, type Verified } from '../../security/index.ts'
-import type { KeySet } from './key-set.ts'
+import type { KeySet } from './published-keys.ts'
 
 interface Checking {
   readonly issuer: Issuer

@@ -9,13 +9,11 @@ import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { invalidArgument, isLoopback, RegistryError } from '@rollcall/protocol'
 import { isError, LinkedSignal, reasonOf, tryJson, type Clock } from '@rollcall/runtime'
-import { isProtectedUrl, type SignIn } from '../../security/index.ts'
-import { keySetOf, type KeySet } from './key-set.ts'
+import { isProtectedUrl } from '../../security/index.ts'
+import { keySetOf, type DiscoveryDocument, type KeySet } from './published-keys.ts'
 
 /** Kubernetes refuses a request for its keys that accepts only JSON. */
 const ACCEPT = 'application/json, application/jwk-set+json'
-
-export type DiscoveryDocument = NonNullable<SignIn['metadata']>
 
 export interface FetchOptions {
   readonly clock: Clock

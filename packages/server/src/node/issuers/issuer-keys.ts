@@ -11,8 +11,7 @@ import type { Actor, Clock, Logger, Reloads } from '@rollcall/runtime'
 import { FollowedFiles } from '@rollcall/runtime/files'
 import type { Issuer } from '../../security/index.ts'
 import { discover, fetchKeys } from './discovery.ts'
-import { KeptKeys, type PublishedKeys } from './kept-keys.ts'
-import { keySetOf, type KeySet } from './key-set.ts'
+import { KeptKeys, keySetOf, type KeySet, type PublishedKeys } from './published-keys.ts'
 
 export interface IssuerKeysOptions {
   /** The path in `keys` is absolute. */

@@ -10,10 +10,8 @@ import { LinkedSignal, untilAborted, type Actor } from '@rollcall/runtime'
 import { IssuedTokens } from '../../security/index.ts'
 import type { AccessList, Issuer, SignIn, Verified } from '../../security/index.ts'
 import type * as Checks from './check-token.ts'
-import { groupPathRisks } from './group-paths.ts'
 import { IssuerKeys, type IssuerKeysOptions } from './issuer-keys.ts'
-import type { PublishedKeys } from './kept-keys.ts'
-import { withdrawnIds } from './key-set.ts'
+import { withdrawnIds, type PublishedKeys } from './published-keys.ts'
 import { CheckQueue } from './check-queue.ts'
 
 export interface IssuersOptions extends Omit<IssuerKeysOptions, 'issuer' | 'onChange'> {
@@ -27,12 +25,13 @@ export interface IssuersOptions extends Omit<IssuerKeysOptions, 'issuer' | 'onCh
 const SWEEP_EVERY_MS = 60_000
 /** How many tokens with an unknown key may wait while their issuer is asked for its keys. */
 const LOOKING_MAX = 2_000
+const KEYCLOAK = /\/realms\/[^/]+$/
 
 export class Issuers implements Actor {
   readonly tokens: IssuedTokens
   readonly #options: IssuersOptions
   /** By the JSON of the entry in the file. */
-  readonly #followed = new Map<string, { readonly keys: IssuerKeys; stop(): void }>()
+  readonly #followed = new Map<string, { readonly keys: IssuerKeys; stop: LinkedSignal }>()
   readonly #listeners: (() => void)[] = []
   readonly #checkQueue = new CheckQueue()
   #checks: Promise<typeof Checks> | undefined
@@ -81,7 +80,7 @@ export class Issuers implements Actor {
     using running = new LinkedSignal(signal)
     const runs = new Set<Promise<void>>()
     const failures: unknown[] = []
-    const follow = (keys: IssuerKeys): (() => void) => {
+    const follow = (keys: IssuerKeys): LinkedSignal => {
       const own = new LinkedSignal(running.signal)
       const run = Promise.all([keys.run(own.signal), this.#loadChecks()])
         .then(undefined, (error: unknown) => {
@@ -93,9 +92,7 @@ export class Issuers implements Actor {
           runs.delete(run)
         })
       runs.add(run)
-      return () => {
-        own.abort()
-      }
+      return own
     }
     this.#update(follow)
     this.#options.access?.onChange(() => {
@@ -137,7 +134,7 @@ export class Issuers implements Actor {
     return this.#checks
   }
 
-  #update(follow: (keys: IssuerKeys) => () => void): void {
+  #update(follow: (keys: IssuerKeys) => LinkedSignal): void {
     const list = this.#options.access?.current
     if (!list) return
     this.#risksOfFile = groupPathRisks(list)
@@ -146,7 +143,7 @@ export class Issuers implements Actor {
     const wanted = new Map(list.issuers.map((issuer) => [JSON.stringify(issuer), issuer]))
     for (const [text, followed] of this.#followed) {
       if (wanted.has(text)) continue
-      followed.stop()
+      followed.stop.abort()
       this.#followed.delete(text)
       this.tokens.forget(({ issuer }) => issuer === followed.keys.issuer.name)
     }
@@ -207,4 +204,24 @@ function unknownKey(sources: readonly IssuerKeys[]): RegistryError {
     : 'if the key is new, ask an operator to add it to the file of keys'
   const message = `The token is signed with a key that the issuer ${names} does not publish; ${remedy}.`
   return new RegistryError('unauthenticated', message)
+}
+
+/**
+ * Returns a sentence for each Keycloak whose groups the file names without their path. Such an entry
+ * works only while tokens omit the paths, and then it also matches `/hr/payments` for `/payments`. The
+ * token does not show which group was meant, so a node can only report the entry.
+ */
+function groupPathRisks({ issuers, principals }: AccessList): string[] {
+  const rules = [...principals.values()].flatMap(({ claims }) => claims)
+  return issuers
+    .filter(({ url }) => KEYCLOAK.test(url))
+    .flatMap(({ name }) => {
+      const groups = rules
+        .flatMap(({ issuer, claims }) => (issuer === name ? claims : []))
+        .flatMap(([path, value]) => (path.join('.') === 'groups' ? value : []))
+      const [first, ...others] = new Set(groups.filter((group) => !group.startsWith('/')))
+      if (first === undefined) return []
+      const more = others.length > 0 ? ` and ${others.length} more` : ''
+      return `The access file names the group "${first}"${more} of the issuer "${name}" without a path, so a subgroup of the same name in Keycloak gets its rights; turn on "Full group path" in the mapper of the client, and write the path, such as "/${first}".`
+    })
 }

@@ -112,10 +112,9 @@ export class IssuedTokens {
     this.#remove(key)
     this.#entries.set(key, entry)
     this.#characters += entry.token.length
-    if (this.#characters <= CHARACTERS_MAX) return
     for (const oldest of this.#entries.keys()) {
-      this.#remove(oldest)
       if (this.#characters <= CHARACTERS_MAX) return
+      this.#remove(oldest)
     }
   }
 

@@ -34,22 +34,22 @@ test.each([
   expect(clientNamesOf(certificate as Partial<PeerCertificate>)).toEqual(names)
 })
 
-test.each([
+test.for<[string, string[], now: number, end: number]>([
   ['alone', [leaf], 2030, 2050],
   ['with an authority that expires earlier', [leaf, middle, root.ca], 2030, 2040],
   ['with an authority that has just expired', [leaf, middle, stranger.ca], 2025, 2050],
   ['that has expired itself', [leaf, middle], 2060, 2050],
-])('finds the end of a certificate %s', (_, pems, now, end) => {
+])('finds the end of a certificate %s', ([, pems, now, end]) => {
   expect(endOfChain(chain(...pems), Date.UTC(now, 0))).toBe(Date.UTC(end, 0))
 })
 
-test.each([
+test.for<[string, chain: string[], trusted: string[], boolean]>([
   ['its root', [leaf, middle], [stranger.ca, root.ca], true],
   ['its intermediate authority', [leaf], [middle], true],
   ['its root, if the link between them is missing', [leaf], [root.ca], false],
   ['another root of the same name', [leaf, middle, root.ca], [stranger.ca], false],
   ['a root that its chain names without a signature', [leaf, stranger.ca], [stranger.ca], false],
-])('checks a certificate against %s', (_, pems, authorities, isIssued) => {
+])('checks a certificate against %s', ([, pems, authorities, isIssued]) => {
   const trusted = authorities.map((pem) => new X509Certificate(pem))
   expect(isIssuedBy(chain(...pems), trusted)).toBe(isIssued)
 })

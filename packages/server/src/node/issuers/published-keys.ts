@@ -1,22 +1,48 @@
 /**
- * The last keys and the discovery document of an issuer on disk, for a start while it is down.
+ * What an issuer publishes: its keys, as a JWKS document has them, and its discovery document.
  *
  * @module
  */
 
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { RegistryError } from '@rollcall/protocol'
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { isSystemError, Serial, tryJson } from '@rollcall/runtime'
-import { digestOf, type Issuer } from '../../security/index.ts'
-import type { DiscoveryDocument } from './discovery.ts'
-import { keySetOf, type KeySet } from './key-set.ts'
+import type { JWK } from 'jose'
+import { digestOf, type Issuer, type SignIn } from '../../security/index.ts'
+
+export type KeySet = readonly JWK[]
+export type DiscoveryDocument = NonNullable<SignIn['metadata']>
 
 export interface PublishedKeys {
   readonly keys: KeySet
   readonly metadata: DiscoveryDocument | undefined
 }
 
+const KEYS_MAX = 256
+const ASYMMETRIC: ReadonlySet<unknown> = new Set(['RSA', 'EC', 'OKP'])
+
+/** Throws `invalid_argument`. An empty set is more likely a fault than the wish to refuse everybody. */
+export function keySetOf(document: unknown, source: string): KeySet {
+  const listed = (document as { readonly keys?: unknown } | null | undefined)?.keys
+  const keys = (Array.isArray(listed) ? (listed as (JWK | null)[]) : []).filter((key): key is JWK =>
+    ASYMMETRIC.has(key?.kty),
+  )
+  if (keys.length === 0)
+    throw invalidArgument(`${source} is no JWKS with a key of the type RSA, EC or OKP.`)
+  if (keys.length > KEYS_MAX) throw invalidArgument(`${source} has more than ${KEYS_MAX} keys.`)
+  if (keys.some(({ d }) => d !== undefined))
+    throw invalidArgument(`${source} has a private key; publish only the public ones.`)
+  return keys
+}
+
+/** Returns the ids of the keys that a later set lacks or has replaced. */
+export function withdrawnIds(earlier: KeySet, later: KeySet): Set<string | undefined> {
+  const kept = new Set(later.map((key) => JSON.stringify(key)))
+  return new Set(earlier.filter((key) => !kept.has(JSON.stringify(key))).map(({ kid }) => kid))
+}
+
+/** A copy in the data folder, with which a node can start while the issuer is down. */
 export class KeptKeys {
   /** Why the last write has failed. */
   problem: string | undefined
