@@ -57,31 +57,39 @@ const COMMON = {
   deps: { interopDefault: false },
 }
 
+/** `npm run mutate` runs them too. */
+export const UNIT_TESTS = {
+  ...fromSource,
+  plugins: [plainExports],
+  test: {
+    ...COMMON,
+    name: 'unit',
+    // The slowest takes 6 s. A wait gives up before its test, and says what it waited for.
+    testTimeout: 60_000,
+    hookTimeout: 60_000,
+    env: { TEST_WAIT_MS: '40000' },
+    include: [
+      'packages/*/src/**/*.test.ts',
+      'scripts/**/*.test.ts',
+      'bench/src/**/*.test.ts',
+      'tests/src/{robustness/validation,robustness/operator,soak}/**/*.test.ts',
+    ],
+    exclude: [...OMITTED, '**/*.etcd.test.ts'],
+  },
+}
+
 export default defineConfig({
   test: {
     // By default a machine of two cores gets one.
     maxWorkers: '100%',
     sequence: { sequencer: LongFirst },
+    coverage: {
+      include: ['packages/*/src/**/*.{ts,tsx}'],
+      exclude: ['**/testing/**'],
+      reporter: ['text-summary', 'html'],
+    },
     projects: [
-      {
-        ...fromSource,
-        plugins: [plainExports],
-        test: {
-          ...COMMON,
-          name: 'unit',
-          // The slowest takes 6 s. A wait gives up before its test, and says what it waited for.
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
-          env: { TEST_WAIT_MS: '40000' },
-          include: [
-            'packages/*/src/**/*.test.ts',
-            'scripts/**/*.test.ts',
-            'bench/src/**/*.test.ts',
-            'tests/src/{robustness/validation,robustness/operator,soak}/**/*.test.ts',
-          ],
-          exclude: [...OMITTED, '**/*.etcd.test.ts'],
-        },
-      },
+      UNIT_TESTS,
       {
         ...fromSource,
         plugins: [plainExports],

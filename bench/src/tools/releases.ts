@@ -23,6 +23,7 @@ const run = promisify(execFile)
 export type Release = keyof typeof COMMITS
 
 export const LAST_RELEASE = Object.keys(COMMITS).at(-1) as Release
+export const LAST_RELEASE_COMMIT: string = COMMITS[LAST_RELEASE]
 
 /** Returns the path of the `rollcall` command of a release. The first call builds it, which takes a minute. */
 export async function commandOf(release: Release, note: (line: string) => void): Promise<string> {

@@ -1,0 +1,93 @@
+/**
+ * Chooses the tests for each mutant. Nearly every test of the server reaches the check of a right,
+ * so all of them for each mutant would take days. A mutant gets the most promising tests, for a
+ * limited time. This can only lower the score: a killed mutant has really failed a test.
+ *
+ * @module
+ */
+
+import type { Mutant, MutatedFile } from './mutants.ts'
+import type { MeasuredTest, Trials } from './trials.ts'
+
+/** The test file that has killed each mutant of a source file, by the index of the mutant. */
+export type Killers = Record<number, string>
+
+/** A mutant gets no further test file when those that it has survived took this long. */
+const TESTS_PER_MUTANT_MS = 2000
+/** About what it costs to start a test file. */
+const START_MS = 150
+
+export class Hunt {
+  /** The ids of the mutants that some test has reached. */
+  readonly reached = new Set<string>()
+  readonly #trials: Trials
+  readonly #warn: (line: string) => void
+  readonly #measured = new Map<string, readonly MeasuredTest[]>()
+
+  constructor(trials: Trials, warn: (line: string) => void) {
+    this.#trials = trials
+    this.#warn = warn
+  }
+
+  /** Tries the test files on the mutants that have no killer. Returns the earlier and new killers. */
+  async run(file: MutatedFile, testFiles: readonly string[], earlier: Killers): Promise<Killers> {
+    if (file.mutants.every((_, index) => index in earlier)) return earlier
+    const reach = new Map<string, number>()
+    for (const testFile of testFiles) {
+      const tests = await this.#measure(testFile)
+      const reached = file.mutants.filter(({ id }) => tests.some(({ hits }) => id in hits))
+      reach.set(testFile, reached.length + (isNamedAfter(testFile, file) ? 1e6 : 0))
+    }
+    const killers = { ...earlier }
+    const rank = (testFile: string): number =>
+      (reach.get(testFile) ?? 0) + 10 * Object.values(killers).filter((k) => k === testFile).length
+    for (const [index, mutant] of file.mutants.entries()) {
+      if (index in killers) continue
+      const ranked = testFiles.toSorted((left, right) => rank(right) - rank(left))
+      const killer = await this.#findKiller(file, mutant, ranked)
+      if (killer !== undefined) killers[index] = killer
+    }
+    return (await this.#stillPass(killers, earlier)) ? killers : earlier
+  }
+
+  async #measure(testFile: string): Promise<readonly MeasuredTest[]> {
+    const known = this.#measured.get(testFile)
+    if (known !== undefined) return known
+    const tests = await this.#trials.measure(testFile)
+    if (tests === undefined) this.#warn(`${testFile} fails without a mutant, and is not used.`)
+    this.#measured.set(testFile, tests ?? [])
+    return tests ?? []
+  }
+
+  async #findKiller(
+    { path }: MutatedFile,
+    mutant: Mutant,
+    testFiles: readonly string[],
+  ): Promise<string | undefined> {
+    const actsAtLoad = this.#trials.actsAtLoad(mutant)
+    let spentMs = 0
+    for (const testFile of testFiles) {
+      const all = await this.#measure(testFile)
+      const tests = actsAtLoad ? all : all.filter(({ hits }) => mutant.id in hits)
+      if (tests.length === 0) continue
+      this.reached.add(mutant.id)
+      if (await this.#trials.kills({ path, mutant }, testFile, tests)) return testFile
+      spentMs += tests.reduce((sum, test) => sum + test.durationMs, START_MS * (actsAtLoad ? 3 : 1))
+      if (spentMs > TESTS_PER_MUTANT_MS) break
+    }
+    return undefined
+  }
+
+  /** A mutant may have damaged the worker, so that later tests failed whatever their mutant was. */
+  async #stillPass(killers: Killers, earlier: Killers): Promise<boolean> {
+    const added = Object.entries(killers).filter(([index]) => !(index in earlier))
+    const last = added.at(-1)?.[1]
+    if (last === undefined || (await this.#trials.measure(last)) !== undefined) return true
+    this.#warn(`${last} now fails without a mutant, so the last results do not count.`)
+    return false
+  }
+}
+
+function isNamedAfter(testFile: string, { path }: MutatedFile): boolean {
+  return testFile.startsWith(path.replace(/tsx?$/, ''))
+}
