@@ -4,7 +4,7 @@
  * @module
  */
 
-import { checksText } from '@rollcall/protocol'
+import { checksText, inBrackets } from '@rollcall/protocol'
 import { reasonOf, type NamespaceRules } from './namespace-rules.ts'
 import { oneLine } from './plain-text.ts'
 import { take, type Naming, type Survey, type Taken } from './registrations.ts'
@@ -43,7 +43,7 @@ function rowOf({ socket, rule, service }: Taken): string[] {
   const inside =
     container && `container ${container.name ?? container.id.slice(0, SHORT_ID_LENGTH)}`
   return [
-    `${address.includes(':') ? `[${address}]` : address}:${port}`,
+    `${inBrackets(address)}:${port}`,
     String(pid),
     [...new Set([executable ?? name, name, application])].join(','),
     user,

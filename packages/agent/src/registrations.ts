@@ -9,6 +9,7 @@ import type { Registration } from '@rollcall/client'
 import {
   CHECKS_METADATA_KEY,
   checksText,
+  inBrackets,
   isLoopback,
   LIMITS,
   MACHINE_SERVICE,
@@ -188,7 +189,7 @@ function hostsOf(bound: readonly string[], ofMachine: readonly string[]): string
 }
 
 function addressOf(scheme: string, host: string, port: number): string {
-  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`
+  return `${scheme}://${inBrackets(host)}:${port}`
 }
 
 function listed(items: readonly string[]): string {

@@ -8,25 +8,18 @@
 import { hostname as systemHostname } from 'node:os'
 import { Prober } from '@rollcall/checks'
 import { Registrar, RollcallClient, type TlsOptions } from '@rollcall/client'
-import {
-  Backoff,
-  silentLog,
-  systemClock,
-  systemRandom,
-  together,
-  untilAborted,
-  type Clock,
-  type Logger,
-  type Random,
-  type Reloads,
-} from '@rollcall/runtime'
+import { parseRuleFile, type AgentRule } from '@rollcall/protocol/agent-rules'
+import { decodeYaml } from '@rollcall/protocol/yaml'
+import { Backoff, silentLog, systemClock, systemRandom, together } from '@rollcall/runtime'
+import { untilAborted } from '@rollcall/runtime'
+import type { Clock, Logger, Random, Reloads } from '@rollcall/runtime'
+import { FollowedFiles } from '@rollcall/runtime/files'
 import { Announcer } from './announcer.ts'
 import { dryRunLines } from './dry-run.ts'
 import { NamespaceRules } from './namespace-rules.ts'
 import { Predecessor } from './predecessor.ts'
 import { machineId, type Naming, type Survey } from './registrations.ts'
 import type { FormatTable } from './report.ts'
-import { openRuleFile, type RuleFile } from './rule-file.ts'
 import { SelfRegistration } from './self-registration.ts'
 import { machineSurveyor } from './survey/surveyor.ts'
 
@@ -251,4 +244,32 @@ async function untilReady(client: RollcallClient, context: Context): Promise<boo
     await clock.sleep(backoff.nextMs(), signal)
   }
   return false
+}
+
+/** A change is read when two looks in a row have seen it. */
+const LOOK_EVERY_MS = 500
+
+/** The rules in the file of `--config`. */
+type RuleFile = FollowedFiles<readonly AgentRule[]>
+
+/** Undefined without a path. Rejects with `invalid_argument`. */
+async function openRuleFile(
+  path: string | undefined,
+  {
+    clock,
+    log,
+    reloads,
+  }: { readonly clock: Clock; readonly log: Logger; readonly reloads?: Reloads },
+): Promise<RuleFile | undefined> {
+  if (path === undefined) return undefined
+  return FollowedFiles.open({
+    what: 'the file of rules',
+    paths: [path],
+    decode: decodeYaml,
+    parse: ([text = '']) => parseRuleFile(path, text),
+    lookEveryMs: LOOK_EVERY_MS,
+    reloads,
+    clock,
+    log,
+  })
 }

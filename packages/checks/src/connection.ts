@@ -6,6 +6,7 @@
 
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls'
+import { inBrackets } from '@rollcall/protocol'
 import type { Attempt } from './attempt.ts'
 import type { NetworkSubject } from './plan.ts'
 import { isShortage } from './problem.ts'
@@ -75,5 +76,5 @@ export function discard(rest: NodeJS.ReadableStream, socket: Socket): void {
 
 /** `HOST:PORT`, with an IPv6 address in brackets. */
 export function authorityOf({ host, port }: Pick<NetworkSubject, 'host' | 'port'>): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`
+  return `${inBrackets(host)}:${port}`
 }

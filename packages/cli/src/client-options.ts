@@ -6,13 +6,12 @@
 
 import type { Command } from 'commander'
 import type { ClientOptions, RollcallClient, TlsOptions } from '@rollcall/client'
-import { invalidArgument, serverUrl, storedName } from '@rollcall/protocol'
+import { invalidArgument, present, serverUrl, storedName } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { Context, Environment } from './context.ts'
 import { lineLog } from './io/line-log.ts'
 import { printer, type Print } from './io/output.ts'
 import { parseDuration } from './options/durations.ts'
-import { present } from './present.ts'
 
 const DEFAULT_SERVER = 'http://127.0.0.1:7070'
 const GROUP = 'Registry options:'

@@ -91,3 +91,17 @@ export async function unlessInterrupted<Result>(
     throw signal.aborted ? interrupted : error
   }
 }
+
+/**
+ * Resolves to undefined if the registry refuses or fails a read. It is for hints and progress, which
+ * must not fail their command: an earlier release may lack the route, and the request of the command
+ * itself reports every other fault better.
+ */
+export async function ifAnswered<T>(read: Promise<T>): Promise<T | undefined> {
+  try {
+    return await read
+  } catch (error) {
+    if (!isRegistryError(error)) throw error
+    return undefined
+  }
+}

@@ -42,7 +42,7 @@ import { Leases } from './coordination/leases.ts'
 import { Locks } from './coordination/locks.ts'
 import { Calls } from './http/calls.ts'
 import type { HttpTransport } from './http/http-transport.ts'
-import { everyPage, type PageQuery } from './http/pages.ts'
+import { everyItem } from './http/pages.ts'
 import { defined, filterQuery, type Filters, type InstanceAt, type Where } from './http/paths.ts'
 import { follow, type WatchOptions } from './http/reconnecting.ts'
 import { pathTo } from './http/routes.ts'
@@ -54,7 +54,7 @@ import { Resources } from './resources/resources.ts'
 import { everyHit, search, type SearchQuery } from './resources/search.ts'
 import { OVERVIEW, type OverviewEvent } from './services/overview.ts'
 import { ServiceViews } from './services/service-views.ts'
-import { watch, type WatchEvent, type WatchQuery } from './services/watch.ts'
+import { ServiceFeed, type WatchEvent, type WatchQuery } from './services/watch.ts'
 import { Groups } from './work/groups.ts'
 
 export interface ServiceQuery extends Filters {
@@ -173,11 +173,10 @@ export class CommonClient implements AsyncDisposable {
   }
 
   /** Iterates over all services and fetches pages on demand. */
-  async *everyService(
+  everyService(
     query: { env?: string; prefix?: string } = {},
   ): AsyncGenerator<ServiceSummary, void, undefined> {
-    const read = (page: PageQuery) => this.services({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.services
+    return everyItem('services', (page) => this.services({ ...query, ...page }))
   }
 
   /**
@@ -344,7 +343,8 @@ export class CommonClient implements AsyncDisposable {
    * connection. Throws errors that a retry cannot fix, such as an invalid query or token.
    */
   watch(query: WatchQuery): AsyncIterable<WatchEvent> {
-    return watch(this.#watchOptions, { ...query, ...defined(this.#where(query)) })
+    const feed = new ServiceFeed({ ...query, ...defined(this.#where(query)) })
+    return follow(this.#watchOptions, feed, query.signal)
   }
 
   /** Like `watch`, for all services in brief and for what changes in the catalog. */

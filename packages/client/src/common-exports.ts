@@ -4,42 +4,42 @@
  * @module
  */
 
-export { RegistryError, hasCode } from '@rollcall/protocol'
-export type {
-  Consumer,
-  ErrorCode,
-  Explanation,
-  HeldKey,
-  Holder,
-  Identity,
-  PrincipalList,
-  Instance,
-  InstanceCheck,
-  InstanceStatus,
-  KeySession,
-  KeyWatchers,
-  Namespace,
-  NamespacePatch,
-  NamespaceTree,
-  NewNamespace,
-  NewResource,
-  RegisterBody,
-  RegistrationItem,
-  RegistrationResult,
-  RegistrationsAnswer,
-  Resource,
-  ResourceType,
-  SearchCondition,
-  SearchHit,
-  ServiceConsumers,
-  ServiceDependencies,
-  ServiceSummary,
-  ServiceView,
-  SessionView,
+export {
+  hasCode,
+  RegistryError,
+  type Consumer,
+  type ErrorCode,
+  type Explanation,
+  type HeldKey,
+  type Holder,
+  type Identity,
+  type Instance,
+  type InstanceCheck,
+  type InstanceStatus,
+  type KeySession,
+  type KeyWatchers,
+  type Namespace,
+  type NamespacePatch,
+  type NamespaceTree,
+  type NewNamespace,
+  type NewResource,
+  type PrincipalList,
+  type RegisterBody,
+  type RegistrationItem,
+  type RegistrationResult,
+  type RegistrationsAnswer,
+  type Resource,
+  type ResourceType,
+  type SearchCondition,
+  type SearchHit,
+  type ServiceConsumers,
+  type ServiceDependencies,
+  type ServiceSummary,
+  type ServiceView,
+  type SessionView,
 } from '@rollcall/protocol'
 export type { Logger } from '@rollcall/runtime'
-export type { Deleted } from './catalog/absence.ts'
-export type { ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'
+export type { Deleted, ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'
 export type { Value } from './catalog/values.ts'
 export type { ServiceQuery } from './common-client.ts'
 export type {
@@ -55,9 +55,6 @@ export type { HeldKeyQuery, HolderQuery, Holders } from './coordination/holders.
 export type { KeepAliveOptions, LeaseListQuery, Leases } from './coordination/leases.ts'
 export type { LockListQuery, LockRequest, Locks } from './coordination/locks.ts'
 export type { Filters, InstanceAt, Where } from './http/paths.ts'
-export type { KvRetention } from './kv/kv-retention.ts'
-export type { KvRollbackOptions, KvRolledBack } from './kv/kv-rollback.ts'
-export type { KvPutEvent, KvWatchEvent, KvWatchQuery } from './kv/kv-watch.ts'
 export type {
   Kv,
   KvDeleteOptions,
@@ -65,9 +62,12 @@ export type {
   KvListQuery,
   KvPage,
   KvPutOptions,
+  KvRetention,
   KvVersionValue,
   ListedKey,
 } from './kv/kv.ts'
+export type { KvRollbackOptions, KvRolledBack } from './kv/kv-rollback.ts'
+export type { KvPutEvent, KvWatchEvent, KvWatchQuery } from './kv/kv-watch.ts'
 export type { Txn, TxnAnswer, TxnCompare, TxnOperation, TxnResult } from './kv/txn.ts'
 export type { ChangeListener, Picked, Service } from './registry/service.ts'
 export type { NamespaceReadOptions, Namespaces } from './resources/namespaces.ts'

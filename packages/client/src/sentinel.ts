@@ -19,7 +19,7 @@ import {
 } from '@rollcall/protocol'
 import type { ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'
 import type { Calls } from './http/calls.ts'
-import { everyPage, type PageQuery } from './http/pages.ts'
+import { everyItem } from './http/pages.ts'
 
 /** The rules of one kind of an application. */
 export interface SentinelRulesAt {
@@ -56,11 +56,10 @@ export class Sentinel {
   }
 
   /** Iterates over all applications, and fetches pages on demand. */
-  async *every(
+  every(
     query: Omit<SentinelQuery, 'limit'> = {},
   ): AsyncGenerator<SentinelAppList['apps'][number], void, undefined> {
-    const read = (page: PageQuery) => this.list({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.apps
+    return everyItem('apps', (page) => this.list({ ...query, ...page }))
   }
 
   /** Reads the machines of an application, and whether each has the stored rules. */

@@ -35,6 +35,7 @@ export {
   DISCOVERY_SERVICE,
   HOST_NAME,
   HOST_NAME_PATTERN,
+  isAtOrBelow,
   isForApplications,
   isName,
   isOpenToChanges,
@@ -49,6 +50,7 @@ export {
   reservedName,
   WAIT_PATTERN,
 } from './names.ts'
+export { present } from './present.ts'
 export { NotReady, Problem } from './problem.ts'
 export {
   ChangeEvent,
@@ -79,9 +81,8 @@ export {
 export { PrincipalList, PrincipalView, TokenView } from './access/principals.ts'
 export { AREAS, LEVELS, Policy, Rights } from './access/rights.ts'
 export type { AccessRule, Area, Decision, Level, Need } from './access/rights.ts'
-export type { SignInIssuer, SignInIssuers } from './access/sign-in.ts'
+export { Identity, type SignInIssuer, type SignInIssuers } from './access/whoami.ts'
 export { signatureOf, signerOf, signerText } from './access/signer.ts'
-export { Identity } from './access/whoami.ts'
 export { RestoreAnswer, RestoreStatus, SubtreeChange } from './cluster/backup.ts'
 export {
   CatalogAdmission,
@@ -216,6 +217,8 @@ export {
   ResourceList,
   ResourceOperation,
   ResourceRows,
+  SearchAnswer,
+  SearchHit,
   TransferAnswer,
   TransferBody,
 } from './resources/resource.ts'
@@ -226,7 +229,6 @@ export {
   type SearchCondition,
   type SearchMode,
 } from './resources/search-conditions.ts'
-export { SearchAnswer, SearchHit } from './resources/search.ts'
 export {
   appliesTo,
   SENTINEL_RULE_FIELDS,
@@ -266,8 +268,16 @@ export { Neighbour, ServiceConsumers, ServiceDependencies } from './services/con
 export { EVENT_WORDS, Explanation, HISTORY_EVENTS, SimilarName } from './services/explain.ts'
 export { VERDICTS } from './services/explain.ts'
 export type { HistoryEventName, Verdict } from './services/explain.ts'
-export { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody } from './services/heartbeat.ts'
-export { InstanceRef } from './services/heartbeat.ts'
+export {
+  HeartbeatItem,
+  HeartbeatsAnswer,
+  HeartbeatsBody,
+  InstanceRef,
+  RegistrationItem,
+  RegistrationResult,
+  RegistrationsAnswer,
+  RegistrationsBody,
+} from './services/batches.ts'
 export {
   CHECK_STATUSES,
   Instance,
@@ -281,23 +291,9 @@ export {
   type CheckStatus,
   type Protocol,
 } from './services/instance.ts'
-export { OverdueInstance, OverdueList } from './services/overdue.ts'
-export { checkPorts } from './services/ports.ts'
 export {
-  isLoopback,
-  isLoopbackAddress,
-  MACHINE_METADATA_KEY,
-  reachableAddresses,
-  statedMachine,
-  type Whereabouts,
-} from './services/reach.ts'
-export {
-  RegistrationItem,
-  RegistrationResult,
-  RegistrationsAnswer,
-  RegistrationsBody,
-} from './services/registrations.ts'
-export {
+  OverdueInstance,
+  OverdueList,
   Protected,
   PROTECTION_ACTIONS,
   ProtectionAnswer,
@@ -306,12 +302,22 @@ export {
   ServiceView,
   type ProtectionAction,
 } from './services/service.ts'
+export {
+  checkPorts,
+  inBrackets,
+  isLoopback,
+  isLoopbackAddress,
+  MACHINE_METADATA_KEY,
+  reachableAddresses,
+  serverUrl,
+  statedMachine,
+  withoutBrackets,
+  type Whereabouts,
+} from './addresses.ts'
 export { ServiceTimeline, TimelineEvent } from './services/timeline.ts'
-export { closest } from './text/closest.ts'
+export { capitalized, closest, countText, unicodeEscape } from './text/words.ts'
 export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './text/forms.ts'
 export { parseJsonText, withFlagsAsText } from './text/json-text.ts'
 export { isObject, mismatchOf } from './text/mismatch.ts'
-export { serverUrl } from './text/server-url.ts'
 export { certificateBlocks, decodePem, decodeText } from './text/text-file.ts'
 export { durationMsOf, tokenDateMsOf, tokenDateText } from './text/times.ts'
-export { capitalized, countText } from './text/words.ts'

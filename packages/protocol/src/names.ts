@@ -37,6 +37,11 @@ export const WAIT_PATTERN = '^[0-9]{1,9}(ms|s|m)?$'
 /** The id of a lease in a path. */
 export const LEASE_ID_PATTERN = '^[1-9][0-9]{0,15}$'
 
+/** Whether the path of a namespace is at or below another. The path of the root is empty. */
+export function isAtOrBelow(path: string, top: string): boolean {
+  return top === '' || path === top || path.startsWith(`${top}/`)
+}
+
 /** Reserved for the services that the agent and the registry register themselves. */
 export const RESERVED_PREFIX = 'infra.'
 export const MACHINE_SERVICE = 'infra.machine'

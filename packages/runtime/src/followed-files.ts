@@ -9,9 +9,9 @@ import { readFile, stat } from 'node:fs/promises'
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import type { Actor } from './actors.ts'
 import type { Clock } from './clock.ts'
+import { isSystemError } from './errors.ts'
 import type { Logger } from './logger.ts'
 import { Pauses, type Reloads } from './reloads.ts'
-import { isSystemError } from './system-error.ts'
 
 const LOOK_EVERY_MS = 200
 const FILE_MAX_BYTES = 8 * 1_024 * 1_024

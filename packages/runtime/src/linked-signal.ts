@@ -8,7 +8,7 @@
  * @module
  */
 
-import { isError } from './system-error.ts'
+import { isError } from './errors.ts'
 
 import type { Clock } from './clock.ts'
 

@@ -29,3 +29,27 @@ export function countOfFirst<T>(list: readonly T[], holds: (one: T) => boolean, 
 export function* chunksOf<T>(items: readonly T[], size: number): Generator<T[], void, undefined> {
   for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size)
 }
+
+export interface BatchLimits {
+  readonly itemsMax: number
+  readonly maxBytes: number
+}
+
+/** Splits items in order into lists within the limits. An item above `maxBytes` has its own list. */
+export function batchesOf<T>(
+  items: readonly T[],
+  { itemsMax, maxBytes }: BatchLimits,
+  bytesOf: (item: T) => number,
+): [T, ...T[]][] {
+  const batches: [T, ...T[]][] = []
+  let bytes = 0
+  for (const item of items) {
+    const more = bytesOf(item)
+    const last = batches.at(-1)
+    const fits = last !== undefined && last.length < itemsMax && bytes + more <= maxBytes
+    if (fits) last.push(item)
+    else batches.push([item])
+    bytes = fits ? bytes + more : more
+  }
+  return batches
+}

@@ -1,11 +1,13 @@
 /**
  * The ways to wait. Code waits for a time with `clock.sleep`, or with `pause` if nothing can abort
- * the wait; for a call from elsewhere with `deferred`; and for either of the two with `within`.
+ * the wait; for a call from elsewhere with `deferred`; and for either of the two with `within`, or
+ * in a loop with a `Bell`.
  *
  * @module
  */
 
 import type { Clock } from './clock.ts'
+import { LinkedSignal } from './linked-signal.ts'
 
 /** Resolves after `ms`. With 0, it resolves in the next turn of the event loop. */
 export function pause(clock: Pick<Clock, 'after'>, ms: number): Promise<void> {
@@ -50,4 +52,29 @@ export function untilAborted(signal: AbortSignal): Promise<void> {
     if (signal.aborted) resolve()
     else signal.addEventListener('abort', () => resolve(), { once: true })
   })
+}
+
+/** Spares the stack trace of a default reason. */
+const RUNG = new Error('The bell has rung.')
+
+/** Ends the sleep of a single loop early. A ring between two sleeps ends the next one at once. */
+export class Bell {
+  #hasRung = false
+  #wake: (() => void) | undefined
+
+  ring(): void {
+    this.#hasRung = true
+    this.#wake?.()
+  }
+
+  /** Resolves after `ms`, at a ring, or when `signal` aborts. */
+  async wait(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
+    if (!this.#hasRung) {
+      using waking = new LinkedSignal(signal)
+      this.#wake = () => waking.abort(RUNG)
+      await clock.sleep(ms, waking.signal)
+      this.#wake = undefined
+    }
+    this.#hasRung = false
+  }
 }

@@ -10,6 +10,7 @@ export { bearerOfToken } from './node/issuers/without-node.ts'
 export { bearerOf, claimRuleText } from './security/index.ts'
 export { createAuthority, certifiedHostsOf, issueWith } from './security/index.ts'
 export { describeNeed, hashToken, type AccessList, type Need } from './security/index.ts'
+export type { Authority, Bearer, CertificateAndKey, Principal } from './security/index.ts'
 export { RegistryNode, type NodeOptions } from './node/node.ts'
 export {
   checkConfig,

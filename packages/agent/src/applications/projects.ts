@@ -5,7 +5,7 @@
  */
 
 import { posix } from 'node:path'
-import { fieldOf, parseJson } from '../survey/json-fields.ts'
+import { fieldOf, tryJson } from '@rollcall/runtime'
 import type { ProcessFiles } from './process-files.ts'
 import { firstSpecific, isLauncher, isSpecific, joined, withRole, withoutVersion } from './words.ts'
 
@@ -57,7 +57,7 @@ export function nameOfProject(path: string, launch: Launch): string | undefined 
 export function statedName(folder: string, { files, manifests }: Launch): string | undefined {
   for (const manifest of manifests) {
     const text = files.text(posix.join(folder, manifest)) ?? ''
-    const name = manifest.endsWith('.json') ? fieldOf(parseJson(text), 'name') : tomlName(text)
+    const name = manifest.endsWith('.json') ? fieldOf(tryJson(text), 'name') : tomlName(text)
     // The scope of `@shop/api` is needed, that of `@acme/orders` is not.
     const words = typeof name === 'string' ? name.replace(/^@/, '').split('/').reverse() : []
     const specific = firstSpecific(words)

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { fieldOf, itemsOf, parseJson } from './json-fields.ts'
+import { fieldOf, itemsOf, tryJson } from '@rollcall/runtime'
 import type { ProcReader } from './proc-reader.ts'
 
 /** The container of a process. */
@@ -44,7 +44,7 @@ export function containerAt(state: ProcReader, address: string): Container | und
 }
 
 function dockerRecord(state: ProcReader, id: string): unknown {
-  return parseJson(state.head(`${DOCKER}/${id}/config.v2.json`, FILE_MAX_BYTES))
+  return tryJson(state.head(`${DOCKER}/${id}/config.v2.json`, FILE_MAX_BYTES))
 }
 
 function dockerName(record: unknown): string | undefined {
@@ -53,7 +53,7 @@ function dockerName(record: unknown): string | undefined {
 }
 
 function podmanName(state: ProcReader, id: string): string | undefined {
-  const all = itemsOf(parseJson(state.head(PODMAN, FILE_MAX_BYTES)))
+  const all = itemsOf(tryJson(state.head(PODMAN, FILE_MAX_BYTES)))
   const name = fieldOf(
     all.find((record) => fieldOf(record, 'id') === id),
     'names',

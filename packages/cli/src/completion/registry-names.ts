@@ -5,12 +5,11 @@
  */
 
 import type { RollcallClient } from '@rollcall/client'
-import { LIMITS, storedName } from '@rollcall/protocol'
+import { LIMITS, present, storedName } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { connect } from '../client-options.ts'
 import type { Context } from '../context.ts'
 import { isRegistryError } from '../errors.ts'
-import { present } from '../present.ts'
 import type { NameKind, NameQuery } from './candidates.ts'
 
 /** The shell accepts no input while it waits. */

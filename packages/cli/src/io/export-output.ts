@@ -5,9 +5,8 @@
  */
 
 import { stat } from 'node:fs/promises'
-import { LIMITS, invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, LIMITS, present } from '@rollcall/protocol'
 import type { CommandContext } from '../context.ts'
-import { present } from '../present.ts'
 import { WholeFile } from './whole-file.ts'
 
 interface Page<Item> {
@@ -53,11 +52,6 @@ export async function readSettled<Item>(
     )
     return items
   }
-}
-
-/** Returns the path of `--file`, or undefined for standard output. */
-export function exportPath(file: string | undefined): string | undefined {
-  return file === '-' ? undefined : file
 }
 
 /** A file appears only when it is complete. */

@@ -7,10 +7,33 @@
 import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { isSystemError } from '@rollcall/runtime'
+import type { Context } from '../context.ts'
 
 /** Reads a whole file. Throws `limit_exceeded`, or `invalid_argument` if it cannot be read. */
 export function readInputFile(path: string, maxBytes: number): Promise<Uint8Array> {
   return orUnreadable(path, () => readAll(createReadStream(path), maxBytes))
+}
+
+export interface Input {
+  readonly bytes: Uint8Array
+  /** Starts a sentence, such as `The file "a.json"`. */
+  readonly name: string
+}
+
+/** Reads a file, or standard input if no file is named. */
+export async function readInput(
+  file: string | undefined,
+  maxBytes: number,
+  context: Pick<Context, 'readInput'>,
+): Promise<Input> {
+  if (file === undefined) return { bytes: await context.readInput(maxBytes), name: 'The input' }
+  return { bytes: await readInputFile(file, maxBytes), name: `The file "${file}"` }
+}
+
+/** Returns the path of `--file`, or undefined for `-`, which means a standard stream. */
+export function filePath(file: string | undefined): string | undefined {
+  return file === '-' ? undefined : file
 }
 
 /** Turns a system error of `read` into `invalid_argument`. */
@@ -21,7 +44,7 @@ export async function orUnreadable<Result>(
   try {
     return await read()
   } catch (error) {
-    if (!(error instanceof Error) || !('syscall' in error)) throw error
+    if (!isSystemError(error)) throw error
     throw invalidArgument(`The file "${path}" cannot be read (${error.message}).`)
   }
 }

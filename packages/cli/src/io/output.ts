@@ -4,7 +4,8 @@
  * @module
  */
 
-import { layOut } from './table/layout.ts'
+import { unicodeEscape } from '@rollcall/protocol'
+import { layOut } from './table-layout.ts'
 
 /** Formats rows under headings, without borders and colours. Only a terminal has `columns` to fit. */
 export function tableLines(
@@ -14,6 +15,11 @@ export function tableLines(
 ): string[] {
   const plain = [headings, ...rows].map((cells) => cells.map(plainCell))
   return layOut(plain, columns)
+}
+
+/** Returns an empty line and the table; nothing if there are no rows. */
+export function sectionLines(...table: Parameters<typeof tableLines>): string[] {
+  return table[1].length === 0 ? [] : ['', ...tableLines(...table)]
 }
 
 /**
@@ -60,17 +66,13 @@ const UNSAFE = /[\p{Cc}\u061C\u200B-\u200F\u2028-\u202E\u2060-\u206F\uFEFF]/gu
  */
 export function plainText(text: string): string {
   return text.replaceAll(UNSAFE, (character) =>
-    character === '\n' ? character : escapeOf(character),
+    character === '\n' ? character : unicodeEscape(character),
   )
 }
 
 /** Escapes line breaks too, so that a row stays on one line. */
 function plainCell(text: string): string {
-  return text.replaceAll(UNSAFE, escapeOf)
-}
-
-function escapeOf(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+  return text.replaceAll(UNSAFE, unicodeEscape)
 }
 
 const STEP = 1_024

@@ -9,6 +9,7 @@ import { buffer } from 'node:stream/consumers'
 import { crc32 } from 'node:zlib'
 import { fromBufferPromise, getFileNameLowLevel, type Entry, type ZipFile } from 'yauzl'
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { allOf } from '../io/input-file.ts'
 
 const ENTRIES_MAX = 50_000
 const UNPACKED_MAX_BYTES = 256 * 1_024 * 1_024
@@ -57,8 +58,7 @@ export async function filesIn(bytes: Uint8Array, name: string): Promise<ZippedFi
 }
 
 async function entriesOf(zip: ZipFile): Promise<Entry[]> {
-  const entries: Entry[] = []
-  for await (const entry of zip.eachEntry()) entries.push(entry)
+  const entries = await allOf(zip.eachEntry())
   return entries
 }
 

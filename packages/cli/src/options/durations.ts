@@ -4,6 +4,7 @@
  * @module
  */
 
+import { Option } from 'commander'
 import { durationMsOf, invalidArgument } from '@rollcall/protocol'
 
 /** Parses a duration, by default in milliseconds. `what` names the option in the error. */
@@ -13,6 +14,12 @@ export function parseDuration(text: string, what: string): number {
     throw invalidArgument(`${what} must be a duration such as 10s, 5m or 1500ms, not "${text}".`)
   }
   return ms
+}
+
+export function durationOption(flag: string, description: string): Option {
+  return new Option(`${flag} <DURATION>`, description).argParser((text) =>
+    parseDuration(text, flag),
+  )
 }
 
 /** Call it after the parser, so that the warning about a missing unit is printed first. */

@@ -6,8 +6,8 @@
 
 import { Option, type Command } from 'commander'
 import type { Filters } from '@rollcall/client'
-import { INSTANCE_STATUSES, invalidArgument, type InstanceStatus } from '@rollcall/protocol'
-import { present } from '../present.ts'
+import { INSTANCE_STATUSES, present, type InstanceStatus } from '@rollcall/protocol'
+import { splitPair } from './properties.ts'
 
 /** The zone is missing here because all client commands have it. */
 export interface FilterFlags {
@@ -37,14 +37,13 @@ export function statusOption(description: string): Option {
   return new Option('--status <STATUS>', description).choices(INSTANCE_STATUSES)
 }
 
-/** Collects a repeated `KEY=VALUE` option. The value may contain equals signs. */
+/** Collects a repeated `KEY=VALUE` option. */
 export function collectMetadata(
   text: string,
   before: Readonly<Record<string, string>> = {},
 ): Readonly<Record<string, string>> {
-  const at = text.indexOf('=')
-  if (at < 1) throw invalidArgument(`--meta must be KEY=VALUE, not "${text}".`)
-  return { ...before, [text.slice(0, at)]: text.slice(at + 1) }
+  const [key, value] = splitPair(text, '--meta must be KEY=VALUE')
+  return { ...before, [key]: value }
 }
 
 /** Collects the values of a repeated option. */

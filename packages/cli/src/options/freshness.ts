@@ -6,8 +6,8 @@
 
 import type { Command } from 'commander'
 import type { ReadOptions } from '@rollcall/client'
-import { present } from '../present.ts'
-import { wholeNumber } from './numbers.ts'
+import { present } from '@rollcall/protocol'
+import { numberOption } from './numbers.ts'
 
 export interface FreshnessFlags {
   readonly linearizable?: true
@@ -17,10 +17,8 @@ export interface FreshnessFlags {
 export function withFreshness(command: Command): Command {
   return command
     .option('--linearizable', 'include every write that any node has acknowledged')
-    .option(
-      '--min-revision <REVISION>',
-      'wait up to 5 s until the node has this revision',
-      wholeNumber('--min-revision'),
+    .addOption(
+      numberOption('--min-revision <REVISION>', 'wait up to 5 s until the node has this revision'),
     )
 }
 

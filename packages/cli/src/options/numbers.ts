@@ -4,6 +4,7 @@
  * @module
  */
 
+import { Option } from 'commander'
 import { invalidArgument } from '@rollcall/protocol'
 
 /** Returns a parser for an option that is a whole number, 0 or more. */
@@ -19,4 +20,14 @@ export function leaseId(text: string): number {
   const id = wholeNumber('The id of a lease')(text)
   if (id > 0) return id
   throw invalidArgument('The id of a lease must be greater than 0.')
+}
+
+/** `flags` is such as `--limit <N>`. */
+export function numberOption(flags: string, description: string): Option {
+  return new Option(flags, description).argParser(wholeNumber(flags.replace(/ .*/, '')))
+}
+
+/** `what` completes "only if". */
+export function ifRevisionOption(what: string): Option {
+  return numberOption('--if-revision <REVISION>', `only if ${what}`)
 }

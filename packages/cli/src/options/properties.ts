@@ -8,14 +8,15 @@ import { faultsText, invalidArgument, type Resource } from '@rollcall/protocol'
 
 type Properties = Readonly<Record<string, string>>
 
-/** Parses pairs; a value may contain `=`. Throws `invalid_argument`. */
+/** Splits at the first `=`. `rule` begins the message of `invalid_argument` for a text without a key. */
+export function splitPair(text: string, rule: string): [key: string, value: string] {
+  const at = text.indexOf('=')
+  if (at > 0) return [text.slice(0, at), text.slice(at + 1)]
+  throw invalidArgument(`${rule}, not "${text}".`)
+}
+
 export function propertiesOf(pairs: readonly string[]): Properties {
-  const entries = pairs.map((pair): [string, string] => {
-    const at = pair.indexOf('=')
-    if (at > 0) return [pair.slice(0, at), pair.slice(at + 1)]
-    throw invalidArgument(`A property must be name=value, not "${pair}".`)
-  })
-  return Object.fromEntries(entries)
+  return Object.fromEntries(pairs.map((pair) => splitPair(pair, 'A property must be name=value')))
 }
 
 /** Formats properties on one line, sorted by name. Quotes values that would be ambiguous. */

@@ -6,6 +6,7 @@
 
 import { BACKUP_TYPE, hasCode, RegistryError } from '@rollcall/protocol'
 import type { RestoreAnswer, RestoreStatus } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 import type { Call, HttpTransport, OpenStream } from '../http/http-transport.ts'
 import { callTo, type AnswerTo } from '../http/routes.ts'
 
@@ -102,23 +103,17 @@ interface End {
 
 /** Reads the last line of a backup. Throws `invalid_backup` for any other line. */
 export function endOf(line: string): End {
-  const end = parseEnd(line)
-  if (end) return end
+  const end = line.endsWith('\n') ? (tryJson(line) as Partial<End> | null) : undefined
+  if (end?.end === true) return end as End
+  throw truncatedBackup()
+}
+
+export function truncatedBackup(): RegistryError {
   const message = 'The backup is incomplete, its last line is missing. Take it again.'
-  throw new RegistryError('invalid_backup', message, { details: { reason: 'truncated' } })
+  return new RegistryError('invalid_backup', message, { details: { reason: 'truncated' } })
 }
 
 export function damagedBackup(): RegistryError {
   const message = 'The backup was damaged during the download, its checksum differs. Take it again.'
   return new RegistryError('invalid_backup', message, { details: { reason: 'checksum' } })
-}
-
-function parseEnd(line: string): End | undefined {
-  if (!line.endsWith('\n')) return undefined
-  try {
-    const end = JSON.parse(line) as Partial<End> | null
-    return end?.end === true ? (end as End) : undefined
-  } catch {
-    return undefined
-  }
 }

@@ -8,14 +8,15 @@ import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { HEADERS, RegistryError, type RestoreAnswer, type RestoreStatus } from '@rollcall/protocol'
 import { isError, type Clock } from '@rollcall/runtime'
+import type { HttpTransport, OpenStream } from '../http/http-transport.ts'
 import {
   openBackup,
   restoreStatus,
   sendRestore,
+  truncatedBackup,
   type BackupOptions,
   type RestoreOptions,
 } from './backup-calls.ts'
-import type { HttpTransport, OpenStream } from '../http/http-transport.ts'
 import { BackupCheck, type WholeBackup } from './whole-backup.ts'
 
 /** A download fails after this time without data. */
@@ -114,9 +115,7 @@ async function* unpacked(stream: OpenStream, clock: Clock): AsyncGenerator<Uint8
     for await (const chunk of gunzip) yield chunk as Uint8Array
   } catch (error) {
     const isCut = isError(error) && 'code' in error && error.code === 'Z_BUF_ERROR'
-    if (!isCut) throw error
-    const message = 'The backup is incomplete, its last line is missing. Take it again.'
-    throw new RegistryError('invalid_backup', message, { details: { reason: 'truncated' } })
+    throw isCut ? truncatedBackup() : error
   } finally {
     packed.destroy()
   }

@@ -7,7 +7,7 @@
 import { systemRandom } from '@rollcall/runtime'
 import { DEFAULT_TIMEOUT_MS } from '../client-parts.ts'
 import type { Filters } from '../http/paths.ts'
-import { checkConnectOptions, type CommonConnectOptions } from '../registry/connect-options.ts'
+import { checkConnectOptions, type CommonConnectOptions } from '../registry/check-options.ts'
 import { consoleLog } from '../registry/console-log.ts'
 import { plainAttempt } from '../registry/http-attempt.ts'
 import type { Service } from '../registry/service.ts'

@@ -1,10 +1,11 @@
 /**
- * Shared by all calls of the catalog: the freshness of reads and the idempotency keys of writes.
+ * Shared by all calls of the catalog: the freshness of reads, the idempotency keys of writes, and
+ * "not found" as a result.
  *
  * @module
  */
 
-import { HEADERS, RegistryError } from '@rollcall/protocol'
+import { hasCode, HEADERS, RegistryError, type ErrorCode } from '@rollcall/protocol'
 import type { Answer } from '../http/answers.ts'
 
 /** How fresh a read must be. */
@@ -40,4 +41,27 @@ export function numberIn(answer: Answer, name: string): number {
   const text = answer.header(name) ?? ''
   if (/^\d+$/.test(text)) return Number(text)
   throw new RegistryError('internal', `The response of the registry has no header ${name}.`)
+}
+
+/** The result of a delete. */
+export interface Deleted {
+  /** False if there was nothing to delete. */
+  readonly deleted: boolean
+  readonly revision: number | undefined
+}
+
+/** Resolves to undefined if the read fails with the code `absent`. */
+export async function unlessAbsent<T>(absent: ErrorCode, read: Promise<T>): Promise<T | undefined> {
+  try {
+    return await read
+  } catch (error) {
+    if (hasCode(error, absent)) return undefined
+    throw error
+  }
+}
+
+/** Resolves to `deleted: false` if the write fails with the code `absent`. */
+export async function deletion(absent: ErrorCode, write: Promise<Answer>): Promise<Deleted> {
+  const answer = await unlessAbsent(absent, write)
+  return { deleted: answer !== undefined, revision: answer && revisionOf(answer) }
 }

@@ -7,12 +7,12 @@
 import type { ElectionList, ElectionSummary, ElectionView } from '@rollcall/protocol'
 import type { Leader as SentLeader } from '@rollcall/protocol'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
-import type { Calls } from '../http/calls.ts'
-import { everyPage, type PageQuery } from '../http/pages.ts'
-import { waitText } from '../http/paths.ts'
-import { pathTo } from '../http/routes.ts'
-import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
 import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
+import type { Calls } from '../http/calls.ts'
+import { everyItem } from '../http/pages.ts'
+import { waitText } from '../http/paths.ts'
+import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
+import { pathTo } from '../http/routes.ts'
 import type { LockListQuery } from './locks.ts'
 
 export interface CampaignRequest {
@@ -133,11 +133,10 @@ export class Elections {
   }
 
   /** Iterates over all elections that have a leader, and fetches pages on demand. */
-  async *every(
+  every(
     query: Omit<ElectionListQuery, 'limit' | 'cursor'> = {},
   ): AsyncGenerator<ElectionSummary, void, undefined> {
-    const read = (page: PageQuery) => this.list({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.elections
+    return everyItem('elections', (page) => this.list({ ...query, ...page }))
   }
 }
 

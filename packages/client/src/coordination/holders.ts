@@ -8,7 +8,7 @@ import type { HeldKey, HeldKeyList, Holder, HolderKind } from '@rollcall/protoco
 import type { HolderList, SessionView } from '@rollcall/protocol'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
-import { everyPage, type PageQuery } from '../http/pages.ts'
+import { everyItem, type PageQuery } from '../http/pages.ts'
 
 export interface HolderQuery extends ReadOptions {
   /** Only holders whose name starts with this. */
@@ -42,9 +42,8 @@ export class Holders {
   }
 
   /** Iterates over all holders and fetches pages on demand. */
-  async *every(query: HolderQuery = {}): AsyncGenerator<Holder, void, undefined> {
-    const read = (page: PageQuery) => this.list({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.holders
+  every(query: HolderQuery = {}): AsyncGenerator<Holder, void, undefined> {
+    return everyItem('holders', (page) => this.list({ ...query, ...page }))
   }
 
   /** Reads one page of the keys that sessions hold, in byte order. */
@@ -55,9 +54,8 @@ export class Holders {
   }
 
   /** Iterates over all keys that sessions hold and fetches pages on demand. */
-  async *everyKey(query: HeldKeyQuery = {}): AsyncGenerator<HeldKey, void, undefined> {
-    const read = (page: PageQuery) => this.keys({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.keys
+  everyKey(query: HeldKeyQuery = {}): AsyncGenerator<HeldKey, void, undefined> {
+    return everyItem('keys', (page) => this.keys({ ...query, ...page }))
   }
 
   /** Reads a session. Throws `session_not_found`. */

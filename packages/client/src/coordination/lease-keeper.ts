@@ -232,8 +232,7 @@ export class LeaseKeeper implements Actor {
       if (!isExpected) throw error
       // An operator has revoked it already.
       if (hasCode(error, 'lease_not_found')) return
-      const reason = messageOf(error)
-      this.#log.warn({ reason }, 'could not revoke a lease, which will expire')
+      this.#log.warn({ reason: messageOf(error) }, 'could not revoke a lease, which will expire')
     } finally {
       timeout.release()
     }

@@ -9,7 +9,7 @@ import type { LeaseSummary, LeaseView, RenewedLease } from '@rollcall/protocol'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
 import type { Call } from '../http/http-transport.ts'
-import { everyPage, type PageQuery } from '../http/pages.ts'
+import { everyItem } from '../http/pages.ts'
 
 export interface LeaseListQuery extends ReadOptions {
   /** Only leases whose name starts with this. */
@@ -49,11 +49,10 @@ export class Leases {
   }
 
   /** Iterates over all leases and fetches pages on demand. */
-  async *every(
+  every(
     query: Omit<LeaseListQuery, 'limit' | 'cursor'> = {},
   ): AsyncGenerator<LeaseSummary, void, undefined> {
-    const read = (page: PageQuery) => this.list({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.leases
+    return everyItem('leases', (page) => this.list({ ...query, ...page }))
   }
 
   /**

@@ -8,7 +8,7 @@ import type { CheckAnswer, HeldLock, LockList } from '@rollcall/protocol'
 import type { LockSummary, LockView, QueuedLock } from '@rollcall/protocol'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
-import { everyPage, type PageQuery } from '../http/pages.ts'
+import { everyItem } from '../http/pages.ts'
 import { waitText } from '../http/paths.ts'
 
 export interface LockRequest {
@@ -83,10 +83,9 @@ export class Locks {
   }
 
   /** Iterates over all locks that are held, and fetches pages on demand. */
-  async *every(
+  every(
     query: Omit<LockListQuery, 'limit' | 'cursor'> = {},
   ): AsyncGenerator<LockSummary, void, undefined> {
-    const read = (page: PageQuery) => this.list({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.locks
+    return everyItem('locks', (page) => this.list({ ...query, ...page }))
   }
 }

@@ -5,6 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 import { errorOf } from './problems.ts'
 import type { HttpResponse } from './sender.ts'
 import type { Server } from './servers.ts'
@@ -41,7 +42,7 @@ export function answerOf({ server, response, content }: Received): Answer {
     if (type !== BYTES_TYPE && status === 200) throw unexpectedResponse(server, `${status} ${type}`)
     return { status, body: undefined, bytes: content, header }
   }
-  const body = parse(content)
+  const body = tryJson(content)
   if (status >= 400) throw errorOf({ status, body, server: server.url })
   if (content !== '' && body === undefined) {
     throw unexpectedResponse(server, `${status} without JSON`)
@@ -52,12 +53,4 @@ export function answerOf({ server, response, content }: Received): Answer {
 export function unexpectedResponse(server: Server, what: string): RegistryError {
   const message = `${server.url} sent an unexpected response (${what}). Check that it is a registry.`
   return new RegistryError('internal', message, { details: { server: server.url } })
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -77,13 +77,6 @@ async function nextChunk(
 }
 
 function interrupted({ server }: OpenStream, cause: unknown): RegistryError {
-  const reason = messageOf(cause)
-  return new RegistryError(
-    'unavailable',
-    `The watch on ${server.url} was interrupted: ${reason}.`,
-    {
-      cause,
-      details: { server: server.url },
-    },
-  )
+  const message = `The watch on ${server.url} was interrupted: ${messageOf(cause)}.`
+  return new RegistryError('unavailable', message, { cause, details: { server: server.url } })
 }

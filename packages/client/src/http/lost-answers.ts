@@ -49,7 +49,6 @@ export async function askAgain<T>(
 }
 
 function outcomeUnknown(cause: unknown): RegistryError {
-  const reason = messageOf(cause)
-  const message = `The server may have applied the write, but did not confirm it. Repeat the write with the same idempotency key. Last error: ${reason}`
+  const message = `The server may have applied the write, but did not confirm it. Repeat the write with the same idempotency key. Last error: ${messageOf(cause)}`
   return new RegistryError('outcome_unknown', message, { cause })
 }

@@ -11,17 +11,18 @@ export interface PageQuery {
   readonly cursor?: string
 }
 
-/** Fetches pages on demand, until the last. */
-export async function* everyPage<Page extends { readonly next: string | null }>(
+type PageOf<Key extends string> = Record<Key, readonly unknown[]> & { readonly next: string | null }
+
+/** Yields the items in the field `key` of each page, and fetches the pages on demand. */
+export async function* everyItem<Key extends string, Page extends PageOf<Key>>(
+  key: Key,
   read: (query: PageQuery) => Promise<Page>,
-): AsyncGenerator<Page, void, undefined> {
-  let cursor: string | null = null
-  do {
-    const page: Page = await read({
-      limit: PAGE_MAX,
-      ...(cursor === null ? {} : { cursor }),
-    })
-    yield page
-    cursor = page.next
-  } while (cursor !== null)
+): AsyncGenerator<Page[Key][number], void, undefined> {
+  let query: PageQuery = { limit: PAGE_MAX }
+  for (;;) {
+    const page = await read(query)
+    yield* page[key]
+    if (page.next === null) return
+    query = { limit: PAGE_MAX, cursor: page.next }
+  }
 }

@@ -12,6 +12,7 @@ import {
   type ErrorCode,
   type ErrorDetails,
 } from '@rollcall/protocol'
+import { fieldOf } from '@rollcall/runtime'
 
 /** An error response. */
 export interface Refusal {
@@ -134,10 +135,4 @@ function detailsOf(value: unknown): ErrorDetails {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? (value as ErrorDetails)
     : {}
-}
-
-function fieldOf(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null
-    ? (value as Readonly<Record<string, unknown>>)[name]
-    : undefined
 }

@@ -87,8 +87,7 @@ export async function* follow<Event>(
         if (own.signal.aborted) continue
         if (!isWorthRetrying(error, feed)) throw error
         leastMs = retryAfterMs(error)
-        const reason = messageOf(error)
-        log.warn({ reason }, 'lost the connection of a watch, reconnecting')
+        log.warn({ reason: messageOf(error) }, 'lost the connection of a watch, reconnecting')
       } finally {
         own.release()
       }

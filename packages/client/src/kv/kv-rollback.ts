@@ -5,8 +5,7 @@
  */
 
 import { RegistryError, type KvHistory, type KvPutAnswer } from '@rollcall/protocol'
-import type { Deleted } from '../catalog/absence.ts'
-import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { Deleted, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 
 type Compared = WriteOptions & { readonly ifRevision: number }
 

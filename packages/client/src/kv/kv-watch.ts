@@ -12,9 +12,9 @@ import {
   type WatchedPut,
 } from '@rollcall/protocol'
 import { CatalogPoint } from '../catalog/catalog-point.ts'
-import { pathTo } from '../http/routes.ts'
-import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
 import { fromBase64 } from '../catalog/values.ts'
+import type { EventMessage, Feed } from '../http/reconnecting.ts'
+import { pathTo } from '../http/routes.ts'
 
 export interface KvWatchQuery {
   /** Only this key, which need not exist. Overrides `prefix`. */
@@ -56,18 +56,10 @@ export type KvWatchEvent =
   /** Discard everything known so far; a snapshot follows. */
   | { readonly kind: 'resync'; readonly reason: ResyncReason }
 
-/** Yields events until `query.signal` aborts or the client is closed; see `follow`. */
-export function watchKv(
-  options: WatchOptions,
-  query: KvWatchQuery,
-): AsyncGenerator<KvWatchEvent, void, undefined> {
-  return follow(options, new KvEventFeed(query), query.signal)
-}
-
 const KINDS: ReadonlySet<string> = new Set(['kv-snapshot', 'kv', 'resync'])
 
 /** Delivers each revision once. */
-class KvEventFeed implements Feed<KvWatchEvent> {
+export class KvEventFeed implements Feed<KvWatchEvent> {
   readonly kinds = KINDS
   readonly #key: string | undefined
   /** Undefined while the node selects the key. */

@@ -4,19 +4,19 @@
  * @module
  */
 
-import { HEADERS, RegistryError, type KeySession, type KvHistory } from '@rollcall/protocol'
-import type { KeyWatchers, KvEntry as SentEntry, KvPutAnswer, KvVersion } from '@rollcall/protocol'
-import { deletion, unlessAbsent, type Deleted } from '../catalog/absence.ts'
-import { numberIn, revisionOf } from '../catalog/catalog-calls.ts'
-import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import { HEADERS, RegistryError } from '@rollcall/protocol'
+import type { KeySession, KeyWatchers, KvEntry as SentEntry, KvHistory } from '@rollcall/protocol'
+import type { KvPutAnswer, KvRetention as Retention, KvRetentionRule } from '@rollcall/protocol'
+import type { KvVersion } from '@rollcall/protocol'
+import { deletion, numberIn, revisionOf, unlessAbsent } from '../catalog/catalog-calls.ts'
+import type { Deleted, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import { bytesOf, fromBase64, type Value } from '../catalog/values.ts'
 import type { Answer } from '../http/answers.ts'
 import type { Calls } from '../http/calls.ts'
-import { KvRetention } from './kv-retention.ts'
+import { everyItem } from '../http/pages.ts'
+import { follow, type WatchOptions } from '../http/reconnecting.ts'
 import { rollBack, type KvRollbackOptions, type KvRolledBack } from './kv-rollback.ts'
-import { watchKv, type KvWatchEvent, type KvWatchQuery } from './kv-watch.ts'
-import { everyPage, type PageQuery } from '../http/pages.ts'
-import type { WatchOptions } from '../http/reconnecting.ts'
-import { bytesOf, fromBase64, type Value } from '../catalog/values.ts'
+import { KvEventFeed, type KvWatchEvent, type KvWatchQuery } from './kv-watch.ts'
 
 export interface KvEntry {
   readonly key: string
@@ -130,11 +130,10 @@ export class Kv {
   }
 
   /** Iterates over all keys with a prefix and fetches pages on demand. */
-  async *every(
+  every(
     query: Omit<KvListQuery, 'limit' | 'cursor' | 'separator'> = {},
   ): AsyncGenerator<ListedKey, void, undefined> {
-    const read = (page: PageQuery) => this.list({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.entries
+    return everyItem('entries', (page) => this.list({ ...query, ...page }))
   }
 
   /** Reads when a key last changed, and its last versions, the newest first, without their values. */
@@ -172,7 +171,7 @@ export class Kv {
    * connection. Throws errors that a retry cannot fix, such as an invalid token.
    */
   watch(query: KvWatchQuery): AsyncIterable<KvWatchEvent> {
-    return watchKv(this.#watchOptions, query)
+    return follow(this.#watchOptions, new KvEventFeed(query), query.signal)
   }
 }
 
@@ -200,4 +199,29 @@ function taggedRevision(answer: Answer): number {
   const [, revision] = /^(?:W\/)?"(\d+)/.exec(answer.header('etag') ?? '') ?? []
   if (revision !== undefined) return Number(revision)
   throw new RegistryError('internal', 'The response of the registry has no revision for the key.')
+}
+
+/** Needs rights in the area `operator`. For each key, the rule with the longest prefix decides. */
+export class KvRetention {
+  readonly #calls: Calls
+
+  constructor(calls: Calls) {
+    this.#calls = calls
+  }
+
+  async list(options: ReadOptions = {}): Promise<Retention> {
+    return (await this.#calls.read('GET /kv-retention', {}, options)).body
+  }
+
+  /** Keeps up to 100 earlier versions of each key below a prefix. 0 excludes it from a shorter one. */
+  async set(prefix: string, versions: number): Promise<KvRetentionRule> {
+    const request = { query: { prefix }, body: { versions } }
+    return (await this.#calls.send('PUT /kv-retention', request)).body
+  }
+
+  /** Removes a rule, and the versions that no other rule keeps. */
+  async delete(prefix: string): Promise<Deleted> {
+    const answer = await this.#calls.send('DELETE /kv-retention', { query: { prefix } })
+    return { deleted: answer.body.deleted > 0, revision: revisionOf(answer) }
+  }
 }

@@ -5,7 +5,7 @@
  */
 
 import { RegistryError, invalidArgument, parseJsonText } from '@rollcall/protocol'
-import { isError, LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
+import { LinkedSignal, messageOf, type Clock, type Logger } from '@rollcall/runtime'
 import { isRegistryError } from '../http/problems.ts'
 import type { KvPutEvent, KvWatchEvent } from './kv-watch.ts'
 import type { Kv } from './kv.ts'
@@ -127,7 +127,7 @@ export class Setting<T = unknown> implements Disposable {
     const read = new Promise<void>((resolve, reject) => {
       this.#follow(resolve).catch((error: unknown) => {
         if (!this.#isOpen) return reject(error)
-        log.error({ key: this.key, reason: reasonIn(error) }, 'cannot follow a setting')
+        log.error({ key: this.key, reason: messageOf(error) }, 'cannot follow a setting')
       })
     })
     await limit.race(read).catch((error: unknown) => {
@@ -209,7 +209,7 @@ export class Setting<T = unknown> implements Disposable {
       // A function that only checks returns nothing.
       return { value: parsed === undefined ? (json as T) : parsed }
     } catch (cause) {
-      const message = `The value of "${key}" at revision ${revision} is not valid. ${reasonIn(cause)}`
+      const message = `The value of "${key}" at revision ${revision} is not valid. ${messageOf(cause)}`
       const details = { key, revision }
       return { problem: new RegistryError('invalid_argument', message, { cause, details }) }
     }
@@ -240,7 +240,7 @@ export class Setting<T = unknown> implements Disposable {
 
   #call<Fact>(listeners: Iterable<(fact: Fact) => unknown>, fact: Fact): void {
     const report = (error: unknown) => {
-      const facts = { key: this.key, reason: reasonIn(error) }
+      const facts = { key: this.key, reason: messageOf(error) }
       this.#parts.log.error(facts, 'a listener of a setting threw an error')
     }
     for (const listener of Array.from(listeners)) {
@@ -248,8 +248,4 @@ export class Setting<T = unknown> implements Disposable {
       new Promise((resolve) => resolve(listener(fact))).catch(report)
     }
   }
-}
-
-function reasonIn(error: unknown): string {
-  return isError(error) ? error.message : String(error)
 }

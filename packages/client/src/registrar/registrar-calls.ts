@@ -1,18 +1,13 @@
 /**
- * The calls of the registrar, and their outcomes.
+ * The calls of the registrar, their batches and their outcomes.
  *
  * @module
  */
 
-import {
-  RegistryError,
-  hasCode,
-  type HeartbeatsAnswer,
-  type Instance,
-  type RegisterBody,
-  type RegistrationResult,
-} from '@rollcall/protocol'
-import type { LogFields } from '@rollcall/runtime'
+import { hasCode, LIMITS, RegistryError } from '@rollcall/protocol'
+import type { HeartbeatsAnswer, Instance, RegisterBody } from '@rollcall/protocol'
+import type { RegistrationResult } from '@rollcall/protocol'
+import { batchesOf, type BatchLimits, type LogFields } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'
 import { isRegistryError, refusesService } from '../http/problems.ts'
@@ -81,4 +76,26 @@ export function factsOf({ code, message }: RegistryError): LogFields {
 export function supersededBy({ service, id }: InstanceAt): RegistryError {
   const message = `A newer process has registered instance "${id}" of "${service}".`
   return new RegistryError('superseded', message, { details: { service, id } })
+}
+
+/** The server accepts 4 MiB, including the JSON around the items. */
+export const OF_RENEWALS: BatchLimits = {
+  itemsMax: LIMITS.heartbeatsMax,
+  maxBytes: 4 * 1024 * 1024 - 1024,
+}
+
+/** The server accepts 1 MiB. The client adds its env and zone, and the session, to each item. */
+export const OF_REGISTRATIONS: BatchLimits = {
+  itemsMax: LIMITS.registrationsMax,
+  maxBytes: 512 * 1024,
+}
+
+/** `sentOf` returns the value that counts for the size of an item. */
+export function requestsOf<T>(
+  items: readonly T[],
+  limits: BatchLimits,
+  sentOf: (item: T) => object,
+): readonly (readonly T[])[] {
+  // One more for the comma.
+  return batchesOf(items, limits, (item) => Buffer.byteLength(JSON.stringify(sentOf(item))) + 1)
 }

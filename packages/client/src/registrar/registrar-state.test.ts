@@ -1,8 +1,8 @@
-import { instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { RegistryError } from '@rollcall/protocol'
+import { instanceOf } from '@rollcall/runtime/testing'
+import { OF_RENEWALS, requestsOf } from './registrar-calls.ts'
 import { RegistrarState, type Entry, type Registration } from './registrar-state.ts'
-import { OF_RENEWALS, batchesOf } from './batches.ts'
 
 const SESSION = 1_700_000_000_000
 
@@ -140,10 +140,10 @@ test('splits renewals by count', () => {
   const [one] = table.renewable()
   const many = Array.from({ length: 20_001 }, () => one).filter((each) => each !== undefined)
 
-  expect(batchesOf(many, OF_RENEWALS, ({ item }) => item).map((batch) => batch.length)).toEqual([
+  expect(requestsOf(many, OF_RENEWALS, ({ item }) => item).map((batch) => batch.length)).toEqual([
     10_000, 10_000, 1,
   ])
-  expect(batchesOf([], OF_RENEWALS, ({ item }) => item)).toEqual([])
+  expect(requestsOf([], OF_RENEWALS, ({ item }) => item)).toEqual([])
 })
 
 test('splits renewals with long names before they exceed 4 MiB', () => {
@@ -159,7 +159,7 @@ test('splits renewals with long names before they exceed 4 MiB', () => {
   const { first } = setUp('a')
   const all = Array.from({ length: 10_000 }, () => ({ entry: first(), item }))
 
-  const batches = batchesOf(all, OF_RENEWALS, ({ item }) => item)
+  const batches = requestsOf(all, OF_RENEWALS, ({ item }) => item)
   const sizes = batches.map((batch) =>
     Buffer.byteLength(JSON.stringify({ instances: batch.map(({ item }) => item) })),
   )

@@ -15,6 +15,7 @@ import type {
 } from '@rollcall/protocol'
 import {
   Backoff,
+  Bell,
   LinkedSignal,
   silentLog,
   systemClock,
@@ -25,23 +26,15 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
-import { OF_REGISTRATIONS, OF_RENEWALS, batchesOf } from './batches.ts'
-import { Bell } from './bell.ts'
 import type { RollcallClient } from '../client.ts'
 import { eachOf } from '../http/each-of.ts'
 import type { InstanceAt } from '../http/paths.ts'
 import { errorOf, mayPass, retryAfterMs, worthAnotherServer } from '../http/problems.ts'
-import {
-  cancelledByOther,
-  factsOf,
-  outcomeOf,
-  registerAtAnyRelease,
-  renewAllowed,
-  resultsIn,
-  supersededBy,
-} from './registrar-calls.ts'
+import { adviceIn } from '../http/unanswered.ts'
+import { cancelledByOther, factsOf, OF_REGISTRATIONS, OF_RENEWALS } from './registrar-calls.ts'
+import { outcomeOf, registerAtAnyRelease, renewAllowed, requestsOf } from './registrar-calls.ts'
+import { resultsIn, supersededBy } from './registrar-calls.ts'
 import { checkRegistrarOptions, type RegistrarOptions } from './registrar-options.ts'
-import { Settling } from './settling.ts'
 import {
   RegistrarState,
   keyOf,
@@ -50,7 +43,7 @@ import {
   type Renewable,
   type Uncancelled,
 } from './registrar-state.ts'
-import { adviceIn } from '../http/unanswered.ts'
+import { Settling } from './settling.ts'
 
 /**
  * Concurrent requests. More for cancels, since a node may delay each by 200 ms to wait for a peer.
@@ -188,7 +181,7 @@ export class Registrar implements Actor {
       return mayContinue() && (await this.#cancel(entry))
     })
     const due = this.#state.due('register', nowMs)
-    for (const batch of batchesOf(due, OF_REGISTRATIONS, ({ registration }) => registration)) {
+    for (const batch of requestsOf(due, OF_REGISTRATIONS, ({ registration }) => registration)) {
       if (!mayContinue()) return
       const entries = batch.filter((entry) => this.#isToRegister(entry))
       const mayBatch = entries.length > 1 && this.#clock.monotonicMs() >= this.#singlyUntilMs
@@ -208,7 +201,7 @@ export class Registrar implements Actor {
 
   async #renewAll(signal: AbortSignal): Promise<void> {
     const startedMs = this.#clock.monotonicMs()
-    for (const batch of batchesOf(this.#state.renewable(), OF_RENEWALS, ({ item }) => item)) {
+    for (const batch of requestsOf(this.#state.renewable(), OF_RENEWALS, ({ item }) => item)) {
       if (signal.aborted) return
       const outcome = await renewAllowed(this.#client, batch, (entry, error) => {
         this.#lose(entry, error)

@@ -6,7 +6,7 @@
  */
 
 import { Worker } from 'node:worker_threads'
-import { isError, type Logger } from '@rollcall/runtime'
+import { messageOf, type Logger } from '@rollcall/runtime'
 import { pathTo } from '../http/routes.ts'
 import { readPems } from '../http/tls-connector.ts'
 import type { TlsOptions } from '../http/tls-options.ts'
@@ -58,7 +58,7 @@ export function cancelAtExit(instances: readonly Uncancelled[], options: ExitOpt
     if (!sendCancels(instances, options))
       warn('No registry server has confirmed it before the exit.')
   } catch (error) {
-    warn(isError(error) ? error.message : String(error))
+    warn(messageOf(error))
   }
 }
 

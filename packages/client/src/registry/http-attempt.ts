@@ -4,6 +4,8 @@
  * @module
  */
 
+import { fieldOf } from '@rollcall/runtime'
+
 /** Methods that may be sent again, to another instance. */
 const REPEATABLE = new Set(['GET', 'HEAD', 'OPTIONS', 'PUT', 'DELETE'])
 const REDIRECTS = new Set([301, 302, 303, 307, 308])
@@ -103,8 +105,4 @@ async function followed(response: Response, init: RequestInit): Promise<Response
   }
   const next = { ...init, headers, ...(becomesGet && { method: 'GET', body: null }) }
   return Object.defineProperty(await fetch(target, next), 'redirected', { value: true })
-}
-
-function fieldOf(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined
 }

@@ -12,16 +12,16 @@ import {
   invalidArgument,
   type RegisterBody,
 } from '@rollcall/protocol'
-import { start, type Running } from '@rollcall/runtime'
-import { unlessAbsent } from '../catalog/absence.ts'
+import { start, within, type Running } from '@rollcall/runtime'
+import { unlessAbsent } from '../catalog/catalog-calls.ts'
+import { defined, type Where } from '../http/paths.ts'
+import type { Body, Uncancelled } from '../registrar/registrar-state.ts'
+import { idsWithPort } from '../self-registration/defaults.ts'
 import type { Host } from '../self-registration/host.ts'
-import { idsWithPort } from '../self-registration/ids.ts'
 import type { IdClaim, IdClaimOptions } from '../self-registration/id-claim.ts'
 import { IdClaims, type IdClaimsOptions } from '../self-registration/id-claims.ts'
 import { endpointOf } from '../self-registration/own-port.ts'
 import { registerPersistent } from '../self-registration/persistent.ts'
-import { defined, type Where } from '../http/paths.ts'
-import type { Body, Uncancelled } from '../registrar/registrar-state.ts'
 import { checkNames, checkOptions } from './check-options.ts'
 
 const ADDRESS = new RegExp(ADDRESS_PATTERN)
@@ -241,14 +241,8 @@ export class RegisteredInstances implements AsyncDisposable {
   /** Returns false if no server has answered in time. */
   async #settled(): Promise<boolean> {
     const { clock, timeoutMs } = this.#options
-    const stop = new AbortController()
     const settled = this.#claims.settled().then(() => true)
-    const late = clock.sleep(timeoutMs, stop.signal).then(() => false)
-    try {
-      return await Promise.race([settled, late])
-    } finally {
-      stop.abort()
-    }
+    return (await within(settled, { clock, ms: timeoutMs })) ?? false
   }
 }
 

@@ -5,13 +5,13 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { LinkedSignal } from '@rollcall/runtime'
+import { within } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
+import type { LeadOptions, OwnLead } from '../coordination/lead.ts'
+import type { OwnLock, WithLockOptions } from '../coordination/with-lock.ts'
 import { defined, type Filters, type Where } from '../http/paths.ts'
 import { Setting, type SettingOptions } from '../kv/setting.ts'
 import { only, warnAboutUnknown, type KnownOf } from '../options/unknown-options.ts'
-import type { LeadOptions, OwnLead } from '../coordination/lead.ts'
-import type { OwnLock, WithLockOptions } from '../coordination/with-lock.ts'
 import type { Uncancelled } from '../registrar/registrar-state.ts'
 import type { WorkOptions } from '../work/work.ts'
 import { attemptInNode } from './http-attempt.ts'
@@ -97,9 +97,8 @@ export class Registry implements AsyncDisposable {
       return await this.client.withLock(name, work, options)
     } catch (error) {
       // Uncaught, the error would end the process before it has signed off.
-      using wait = new LinkedSignal()
-      wait.limit(this.#parts.clock, SIGN_OFF_WAIT_MS, new Error('The sign-off takes long.'))
-      await wait.race(this.#signOff?.settled() ?? Promise.resolve()).catch(() => {})
+      const signedOff = this.#signOff?.settled() ?? Promise.resolve()
+      await within(signedOff, { clock: this.#parts.clock, ms: SIGN_OFF_WAIT_MS }).catch(() => {})
       throw error
     }
   }

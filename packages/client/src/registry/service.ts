@@ -220,8 +220,7 @@ export class Service {
   }
 
   #report(error: unknown, message: string): void {
-    const reason = messageOf(error)
-    this.#options.log.error({ service: this.name, reason }, message)
+    this.#options.log.error({ service: this.name, reason: messageOf(error) }, message)
   }
 
   #noneUsable(among: AddressChoice): RegistryError {

@@ -5,11 +5,15 @@
  */
 
 import type { Namespace, NamespacePatch, NamespaceTree, NewNamespace } from '@rollcall/protocol'
-import { deletion, unlessAbsent, type Deleted } from '../catalog/absence.ts'
+import { deletion, unlessAbsent, type Deleted } from '../catalog/catalog-calls.ts'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
-import { watchNamespace, type NamespaceWatchEvent, type NamespaceWatchQuery } from './ns-watch.ts'
-import type { WatchOptions } from '../http/reconnecting.ts'
+import { follow, type WatchOptions } from '../http/reconnecting.ts'
+import {
+  NamespaceEventFeed,
+  type NamespaceWatchEvent,
+  type NamespaceWatchQuery,
+} from './ns-watch.ts'
 
 export interface NamespaceReadOptions extends ReadOptions {
   /** Levels below the namespace, default 1; 0 for the namespace alone. Up to 10,000 namespaces. */
@@ -79,7 +83,7 @@ export class Namespaces {
    * lost connection. Throws errors that a retry cannot fix, such as `namespace_not_found`.
    */
   watch(query: NamespaceWatchQuery): AsyncIterable<NamespaceWatchEvent> {
-    return watchNamespace(this.#watchOptions, query)
+    return follow(this.#watchOptions, new NamespaceEventFeed(query), query.signal)
   }
 }
 

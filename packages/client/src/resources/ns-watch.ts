@@ -13,8 +13,8 @@ import {
   type ResyncReason,
 } from '@rollcall/protocol'
 import { CatalogPoint } from '../catalog/catalog-point.ts'
+import type { EventMessage, Feed } from '../http/reconnecting.ts'
 import { pathTo } from '../http/routes.ts'
-import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
 
 export interface NamespaceWatchQuery {
   /** The namespace to watch, with its descendants. Default: the root. */
@@ -51,18 +51,10 @@ export type NamespaceWatchEvent =
   /** Discard everything known so far; a snapshot follows. */
   | { readonly kind: 'resync'; readonly reason: ResyncReason }
 
-/** Yields events until `query.signal` aborts or the client is closed; see `follow`. */
-export function watchNamespace(
-  options: WatchOptions,
-  query: NamespaceWatchQuery,
-): AsyncGenerator<NamespaceWatchEvent, void, undefined> {
-  return follow(options, new NamespaceEventFeed(query), query.signal)
-}
-
 const KINDS: ReadonlySet<string> = new Set(['ns-snapshot', 'ns', 'resync'])
 
 /** Collects the changes of a revision, to deliver them together and once. */
-class NamespaceEventFeed implements Feed<NamespaceWatchEvent> {
+export class NamespaceEventFeed implements Feed<NamespaceWatchEvent> {
   readonly kinds = KINDS
   readonly #path: string
   readonly #point: CatalogPoint

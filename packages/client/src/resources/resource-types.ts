@@ -5,10 +5,10 @@
  */
 
 import type { ResourceType, ResourceTypeList, TypeBody } from '@rollcall/protocol'
-import { deletion, unlessAbsent, type Deleted } from '../catalog/absence.ts'
+import { deletion, unlessAbsent, type Deleted } from '../catalog/catalog-calls.ts'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
-import { everyPage, type PageQuery } from '../http/pages.ts'
+import { everyItem } from '../http/pages.ts'
 
 /** Resource types, which may require a primary key and a JSON Schema. */
 export class ResourceTypes {
@@ -27,9 +27,8 @@ export class ResourceTypes {
   }
 
   /** Iterates over all types and fetches pages on demand. */
-  async *every(query: ReadOptions = {}): AsyncGenerator<ResourceType, void, undefined> {
-    const read = (page: PageQuery) => this.list({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.types
+  every(query: ReadOptions = {}): AsyncGenerator<ResourceType, void, undefined> {
+    return everyItem('types', (page) => this.list({ ...query, ...page }))
   }
 
   /** Reads the description of a type; undefined if it has none. */

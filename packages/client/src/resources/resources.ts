@@ -19,10 +19,10 @@ import {
   type TransferAnswer,
   type TransferBody,
 } from '@rollcall/protocol'
-import { deletion, unlessAbsent, type Deleted } from '../catalog/absence.ts'
+import { deletion, unlessAbsent, type Deleted } from '../catalog/catalog-calls.ts'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
-import { everyPage, type PageQuery } from '../http/pages.ts'
+import { everyItem } from '../http/pages.ts'
 import type { AnswerTo, Target } from '../http/routes.ts'
 
 export interface ResourcePlace {
@@ -79,11 +79,10 @@ export class Resources {
   }
 
   /** Iterates over all resources of a type and fetches pages on demand. */
-  async *every(
+  every(
     query: Omit<ResourceListQuery, 'limit' | 'cursor'>,
   ): AsyncGenerator<Resource, void, undefined> {
-    const read = (page: PageQuery) => this.list({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.resources
+    return everyItem('resources', (page) => this.list({ ...query, ...page }))
   }
 
   /** Reads a resource: one row for each namespace that has it. */

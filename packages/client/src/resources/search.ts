@@ -13,7 +13,7 @@ import {
 } from '@rollcall/protocol'
 import type { ReadOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
-import { everyPage, type PageQuery } from '../http/pages.ts'
+import { everyItem } from '../http/pages.ts'
 
 /** Needs `value`, `where`, or both. */
 export interface SearchQuery extends ReadOptions {
@@ -43,10 +43,9 @@ export async function search(calls: Calls, query: SearchQuery): Promise<SearchAn
 }
 
 /** Iterates over all results and fetches pages on demand. */
-export async function* everyHit(
+export function everyHit(
   calls: Calls,
   query: Omit<SearchQuery, 'limit' | 'cursor'>,
 ): AsyncGenerator<SearchHit, void, undefined> {
-  const read = (page: PageQuery) => search(calls, { ...query, ...page })
-  for await (const page of everyPage(read)) yield* page.hits
+  return everyItem('hits', (page) => search(calls, { ...query, ...page }))
 }

@@ -6,7 +6,7 @@
 
 import { connect } from 'node:net'
 import { hostname } from 'node:os'
-import { isLoopbackAddress } from '@rollcall/protocol'
+import { isLoopbackAddress, withoutBrackets } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { ownAddress } from './own-address.ts'
 
@@ -37,7 +37,7 @@ function probe(url: string, timeoutMs: number): Promise<boolean> {
   const { hostname: host, port: given } = new URL(url)
   const port = Number(given || 80)
   return new Promise((resolve) => {
-    const socket = connect({ port, host: host.replace(/^\[|\]$/g, '') })
+    const socket = connect({ port, host: withoutBrackets(host) })
     const giveUp = () => {
       resolve(false)
       socket.destroy()

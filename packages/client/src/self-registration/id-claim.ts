@@ -11,14 +11,14 @@
 
 import type { Instance, RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
-import { unlessAbsent } from '../catalog/absence.ts'
+import { unlessAbsent } from '../catalog/catalog-calls.ts'
 import type { RollcallClient } from '../client.ts'
 import { defined, type InstanceAt, type Where } from '../http/paths.ts'
 import { mayPass } from '../http/problems.ts'
 import { factsOf, outcomeOf, supersededBy } from '../registrar/registrar-calls.ts'
-import type { Registrar } from '../registrar/registrar.ts'
 import { keyOf, type Body, type Registration } from '../registrar/registrar-state.ts'
-import { withMachine } from './own-metadata.ts'
+import type { Registrar } from '../registrar/registrar.ts'
+import { withMachine } from './defaults.ts'
 
 /** Finds a process that started at the same time, long before a renewal would. */
 const CONFIRM_AFTER_MS = [300, 1_200, 4_800]

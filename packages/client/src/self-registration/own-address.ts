@@ -7,7 +7,7 @@
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
-import { isLoopback } from '@rollcall/protocol'
+import { inBrackets, isLoopback, withoutBrackets } from '@rollcall/protocol'
 
 const LOOPBACK = '127.0.0.1'
 const UNSPECIFIED: ReadonlySet<string | undefined> = new Set(['0.0.0.0', '::'])
@@ -20,14 +20,14 @@ const CONNECT_WITHIN_MS = 1_000
 export async function ownAddress(server: string | undefined): Promise<string> {
   const towards = server === undefined || !URL.canParse(server) ? undefined : new URL(server)
   const address = towards && (await addressTowards(towards))
-  if (address !== undefined && !isLoopback(address)) return inUrl(address)
+  if (address !== undefined && !isLoopback(address)) return inBrackets(address)
   const cards = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
   const first = cards.find(({ internal, family }) => !internal && family === 'IPv4')
   return first?.address ?? LOOPBACK
 }
 
 async function addressTowards({ protocol, hostname, port }: URL): Promise<string | undefined> {
-  const host = hostname.replace(/^\[|\]$/g, '')
+  const host = withoutBrackets(hostname)
   const address = await addressOfRoute(host)
   // Deno does not connect a UDP socket, which therefore gets no address.
   if (!UNSPECIFIED.has(address)) return address
@@ -62,8 +62,4 @@ function addressOfConnection(host: string, port: number): Promise<string | undef
     socket.once('timeout', () => end(undefined))
     socket.on('error', () => end(undefined))
   })
-}
-
-function inUrl(address: string): string {
-  return address.includes(':') ? `[${address}]` : address
 }

@@ -8,9 +8,8 @@ import { invalidArgument, type Instance, type RegisterBody } from '@rollcall/pro
 import type { Logger } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import { defined, type InstanceAt } from '../http/paths.ts'
+import { idOfAddress, withMachine } from './defaults.ts'
 import type { Host } from './host.ts'
-import { idOfAddress } from './ids.ts'
-import { withMachine } from './own-metadata.ts'
 import { endpointOf } from './own-port.ts'
 
 export interface PersistentWanted {

@@ -1,10 +1,10 @@
 /**
- * Adds the instances that an incomplete list lacks.
+ * Adds the instances that the list of an incomplete node lacks, so that it removes none of them.
  *
  * @module
  */
 
-import type { Instance } from '@rollcall/protocol'
+import type { ChangeEvent, Instance, SnapshotEvent } from '@rollcall/protocol'
 
 /** Identifies an instance within its service. */
 export function placeOf({ zone, id }: Pick<Instance, 'zone' | 'id'>): string {
@@ -16,4 +16,46 @@ export function withMissing(received: Instance[], known: Iterable<Instance>): In
   const places = new Set(received.map(placeOf))
   const missing = [...known].filter((instance) => !places.has(placeOf(instance)))
   return missing.length === 0 ? received : [...received, ...missing]
+}
+
+/** Keeps the instances that a watch has delivered. */
+export class WatchedInstances {
+  readonly #services = new Map<string, Map<string, Instance>>()
+  #isComplete = true
+  #isPatched = false
+
+  /** `known`: instances from an earlier watch. */
+  constructor(known: readonly Instance[] = []) {
+    for (const instance of known) {
+      const instances = this.#services.get(instance.service) ?? new Map<string, Instance>()
+      this.#services.set(instance.service, instances.set(placeOf(instance), instance))
+    }
+  }
+
+  /** True when a snapshot of this connection lacked instances. They may have ended meanwhile. */
+  get isPatched(): boolean {
+    return this.#isPatched
+  }
+
+  /** Call this for each new connection. */
+  connected(isComplete: boolean): void {
+    this.#isComplete = isComplete
+    this.#isPatched = false
+  }
+
+  /** Returns the snapshot, with the known instances that an incomplete one lacks. */
+  snapshot(event: SnapshotEvent): SnapshotEvent {
+    const known = this.#isComplete ? undefined : this.#services.get(event.service)
+    const instances = withMissing(event.instances, known?.values() ?? [])
+    this.#services.set(event.service, new Map(instances.map((each) => [placeOf(each), each])))
+    if (instances === event.instances) return event
+    this.#isPatched = true
+    return { ...event, instances }
+  }
+
+  change({ service, upserted, removed }: ChangeEvent): void {
+    const known = this.#services.get(service)
+    for (const instance of upserted) known?.set(placeOf(instance), instance)
+    for (const place of removed) known?.delete(placeOf(place))
+  }
 }

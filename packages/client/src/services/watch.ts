@@ -6,10 +6,10 @@
 
 import type { ChangeEvent, Instance, ResyncEvent, SnapshotEvent } from '@rollcall/protocol'
 import { filterQuery, type Filters } from '../http/paths.ts'
+import type { EventMessage, Feed } from '../http/reconnecting.ts'
 import { pathTo } from '../http/routes.ts'
-import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
+import { WatchedInstances } from './missing-instances.ts'
 import { ResumePoint } from './resume-point.ts'
-import { WatchedInstances } from './watched-instances.ts'
 
 export type WatchEvent =
   /** The complete state of one service, first and after each `resync`. */
@@ -30,17 +30,10 @@ export interface WatchQuery extends Filters {
   readonly signal: AbortSignal
 }
 
-/** Yields events until `query.signal` aborts or the client is closed; see `follow`. */
-export function watch(
-  options: WatchOptions,
-  query: WatchQuery,
-): AsyncGenerator<WatchEvent, void, undefined> {
-  return follow(options, new ServiceFeed(query), query.signal)
-}
-
 const KINDS: ReadonlySet<string> = new Set(['snapshot', 'change', 'resync'])
 
-class ServiceFeed implements Feed<WatchEvent> {
+/** Delivers the snapshots and changes of services, and remembers where to resume. */
+export class ServiceFeed implements Feed<WatchEvent> {
   readonly kinds = KINDS
   readonly #query: WatchQuery
   readonly #resume: ResumePoint

@@ -1,6 +1,6 @@
-import { instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { WatchedInstances } from './watched-instances.ts'
+import { instanceOf } from '@rollcall/runtime/testing'
+import { WatchedInstances } from './missing-instances.ts'
 
 const [a, b, other] = [{ id: 'a' }, { id: 'b' }, { id: 'a', service: 'billing' }].map(instanceOf)
 const list = (...instances: (typeof a)[]) =>

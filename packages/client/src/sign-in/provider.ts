@@ -5,7 +5,6 @@
  * @module
  */
 
-import { isLoopback, RegistryError, type SignInIssuer } from '@rollcall/protocol'
 import {
   allowInsecureRequests,
   authorizationCodeGrant,
@@ -24,10 +23,10 @@ import {
   tokenRevocation,
   type Configuration,
 } from 'openid-client'
+import { isLoopback, RegistryError, type SignInIssuer } from '@rollcall/protocol'
 import { browserClock } from '../browser/clock.ts'
 import { shortReason } from '../http/unanswered.ts'
 import { loginOf, type Login } from './login.ts'
-import { OFFLINE, scopeChoices } from './scopes.ts'
 
 /** What a client keeps while the browser is at the issuer. */
 export interface Attempt {
@@ -230,4 +229,33 @@ function failureOf(error: unknown): string {
   return error.cause instanceof Response
     ? `${error.message}, status ${error.cause.status}`
     : error.message
+}
+
+const OFFLINE = 'offline_access'
+
+interface Wish {
+  /** `scope` of the issuer in the access file. */
+  readonly configured: string | undefined
+  /** `scopes_supported` of the discovery document. */
+  readonly offered: readonly string[]
+  readonly isOffline: boolean
+}
+
+/**
+ * Returns the values of `scope` to try, the best first. Discovery lists the scopes of the whole issuer,
+ * which may still refuse one to this client or person without saying which. Groups give rights, so
+ * they are omitted last.
+ */
+function scopeChoices({ configured, offered, isOffline }: Wish): string[] {
+  const defaults = ['profile', 'email', 'groups', ...(isOffline ? [OFFLINE] : [])]
+  const wanted = configured?.split(' ') ?? [
+    'openid',
+    ...defaults.filter((one) => offered.includes(one)),
+  ]
+  const omissions =
+    configured === undefined
+      ? [[], [OFFLINE], ['groups'], ['groups', OFFLINE], defaults]
+      : [[], [OFFLINE]]
+  const choices = omissions.map((omitted) => wanted.filter((one) => !omitted.includes(one)))
+  return [...new Set(choices.map((scopes) => scopes.join(' ')))]
 }

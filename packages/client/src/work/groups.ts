@@ -8,10 +8,10 @@ import { HEADERS, type AssignmentView, type GroupList } from '@rollcall/protocol
 import type { GroupSettings, GroupSummary, GroupView, JoinedMember } from '@rollcall/protocol'
 import type { MemberBody, MemberPatch, ReportBody, ShardList, ShardView } from '@rollcall/protocol'
 import { revisionOf, type ReadOptions, type WriteOptions } from '../catalog/catalog-calls.ts'
-import type { Calls } from '../http/calls.ts'
-import { everyPage, type PageQuery } from '../http/pages.ts'
-import { waitText } from '../http/paths.ts'
 import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
+import type { Calls } from '../http/calls.ts'
+import { everyItem } from '../http/pages.ts'
+import { waitText } from '../http/paths.ts'
 
 export interface GroupListQuery extends ReadOptions {
   /** Only groups whose name starts with this. */
@@ -81,11 +81,10 @@ export class Groups {
   }
 
   /** Iterates over all groups, and fetches pages on demand. */
-  async *every(
+  every(
     query: Omit<GroupListQuery, 'limit' | 'cursor'> = {},
   ): AsyncGenerator<GroupSummary, void, undefined> {
-    const read = (page: PageQuery) => this.list({ ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.groups
+    return everyItem('groups', (page) => this.list({ ...query, ...page }))
   }
 
   /** Deletes a group. Throws `not_empty` if it has members, unless `force` is set. */
@@ -106,12 +105,11 @@ export class Groups {
   }
 
   /** Iterates over all shards of a group, and fetches pages on demand. */
-  async *everyShard(
+  everyShard(
     name: string,
     query: Omit<ShardListQuery, 'limit' | 'cursor'> = {},
   ): AsyncGenerator<ShardView, void, undefined> {
-    const read = (page: PageQuery) => this.shards(name, { ...query, ...page })
-    for await (const page of everyPage(read)) yield* page.shards
+    return everyItem('shards', (page) => this.shards(name, { ...query, ...page }))
   }
 
   /** Joins a group. Throws `already_exists` if the member is present under another lease. */

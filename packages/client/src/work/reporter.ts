@@ -14,7 +14,7 @@ import {
   type JoinedMember,
   type ReportBody,
 } from '@rollcall/protocol'
-import { LinkedSignal } from '@rollcall/runtime'
+import { Bell } from '@rollcall/runtime'
 import { isRegistryError } from '../http/problems.ts'
 import { retryBackoff, type WorkParts } from './retries.ts'
 import type { ShardRuns } from './shard-runs.ts'
@@ -43,7 +43,7 @@ export class Reporter {
   /** What the group knows, for comparison. */
   readonly #told = { releases: '', failures: '', generation: 0 }
   #failuresAtMs = { sent: -Infinity, due: Infinity }
-  #wake = () => {}
+  readonly #bell = new Bell()
 
   constructor(parts: WorkParts, options: ReporterOptions) {
     this.#parts = parts
@@ -79,7 +79,7 @@ export class Reporter {
 
   /** Sends a report if one is due now. */
   look(): void {
-    this.#wake()
+    this.#bell.ring()
   }
 
   /** Reports until `signal` aborts. Rejects if the membership has ended. */
@@ -89,11 +89,7 @@ export class Reporter {
     while (!signal.aborted) {
       const waitMs = this.#dueInMs()
       if (waitMs > 0) {
-        using woken = new LinkedSignal(signal)
-        this.#wake = () => {
-          woken.abort(WOKEN)
-        }
-        await clock.sleep(waitMs, woken.signal)
+        await this.#bell.wait(clock, waitMs, signal)
         continue
       }
       try {
@@ -170,8 +166,6 @@ export class Reporter {
 
 type Failures = Required<Pick<ReportBody, 'failing' | 'failures'>>
 
-/** Spares the stack trace of a default reason. */
-const WOKEN = new Error('There may be something to report.')
 const UNKNOWN = '?'
 
 function textOf(failures: Failures): string {

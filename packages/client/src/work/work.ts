@@ -8,11 +8,11 @@
  * @module
  */
 
-import type { GroupSettings, MemberBody } from '@rollcall/protocol'
+import { hasCode, settingChanges, shellWord } from '@rollcall/protocol'
+import type { GroupSettings, MemberBody, SettingChange } from '@rollcall/protocol'
 import { withoutRepeats } from '@rollcall/runtime'
 import { isEndOfLease, ownName } from '../coordination/while-first.ts'
 import { isRegistryError, mayPass } from '../http/problems.ts'
-import { ensureGroup } from './ensure-group.ts'
 import { Member } from './member.ts'
 import { retryBackoff, type WorkParts } from './retries.ts'
 import type { OwnShard, WorkShard } from './shard-work.ts'
@@ -85,4 +85,46 @@ function inEnv(settings: GroupSettings, env: string | undefined): GroupSettings 
   const { source } = settings
   if (env === undefined || !source || !('service' in source)) return settings
   return { ...settings, source: { ...source, env: source.env ?? env } }
+}
+
+interface GroupRequest {
+  readonly group: string
+  readonly settings: GroupSettings
+  readonly signal: AbortSignal
+}
+
+/** Creates the group of a worker, or logs that the existing one has other settings. */
+async function ensureGroup({ client, log }: WorkParts, request: GroupRequest): Promise<void> {
+  const { group, settings } = request
+  const changes = settingChanges(await existing(client, request), settings)
+  if (changes.length === 0) return
+  const differences = changes.map(({ from, to }) => `${from}, not ${to}`).join('; ')
+  const reason = `"${group}" has ${differences}. ${advice(group, changes)}`
+  log.warn({ group, reason }, 'the worker group exists, and keeps its settings')
+}
+
+async function existing(
+  { groups }: WorkParts['client'],
+  { group, settings, signal }: GroupRequest,
+): Promise<GroupSettings> {
+  try {
+    return (await groups.get(group, { signal })).settings
+  } catch (error) {
+    if (!hasCode(error, 'group_not_found')) throw error
+  }
+  try {
+    await groups.put(group, settings, { ifRevision: 0, signal })
+    return settings
+  } catch (error) {
+    if (!hasCode(error, 'revision_conflict')) throw error
+    // Another member has created it at the same moment.
+    return (await groups.get(group, { consistency: 'linearizable', signal })).settings
+  }
+}
+
+function advice(group: string, changes: readonly SettingChange[]): string {
+  if (changes.some(({ isOption }) => !isOption)) {
+    return 'To change them, call groups.put of the SDK with all settings.'
+  }
+  return `To change that, run: rollcall group set ${shellWord(group)} ${changes.map(({ to }) => to).join(' ')}`
 }

@@ -1,11 +1,11 @@
-import type { SignInIssuer } from '@rollcall/protocol'
 import { useEffect, useState, type ReactNode } from 'react'
-import { identity } from '../live/identity.ts'
+import type { SignInIssuer } from '@rollcall/protocol'
 import { CREDENTIALS, setCredentials } from '../live/connection.ts'
+import { identity } from '../live/identity.ts'
 import { loginFailure, trouble } from '../live/roll.ts'
 import { beginSignIn, readSignIn, signInFailure, signOut } from '../live/sign-in.ts'
 import { Store } from '../live/store.ts'
-import { focus } from '../parts/focus.ts'
+import { focus } from '../parts/dom.ts'
 import { Failure } from '../parts/page.tsx'
 
 interface SignInProps {

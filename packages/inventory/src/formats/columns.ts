@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, type RegistryError } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 
 export interface ColumnOptions {
@@ -109,4 +109,8 @@ export function rowOf(
     else properties[propertyOf(target)] = value
   })
   return row
+}
+
+export function rowFault({ name }: ColumnOptions, row: number, problem: string): RegistryError {
+  return invalidArgument(`${name} cannot be read in row ${row}: ${problem}.`, { row })
 }

@@ -4,11 +4,12 @@
  * @module
  */
 
-import { isObject, invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { isObject, invalidArgument } from '@rollcall/protocol'
 import type { Row, Rows } from '../row.ts'
 import {
   headerOf,
   propertiesAmong,
+  rowFault,
   rowOf,
   targetsOf,
   type Column,
@@ -123,8 +124,4 @@ function flatOf({ number, value }: Item, skipped: Set<string>, options: ColumnOp
     for (const name of Object.keys(value)) add(name, value[name], 0)
   } else throw rowFault(options, number, '"properties" must be an object')
   return flat
-}
-
-function rowFault({ name }: ColumnOptions, row: number, problem: string): RegistryError {
-  return invalidArgument(`${name} cannot be read in row ${row}: ${problem}.`, { row })
 }

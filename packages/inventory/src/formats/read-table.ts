@@ -4,10 +4,17 @@
  * @module
  */
 
-import { countText, invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { countText, invalidArgument } from '@rollcall/protocol'
 import type { Rows } from '../row.ts'
 import { splitCells, valueOf } from './cells.ts'
-import { propertiesAmong, rowOf, targetsOf, type ColumnOptions, type Target } from './columns.ts'
+import {
+  propertiesAmong,
+  rowFault,
+  rowOf,
+  targetsOf,
+  type ColumnOptions,
+  type Target,
+} from './columns.ts'
 import {
   delimiterText,
   filledCount,
@@ -140,8 +147,4 @@ function holdsRows({ cells }: Line, delimiter: string): boolean {
     const breaks = cell.split('\n').length - 1
     return cell.split(delimiter).length - 1 === breaks * (cells.length - 1)
   })
-}
-
-function rowFault({ name }: TableOptions, row: number, problem: string): RegistryError {
-  return invalidArgument(`${name} cannot be read in row ${row}: ${problem}.`, { row })
 }

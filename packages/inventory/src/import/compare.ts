@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS, type Resource } from '@rollcall/protocol'
+import { isAtOrBelow, LIMITS, type Resource } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 import { Difference, type DifferenceRules } from './difference.ts'
 import { matchRows, type Entry, type Match } from './match.ts'
@@ -72,7 +72,7 @@ function entriesOf(request: ImportRequest, stock: Stock, difference: Difference)
       return isTwin(row) ? [] : [{ row, targetNs: place === true ? undefined : ns }]
     }
     const targetNs = row.ns?.normalize().replace(/^\/|\/$/g, '')
-    if (targetNs === undefined || isWithin(targetNs, ns ?? '')) return [{ row, targetNs }]
+    if (targetNs === undefined || isAtOrBelow(targetNs, ns ?? '')) return [{ row, targetNs }]
     difference.refuse(
       row,
       'invalid_argument',
@@ -126,7 +126,7 @@ function pruneScope(
   { ns, place }: ImportRequest,
   entries: readonly Entry[],
 ): (resource: Resource) => boolean {
-  if (ns !== undefined || place === true) return (resource) => isWithin(resource.ns, ns ?? '')
+  if (ns !== undefined || place === true) return (resource) => isAtOrBelow(resource.ns, ns ?? '')
   const named = new Set(entries.map(({ targetNs }) => targetNs))
   return (resource) => named.has(resource.ns)
 }
@@ -155,8 +155,4 @@ function replaceProblems({ rows: { rows, format } }: ImportRequest): ImportProbl
   if (rows.length > 0 || format === 'json') return []
   const message = 'The file has no rows. To remove all resources with --replace, import [].'
   return [{ rows: [], code: 'precondition_failed', message }]
-}
-
-function isWithin(path: string, top: string): boolean {
-  return top === '' || path === top || path.startsWith(`${top}/`)
 }

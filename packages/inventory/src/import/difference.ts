@@ -1,7 +1,6 @@
 import { fieldFaults, type ErrorCode, type Resource, type ResourceField } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
-import { groupBy } from './group-by.ts'
-import { repeated, type Match, type MatchRules } from './match.ts'
+import { groupBy, repeated, type Match, type MatchRules } from './match.ts'
 import type {
   ImportProblem,
   IncompleteRow,

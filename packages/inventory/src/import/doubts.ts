@@ -8,7 +8,7 @@
 
 import { isLoopback, PORT_MAX } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
-import { groupBy } from './group-by.ts'
+import { groupBy } from './match.ts'
 import { problemText } from './problems.ts'
 import { MACHINE, valueOf } from './properties.ts'
 

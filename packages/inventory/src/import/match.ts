@@ -6,7 +6,6 @@
 
 import type { Resource } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
-import { groupBy } from './group-by.ts'
 import type { ImportProblem, Properties } from './plan.ts'
 import { MACHINE, valueOf } from './properties.ts'
 
@@ -169,4 +168,20 @@ function withoutRepeats(
 
 function slot(ns: string, value: string | undefined): string | undefined {
   return value === undefined ? undefined : `${ns}\n${value}`
+}
+
+/** Groups items by a key, and omits those without one. Node.js 20 has no `Map.groupBy`. */
+export function groupBy<T>(
+  items: Iterable<T>,
+  keyOf: (item: T) => string | undefined,
+): Map<string, [T, ...T[]]> {
+  const groups = new Map<string, [T, ...T[]]>()
+  for (const item of items) {
+    const key = keyOf(item)
+    if (key === undefined) continue
+    const group = groups.get(key)
+    if (group) group.push(item)
+    else groups.set(key, [item])
+  }
+  return groups
 }

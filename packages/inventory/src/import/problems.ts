@@ -6,7 +6,7 @@
 
 import { countText } from '@rollcall/protocol'
 import { RegistryError } from '@rollcall/protocol/errors'
-import { groupBy } from './group-by.ts'
+import { groupBy } from './match.ts'
 import type { ImportProblem } from './plan.ts'
 
 const PROBLEMS_SHOWN = 20

@@ -5,13 +5,14 @@
  */
 
 import { isMap } from 'yaml'
+import { isLoopback } from '../addresses.ts'
 import { RegistryError } from '../errors.ts'
 import { LIMITS } from '../limits.ts'
+import { present } from '../present.ts'
 import { endpointOf, hasOwnHost } from '../services/check.ts'
-import { isLoopback } from '../services/reach.ts'
 import type { Item } from '../text/yaml-reader.ts'
 import { RULE_LIMITS, type RuleCheck } from './rule.ts'
-import { present, type Values } from './values.ts'
+import { type Values } from './values.ts'
 
 const KEYS = [
   'target',

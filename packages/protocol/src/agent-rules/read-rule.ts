@@ -6,10 +6,11 @@
 
 import { LIMITS, PORT_MAX } from '../limits.ts'
 import { isName, RESERVED_PREFIX } from '../names.ts'
+import { present } from '../present.ts'
 import type { Item } from '../text/yaml-reader.ts'
 import { readCheck } from './read-check.ts'
 import { RULE_LIMITS, TEXT_CONDITIONS, type AgentRule, type Conditions } from './rule.ts'
-import { present, type Values } from './values.ts'
+import { type Values } from './values.ts'
 
 const SETTINGS = ['name', 'scheme', 'tags', 'metadata', 'ttl', 'checks'] as const
 export const RULE_KEYS = ['match', ...SETTINGS, 'ignore'] as const

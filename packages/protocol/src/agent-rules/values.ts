@@ -67,13 +67,6 @@ export class Values {
   }
 }
 
-/** Omits the fields that are undefined. */
-export function present<T extends object>(fields: T): { [K in keyof T]?: NonNullable<T[K]> } {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as {
-    [K in keyof T]?: NonNullable<T[K]>
-  }
-}
-
 function within(value: number, [minimum, maximum]: Range): number | undefined {
   return value >= minimum && value <= maximum ? value : undefined
 }

@@ -8,5 +8,6 @@
 
 export * as NAMED_SCHEMAS from './named-schemas.ts'
 export type { Media } from './route.ts'
-export type { AnswerOf, BodyOf, Line, LineWith, ParamsOf, QueryOf, RouteAt } from './route-types.ts'
-export { ROUTES, type ListedRoute } from './table.ts'
+export { ROUTES } from './table.ts'
+export type { AnswerOf, BodyOf, Line, LineWith, ListedRoute, ParamsOf, QueryOf } from './table.ts'
+export type { RouteAt } from './table.ts'

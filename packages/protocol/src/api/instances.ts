@@ -1,9 +1,9 @@
 import { Type } from 'typebox'
 import { FoundInstances } from '../cluster/overview.ts'
 import { LIMITS } from '../limits.ts'
-import { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody } from '../services/heartbeat.ts'
+import { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody } from '../services/batches.ts'
+import { RegistrationsAnswer, RegistrationsBody } from '../services/batches.ts'
 import { Instance, Name, PatchBody, RegisterBody, Session } from '../services/instance.ts'
-import { RegistrationsAnswer, RegistrationsBody } from '../services/registrations.ts'
 import { switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 

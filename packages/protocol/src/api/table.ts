@@ -4,9 +4,10 @@
  * @module
  */
 
+import type { Static, TObject, TProperties, TSchema } from 'typebox'
 import { API_BASE } from '../headers.ts'
 import { BACKUP_ROUTES } from './backup.ts'
-import { CLUSTER_ROUTES } from './cluster.ts'
+import { CLUSTER_ROUTES, NODE_ROUTES } from './cluster.ts'
 import { ELECTION_ROUTES } from './elections.ts'
 import { GROUP_ROUTES } from './groups.ts'
 import { HOLDER_ROUTES } from './holders.ts'
@@ -15,9 +16,8 @@ import { KV_ROUTES } from './kv.ts'
 import { LEASE_ROUTES } from './leases.ts'
 import { LOCK_ROUTES } from './locks.ts'
 import { NAMESPACE_ROUTES } from './namespaces.ts'
-import { NODE_ROUTES } from './node.ts'
 import { RESOURCE_ROUTES } from './resources.ts'
-import type { Route } from './route.ts'
+import type { Media, Route } from './route.ts'
 import { SENTINEL_ROUTES } from './sentinel.ts'
 import { SERVICE_ROUTES } from './services.ts'
 import { OVERVIEW_ROUTES, WATCH_ROUTES } from './watch.ts'
@@ -70,3 +70,31 @@ export const ROUTES: ReadonlyMap<string, ListedRoute> = new Map(
     }),
   ),
 )
+
+/** The method and the path of a route, such as `GET /locks/{name}`. */
+export type Line = { [S in keyof Sections]: keyof Sections[S] }[keyof Sections]
+
+export type RouteAt<L extends Line> = Extract<Sections[keyof Sections], Record<L, unknown>>[L]
+
+/** The routes whose declaration has the shape `T`. */
+export type LineWith<T> = { [L in Line]: RouteAt<L> extends T ? L : never }[Line]
+
+type Part<L extends Line, Name extends string> =
+  RouteAt<L> extends Record<Name, infer Declared> ? Declared : undefined
+
+type Fields<T> = T extends TObject
+  ? Static<T>
+  : T extends TProperties
+    ? Static<TObject<T>>
+    : unknown
+
+type Content<T> = T extends Media<infer Parsed> ? Parsed : T extends TSchema ? Static<T> : undefined
+
+export type ParamsOf<L extends Line> = Fields<Part<L, 'params'>>
+export type QueryOf<L extends Line> = Fields<Part<L, 'query'>>
+export type BodyOf<L extends Line> = Content<Part<L, 'body'>>
+
+/** The union of the answers of a route, each as a status with its body. */
+export type AnswerOf<L extends Line, Answers = Part<L, 'answers'>> = {
+  [S in keyof Answers]: { readonly status: S; readonly body: Content<Answers[S]> }
+}[keyof Answers]

@@ -6,8 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { Instance, type InstanceStatus } from '../services/instance.ts'
-import type { OverdueList } from '../services/overdue.ts'
-import type { Protected } from '../services/service.ts'
+import type { OverdueList, Protected } from '../services/service.ts'
 import type { CatalogState } from './cluster.ts'
 
 /** `older`: up, but without the version that was rolled out last. `gone`: within the last 15 minutes, or two hours with `lostAt`. */

@@ -181,3 +181,19 @@ export const AgentRuleList = Type.Object({
   token: Type.String({ description: 'Send it as `after` to get 304 while nothing has changed.' }),
 })
 export type AgentRuleList = Static<typeof AgentRuleList>
+
+export const SearchHit = Type.Object({
+  ...Resource.properties,
+  matched: Type.Array(Type.String(), { description: 'The properties that matched.' }),
+})
+export type SearchHit = Static<typeof SearchHit>
+
+export const SearchAnswer = Type.Object({
+  hits: Type.Array(SearchHit),
+  next: Type.Union([Type.String(), Type.Null()]),
+  tookMs: Type.Number(),
+  scanned: Type.Integer({
+    description: 'Number of values that were scanned because no index could answer the query.',
+  }),
+})
+export type SearchAnswer = Static<typeof SearchAnswer>

@@ -6,8 +6,8 @@
  */
 
 import { invalidArgument, limitExceeded, type RegistryError } from '../errors.ts'
-import { closest } from '../text/closest.ts'
 import { isObject } from '../text/mismatch.ts'
+import { closest } from '../text/words.ts'
 import { conflictsIn, faultOf } from './faults.ts'
 import {
   appliesTo,

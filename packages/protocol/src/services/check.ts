@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { withoutBrackets } from '../addresses.ts'
 import { invalidArgument } from '../errors.ts'
 import { LIMITS } from '../limits.ts'
 import { HOST_NAME_PATTERN } from '../names.ts'
@@ -99,7 +100,7 @@ export function endpointOf(target: string, address: string | undefined): Endpoin
   const { kind, isTls } = scheme
   if (kind === 'tcp' && url.pathname !== '/') throw refuse('cannot have a path. Use "http:/PATH".')
   const path = kind === 'http' ? url.pathname + url.search : url.pathname.slice(1)
-  const endpoint = { kind, isTls, host: url.hostname.replace(/^\[|\]$/g, ''), port, path }
+  const endpoint = { kind, isTls, host: withoutBrackets(url.hostname), port, path }
   return hasUser ? { ...endpoint, authorization: basicOf(url) } : endpoint
 }
 

@@ -7,7 +7,7 @@
 import { Type, type Static } from 'typebox'
 import { ConsumerSummary } from './consumers.ts'
 import { Instance } from './instance.ts'
-import { OverdueInstance } from './overdue.ts'
+import { OverdueInstance } from './service.ts'
 
 export const VERDICTS = [
   'visible',

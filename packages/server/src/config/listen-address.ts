@@ -5,7 +5,7 @@
  */
 
 import { isIPv4, isIPv6 } from 'node:net'
-import { PORT_MAX } from '@rollcall/protocol'
+import { inBrackets, PORT_MAX } from '@rollcall/protocol'
 
 /** Describes what `parseOrigin` accepts, for messages. */
 export const ORIGIN_FORM =
@@ -49,7 +49,7 @@ export function parsePeerAddress(text: string): string | undefined {
 
 /** The inverse of `parseListenAddress`. */
 export function formatListenAddress({ host, port }: ListenAddress): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+  return `${inBrackets(host)}:${port}`
 }
 
 function isHost(name: string): boolean {

@@ -14,7 +14,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { isIP } from 'node:net'
-import { RegistryError } from '@rollcall/protocol'
+import { RegistryError, withoutBrackets } from '@rollcall/protocol'
 
 export interface BrowserRuleOptions {
   /** Names of this node, as `HOST` or `HOST:PORT`. `localhost` and IP addresses are always allowed. */
@@ -97,7 +97,7 @@ function isTopLevelNavigation({ method, headers }: BrowserRequest): boolean {
 
 /** True for names that an attacker cannot point to another address. */
 function isAlwaysOwn(name: string): boolean {
-  return isIP(name.replace(/^\[|\]$/g, '')) !== 0 || /(^|\.)localhost$/.test(name)
+  return isIP(withoutBrackets(name)) !== 0 || /(^|\.)localhost$/.test(name)
 }
 
 /** Parses an origin, or a host with or without a port. */

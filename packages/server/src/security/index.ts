@@ -34,6 +34,7 @@ export { NODE_PROTOCOL, tlsBetweenNodes, tlsToNode } from './tls/between-nodes.t
 export { TLS_REASONS, tlsFailureOf, tlsReasonOf, type TlsFailure } from './tls/between-nodes.ts'
 export { clientNamesOf, endOfChain, isIssuedBy } from './tls/client-certificate.ts'
 export { createAuthority, issueWith } from './tls/own-authority.ts'
+export type { Authority, CertificateAndKey } from './tls/own-authority.ts'
 export { parseTlsFiles, type TlsFiles } from './tls/tls-files.ts'
 export { certifiedHostsOf, servingFaultOf, uncoveredHosts } from './tls/tls-files.ts'
 export { TokenUses, type TokenNote } from './token-uses.ts'

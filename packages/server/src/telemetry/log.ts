@@ -4,6 +4,7 @@
  * @module
  */
 
+import { unicodeEscape } from '@rollcall/protocol'
 import type { LogFields, Logger } from '@rollcall/runtime'
 import { pino, stdSerializers, stdTimeFunctions } from 'pino'
 import { FdSink, type LogSink } from './fd-sink.ts'
@@ -70,10 +71,7 @@ export function createLog({ level, fields = {}, sink = stderrSink() }: LogOption
  */
 function escaped(line: string): string {
   return line.replaceAll(/(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (character) =>
-    character
-      .split('')
-      .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
-      .join(''),
+    character.split('').map(unicodeEscape).join(''),
   )
 }
 

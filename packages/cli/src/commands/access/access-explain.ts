@@ -4,25 +4,17 @@
  * @module
  */
 
+import { readFile } from 'node:fs/promises'
 import { Argument, type Command } from 'commander'
-import {
-  AREAS,
-  DISCOVERY_SERVICE,
-  invalidArgument,
-  shownName,
-  storedName,
-  withShownNames,
-  type AccessRule,
-  type Area,
-  type Decision,
-  type Need,
-} from '@rollcall/protocol'
+import { AREAS, DISCOVERY_SERVICE, invalidArgument, shownName } from '@rollcall/protocol'
+import { storedName, withShownNames } from '@rollcall/protocol'
+import type { AccessRule, Area, Decision, Need } from '@rollcall/protocol'
+import { isSystemError, tryJson } from '@rollcall/runtime'
 import { registrySettings, wantsJson } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { EXIT } from '../../errors.ts'
+import { EXIT, isRegistryError } from '../../errors.ts'
 import { jsonLine } from '../../io/output.ts'
-import type { AccessFile } from '../../server-module.ts'
-import { bearerIn, bearerSentence } from './explained-bearer.ts'
+import type { AccessList, Bearer, ServerModule } from '../../server-module.ts'
 
 interface Flags {
   readonly env?: string
@@ -120,7 +112,7 @@ function needOf(
   }
 }
 
-function decide({ principals }: AccessFile, principal: string, need: Need): Decision {
+function decide({ principals }: AccessList, principal: string, need: Need): Decision {
   if (principal === 'root') return { isAllowed: true, rule: undefined }
   const rights = principals.get(principal)?.rights
   // The right to read any service includes the addresses of the nodes.
@@ -144,4 +136,49 @@ function ruleText({ area, prefix, env, may }: AccessRule): string {
   const quoted = `'${(area === 'services' ? shownName(prefix) : prefix).replaceAll("'", "''")}'`
   const named = WITHOUT_NAMES.includes(area) ? '' : `, prefix: ${quoted}`
   return `{ area: ${area}${named}${env === undefined ? '' : `, env: ${shownName(env)}`}, may: ${may} }`
+}
+
+interface ReadFile {
+  readonly path: string
+  readonly file: AccessList
+}
+
+/** Returns undefined for the name of a principal, which starts with neither `@` nor `{`. */
+async function bearerIn(
+  who: string,
+  { path, file }: ReadFile,
+  server: ServerModule,
+): Promise<Bearer | { readonly refusal: string } | undefined> {
+  if (who.startsWith('@')) {
+    const token = await tokenIn(who.slice(1))
+    return await server.bearerOfToken(path, file, token).catch((error: unknown) => {
+      if (isRegistryError(error) && error.code === 'unauthenticated')
+        return { refusal: error.message }
+      throw error
+    })
+  }
+  if (!who.startsWith('{')) return undefined
+  const { issuer: name, ...claims } = (tryJson(who) ?? {}) as Record<string, unknown>
+  const issuer = file.issuers.find((one) => one.name === name)
+  if (issuer) return server.bearerOf(file, issuer.name, { sub: '(any)', ...claims })
+  const names = file.issuers.map((one) => one.name).join(', ') || 'none'
+  throw invalidArgument(
+    `Write the claims as JSON, with "issuer" set to an issuer of the access file, which has ${names}.`,
+  )
+}
+
+function bearerSentence({ subject: { id, user }, principals }: Bearer): string {
+  const who = `The subject "${id}"${user === undefined ? '' : ` (${user})`}`
+  if (principals.length === 0) return `${who} matches no principal, so a node refuses it.`
+  const names = principals.map((name) => `"${name}"`).join(', ')
+  return `${who} has the rights of ${names}.`
+}
+
+async function tokenIn(path: string): Promise<string> {
+  try {
+    return (await readFile(path, 'utf8')).trim()
+  } catch (error) {
+    if (!isSystemError(error)) throw error
+    throw invalidArgument(`Cannot read the token in ${path} (${error.code}); check its path.`)
+  }
 }

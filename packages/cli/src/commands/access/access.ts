@@ -17,7 +17,7 @@ import { printerOf, wantsJson } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT, isRegistryError } from '../../errors.ts'
 import { jsonLine } from '../../io/output.ts'
-import type { AccessFile, FilePrincipal } from '../../server-module.ts'
+import type { AccessList, Principal } from '../../server-module.ts'
 import { newClusterSecret, newToken } from '../../set-up/secrets.ts'
 import { addAccessExplain } from './access-explain.ts'
 import { addAccessTokens } from './access-tokens.ts'
@@ -155,7 +155,7 @@ async function findingsIn(
 }
 
 /** Finds entries of a valid access file that are probably mistakes. */
-function hintsOf({ principals, issuers, unusedPolicies }: AccessFile): readonly string[] {
+function hintsOf({ principals, issuers, unusedPolicies }: AccessList): readonly string[] {
   const used = new Set(
     [...principals.values()].flatMap(({ claims }) => claims.map(({ issuer }) => issuer)),
   )
@@ -168,14 +168,7 @@ function hintsOf({ principals, issuers, unusedPolicies }: AccessFile): readonly 
   ]
 }
 
-function hintsFor({
-  name,
-  tokens,
-  certificates,
-  networks,
-  claims,
-  rights,
-}: FilePrincipal): string[] {
+function hintsFor({ name, tokens, certificates, networks, claims, rights }: Principal): string[] {
   const isAnonymous = name === 'anonymous'
   const isForAll = isAnonymous || networks.some((network) => network.endsWith('/0'))
   return [

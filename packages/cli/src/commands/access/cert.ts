@@ -10,7 +10,7 @@ import { invalidArgument, shellWord } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { printerOf } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { checkDuration, parseDuration } from '../../options/durations.ts'
+import { checkDuration, durationOption } from '../../options/durations.ts'
 import type { CertificateAndKey } from '../../server-module.ts'
 import { parseNames } from '../../set-up/node-list.ts'
 import {
@@ -63,9 +63,7 @@ export function addCert(program: Command, context: CommandContext): void {
   const lasting = (name: string): Command =>
     cert
       .command(name)
-      .option('--valid <DURATION>', 'how long the certificate lasts; default: 365d', (text) =>
-        parseDuration(text, '--valid'),
-      )
+      .addOption(durationOption('--valid', 'how long the certificate lasts; default: 365d'))
 
   add(lasting('renew'), renew)
     .description('replace the certificate and key of the nodes, with the same names')

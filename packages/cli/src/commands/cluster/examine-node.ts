@@ -8,7 +8,7 @@
 import { once } from 'node:events'
 import { connect as connectTls } from 'node:tls'
 import type { RollcallClient } from '@rollcall/client'
-import { hasCode, type Diagnosis, type Risk } from '@rollcall/protocol'
+import { hasCode, withoutBrackets, type Diagnosis, type Risk } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { inCommandTerms } from '../../command-terms.ts'
 import { isRegistryError } from '../../errors.ts'
@@ -90,7 +90,7 @@ async function examineCertificate(url: string): Promise<Examined> {
 
 /** Reads an invalid certificate too. Returns undefined if the server does not answer. */
 async function expiryOf({ hostname, port }: URL): Promise<number | undefined> {
-  const host = hostname.replace(/^\[|\]$/g, '')
+  const host = withoutBrackets(hostname)
   const socket = connectTls({ host, port: Number(port || 443), rejectUnauthorized: false })
   try {
     const signal = AbortSignal.timeout(CONNECT_WITHIN_MS)

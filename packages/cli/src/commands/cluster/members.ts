@@ -10,7 +10,7 @@ import { RegistryError, type Member, type ZoneView } from '@rollcall/protocol'
 import { pause, systemClock } from '@rollcall/runtime'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
-import { tableLines } from '../../io/output.ts'
+import { sectionLines, tableLines } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
 
 const HEADINGS = [
@@ -104,7 +104,7 @@ function zoneLines(zones: readonly ZoneView[], io: Io): string[] {
     via ?? '-',
     nodes.map(({ http }) => http.replace('http://', '')).join(',') || '-',
   ])
-  return rows.length > 0 ? ['', ...tableLines(ZONE_HEADINGS, rows, io)] : []
+  return sectionLines(ZONE_HEADINGS, rows, io)
 }
 
 /** Only nodes with members of the catalog have a value in the last column. */

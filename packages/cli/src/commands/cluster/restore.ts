@@ -10,6 +10,7 @@ import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
 import {
   invalidArgument,
+  present,
   RegistryError,
   restoreEffects,
   restoreWarnings,
@@ -20,12 +21,11 @@ import { systemClock } from '@rollcall/runtime'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import { AFTER_RESTORE } from '../../command-terms.ts'
 import type { CommandContext } from '../../context.ts'
-import { unlessInterrupted } from '../../errors.ts'
+import { ifAnswered, unlessInterrupted } from '../../errors.ts'
 import { orUnreadable } from '../../io/input-file.ts'
 import { jsonLine, tableLines } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
-import { present } from '../../present.ts'
 
 interface Flags extends ClientFlags {
   readonly ns?: string
@@ -175,16 +175,11 @@ async function printProgress(
 ): Promise<void> {
   let printed = ''
   while (await systemClock.sleep(ASK_EVERY_MS, signal)) {
-    const text = progressText(await client.backups.status().catch(ignoreRejection))
+    const text = progressText(await ifAnswered(client.backups.status()))
     if (text === printed || signal.aborted) continue
     printed = text
     if (text !== '') io.err(text)
   }
-}
-
-/** The status may be unavailable while the registry is busy or stopping. */
-function ignoreRejection(error: unknown): undefined {
-  if (!(error instanceof RegistryError)) throw error
 }
 
 function progressText(status: RestoreStatus | undefined): string {

@@ -10,6 +10,7 @@ import {
   droppedSettings,
   hasCode,
   invalidArgument,
+  present,
   settingTexts,
   shellWord,
   type GroupSettings,
@@ -22,8 +23,7 @@ import {
   type ClientFlags,
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { parseDuration } from '../../options/durations.ts'
-import { present } from '../../present.ts'
+import { durationOption } from '../../options/durations.ts'
 import {
   elasticOf,
   hasElastic,
@@ -110,14 +110,13 @@ export function addSet(group: Command, context: CommandContext): void {
 function withSettings(command: Command): Command {
   withSource(command)
     .option('--affinity <LABEL>', 'shards with a label go to members with the same value')
-    .option(
-      '--grace <DURATION>',
-      'how long the shards of a lost or restarting member wait for its return',
-      (text) => parseDuration(text, '--grace'),
+    .addOption(
+      durationOption(
+        '--grace',
+        'how long the shards of a lost or restarting member wait for its return',
+      ),
     )
-    .option('--debounce <DURATION>', 'how long changes are collected before shards move', (text) =>
-      parseDuration(text, '--debounce'),
-    )
+    .addOption(durationOption('--debounce', 'how long changes are collected before shards move'))
   return withElastic(command)
 }
 

@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto'
 import type { Command } from 'commander'
 import type { OwnLead } from '@rollcall/client'
-import { invalidArgument, LIMITS, RegistryError, shellWord } from '@rollcall/protocol'
+import { invalidArgument, LIMITS, present, RegistryError, shellWord } from '@rollcall/protocol'
 import {
   Backoff,
   LinkedSignal,
@@ -24,9 +24,8 @@ import {
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { jsonLine } from '../../io/output.ts'
-import { checkDuration, formatDuration, parseDuration } from '../../options/durations.ts'
-import { present } from '../../present.ts'
-import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-options.ts'
+import { checkDuration, durationOption, formatDuration } from '../../options/durations.ts'
+import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-command.ts'
 import { Supervisor } from '../../supervisor/supervisor.ts'
 
 interface Flags extends ClientFlags, HeldFlags {
@@ -63,9 +62,7 @@ export function addScale(group: Command, context: CommandContext): void {
     .description('run a command whenever a group should have another number of members')
     .argument('<name>')
     .argument('<command...>', 'after --, with {desired} in its arguments')
-    .option('--run-timeout <DURATION>', 'stop COMMAND after this time; default: 5m', (text) =>
-      parseDuration(text, '--run-timeout'),
-    )
+    .addOption(durationOption('--run-timeout', 'stop COMMAND after this time; default: 5m'))
     .addHelpText('after', HELP)
   const ttl = 'how long the others wait if this machine fails'
   withClientOptions(withHeldOptions(command, ttl)).action(

@@ -5,10 +5,9 @@
  */
 
 import type { Command } from 'commander'
-import { invalidArgument, storedName, type GroupSettings } from '@rollcall/protocol'
-import { checkDuration, parseDuration } from '../../options/durations.ts'
-import { wholeNumber } from '../../options/numbers.ts'
-import { present } from '../../present.ts'
+import { invalidArgument, present, storedName, type GroupSettings } from '@rollcall/protocol'
+import { checkDuration, durationOption } from '../../options/durations.ts'
+import { numberOption } from '../../options/numbers.ts'
 
 export interface SourceFlags {
   readonly count?: number
@@ -30,7 +29,7 @@ const COOLDOWN_MAX_MS = 86_400_000
 
 export function withSource(command: Command): Command {
   return command
-    .option('--count <N>', 'shards named 0 to N-1', wholeNumber('--count'))
+    .addOption(numberOption('--count <N>', 'shards named 0 to N-1'))
     .option('--service <NAME>', 'a shard for each live instance of a service in --env')
     .option('--machines <NAMESPACE>', 'a shard for each machine below a namespace')
     .option('--sentinel <APP>', 'a shard for each machine of a Sentinel application; *: of all')
@@ -57,17 +56,19 @@ export function settingsOf(flags: SourceFlags, env?: string): GroupSettings | un
 
 export function withElastic(command: Command): Command {
   return command
-    .option(
-      '--shards-per-member <N>',
-      'ask for one member for each N shards; see "group scale"',
-      wholeNumber('--shards-per-member'),
+    .addOption(
+      numberOption(
+        '--shards-per-member <N>',
+        'ask for one member for each N shards; see "group scale"',
+      ),
     )
-    .option('--min-members <N>', 'ask for at least N; default: 1', wholeNumber('--min-members'))
-    .option('--max-members <N>', 'ask for at most N', wholeNumber('--max-members'))
-    .option(
-      '--cooldown <DURATION>',
-      'ask for fewer only when they were enough for this time; default: 5m',
-      (text) => parseDuration(text, '--cooldown'),
+    .addOption(numberOption('--min-members <N>', 'ask for at least N; default: 1'))
+    .addOption(numberOption('--max-members <N>', 'ask for at most N'))
+    .addOption(
+      durationOption(
+        '--cooldown',
+        'ask for fewer only when they were enough for this time; default: 5m',
+      ),
     )
 }
 

@@ -14,7 +14,8 @@ import {
 } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
-import { tableLines, timeText } from '../../io/output.ts'
+import { allOf } from '../../io/input-file.ts'
+import { sectionLines, tableLines, timeText } from '../../io/output.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { propertiesText } from '../../options/properties.ts'
 import { addPut, addSet } from './group-put.ts'
@@ -65,10 +66,7 @@ function addGet(group: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const { groups } = connection.client
     const view = await groups.get(name, freshnessOf(flags))
-    const shards: ShardView[] = []
-    if (flags.shards) {
-      for await (const shard of groups.everyShard(name, freshnessOf(flags))) shards.push(shard)
-    }
+    const shards = flags.shards ? await allOf(groups.everyShard(name, freshnessOf(flags))) : []
     connection.print(flags.shards ? { ...view, allShards: shards } : view, () => [
       ...linesOf(view, context.io),
       ...(flags.shards ? ['', ...tableLines(SHARDS, shards.map(shardRow), context.io)] : []),
@@ -80,8 +78,7 @@ function addList(group: Command, context: CommandContext): void {
   const command = group.command('list').description('list worker groups, by name')
   withClientOptions(withFreshness(command)).action(async (flags: ClientFlags & FreshnessFlags) => {
     await using connection = await connect(flags, context)
-    const groups: GroupSummary[] = []
-    for await (const each of connection.client.groups.every(freshnessOf(flags))) groups.push(each)
+    const groups = await allOf(connection.client.groups.every(freshnessOf(flags)))
     connection.print({ groups }, () => tableLines(GROUPS, groups.map(groupRow), context.io))
   })
 }
@@ -133,7 +130,7 @@ function linesOf(view: GroupView, io: Io): string[] {
     ...(drained.length === 0
       ? []
       : [`Absent, and drained when they return: ${drained.join(', ')}`]),
-    ...(members.length === 0 ? [] : ['', ...tableLines(MEMBERS, members.map(memberRow), io)]),
+    ...sectionLines(MEMBERS, members.map(memberRow), io),
     ...failureLines(view, io),
     ...(recent.length === 0 ? [] : ['']),
     ...recent

@@ -1,17 +1,21 @@
 /**
- * `rollcall leader`: keeps one copy of a command running among several machines.
+ * `rollcall leader` keeps one copy of a command running among several machines. `rollcall leaders`
+ * lists the leaders of elections.
  *
  * @module
  */
 
 import type { Command } from 'commander'
 import type { OwnLead } from '@rollcall/client'
+import { present, type ElectionSummary } from '@rollcall/protocol'
 import { Backoff, systemClock, systemRandom } from '@rollcall/runtime'
-import { withClientOptions } from '../../client-options.ts'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { present } from '../../present.ts'
-import { setHeldAction, type HeldJob } from '../../supervisor/held-action.ts'
-import { HELD_HELP, withHeldOptions } from '../../supervisor/held-options.ts'
+import { allOf } from '../../io/input-file.ts'
+import { tableLines, timeText } from '../../io/output.ts'
+import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
+import { setHeldAction, type HeldJob } from '../../supervisor/held-command.ts'
+import { HELD_HELP, withHeldOptions } from '../../supervisor/held-command.ts'
 
 interface Flags {
   readonly value?: string
@@ -60,4 +64,33 @@ async function runWhileLeading(job: HeldJob<Flags>, { io }: CommandContext): Pro
     log.warn({ code, waitMs: Math.ceil(waitMs) }, 'the command failed, campaigning again')
     await systemClock.sleep(waitMs, options.signal)
   }
+}
+
+interface ListFlags extends ClientFlags, FreshnessFlags {
+  readonly prefix?: string
+}
+
+const HEADINGS = ['NAME', 'LEADER', 'TOKEN', 'LEASE', 'JOINED', 'CANDIDATES']
+
+const LIST_HELP = `
+JOINED is the time at which the leader joined the election, and CANDIDATES their number, with the
+leader. To take the lead from a process, revoke its lease: rollcall lease revoke LEASE.`
+
+export function addLeaders(program: Command, context: CommandContext): void {
+  const command = program
+    .command('leaders')
+    .description('list the leaders of elections, by name')
+    .option('--prefix <TEXT>', 'only elections whose name starts with TEXT')
+    .addHelpText('after', LIST_HELP)
+  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
+    await using connection = await connect(flags, context)
+    const query = { ...freshnessOf(flags), ...present({ prefix: flags.prefix }) }
+    const elections = await allOf(connection.client.elections.every(query))
+    connection.print({ elections }, () => tableLines(HEADINGS, elections.map(rowOf), context.io))
+  })
+}
+
+function rowOf({ name, leader, candidates }: ElectionSummary): string[] {
+  const { candidate, token, lease, since } = leader
+  return [name, candidate, String(token), String(lease), timeText(since), String(candidates)]
 }

@@ -1,17 +1,20 @@
 /**
- * `rollcall lock`: runs a command while this process holds a lock, and stops it when the lock is
- * lost.
+ * `rollcall lock` runs a command while this process holds a lock, and stops it when the lock is
+ * lost. `rollcall locks` lists the locks that are held.
  *
  * @module
  */
 
 import type { Command } from 'commander'
-import { withClientOptions } from '../../client-options.ts'
+import { hasCode, present, type HeldKey, type LockSummary } from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { parseDuration } from '../../options/durations.ts'
-import { present } from '../../present.ts'
-import { setHeldAction, type HeldJob } from '../../supervisor/held-action.ts'
-import { HELD_HELP, withHeldOptions } from '../../supervisor/held-options.ts'
+import { allOf } from '../../io/input-file.ts'
+import { tableLines, timeText, withUsed } from '../../io/output.ts'
+import { durationOption } from '../../options/durations.ts'
+import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
+import { setHeldAction, type HeldJob } from '../../supervisor/held-command.ts'
+import { HELD_HELP, withHeldOptions } from '../../supervisor/held-command.ts'
 
 interface Flags {
   readonly wait?: number
@@ -31,10 +34,11 @@ export function addLock(program: Command, context: CommandContext): void {
     .description('run a command while it holds a lock')
     .argument('<name>', 'the name of the lock')
     .argument('<command...>', 'after --, with its arguments')
-    .option(
-      '--wait <DURATION>',
-      'how long to wait for the lock; 0s: not at all; default: until it is free',
-      (text) => parseDuration(text, '--wait'),
+    .addOption(
+      durationOption(
+        '--wait',
+        'how long to wait for the lock; 0s: not at all; default: until it is free',
+      ),
     )
     .addHelpText('after', HELP)
   const ttl = 'how long the lock stays taken if this machine fails'
@@ -50,4 +54,58 @@ async function runWithLock(job: HeldJob<Flags>, { io }: CommandContext): Promise
   )
   if (startError !== undefined) io.err(startError)
   return code
+}
+
+interface ListFlags extends ClientFlags, FreshnessFlags {
+  readonly prefix?: string
+}
+
+const HEADINGS = ['NAME', 'OWNER', 'TOKEN', 'LEASE', 'REQUESTED', 'WAITING']
+
+const LIST_HELP = `
+REQUESTED is the time at which the owner requested the lock, and WAITING the number of owners in
+its queue. To take a lock from its owner, revoke its lease: rollcall lease revoke LEASE.
+
+The keys that clients of Consul have locked follow, each with its SESSION. To take them from their
+holder, end the session: rollcall session end SESSION. With --json, they are in "keys".`
+
+export function addLocks(program: Command, context: CommandContext): void {
+  const command = program
+    .command('locks')
+    .description('list the locks that are held, by name')
+    .option('--prefix <TEXT>', 'only locks whose name starts with TEXT')
+    .addHelpText('after', LIST_HELP)
+  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
+    await using connection = await connect(flags, context)
+    const query = { ...freshnessOf(flags), ...present({ prefix: flags.prefix }) }
+    const { client } = connection
+    const keys = await allOf(client.holders.everyKey(query)).catch((error: unknown) =>
+      withoutKeys(error, context),
+    )
+    // The locks of Consul's clients need only the right for their keys.
+    const locks = await allOf(client.locks.every(query)).catch((error: unknown) => {
+      if (keys.length > 0 && hasCode(error, 'forbidden')) return []
+      throw error
+    })
+    const table = withUsed(HEADINGS, ['SESSION'], [...locks.map(rowOf), ...keys.map(keyRowOf)])
+    connection.print({ locks, ...(keys.length > 0 && { keys }) }, () =>
+      tableLines(...table, context.io),
+    )
+  })
+}
+
+/** A caller may have the right for locks, and none for keys. */
+function withoutKeys(error: unknown, { warn }: CommandContext): HeldKey[] {
+  if (hasCode(error, 'forbidden') || hasCode(error, 'unauthenticated')) return []
+  if (!hasCode(error, 'route_not_found')) throw error
+  warn("This node runs a release before 0.4.0, and omits the locks of Consul's clients.")
+  return []
+}
+
+function rowOf({ name, owner, token, lease, since, waiting }: LockSummary): string[] {
+  return [name, owner, String(token), String(lease), timeText(since), String(waiting), '-']
+}
+
+function keyRowOf({ key, session }: HeldKey): string[] {
+  return [key, session.name || '-', '-', '-', '-', '-', session.id]
 }

@@ -6,15 +6,14 @@
 
 import type { Command } from 'commander'
 import type { OwnShard, WorkShard } from '@rollcall/client'
-import { invalidArgument, type GroupSettings } from '@rollcall/protocol'
+import { invalidArgument, present, type GroupSettings } from '@rollcall/protocol'
 import { LinkedSignal, untilAborted } from '@rollcall/runtime'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext, Environment } from '../../context.ts'
 import { collect } from '../../options/filters.ts'
-import { wholeNumber } from '../../options/numbers.ts'
+import { numberOption } from '../../options/numbers.ts'
 import { propertiesOf } from '../../options/properties.ts'
-import { present } from '../../present.ts'
-import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-options.ts'
+import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-command.ts'
 import { Supervisor } from '../../supervisor/supervisor.ts'
 import { CheckpointLines } from './checkpoint-lines.ts'
 import {
@@ -56,8 +55,8 @@ export function addWork(program: Command, context: CommandContext): void {
     .argument('<group>', 'the name of the group')
     .argument('<command...>', 'after --, with its arguments')
     .option('--member <NAME>', 'a fixed name, to get the same shards again after a restart')
-    .option('--weight <N>', 'the part of the shards; default: 1', wholeNumber('--weight'))
-    .option('--capacity <N>', 'the most shards; default: 1000', wholeNumber('--capacity'))
+    .addOption(numberOption('--weight <N>', 'the part of the shards; default: 1'))
+    .addOption(numberOption('--capacity <N>', 'the most shards; default: 1000'))
     .option('--label <KEY=VALUE>', 'a label, for groups with an affinity; repeatable', collect)
     .addHelpText('after', HELP)
   const ttl = 'how long the shards have no owner if this machine fails'

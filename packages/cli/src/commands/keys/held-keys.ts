@@ -7,7 +7,7 @@
 import type { RollcallClient } from '@rollcall/client'
 import type { KeySession, HeldKey } from '@rollcall/protocol'
 import type { CommandContext } from '../../context.ts'
-import { isRegistryError } from '../../errors.ts'
+import { ifAnswered } from '../../errors.ts'
 import { commonFolder } from './key-file.ts'
 
 /** A write that a command is about to make. With `deletePrefix`, `key` is a prefix. */
@@ -38,19 +38,6 @@ export function warningOf(held: HeldKey, does: KeyWrite['does']): string {
 export async function heldKey(client: RollcallClient, key: string): Promise<HeldKey | undefined> {
   const { keys } = await client.holders.keys({ prefix: key, limit: 1 })
   return keys.find((held) => held.key === key)
-}
-
-/**
- * Runs a read for a hint, which must not fail its command. A node before 0.4.0 lacks the route, and
- * the request of the command itself reports every other fault better.
- */
-export async function ifAnswered<T>(read: Promise<T>): Promise<T | undefined> {
-  try {
-    return await read
-  } catch (error) {
-    if (!isRegistryError(error)) throw error
-    return undefined
-  }
 }
 
 /** Call it before the writes, since a delete leaves no trace of the holder. */

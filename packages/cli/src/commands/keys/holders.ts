@@ -7,6 +7,7 @@
 import type { Command } from 'commander'
 import {
   hasCode,
+  present,
   RegistryError,
   type Holder,
   type HolderKind,
@@ -18,7 +19,6 @@ import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
-import { present } from '../../present.ts'
 import { addEnding, type Ending } from './end-holders.ts'
 import { sessionText } from './held-keys.ts'
 

@@ -6,12 +6,12 @@
 
 import type { Command } from 'commander'
 import type { ListedKey } from '@rollcall/client'
-import { countText } from '@rollcall/protocol'
+import { countText, present } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { exportPath, readSettled, writeExport } from '../../io/export-output.ts'
+import { readSettled, writeExport } from '../../io/export-output.ts'
+import { filePath } from '../../io/input-file.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
-import { present } from '../../present.ts'
 import { keyFileParts } from './key-file.ts'
 
 interface Flags extends ClientFlags, FreshnessFlags {
@@ -58,7 +58,7 @@ async function runExport(
       `Omitted ${countText(leased.size, 'key')} with a lease, such as ${JSON.stringify(example)}.`,
     )
   }
-  const file = exportPath(flags.file)
+  const file = filePath(flags.file)
   const keys = found.map((entry) => ({ value: new Uint8Array(), ...entry }))
   await writeExport(keyFileParts(keys), file, context)
   if (file === undefined) return

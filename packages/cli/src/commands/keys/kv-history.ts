@@ -7,6 +7,7 @@
 import type { Command } from 'commander'
 import {
   countText,
+  present,
   RegistryError,
   shellWord,
   signerText,
@@ -15,12 +16,12 @@ import {
 } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
+import { ifAnswered } from '../../errors.ts'
 import { jsonLine, tableLines, timeText } from '../../io/output.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
-import { wholeNumber } from '../../options/numbers.ts'
+import { ifRevisionOption, numberOption } from '../../options/numbers.ts'
 import { localTime } from '../../options/times.ts'
-import { present } from '../../present.ts'
-import { heldKey, ifAnswered, warningOf } from './held-keys.ts'
+import { heldKey, warningOf } from './held-keys.ts'
 import { historyAdvice } from './lost-values.ts'
 import { base64Of, printValue } from './value-text.ts'
 
@@ -51,10 +52,8 @@ function addHistory(kv: Command, context: CommandContext): void {
     .command('history')
     .description('show when a key last changed and its last versions, or print one')
     .argument('<key>')
-    .option(
-      '--revision <REVISION>',
-      'print the value of this version, byte for byte',
-      wholeNumber('--revision'),
+    .addOption(
+      numberOption('--revision <REVISION>', 'print the value of this version, byte for byte'),
     )
   withClientOptions(withFreshness(command)).action(async (key: string, flags: HistoryFlags) => {
     await using connection = await connect(flags, context)
@@ -115,16 +114,13 @@ function addRollback(kv: Command, context: CommandContext): void {
     .command('rollback')
     .description('bring back an earlier value of a key, as a new write')
     .argument('<key>')
-    .option(
-      '--to <REVISION>',
-      'a version from "kv history"; default: the value before the last change',
-      wholeNumber('--to'),
+    .addOption(
+      numberOption(
+        '--to <REVISION>',
+        'a version from "kv history"; default: the value before the last change',
+      ),
     )
-    .option(
-      '--if-revision <REVISION>',
-      'only if the key has this revision; 0: only if it does not exist',
-      wholeNumber('--if-revision'),
-    )
+    .addOption(ifRevisionOption('the key has this revision; 0: only if it does not exist'))
   withClientOptions(command).action(async (key: string, flags: RollbackFlags) => {
     await using connection = await connect(flags, context)
     const { to, ifRevision } = flags
@@ -143,11 +139,11 @@ function addSet(retention: Command, context: CommandContext): void {
     .command('set')
     .description('keep earlier versions of the keys with a prefix')
     .argument('<prefix>', "'' for all keys")
-    .option(
-      '--versions <N>',
-      'for each key, up to 100; 0 excludes the prefix from a shorter one',
-      wholeNumber('--versions'),
-      DEFAULT_VERSIONS,
+    .addOption(
+      numberOption(
+        '--versions <N>',
+        'for each key, up to 100; 0 excludes the prefix from a shorter one',
+      ).default(DEFAULT_VERSIONS),
     )
   withClientOptions(command).action(
     async (prefix: string, flags: ClientFlags & { readonly versions: number }) => {

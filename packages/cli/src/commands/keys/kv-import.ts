@@ -6,7 +6,8 @@
 
 import type { Command } from 'commander'
 import type { ListedKey, TxnOperation } from '@rollcall/client'
-import { countText, invalidArgument } from '@rollcall/protocol'
+import { countText, invalidArgument, present } from '@rollcall/protocol'
+import { batchesOf } from '@rollcall/runtime'
 import {
   connect,
   withClientOptions,
@@ -15,10 +16,8 @@ import {
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { isRegistryError } from '../../errors.ts'
-import { readInputFile } from '../../io/input-file.ts'
-import { jsonLine } from '../../io/output.ts'
+import { filePath, readInput, type Input } from '../../io/input-file.ts'
 import type { NacosExport } from '../../nacos-export/index.ts'
-import { present } from '../../present.ts'
 import { warnOfHeldKeys } from './held-keys.ts'
 import { commonFolder, demandNoProblems, parseKeyFile, type FileKey } from './key-file.ts'
 import { noteOfLostValues } from './lost-values.ts'
@@ -28,12 +27,6 @@ interface Flags extends ClientFlags {
   readonly prefix?: string
   readonly namespace?: string
   readonly dryRun?: true
-}
-
-interface Input {
-  readonly bytes: Uint8Array
-  /** Starts a sentence. */
-  readonly name: string
 }
 
 interface Write extends FileKey {
@@ -46,8 +39,7 @@ type Batch = readonly [Write, ...Write[]]
 /** The command reads the whole input into memory. */
 const INPUT_MAX_BYTES = 256 * 1_024 * 1_024
 /** Well below the limits of a transaction, which also has to hold the history of its keys. */
-const BATCH_MAX_BYTES = 256 * 1_024
-const BATCH_MAX_KEYS = 500
+const BATCH_LIMITS = { itemsMax: 500, maxBytes: 256 * 1_024 }
 
 const HELP = `
 The input is what "kv export" or "consul kv export" writes. Values are base64:
@@ -74,13 +66,9 @@ export function addKvImport(kv: Command, context: CommandContext): void {
 
 async function runImport(flags: Flags, context: CommandContext): Promise<void> {
   const { file, dryRun = false } = flags
-  const isInput = file === undefined || file === '-'
-  const name = isInput ? 'The input' : `The file "${file}"`
-  const bytes = await (isInput
-    ? context.readInput(INPUT_MAX_BYTES)
-    : readInputFile(file, INPUT_MAX_BYTES))
+  const input = await readInput(filePath(file), INPUT_MAX_BYTES, context)
+  const { bytes, name } = input
   await using connection = await connect(flags, context)
-  const input = { bytes, name }
   const archive = isZip(bytes) ? await readArchive(input, flags, connection.client) : undefined
   const keys = archive?.keys ?? readKeyFile(input, flags)
   for (const warning of archive?.warnings ?? []) context.warn(warning)
@@ -88,7 +76,11 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
   const puts = writes.flatMap(({ key, isNew }) => (isNew ? [] : { key, does: 'put' as const }))
   await warnOfHeldKeys(connection.client, puts, context)
   const note = await noteOfLostValues(connection, dryRun ? [] : puts, context)
-  const batches = batchesOf(writes)
+  const batches = batchesOf(
+    writes,
+    BATCH_LIMITS,
+    ({ key, value }) => Buffer.byteLength(key) + value.length,
+  )
   if (dryRun || batches.length > 1)
     for (const batch of batches) await rehearse(connection.client, batch).catch(withOldNode)
   const revision = dryRun
@@ -97,25 +89,13 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
   const created = writes.filter(({ isNew }) => isNew).map(({ key }) => key)
   const changed = writes.filter(({ isNew }) => !isNew).map(({ key }) => key)
   const unchanged = keys.length - writes.length
-  const { out } = context.io
-  if (connection.json) {
-    out(
-      jsonLine({
-        created,
-        changed,
-        unchanged,
-        ...present({ skipped: archive?.skipped, revision }),
-      }),
-    )
-    return
-  }
-  for (const { key, isNew } of dryRun ? writes : []) {
-    out(`${isNew ? 'create' : 'change'} ${JSON.stringify(key)}`)
-  }
+  const listed = dryRun ? writes : []
   const [create, change] = dryRun ? ['Would create', 'change'] : ['Created', 'changed']
-  out(
+  const more = present({ skipped: archive?.skipped, revision })
+  connection.print({ created, changed, unchanged, ...more }, () => [
+    ...listed.map(({ key, isNew }) => `${isNew ? 'create' : 'change'} ${JSON.stringify(key)}`),
     `${create} ${countText(created.length, 'key')} and ${change} ${changed.length}; ${unchanged} unchanged.`,
-  )
+  ])
   note()
 }
 
@@ -175,21 +155,6 @@ async function differences(
 function writeOf({ key, value, flags }: FileKey, stored?: ListedKey): Write {
   const isSame = flags === (stored?.flags ?? '0')
   return { key, value, flags: isSame ? undefined : flags, isNew: stored === undefined }
-}
-
-function batchesOf(writes: readonly Write[]): Batch[] {
-  const batches: [Write, ...Write[]][] = []
-  let bytes = 0
-  for (const write of writes) {
-    const more = Buffer.byteLength(write.key) + write.value.length
-    const last = batches.at(-1)
-    const fits =
-      last !== undefined && last.length < BATCH_MAX_KEYS && bytes + more <= BATCH_MAX_BYTES
-    if (fits) last.push(write)
-    else batches.push([write])
-    bytes = fits ? bytes + more : more
-  }
-  return batches
 }
 
 /** The node checks the rights for a branch that does not run, and these compares cannot both hold. */

@@ -6,12 +6,11 @@
 
 import type { Command } from 'commander'
 import type { KvPutEvent, KvWatchEvent } from '@rollcall/client'
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, present } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { wholeNumber } from '../../options/numbers.ts'
-import { present } from '../../present.ts'
-import { base64Of, valueText } from './value-text.ts'
+import { numberOption } from '../../options/numbers.ts'
+import { valueText, withBase64 } from './value-text.ts'
 
 interface Flags extends ClientFlags {
   readonly prefix?: string
@@ -24,7 +23,7 @@ export function addKvWatch(kv: Command, context: CommandContext): void {
     .description('print a key or all with a prefix, then each change, until interrupted')
     .argument('[key]', 'only this key, which need not exist')
     .option('--prefix <PREFIX>', 'only keys that start with PREFIX')
-    .option('--from <REVISION>', 'only changes after this revision', wholeNumber('--from'))
+    .addOption(numberOption('--from <REVISION>', 'only changes after this revision'))
   withClientOptions(command).action(async (key: string | undefined, flags: Flags) => {
     if (key === '' || (key !== undefined && flags.prefix !== undefined)) {
       throw invalidArgument('Name one key, or use --prefix without a key.')
@@ -60,10 +59,6 @@ function putText({ key, value, modRevision, lease }: KvPutEvent): string {
 
 function jsonOf(event: KvWatchEvent): object {
   if (event.kind === 'resync') return event
-  if (event.kind === 'change') return { ...event, puts: event.puts.map(wireOf) }
-  return { ...event, entries: event.entries.map(wireOf) }
-}
-
-function wireOf({ value, ...put }: KvPutEvent): object {
-  return { ...put, valueBase64: base64Of(value) }
+  if (event.kind === 'change') return { ...event, puts: event.puts.map(withBase64) }
+  return { ...event, entries: event.entries.map(withBase64) }
 }

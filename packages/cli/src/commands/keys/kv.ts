@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { ListedKey } from '@rollcall/client'
-import { countText, invalidArgument, LIMITS, RegistryError } from '@rollcall/protocol'
+import { countText, invalidArgument, LIMITS, present, RegistryError } from '@rollcall/protocol'
 import {
   connect,
   withClientOptions,
@@ -14,19 +14,18 @@ import {
   type Connection,
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { isRegistryError } from '../../errors.ts'
+import { ifAnswered, isRegistryError } from '../../errors.ts'
 import { jsonLine, tableLines, withUsed } from '../../io/output.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
-import { leaseId, wholeNumber } from '../../options/numbers.ts'
-import { present } from '../../present.ts'
+import { ifRevisionOption, leaseId } from '../../options/numbers.ts'
 import { addKvWatchers } from '../services/consumers.ts'
-import { heldKey, heldSentence, ifAnswered, warnOfHeldKeys, type KeyWrite } from './held-keys.ts'
+import { heldKey, heldSentence, warnOfHeldKeys, type KeyWrite } from './held-keys.ts'
 import { addKvExport } from './kv-export.ts'
 import { addKvHistory } from './kv-history.ts'
 import { addKvImport } from './kv-import.ts'
 import { addKvWatch } from './kv-watch.ts'
 import { noteOfLostValues } from './lost-values.ts'
-import { base64Of, printValue } from './value-text.ts'
+import { printValue, withBase64 } from './value-text.ts'
 
 const PREFIX_LIMIT = 'keys by prefix in one commit'
 /** Even the longest keys then fit into a transaction. */
@@ -74,7 +73,7 @@ function addGet(kv: Command, context: CommandContext): void {
       const entry = await connection.client.kv.get(key, freshnessOf(flags))
       if (!entry) throw keyNotFound(key)
       const held = entry.session && (await ifAnswered(heldKey(connection.client, key)))
-      if (connection.json) context.io.out(jsonLine(jsonOf({ ...entry, ...held })))
+      if (connection.json) context.io.out(jsonLine(withBase64({ ...entry, ...held })))
       else {
         if (held) context.io.err(heldSentence(held))
         await printValue(entry.value, context.io)
@@ -89,11 +88,7 @@ function addPut(kv: Command, context: CommandContext): void {
     .description('set a key')
     .argument('<key>')
     .argument('[value]', 'text; default: the bytes of standard input')
-    .option(
-      '--if-revision <REVISION>',
-      'only if the key has this revision; 0: only if it does not exist',
-      wholeNumber('--if-revision'),
-    )
+    .addOption(ifRevisionOption('the key has this revision; 0: only if it does not exist'))
     .option('--lease <ID>', 'delete the key when this lease ends', leaseId)
   withClientOptions(command).action(
     async (key: string, text: string | undefined, flags: PutFlags) => {
@@ -114,11 +109,7 @@ function addDelete(kv: Command, context: CommandContext): void {
     .command('delete')
     .description('delete a key, or all keys with a prefix')
     .argument('[key]')
-    .option(
-      '--if-revision <REVISION>',
-      'only if the key has this revision',
-      wholeNumber('--if-revision'),
-    )
+    .addOption(ifRevisionOption('the key has this revision'))
     .option('--prefix <PREFIX>', 'delete every key that starts with PREFIX, up to 10,000')
     .option('--in-parts', 'with --prefix, delete more than 10,000 keys, in several writes')
   withClientOptions(command).action(async (key: string | undefined, flags: DeleteFlags) => {
@@ -202,7 +193,7 @@ function addList(kv: Command, context: CommandContext): void {
     const { out } = context.io
     if (connection.json) {
       const entries: object[] = []
-      for await (const entry of found) entries.push(jsonOf(entry))
+      for await (const entry of found) entries.push(withBase64(entry))
       out(jsonLine({ entries }))
     } else if (keysOnly === true) for await (const { key } of found) out(key)
     else {
@@ -224,11 +215,6 @@ function rowOf({ key, value, modRevision, createRevision, lease, session }: List
     session?.id ?? '-',
     session?.name || '-',
   ]
-}
-
-/** Encodes the value as the HTTP API does. */
-function jsonOf({ value, ...entry }: ListedKey): object {
-  return value === undefined ? entry : { ...entry, valueBase64: base64Of(value) }
 }
 
 function keyNotFound(key: string): RegistryError {

@@ -5,14 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import type { LeaseKeeper, RollcallClient } from '@rollcall/client'
-import { invalidArgument } from '@rollcall/protocol'
+import { present } from '@rollcall/protocol'
 import { start } from '@rollcall/runtime'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { parseDuration } from '../../options/durations.ts'
-import { present } from '../../present.ts'
-import { HELD_HELP, withGrace } from '../../supervisor/held-options.ts'
+import { durationOption } from '../../options/durations.ts'
+import { splitPair } from '../../options/properties.ts'
+import { HELD_HELP, withGrace } from '../../supervisor/held-command.ts'
 import { Supervisor } from '../../supervisor/supervisor.ts'
 
 interface Flags extends ClientFlags {
@@ -39,8 +38,8 @@ export function addLeaseRun(lease: Command, context: CommandContext): void {
     .command('run')
     .description('run a command that holds a lease; revoke the lease at the end')
     .argument('<command...>', 'after --, with its arguments')
-    .requiredOption('--ttl <DURATION>', 'how long the lease lives without a renewal', (text) =>
-      parseDuration(text, '--ttl'),
+    .addOption(
+      durationOption('--ttl', 'how long the lease lives without a renewal').makeOptionMandatory(),
     )
     .option('--name <NAME>', 'a name to find the lease by')
     .option(
@@ -63,11 +62,12 @@ async function runWithLease(
   await using connection = await connect(flags, context)
   const { client, log } = connection
   using supervisor = new Supervisor(context, { log, graceMs: flags.grace, isInteractive: true })
-  const { LeaseKeeper: Keeper } = await import('@rollcall/client')
+  const { LeaseKeeper } = await import('@rollcall/client')
   const request = { ttlMs: flags.ttl, ...present({ name: flags.name }) }
-  const keeper = await Keeper.grant(request, { client, log })
+  const keeper = await LeaseKeeper.grant(request, { client, log })
   await using _ = start(keeper)
-  await putAll(client, keeper, flags.put ?? [])
+  const then = (flags.put ?? []).map((pair) => ({ put: { ...pair, lease: keeper.id } }))
+  if (then.length > 0) await client.txn({ then })
   keeper.check()
   keeper.lost.throwIfAborted()
   const env = { ROLLCALL_LEASE: String(keeper.id) }
@@ -77,17 +77,7 @@ async function runWithLease(
   return code
 }
 
-async function putAll(
-  client: RollcallClient,
-  { id }: LeaseKeeper,
-  pairs: readonly Pair[],
-): Promise<void> {
-  if (pairs.length === 0) return
-  await client.txn({ then: pairs.map((pair) => ({ put: { ...pair, lease: id } })) })
-}
-
 function collectPair(text: string, before: readonly Pair[] = []): readonly Pair[] {
-  const at = text.indexOf('=')
-  if (at < 1) throw invalidArgument(`--put must be KEY=VALUE, not "${text}".`)
-  return [...before, { key: text.slice(0, at), value: text.slice(at + 1) }]
+  const [key, value] = splitPair(text, '--put must be KEY=VALUE')
+  return [...before, { key, value }]
 }

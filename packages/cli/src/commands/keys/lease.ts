@@ -5,16 +5,16 @@
  */
 
 import type { Command } from 'commander'
-import { RegistryError, type LeaseSummary, type LeaseView } from '@rollcall/protocol'
+import { present, RegistryError, type LeaseSummary, type LeaseView } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
+import { ifAnswered } from '../../errors.ts'
+import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
-import { formatDuration, parseDuration } from '../../options/durations.ts'
+import { durationOption, formatDuration } from '../../options/durations.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { leaseId } from '../../options/numbers.ts'
-import { present } from '../../present.ts'
 import { addEnding, type Ending } from './end-holders.ts'
-import { ifAnswered } from './held-keys.ts'
 import { addLeaseRun } from './lease-run.ts'
 
 interface GrantFlags extends ClientFlags {
@@ -45,7 +45,9 @@ function addGrant(lease: Command, context: CommandContext): void {
   const command = lease
     .command('grant')
     .description('grant a lease and print its id')
-    .requiredOption('--ttl <DURATION>', 'how long the lease lives without a renewal', parseTtl)
+    .addOption(
+      durationOption('--ttl', 'how long the lease lives without a renewal').makeOptionMandatory(),
+    )
     .option('--name <NAME>', 'a name to find the lease by')
   withClientOptions(command).action(async (flags: GrantFlags) => {
     await using connection = await connect(flags, context)
@@ -83,8 +85,7 @@ function addList(lease: Command, context: CommandContext): void {
   withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
     await using connection = await connect(flags, context)
     const query = { ...freshnessOf(flags), ...present({ name: flags.name }) }
-    const leases: LeaseSummary[] = []
-    for await (const each of connection.client.leases.every(query)) leases.push(each)
+    const leases = await allOf(connection.client.leases.every(query))
     connection.print({ leases }, () => tableLines(HEADINGS, leases.map(rowOf), context.io))
     if (connection.json) return
     const read = connection.client.holders.list({ ...query, kind: 'session', limit: 1 })
@@ -136,10 +137,6 @@ function rowOf({ id, name, kind, ttlMs, state }: LeaseSummary): string[] {
 
 function collectIds(text: string, before: readonly number[] = []): readonly number[] {
   return [...before, leaseId(text)]
-}
-
-function parseTtl(text: string): number {
-  return parseDuration(text, '--ttl')
 }
 
 function leasesNotFound(ids: readonly number[]): RegistryError {

@@ -7,7 +7,8 @@
 import { shellWord } from '@rollcall/protocol'
 import type { Connection } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { ifAnswered, type KeyWrite } from './held-keys.ts'
+import { ifAnswered } from '../../errors.ts'
+import { type KeyWrite } from './held-keys.ts'
 
 /** Each costs two requests, and one key is enough for the note. */
 const CHECKED_MAX = 5

@@ -10,7 +10,7 @@ import { decodeText, LIMITS } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
-import { readInputFile } from '../../io/input-file.ts'
+import { readInput } from '../../io/input-file.ts'
 import { warnOfHeldKeys, type KeyWrite } from './held-keys.ts'
 import { noteOfLostValues } from './lost-values.ts'
 import { parseTxn } from './txn-input.ts'
@@ -41,10 +41,8 @@ export function addTxn(program: Command, context: CommandContext): void {
     .option('--file <FILE>', 'read this file instead of standard input')
     .addHelpText('after', HELP)
   withClientOptions(command).action(async (flags: Flags) => {
-    const maxBytes = LIMITS.catalogBodyMaxBytes
-    const { file } = flags
-    const input = file === undefined ? context.readInput(maxBytes) : readInputFile(file, maxBytes)
-    const txn = parseTxn(decodeText(await input, { name: 'The transaction' }))
+    const { bytes } = await readInput(flags.file, LIMITS.catalogBodyMaxBytes, context)
+    const txn = parseTxn(decodeText(bytes, { name: 'The transaction' }))
     await using connection = await connect(flags, context)
     const operations = [...(txn.then ?? []), ...(txn.otherwise ?? [])]
     await warnOfHeldKeys(connection.client, operations.flatMap(writeOf), context)

@@ -32,3 +32,8 @@ export async function printValue(value: Uint8Array, io: Io): Promise<void> {
 export function base64Of({ buffer, byteOffset, byteLength }: Uint8Array): string {
   return Buffer.from(buffer, byteOffset, byteLength).toString('base64')
 }
+
+/** Returns an entry or an event with its value as the HTTP API has it. */
+export function withBase64({ value, ...entry }: { readonly value?: Uint8Array }): object {
+  return value === undefined ? entry : { ...entry, valueBase64: base64Of(value) }
+}

@@ -12,12 +12,12 @@ import {
   HOST_NAME_PATTERN,
   invalidArgument,
   LIMITS,
+  present,
   type Check,
 } from '@rollcall/protocol'
-import { checkDuration, parseDuration } from '../../options/durations.ts'
+import { checkDuration, durationOption } from '../../options/durations.ts'
 import { collect } from '../../options/filters.ts'
 import { wholeNumber } from '../../options/numbers.ts'
-import { present } from '../../present.ts'
 
 const COMMAND = 'command:'
 
@@ -42,14 +42,13 @@ export function withChecks(command: Command): Command {
       'the instance is up while this passes: tcp, http:/PATH, grpc, a URL or command:SCRIPT; may be repeated; default with --port and COMMAND: tcp',
       collect,
     )
-    .option(
-      '--check-interval <DURATION>',
-      'the time between two checks, default 2s; with --persistent 10s',
-      (text) => parseDuration(text, '--check-interval'),
+    .addOption(
+      durationOption(
+        '--check-interval',
+        'the time between two checks, default 2s; with --persistent 10s',
+      ),
     )
-    .option('--check-timeout <DURATION>', 'how long a check may take, default 3s', (text) =>
-      parseDuration(text, '--check-timeout'),
-    )
+    .addOption(durationOption('--check-timeout', 'how long a check may take, default 3s'))
     .option(
       '--check-failures <COUNT>',
       'failures in a row that set down, default 2',

@@ -12,6 +12,7 @@ import {
   checkPorts,
   invalidArgument,
   LIMITS,
+  present,
   storedName,
   type Check,
   type InstanceStatus,
@@ -24,12 +25,11 @@ import {
   type ClientFlags,
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { checkDuration, parseDuration } from '../../options/durations.ts'
+import { checkDuration, durationOption } from '../../options/durations.ts'
 import { collect, collectMetadata, statusOption } from '../../options/filters.ts'
-import { present } from '../../present.ts'
-import { STOP_HELP, withGrace } from '../../supervisor/held-options.ts'
+import { STOP_HELP, withGrace } from '../../supervisor/held-command.ts'
+import { Supervisor, type SupervisorOptions } from '../../supervisor/supervisor.ts'
 import { checksOf, withChecks, type AnyCheck, type CheckFlags } from './check-options.ts'
-import { runRegistered } from './register-run.ts'
 
 interface Flags extends ClientFlags, CheckFlags {
   readonly persistent?: boolean
@@ -80,16 +80,15 @@ export function addRegister(program: Command, context: CommandContext): void {
     .option('--tag <TAG>', 'may be repeated', collect)
     .option('--meta <KEY=VALUE>', 'metadata; may be repeated', collectMetadata)
     .addOption(statusOption('default: up'))
-    .option(
-      '--ttl <DURATION>',
-      'how long it stays registered without a renewal, default 90s',
-      (text) => parseDuration(text, '--ttl'),
+    .addOption(
+      durationOption('--ttl', 'how long it stays registered without a renewal, default 90s'),
     )
     .option('--persistent', 'keep the instance in the registry without renewals, and return')
-    .option(
-      '--remove-after-down <DURATION>',
-      'cancel a persistent instance whose checks have failed for so long; default: never',
-      (text) => parseDuration(text, '--remove-after-down'),
+    .addOption(
+      durationOption(
+        '--remove-after-down',
+        'cancel a persistent instance whose checks have failed for so long; default: never',
+      ),
     )
   withClientOptions(withGrace(withChecks(command))).action(
     async (...[service, id, words, flags]: [string, string | undefined, string[], Flags]) => {
@@ -188,4 +187,33 @@ function parsePort(text: string): number {
   const port = Number(text)
   if (Number.isInteger(port) && port > 0 && port < 65_536) return port
   throw invalidArgument(`--port must be a number from 1 to 65535, not "${text}".`)
+}
+
+/**
+ * Keeps the program registered until `signal` aborts. Resolves when the registration is cancelled,
+ * or 3 s after the abort if no server answers. Call it once, when the program has been started.
+ */
+type KeepListed = (signal: AbortSignal) => Promise<void>
+
+/**
+ * Returns the exit code of the program. A signal to stop cancels the registration before it goes to
+ * the program, so that no more requests arrive.
+ */
+async function runRegistered(
+  keepListed: KeepListed,
+  context: CommandContext,
+  options: Pick<SupervisorOptions, 'log' | 'graceMs'>,
+): Promise<number> {
+  const ending = new AbortController()
+  const unlist = async (): Promise<void> => {
+    ending.abort()
+    await Promise.allSettled([listed])
+  }
+  using supervisor = new Supervisor(context, { ...options, beforeStop: unlist })
+  const running = supervisor.run(context.program, { onExit: () => ending.abort() })
+  const listed = keepListed(ending.signal)
+  const { code, startError } = await running
+  if (startError !== undefined) context.io.err(startError)
+  await listed
+  return code
 }

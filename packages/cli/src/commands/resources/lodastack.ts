@@ -9,7 +9,6 @@ import type { RollcallClient } from '@rollcall/client'
 import { RegistryError, type NamespaceTree } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { jsonLine } from '../../io/output.ts'
 import { splitPath } from '../../options/namespace-path.ts'
 import { MONITOR_NAMESPACES, STANDARD_COLLECTS } from './lodastack-content.ts'
 
@@ -32,7 +31,7 @@ export function addLodastack(program: Command, context: CommandContext): void {
     .description('add the monitor namespaces and the standard collects; overwrites nothing')
   withClientOptions(command).action(async (flags: ClientFlags) => {
     await using connection = await connect(flags, context)
-    const { client, json } = connection
+    const { client, print } = connection
     const root = await client.namespaces.get('', { depth: WHOLE_TREE })
     const existing = root ? flattened(root) : []
     const missing = missingIn(existing)
@@ -43,17 +42,12 @@ export function addLodastack(program: Command, context: CommandContext): void {
       const { parent, name } = splitPath(path)
       await client.namespaces.create(parent, { name, kind, comment })
     }
-    const { out } = context.io
-    if (json) {
-      out(jsonLine({ namespaces: missing.map(({ path }) => path), collects, rootName: root?.name }))
-      return
-    }
-    out(`Created ${missing.length} namespaces, and added ${collects} collects to existing ones.`)
-    if (root?.name !== ROOT_NAME) {
-      out(
-        `lodastack expects the root "${ROOT_NAME}"; start the nodes with --root-name ${ROOT_NAME}.`,
-      )
-    }
+    const namespaces = missing.map(({ path }) => path)
+    const advice = `lodastack expects the root "${ROOT_NAME}"; start the nodes with --root-name ${ROOT_NAME}.`
+    print({ namespaces, collects, rootName: root?.name }, () => [
+      `Created ${missing.length} namespaces, and added ${collects} collects to existing ones.`,
+      ...(root?.name === ROOT_NAME ? [] : [advice]),
+    ])
   })
 }
 

@@ -6,13 +6,12 @@
 
 import type { Command } from 'commander'
 import type { NamespaceChange, NamespaceWatchEvent } from '@rollcall/client'
-import { KIND_WORDS, type Namespace, type Resource } from '@rollcall/protocol'
+import { KIND_WORDS, present, type Namespace, type Resource } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
-import { wholeNumber } from '../../options/numbers.ts'
+import { numberOption } from '../../options/numbers.ts'
 import { contentText } from '../../options/properties.ts'
-import { present } from '../../present.ts'
 
 interface Flags extends ClientFlags {
   readonly from?: number
@@ -23,7 +22,7 @@ export function addNsWatch(ns: Command, context: CommandContext): void {
     .command('watch')
     .description('print a namespace and all below it, then each change, until interrupted')
     .argument('[path]', 'such as shop/db; default: the root', '/')
-    .option('--from <REVISION>', 'only changes after this revision', wholeNumber('--from'))
+    .addOption(numberOption('--from <REVISION>', 'only changes after this revision'))
   withClientOptions(command).action(async (path: string, flags: Flags) => {
     await using connection = await connect(flags, context)
     using lifetime = context.openLifetime()

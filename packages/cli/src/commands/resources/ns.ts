@@ -6,9 +6,10 @@
 
 import { Option, type Command } from 'commander'
 import {
-  KIND_WORDS,
-  RegistryError,
   invalidArgument,
+  KIND_WORDS,
+  present,
+  RegistryError,
   type Namespace,
   type NamespacePatch,
   type NamespaceTree,
@@ -18,8 +19,7 @@ import type { CommandContext } from '../../context.ts'
 import { tableLines } from '../../io/output.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { pathOf, pathText, splitPath } from '../../options/namespace-path.ts'
-import { wholeNumber } from '../../options/numbers.ts'
-import { present } from '../../present.ts'
+import { ifRevisionOption, numberOption } from '../../options/numbers.ts'
 import { addNsWatch } from './ns-watch.ts'
 
 interface TreeFlags extends ClientFlags, FreshnessFlags {
@@ -74,11 +74,10 @@ function addListing(ns: Command, kind: keyof typeof LISTINGS, context: CommandCo
     .command(kind)
     .description(LISTINGS[kind])
     .argument('[path]', 'such as shop/db; default: the root', '/')
-    .option(
-      '--depth <LEVELS>',
-      'how many levels below the namespace to print',
-      wholeNumber('--depth'),
-      WHOLE_TREE,
+    .addOption(
+      numberOption('--depth <LEVELS>', 'how many levels below the namespace to print').default(
+        WHOLE_TREE,
+      ),
     )
   withClientOptions(withFreshness(command)).action(async (path: string, flags: TreeFlags) => {
     await using connection = await connect(flags, context)
@@ -148,11 +147,7 @@ function addSet(ns: Command, context: CommandContext): void {
     .option('--match <PATTERN>', MATCH)
     .option('--no-match', 'remove the pattern, so that no machine registers here automatically')
     .option('--comment <TEXT>', 'a note for people')
-    .option(
-      '--if-revision <REVISION>',
-      'only if the namespace has this revision',
-      wholeNumber('--if-revision'),
-    )
+    .addOption(ifRevisionOption('the namespace has this revision'))
   withClientOptions(command).action(async (path: string, flags: SetFlags) => {
     const { comment, ifRevision } = flags
     const match = flags.match === false ? null : flags.match

@@ -6,7 +6,7 @@
 
 import { Option, type Command } from 'commander'
 import type { Format, ImportPlan, ImportProgress, ImportResult } from '@rollcall/inventory'
-import { countText, invalidArgument } from '@rollcall/protocol'
+import { countText, invalidArgument, present } from '@rollcall/protocol'
 import {
   connect,
   withClientOptions,
@@ -14,11 +14,10 @@ import {
   type Connection,
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { readInputFile } from '../../io/input-file.ts'
+import { readInput } from '../../io/input-file.ts'
 import { jsonLine } from '../../io/output.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
-import { wholeNumber } from '../../options/numbers.ts'
-import { present } from '../../present.ts'
+import { numberOption } from '../../options/numbers.ts'
 import { previewLines, progressTexts, summaryText } from './import-text.ts'
 
 type Columns = Readonly<Record<string, string>>
@@ -70,10 +69,11 @@ export function addResourceImport(resource: Command, context: CommandContext): v
       'put machines into the leaves whose hostname pattern matches, else into pool',
     )
     .option('--prune', 'remove the resources that the file lacks, in --ns or in its namespaces')
-    .option(
-      '--prune-max <COUNT>',
-      'how many --prune may remove (default: 10, or a tenth if that is more)',
-      wholeNumber('--prune-max'),
+    .addOption(
+      numberOption(
+        '--prune-max <COUNT>',
+        'how many --prune may remove (default: 10, or a tenth if that is more)',
+      ),
     )
     .option('--replace', 'replace all resources of this type in --ns, in one transaction')
     .option('--dry-run', 'check the file and show the changes, but write nothing')
@@ -88,14 +88,12 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
   const ns = flags.ns === undefined ? undefined : pathOf(flags.ns)
   const options = { type, ns, key, update, place, prune, pruneMax, replace }
   inventory.checkImportOptions(options)
-  const bytes = await (file === undefined
-    ? context.readInput(INPUT_MAX_BYTES)
-    : readInputFile(file, INPUT_MAX_BYTES))
+  const { bytes, name } = await readInput(file, INPUT_MAX_BYTES, context)
   await using connection = await connect(flags, context)
   const { client, json } = connection
   const known = await inventory.knownProperties(client, type)
   const rows = inventory.readRows(bytes, {
-    name: file === undefined ? 'The input' : `The file "${file}"`,
+    name,
     known: key === undefined ? known : [key, ...known],
     ...present({ fileName: file, format, encoding, delimiter, columns }),
   })
@@ -112,8 +110,9 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
   const refusal = inventory.refusalOf(plan.problems)
   const { adds, updates, moves, removals, unchanged, incomplete, problems } = plan
   const preview = { adds, updates, moves, removals, unchanged, problems }
-  if (json) context.io.out(jsonLine({ ...preview, ...(incomplete.length > 0 && { incomplete }) }))
-  else for (const line of previewLines(plan)) context.io.out(line)
+  connection.print({ ...preview, ...(incomplete.length > 0 && { incomplete }) }, () =>
+    previewLines(plan),
+  )
   if (refusal) throw refusal
 }
 
@@ -131,10 +130,7 @@ async function write(
     print(progress)
   }
   try {
-    printResult(plan, await applyImport(client, plan, { onProgress }), {
-      out: context.io.out,
-      json,
-    })
+    printResult(plan, await applyImport(client, plan, { onProgress }), connection)
   } catch (error) {
     if (written) {
       const { done, total } = written
@@ -151,13 +147,12 @@ async function write(
 function printResult(
   plan: ImportPlan,
   { ids, revision }: ImportResult,
-  { out, json }: { readonly out: (line: string) => void; readonly json: boolean },
+  { print }: Connection,
 ): void {
   const { type, adds, updates, moves, removals, unchanged, work } = plan
   if (work.replaces !== undefined) {
     const sentence = `${pathText(work.replaces)} has ${countText(ids.length, 'resource')} of type ${type} at revision ${revision}.`
-    out(json ? jsonLine({ ids, revision }) : sentence)
-    return
+    return print({ ids, revision }, sentence)
   }
   const counts = {
     added: adds.length,
@@ -166,7 +161,7 @@ function printResult(
     removed: removals.length,
     unchanged,
   }
-  out(json ? jsonLine({ ids, ...present({ revision }), ...counts }) : summaryText(plan, 'done'))
+  print({ ids, ...present({ revision }), ...counts }, summaryText(plan, 'done'))
 }
 
 function progressPrinter(

@@ -6,20 +6,20 @@
 
 import type { Command } from 'commander'
 import {
-  RegistryError,
   decodeText,
   invalidArgument,
   parseJsonText,
+  present,
+  RegistryError,
   type ResourceField,
   type ResourceType,
   type TypeBody,
 } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { readInputFile } from '../../io/input-file.ts'
+import { allOf, readInputFile } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { propertiesText } from '../../options/properties.ts'
-import { present } from '../../present.ts'
 
 interface DescribeFlags extends ClientFlags {
   readonly primaryKey?: string
@@ -43,10 +43,8 @@ function addTypes(resource: Command, context: CommandContext): void {
     .argument('[type]', 'show only this type, with its fields')
   withClientOptions(command).action(async (type: string | undefined, flags: ClientFlags) => {
     await using connection = await connect(flags, context)
-    const types: ResourceType[] = []
-    for await (const each of connection.client.types.every()) {
-      if (type === undefined || each.type === type) types.push(each)
-    }
+    const all = await allOf(connection.client.types.every())
+    const types = all.filter((each) => type === undefined || each.type === type)
     if (type !== undefined && types.length === 0) throw typeNotFound(type)
     const { io } = context
     const fields = type === undefined ? undefined : types[0]?.fields

@@ -9,6 +9,7 @@ import {
   countText,
   faultsText,
   invalidArgument,
+  present,
   RegistryError,
   type Resource,
 } from '@rollcall/protocol'
@@ -19,13 +20,13 @@ import {
   type Connection,
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
+import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { collect } from '../../options/filters.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
-import { wholeNumber } from '../../options/numbers.ts'
+import { ifRevisionOption } from '../../options/numbers.ts'
 import { contentText, propertiesOf } from '../../options/properties.ts'
-import { present } from '../../present.ts'
 import { addResourceExport } from './resource-export.ts'
 import { addResourceImport } from './resource-import.ts'
 import { addResourceTypes } from './resource-types.ts'
@@ -75,8 +76,7 @@ function addList(resource: Command, context: CommandContext): void {
     async (type: string, flags: PlaceFlags & FreshnessFlags) => {
       await using connection = await connect(flags, context)
       const query = { ...placeOf(type, flags), ...freshnessOf(flags) }
-      const resources: Resource[] = []
-      for await (const each of connection.client.resources.every(query)) resources.push(each)
+      const resources = await allOf(connection.client.resources.every(query))
       show(resources, connection, context)
     },
   )
@@ -139,11 +139,7 @@ function addSet(resource: Command, context: CommandContext): void {
     .option('--unset <NAME>', 'remove a property; may be repeated', collect)
     .option('--ns <PATH>', EVERYWHERE)
     .option('--template', 'the templates that a branch copies to new namespaces')
-    .option(
-      '--if-revision <REVISION>',
-      'only if the resource has this revision',
-      wholeNumber('--if-revision'),
-    )
+    .addOption(ifRevisionOption('the resource has this revision'))
   withClientOptions(command).action(async (...[type, id, pairs, flags]: SetArguments) => {
     const { unset = [], ifRevision } = flags
     const removed = Object.fromEntries(unset.map((name) => [name, null]))

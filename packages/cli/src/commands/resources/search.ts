@@ -10,6 +10,7 @@ import {
   invalidArgument,
   LIMITS,
   parseCondition,
+  present,
   SEARCH_MODES,
   type SearchHit,
   type SearchMode,
@@ -20,9 +21,8 @@ import { tableLines } from '../../io/output.ts'
 import { collect } from '../../options/filters.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
-import { wholeNumber } from '../../options/numbers.ts'
+import { numberOption } from '../../options/numbers.ts'
 import { contentText } from '../../options/properties.ts'
-import { present } from '../../present.ts'
 
 interface Flags extends ClientFlags, FreshnessFlags {
   readonly key?: string
@@ -53,11 +53,8 @@ export function addSearch(program: Command, context: CommandContext): void {
         .choices(SEARCH_MODES)
         .default('exact'),
     )
-    .option(
-      '--limit <COUNT>',
-      'the maximum number of results',
-      wholeNumber('--limit'),
-      LIMITS.pageMax,
+    .addOption(
+      numberOption('--limit <COUNT>', 'the maximum number of results').default(LIMITS.pageMax),
     )
   withClientOptions(withFreshness(command)).action(
     async (value: string | undefined, flags: Flags) => {

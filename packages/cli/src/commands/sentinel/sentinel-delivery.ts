@@ -17,7 +17,7 @@ import { pause, systemClock } from '@rollcall/runtime'
 import type { ClientFlags } from '../../client-options.ts'
 import type { Io } from '../../context.ts'
 import { tableLines } from '../../io/output.ts'
-import { parseDuration } from '../../options/durations.ts'
+import { durationOption } from '../../options/durations.ts'
 
 export interface WaitFlags extends ClientFlags {
   readonly wait?: number
@@ -34,10 +34,11 @@ const POLL_MS = 250
 const HEADINGS = ['MACHINE', 'HOSTNAME', 'VERSION', 'NODE', 'RULES', 'REASON']
 
 export function withWait(command: Command): Command {
-  return command.option(
-    '--wait <DURATION>',
-    'wait this long until all healthy machines have the rules; exit with 1 otherwise',
-    (text) => parseDuration(text, '--wait'),
+  return command.addOption(
+    durationOption(
+      '--wait',
+      'wait this long until all healthy machines have the rules; exit with 1 otherwise',
+    ),
   )
 }
 

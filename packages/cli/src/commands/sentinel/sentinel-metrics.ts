@@ -7,6 +7,7 @@
 import type { Command } from 'commander'
 import {
   countText,
+  present,
   shellWord,
   type SentinelMetrics,
   type SentinelPoint,
@@ -15,8 +16,7 @@ import {
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { jsonLine, tableLines, timeText } from '../../io/output.ts'
-import { wholeNumber } from '../../options/numbers.ts'
-import { present } from '../../present.ts'
+import { numberOption } from '../../options/numbers.ts'
 import { demandKnown } from './sentinel-delivery.ts'
 
 interface Flags extends ClientFlags {
@@ -73,7 +73,7 @@ function listing(sentinel: Command, name: string): Command {
     .command(name)
     .argument('<app>')
     .option('--search <TEXT>', 'only resources with TEXT in their name')
-    .option('--limit <COUNT>', 'how many resources to show', wholeNumber('--limit'))
+    .addOption(numberOption('--limit <COUNT>', 'how many resources to show'))
 }
 
 function isEmpty({ total, missing }: SentinelResources | SentinelMetrics): boolean {

@@ -9,6 +9,7 @@ import {
   countText,
   invalidArgument,
   LIMITS,
+  present,
   RegistryError,
   SENTINEL_RULE_KINDS,
   shellWord,
@@ -21,10 +22,9 @@ import {
 import { connect, withClientOptions, type Connection } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
-import { readInputFile } from '../../io/input-file.ts'
+import { filePath, readInput } from '../../io/input-file.ts'
 import { jsonLine, tableLines, timeText } from '../../io/output.ts'
-import { wholeNumber } from '../../options/numbers.ts'
-import { present } from '../../present.ts'
+import { ifRevisionOption, wholeNumber } from '../../options/numbers.ts'
 import {
   hasRules,
   machineLines,
@@ -93,10 +93,8 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
 }
 
 function withIfRevision(command: Command): Command {
-  return command.option(
-    '--if-revision <REVISION>',
-    'only if the rules have this revision; 0: only if none are stored',
-    wholeNumber('--if-revision'),
+  return command.addOption(
+    ifRevisionOption('the rules have this revision; 0: only if none are stored'),
   )
 }
 
@@ -136,11 +134,12 @@ function versionIn({ app, kind, versions }: SentinelRulesHistory, revision: numb
 function setRules(context: CommandContext): Action {
   return async (app, kind, flags) => {
     const { encoding, ifRevision } = flags
-    const file = flags.file === '-' ? undefined : flags.file
-    const maxBytes = LIMITS.catalogBodyMaxBytes
-    const input = file === undefined ? context.readInput(maxBytes) : readInputFile(file, maxBytes)
-    const name = file === undefined ? 'The input' : `The file "${file}"`
-    const rules = await parseRules(await input, { name, kind, encoding })
+    const { bytes, name } = await readInput(
+      filePath(flags.file),
+      LIMITS.catalogBodyMaxBytes,
+      context,
+    )
+    const rules = await parseRules(bytes, { name, kind, encoding })
     await using connection = await connect(flags, context)
     const { sentinel } = connection.client
     const written = await sentinel.putRules({ app, kind }, rules, present({ ifRevision }))

@@ -5,13 +5,15 @@
  */
 
 import type { Command } from 'commander'
-import { countText, shownName, type SentinelApp, type SentinelAppList } from '@rollcall/protocol'
+import { countText, invalidArgument, present, SENTINEL_RULE_KINDS } from '@rollcall/protocol'
+import { shownName } from '@rollcall/protocol'
+import type { SentinelApp, SentinelAppList, SentinelRuleKind } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { inCommandTerms } from '../../command-terms.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
+import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
-import { present } from '../../present.ts'
-import { addSentinelAdopt } from './sentinel-adopt.ts'
 import {
   demandKnown,
   machineLines,
@@ -45,8 +47,7 @@ function addList(sentinel: Command, context: CommandContext): void {
   withClientOptions(command).action(async (flags: ClientFlags & { readonly search?: string }) => {
     await using connection = await connect(flags, context)
     const { search } = flags
-    const apps: Listed[] = []
-    for await (const app of connection.client.sentinel.every(present({ search }))) apps.push(app)
+    const apps = await allOf(connection.client.sentinel.every(present({ search })))
     const { io } = context
     const columns = HEADINGS.length - (search === undefined ? 1 : 0)
     const rows = apps.map((app) => rowOf(app).slice(0, columns))
@@ -85,4 +86,44 @@ function summaryOf({ app, rules, machines }: SentinelApp): string[] {
     `${shownName(app)}: ${countText(machines.length, 'machine')}, ${healthy} healthy.`,
     `Rules: ${stored.join(', ') || 'none are stored; the machines keep their own'}.`,
   ]
+}
+
+interface AdoptFlags extends ClientFlags {
+  readonly machine?: string
+  readonly kinds?: SentinelRuleKind[]
+  readonly replace?: true
+}
+
+function addSentinelAdopt(sentinel: Command, context: CommandContext): void {
+  const command = sentinel
+    .command('adopt')
+    .description('store the rules of a running machine, for all machines of its application')
+    .argument('<app>')
+    .option('--machine <IP:PORT>', 'default: a healthy machine')
+    .option('--kinds <KIND,…>', 'default: the kinds of which the machine has rules', kindsOf)
+    .option('--replace', 'also the kinds that are already stored')
+  withClientOptions(command).action(async (app: string, flags: AdoptFlags) => {
+    await using connection = await connect(flags, context)
+    const { machine, kinds, replace } = flags
+    const answer = await connection.client.sentinel.adopt(app, present({ machine, kinds, replace }))
+    const adopted = answer.adopted.map(
+      ({ kind, rules, revision }) =>
+        `Adopted ${countText(rules.length, `${kind} rule`)} of ${answer.machine} at revision ${revision}.`,
+    )
+    const lines = [
+      ...(adopted.length === 0 ? [`Adopted no rules of ${answer.machine}.`] : adopted),
+      ...answer.skipped.map(({ kind, reason }) => `Skipped ${kind}: ${inCommandTerms(reason)}`),
+    ]
+    connection.print(answer, () => lines)
+    // A script must not go on to replace rules that it believes are stored.
+    if (answer.skipped.some(({ failed }) => failed)) context.exitWith(EXIT.failed)
+  })
+}
+
+function kindsOf(text: string): SentinelRuleKind[] {
+  return text.split(',').map((typed) => {
+    const kind = SENTINEL_RULE_KINDS.find((one) => one === typed.trim())
+    if (kind !== undefined) return kind
+    throw invalidArgument(`--kinds takes ${SENTINEL_RULE_KINDS.join(', ')}; not "${typed}".`)
+  })
 }

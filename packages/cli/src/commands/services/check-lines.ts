@@ -6,7 +6,7 @@
 
 import { CHECKS_METADATA_KEY, shownName, type Instance } from '@rollcall/protocol'
 import type { Io } from '../../context.ts'
-import { tableLines, timeText, withUsed } from '../../io/output.ts'
+import { sectionLines, timeText, withUsed } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
 
 const HEADINGS = ['INSTANCE', 'CHECK', 'STATE']
@@ -15,7 +15,7 @@ const OPTIONAL = ['TTL', 'SINCE', 'REPORTED BY', 'NOTE']
 /** Returns an empty line and a row for each check; nothing if there is no check. */
 export function checkLines(instances: readonly Instance[], io: Io): string[] {
   const rows = instances.flatMap(rowsOf)
-  return rows.length === 0 ? [] : ['', ...tableLines(...withUsed(HEADINGS, OPTIONAL, rows), io)]
+  return sectionLines(...withUsed(HEADINGS, OPTIONAL, rows), io)
 }
 
 /** `disk warning (nearly full); web passing` */

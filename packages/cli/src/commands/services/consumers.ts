@@ -6,14 +6,13 @@
  */
 
 import type { Command } from 'commander'
-import { consumersText, shownName, storedName, withShownNames } from '@rollcall/protocol'
+import { consumersText, present, shownName, storedName, withShownNames } from '@rollcall/protocol'
 import type { Consumer, Coverage, KeyWatchers, ServiceConsumers } from '@rollcall/protocol'
 import type { ServiceDependencies } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
 import { tableLines, timeText } from '../../io/output.ts'
-import { wholeNumber } from '../../options/numbers.ts'
-import { present } from '../../present.ts'
+import { numberOption } from '../../options/numbers.ts'
 
 type Flags = ClientFlags & { readonly limit?: number }
 
@@ -63,7 +62,7 @@ export function addKvWatchers(kv: Command, context: CommandContext): void {
 
 function withLimit(command: Command): Command {
   const description = 'list at most N callers, up to 1000 (default: 100)'
-  return command.option('--limit <N>', description, wholeNumber('--limit'))
+  return command.addOption(numberOption('--limit <N>', description))
 }
 
 function* consumerLines(answer: ServiceConsumers, io: Io): Iterable<string> {

@@ -1,17 +1,19 @@
 /**
- * `rollcall drain` and `undrain`: take an instance out of traffic, and put it back.
+ * `rollcall drain`, `undrain` and `cancel`: take an instance out of traffic, put it back, or remove it.
  *
  * @module
  */
 
 import type { Command } from 'commander'
-import { storedName, withShownNames, type Instance } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { consumersText, shownName, storedName, withShownNames } from '@rollcall/protocol'
+import type { Instance } from '@rollcall/protocol'
+import { connect, withClientOptions } from '../../client-options.ts'
+import type { ClientFlags, Connection } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { warnIfLast } from './last-instance.ts'
+import { isRegistryError } from '../../errors.ts'
 import { withSuggestion } from './similar-names.ts'
 
-const HELP = `
+const DRAIN_HELP = `
 The instance stays listed with the status out_of_service, so clients send it no new requests. It
 stays drained when it registers again or restarts with the same id, until "rollcall undrain".
 For a member of a worker group, use "rollcall group drain".`
@@ -22,7 +24,7 @@ const KINDS = {
 } as const
 
 export function addDrain(program: Command, context: CommandContext): void {
-  addKind(program, 'drain', context).addHelpText('after', HELP)
+  addKind(program, 'drain', context).addHelpText('after', DRAIN_HELP)
   addKind(program, 'undrain', context)
 }
 
@@ -48,4 +50,56 @@ function addKind(program: Command, kind: keyof typeof KINDS, context: CommandCon
 function sentence({ service, id, env, zone, status, statusOverride }: Instance): string {
   const state = statusOverride === undefined ? 'not drained' : 'drained'
   return `${service} ${id} in ${env}/${zone} is ${state}; its status is ${status}.`
+}
+
+/**
+ * Names the consumers of a service that has no instance up any more. The command has succeeded, so a
+ * node that cannot answer this causes no error.
+ */
+async function warnIfLast(
+  { client }: Connection,
+  service: string,
+  { warn }: Pick<CommandContext, 'warn'>,
+): Promise<void> {
+  try {
+    const [first] = (await client.services({ prefix: service, limit: 1 })).services
+    if (first?.service === service && first.upCount > 0) return
+    const answer = await client.consumers(service, { limit: 1 })
+    const { total, readAllTotal } = answer
+    if (total + readAllTotal === 0) return
+    const sentences = [
+      `${service} has no instance up now.`,
+      total > 0 ? `This affects ${consumersText(answer)}.` : [],
+      readAllTotal > 0 ? `It may affect callers that fetch all services (${readAllTotal}).` : [],
+      `"rollcall consumers ${service}" lists them.`,
+    ]
+    warn(withShownNames(sentences.flat().join(' ')))
+  } catch (error) {
+    if (!isRegistryError(error)) throw error
+  }
+}
+
+const CANCEL_HELP = `
+A client that still runs registers its instance again at its next renewal. To keep traffic away
+from such an instance, use "rollcall drain". A persistent instance does not come back.`
+
+export function addCancel(program: Command, context: CommandContext): void {
+  const command = program
+    .command('cancel')
+    .alias('deregister')
+    .description('remove an instance from its service')
+    .argument('<service>', '', storedName)
+    .argument('<id>', '', storedName)
+    .addHelpText('after', CANCEL_HELP)
+  withClientOptions(command).action(async (service: string, id: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    await connection.client
+      .cancel({ service, id })
+      .catch(withSuggestion(connection, { service, id }))
+    connection.print(
+      { cancelled: { service, id } },
+      `Cancelled ${shownName(service)} ${shownName(id)}.`,
+    )
+    await warnIfLast(connection, service, context)
+  })
 }

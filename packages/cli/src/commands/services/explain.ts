@@ -9,6 +9,7 @@ import type { Command } from 'commander'
 import {
   EVENT_WORDS,
   invalidArgument,
+  present,
   shownName,
   storedName,
   withShownNames,
@@ -18,9 +19,8 @@ import {
 import { systemClock } from '@rollcall/runtime'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
-import { tableLines, timeText } from '../../io/output.ts'
+import { sectionLines, timeText } from '../../io/output.ts'
 import { localTime, parseTime, withLocalTimes } from '../../options/times.ts'
-import { present } from '../../present.ts'
 import { checkLines } from './check-lines.ts'
 
 interface ExplainFlags extends ClientFlags {
@@ -81,9 +81,7 @@ function timelineOf({ sentences, events, eventCount, node }: ServiceTimeline, io
   return [
     ...sentences.map(withLocalTimes).map(withShownNames),
     `Answered by node ${node}.`,
-    ...(rows.length === 0
-      ? []
-      : ['', ...tableLines(['AT', 'ID', 'EVENT', 'STATUS', 'UP', 'DETAIL'], rows, io)]),
+    ...sectionLines(['AT', 'ID', 'EVENT', 'STATUS', 'UP', 'DETAIL'], rows, io),
     ...(omitted > 0 ? ['', `${omitted} more events are further from that time.`] : []),
   ]
 }
@@ -108,12 +106,8 @@ function linesOf(
     `${labelOf(verdict, overdue !== undefined)}: ${withShownNames(sentence)}`,
     `Answered by node ${node}.`,
     ...checkLines(instance ? [instance] : [], io),
-    ...(places.length === 0 ? [] : ['', ...tableLines(['ELSEWHERE IN', 'ZONE', 'ID'], places, io)]),
-    ...(names.length === 0
-      ? []
-      : ['', ...tableLines(['SIMILAR IN', 'ZONE', 'SERVICE', 'ID'], names, io)]),
-    ...(events.length === 0
-      ? []
-      : ['', ...tableLines(['AT', 'EVENT', 'NODE', 'DETAIL'], events, io)]),
+    ...sectionLines(['ELSEWHERE IN', 'ZONE', 'ID'], places, io),
+    ...sectionLines(['SIMILAR IN', 'ZONE', 'SERVICE', 'ID'], names, io),
+    ...sectionLines(['AT', 'EVENT', 'NODE', 'DETAIL'], events, io),
   ]
 }

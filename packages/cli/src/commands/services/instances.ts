@@ -19,7 +19,7 @@ import type { CommandContext, Io } from '../../context.ts'
 import { jsonLine, tableLines, timeText, withUsed } from '../../io/output.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../../options/filters.ts'
 import { checkLines, checksCell } from './check-lines.ts'
-import { protectedText } from './protected-text.ts'
+import { protectedText } from './protection.ts'
 import { withSuggestion } from './similar-names.ts'
 
 type Flags = ClientFlags & FilterFlags & { readonly near?: string }
@@ -61,10 +61,7 @@ export function addInstances(program: Command, context: CommandContext): void {
       .catch(withSuggestion(connection, { service }))
     invariant(view !== undefined, 'a read that does not wait for a change returns a view')
     const { out } = context.io
-    if (connection.json) {
-      out(jsonLine(view))
-      return
-    }
+    if (connection.json) return out(jsonLine(view))
     const overdue = await overdueIn(view, connection.client)
     for (const line of linesOf(view.instances, overdue.instances, context.io)) out(line)
     for (const warning of warningsOf(overdue, service)) context.warn(warning)

@@ -10,7 +10,7 @@ import { setIn, withClientOptions } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import type { MirrorCommand, MirrorFlags } from '../../mirror/index.ts'
-import { checkDuration, parseDuration } from '../../options/durations.ts'
+import { checkDuration, durationOption } from '../../options/durations.ts'
 
 const INTERVAL_MS = 3_000
 const INTERVAL_MIN_MS = 100
@@ -53,8 +53,6 @@ export function addMirror(program: Command, context: CommandContext): void {
 }
 
 function withMirrorOptions(command: Command): Command {
-  const duration = (flag: string, description: string) =>
-    new Option(`${flag} <DURATION>`, description).argParser((text) => parseDuration(text, flag))
   const only = new Option('--only <DIRECTION>', 'copy in one direction')
   return command
     .option('--service <NAME,…>', 'only these services, in any case; * matches any text', names)
@@ -65,9 +63,11 @@ function withMirrorOptions(command: Command): Command {
     .option('--dry-run', 'print the changes that are due now; write nothing')
     .option('--remove', 'remove all copies and exit; stop the mirrors first')
     .option('--name <NAME>', 'mirrors with one name share their copies (default: the system)')
-    .addOption(duration('--interval', 'pause between two readings (default: 3s)'))
-    .addOption(duration('--ttl', 'how long copies stay up without a mirror (default: 5m)'))
-    .addOption(duration('--keep', 'how long a restarted side may lack an instance (default: 5m)'))
+    .addOption(durationOption('--interval', 'pause between two readings (default: 3s)'))
+    .addOption(durationOption('--ttl', 'how long copies stay up without a mirror (default: 5m)'))
+    .addOption(
+      durationOption('--keep', 'how long a restarted side may lack an instance (default: 5m)'),
+    )
     .option(
       '--credentials <FILE>',
       "contains USER:PASSWORD of Eureka or Nacos, or Consul's token (env: CONSUL_HTTP_TOKEN_FILE, or the token in CONSUL_HTTP_TOKEN)",

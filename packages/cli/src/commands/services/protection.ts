@@ -1,19 +1,16 @@
 /**
- * `rollcall protection`: ends, forbids or allows the protection of a service.
+ * `rollcall protection`: ends, forbids or allows the protection of a service. Other commands use its
+ * sentence about a protected service.
  *
  * @module
  */
 
 import { Argument, type Command } from 'commander'
-import {
-  PROTECTION_ACTIONS,
-  shownName,
-  storedName,
-  type ProtectionAction,
-} from '@rollcall/protocol'
+import { countText, PROTECTION_ACTIONS, shownName, storedName } from '@rollcall/protocol'
+import type { Protected, ProtectionAction } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { protectedText } from './protected-text.ts'
+import { timeText } from '../../io/output.ts'
 import { withSuggestion } from './similar-names.ts'
 
 const HELP = `
@@ -40,4 +37,19 @@ export function addProtection(program: Command, context: CommandContext): void {
       )
     },
   )
+}
+
+export const PROTECTION_REASONS: Readonly<Record<NonNullable<Protected>['reason'], string>> = {
+  mass_lapse: 'many stopped at once',
+  node_mass_lapse: 'many of one node stopped at once',
+  isolated: 'this node is cut off',
+}
+
+/** Returns undefined if the service is not protected. */
+export function protectedText(given: Protected): string | undefined {
+  if (given === null) return undefined
+  const { reason, since, held, endsAt } = given
+  const times = `since ${timeText(since)}, until ${timeText(endsAt)} at the latest`
+  const kept = countText(held, 'instance')
+  return `Protection keeps ${kept} without heartbeats listed, because ${PROTECTION_REASONS[reason]}: ${times}.`
 }

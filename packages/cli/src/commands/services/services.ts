@@ -5,12 +5,12 @@
  */
 
 import type { Command } from 'commander'
-import { shownName, storedName, type ServiceSummary } from '@rollcall/protocol'
+import { present, shownName, storedName, type ServiceSummary } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
+import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
-import { present } from '../../present.ts'
-import { PROTECTION_REASONS } from './protected-text.ts'
+import { PROTECTION_REASONS } from './protection.ts'
 
 interface Flags extends ClientFlags {
   readonly prefix?: string
@@ -25,10 +25,7 @@ export function addServices(program: Command, context: CommandContext): void {
     .option('--prefix <TEXT>', 'only services whose name starts with TEXT', storedName)
   withClientOptions(command).action(async (flags: Flags) => {
     await using connection = await connect(flags, context)
-    const services: ServiceSummary[] = []
-    for await (const service of connection.client.everyService(present({ prefix: flags.prefix }))) {
-      services.push(service)
-    }
+    const services = await allOf(connection.client.everyService(present({ prefix: flags.prefix })))
     connection.print({ services }, () => tableLines(HEADINGS, services.map(rowOf), context.io))
   })
 }

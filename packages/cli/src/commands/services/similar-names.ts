@@ -6,7 +6,7 @@
 
 import { RegistryError, type SimilarName } from '@rollcall/protocol'
 import type { Connection } from '../../client-options.ts'
-import { isRegistryError } from '../../errors.ts'
+import { ifAnswered, isRegistryError } from '../../errors.ts'
 
 interface Asked {
   readonly service: string
@@ -23,9 +23,7 @@ export async function suggestionFor(
   { client }: Connection,
   asked: Asked,
 ): Promise<Suggestion | undefined> {
-  const explained = await client.explain(asked).catch((error: unknown) => {
-    if (!isRegistryError(error)) throw error
-  })
+  const explained = await ifAnswered(client.explain(asked))
   const similar = explained?.similar ?? []
   if (similar[0] === undefined) return undefined
   const { env, service, zone = '', id } = similar[0]

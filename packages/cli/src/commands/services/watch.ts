@@ -10,7 +10,7 @@ import { countText, shownName, storedName, withShownNames, type Instance } from 
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../../options/filters.ts'
-import { protectedText } from './protected-text.ts'
+import { protectedText } from './protection.ts'
 import { suggestionFor } from './similar-names.ts'
 
 type Flags = ClientFlags & FilterFlags

@@ -4,16 +4,16 @@
  * @module
  */
 
-import { restoreEffects, restoreWarnings, STALE_BACKUP } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
+import { restoreEffects, restoreWarnings, STALE_BACKUP } from '@rollcall/protocol'
+import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { status } from '../../live/roll.ts'
-import { api } from '../../live/connection.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
 import { ask, outcome } from '../../parts/action.tsx'
+import { saveFile } from '../../parts/dom.ts'
 import { Card, Page } from '../../parts/page.tsx'
 import { route } from '../../parts/route.ts'
-import { saveFile } from '../../parts/save-file.ts'
 import { Command, count, quoted, size } from '../../parts/text.tsx'
 
 const STEPS = {

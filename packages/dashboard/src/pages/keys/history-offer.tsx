@@ -4,14 +4,14 @@
  * @module
  */
 
-import type { KvEntry } from '@rollcall/client/browser'
 import { useState, type ReactNode } from 'react'
+import type { KvEntry } from '@rollcall/client/browser'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { Store } from '../../live/store.ts'
 import { useRead } from '../../live/use-read.ts'
 import { historyPrefixOf } from '../../model/key-text.ts'
-import { focus } from '../../parts/focus.ts'
+import { focus } from '../../parts/dom.ts'
 import { Failure } from '../../parts/page.tsx'
 import { Command, count, quoted } from '../../parts/text.tsx'
 

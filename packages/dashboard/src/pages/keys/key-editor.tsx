@@ -4,20 +4,20 @@
  * @module
  */
 
-import { hasCode, type KvEntry } from '@rollcall/client/browser'
 import { useState, type ReactNode } from 'react'
+import { hasCode, type KvEntry } from '@rollcall/client/browser'
 import { readKey, type KeyRead } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
 import { textOf, withLineEndsOf } from '../../model/key-text.ts'
 import { outcome } from '../../parts/action.tsx'
 import { closeDialog, openDialog } from '../../parts/dialog.tsx'
-import { focus } from '../../parts/focus.ts'
+import { focus } from '../../parts/dom.ts'
 import { Failure } from '../../parts/page.tsx'
 import { quoted, size } from '../../parts/text.tsx'
+import { heldSentence, useHolder } from '../coordination/sessions.tsx'
 import { UndoWarning } from './history-offer.tsx'
 import type { DifferenceProps } from './key-difference.tsx'
-import { heldSentence, useHolder } from '../coordination/sessions.tsx'
 
 export interface Draft {
   readonly key: string

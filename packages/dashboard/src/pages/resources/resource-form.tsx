@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { FieldFault, NamespaceTree, Resource } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
+import type { FieldFault, NamespaceTree, Resource } from '@rollcall/protocol'
 import { readTree, readTypes, undescribed } from '../../live/catalog.ts'
-import { useMay, writing } from '../../live/identity.ts'
 import { api } from '../../live/connection.ts'
+import { useMay, writing } from '../../live/identity.ts'
 import {
   checkFields,
   draftOf,
@@ -22,7 +22,7 @@ import {
 } from '../../model/resource-fields.ts'
 import { leavesOf, MACHINE } from '../../model/tree.ts'
 import { Form, LoadedAction } from '../../parts/action.tsx'
-import { focus } from '../../parts/focus.ts'
+import { focus } from '../../parts/dom.ts'
 import { quoted, some } from '../../parts/text.tsx'
 import { TypeChoice } from '../../parts/type-choice.tsx'
 

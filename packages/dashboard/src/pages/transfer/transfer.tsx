@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { Format } from '@rollcall/inventory'
 import type { ReactNode } from 'react'
+import type { Format } from '@rollcall/inventory'
 import { useMay, writing } from '../../live/identity.ts'
 import { ask } from '../../parts/action.tsx'
+import { saveFile } from '../../parts/dom.ts'
 import { to } from '../../parts/route.ts'
-import { saveFile } from '../../parts/save-file.ts'
 import { count, size } from '../../parts/text.tsx'
 
 const FORMATS: ReadonlyMap<string, readonly [Format | 'ansible', ending: string]> = new Map([

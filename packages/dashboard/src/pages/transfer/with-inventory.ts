@@ -5,5 +5,36 @@
  * @module
  */
 
-export { exportResources, placeMachine } from '../../live/inventory.ts'
+import { applyImport, planImport, writeResources, type Format } from '@rollcall/inventory'
+import type { Resource } from '@rollcall/protocol'
+import { api } from '../../live/connection.ts'
+import { MACHINE } from '../../model/tree.ts'
+
 export { ImportPage } from './import.tsx'
+
+export async function exportResources(
+  place: { readonly type: string; readonly ns: string },
+  format: Format | 'ansible',
+): Promise<{ readonly file: Blob; readonly count: number }> {
+  const resources: Resource[] = []
+  for await (const resource of api().resources.every(place)) resources.push(resource)
+  const primaryKey = (await api().types.get(place.type))?.primaryKey
+  const text = writeResources(resources, { format, ...(primaryKey && { primaryKey }) })
+  return { file: new Blob([text]), count: resources.length }
+}
+
+/** Adds a machine to the leaves whose rules match, and returns their paths. */
+export async function placeMachine(properties: Resource['properties']): Promise<string[]> {
+  const rows = [{ number: 1, properties }]
+  const plan = await planImport(api(), {
+    type: MACHINE,
+    rows: { format: 'json', columns: Object.keys(properties), rows, notes: [] },
+    place: true,
+    update: true,
+  })
+  if (plan.problems[0]) throw new Error(plan.problems[0].message)
+  if (plan.adds.length === 0 || plan.updates.length + plan.moves.length + plan.removals.length > 0)
+    throw new Error('A machine with this hostname is already in the tree. Edit or move it there.')
+  await applyImport(api(), plan)
+  return plan.adds.map(({ ns }) => ns)
+}

@@ -4,7 +4,12 @@
  * @module
  */
 
-import { isObject, type SentinelRule, type SentinelRuleKind } from '@rollcall/protocol'
+import {
+  isObject,
+  unicodeEscape,
+  type SentinelRule,
+  type SentinelRuleKind,
+} from '@rollcall/protocol'
 import type { Command } from './command-port.ts'
 
 export type RuleList = readonly SentinelRule[]
@@ -33,7 +38,7 @@ export function getCommand(kind: SentinelRuleKind, maxBytes: number): Command {
  */
 export function setCommand(kind: SentinelRuleKind, rules: RuleList): Command {
   const data = JSON.stringify(rules).replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|\+/g, (part) =>
-    part === '+' ? '' : part.replaceAll(/[^ -~]|[%+]/g, escaped),
+    part === '+' ? '' : part.replaceAll(/[^ -~]|[%+]/g, unicodeEscape),
   )
   const set = { method: 'POST', maxBytes: 65_536 } as const
   const own = OWN_COMMANDS[kind]
@@ -71,8 +76,4 @@ export function isGarbled(text: string): boolean {
 function isShallow(value: unknown, depthMax: number): boolean {
   if (typeof value !== 'object' || value === null) return true
   return depthMax > 0 && Object.values(value).every((inner) => isShallow(inner, depthMax - 1))
-}
-
-function escaped(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 }

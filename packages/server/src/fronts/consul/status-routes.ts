@@ -5,6 +5,7 @@
  */
 
 import type { FastifyInstance } from 'fastify'
+import { inBrackets } from '@rollcall/protocol'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
 import { toReadSome, type Operations } from '../../operations/index.ts'
 import { DATACENTER, serversOf, type Server } from '../shared/servers.ts'
@@ -52,7 +53,7 @@ function maySeeNodes({ caller: { rights } }: Operations): boolean {
 }
 
 function addressOf({ host, port }: Server): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`
+  return `${inBrackets(host)}:${port}`
 }
 
 function memberOf({ name, host, port }: Server): object {

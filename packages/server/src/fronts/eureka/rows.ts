@@ -4,7 +4,7 @@
  * @module
  */
 
-import { originalName } from '@rollcall/protocol'
+import { inBrackets, originalName } from '@rollcall/protocol'
 import {
   statusOverride,
   wallMsOf,
@@ -107,7 +107,7 @@ function fieldsFor({ ownId, service, record }: Row, target: HostAndPort): Eureka
 
 /** Spring puts the name into a URL as it is. */
 function hostNameOf({ host }: HostAndPort): string {
-  return host.includes(':') ? `[${host}]` : host
+  return inBrackets(host)
 }
 
 function usable(pairs: Pairs): Pairs {

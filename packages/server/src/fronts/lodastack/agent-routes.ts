@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { invalidArgument, isAtOrBelow, RegistryError } from '@rollcall/protocol'
 import { inSlices, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
@@ -88,8 +88,4 @@ async function newestAt(operations: Operations, ip: string, clock: Clock): Promi
   })
   if (newest) return presentReport(operations, newest)
   throw new RegistryError('instance_not_found', `No agent has reported the address "${ip}".`)
-}
-
-function isAtOrBelow(path: string, above: string): boolean {
-  return above === '' || path === above || path.startsWith(`${above}/`)
 }

@@ -5,6 +5,7 @@
  */
 
 import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { inBrackets } from '@rollcall/protocol'
 import { URGENT } from '../../http/order/urgent-routes.ts'
 import { credentialsOf } from '../../http/callers/credentials.ts'
 import { sendPlain } from '../../http/frequent-calls.ts'
@@ -41,7 +42,7 @@ export function addServerRoutes(api: FastifyInstance): void {
   )
   api.get('/v1/ns/operator/servers', { schema }, ({ operations }) => ({
     servers: serversOf(operations).map(({ host: ip, port }) => {
-      const address = `${ip.includes(':') ? `[${ip}]` : ip}:${port}`
+      const address = `${inBrackets(ip)}:${port}`
       return { ip, port, address, state: 'UP', servePort: port, key: address, alive: true }
     }),
   }))

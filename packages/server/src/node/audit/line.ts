@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS, type AuditLine } from '@rollcall/protocol'
+import { LIMITS, unicodeEscape, type AuditLine } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { isChange, type AuditEvent } from '../../security/index.ts'
 
@@ -12,7 +12,7 @@ import { isChange, type AuditEvent } from '../../security/index.ts'
 const TEXT_MAX_LENGTH = LIMITS.kvKeyMaxBytes
 /** JSON allows these, but they end lines in some readers, or control terminals. */
 const UNSAFE = /[\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2066-\u2069]/g
-/** Quotes inside texts are escaped, so a text cannot imitate the field. */
+/** Quotes inside texts are unicodeEscape, so a text cannot imitate the field. */
 const RESULT = /,"result":"(\w+)"/
 
 /** Returns the fields from `principal` on, with the end of the line. Equal events have equal texts. */
@@ -37,7 +37,7 @@ export function fieldsOf(event: AuditEvent): string {
     result: event.result,
     repeated: event.repeated,
   } satisfies Record<Exclude<keyof AuditLine, 'time' | 'node'>, unknown>
-  return `${JSON.stringify(fields).slice(1).replaceAll(UNSAFE, escaped)}\n`
+  return `${JSON.stringify(fields).slice(1).replaceAll(UNSAFE, unicodeEscape)}\n`
 }
 
 /** Returns the text before `fieldsOf`. */
@@ -63,8 +63,4 @@ export function parseLine(line: string): AuditLine | undefined {
 function bounded(text: string | undefined): string | undefined {
   if (text === undefined || text === '') return undefined
   return text.length > TEXT_MAX_LENGTH ? `${text.slice(0, TEXT_MAX_LENGTH)}…` : text
-}
-
-function escaped(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 }

@@ -5,7 +5,13 @@
  * @module
  */
 
-import { CHECKS_METADATA_KEY, isReserved, originalName, withNacosGroup } from '@rollcall/protocol'
+import {
+  CHECKS_METADATA_KEY,
+  inBrackets,
+  isReserved,
+  originalName,
+  withNacosGroup,
+} from '@rollcall/protocol'
 import {
   effectiveStatus,
   foreignFields,
@@ -17,7 +23,7 @@ import {
 } from '../../../operations/index.ts'
 import { isSecureScheme } from '../../shared/answers/present-instance.ts'
 import { groupAndNameOf, isShortened, storedAs, type NacosService } from '../names.ts'
-import { DEFAULT_CLUSTER, inBrackets, usualId, type Kept } from './instance.ts'
+import { DEFAULT_CLUSTER, usualId, type Kept } from './instance.ts'
 import { beatsOf, exactWeight, WEIGHT_KEY, type Metadata } from './metadata.ts'
 
 export interface NacosHost {

@@ -7,11 +7,12 @@
 
 import { isIPv6 } from 'node:net'
 import {
-  LIMITS,
-  PORT_MAX,
-  nacosServiceName,
-  withNacosGroup,
   HOST_NAME,
+  inBrackets,
+  LIMITS,
+  nacosServiceName,
+  PORT_MAX,
+  withNacosGroup,
   type InstanceStatus,
 } from '@rollcall/protocol'
 import { foreignFact, type InstanceRef } from '../../../operations/index.ts'
@@ -124,11 +125,6 @@ export function nacosFactsOf(service: NacosService, instance: NacosInstance): Na
 /** Returns the id that Nacos gives an instance. */
 export function usualId(service: NacosService, { ip, port, cluster }: Spot): string {
   return `${ip}#${port}#${cluster}#${withNacosGroup(service)}`
-}
-
-/** Puts an IPv6 address into brackets. */
-export function inBrackets(host: string): string {
-  return host.includes(':') ? `[${host}]` : host
 }
 
 /** Takes an IPv6 address out of its brackets. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { InstanceStatus, Whereabouts } from '@rollcall/protocol'
+import { inBrackets, type InstanceStatus, type Whereabouts } from '@rollcall/protocol'
 import type { AnswerOf } from '@rollcall/protocol/api'
 import type { ListenPlace } from '../../../operations/index.ts'
 
@@ -38,7 +38,7 @@ export function targetGroupOf(
   if (!place || port === undefined) return undefined
   const { facts, namespaces, properties } = subject
   const { scheme, port: ownPort } = place
-  const host = place.host.includes(':') ? `[${place.host}]` : place.host
+  const host = inBrackets(place.host)
   const labels: Record<string, string> = {
     __meta_rollcall_service: subject.service,
     __meta_rollcall_id: subject.id,

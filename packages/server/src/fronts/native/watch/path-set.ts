@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isAtOrBelow } from '@rollcall/protocol'
 import type { NamespaceChange, NamespaceChanges } from '../../../operations/index.ts'
 
 /** Drops paths that are below another one, so that each namespace belongs to at most one path. */
@@ -13,7 +14,7 @@ export class PathSet {
   constructor(paths: readonly string[]) {
     const sorted = [...new Set(paths)].sort()
     this.paths = sorted.filter(
-      (path) => !sorted.some((other) => other !== path && isWithin(path, other)),
+      (path) => !sorted.some((other) => other !== path && isAtOrBelow(path, other)),
     )
   }
 
@@ -24,7 +25,7 @@ export class PathSet {
 
   /** Whether a path is one of them or below one. */
   has(path: string): boolean {
-    return this.paths.some((watched) => isWithin(path, watched))
+    return this.paths.some((watched) => isAtOrBelow(path, watched))
   }
 
   /**
@@ -54,8 +55,8 @@ export class PathSet {
     const to = change.namespace.path
     if (this.#isAboveOne(to)) return true
     // Also from another watched path, since the snapshot may not have reached the subtree yet.
-    const into = this.paths.find((watched) => isWithin(to, watched))
-    return into !== undefined && !isWithin(change.path, into)
+    const into = this.paths.find((watched) => isAtOrBelow(to, watched))
+    return into !== undefined && !isAtOrBelow(change.path, into)
   }
 
   /** Whether a change of a whole subtree concerns a watched path. */
@@ -64,11 +65,6 @@ export class PathSet {
   }
 
   #isAboveOne(path: string): boolean {
-    return this.paths.some((watched) => watched !== path && isWithin(watched, path))
+    return this.paths.some((watched) => watched !== path && isAtOrBelow(watched, path))
   }
-}
-
-/** Whether a path is at or below another. */
-function isWithin(path: string, ancestor: string): boolean {
-  return ancestor === '' || path === ancestor || path.startsWith(`${ancestor}/`)
 }

@@ -1,16 +1,40 @@
 /**
- * The action of the commands that wait for a lock or for the lead, and run another command while
- * they hold it.
+ * What the commands share that run another command while they hold a lock, a lead, a lease or a
+ * shard: their options, their help, and the action of those that wait in a queue.
  *
  * @module
  */
 
 import type { Command } from 'commander'
+import { present } from '@rollcall/protocol'
 import { connect, type ClientFlags, type Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { present } from '../present.ts'
-import type { HeldFlags } from './held-options.ts'
+import { durationOption } from '../options/durations.ts'
 import { Supervisor } from './supervisor.ts'
+
+export interface HeldFlags {
+  readonly ttl?: number
+  readonly grace?: number
+}
+
+export const STOP_HELP = `
+To stop COMMAND, all its processes receive the signal, or SIGTERM, and SIGKILL after --grace.
+SIGHUP, SIGUSR1 and SIGUSR2 go to COMMAND alone.`
+
+export const HELD_HELP = `${STOP_HELP}
+Nothing is released before all have ended. If the lease is lost, SIGKILL comes before the ttl ends.`
+
+export function withGrace(command: Command): Command {
+  return command.addOption(
+    durationOption('--grace', 'how long COMMAND may take to stop; default: 30s'),
+  )
+}
+
+/** `ttl` says what lasts for the ttl. */
+export function withHeldOptions(command: Command, ttl: string): Command {
+  command.addOption(durationOption('--ttl', `${ttl}; default: 15s`))
+  return withGrace(command)
+}
 
 export interface HeldJob<Flags> extends Pick<Connection, 'client' | 'log'> {
   /** Of the lock or the election. */

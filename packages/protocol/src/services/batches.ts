@@ -1,11 +1,12 @@
 /**
- * Renewals in bulk, such as those of all instances on one machine.
+ * Requests that renew or register many instances at once.
  *
  * @module
  */
 
 import { Type, type Static } from 'typebox'
-import { Name, Session } from './instance.ts'
+import { Problem } from '../problem.ts'
+import { Instance, Name, RegisterBody, Session } from './instance.ts'
 
 export const HeartbeatItem = Type.Object(
   {
@@ -53,3 +54,35 @@ export const HeartbeatsAnswer = Type.Object({
   ),
 })
 export type HeartbeatsAnswer = Static<typeof HeartbeatsAnswer>
+
+export const RegistrationItem = Type.Object(
+  {
+    service: Name,
+    id: Name,
+    env: Type.Optional(Name),
+    zone: Type.Optional(Name),
+    ...RegisterBody.properties,
+  },
+  { additionalProperties: false },
+)
+export type RegistrationItem = Static<typeof RegistrationItem>
+
+export const RegistrationsBody = Type.Object(
+  { instances: Type.Array(RegistrationItem, { description: 'Up to 1,000.' }) },
+  { additionalProperties: false },
+)
+export type RegistrationsBody = Static<typeof RegistrationsBody>
+
+export const RegistrationResult = Type.Object({
+  status: Type.Integer({ description: 'The status of the same registration as a single request.' }),
+  contentVersion: Type.Optional(Type.Integer({ description: 'Only with status 200 or 201.' })),
+  instance: Type.Optional(Instance),
+  problem: Type.Optional(Problem),
+})
+export type RegistrationResult = Static<typeof RegistrationResult>
+
+export const RegistrationsAnswer = Type.Object({
+  refused: Type.Integer({ description: 'The number of results with a problem.' }),
+  results: Type.Array(RegistrationResult, { description: 'In the order of the request.' }),
+})
+export type RegistrationsAnswer = Static<typeof RegistrationsAnswer>

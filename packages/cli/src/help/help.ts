@@ -1,13 +1,15 @@
 /**
- * The parts of the help that commands do not write themselves: examples, global options and exit
- * codes.
+ * `rollcall help`, and the parts of the help that commands do not write themselves: examples, global
+ * options and exit codes.
  *
  * @module
  */
 
 import type { Command } from 'commander'
+import { invalidArgument } from '@rollcall/protocol'
 import { commandPath, commandsBelow, isGroup } from '../command-path.ts'
-import { GLOBAL_OPTIONS } from '../options/global-options.ts'
+import type { CommandContext } from '../context.ts'
+import { GLOBAL_OPTIONS, locate } from '../options/global-options.ts'
 import { EXAMPLES } from './examples.ts'
 
 const EXIT_CODES = 'Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not found.'
@@ -39,4 +41,23 @@ function globalOptionsText(program: Command): string {
     help.formatItem(flags, width, description, help),
   )
   return ['\nOptions of all client commands, before or after the command:', ...items].join('\n')
+}
+
+export function addHelp(program: Command, context: CommandContext): void {
+  const help = program
+    .command('help')
+    .description('show the options and examples of a command')
+    .argument('[command...]', 'such as kv put')
+    .allowUnknownOption()
+  help.action((words: readonly string[]) => {
+    const { command, rest } = locate(program, words)
+    const [unknown] = rest
+    if (unknown !== undefined && command.commands.length > 0) {
+      const path = commandPath(command)
+      const sentence = `There is no command "${`${path} ${unknown}`.trim()}".`
+      if (path === '') throw invalidArgument(`${sentence} "rollcall help" lists all commands.`)
+      context.warn(sentence)
+    }
+    command.outputHelp()
+  })
 }

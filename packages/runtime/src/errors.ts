@@ -1,5 +1,5 @@
 /**
- * Recognizes errors, and those of the operating system.
+ * Recognizes errors, and those of the operating system, and asserts what must hold.
  *
  * @module
  */
@@ -13,7 +13,7 @@ export function isError(value: unknown): value is Error {
 
 /** Returns the message of an error, or the text of any other value that was thrown. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
+  return isError(error) ? error.message : String(error)
 }
 
 export function isSystemError(error: unknown): error is NodeJS.ErrnoException {
@@ -28,4 +28,9 @@ export async function unlessMissing<T>(acting: Promise<T>): Promise<T | undefine
     if (isSystemError(error) && error.code === 'ENOENT') return undefined
     throw error
   }
+}
+
+/** Throws if the condition is false, which means a bug and never an expected failure. */
+export function invariant(condition: boolean, message: string): asserts condition {
+  if (!condition) throw new Error(`Broken invariant: ${message}`)
 }

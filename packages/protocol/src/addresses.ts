@@ -1,11 +1,13 @@
 /**
- * Decides which addresses of an instance are of use to a caller. A loopback address works only on
- * the machine of the instance. `docs/reference/services.md` has the rule.
+ * Addresses: their hosts and ports, and which addresses of an instance are of use to a caller. A
+ * loopback address works only on the machine of the instance; `docs/reference/services.md` has the rule.
  *
  * @module
  */
 
-import type { Instance } from './instance.ts'
+import { invalidArgument } from './errors.ts'
+import { PORT_MAX } from './limits.ts'
+import type { Instance } from './services/instance.ts'
 
 /** The metadata with the real hostname of the machine, since `hostname` may be any name. */
 export const MACHINE_METADATA_KEY = 'rollcall.machine'
@@ -52,4 +54,44 @@ export function reachableAddresses(
 ): readonly string[] {
   if (!addresses.some(isLoopbackAddress) || !isElsewhere()) return addresses
   return addresses.filter((address) => !isLoopbackAddress(address))
+}
+
+/** Other protocols allow any text as an address, so the scheme is optional, and there may be no port. */
+const PORT = /^(?:[\w+.-]+:\/\/(?:[^/@]*@)?)?(?:\[[^\]]*\]|[^/:?#]*):(\d+)(?:[/?#]|$)/
+
+/**
+ * Throws `invalid_argument` for an address whose port is 0 or above 65535. It accepts the addresses
+ * in `registered`, since a client may renew a stored instance by registering it again.
+ */
+export function checkPorts(addresses: readonly string[], registered: readonly string[] = []): void {
+  for (const address of addresses) {
+    const digits = PORT.exec(address)?.[1]
+    if (digits === undefined || (Number(digits) > 0 && Number(digits) <= PORT_MAX)) continue
+    if (registered.includes(address)) continue
+    const message = `The address ${JSON.stringify(address)} has the port ${digits}; use a port from 1 to ${PORT_MAX}.`
+    throw invalidArgument(message, { field: 'addresses' })
+  }
+}
+
+const HOST_AND_PORT = /^(?:[\w.-]+|\[[\da-f:.]+\]):\d+$/i
+
+type TlsFiles = Readonly<Partial<Record<'ca' | 'clientCert' | 'clientKey', unknown>>>
+
+/**
+ * Lets clients name a node as `HOST:PORT`, as nodes name each other. Adds `https://` for a client
+ * with a file for TLS, and otherwise `http://`. Other texts stay.
+ */
+export function serverUrl(text: string, tls: TlsFiles): string {
+  const isPlain = (tls.ca ?? tls.clientCert ?? tls.clientKey) === undefined
+  const url = `${isPlain ? 'http' : 'https'}://${text}`
+  return HOST_AND_PORT.test(text) && URL.canParse(url) ? url : text
+}
+
+/** Puts an IPv6 address into brackets, as a URL has it. */
+export function inBrackets(host: string): string {
+  return host.includes(':') ? `[${host}]` : host
+}
+
+export function withoutBrackets(host: string): string {
+  return host.replace(/^\[|\]$/g, '')
 }

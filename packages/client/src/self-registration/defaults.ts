@@ -1,5 +1,5 @@
 /**
- * The metadata that Rollcall adds to that of the user.
+ * What Rollcall adds to a registration: an id if it has none, and metadata.
  *
  * @module
  */
@@ -21,4 +21,19 @@ export function withOwnMetadata(body: Body, key: string, value: string): Body {
 export function withMachine(body: Body, machine: string | undefined): Body {
   const isNeeded = machine !== undefined && body.addresses.some(isLoopbackAddress)
   return isNeeded ? withOwnMetadata(body, MACHINE_METADATA_KEY, machine) : body
+}
+
+/**
+ * Returns `HOSTNAME:PORT`, and `HOSTNAME:HOST:PORT` for the case that another address has the same
+ * port. Each is the same after a restart.
+ */
+export function idsWithPort(hostname: string, address: string, port?: number): [string, string] {
+  const id = idOfAddress(address)
+  return [`${hostname}:${port ?? id.slice(id.lastIndexOf(':') + 1)}`, `${hostname}:${id}`]
+}
+
+/** Returns `HOST:PORT`. */
+export function idOfAddress(address: string): string {
+  const [, host = '', port] = /\/\/\[?([^/]*?)\]?:(\d+)(?:\/|$)/.exec(address) ?? []
+  return `${host.replace('%', '-')}:${port}`
 }

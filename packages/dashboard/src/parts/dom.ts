@@ -8,3 +8,8 @@ export function saveFile(file: Blob, name: string): void {
   link.click()
   setTimeout(() => URL.revokeObjectURL(link.href), SAVE_MS)
 }
+
+/** A `ref` that focuses its element. `autoFocus` works only once for a document or a dialog. */
+export function focus(element: HTMLElement | null): void {
+  element?.focus()
+}

@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { layOut } from './layout.ts'
-import { textWidth } from './text-width.ts'
+import { layOut, textWidth } from './table-layout.ts'
 
 test.each([
   ['abc', 3],
