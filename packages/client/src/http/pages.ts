@@ -21,7 +21,7 @@ export async function* everyItem<Key extends string, Page extends PageOf<Key>>(
   let query: PageQuery = { limit: PAGE_MAX }
   for (;;) {
     const page = await read(query)
-    yield* page[key]
+    yield* page[key] as readonly Page[Key][number][]
     if (page.next === null) return
     query = { limit: PAGE_MAX, cursor: page.next }
   }

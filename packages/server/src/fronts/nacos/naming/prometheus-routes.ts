@@ -17,13 +17,8 @@ import { JSON_TYPE } from '../../shared/json-type.ts'
 import { jsonListPieces, streamOf } from '../../shared/answers/long-text.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { envOf, serviceIn } from '../names.ts'
-<<<<<<< HEAD
 import { hostOf, serviceAt, type NacosHost } from './host.ts'
-import { bare, inBrackets } from './instance.ts'
-=======
-import { hostOf, serviceAt, type Host } from './host.ts'
 import { bare } from './instance.ts'
->>>>>>> 8d55b0ef (Remove twins and fold small files in the command line, the SDK and protocol)
 import { offerTo } from './lists.ts'
 
 type Params = { readonly namespace?: string; readonly service?: string }
