@@ -21,7 +21,7 @@ export function withRoutes<T>(build: () => T): { readonly built: T; readonly rou
     const { fastify } = message as { readonly fastify: FastifyInstance }
     namePlugins(fastify)
     fastify.addHook('onRoute', ({ method, url, schema, config }) => {
-      const isWildcard = url.includes('*') && schema?.hide === true
+      const isWildcard = url.includes('*') && schema?.operationId === undefined
       const refusesOthers = !isWildcard && config?.sharesPathWith === undefined
       if (refusesOthers && seen.has(url)) return
       seen.add(url)

@@ -34,7 +34,6 @@ export interface ArticleOptions {
   readonly clock: Clock
 }
 
-const schema = { hide: true }
 const [BEFORE = '', AFTER = ''] = envelope(OK, '', '|').split('|')
 const DONE: PlainAnswer = {
   status: 200,
@@ -60,7 +59,6 @@ function addWriteRoutes(api: FastifyInstance): void {
   declareFrequent(api, {
     method: 'POST',
     url: '/register',
-    schema,
     handle({ body, operations: { instances } }) {
       const request = new ArticleRequest(body)
       const written = { ref: request.key(instances.place.zone), facts: request.facts() }
@@ -72,7 +70,6 @@ function addWriteRoutes(api: FastifyInstance): void {
   declareFrequent(api, {
     method: 'POST',
     url: '/renew',
-    schema,
     config: URGENT,
     handle({ body, operations: { instances } }) {
       instances.renew(new ArticleRequest(body).key(instances.place.zone))
@@ -80,7 +77,7 @@ function addWriteRoutes(api: FastifyInstance): void {
     },
   })
 
-  api.post('/cancel', { schema }, async ({ body, operations }, reply) => {
+  api.post('/cancel', async ({ body, operations }, reply) => {
     const { instances } = operations
     const request = new ArticleRequest(body)
     const key = request.key(instances.place.zone)
@@ -92,7 +89,7 @@ function addWriteRoutes(api: FastifyInstance): void {
 }
 
 function addReadRoutes(api: FastifyInstance, clock: Clock): void {
-  api.post('/fetch', { schema }, async ({ body, operations, headers }, reply) => {
+  api.post('/fetch', async ({ body, operations, headers }, reply) => {
     const { instances } = operations
     const request = new ArticleRequest(body)
     const key = request.service()
@@ -102,7 +99,7 @@ function addReadRoutes(api: FastifyInstance, clock: Clock): void {
     return asJson(reply).send(answer)
   })
 
-  api.post('/fetchall', { schema }, (request, reply) => {
+  api.post('/fetchall', (request, reply) => {
     const { instances } = request.operations
     lookUpsOf(request, 'article').all()
     const encode = (shown: ShownInstance, latest: bigint) =>
@@ -112,7 +109,7 @@ function addReadRoutes(api: FastifyInstance, clock: Clock): void {
     )
   })
 
-  api.post('/nodes', { schema }, async ({ body, operations }, reply) => {
+  api.post('/nodes', async ({ body, operations }, reply) => {
     const { instances } = operations
     const env = new ArticleRequest(body).env()
     const answer = await stepwise(

@@ -15,15 +15,13 @@ import { NOT_FOUND, NOT_MODIFIED, OK } from './codes.ts'
 import { APPS_MAX, LONG_URL, Parameters, parseInt64 } from './parameters.ts'
 import type { Poll, LongPolls } from './polls.ts'
 
-const schema = { hide: true }
-
 export interface PollRoutesOptions {
   readonly polls: LongPolls
   readonly apps: AppBodies
 }
 
 export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesOptions): void {
-  app.get('/poll', { schema }, async (request, reply) => {
+  app.get('/poll', async (request, reply) => {
     const parameters = new Parameters(request)
     const service = parameters.name('appid')
     const since = new Map([[service, parameters.int64('latest_timestamp')]])
@@ -38,7 +36,7 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     return sendPlain(reply, await sharedAnswerOf(request, body))
   })
 
-  app.get('/polls', { schema, config: LONG_URL }, async (request, reply) => {
+  app.get('/polls', { config: LONG_URL }, async (request, reply) => {
     const parameters = new Parameters(request)
     const since = readTimes(parameters)
     const poll = readPoll(request, parameters, since)

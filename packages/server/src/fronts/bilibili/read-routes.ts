@@ -33,8 +33,6 @@ const NODE_UP = 0
 const NODE_LOST = 1
 const SCHEME = /^[^/]*:\/\//
 
-const schema = { hide: true }
-
 export function addReadRoutes(app: FastifyInstance, apps: AppBodies, clock: Clock): void {
   const queries = new Memo<AppQuery>(URLS_REMEMBERED)
   const queryOf = (request: PlainRequest): AppQuery => {
@@ -46,7 +44,6 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies, clock: Cloc
   declareFrequent(app, {
     method: 'GET',
     url: '/fetch',
-    schema,
     handle(request) {
       const query = forClient(request, queries.get(request.url) ?? queryOf(request))
       lookUpsOf(request, 'bilibili').service(query)
@@ -59,7 +56,6 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies, clock: Cloc
   declareFrequent(app, {
     method: 'GET',
     url: '/fetchs',
-    schema,
     config: LONG_URL,
     handle(request) {
       const parameters = new Parameters(request)
@@ -79,7 +75,7 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies, clock: Cloc
     },
   })
 
-  app.get('/fetch/all', { schema }, (request, reply) => {
+  app.get('/fetch/all', (request, reply) => {
     const { instances } = request.operations
     lookUpsOf(request, 'bilibili').all()
     const [before, after] = IN_ENVELOPE
@@ -90,7 +86,7 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies, clock: Cloc
       .send(streamByName(instances, { clock, before, after, encode }))
   })
 
-  app.get('/nodes', { schema }, (request, reply) => {
+  app.get('/nodes', (request, reply) => {
     const { instances, health } = request.operations
     const data = JSON.stringify(nodes(instances, health()))
     return send(reply, OK, envelope(OK, data))

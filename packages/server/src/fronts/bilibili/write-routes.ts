@@ -35,7 +35,6 @@ import {
 import { Parameters, type Sources } from './parameters.ts'
 
 const SET_MAX = 1_000
-const schema = { hide: true }
 
 /** The code and the instance of an answer. */
 interface Outcome {
@@ -61,7 +60,6 @@ export function addWriteRoutes(app: FastifyInstance): void {
     declareFrequent(app, {
       method: 'POST',
       url,
-      schema,
       takes: 'form',
       ...(operate === renew && { errorHandler, config: URGENT }),
       handle(request) {

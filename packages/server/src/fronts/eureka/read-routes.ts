@@ -57,7 +57,6 @@ export function addReadRoutes(
     declareFrequent<{ Params: Params }>(api, {
       method: 'GET',
       url: path + end,
-      schema: { hide: true },
       ...(path === '/apps/delta' && { config: { sharesPathWith: `/apps/:app${end}` } }),
       handle(request) {
         const { operations } = request

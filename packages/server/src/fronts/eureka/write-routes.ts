@@ -42,8 +42,6 @@ const REGISTERED: PlainAnswer = { status: 204, headers: {} }
 /** Makes a client register again. */
 export const NOT_FOUND: PlainAnswer = { status: 404, headers: {} }
 
-const schema = { hide: true }
-
 /** With the names of their rows in the table of operations. */
 const CHANGES: readonly (readonly ['PUT' | 'DELETE', string, string, Change])[] = [
   ['DELETE', '', 'instances.cancelAnywhere', cancel],
@@ -57,14 +55,12 @@ export function addWriteRoutes(api: FastifyInstance, end: string): void {
   declareFrequent<{ Params: Params }>(api, {
     method: 'POST',
     url: `/apps/:app${end}`,
-    schema,
     takes: 'form',
     handle: (request) => register(request),
   })
   declareFrequent<{ Params: Params }>(api, {
     method: 'PUT',
     url: `/apps/:app/:id${end}`,
-    schema,
     config: URGENT,
     takes: 'bytes',
     handle: (request) => renew(request),
@@ -73,7 +69,6 @@ export function addWriteRoutes(api: FastifyInstance, end: string): void {
     api.route<{ Params: Params }>({
       method,
       url: `/apps/:app/:id${path}${end}`,
-      schema,
       async handler(request, reply) {
         const { operations, params, url } = request
         const found = find(request, params.id)

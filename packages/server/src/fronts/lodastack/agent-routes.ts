@@ -17,11 +17,9 @@ import { nsOf, pathOf } from './ns.ts'
 import { readReport, isLater, presentReport, reportsOf, type ReportJson } from './reports.ts'
 import { asMachine, requiredHostname, resourceOf } from './resources/rows.ts'
 
-const schema = { hide: true }
-
 /** Adds the routes for agents, with JSON bodies. */
 export function addAgentWrites(api: FastifyInstance): void {
-  api.post('/agent/ns', { schema }, async ({ body, operations }, reply) => {
+  api.post('/agent/ns', async ({ body, operations }, reply) => {
     const { namespaces, machines } = operations.catalog
     const machine = propertiesOf('body', body ?? {})
     const hostname = requiredHostname(machine)
@@ -36,7 +34,6 @@ export function addAgentWrites(api: FastifyInstance): void {
     // The original's documentation has PUT, its code POST.
     method: ['POST', 'PUT'],
     url: '/agent/report',
-    schema,
     config: URGENT,
     handler: async ({ body, operations }, reply) => {
       await operations.machineReports.report(readReport(new Body(body)))
@@ -47,7 +44,7 @@ export function addAgentWrites(api: FastifyInstance): void {
 
 /** Adds the routes that read reports. */
 export function addAgentReads(api: FastifyInstance, clock: Clock): void {
-  api.get('/agents', { schema }, async ({ operations }, reply) => {
+  api.get('/agents', async ({ operations }, reply) => {
     const encode = (shown: ShownInstance): string =>
       `${JSON.stringify(shown.id)}:${JSON.stringify(presentReport(operations, shown))}`
     return sendPieces(
@@ -57,7 +54,7 @@ export function addAgentReads(api: FastifyInstance, clock: Clock): void {
     )
   })
 
-  api.get('/agent', { schema }, async (request, reply) => {
+  api.get('/agent', async (request, reply) => {
     const { operations } = request
     const { catalog } = operations
     const fields = new FormFields(request)

@@ -15,19 +15,16 @@ import {
 import { refusal } from '../../http/problem.ts'
 import { sendData } from './answers.ts'
 
-const schema = { hide: true }
-
 /** Adds the routes under the paths of the original's code and of its documentation. */
 export function addBackupRoutes(api: FastifyInstance, options: BackupExchangeOptions): void {
   const bodyLimit = options.limits.restoreBodyMaxBytes
   takeStreams(api)
   for (const before of ['/db', '']) {
-    api.get(`${before}/backup`, { schema }, (request, reply) => sendBackup(options, request, reply))
+    api.get(`${before}/backup`, (request, reply) => sendBackup(options, request, reply))
 
     api.route({
       method: ['POST', 'PUT'],
       url: `${before}/restore`,
-      schema,
       bodyLimit,
       handler: async (request, reply) => {
         const isDryRun = isDryRunIn(request)
@@ -40,7 +37,7 @@ export function addBackupRoutes(api: FastifyInstance, options: BackupExchangeOpt
     })
 
     // The original restores with a GET, from a path on the disk of the node.
-    api.get(`${before}/restore`, { schema }, (_request, reply) => {
+    api.get(`${before}/restore`, (_request, reply) => {
       void reply.header('allow', 'POST, PUT')
       throw refusal(
         'method_not_allowed',

@@ -21,8 +21,6 @@ import {
 } from './dashboards.ts'
 import { pathOf } from './ns.ts'
 
-const schema = { hide: true }
-
 type Edit = (all: Dashboard[], fields: FormFields, body: unknown) => unknown
 /** By method and path. */
 type Edits = Readonly<Record<string, Edit>>
@@ -68,7 +66,7 @@ const WITH_JSON: Edits = {
 
 /** Adds the routes whose parameters are in a form or in the query. */
 export function addDashboardForms(api: FastifyInstance): void {
-  api.get('/dashboard', { schema }, (request, reply) => {
+  api.get('/dashboard', (request, reply) => {
     const { operations } = request
     const ns = pathOf(new FormFields(request).text('ns'), operations.catalog.namespaces)
     return sendData(
@@ -90,7 +88,6 @@ function addEdits(api: FastifyInstance, edits: Edits, limits: { bodyLimit?: numb
     api.route({
       method,
       url,
-      schema,
       ...limits,
       handler: async (request, reply) => {
         const { operations, body } = request

@@ -34,8 +34,6 @@ import { addResourceForms, addResourceWrites } from './resources/resource-writes
 import { addSignInRoutes, type SignInOptions } from './people/sign-in-routes.ts'
 import { addUserRoutes } from './people/user-routes.ts'
 
-const schema = { hide: true }
-
 export interface LodastackOptions extends SignInOptions {
   readonly readiness: Readiness
   readonly limits: {
@@ -103,15 +101,14 @@ const ALIASES = {
 } as const
 
 function addReads(api: FastifyInstance, { clock }: LodastackOptions): void {
-  const schema = { hide: true }
-  for (const before of ALIASES.ns) api.get(`${before}/ns`, { schema }, getNamespaces)
+  for (const before of ALIASES.ns) api.get(`${before}/ns`, getNamespaces)
   for (const before of ALIASES.resource) {
-    api.get(`${before}/resource`, { schema }, (request, reply) =>
+    api.get(`${before}/resource`, (request, reply) =>
       listResources(request, reply, { reader: readerAt(before), clock }),
     )
   }
   for (const before of ALIASES.search) {
-    api.get(`${before}/resource/search`, { schema }, (request, reply) =>
+    api.get(`${before}/resource/search`, (request, reply) =>
       searchResources(request, reply, { reader: readerAt(before), clock }),
     )
   }
@@ -133,7 +130,7 @@ function readView(api: FastifyInstance): void {
 
 /** Adds `/peer` and `/stats`: the status of the registry itself. */
 function addStatusRoutes(api: FastifyInstance): void {
-  api.get('/peer', { schema }, (request, reply) => {
+  api.get('/peer', (request, reply) => {
     const { cluster } = request.operations
     const members = cluster.members().filter(({ state }) => state !== 'removed')
     const peers = members.map(({ address, self }) => [
@@ -144,7 +141,7 @@ function addStatusRoutes(api: FastifyInstance): void {
     return sendData(reply, Object.fromEntries(peers))
   })
 
-  api.get('/stats', { schema }, (request, reply) => {
+  api.get('/stats', (request, reply) => {
     request.operations.demand('catalog.status', [toOperate('read')])
     const { catalog } = request.operations
     const { state, revision, viewRevision, keys, leases, sizeBytes, quotaBytes } = catalog.status()

@@ -27,10 +27,8 @@ const WORDS = {
   not_empty: 'not allow to be delete',
 } as const
 
-const schema = { hide: true }
-
 export function addNamespaceWrites(api: FastifyInstance): void {
-  api.post('/ns', { schema }, async (request, reply) => {
+  api.post('/ns', async (request, reply) => {
     const { namespaces } = request.operations.catalog
     const fields = new FormFields(request)
     const name = fields.required('name')
@@ -47,7 +45,7 @@ export function addNamespaceWrites(api: FastifyInstance): void {
     return sendDone(reply)
   })
 
-  api.put('/ns', { schema }, async (request, reply) => {
+  api.put('/ns', async (request, reply) => {
     const { namespaces } = request.operations.catalog
     const fields = new FormFields(request)
     const path = pathOf(fields.text('ns'), namespaces)
@@ -63,7 +61,7 @@ export function addNamespaceWrites(api: FastifyInstance): void {
     return sendDone(reply)
   })
 
-  api.delete('/ns', { schema }, async (request, reply) => {
+  api.delete('/ns', async (request, reply) => {
     const { namespaces } = request.operations.catalog
     const path = pathOf(new FormFields(request).text('ns'), namespaces)
     await namespaces.delete(path).catch(saying(WORDS))

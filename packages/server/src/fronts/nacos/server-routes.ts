@@ -16,8 +16,6 @@ import { NACOS_PROBES } from '../../security/index.ts'
 import { serversOf } from '../shared/servers.ts'
 import { resultAnswer, textAnswer } from './answers.ts'
 
-const schema = { hide: true }
-
 const LOGINS = ['/v1/auth/login', '/v1/auth/users/login', '/v3/auth/user/login']
 /** As in Nacos. A client logs in again shortly before, and gets the same token. */
 const TOKEN_TTL_S = 18_000
@@ -27,7 +25,7 @@ const UP = { status: 'UP' }
 export function addProbeRoutes(app: FastifyInstance, readiness: Readiness): void {
   for (const path of NACOS_PROBES) {
     const answer = path.includes('/v1/') ? textAnswer('OK') : resultAnswer('ok')
-    app.get(path, { schema, config: URGENT }, (_request, reply) => {
+    app.get(path, { config: URGENT }, (_request, reply) => {
       if (path.endsWith('/readiness')) readiness.checkProbe()
       return sendPlain(reply, answer)
     })
@@ -35,12 +33,12 @@ export function addProbeRoutes(app: FastifyInstance, readiness: Readiness): void
 }
 
 export function addServerRoutes(api: FastifyInstance): void {
-  for (const path of LOGINS) api.post(path, { schema }, logIn)
-  api.get('/v1/ns/operator/metrics', { schema }, (request) => stateOf(request))
-  api.get('/v2/ns/operator/metrics', { schema }, (request, reply) =>
+  for (const path of LOGINS) api.post(path, logIn)
+  api.get('/v1/ns/operator/metrics', (request) => stateOf(request))
+  api.get('/v2/ns/operator/metrics', (request, reply) =>
     sendPlain(reply, resultAnswer(stateOf(request))),
   )
-  api.get('/v1/ns/operator/servers', { schema }, ({ operations }) => ({
+  api.get('/v1/ns/operator/servers', ({ operations }) => ({
     servers: serversOf(operations).map(({ host: ip, port }) => {
       const address = `${inBrackets(ip)}:${port}`
       return { ip, port, address, state: 'UP', servePort: port, key: address, alive: true }

@@ -11,11 +11,11 @@ import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from
 /** Each server sets these headers itself. */
 const OWN_HEADERS = new Set(['connection', 'content-length', 'date', 'transfer-encoding'])
 
-/** Describes the routes that are added after this call, at `/openapi.json` and `/docs`. */
+/** Describes the declared routes that are added after this call, at `/openapi.json` and `/docs`. */
 export function describeApi(app: FastifyInstance, version: string): void {
   const routes: RouteOptions[] = []
   app.addHook('onRoute', (route) => {
-    if (route.schema?.hide !== true) routes.push(route)
+    if (route.schema?.operationId !== undefined) routes.push(route)
   })
   let loading: Promise<FastifyInstance> | undefined
   const answer = async ({ method, url }: FastifyRequest, reply: FastifyReply) => {
@@ -31,6 +31,6 @@ export function describeApi(app: FastifyInstance, version: string): void {
     return reply.code(statusCode).headers(Object.fromEntries(shown)).send(rawPayload)
   }
   for (const url of ['/openapi.json', '/docs', '/docs/*']) {
-    app.get(url, { schema: { hide: true } }, answer)
+    app.get(url, answer)
   }
 }

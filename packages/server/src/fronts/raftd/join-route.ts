@@ -19,7 +19,7 @@ export function addJoinRoute(api: FastifyInstance, clock: Clock): void {
   api.removeAllContentTypeParsers()
   takeAsJson(api, { types: '*', clock })
 
-  api.post('/join', { schema: { hide: true } }, ({ body, operations }, reply) => {
+  api.post('/join', ({ body, operations }, reply) => {
     operations.demand('catalog.status', [toOperate('read')])
     const { catalog, catalogMembers } = operations
     const { id, httpAddr, raftAddr } = readJoin(body)

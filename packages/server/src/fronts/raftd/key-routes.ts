@@ -20,10 +20,9 @@ const PATH = '/key/*'
 const METHODS = ['DELETE', 'GET', 'HEAD', 'PUT']
 
 export function addKeyRoutes(api: FastifyInstance, bodyLimit: number): void {
-  const schema = { hide: true }
   takeAnyBody(api, 'bytes')
 
-  api.get<KeyRoute>(PATH, { schema }, async (request, reply) => {
+  api.get<KeyRoute>(PATH, async (request, reply) => {
     const { catalog } = request.operations
     await catalog.readable(consistencyOf(request.url))
     const key = keyInPath(request)
@@ -32,14 +31,14 @@ export function addKeyRoutes(api: FastifyInstance, bodyLimit: number): void {
     return reply.type('application/octet-stream').send(bufferOf(entry.value))
   })
 
-  api.put<KeyRoute>(PATH, { schema, bodyLimit }, async (request, reply) => {
+  api.put<KeyRoute>(PATH, { bodyLimit }, async (request, reply) => {
     const { catalog } = request.operations
     const { body } = request
     await catalog.kv.put(keyInPath(request), Buffer.isBuffer(body) ? body : new Uint8Array())
     return reply.send()
   })
 
-  api.delete<KeyRoute>(PATH, { schema }, async (request, reply) => {
+  api.delete<KeyRoute>(PATH, async (request, reply) => {
     const { catalog } = request.operations
     // Deleting a missing key succeeds, since the original's clients send each delete twice.
     await catalog.kv.delete(keyInPath(request)).catch((error: unknown) => {
@@ -62,7 +61,6 @@ function refuseOtherMethods(api: FastifyInstance): void {
   api.route({
     method: api.supportedMethods.filter((method) => !METHODS.includes(method)),
     url: PATH,
-    schema: { hide: true },
     // Rejects the method before the body is parsed, since an error about the body would mislead.
     onRequest: (request, reply) => {
       const allow = METHODS.join(', ')

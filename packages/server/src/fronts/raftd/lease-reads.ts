@@ -22,13 +22,10 @@ const EVERY_KEY = '*'
 /** Lists are streamed page by page, so that a long one is never whole in memory. */
 const PAGE = 1_000
 
-const schema = { hide: true }
-
 export function addLeaseReads(api: FastifyInstance, clock: Clock): void {
   api.route<KeyRoute>({
     method: ['GET', 'POST'],
     url: '/lease/kv/*',
-    schema,
     handler: async (request, reply) => {
       const { catalog } = request.operations
       const fields = new FormFields(request)
@@ -46,7 +43,7 @@ export function addLeaseReads(api: FastifyInstance, clock: Clock): void {
     },
   })
 
-  api.get('/lease/list', { schema }, async (request, reply) => {
+  api.get('/lease/list', async (request, reply) => {
     const { catalog } = request.operations
     const namePrefix = new FormFields(request).text('prefix')
     await catalog.readable(consistencyOf(request.url))

@@ -19,10 +19,8 @@ interface IdRoute {
 const ID = /^[1-9]\d{0,15}$/
 const SECONDS = /^[1-9]\d{0,8}$/
 
-const schema = { hide: true }
-
 export function addLeaseRoutes(api: FastifyInstance): void {
-  api.post('/lease/grant', { schema }, async (request, reply) => {
+  api.post('/lease/grant', async (request, reply) => {
     const { keyedLeases } = request.operations.catalog
     const fields = new FormFields(request)
     const ttlMs = secondsOf(fields.text('ttl').trim()) * 1_000
@@ -38,7 +36,7 @@ export function addLeaseRoutes(api: FastifyInstance): void {
     return sendJson(reply.header('x-lease-id', id), String(id))
   })
 
-  api.post<IdRoute>('/lease/keepalive/:id', { schema, config: URGENT }, async (request, reply) => {
+  api.post<IdRoute>('/lease/keepalive/:id', { config: URGENT }, async (request, reply) => {
     const { keyedLeases } = request.operations.catalog
     const id = idOf(request)
     const fields = new FormFields(request)
@@ -49,7 +47,7 @@ export function addLeaseRoutes(api: FastifyInstance): void {
     return sendJson(reply, 'null')
   })
 
-  api.post<IdRoute>('/lease/revoke/:id', { schema }, async (request, reply) => {
+  api.post<IdRoute>('/lease/revoke/:id', async (request, reply) => {
     const { keyedLeases } = request.operations.catalog
     await keyedLeases.revoke(idOf(request))
     return sendJson(reply, 'null')
@@ -58,7 +56,6 @@ export function addLeaseRoutes(api: FastifyInstance): void {
   api.route<IdRoute>({
     method: ['GET', 'POST'],
     url: '/lease/timetolive/:id',
-    schema,
     handler: async (request, reply) => {
       const { keyedLeases } = request.operations.catalog
       const lease = await keyedLeases.get(idOf(request))

@@ -39,7 +39,7 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
   })
 
   // The default check of HAProxy and of other load balancers.
-  app.options('/', { schema: { hide: true }, config: URGENT }, (_request, reply) => {
+  app.options('/', { config: URGENT }, (_request, reply) => {
     readiness.checkProbe()
     return reply.header('allow', 'GET, HEAD, OPTIONS').send()
   })

@@ -22,7 +22,6 @@ export interface SentinelOptions {
   readonly clock: Clock
 }
 
-const schema = { hide: true }
 const REMOVE_FAILED = 1
 
 /** Clients use GET or POST. The original accepts any method. */
@@ -42,7 +41,7 @@ export const sentinelRoutes: FastifyPluginAsync<SentinelOptions> = async (app, o
 }
 
 function addWrites(api: FastifyInstance): void {
-  const write = { method: ANY_METHOD, schema, preHandler: refuseLinks }
+  const write = { method: ANY_METHOD, preHandler: refuseLinks }
 
   api.route({
     ...write,
@@ -72,17 +71,16 @@ function addWrites(api: FastifyInstance): void {
 }
 
 function addReads(api: FastifyInstance, clock: Clock): void {
-  api.get('/app/names.json', { schema }, ({ operations }, reply) =>
+  api.get('/app/names.json', ({ operations }, reply) =>
     succeed(reply, appNames(operations.sentinel)),
   )
 
-  api.get('/app/briefinfos.json', { schema }, ({ operations }, reply) =>
+  api.get('/app/briefinfos.json', ({ operations }, reply) =>
     sendApps(reply, operations.sentinel, clock),
   )
 
   api.get<{ Params: { readonly app: string } }>(
     '/app/:app/machines.json',
-    { schema },
     ({ operations, params }, reply) => {
       const app = operations.sentinel.find(escapeName(params.app))
       return succeed(reply, app?.machines.map(presentMachine) ?? null)

@@ -29,21 +29,20 @@ const SAFETY = {
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'same-origin',
 }
-const schema = { hide: true }
 
 interface UiOptions {
   readonly issuers?: { readonly signIns: readonly SignIn[] } | undefined
 }
 
 export const uiRoutes: FastifyPluginAsync<UiOptions> = async (app, { issuers }) => {
-  app.get('/', { schema }, ({ headers }, reply) => {
+  app.get('/', ({ headers }, reply) => {
     if (headers.accept?.includes('text/html')) void reply.redirect('ui/')
     else reply.callNotFound()
   })
 
-  app.get('/ui', { schema }, (_request, reply) => reply.redirect('ui/'))
+  app.get('/ui', (_request, reply) => reply.redirect('ui/'))
 
-  app.get<{ Params: { '*': string } }>('/ui/*', { schema }, async ({ params }, reply) => {
+  app.get<{ Params: { '*': string } }>('/ui/*', async ({ params }, reply) => {
     const path = params['*'] || 'index.html'
     const type = TYPES[extname(path)]
     const content = type !== undefined && PATH.test(path) ? await read(path) : undefined

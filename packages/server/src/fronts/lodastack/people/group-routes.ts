@@ -21,20 +21,19 @@ import { peopleGroupOf, STANDARD_GROUPS, usersIn } from './groups.ts'
 import { groupName, nsOf, pathOf } from '../ns.ts'
 import { everyRecord, OwnRecords } from '../own-records.ts'
 
-const schema = { hide: true }
 const type = OWN_TYPES.group
 /** Has no dash, which separates it from the namespace. */
 const NAME = /^[a-z]{1,64}$/
 
 export function addGroupRoutes(api: FastifyInstance): void {
   for (const url of ['/perm/group', '/event/group']) {
-    api.get(url, { schema }, (request, reply) => {
+    api.get(url, (request, reply) => {
       const { gname, stored } = groupIn(request, 'read')
       return sendData(reply, peopleGroupOf(gname, stored?.properties))
     })
   }
 
-  api.get('/perm/group/list', { schema }, (request, reply) => {
+  api.get('/perm/group/list', (request, reply) => {
     const { ns, records } = namespaceIn(request, 'read')
     const stored = new Map(
       records.all().map(({ properties }) => [properties['name'] ?? '', properties]),
@@ -46,7 +45,7 @@ export function addGroupRoutes(api: FastifyInstance): void {
     )
   })
 
-  api.post('/perm/group', { schema }, async (request, reply) => {
+  api.post('/perm/group', async (request, reply) => {
     const fields = new FormFields(request)
     const name = fields.required('gname').toLowerCase()
     if (!NAME.test(name))
@@ -64,20 +63,20 @@ export function addGroupRoutes(api: FastifyInstance): void {
     return sendDone(reply)
   })
 
-  api.put('/perm/group/member', { schema }, async (request, reply) => {
+  api.put('/perm/group/member', async (request, reply) => {
     const { records, name, gname } = groupIn(request, 'write')
     await records.put(name, peopleIn(new FormFields(request)), { gname })
     return sendDone(reply)
   })
 
-  api.put('/perm/group/item', { schema }, async (request, reply) => {
+  api.put('/perm/group/item', async (request, reply) => {
     const { records, name, gname } = groupIn(request, 'write')
     const items = commaItemsOf(new FormFields(request).required('items')).join(',')
     await records.put(name, { items }, { gname })
     return sendDone(reply)
   })
 
-  api.delete('/perm/group', { schema }, async (request, reply) => {
+  api.delete('/perm/group', async (request, reply) => {
     const { records, stored } = groupIn(request, 'write')
     if (stored) await records.delete(stored)
     return sendData(reply, 'success')

@@ -16,21 +16,18 @@ export interface SignInOptions {
   readonly authorize: Authorize
 }
 
-const schema = { hide: true }
-
 export function addSignInRoutes(api: FastifyInstance, options: SignInOptions): void {
-  api.post('/user/signin', { schema }, async (request, reply) =>
+  api.post('/user/signin', async (request, reply) =>
     sendData(reply, await signIn(request, options)),
   )
 
-  api.get('/user/signout', { schema }, ({ operations }, reply) =>
+  api.get('/user/signout', ({ operations }, reply) =>
     sendData(reply, { user: operations.caller.principal, token: '' }),
   )
 
   api.route({
     method: ['GET', 'POST', 'PUT', 'DELETE'],
     url: '/perm/check',
-    schema,
     handler: ({ method, headers, operations }, reply) => {
       const name = pathOf(String(headers['ns'] ?? ''), operations.catalog.namespaces, 'NS')
       const may = method === 'GET' || method === 'HEAD' ? 'read' : 'write'

@@ -21,7 +21,6 @@ import { groupName, nsOf } from '../ns.ts'
 import { everyRecord, OwnRecords, repeatOnConflict } from '../own-records.ts'
 import { principalsOf } from '../../../security/index.ts'
 
-const schema = { hide: true }
 const USERS = { type: OWN_TYPES.user, ns: '' } as const
 
 interface User {
@@ -34,19 +33,19 @@ interface User {
 }
 
 export function addUserRoutes(api: FastifyInstance): void {
-  api.get('/perm/user', { schema }, (request, reply) => {
+  api.get('/perm/user', (request, reply) => {
     const name = usernameOf(new FormFields(request).required('username'), 'username')
     return sendData(reply, userNamed(request.operations, name))
   })
 
   for (const url of ['/perm/user/list', '/event/user/list']) {
-    api.get(url, { schema }, (request, reply) => {
+    api.get(url, (request, reply) => {
       const names = commaItemsOf(new FormFields(request).text('usernames').toLowerCase())
       return sendData(reply, Object.fromEntries(usersOf(request.operations, names)))
     })
   }
 
-  api.put('/perm/user', { schema }, async (request, reply) => {
+  api.put('/perm/user', async (request, reply) => {
     const fields = new FormFields(request)
     const name = usernameOf(fields.required('username'), 'username')
     const records = new OwnRecords(request.operations, { ...USERS, may: 'write' })
@@ -54,7 +53,7 @@ export function addUserRoutes(api: FastifyInstance): void {
     return sendDone(reply)
   })
 
-  api.delete('/perm/user', { schema }, async (request, reply) => {
+  api.delete('/perm/user', async (request, reply) => {
     const { operations } = request
     const name = usernameOf(new FormFields(request).required('username'), 'username')
     operations.demand('catalog.resources.merge', [

@@ -22,8 +22,6 @@ import { updating } from './completed.ts'
 import { pathOf, typeOf } from '../ns.ts'
 import { storedAt, updateOf } from './rows.ts'
 
-const schema = { hide: true }
-
 export function addResourceLists(api: FastifyInstance, bodyLimit: number): void {
   const update = async (request: FastifyRequest, reply: FastifyReply) => {
     const catalog = writableCatalog(request)
@@ -33,11 +31,11 @@ export function addResourceLists(api: FastifyInstance, bodyLimit: number): void 
     await catalog.resources.batch(kind.type, operations, { template: kind.template })
     return sendDone(reply)
   }
-  api.put('/resource/list', { schema, bodyLimit }, update)
+  api.put('/resource/list', { bodyLimit }, update)
   // The path in the original's documentation.
-  api.put('/machine/status', { schema, bodyLimit }, update)
+  api.put('/machine/status', { bodyLimit }, update)
 
-  api.delete('/resource/list', { schema, bodyLimit }, async (request, reply) => {
+  api.delete('/resource/list', { bodyLimit }, async (request, reply) => {
     const catalog = writableCatalog(request)
     const items = bodiesOf(request.body)
     const { type, template } = typeOfAll(items)

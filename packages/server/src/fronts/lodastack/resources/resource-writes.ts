@@ -19,11 +19,9 @@ import { resourceOf, storedAt } from './rows.ts'
 
 const WORDS = { already_exists: 'resource pk already in new ns' } as const
 
-const schema = { hide: true }
-
 /** Adds the routes whose bodies are JSON. */
 export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void {
-  api.post('/resource', { schema, bodyLimit }, async (request, reply) => {
+  api.post('/resource', { bodyLimit }, async (request, reply) => {
     const { namespaces, resources } = request.operations.catalog
     const body = new Body(request.body)
     const place = placeOf(body.text('ns'), body.text('type'), namespaces)
@@ -37,7 +35,7 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
     return sendDone(reply)
   })
 
-  api.post('/resource/add', { schema, bodyLimit }, async (request, reply) => {
+  api.post('/resource/add', { bodyLimit }, async (request, reply) => {
     const { namespaces, resources, types } = request.operations.catalog
     const body = new Body(request.body)
     const place = placeOf(body.text('ns'), body.text('type'), namespaces)
@@ -51,7 +49,7 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
     return sendDone(reply, { id: written.resources[0]?.id ?? '' })
   })
 
-  api.put('/resource', { schema, bodyLimit }, async (request, reply) => {
+  api.put('/resource', { bodyLimit }, async (request, reply) => {
     const { namespaces, resources } = request.operations.catalog
     const body = new Body(request.body)
     const place = placeOf(body.text('ns'), body.text('type'), namespaces)
@@ -64,7 +62,7 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
 
 /** Adds the routes whose parameters are in a form or in the query. */
 export function addResourceForms(api: FastifyInstance): void {
-  api.delete('/resource', { schema }, async (request, reply) => {
+  api.delete('/resource', async (request, reply) => {
     const { namespaces, resources } = request.operations.catalog
     const fields = new FormFields(request)
     const { type, ns, template } = placeOf(fields.text('ns'), fields.text('type'), namespaces)
@@ -75,19 +73,19 @@ export function addResourceForms(api: FastifyInstance): void {
     return sendDone(reply)
   })
 
-  api.put('/resource/move', { schema }, async (request, reply) => {
+  api.put('/resource/move', async (request, reply) => {
     const { resources } = request.operations.catalog
     await resources.move(transferIn(request)).catch(saying(WORDS))
     return sendDone(reply)
   })
 
-  api.put('/resource/copy', { schema }, async (request, reply) => {
+  api.put('/resource/copy', async (request, reply) => {
     const { resources } = request.operations.catalog
     await copy(resources, transferIn(request)).catch(saying(WORDS))
     return sendDone(reply)
   })
 
-  api.delete('/resource/collect', { schema }, async (request, reply) => {
+  api.delete('/resource/collect', async (request, reply) => {
     const { namespaces, resources } = request.operations.catalog
     const fields = new FormFields(request)
     const ns = pathOf(fields.text('ns'), namespaces)

@@ -27,7 +27,6 @@ export interface ConfigOptions extends PollOptions {
   readonly log: Logger
 }
 
-const schema = { hide: true }
 const [V1, V2, V3] = ['/v1/cs/configs', '/v2/cs/config', '/v3/client/cs/config']
 
 const FIELDS = ['dataId', 'content', 'type', 'tag', 'grayName', 'encryptedDataKey']
@@ -59,17 +58,17 @@ export function addConfigRoutes(api: FastifyInstance, options: ConfigOptions): v
         readConfig(request.operations, sentIn(request), form),
         (found) => found?.answer(acceptsGzip(request)) ?? missing,
       )
-    declareFrequent(api, { method: 'GET', url, schema, handle })
+    declareFrequent(api, { method: 'GET', url, handle })
   }
   const publisher = new Publisher(options.log)
-  const withForm = { schema, bodyLimit: options.limits.catalogBodyMaxBytes }
+  const withForm = { bodyLimit: options.limits.catalogBodyMaxBytes }
   for (const url of [V1, V2]) {
     const done = url === V1 ? jsonAnswer(true) : resultAnswer(true)
     api.post(url, withForm, async (request, reply) => {
       await publisher.publish(request.operations, sentIn(request))
       return sendPlain(reply, done)
     })
-    api.delete(url, { schema }, async (request, reply) => {
+    api.delete(url, async (request, reply) => {
       await removeConfig(request.operations, sentIn(request))
       return sendPlain(reply, done)
     })

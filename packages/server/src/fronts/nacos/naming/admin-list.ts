@@ -17,7 +17,7 @@ import { hostOf, serviceAt } from './host.ts'
 import { offerTo } from './lists.ts'
 
 export function addAdminList(api: FastifyInstance, clock: Clock): void {
-  api.get('/v3/admin/ns/service/list', { schema: { hide: true } }, (request, reply) => {
+  api.get('/v3/admin/ns/service/list', (request, reply) => {
     const { operations } = request
     const { instances } = operations
     const sent = new Parameters(request)

@@ -27,23 +27,19 @@ const PATHS = ['', '/namespaceId/:namespace', '/namespaceId/:namespace/service/:
 
 export function addPrometheusRoutes(api: FastifyInstance, clock: Clock): void {
   for (const path of PATHS) {
-    api.get<{ Params: Params }>(
-      `/prometheus${path}`,
-      { schema: { hide: true } },
-      (request, reply) => {
-        const { operations, params } = request
-        const { namespace, service: name } = params
-        const { instances } = operations
-        const env = namespace === undefined ? undefined : envOf(namespace, instances.place.env)
-        const lookUps = lookUpsOf(request, 'prometheus')
-        if (name === undefined) lookUps.all(env)
-        else lookUps.service(serviceIn(instances.place.env, { namespace, serviceName: name }).key)
-        checkStarted(operations.instances)
-        // Before the stream, so that a refusal can still be the answer.
-        const hosts = hostsOf(operations, instances.list({ env }), name)
-        return reply.type(JSON_TYPE).send(streamOf(clock, jsonListPieces(hosts, targetOf)))
-      },
-    )
+    api.get<{ Params: Params }>(`/prometheus${path}`, (request, reply) => {
+      const { operations, params } = request
+      const { namespace, service: name } = params
+      const { instances } = operations
+      const env = namespace === undefined ? undefined : envOf(namespace, instances.place.env)
+      const lookUps = lookUpsOf(request, 'prometheus')
+      if (name === undefined) lookUps.all(env)
+      else lookUps.service(serviceIn(instances.place.env, { namespace, serviceName: name }).key)
+      checkStarted(operations.instances)
+      // Before the stream, so that a refusal can still be the answer.
+      const hosts = hostsOf(operations, instances.list({ env }), name)
+      return reply.type(JSON_TYPE).send(streamOf(clock, jsonListPieces(hosts, targetOf)))
+    })
   }
 }
 

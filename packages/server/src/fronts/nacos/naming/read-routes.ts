@@ -21,8 +21,6 @@ import { clustersIn, NacosLists, type InstanceListQuery, type ListsOptions } fro
 import { sentService, sentSpot } from './sent.ts'
 import { serviceNames, type ServiceNamePage } from './service-list.ts'
 
-const schema = { hide: true }
-
 const LISTS = [
   ['v1', '/v1/ns/instance/list'],
   ['v2', '/v2/ns/instance/list'],
@@ -44,10 +42,10 @@ export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void
       const list = lists.get(request.operations, query)
       return andThen(list, ({ body }) => body.answer(acceptsGzip(request)))
     }
-    declareFrequent(api, { method: 'GET', url, schema, handle })
+    declareFrequent(api, { method: 'GET', url, handle })
   }
   const get = (url: string, read: (request: PlainRequest) => Promise<PlainAnswer>): void => {
-    api.get(url, { schema }, async (request, reply) => sendPlain(reply, await read(request)))
+    api.get(url, async (request, reply) => sendPlain(reply, await read(request)))
   }
   get('/v1/ns/instance', async (request) => {
     const host = await detailOf(request)

@@ -30,8 +30,6 @@ interface Detail extends NacosService {
   readonly ephemeral: boolean
 }
 
-const schema = { hide: true }
-
 const SETTINGS = {
   protectThreshold: 0,
   metadata: {},
@@ -46,7 +44,7 @@ const VERSIONS = [
 
 export function addServiceRoutes(api: FastifyInstance, clock: Clock): void {
   for (const [url, answerOf, done] of VERSIONS) {
-    api.get(url, { schema }, async (request, reply) => {
+    api.get(url, async (request, reply) => {
       const detail = await detailOf(request.operations, new Parameters(request), clock)
       if (detail.clusters.length > 0) return sendPlain(reply, answerOf(detail))
       // Hyperf looks for the words "not found".
@@ -56,7 +54,6 @@ export function addServiceRoutes(api: FastifyInstance, clock: Clock): void {
     api.route({
       method: ['POST', 'PUT', 'DELETE'],
       url,
-      schema,
       async handler(request, reply) {
         const { operations } = request
         const sent = new Parameters(request)

@@ -31,8 +31,6 @@ import { deregister, registerPersistent, setHealth, update, type Writer } from '
 type Handle = (request: PlainRequest, sent: Parameters) => Later<PlainAnswer>
 type Change = (request: PlainRequest, sent: Parameters) => Promise<void>
 
-const schema = { hide: true }
-
 const OK = shared(textAnswer('ok'))
 const OK_RESULT = shared(resultAnswer('ok'))
 const USUAL_INTERVAL_MS = beatsOf({}).intervalMs
@@ -64,7 +62,6 @@ export function addWriteRoutes(api: FastifyInstance): void {
     declareFrequent(api, {
       method,
       url,
-      schema,
       config: { isUrgent: handle === beat || handle === registerOrBeat },
       takes: 'form',
       handle: (request) => handle(request, new Parameters(request)),
@@ -74,7 +71,6 @@ export function addWriteRoutes(api: FastifyInstance): void {
     api.route({
       method,
       url,
-      schema,
       async handler(request, reply) {
         await change(request, new Parameters(request))
         return sendPlain(reply, url.startsWith('/v1/') ? OK : OK_RESULT)

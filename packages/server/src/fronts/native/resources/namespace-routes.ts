@@ -45,7 +45,7 @@ export const namespaceRoutes: FastifyPluginAsync = async (app) => {
 
   // These two never succeed, so they are not declared. The catalog rejects a change of the root
   // with an error that explains why.
-  const schema = { hide: true, querystring: Type.Object({}, { additionalProperties: false }) }
+  const schema = { querystring: Type.Object({}, { additionalProperties: false }) }
   app.patch<{ Body: NamespacePatch }>(
     '/namespaces',
     { schema: { ...schema, body: NamespacePatch } },

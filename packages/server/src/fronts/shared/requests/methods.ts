@@ -20,8 +20,8 @@ export function refuseOtherMethods(app: FastifyInstance): () => void {
   const allowedAt = (url: string): readonly string[] =>
     [url, sharedWith.get(url) ?? ''].flatMap((one) => [...(methodsByUrl.get(one) ?? [])]).sort()
   app.addHook('onRoute', ({ url, method, schema, config, prefix }) => {
-    // The wildcard route of the documentation matches any file; a missing file is 404.
-    if (!isCollecting || (url.includes('*') && schema?.hide === true)) return
+    // A wildcard outside the native API, such as that of `/docs`, matches any file; a missing one is 404.
+    if (!isCollecting || (url.includes('*') && schema?.operationId === undefined)) return
     const methods = methodsByUrl.get(url) ?? new Set()
     methodsByUrl.set(url, methods)
     for (const name of [method].flat()) methods.add(name)
@@ -51,7 +51,6 @@ export function refuseOtherMethods(app: FastifyInstance): () => void {
       app.route({
         url,
         method,
-        schema: { hide: true },
         onRequest: (request, reply) => refuse(request, reply, allowed),
         handler: () => {},
       })
