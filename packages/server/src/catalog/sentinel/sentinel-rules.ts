@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import { Listeners } from '@rollcall/runtime'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
@@ -52,7 +53,7 @@ export class SentinelRuleSets {
   readonly #idempotent: IdempotentWrites
   readonly #history: History
   readonly #queue = new WriteQueue()
-  readonly #listeners = new Set<(app: string) => void>()
+  readonly #listeners = new Listeners<[app: string]>()
   #table: RuleTable | undefined
 
   constructor(core: CatalogCore, idempotent: IdempotentWrites, history: History) {
@@ -83,8 +84,7 @@ export class SentinelRuleSets {
    * the view is built or replaced. Returns a function that removes the listener.
    */
   onChange(listener: (app: string) => void): () => void {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
+    return this.#listeners.add(listener)
   }
 
   /** The newest version first. */
@@ -141,7 +141,7 @@ export class SentinelRuleSets {
     const apps = new Set([...table.changed, ...replaced])
     table.changed.clear()
     this.#table = table
-    for (const app of apps) for (const listener of this.#listeners) listener(app)
+    for (const app of apps) this.#listeners.notify(app)
   }
 
   #write(

@@ -5,7 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { Clock, Logger } from '@rollcall/runtime'
+import { Listeners, type Clock, type Logger } from '@rollcall/runtime'
 import type { EngineCluster } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { asRefusal, engineFull, EtcdFailure } from './client/etcd-failure.ts'
@@ -46,7 +46,7 @@ export interface MemberReport extends Omit<EngineCluster, 'members'> {
 
 export class Health {
   readonly #options: HealthOptions
-  readonly #listeners = new Set<() => void>()
+  readonly #listeners = new Listeners()
   #broken: string | undefined
   #fails = 0
   #seen: MemberReport | undefined
@@ -71,8 +71,7 @@ export class Health {
   }
 
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
+    return this.#listeners.add(listener)
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -132,7 +131,7 @@ export class Health {
     if (broken === undefined) log.info({ url: client.url }, 'etcd is writable again')
     else if (this.#broken === undefined) log.error({ reason: broken }, 'etcd is not writable')
     this.#broken = broken
-    for (const listener of this.#listeners) listener()
+    this.#listeners.notify()
   }
 }
 

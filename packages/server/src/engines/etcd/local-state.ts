@@ -9,7 +9,7 @@
  */
 
 import type { RegistryError } from '@rollcall/protocol/errors'
-import { invariant, type Clock, type Logger } from '@rollcall/runtime'
+import { invariant, Listeners, type Clock, type Logger } from '@rollcall/runtime'
 import { unavailable } from '../../catalog/engine/refusals.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { asRefusal, EtcdFailure, outcomeUnknown } from './client/etcd-failure.ts'
@@ -47,7 +47,7 @@ export class LocalState {
   /** Rejects when another process takes the lane. */
   readonly taken: Promise<never>
   readonly #options: LocalStateOptions
-  readonly #listeners = new Set<() => void>()
+  readonly #listeners = new Listeners()
   #generation: Generation | undefined
   /** The revision of etcd that last put the lane. Undefined if it is not certain. */
   #laneRevision: number | undefined
@@ -105,8 +105,7 @@ export class LocalState {
 
   /** Calls the listener whenever another generation becomes active. Returns how to unsubscribe. */
   onGeneration(listener: () => void): () => void {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
+    return this.#listeners.add(listener)
   }
 
   /** The value that the next batch puts into the lane. */
@@ -188,7 +187,7 @@ export class LocalState {
     this.#generation = generation
     if (!known) return
     this.#options.log.info({ generation: generation.number }, 'the content of etcd was replaced')
-    for (const listener of this.#listeners) listener()
+    this.#listeners.notify()
   }
 
   /**

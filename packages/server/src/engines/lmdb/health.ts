@@ -8,7 +8,7 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
-import { messageOf, type Clock, type Logger } from '@rollcall/runtime'
+import { messageOf, Listeners, type Clock, type Logger } from '@rollcall/runtime'
 import { diskSpace } from '../../catalog/engine/disk-space.ts'
 import { unavailable } from '../../catalog/engine/refusals.ts'
 
@@ -35,7 +35,7 @@ export class Health {
   readonly #options: HealthOptions
   readonly #file: string
   readonly #identity: string | undefined
-  readonly #listeners = new Set<() => void>()
+  readonly #listeners = new Listeners()
   #broken: Broken | undefined
   #lookedMs: number
 
@@ -52,8 +52,7 @@ export class Health {
   }
 
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
+    return this.#listeners.add(listener)
   }
 
   /** Records a failed write. The engine stays unavailable until a write succeeds. */
@@ -82,7 +81,7 @@ export class Health {
     if (broken) log.error({ folder, reason: broken.reason }, 'the catalog is not writable')
     else log.info({ folder }, 'the catalog is writable again')
     this.#broken = broken
-    for (const listener of this.#listeners) listener()
+    this.#listeners.notify()
   }
 
   /** Checks whether the file is still the one that was opened, at most once a second. */

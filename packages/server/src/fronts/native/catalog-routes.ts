@@ -5,17 +5,16 @@
  */
 
 import { HEADERS } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import type { Waiters } from '../../http/waiters.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
+import type { NativeOptions } from './options.ts'
 import { agentRuleRoutes } from './resources/agent-rule-routes.ts'
-import { backupRoutes, type BackupRoutesOptions } from './cluster/backup-routes.ts'
+import { backupRoutes } from './cluster/backup-routes.ts'
 import { electionRoutes } from './coordination/election-routes.ts'
 import { groupRoutes } from './coordination/group-routes.ts'
 import { holderRoutes } from './coordination/holder-routes.ts'
 import { kvHistoryRoutes } from './kv/kv-history-routes.ts'
-import { kvRoutes, type KvRoutesOptions } from './kv/kv-routes.ts'
+import { kvRoutes } from './kv/kv-routes.ts'
 import { leaseRoutes } from './coordination/lease-routes.ts'
 import { lockRoutes } from './coordination/lock-routes.ts'
 import { namespaceRoutes } from './resources/namespace-routes.ts'
@@ -28,17 +27,9 @@ import { typeRoutes } from './resources/type-routes.ts'
 import { machineRoutes } from './sentinel/machine-routes.ts'
 import { ruleRoutes } from './sentinel/rule-routes.ts'
 
-export interface CatalogRoutesOptions extends KvRoutesOptions {
-  readonly limits: KvRoutesOptions['limits'] & BackupRoutesOptions['limits']
-  readonly log: BackupRoutesOptions['log']
-  readonly clock: Clock
-  readonly node: string
-  readonly waiters: Waiters
-}
-
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD'])
 
-export const catalogRoutes: FastifyPluginAsync<CatalogRoutesOptions> = async (app, options) => {
+export const catalogRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   app.addHook('onSend', async ({ method, operations }, reply) => {
     const isWritten = !READS.has(method) && reply.statusCode < 400
     if (isWritten && areSeparate(operations)) void reply.header(HEADERS.catalog, 'local')

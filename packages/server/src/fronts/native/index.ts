@@ -6,43 +6,20 @@
  */
 
 import { API_BASE } from '@rollcall/protocol'
-import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import type { Readiness } from '../../http/readiness.ts'
-import type { AnswerCache } from '../shared/answers/answer-cache.ts'
-import type { ServiceBodies } from '../shared/answers/service-bodies.ts'
-import type { Waiters } from '../../http/waiters.ts'
 import { mustAccept } from './accepts.ts'
 import { catalogRoutes } from './catalog-routes.ts'
 import { clusterRoutes } from './cluster/cluster-routes.ts'
 import { consumerRoutes } from './instances/consumer-routes.ts'
-import { principalRoutes, signInRoutes, type SignInOptions } from './cluster/access-routes.ts'
+import { principalRoutes, signInRoutes } from './cluster/access-routes.ts'
 import { explainRoutes } from './instances/explain-routes.ts'
 import { heartbeatRoutes } from './instances/heartbeat-routes.ts'
 import { instanceRoutes } from './instances/instance-routes.ts'
-import type { PollWaits } from '../shared/poll-waits.ts'
+import type { NativeOptions } from './options.ts'
 import { mustCheck } from './preconditions.ts'
-import { prometheusRoutes, type PrometheusOptions } from './prometheus/index.ts'
+import { prometheusRoutes } from './prometheus/index.ts'
 import { registrationRoutes } from './instances/registration-routes.ts'
 import { serviceRoutes } from './instances/service-routes.ts'
-
-export interface NativeOptions extends PrometheusOptions, SignInOptions {
-  readonly node: string
-  readonly version: string
-  readonly answers: AnswerCache
-  readonly bodies: ServiceBodies
-  readonly readiness: Readiness
-  readonly waiters: Waiters
-  readonly waits: PollWaits
-  readonly log: Logger
-  readonly limits: {
-    readonly heartbeatsBodyMaxBytes: number
-    readonly catalogBodyMaxBytes: number
-    readonly restoreBodyMaxBytes: number
-    readonly waitMaxMs: number
-    readonly pageMax: number
-  }
-}
 
 export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { readiness } = options
@@ -67,7 +44,7 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
         await ready.register(registrationRoutes, options)
         await ready.register(explainRoutes, options)
         await ready.register(consumerRoutes)
-        await ready.register(principalRoutes, { limits: options.limits })
+        await ready.register(principalRoutes, options)
         await ready.register(prometheusRoutes, options)
         await ready.register(catalogRoutes, options)
       })

@@ -6,7 +6,14 @@
  */
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
-import { invariant, pause, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import {
+  invariant,
+  pause,
+  withoutRepeats,
+  Listeners,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import { Endpoint, type CallOptions, type EtcdTls } from './endpoint.ts'
 import { asRefusal, EtcdFailure } from './etcd-failure.ts'
 import { METHODS, type Method } from './methods.ts'
@@ -34,7 +41,7 @@ export interface EtcdClientOptions extends EtcdAccess {
 export class EtcdClient {
   readonly #options: EtcdClientOptions
   readonly #endpoints: readonly Endpoint[]
-  readonly #moved = new Set<() => void>()
+  readonly #moved = new Listeners()
   readonly #moveLog: Logger
   /** The last logged rejection by method. */
   readonly #rejections = new Map<string, string>()
@@ -160,7 +167,7 @@ export class EtcdClient {
     const { names } = this.#options
     const [from, to] = [url, this.url].map((of) => names?.get(of) ?? of)
     this.#moveLog.info({ from, to }, 'changed to another member of etcd')
-    for (const moved of this.#moved) moved()
+    this.#moved.notify()
   }
 
   /** Requests a new token for the next call. */
@@ -170,8 +177,7 @@ export class EtcdClient {
 
   /** Calls the listener whenever the member changes. Returns how to unsubscribe. */
   onMoved(listener: () => void): () => void {
-    this.#moved.add(listener)
-    return () => this.#moved.delete(listener)
+    return this.#moved.add(listener)
   }
 
   close(): void {

@@ -7,16 +7,15 @@
 
 import type { FastifyPluginAsync, FastifyRequest } from 'fastify'
 import { credentialsOf } from '../../../http/callers/credentials.ts'
-import { unlessRefused, type Authorize, type SignIn } from '../../../security/index.ts'
+import { unlessRefused, type Authorize } from '../../../security/index.ts'
 import { route } from '../../shared/declared-routes.ts'
 import { nextOf, pageOf } from '../cursors.ts'
+import type { NativeOptions } from '../options.ts'
 
 const LIST = ['principals']
 
 /** Lists the principals of the access file, for operators. */
-export const principalRoutes: FastifyPluginAsync<{
-  readonly limits: { readonly pageMax: number }
-}> = async (app, { limits }) => {
+export const principalRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits }) => {
   route(app, 'GET /principals', async ({ operations, query }) => {
     const { last, ...page } = await operations.principals.list(pageOf(query, LIST, limits.pageMax))
     const principals = page.principals.map((principal) => {
@@ -30,12 +29,7 @@ export const principalRoutes: FastifyPluginAsync<{
   })
 }
 
-export interface SignInOptions {
-  readonly authorize: Authorize
-  readonly issuers?: { readonly signIns: readonly SignIn[] } | undefined
-}
-
-export const signInRoutes: FastifyPluginAsync<SignInOptions> = async (
+export const signInRoutes: FastifyPluginAsync<NativeOptions> = async (
   app,
   { issuers, authorize },
 ) => {

@@ -5,18 +5,13 @@
  */
 
 import { BACKUP_TYPE, invalidArgument } from '@rollcall/protocol'
-import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { restoreFrom, sendBackup, takeStreams } from '../../shared/backup-exchange.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
 import { tellWritten } from '../catalog-reads.ts'
+import type { NativeOptions } from '../options.ts'
 
-export interface BackupRoutesOptions {
-  readonly limits: { readonly restoreBodyMaxBytes: number }
-  readonly log: Logger
-}
-
-export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app, options) => {
+export const backupRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   takeStreams(app)
 
   route(app, 'GET /backup', {

@@ -18,20 +18,12 @@ import { route, WithStatus } from '../../shared/declared-routes.ts'
 import { notACluster } from '../../shared/separate-catalogs.ts'
 import { refusal } from '../../../http/problem.ts'
 import { isNode } from '../../../http/connections/node-connections.ts'
-import type { Readiness } from '../../../http/readiness.ts'
+import type { NativeOptions } from '../options.ts'
 
 const NODES_ONLY =
   'Only a node with the cluster secret can add a member; start the new node with --raft, --join and --cluster-secret.'
 
-export interface CatalogClusterRoutesOptions {
-  readonly node: string
-  readonly readiness: Readiness
-}
-
-export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOptions> = async (
-  app,
-  options,
-) => {
+export const catalogClusterRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { node, readiness } = options
 
   route(app, 'GET /cluster/leader', ({ operations }) => {

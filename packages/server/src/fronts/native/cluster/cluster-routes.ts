@@ -16,7 +16,6 @@ import {
   type MemberRemoval,
   type Identity,
 } from '@rollcall/protocol'
-import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import type {
   CatalogMembers,
@@ -26,22 +25,14 @@ import type {
   EngineMember,
   Operations,
 } from '../../../operations/index.ts'
-import type { Readiness } from '../../../http/readiness.ts'
 import { requesterOf } from '../../../http/callers/requester.ts'
 import type { Caller } from '../../../security/index.ts'
 import { NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
 import { areSeparate } from '../../shared/separate-catalogs.ts'
+import type { NativeOptions } from '../options.ts'
 import { catalogClusterRoutes } from './catalog-cluster-routes.ts'
 
-export interface ClusterRoutesOptions {
-  readonly node: string
-  readonly version: string
-  readonly readiness: Readiness
-  readonly clock: Pick<Clock, 'wallMs'>
-  readonly log: Logger
-}
-
-export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (app, options) => {
+export const clusterRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { version, readiness, log } = options
   const startedAt = options.clock.wallMs()
 

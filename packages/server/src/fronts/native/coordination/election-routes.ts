@@ -18,17 +18,16 @@ import {
 import { idempotencyOf } from '../idempotency-key.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
 import { readable, tellRead, tellWritten } from '../catalog-reads.ts'
-import { LeaderStreams, type LeaderStreamsOptions } from './leader-streams.ts'
+import type { NativeOptions } from '../options.ts'
+import { LeaderStreams } from './leader-streams.ts'
 import { pollLeader, parseWait } from '../long-polls.ts'
 import { presentElection, presentLeader, presentSummary } from './present-election.ts'
-import { enterAndWait, queuePageOf, type QueueOptions } from './queue-calls.ts'
-
-type ElectionOptions = QueueOptions & LeaderStreamsOptions
+import { enterAndWait, queuePageOf } from './queue-calls.ts'
 
 const EVENTS = 'text/event-stream'
 const ANSWERS = ['application/json', EVENTS]
 
-export const electionRoutes: FastifyPluginAsync<ElectionOptions> = async (app, options) => {
+export const electionRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   app.addHook('preHandler', mustShareCatalog)
 
   route(app, 'POST /elections/{name}/campaign', async ({ operations, params, body }, reply) => {
@@ -72,7 +71,7 @@ export const electionRoutes: FastifyPluginAsync<ElectionOptions> = async (app, o
 }
 
 async function readElection(
-  options: ElectionOptions,
+  options: NativeOptions,
   request: RequestTo<'GET /elections/{name}'>,
   reply: FastifyReply,
 ): Promise<ResultOf<'GET /elections/{name}'>> {

@@ -12,17 +12,13 @@ import { NO_CONTENT, NOT_MODIFIED, route, WithStatus } from '../../shared/declar
 import { idempotencyOf } from '../idempotency-key.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
 import { tellWritten } from '../catalog-reads.ts'
+import type { NativeOptions } from '../options.ts'
 import { assignmentView } from './group-answers.ts'
 import { parseWait } from '../long-polls.ts'
 
-export interface MemberRoutesOptions {
-  readonly waits: PollWaits
-  readonly limits: { readonly waitMaxMs: number }
-}
-
 const NEW_MEMBER = { weight: 1, capacity: 1_000, labels: {} } as const
 
-export const groupMemberRoutes: FastifyPluginAsync<MemberRoutesOptions> = async (app, options) => {
+export const groupMemberRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   route(app, 'PUT /groups/{name}/members/{member}', async (request, reply) => {
     const { members } = request.operations.catalog.groups
     const { name: group, member } = request.params

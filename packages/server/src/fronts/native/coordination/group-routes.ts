@@ -10,18 +10,13 @@ import type { GroupSpec } from '../../../operations/index.ts'
 import { decodeBase64 } from '../../shared/base64.ts'
 import { NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
-import type { PollWaits } from '../../shared/poll-waits.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
 import { readable, tellWritten } from '../catalog-reads.ts'
+import type { NativeOptions } from '../options.ts'
 import { groupPageOf, groupView, shardPageOf } from './group-answers.ts'
 import { groupMemberRoutes } from './group-member-routes.ts'
 
-export interface GroupRoutesOptions {
-  readonly waits: PollWaits
-  readonly limits: { readonly pageMax: number; readonly waitMaxMs: number }
-}
-
-export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, options) => {
+export const groupRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { pageMax } = options.limits
 
   app.addHook('preHandler', mustShareCatalog)

@@ -9,12 +9,9 @@ import { sessionNotFound, type HolderPlace } from '../../../operations/index.ts'
 import { NO_CONTENT, route } from '../../shared/declared-routes.ts'
 import { readable } from '../catalog-reads.ts'
 import { foreignCursor, nextOf, pageOf } from '../cursors.ts'
+import type { NativeOptions } from '../options.ts'
 
-export interface HolderRoutesOptions {
-  readonly limits: { readonly pageMax: number }
-}
-
-export const holderRoutes: FastifyPluginAsync<HolderRoutesOptions> = async (app, { limits }) => {
+export const holderRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits }) => {
   route(app, 'GET /holders', async (request, reply) => {
     await readable(request, reply)
     const { name: namePrefix = '', kind, owner } = request.query

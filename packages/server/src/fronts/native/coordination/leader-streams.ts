@@ -7,7 +7,6 @@
  */
 
 import { HEADERS } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Leaders } from '../../../operations/index.ts'
 import {
@@ -18,21 +17,15 @@ import {
   PING_MS,
   PREAMBLE,
 } from '../../../http/event-stream.ts'
-import type { Waiters } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
+import type { NativeOptions } from '../options.ts'
 import { presentElection } from './present-election.ts'
-
-export interface LeaderStreamsOptions {
-  readonly node: string
-  readonly clock: Clock
-  readonly waiters: Waiters
-}
 
 export class LeaderStreams {
   readonly #leaders: Leaders
-  readonly #options: LeaderStreamsOptions
+  readonly #options: NativeOptions
 
-  constructor(leaders: Leaders, options: LeaderStreamsOptions) {
+  constructor(leaders: Leaders, options: NativeOptions) {
     this.#leaders = leaders
     this.#options = options
   }

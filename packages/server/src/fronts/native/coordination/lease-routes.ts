@@ -21,16 +21,13 @@ import { idempotencyOf } from '../idempotency-key.ts'
 import { goneFirst } from '../../shared/renewal-errors.ts'
 import { catalogAnswer, readable, tellWritten } from '../catalog-reads.ts'
 import { ownerOf } from '../../../security/index.ts'
+import type { NativeOptions } from '../options.ts'
 
 const CURSOR = /^([1-9][0-9]{0,15}) (.*)$/s
 
 const ID = new RegExp(LEASE_ID_PATTERN)
 
-export interface LeaseRoutesOptions {
-  readonly limits: { readonly pageMax: number }
-}
-
-export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, { limits }) => {
+export const leaseRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits }) => {
   route(app, 'POST /leases', async (request, reply) => {
     const { catalog, caller } = request.operations
     const wanted = {

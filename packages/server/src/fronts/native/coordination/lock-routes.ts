@@ -11,9 +11,10 @@ import { NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
 import { readable, tellWritten } from '../catalog-reads.ts'
-import { enterAndWait, queuePageOf, type QueueOptions } from './queue-calls.ts'
+import type { NativeOptions } from '../options.ts'
+import { enterAndWait, queuePageOf } from './queue-calls.ts'
 
-export const lockRoutes: FastifyPluginAsync<QueueOptions> = async (app, options) => {
+export const lockRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   app.addHook('preHandler', mustShareCatalog)
 
   route(app, 'POST /locks/{name}/acquire', async ({ operations, params, query, body }, reply) => {

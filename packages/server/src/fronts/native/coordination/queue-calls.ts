@@ -8,14 +8,9 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
 import type { Operations, Queues, QueueSummary } from '../../../operations/index.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
-import type { PollWaits } from '../../shared/poll-waits.ts'
 import { nextOf, pageOf, type PageQuery } from '../cursors.ts'
 import { pollPosition, parseWait } from '../long-polls.ts'
-
-export interface QueueOptions {
-  readonly waits: PollWaits
-  readonly limits: { readonly pageMax: number; readonly waitMaxMs: number }
-}
+import type { NativeOptions } from '../options.ts'
 
 interface Entering {
   readonly queues: Operations['catalog']['locks' | 'leaders']
@@ -29,7 +24,7 @@ interface Entering {
 
 /** Enters a queue, and waits for its first place as long as the parameter `wait` says. */
 export async function enterAndWait(
-  { waits, limits }: QueueOptions,
+  { waits, limits }: NativeOptions,
   reply: FastifyReply,
   { queues, name, candidate, lease, value = new Uint8Array(), keepsPlace }: Entering,
 ): Promise<{ readonly token: number; readonly position: number }> {

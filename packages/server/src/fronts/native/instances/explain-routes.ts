@@ -8,12 +8,9 @@ import { consumersText } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { route } from '../../shared/declared-routes.ts'
 import { presentInDetail } from '../../shared/answers/present-instance.ts'
+import type { NativeOptions } from '../options.ts'
 
-export interface ExplainRoutesOptions {
-  readonly node: string
-}
-
-export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (app, options) => {
+export const explainRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { node } = options
 
   route(app, 'GET /services/{service}/overdue', ({ operations, params, query }) =>

@@ -5,20 +5,15 @@
  */
 
 import { LIMITS, limitExceeded, type HeartbeatItem, type InstanceRef } from '@rollcall/protocol'
-import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { URGENT } from '../../../http/order/urgent-routes.ts'
 import { frequentRoute } from '../../shared/declared-routes.ts'
 import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
 import { logRefusal } from '../../../http/callers/refusal-log.ts'
 import { refusal } from '../../../http/problem.ts'
+import type { NativeOptions } from '../options.ts'
 
-export interface HeartbeatRoutesOptions {
-  readonly limits: { readonly heartbeatsBodyMaxBytes: number }
-  readonly log: Logger
-}
-
-export const heartbeatRoutes: FastifyPluginAsync<HeartbeatRoutesOptions> = async (app, options) => {
+export const heartbeatRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { limits, log } = options
 
   frequentRoute(app, 'POST /heartbeats', {

@@ -16,7 +16,6 @@ import {
 } from '../../../operations/index.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
 import { presentInDetail, presentInstance } from '../../shared/answers/present-instance.ts'
-import type { Readiness } from '../../../http/readiness.ts'
 import { goneFirst } from '../../shared/renewal-errors.ts'
 import {
   frequentRoute,
@@ -24,10 +23,7 @@ import {
   route,
   type PlainRequestTo,
 } from '../../shared/declared-routes.ts'
-
-export interface InstanceRoutesOptions {
-  readonly readiness: Pick<Readiness, 'check'>
-}
+import type { NativeOptions } from '../options.ts'
 
 type AboutInstance = Omit<PlainRequestTo<'GET /services/{service}/instances/{id}'>, 'body'>
 
@@ -40,7 +36,7 @@ function answerOf({ created, instance }: Registered): PlainAnswer<Instance> {
   return jsonAnswer(presentInstance(instance), created ? 201 : 200)
 }
 
-export const instanceRoutes: FastifyPluginAsync<InstanceRoutesOptions> = async (app, options) => {
+export const instanceRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   frequentRoute(app, 'PUT /services/{service}/instances/{id}', {
     handle: (request) => {
       if (isDefinition(request.body)) return undefined

@@ -10,7 +10,6 @@ import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
 import { keyNotFound, type KvCondition, type ReadPoint } from '../../../operations/index.ts'
-import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
 import { takeAnyBody } from '../../shared/requests/body-parsers.ts'
 import {
   frequentRoute,
@@ -23,21 +22,11 @@ import {
 } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
-import type { PollWaits } from '../../shared/poll-waits.ts'
 import { catalogAnswer, readable, readPointOf, tellRead, tellWritten } from '../catalog-reads.ts'
+import type { NativeOptions } from '../options.ts'
 import { isSeen, preconditionOf } from '../preconditions.ts'
 import { kvPageAnswer } from './kv-pages.ts'
 import { pollKeys, parseWait, type KvPoll } from '../long-polls.ts'
-
-export interface KvRoutesOptions {
-  readonly answers: AnswerCache
-  readonly waits: PollWaits
-  readonly limits: {
-    readonly catalogBodyMaxBytes: number
-    readonly waitMaxMs: number
-    readonly pageMax: number
-  }
-}
 
 /** Clients that send `Accept: application/json` with every request also get the bytes of a value. */
 const VALUE_TYPES = ['application/octet-stream', 'application/json']
@@ -45,7 +34,7 @@ const NO_BYTES = new Uint8Array()
 const VISIBLE = /^[!-~]{1,128}$/
 const CHECKED = { checksTags: true }
 
-export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options) => {
+export const kvRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   takeAnyBody(app, 'bytes')
 
   frequentRoute(app, 'GET /kv/{key}', {
@@ -164,7 +153,7 @@ function isPoll({ after, wait }: QueryOf<'GET /kv/{key}'>): boolean {
 
 /** Waits for a change if requested. A synchronous read right after the call sees the state at `point`. */
 async function changed(
-  { waits, limits }: KvRoutesOptions,
+  { waits, limits }: NativeOptions,
   { request, reply, prefix, key }: Watched,
 ): Promise<{ readonly isNew: boolean; readonly point: ReadPoint }> {
   const first = await readable(request, reply)

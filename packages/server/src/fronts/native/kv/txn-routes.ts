@@ -11,12 +11,9 @@ import { base64Of, decodeBase64 } from '../../shared/base64.ts'
 import { route } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { tellWritten } from '../catalog-reads.ts'
+import type { NativeOptions } from '../options.ts'
 
-export interface TxnRoutesOptions {
-  readonly limits: { readonly catalogBodyMaxBytes: number }
-}
-
-export const txnRoutes: FastifyPluginAsync<TxnRoutesOptions> = async (app, { limits }) => {
+export const txnRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits }) => {
   route(app, 'POST /txn', {
     bodyLimit: limits.catalogBodyMaxBytes,
     handle: async (request, reply) => {

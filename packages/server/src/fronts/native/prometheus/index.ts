@@ -9,23 +9,25 @@ import { Readable } from 'node:stream'
 import { RegistryError } from '@rollcall/protocol'
 import { compareText, Slices, stepwise, type Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import { checkComplete, placesOf, toReadSome } from '../../../operations/index.ts'
-import type { LookUps, ServiceKey } from '../../../operations/index.ts'
+import {
+  checkComplete,
+  placesOf,
+  toReadSome,
+  type LookUps,
+  type ServiceKey,
+} from '../../../operations/index.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { sorted } from '../../shared/answers/sorted.ts'
+import type { NativeOptions } from '../options.ts'
 import { targetGroupOf, type Subject } from './groups.ts'
 import { checkQuery, filterOf } from './query.ts'
 import { instancesOf, machinesOf, servicesOf, type TargetsRequest } from './subjects.ts'
 
-export interface PrometheusOptions {
-  readonly clock: Clock
-}
-
 const CHUNK_CHARS = 64 * 1_024
 
-export const prometheusRoutes: FastifyPluginAsync<PrometheusOptions> = async (app, options) => {
+export const prometheusRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { clock } = options
 
   route(app, 'GET /prometheus/targets', async (request, reply): Promise<typeof SENT> => {

@@ -9,15 +9,12 @@ import type { FastifyPluginAsync } from 'fastify'
 import type { ResourceWritten } from '../../../operations/index.ts'
 import { NO_CONTENT, route, WithStatus, type RequestTo } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
+import type { NativeOptions } from '../options.ts'
 import { presentResource } from './present-resources.ts'
 import { readable, tellWritten } from '../catalog-reads.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 
-export interface ResourceRoutesOptions {
-  readonly limits: { readonly pageMax: number }
-}
-
-export const resourceRoutes: FastifyPluginAsync<ResourceRoutesOptions> = async (app, options) => {
+export const resourceRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { limits } = options
 
   route(app, 'GET /resources/{type}', async (request, reply) => {

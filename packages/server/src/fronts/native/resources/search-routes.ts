@@ -6,7 +6,6 @@
 
 import { invalidArgument, parseCondition } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { whenGone } from '../../../http/when-gone.ts'
 import type { SearchQuery as Sought } from '../../../operations/index.ts'
@@ -14,14 +13,10 @@ import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { readable } from '../catalog-reads.ts'
 import { nextOf, pageOf } from '../cursors.ts'
+import type { NativeOptions } from '../options.ts'
 import { encodeSearchAnswer } from './search-answer.ts'
 
-export interface SearchRoutesOptions {
-  readonly clock: Pick<Clock, 'monotonicMs'>
-  readonly limits: { readonly pageMax: number }
-}
-
-export const searchRoutes: FastifyPluginAsync<SearchRoutesOptions> = async (app, options) => {
+export const searchRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { clock, limits } = options
 
   route(app, 'GET /search', async (request, reply): Promise<typeof SENT> => {

@@ -8,15 +8,12 @@ import { API_BASE, RegistryError } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
+import type { NativeOptions } from '../options.ts'
 import { presentType } from './present-resources.ts'
 import { readable, tellWritten } from '../catalog-reads.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 
-export interface TypeRoutesOptions {
-  readonly limits: { readonly pageMax: number }
-}
-
-export const typeRoutes: FastifyPluginAsync<TypeRoutesOptions> = async (app, options) => {
+export const typeRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { limits } = options
 
   route(app, 'GET /types', async (request, reply) => {

@@ -6,15 +6,11 @@
  */
 
 import { limitExceeded, type SentinelAppList } from '@rollcall/protocol'
-import { Slices, type Clock } from '@rollcall/runtime'
+import { Slices } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { route } from '../../shared/declared-routes.ts'
 import { nextOf, pageOf } from '../cursors.ts'
-
-export interface AppRoutesOptions {
-  readonly limits: { readonly pageMax: number }
-  readonly clock: Clock
-}
+import type { NativeOptions } from '../options.ts'
 
 /** A client of Sentinel tracks up to 6,000 resources. */
 const RESOURCES = { what: 'resources of Sentinel in an answer', usual: 1_000, max: 10_000 }
@@ -23,7 +19,7 @@ const CHARTS = { what: 'resources with metrics in an answer', usual: 20, max: 20
 /** The steps of a slice that an application counts as. */
 const APP_STEPS = 32
 
-export const appRoutes: FastifyPluginAsync<AppRoutesOptions> = async (app, { limits, clock }) => {
+export const appRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits, clock }) => {
   route(app, 'GET /sentinel/apps', async ({ operations, query }) => {
     const { search = '' } = query
     const list = ['sentinel', search]

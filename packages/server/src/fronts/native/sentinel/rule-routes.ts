@@ -11,14 +11,11 @@ import { route } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { mustShareRules } from '../../shared/separate-catalogs.ts'
 import { readable, tellWritten } from '../catalog-reads.ts'
-
-export interface RuleRoutesOptions {
-  readonly limits: { readonly catalogBodyMaxBytes: number }
-}
+import type { NativeOptions } from '../options.ts'
 
 type Params = Pick<SentinelRules, 'app' | 'kind'>
 
-export const ruleRoutes: FastifyPluginAsync<RuleRoutesOptions> = async (app, { limits }) => {
+export const ruleRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits }) => {
   route(app, 'GET /sentinel/apps/{app}/rules/{kind}', async (request, reply) => {
     const { operations, params } = request
     await readable(request, reply)
