@@ -20,6 +20,7 @@ const filesIn = (folder: string, names: string): string[] =>
 export const ONLY_LONG: readonly string[] = [
   // Tests of the checkers, and of the tools that measure.
   'bench/src/',
+  'scripts/mutate/mutate.test.ts',
   'packages/server/test/cluster/ablation/',
   'packages/server/test/cluster/checks/',
   'packages/server/test/cluster/regressions.test.ts',

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { fork, type ChildProcess, type Serializable } from 'node:child_process'
+import { fork, type ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
 import type { PoolOptions, PoolRunnerInitializer, PoolWorker } from 'vitest/node'
 
@@ -36,7 +36,7 @@ export class KeptWorker implements PoolRunnerInitializer {
         // The process gets only the first start, and no stop.
         if (message.type === 'stop') answer('stopped')
         else if (message.type === 'start' && !isNew) answer('started')
-        else child.send(message as Serializable, () => {})
+        else child.send(message, () => {})
       },
       deserialize: (data) => data,
       start: async () => {},

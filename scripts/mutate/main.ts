@@ -106,7 +106,7 @@ async function main(): Promise<number> {
     note('Found nothing to mutate. Name TypeScript files of this repository, or their folders.')
     return 2
   }
-  note(`${count} mutants in ${files.length} files`)
+  note(`${count} mutants in ${files.length} ${files.length === 1 ? 'file' : 'files'}`)
   await using trials = await Trials.open(files)
   const testFiles = await trials.testFiles()
   for (const path of [...files.map((file) => file.path), ...testFiles]) digestOf(path)

@@ -118,9 +118,11 @@ export class Trials implements AsyncDisposable {
       testTimeoutMs: SLOWER.factor * longestMs + SLOWER.plusMs,
     }
     if (this.actsAtLoad(mutant)) this.#unload(path)
-    const timer = setTimeout(() => this.#worker.kill(), SLOWER.factor * totalMs + LOAD_MAX_MS)
+    const limit = AbortSignal.timeout(Math.ceil(SLOWER.factor * totalMs) + LOAD_MAX_MS)
+    const kill = (): void => this.#worker.kill()
+    limit.addEventListener('abort', kill)
     const result = await this.#run(testFile, active, tests)
-    clearTimeout(timer)
+    limit.removeEventListener('abort', kill)
     if (this.actsAtLoad(mutant)) this.#tainted = path
     // Work that a test has left running could fail the tests of the next mutant.
     if (result.unhandledErrors.length > 0) this.#worker.kill()
