@@ -5,8 +5,8 @@ import type { Counter, Metrics } from '../telemetry/index.ts'
 import { ringLimitsFor } from './collections/change-ring.ts'
 import type { Commit, CommitResult, Engine } from './engine.ts'
 import type { RetentionRule } from './history/history-table.ts'
+import { KV_PREFIX } from './key-schema.ts'
 import { READ_WAIT_MS, WRITE_WAIT_MS } from './limits.ts'
-import { checkLongKeys } from './kv/long-keys.ts'
 import { checkRevision, shuttingDown, unavailable } from './refusals.ts'
 import type { FoldName } from './machines/host-index.ts'
 import { Placement } from './machines/placement.ts'
@@ -16,6 +16,9 @@ import { SharedQuestion } from './engine/shared-question.ts'
 import { Freshness } from './view/freshness.ts'
 import type { ViewTables } from './view/tables.ts'
 import { View } from './view/view.ts'
+
+/** The limit of releases before 0.4.0. */
+const EARLIER_KEY_BYTES = 512
 
 /** What every write returns besides its own result. */
 export interface Written {
@@ -41,7 +44,7 @@ export interface ReadPoint {
 /** What the catalog asks about the memory of the nodes. */
 export interface CatalogMemory {
   refuses(growth: 'data'): boolean
-  /** Rejects with `engine_full` if so many bytes do not fit beside the present content. */
+  /** Rejects with `engine_full` if `neededBytes` do not fit beside the present content. */
   checkRestore(neededBytes: number): Promise<void>
 }
 
@@ -69,7 +72,7 @@ export interface CatalogOptions {
   readonly onLooked?: () => void
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string | undefined
-  /** Whether the node tells principals apart. Otherwise it stores no name of one. */
+  /** Whether the node has principals. If not, its records contain no names of principals. */
   readonly hasPrincipals?: boolean | undefined
   /** Says which spellings are one hostname. Default: none are. */
   readonly foldName?: FoldName
@@ -219,4 +222,27 @@ export class CatalogCore {
 function refusalCounter({ catalogRefusals }: Metrics, code: string): Counter {
   const byCode: Partial<Record<string, Counter>> = catalogRefusals
   return byCode[code] ?? catalogRefusals.other
+}
+
+/**
+ * Keeps long keys out of a catalog that a node of an earlier release shares, since such a node exits
+ * when it has to release one. Throws `limit_exceeded` if the commit would create such a key. A key that
+ * exists can be written.
+ */
+function checkLongKeys(
+  { then, otherwise = [] }: Commit,
+  { kv }: ViewTables,
+  nodes: { hasEarlierRelease(): boolean },
+): void {
+  for (const branch of [then, otherwise]) {
+    for (const operation of branch) {
+      if (operation.kind !== 'put' || !operation.key.startsWith(KV_PREFIX)) continue
+      const actual = Buffer.byteLength(operation.key) - KV_PREFIX.length
+      if (actual <= EARLIER_KEY_BYTES || kv.get(operation.key)) continue
+      if (!nodes.hasEarlierRelease()) return
+      const message = `A key has at most ${EARLIER_KEY_BYTES} bytes while a node runs a release before 0.4.0, and this one has ${actual}; finish the upgrade.`
+      const details = { what: 'key bytes', limit: EARLIER_KEY_BYTES, actual }
+      throw new RegistryError('limit_exceeded', message, { details })
+    }
+  }
 }

@@ -179,7 +179,7 @@ export interface Snapshot extends AsyncDisposable {
 /** The size of the content that a restore would write. */
 export interface ContentSize {
   readonly entries: number
-  /** Of keys and values. */
+  /** The size of all keys and values. */
   readonly bytes: number
   /** Entries above `LARGE_ENTRY_BYTES`. They may need more space than their bytes. */
   readonly large: number

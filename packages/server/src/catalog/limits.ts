@@ -19,16 +19,16 @@ export const HISTORY_LIMITS = {
   prefixes: 100,
   /** Earlier versions of one key. */
   versions: 100,
-  /** Of all versions. Every node holds them in memory. */
+  /** The size of all versions. Every node holds them in memory. */
   bytes: 64 * 1_024 * 1_024,
   /** Counted for each version besides its record, for its key and its place in the view. A longer key counts in full. */
   bytesEach: 1_024,
 } as const
 
 export const SENTINEL_RULE_LIMITS = {
-  /** Of one kind of one application, as stored. They are one value. */
+  /** The stored size of the rules of one kind of one application. They are one value. */
   bytes: KV_LIMITS.valueBytes,
-  /** Of all applications. Every node holds them in memory. */
+  /** The size of the rules of all applications. Every node holds them in memory. */
   totalBytes: 128 * 1_024 * 1_024,
   apps: 20_000,
   /** Earlier versions of one kind. */
@@ -43,10 +43,10 @@ export const TXN_LIMITS = {
 export const MARKED_LIMITS = {
   /** In one write. Each needs a compare. */
   steps: 64,
-  /** Of one list, which has no pages. */
+  /** The keys and bytes of one list, which has no pages. */
   listedKeys: 250_000,
   listedBytes: 128 * 1_024 * 1_024,
-  /** Of all lists of one transaction. */
+  /** The keys of all lists of one transaction. */
   allListedKeys: 1_000_000,
   allListedBytes: 384 * 1_024 * 1_024,
   /** Deleted keys whose revisions a node remembers. */

@@ -15,7 +15,10 @@ interface Watching {
 /** The further places for other addresses, while one address has most of the usual ones. */
 const RESERVE_RATIO = 0.1
 
-/** So many subscriptions of one client count as one watcher, for the limits of the node and of a principal. */
+/**
+ * The number of subscriptions of one client that count as one watcher, for the limits of the node and
+ * of a principal.
+ */
 const PER_WATCHER = { services: LIMITS.watchServicesMax, keys: 10 } as const
 
 type Watched = keyof typeof PER_WATCHER
@@ -100,7 +103,10 @@ export class ConnectionWatchers {
     this.#watched = watched
   }
 
-  /** Takes all places for so many subscriptions, or none. Throws `too_many_watchers` or `shutting_down`. */
+  /**
+   * Takes all places that `count` subscriptions need, or none. Throws `too_many_watchers` or
+   * `shutting_down`.
+   */
   growTo(count: number, watching: Watching): void {
     const before = this.#leaves.length
     try {
@@ -112,7 +118,7 @@ export class ConnectionWatchers {
     }
   }
 
-  /** Gives back the places that so many subscriptions do not need. */
+  /** Gives back the places that `count` subscriptions do not need. */
   shrinkTo(count: number): void {
     this.#keep(watchersFor(this.#watched, count))
   }

@@ -38,7 +38,7 @@ export interface BackupContent {
   /** Epoch milliseconds. */
   readonly createdMs: number
   readonly keys: number
-  /** Those of the keys that are data; see `data-records.ts`. */
+  /** How many of the keys are data; see `data-records.ts`. */
   readonly records: number
 }
 

@@ -52,7 +52,7 @@ export interface RestoreStatus {
   readonly state: RestoreState
   /** Grows with every restore. */
   readonly generation: number
-  /** Of this state, from 0 to 1; undefined if unknown. */
+  /** The progress within `state`, from 0 to 1; undefined if unknown. */
   readonly progress: number | undefined
   /** Why the last restore failed; undefined if it succeeded, or if there was none. */
   readonly error: { readonly code: string; readonly detail: string } | undefined

@@ -71,7 +71,7 @@ function checkLease({ key, value, lease }: BackupEntry): EntryFault | undefined 
   const place = key.startsWith(LEASE_PREFIX) ? parseLeaseKey(key) : undefined
   if (!place) return 'key'
   const { id } = place
-  // Only one notation of a number is found again.
+  // The catalog builds these keys from the id, so it would never find another notation of the number.
   const isPlain =
     id > 0 && key === (place.kind === 'meta' ? leaseMetaKey(id) : leaseInnerKey(id, place.key))
   if (!isPlain) return 'key'

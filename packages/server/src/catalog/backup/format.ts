@@ -14,9 +14,15 @@
  * @module
  */
 
+import { FAMILY, GROUP_PART } from '../key-schema.ts'
 import type { LeaseKind } from '../leases/lease-meta.ts'
 import type { KeyValue, Lease } from '../engine.ts'
-import { FAMILY, GROUP_PART } from '../key-schema.ts'
+
+const KEY_BYTES = 200
+/** Other records are decoded and indexed. */
+const RECORD = { factor: 3, bytes: 500 } as const
+/** A definition also becomes an instance. */
+const INSTANCE_BYTES = 2_000
 
 export const FORMAT = 'rollcall-backup'
 /** The version that is written, and the newest that can be read. */
@@ -101,4 +107,12 @@ export function isKept(key: string): boolean {
 
 function line(content: object): string {
   return `${JSON.stringify(content)}\n`
+}
+
+/** Estimates the memory that an entry of a backup takes when the nodes have loaded it. */
+export function viewBytesOf(key: string, valueBytes: number): number {
+  const [family, bytes] = [key.charAt(0), key.length + valueBytes]
+  if (family === FAMILY.kv) return bytes + KEY_BYTES
+  if (family === FAMILY.history) return bytes + RECORD.bytes
+  return RECORD.factor * bytes + (family === FAMILY.definition ? INSTANCE_BYTES : RECORD.bytes)
 }

@@ -24,7 +24,7 @@ import {
 } from './restored-definitions.ts'
 import { warningsOf, type RestoreWarnings } from './restore-warnings.ts'
 import { Spool } from './spool.ts'
-import { viewBytesOf } from './view-bytes.ts'
+import { viewBytesOf } from './format.ts'
 
 /**
  * `verifying` while the file arrives and is checked; `cleaning` while this node reads the new

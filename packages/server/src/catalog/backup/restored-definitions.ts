@@ -23,9 +23,9 @@ const PAGE_ENTRIES = 1_000
 
 /** The numbers of services that programs have registered for themselves. */
 export interface SelfRegisteredCounts {
-  /** Those of the registry, which all stay. */
+  /** The definitions that the registry has now. A restore keeps all of them. */
   readonly kept: number
-  /** Those that only the backup has, and that the restore brings or leaves out. */
+  /** The definitions that only the backup has: those that the restore adds, and those that it skips. */
   readonly restored: number
   readonly skipped: number
 }

@@ -46,7 +46,7 @@ export class Spool implements AsyncDisposable {
   }
 
   /**
-   * Throws `engine_full` if so many more bytes would use the space that is reserved for other
+   * Throws `engine_full` if `moreBytes` would use the space that is reserved for other
    * writers.
    */
   checkSpace(moreBytes: number): void {

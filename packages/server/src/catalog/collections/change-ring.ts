@@ -15,7 +15,7 @@ export interface RingLimits {
   readonly bytes: number
 }
 
-/** With less memory, a full ring would keep so much of what was deleted that the node stayed full. */
+/** A node with less memory gets a smaller ring. A ring holds old values, so a large one would keep it full. */
 const WHOLE_RING_FROM_BYTES = 1_024 ** 3
 
 /** Returns the limits of a ring on a node with this memory limit. */

@@ -1,7 +1,7 @@
 import { statfsSync } from 'node:fs'
 
 const MIB = 1_024 * 1_024
-/** Of the size of the disk. */
+/** The reserved space, as a share of the size of the disk. */
 const RESERVED_SHARE = 0.1
 const RESERVED_MIN_BYTES = 4 * MIB
 const RESERVED_MAX_BYTES = 64 * MIB

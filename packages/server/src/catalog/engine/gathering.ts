@@ -11,9 +11,9 @@ import { pause, type Clock } from '@rollcall/runtime'
  * than `mostMs`. Answering a group of reads takes about as long as the engine did.
  */
 const RETURNING = { share: 0.9, factor: 2, mostMs: 10 }
-/** So many waits in a row must be in vain, since a busy machine often delays a single one. */
+/** Waiting pauses after this many timeouts in a row. A busy machine often causes a single one. */
 const MISSES = 3
-/** Then so many groups start without waiting. */
+/** The number of groups that start without waiting during such a pause. */
 const SKIPPED = 16
 
 /**

@@ -148,7 +148,7 @@ export class GroupTable implements Reducer {
     return group?.spec && group
   }
 
-  /** Also returns a group without settings, as a new view has it before it has read them. */
+  /** Also returns a group without settings: a new view may read its other records first. */
   recordsOf(name: string): GroupEntry | undefined {
     return this.#groups.get(name)
   }

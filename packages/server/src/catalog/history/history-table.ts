@@ -6,7 +6,7 @@ import type { Reducer } from '../view/reducer.ts'
 import { decodeRule, decodeVersion, versionRevisionOf } from './history-record.ts'
 import type { StoredVersion } from './versions.ts'
 
-/** Keeps so many earlier versions of each user's key below a prefix. */
+/** Says how many earlier versions of each key below a prefix are kept. */
 export interface RetentionRule {
   readonly prefix: string
   readonly versions: number
@@ -31,7 +31,7 @@ export class HistoryTable implements Reducer {
     this.defaults = new Map(defaults.map(({ prefix, versions }) => [kvKey(prefix), versions]))
   }
 
-  /** Of all versions, as the limit counts them. */
+  /** The size of all versions, as the limit counts it. */
   get bytes(): number {
     return this.#bytes
   }

@@ -21,7 +21,7 @@ export interface LastChange {
 export interface KeyHistory {
   /** How many earlier versions are kept; 0: the key has no history. */
   readonly keeps: number
-  /** Of the key; 0: it does not exist. */
+  /** The current revision of the key; 0 if it does not exist. */
   readonly modRevision: number
   /** Undefined for a missing key without a recorded delete. */
   readonly changed: LastChange | undefined
@@ -68,7 +68,7 @@ export class KvHistory {
     }
   }
 
-  /** Keeps so many earlier versions of each key below a prefix. 0 excludes it from a shorter one. */
+  /** Sets how many earlier versions the keys below a prefix keep. 0 overrides the rule of a shorter prefix. */
   async keep(prefix: string, versions: number): Promise<Written> {
     checkText('prefix', prefix, KV_LIMITS.keyBytes)
     if (!Number.isInteger(versions) || versions < 0 || versions > HISTORY_LIMITS.versions) {

@@ -48,7 +48,7 @@ interface Record {
 
 /** The parts of an answer that do not follow from the request and the revision of its commit. */
 export interface Foreseen {
-  /** Of the key of a put; 0: the put creates it. */
+  /** For a put: the revision that created its key; 0 if this put creates it. */
   readonly createRevision?: number
 }
 

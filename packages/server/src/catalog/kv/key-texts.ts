@@ -21,7 +21,7 @@ const CONFIRM_WAIT_MS = 2_000
 
 /** A value in the view. All readers get the same object until the key is written. */
 export interface KeyText {
-  /** Of `bytes()`, in hexadecimal. */
+  /** The MD5 of `bytes()`, in hexadecimal. */
   readonly md5: string
   readonly flags: string
   readonly modRevision: number

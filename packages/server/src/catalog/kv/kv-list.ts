@@ -17,7 +17,7 @@ export interface KvQuery {
   readonly prefix: string
   /** A key, or a folder. */
   readonly after?: string | undefined
-  /** Of keys and folders together. */
+  /** The maximum number of keys and folders together. */
   readonly limit: number
   /** Default: all keys. */
   readonly among?: KeySelection | undefined

@@ -31,7 +31,7 @@ export interface Claiming {
   readonly hosts?: HostRights | undefined
 }
 
-/** Each check throws `forbidden`, with the same message whoever has the name. */
+/** Each check throws `forbidden`, with a message that does not reveal which leaf has the name. */
 export class HostClaims {
   readonly #core: CatalogCore
   readonly #rights: HostRights

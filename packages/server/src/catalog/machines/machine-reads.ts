@@ -14,7 +14,7 @@ import { mergeProperties } from '../resources/resource-checks.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import { hostnameOf } from './host-index.ts'
 
-/** Of one machine, whose agent reads them in one answer. */
+/** The most rules for one machine. Its agent reads them in one answer. */
 const AGENT_RULES_MAX = 256
 /** With more rows below a name, the name exists for every caller. Limits the work for a query. */
 const BELOW_MAX = 64

@@ -54,7 +54,7 @@ export async function changeNamespace(
   return untilWon(core, path, async () => {
     const node = reads.get(path)
     checkIfRevision(node, path, patch.ifRevision)
-    // The pattern of a branch has no effect, so nobody has checked whose machines it finds.
+    // The pattern of a branch has no effect, so no earlier write has checked whose machines it finds.
     const inEffect = node.kind === 'leaf' ? node.match : undefined
     const claim = await claimMatch(write, patched(node, patch, undefined), inEffect)
     if (patch.kind !== undefined) await freeContent(write, node)

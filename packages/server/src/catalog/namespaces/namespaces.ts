@@ -79,7 +79,7 @@ export class Namespaces {
   }
 
   /**
-   * Returns a namespace with so many levels below it. Throws `limit_exceeded` if these are more than
+   * Returns a namespace with `depth` levels below it. Throws `limit_exceeded` if these are more than
    * 10,000 namespaces.
    */
   tree(path: string, depth: number, among?: AmongPaths): NamespaceTree {

@@ -4,7 +4,7 @@ import { InvertedIndex } from './inverted-index.ts'
 
 /** The cost of indexing a change, in steps of a search. */
 export const STEPS_PER_CHANGE = 16
-/** Remove finished changes from the list when there are so many, and they are half of it. */
+/** Remove finished changes from the list once they reach this number, and half of its length. */
 const FORGET_FROM = 4_096
 
 interface Change {

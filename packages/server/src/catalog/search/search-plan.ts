@@ -18,7 +18,7 @@ import type { PlaceSet } from './place-set.ts'
 import type { SearchRun, SearchTuning } from './search-run.ts'
 import type { ValueTable } from './value-table.ts'
 
-/** So many values show how many rows a value with a prefix has. */
+/** The number of values with a prefix that are read to estimate how many rows each has. */
 const SAMPLE = 64
 
 /** Returns the condition whose rows the index finds with the least work. There is at least one. */

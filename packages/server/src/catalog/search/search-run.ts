@@ -9,7 +9,7 @@ import type { Resource } from '../resources/present-row.ts'
 
 /** The relative costs of the ways to answer a search, measured with half a million resources. */
 export interface SearchTuning {
-  /** So many rows are tested without comparing costs. */
+  /** Up to this number of candidates, the search tests them all without comparing costs. */
   readonly few: number
   /** The cost of testing a row, in values. */
   readonly rowCost: number

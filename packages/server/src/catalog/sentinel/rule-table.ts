@@ -5,7 +5,7 @@ import { FAMILY, parseSentinelRulesKey } from '../key-schema.ts'
 import { KvTable } from '../view/kv-table.ts'
 import type { Reducer } from '../view/reducer.ts'
 
-/** Those of `protocol`, which the catalog does not import. */
+/** The same kinds as in `protocol`, which the catalog does not import. */
 const RULE_KINDS = ['flow', 'degrade', 'system', 'authority', 'param', 'gateway', 'api'] as const
 export type RuleKind = (typeof RULE_KINDS)[number]
 
@@ -14,7 +14,7 @@ export type Rules = readonly Readonly<Record<string, unknown>>[]
 
 /** The rules of one kind of one application. */
 export interface StoredRules {
-  /** Of their last change. A restore gives them a greater one. */
+  /** The revision of the last change of the rules. A restore raises it. */
   readonly revision: number
   readonly rules: Rules
 }
@@ -43,7 +43,7 @@ export class RuleTable implements Reducer {
     return this.#apps
   }
 
-  /** Of all records. */
+  /** The size of all stored rules. */
   get bytes(): number {
     return this.#bytes
   }

@@ -23,7 +23,7 @@ export interface Below {
 /** Later writes do not change it. */
 export interface MarkedList extends Iterable<MarkedKey> {
   readonly size: number
-  /** Of all names and values. */
+  /** The size of all names and values. */
   readonly bytes: number
 }
 

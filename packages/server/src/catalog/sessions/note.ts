@@ -10,7 +10,7 @@ import { tryJson } from '@rollcall/runtime'
 export interface Described {
   readonly name: string
   readonly node: string
-  /** As its client has stated it. The engine lease of the session lasts longer. */
+  /** The ttl that the client has asked for. The engine lease of the session lasts longer. */
   readonly statedTtlMs: number | undefined
 }
 

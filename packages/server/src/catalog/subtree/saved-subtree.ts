@@ -15,7 +15,7 @@ import {
   parseTypeKey,
   type ListFamily,
 } from '../key-schema.ts'
-import { viewBytesOf } from '../backup/view-bytes.ts'
+import { viewBytesOf } from '../backup/format.ts'
 import type { RestoreRunOptions } from '../backup/restore-run.ts'
 import { SUBTREE_LIMITS } from '../limits.ts'
 import { checkDepth } from '../namespaces/namespace-checks.ts'
@@ -44,7 +44,7 @@ export interface SavedSubtree {
   readonly types: ReadonlyMap<string, TypeRecord>
   /** The stored keys of the resources outside the subtree. */
   readonly outside: ReadonlySet<string>
-  /** Of the whole backup. */
+  /** Describes the whole backup, not only this subtree. */
   readonly file: BackupSummary
 }
 

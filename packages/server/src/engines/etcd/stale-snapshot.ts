@@ -17,7 +17,7 @@ type Member = Pick<EtcdClient, 'read'>
 interface Copy {
   readonly member: Member
   readonly place: ContentLocation
-  /** Of etcd. */
+  /** The revision of etcd, not that of the catalog. */
   readonly revision: number
 }
 

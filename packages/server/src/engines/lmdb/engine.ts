@@ -52,7 +52,7 @@ const KEEP_REVISIONS = 20_000
 const KEEP_BYTES = 32 * 1_024 * 1_024
 const LOOK_EVERY_MS = 1_000
 const TIDY_EVERY_MS = 60_000
-/** After a failure, the catalog is writable again if so much fits on the disk. */
+/** After a failure, the catalog is writable again once the disk has room for this many bytes. */
 const PROBE_BYTES = 256 * 1_024
 
 export interface LmdbEngineOptions {

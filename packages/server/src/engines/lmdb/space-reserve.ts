@@ -20,7 +20,7 @@ import type { Store, StoreWrite } from './store.ts'
 const fillRandomly = promisify(randomFill)
 
 const RESERVE_MAX_BYTES = 4 * 1_024 * 1_024
-/** Of the space that a restore leaves free, which is a tenth of a small disk. */
+/** The reserve takes at most this share of the space that a restore leaves free: a tenth of a small disk. */
 const RESERVE_SHARE = 0.25
 /** The reserve is written in parts, since its buffer would stay in the memory of an idle node. */
 const PART_BYTES = 256 * 1_024

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { DISCOVERY_SERVICE, originalName, RegistryError } from '@rollcall/protocol'
+import { DISCOVERY_SERVICE, originalName, RegistryError, type ErrorCode } from '@rollcall/protocol'
 import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
@@ -18,6 +18,7 @@ import {
   lastChangeOf,
   type OuterTimes,
 } from '../shared/discovery-instances.ts'
+import { codesByStatus } from '../shared/plain-status.ts'
 import { takeAsJson } from '../shared/requests/body-parsers.ts'
 import { streamByName } from '../shared/answers/by-name.ts'
 import { messageOf } from '../shared/requests/foreign-names.ts'
@@ -25,9 +26,24 @@ import { LongText } from '../shared/answers/long-text.ts'
 import { lookUpsOf } from '../shared/readers.ts'
 import { declareFrequent, sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import type { Readiness } from '../../http/readiness.ts'
-import { CODE_OF, OK, SERVER_ERROR } from './codes.ts'
 import { ArticleRequest, OWN_APP } from './requests.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
+
+const OK = 200
+const SERVER_ERROR = 500
+
+/**
+ * The code of an error is in the body; the HTTP status is 200 unless the caller lacks a right, or is at
+ * a limit. Clients register again after 404.
+ */
+const CODE_OF: Readonly<Record<ErrorCode, number>> = {
+  ...codesByStatus((status) => {
+    if (status === 404 || status === 410) return 404
+    if (status === 409 || status === 412) return 409
+    return status === 429 || status >= 500 ? SERVER_ERROR : 400
+  }),
+  ambiguous_zone: 400,
+}
 
 export interface ArticleOptions {
   readonly readiness: Readiness

@@ -24,7 +24,7 @@ const SCRIPT = {
   'x-content-type-options': 'nosniff',
 }
 
-/** Of the answers that clients share. */
+/** The headers of the successful answers that clients share. */
 export const OK_HEADERS = { ...headersOf(OK), vary: VARY }
 
 /** The envelope of all answers except `polls`. `data` is encoded JSON. */

@@ -44,7 +44,7 @@ interface Outcome {
 
 type Operation = (instances: Instances, parameters: Parameters) => Outcome | Promise<Outcome>
 
-/** With the names of their rows in the table of operations. */
+/** The writes by path, each with the name of its row in the table of operations. */
 const OPERATIONS: Readonly<Record<string, readonly [string, Operation]>> = {
   '/register': ['instances.register', register],
   '/renew': ['instances.renew', renew],

@@ -13,7 +13,7 @@ import type { Operations } from '../../operations/index.ts'
 import { hostRecord, parseHost, subsetOf, tiersOf } from './records.ts'
 import type { EncodedRecord, RecordSet, Tiers } from './records.ts'
 
-/** Of one service in one answer. */
+/** The most host names that one answer draws from a service. */
 const DRAWN_MAX = 8
 /** Limits a chain of own names, and ends a loop. */
 const FOLLOWED_MAX = 16

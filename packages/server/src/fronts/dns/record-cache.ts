@@ -17,7 +17,7 @@ export interface Cached {
   readonly revision: number
   /** Undefined if the name does not exist. */
   readonly records: RecordSet | undefined
-  /** Until then, the records also serve for later revisions. */
+  /** Until this time, queries get these records even if their source has changed. */
   readonly keptUntilMs?: number | undefined
   /** Instances with loopback addresses. The records then depend on the caller, and are in other entries. */
   readonly local?: readonly ShownInstance[]

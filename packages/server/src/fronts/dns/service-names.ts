@@ -25,7 +25,10 @@ import { serviceRecords, UNUSABLE, type Selection } from './service-records.ts'
 const SLOW_BUILD_MS = 10
 const KEEP_PER_BUILD = 10
 const KEEP_MAX_MS = 1_000
-/** Also beyond that maximum, so that the queries that have waited for them find them. */
+/**
+ * Records are kept for at least this multiple of the time of their build, even beyond `KEEP_MAX_MS`,
+ * so that the queries that have waited for them find them.
+ */
 const KEEP_PER_BUILD_MIN = 2
 
 export interface Asking {

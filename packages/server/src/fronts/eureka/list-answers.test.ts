@@ -6,7 +6,7 @@ import { CALLERS } from '../../security/index.ts'
 import { AnswerCache } from '../shared/answers/answer-cache.ts'
 import { Directory } from './directory.ts'
 import { listAnswer, type List } from './list-answers.ts'
-import { rowsOf } from './list-rows.ts'
+import { rowsOf } from './read-routes.ts'
 
 test('a long list lets other work run, and has the state of its request or a later one', async () => {
   await using t = await setUpApp()

@@ -5,20 +5,29 @@
  */
 
 import { escapeName, isLoopback } from '@rollcall/protocol'
-import { andThen } from '@rollcall/runtime'
+import { andThen, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { checkComplete, checkStarted, inCapitals, toReadSome } from '../../operations/index.ts'
 import type { AnswerCache } from '../shared/answers/answer-cache.ts'
 import { lookUpsOf } from '../shared/readers.ts'
-import { Directory, FAR, NEAR, type DirectoryOptions, type RowCounts } from './directory.ts'
+import {
+  Directory,
+  FAR,
+  NEAR,
+  type DirectoryOptions,
+  type RowCounts,
+  type App,
+  type RowChange,
+} from './directory.ts'
 import { formatFor } from './formats.ts'
 import { listAnswer, type List } from './list-answers.ts'
-import { rowsOf, rowsOfDelta } from './list-rows.ts'
 import { presentEurekaRow, type Row } from './rows.ts'
 import { STATUSES } from './names.ts'
 import { NOT_FOUND } from './write-routes.ts'
+
+type Fits = (row: Row) => boolean
 
 type Params = { readonly app: string; readonly id: string; readonly vip: string }
 type Request = PlainRequest<{ Params: Params }>
@@ -191,7 +200,7 @@ export class EurekaReads implements Disposable {
     return listAnswer(this.#options.answers, list, request)
   }
 
-  /** Of several applications with the id, the first to register it has it. */
+  /** If several applications have an instance with the id, returns the one that registered first. */
   instance({ params, headers, operations }: Request, view: View): PlainAnswer {
     const { apps } = this.#directory
     const name = (params as Partial<Params>).app?.toUpperCase()
@@ -252,4 +261,51 @@ function hashOf(counts: readonly number[]): string {
 function isWithNode(address: string, own = ''): boolean {
   const [caller = '', node] = [address, own].map((ip) => ip.replace(/^::ffff:(?=.*\.)/i, ''))
   return isLoopback(caller) || caller === node
+}
+
+export function* rowsOf(apps: readonly App[], fits: Fits): Steps<Row[]> {
+  const found: Row[] = []
+  for (const { rows } of apps) {
+    for (const row of rows.values()) {
+      if (fits(row)) found.push(row)
+      yield 1
+    }
+  }
+  return found
+}
+
+/**
+ * Removals come last: for an application that it lacks, the Java client adopts all rows of the delta,
+ * and undoes only later removals. But eureka-js-client removes by host and port, so a removal comes
+ * before a new instance at the same address.
+ */
+export function* rowsOfDelta(apps: readonly (readonly RowChange[])[], fits: Fits): Steps<Row[]> {
+  const found: Row[] = []
+  for (const changes of apps) {
+    const [live, removed]: [Row[], Row[]] = [[], []]
+    for (const { row } of changes) {
+      ;(row.action === 'DELETED' ? removed : live).push(row)
+      yield 1
+    }
+    const used = new Set<string | undefined>()
+    for (const row of removed.length > 0 ? live : []) {
+      used.add(addressOf(row))
+      yield 1
+    }
+    yield* append(found, removed, (row) => used.has(addressOf(row)) && fits(row))
+    yield* append(found, live, fits)
+    yield* append(found, removed, (row) => !used.has(addressOf(row)) && fits(row))
+  }
+  return found
+}
+
+function* append(found: Row[], rows: readonly Row[], fits: Fits): Steps {
+  for (const row of rows) {
+    if (fits(row)) found.push(row)
+    yield 1
+  }
+}
+
+function addressOf({ record }: Row): string | undefined {
+  return record.content.addresses[0]
 }

@@ -42,7 +42,7 @@ const REGISTERED: PlainAnswer = { status: 204, headers: {} }
 /** Makes a client register again. */
 export const NOT_FOUND: PlainAnswer = { status: 404, headers: {} }
 
-/** With the names of their rows in the table of operations. */
+/** The changes of an instance, each with the name of its row in the table of operations. */
 const CHANGES: readonly (readonly ['PUT' | 'DELETE', string, string, Change])[] = [
   ['DELETE', '', 'instances.cancelAnywhere', cancel],
   ['PUT', '/status', 'instances.setAnywhere', setStatus],
@@ -113,7 +113,7 @@ function renew(request: Request): PlainAnswer {
   const { operations, params, url } = request
   const found = find(request, params.id)
   if (!found) {
-    // Only the registration tells in which case the name is written.
+    // Eureka ignores case, so without the instance, the spelling of its service is unknown.
     const { env } = operations.instances.place
     const subject = { name: params.app.toLowerCase(), env, id: params.id }
     operations.demand('instances.renew', [{ ...toWriteSome('services'), env }], subject)

@@ -22,7 +22,7 @@ export interface Panel {
 }
 
 export interface Dashboard {
-  /** Of its record. Undefined for a new dashboard. */
+  /** The id of the resource that stores it. Undefined for a new dashboard. */
   readonly id?: string
   title: string
   panels: Panel[]

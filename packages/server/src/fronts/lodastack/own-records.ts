@@ -17,7 +17,7 @@ import type {
 } from '../../operations/index.ts'
 
 const PAGE = 1_000
-/** Of concurrent writes to one list, one succeeds in each attempt. */
+/** Concurrent writes to one list conflict, and each attempt lets only one of them succeed. */
 const ATTEMPTS = 32
 
 /** The records of one type in one namespace. */

@@ -10,7 +10,7 @@ import type { FastifyPluginAsync } from 'fastify'
 import { mustAccept } from './accepts.ts'
 import { catalogRoutes } from './catalog-routes.ts'
 import { clusterRoutes } from './cluster/cluster-routes.ts'
-import { consumerRoutes } from './instances/consumer-routes.ts'
+import { consumerRoutes, serviceRoutes } from './instances/service-routes.ts'
 import { principalRoutes, signInRoutes } from './cluster/access-routes.ts'
 import { explainRoutes } from './instances/explain-routes.ts'
 import { heartbeatRoutes } from './instances/heartbeat-routes.ts'
@@ -19,7 +19,6 @@ import type { NativeOptions } from './options.ts'
 import { mustCheck } from './preconditions.ts'
 import { prometheusRoutes } from './prometheus/index.ts'
 import { registrationRoutes } from './instances/registration-routes.ts'
-import { serviceRoutes } from './instances/service-routes.ts'
 
 export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
   const { readiness } = options

@@ -6,10 +6,13 @@
 
 import { hasCode, invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { keyNotFound } from '../../operations/index.ts'
+import { queryOf } from '../../http/form-field.ts'
+import { keyNotFound, type ReadQuery } from '../../operations/index.ts'
 import { refusal } from '../../http/problem.ts'
 import { takeAnyBody } from '../shared/requests/body-parsers.ts'
-import { consistencyOf } from './consistency.ts'
+
+const STALE: ReadQuery = { consistency: 'view' }
+const FRESH: ReadQuery = { consistency: 'linearizable' }
 
 /** A key may contain slashes, encoded or not. */
 interface KeyRoute {
@@ -73,4 +76,16 @@ function refuseOtherMethods(api: FastifyInstance): void {
 
 function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength)
+}
+
+/**
+ * `level=stale` reads the view of this node, also during a partition. `consistent`, `default` and
+ * every other value include all writes that were answered before. The original's leader guarantees
+ * the same for both, as long as there is no other leader.
+ */
+export function consistencyOf(url: string): ReadQuery {
+  const query = queryOf(url)
+  if (query === '') return FRESH
+  const level = new URLSearchParams(query).get('level') ?? ''
+  return level.trim().toLowerCase() === 'stale' ? STALE : FRESH
 }

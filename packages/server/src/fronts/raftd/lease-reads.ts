@@ -7,11 +7,10 @@
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import type { Catalog, KeyedLeaseEntry, LeaseSummary } from '../../operations/index.ts'
-import { consistencyOf } from './consistency.ts'
+import { consistencyOf } from './key-routes.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
 import { joinInSlices, jsonListPieces, streamOf } from '../shared/answers/long-text.ts'
-import { sendJson } from './lease-routes.ts'
-import { jsonOf } from './values.ts'
+import { sendJson, jsonOf } from './lease-routes.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
 interface KeyRoute {

@@ -5,10 +5,10 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
-import { jsonOf } from './values.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { ownerOf } from '../../security/index.ts'
 
@@ -95,4 +95,17 @@ function secondsOf(text: string): number {
 /** Rounds up, since 0 means that the key has expired. */
 function secondsLeft(ms: number): number {
   return Math.max(0, Math.ceil(ms / 1_000))
+}
+
+/**
+ * Encodes a value. JSON is passed through unchanged, since ids of clients may exceed 2^53. Any other
+ * text becomes a string.
+ */
+export function jsonOf(value: Uint8Array): string {
+  const text = Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('utf8')
+  if (tryJson(text) !== undefined) return text
+  // The example in the original's README escapes quotes twice, `'data={\"weight\":1}'`, and expects
+  // an object.
+  const unquoted = text.replaceAll('\\"', '"')
+  return text.startsWith('{') && tryJson(unquoted) !== undefined ? unquoted : JSON.stringify(text)
 }

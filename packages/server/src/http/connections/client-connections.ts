@@ -159,7 +159,10 @@ export function refusalOfRequest(
   return isUnwantedPlain(socket, tls) && !PROBE.test(url) ? PLAIN : undefined
 }
 
-/** For the channels of nodes, and the tunnel to etcd. */
+/**
+ * Returns the error for an upgrade, to a channel of nodes or the tunnel to etcd, on a connection that
+ * may not have one.
+ */
 export function refusalOfUpgrade(
   request: IncomingMessage,
   tls: ClientTls | undefined,

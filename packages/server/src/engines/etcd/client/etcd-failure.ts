@@ -97,7 +97,7 @@ export function cancellationOf(reason: string): EtcdFailure {
   return new EtcdFailure(kindOf(reason) ?? 'no_answer', reason)
 }
 
-/** For a request that may have been executed, or may still be. */
+/** Returns the error for a request that may have been executed, or may still be. */
 export function outcomeUnknown(
   message = 'etcd did not answer, so the request may or may not have been executed; check before you try again.',
 ): RegistryError {
@@ -132,7 +132,7 @@ export function engineFull(): RegistryError {
   return new RegistryError('engine_full', message)
 }
 
-/** For a restore whose content does not fit beside the current one. */
+/** Returns the error for a restore whose content does not fit beside the current one. */
 export function noSpace(
   space: { readonly neededBytes: number; readonly freeBytes: number },
   etcd: 'own' | 'external',
@@ -145,7 +145,7 @@ export function noSpace(
   return new RegistryError('engine_full', message, { details: { ...space } })
 }
 
-/** For unknown texts. These status codes mean that nothing was done. */
+/** Classifies a failure whose message is unknown. These status codes mean that nothing was done. */
 const BY_STATUS: ReadonlyMap<number, FailureKind> = new Map([
   [STATUS.INVALID_ARGUMENT, 'rejected'],
   [STATUS.NOT_FOUND, 'rejected'],

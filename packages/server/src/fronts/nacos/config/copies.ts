@@ -20,7 +20,7 @@ export interface Copy extends SentCopy {
   readonly state: () => CopyState
 }
 
-/** Of one connection or long poll. Clients open another one after 3,000. */
+/** The most listeners of one connection or long poll. Clients open another one after 3,000. */
 const LISTENERS_MAX = 5_000
 /** A copy may need the MD5 of a large value. */
 const STEPS_PER_COPY = 32

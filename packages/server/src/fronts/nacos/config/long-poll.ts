@@ -58,7 +58,10 @@ export async function pollConfigs(
   return namesText([...new Set([...changed, ...(news ?? [])])])
 }
 
-/** Tells a set that also gets the later changes, until the wait ends. */
+/**
+ * Calls `tell` whenever a copy becomes stale. Each call passes the same set, which grows until the
+ * wait ends, so the answer also names the copies that changed after the first call.
+ */
 function listen(
   { kv, keyTexts }: Catalog,
   copies: readonly Copy[],

@@ -18,7 +18,7 @@ interface Topic {
   readonly copy: Copy
   readonly connections: Set<Connection>
   readonly ends: readonly (() => void)[]
-  /** The MD5 of which the listeners were told; undefined if they have to be told in any case. */
+  /** The MD5 at the last notice; undefined if the listeners need a notice whatever the MD5 is now. */
   md5: string | undefined
 }
 

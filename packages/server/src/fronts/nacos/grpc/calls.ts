@@ -17,9 +17,9 @@ export type MessageFields = Readonly<Record<string, unknown>>
 export interface GrpcRequest {
   /** A JSON object that nothing has checked. Clients send `null` for many fields. */
   readonly body: MessageFields
-  /** Those inside the payload, by lower-case name. */
+  /** The headers inside the payload, by lower-case name. */
   readonly headers: Readonly<Record<string, string>>
-  /** Of the token of this request. */
+  /** What the caller can do with the token of this request. */
   readonly operations: Operations
   readonly connection: Connection
 }

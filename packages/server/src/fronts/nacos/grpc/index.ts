@@ -27,11 +27,11 @@ export interface NacosGrpcOptions extends DispatcherOptions {
   readonly createParts?: ((options: GrpcPartOptions) => GrpcPart[]) | undefined
   /** Default: true. A fake clock outruns the answers of real sockets. */
   readonly detectsSilence?: boolean
-  /** Of unanswered requests and unread answers, in all connections together. */
+  /** Limits unanswered requests and unread answers, in all connections together. */
   readonly backlogMaxBytes?: number
 }
 
-/** Of `limits.connectionsMax`. The rest is left for the HTTP port. */
+/** The share of `limits.connectionsMax` that this port may use. The rest is left for the HTTP port. */
 const CONNECTIONS_SHARE = 0.75
 const BACKLOG_MAX_BYTES = 256 * 1_024 * 1_024
 

@@ -22,7 +22,7 @@ export const PREFIX_BYTES = 5
 
 const [METADATA, BODY, TYPE, HEADER, NAME, VALUE, JSON_VALUE] = [2, 3, 3, 7, 1, 2, 2]
 const [VARINT, FIXED_64, WITH_LENGTH, FIXED_32] = [0, 1, 2, 5]
-/** Of one message in the payload. Real clients send about ten headers. */
+/** The most fields of one message in the payload. Real clients send about ten headers. */
 const FIELDS_MAX = 128
 const VARINT_MAX_BYTES = 10
 const NO_BYTES = Buffer.alloc(0)

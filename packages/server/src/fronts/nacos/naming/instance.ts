@@ -50,7 +50,7 @@ export interface Kept {
   ip?: string
   /** The original of a shortened name. */
   service?: string
-  /** Of a disabled instance. */
+  /** Set if a disabled instance is also unhealthy. */
   healthy?: false
 }
 

@@ -20,7 +20,7 @@ export interface SentPage {
 }
 
 export interface ServiceNamePage {
-  /** Of all pages. */
+  /** The number of services on all pages. */
   readonly count: number
   readonly names: string[]
 }

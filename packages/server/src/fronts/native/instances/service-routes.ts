@@ -143,3 +143,20 @@ function serviceNotFound(instances: Instances, key: ServiceKey, token: string): 
   }
   return new RegistryError('service_not_found', message, { details })
 }
+
+/** Who uses a service or watches a key, and what a service uses. */
+export const consumerRoutes: FastifyPluginAsync = async (app) => {
+  route(app, 'GET /services/{service}/consumers', ({ operations, params, query }) => {
+    const { env = operations.instances.place.env, limit } = query
+    return operations.consumers.of({ env, service: params.service }, { limit })
+  })
+
+  route(app, 'GET /services/{service}/dependencies', ({ operations, params, query }) => {
+    const { env = operations.instances.place.env } = query
+    return operations.consumers.dependenciesOf({ env, service: params.service })
+  })
+
+  route(app, 'GET /kv-watchers/{key}', ({ operations, params, query }) =>
+    operations.consumers.watchersOf(params['*'], { limit: query.limit }),
+  )
+}

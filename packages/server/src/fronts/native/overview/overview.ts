@@ -19,7 +19,7 @@ import { News, Viewer } from './viewer.ts'
 import { Rolls } from './rolls.ts'
 
 export interface OverviewOptions {
-  /** Those of any viewer, since all have the same rights. */
+  /** The operations of any one viewer, since all viewers have the same rights. */
   readonly operations: Operations
   readonly clock: Clock
 }

@@ -19,9 +19,9 @@ export interface Subject {
   readonly id: string
   readonly status: InstanceStatus
   readonly facts: Whereabouts & { readonly version: string }
-  /** Of its machine, sorted. */
+  /** The namespaces of its machine, sorted. */
   readonly namespaces: readonly string[]
-  /** Of the resources of a machine. */
+  /** For a machine: the properties of its resources. */
   readonly properties?: Pairs
 }
 
@@ -65,7 +65,7 @@ function joined(items: readonly string[]): string {
   return items.length === 0 ? '' : `,${items.join(',')},`
 }
 
-/** Of keys with the same label, the one that needs no change wins, or else the smallest. */
+/** `a.b` and `a_b` become the same label. The key that is already a valid label wins, or else the smallest. */
 function addPairs(labels: Record<string, string>, prefix: string, pairs: Pairs): void {
   for (const key of Object.keys(pairs).sort()) {
     const name = key.replaceAll(/\W/g, '_')

@@ -4,14 +4,21 @@
  * @module
  */
 
+import { createHash } from 'node:crypto'
 import { API_BASE, RegistryError, type Resource, type ResourceRows } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import type { ResourceWritten } from '../../../operations/index.ts'
-import { NO_CONTENT, route, WithStatus, type RequestTo } from '../../shared/declared-routes.ts'
+import {
+  NO_CONTENT,
+  route,
+  WithStatus,
+  NOT_MODIFIED,
+  type RequestTo,
+} from '../../shared/declared-routes.ts'
+import { readable, tellWritten } from '../catalog-reads.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import type { NativeOptions } from '../options.ts'
 import { presentResource } from './present-resources.ts'
-import { readable, tellWritten } from '../catalog-reads.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 
 export const resourceRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
@@ -116,4 +123,22 @@ function resourceNotFound({ type, id, ns }: Missing): RegistryError {
   const message = `There is no ${type} "${id}"${where}; it may have moved, so search for it.`
   const details = { type, id, ...(ns !== undefined && { ns }) }
   return new RegistryError('resource_not_found', message, { details })
+}
+
+/** The rules for the agent of a machine. Each agent asks every few seconds. */
+export const agentRuleRoutes: FastifyPluginAsync = async (app) => {
+  route(app, 'GET /agent-rules', async (request, reply) => {
+    await readable(request, reply)
+    const { hostname, after } = request.query
+    const { namespaces, guests, rules } = request.operations.catalog.machines.agentRules(hostname)
+    const state = [namespaces, ...guests, rules.map(({ ns, id, revision }) => [ns, id, revision])]
+    const token = createHash('sha256').update(JSON.stringify(state)).digest('base64url')
+    if (token === after) return NOT_MODIFIED
+    return {
+      namespaces,
+      ...(guests.length > 0 && { guests }),
+      rules: rules.map((rule) => presentResource(rule)),
+      token,
+    }
+  })
 }

@@ -8,24 +8,14 @@
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { HEADERS, RegistryError } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { openEventStream, BYE, PREAMBLE } from '../../../http/event-stream.ts'
 import { isFromBrowser } from '../../../security/index.ts'
 import { RETRY_AFTER_S } from '../../../http/problem.ts'
-import type { Readiness } from '../../../http/readiness.ts'
-import type { Waiters } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
+import type { NativeOptions } from '../options.ts'
 
-export interface StreamSource {
-  readonly node: string
-}
-
-export interface EventSourceOptions extends StreamSource {
-  readonly readiness: Readiness
-  readonly waiters: Waiters
-  readonly clock: Pick<Clock, 'after'>
-}
+type EventSourceOptions = Pick<NativeOptions, 'node' | 'readiness' | 'waiters' | 'clock'>
 
 export interface Exchange {
   readonly request: Pick<FastifyRequest, 'raw' | 'operations'>
@@ -98,7 +88,7 @@ function untilReady(options: EventSourceOptions, exchange: Exchange): Promise<bo
 }
 
 /** Sends the headers of a watch and takes the connection over from the framework. */
-export function openStream({ node }: StreamSource, reply: FastifyReply): void {
+export function openStream({ node }: EventSourceOptions, reply: FastifyReply): void {
   // The stream is already open if an EventSource has waited in it for the node to be ready.
   if (reply.raw.headersSent) return
   const { gap } = reply.request.operations.instances

@@ -4,14 +4,22 @@
  * @module
  */
 
-import type { ResyncReason, KvEvent, WatchedPut } from '@rollcall/protocol'
+import type { ResyncReason, KvEvent, WatchedPut, KvSnapshotEvent } from '@rollcall/protocol'
 import { frame } from '../../../http/event-stream.ts'
 import type { Catalog, KvChanges, KeyValue } from '../../../operations/index.ts'
 import { base64Of } from '../../shared/base64.ts'
+import { presentEntry } from '../kv/present-entry.ts'
 import { withRevision } from './frames.ts'
-import type { TopicSource, PagedTopic, SourceListener, EncodableRevision } from './topic-source.ts'
-import { KvSnapshot } from './kv-snapshot.ts'
+import { PagedSnapshot, type SnapshotStep } from './paged-snapshot.ts'
 import type { PrefixSet } from './prefix-set.ts'
+import {
+  STEP_MAX_BYTES,
+  STEP_MAX_ENTRIES,
+  type TopicSource,
+  type PagedTopic,
+  type SourceListener,
+  type EncodableRevision,
+} from './topic-source.ts'
 import type { Opening, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
@@ -50,7 +58,7 @@ export class KvSource implements TopicSource {
   }
 
   snapshot(topic: PagedTopic, turns: Turns): Opening {
-    return new KvSnapshot(topic, { catalog: this.#catalog, prefixes: this.#prefixes, turns })
+    return new KvSnapshot(topic, turns, { catalog: this.#catalog, prefixes: this.#prefixes })
   }
 }
 
@@ -71,4 +79,53 @@ function changesFrame({ revision, puts, deletes }: KvChanges): TopicFrame {
 
 function presentPut({ key, value, modRevision, lease }: KeyValue): WatchedPut {
   return { key, valueBase64: base64Of(value), modRevision, ...(lease > 0 && { lease }) }
+}
+
+function firstBytes(entries: readonly KeyValue[]): readonly KeyValue[] {
+  let bytes = 0
+  const end = entries.findIndex(({ key, value }) => {
+    bytes += key.length + value.length
+    return bytes > STEP_MAX_BYTES
+  })
+  return end < 0 ? entries : entries.slice(0, end + 1)
+}
+
+/** A snapshot of the keys of a watch: first those below its prefixes, then its single keys. */
+class KvSnapshot extends PagedSnapshot {
+  readonly #catalog: Catalog
+  readonly #keys: readonly string[]
+  #after: string | undefined
+
+  constructor(
+    topic: PagedTopic,
+    turns: Turns,
+    { catalog, prefixes }: { catalog: Catalog; prefixes: PrefixSet },
+  ) {
+    super(topic, turns, [...prefixes.prefixes, ...prefixes.keys])
+    this.#catalog = catalog
+    this.#keys = prefixes.keys
+  }
+
+  protected read(prefix: string): SnapshotStep {
+    const revision = this.#catalog.status().viewRevision
+    const found = this.#entriesOf(prefix)
+    const entries = firstBytes(found.entries)
+    const more = found.more || entries.length < found.entries.length
+    this.#after = more ? entries.at(-1)?.key : undefined
+    const page = { revision, prefix, entries: entries.map((entry) => presentEntry(entry)), more }
+    return {
+      frame: withRevision([frame('kv-snapshot', page satisfies KvSnapshotEvent)], revision, 0),
+      more,
+    }
+  }
+
+  #entriesOf(prefix: string): { readonly entries: readonly KeyValue[]; readonly more: boolean } {
+    const { kv } = this.#catalog
+    if (!this.#keys.includes(prefix)) {
+      return kv.list({ prefix, after: this.#after, limit: STEP_MAX_ENTRIES })
+    }
+    // A key sorts first among those that start with it. Only a list has its flags and its session.
+    const { entries } = kv.list({ prefix, limit: 1 })
+    return { entries: entries.filter(({ key }) => key === prefix), more: false }
+  }
 }

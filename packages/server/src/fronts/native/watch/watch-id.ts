@@ -13,9 +13,9 @@ import { invalidArgument } from '@rollcall/protocol'
 /** The point up to which a watcher has received everything, for each kind. */
 export interface WatchPoint {
   readonly token?: string | undefined
-  /** Of keys. */
+  /** The revision up to which the watcher knows its keys. */
   readonly kv?: number | undefined
-  /** Of namespaces. */
+  /** The revision up to which the watcher knows its namespaces. */
   readonly ns?: number | undefined
 }
 

@@ -46,7 +46,7 @@ function* piecesOf(
     if (env !== SENTINEL_ENV) named.set(service, [...(named.get(service) ?? []), { env, service }])
     yield ''
   }
-  // Of the start of each service, so that the time claims no change that its list lacks.
+  // The last change of a service when its list began. A later time could cover a change that the list lacks.
   let latest = 0n
   function* inServices(keys: readonly ServiceKey[]): Iterable<ShownInstance> {
     for (const key of keys) {

@@ -106,7 +106,7 @@ export function takeAsJson(app: FastifyInstance, { types, clock, isStrict }: Jso
   })
 }
 
-/** Of a text that the framework's parser has refused. */
+/** Describes the fault of a text that the framework's parser has refused. */
 function faultOf(text: string): string {
   try {
     JSON.parse(text.replace(/^\uFEFF/, ''))

@@ -40,16 +40,16 @@ interface Flow {
 }
 
 const WAITING_MAX_BYTES = 16 * 1_024 * 1_024
-/** Of the requests without an answer yet, in messages of the largest size. */
+/** Limits the bytes of unanswered requests, as a multiple of the largest message. */
 const HELD_MAX_MESSAGES = 4
 /** Such a message is never refused for room, so that checks and the results of writes get through. */
 const SMALL_BYTES = 4_096
 const ARRIVE_WITHIN_TICKS = 30
-/** After so much work, a connection lets the others go first. */
+/** After this time of work, a connection yields to the other connections. */
 const TURN_MS = 2
 /** About what a stream costs inside of Node.js, without its headers. */
 const [STREAM_BYTES, STREAM_MS] = [2_048, 0.05]
-/** Of small frames in a tick, without those that begin a message. Each takes about 2 µs. */
+/** Limits the small frames in a tick, except those that begin a message. Each takes about 2 µs. */
 const [CRUMBS_MAX, CRUMB_BYTES] = [30_000, 1_024]
 
 const UNKNOWN = new GrpcStatus(
