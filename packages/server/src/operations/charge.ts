@@ -22,7 +22,7 @@ export interface Charge {
 /** What a call adds for one principal. */
 interface Share {
   readonly account: Account
-  /** Only positive amounts. */
+  /** The limits in which the call needs room, and how much. */
   readonly growth: readonly (readonly [keyof Growth, number])[]
 }
 
@@ -41,9 +41,10 @@ const begun = new WeakMap<Caller, 'writing' | 'removing'>()
 /** Makes the call if it fits. Its growth stays reserved until the plane counts it. */
 export function charged({ limits, memory }: Planes, charge: Charge, run: () => unknown): unknown {
   const { caller, cost } = charge
+  if (cost === FREE) return run()
   if (cost === REMOVAL) begun.set(caller, 'removing')
-  const stage = cost === FREE ? undefined : begun.get(caller)
-  if (cost === FREE || stage === 'removing') return run()
+  const stage = begun.get(caller)
+  if (stage === 'removing') return run()
   if (charge.growth) memory.check(charge.growth)
   const shares = sharesOf(charge)
   const nowMs = limits.nowMs()
@@ -64,7 +65,7 @@ export function charged({ limits, memory }: Planes, charge: Charge, run: () => u
   return result
 }
 
-/** Of several principals, a call concerns those that may write one of its names. */
+/** A caller with several principals is charged to those that may write one of the call's names. */
 function sharesOf({ caller, accounts, cost, needs }: Charge): Share[] {
   const isOnly = (caller.principals?.length ?? 1) === 1
   const written = needs.filter(({ may }) => may === 'write')

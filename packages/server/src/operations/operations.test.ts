@@ -1,76 +1,134 @@
 import { expect, test } from 'vitest'
-import { CALLERS } from '../security/index.ts'
-import { setUpApp } from '../testing/index.ts'
-import { REMOVAL } from './costs.ts'
-import { TABLE } from './table.ts'
+import { CALLERS, type Caller } from '../security/index.ts'
+import { setUpPlanes } from '../testing/planes-harness.ts'
+import { toOperate, toReadSome, toWrite, toWriteSome } from './needs.ts'
+import { oncePerRights } from './operations.ts'
+import { ADDRESS, bytesOf, callerWith, needOf, observe, setUpNode } from './testing/set-up.ts'
 
 const REF = { env: 'default', service: 'web', id: 'a' }
-const VALUE = new Uint8Array()
-
-/** Returns the rows of the table as `[path, rule]`. */
-function rowsOf(rules: object, path: readonly string[] = []): [readonly string[], unknown][] {
-  return Object.entries(rules).flatMap(([name, rule]: [string, object | string]) =>
-    typeof rule === 'string' || 'area' in rule
-      ? [[[...path, name], rule] as [string[], unknown]]
-      : rowsOf(rule, [...path, name]),
-  )
-}
+const VALUE = bytesOf('v')
 
 test('a caller has the operations of the table, and no other method of a plane', async () => {
-  await using t = await setUpApp()
-  const { instances, catalog } = t.operationsOf(CALLERS.root)
+  await using t = await setUpPlanes()
+  const { instances, catalog, catalogMembers } = t.operationsOf(CALLERS.root)
   await catalog.kv.put('a', VALUE)
-  expect(t.catalog.catalog.kv.get('a')).toBeDefined()
-  expect(instances.place).toBe(t.plane.place)
+  expect(catalog.kv.get('a')).toEqual(t.planes.catalog.kv.get('a'))
   expect(['run' in catalog, 'tick' in instances, 'stop' in catalog.backups]).not.toContain(true)
+  expect(catalogMembers).toBeUndefined()
 })
 
-test('a caller without rights is refused, with the area and the names that it touches', async () => {
-  await using t = await setUpApp()
-  t.register({ id: 'a' })
-  const { instances, catalog } = t.operationsOf(CALLERS.anonymous)
-  const refusalOf = (call: () => unknown) =>
-    Promise.resolve()
-      .then(call)
-      .catch((error: unknown) => error)
-  expect(await refusalOf(() => instances.cancel(REF))).toMatchObject({
-    code: 'unauthenticated',
-    details: {
-      principal: 'anonymous',
-      area: 'services',
-      may: 'write',
-      name: 'web',
-      env: 'default',
-    },
-  })
-  expect(t.ids()).toEqual(['a'])
-  const txn = {
-    compares: [{ prefix: 'p/', empty: true } as const],
-    then: [{ put: { key: 'a', value: VALUE } }, { deletePrefix: { prefix: 'q/' } }],
-    otherwise: [{ get: { key: 'b' } }, { delete: { key: 'c' } }],
-  }
-  expect(await refusalOf(() => catalog.txn(txn))).toMatchObject({
-    details: { area: 'keys', may: 'read', name: 'p/', below: 'all' },
-  })
-  expect(catalog.status()).toMatchObject({ state: 'ok', keys: 0 })
+test('open properties and methods need no right, and are always current', async () => {
+  await using t = await setUpNode()
+  const { instances } = t.as()
+  t.register()
+  expect([instances.revision, instances.token(1)]).toEqual([t.plane.revision, t.plane.token(1)])
 })
 
-test('only facts about the node are open to everybody', () => {
-  const open = rowsOf(TABLE).flatMap(([path, rule]) =>
-    typeof rule === 'string' ? path.at(-1) : [],
-  )
-  expect([...new Set(open)].join(' ')).toBe(
-    'place revision leadingMs gap gapToPeers token deliveredToken readNow readable isShared onRestart confirm rootName offered note node planOf countsOf health hasOthers identity own absence isSecretRequired',
-  )
+test('a node without an audit log and without limits checks rights too', async () => {
+  await using t = await setUpPlanes()
+  for (const service of ['web', 'db']) t.register({ service })
+  const { instances } = t.operationsOf(callerWith('read services web'))
+  expect(() => instances.renew(REF)).toThrow('may not write')
+  expect([...instances.list({})]).toMatchObject([{ service: 'web' }])
 })
 
-test('no row that ends something costs a write', () => {
-  const endings = rowsOf(TABLE).filter(([path]) =>
-    /^(?:cancel|delete|destroy|leave|remove|revoke)/.test(path.at(-1) ?? ''),
-  )
-  const costly = endings.filter(([, rule]) => {
-    const { cost = () => REMOVAL } = rule as { cost?: () => unknown }
-    return cost() !== REMOVAL
-  })
-  expect([endings.length > 15, costly]).toEqual([true, []])
+test('a caller with all rights gets its audit lines, and the unfiltered answers', async () => {
+  await using t = await setUpNode()
+  const { catalog } = t.operationsOf(CALLERS.root)
+  await catalog.namespaces.create('', { name: 'pay', kind: 'leaf' })
+  await catalog.resources.add({ type: 'note', ns: 'pay' }, { properties: { name: 'a' } })
+  expect(t.lines).toMatchObject([{ principal: 'root', name: 'pay' }, { type: 'note' }])
+  expect(t.charged()).toEqual({})
+})
+
+const ofSubject = (user?: string): Caller => ({
+  ...callerWith('write services', 'write keys'),
+  subject: { id: 'sub@idp', user, signature: 'team sub@idp' },
+})
+
+test.for([
+  [
+    'a principal',
+    callerWith('write services', 'write keys'),
+    { principal: 'team' },
+    { principal: 'team' },
+  ],
+  [
+    'the subject of a JWT',
+    ofSubject(),
+    { principal: 'team sub@idp' },
+    { principal: 'team', bearer: { subject: 'sub@idp' } },
+  ],
+  [
+    'the user of a JWT',
+    ofSubject('ann'),
+    { principal: 'team sub@idp' },
+    { principal: 'team', bearer: { subject: 'sub@idp', user: 'ann' } },
+  ],
+] as const)(
+  'the planes learn %s, whatever the request claims',
+  async ([, caller, ofInstance, ofKey]) => {
+    await using t = await setUpNode()
+    t.register()
+    const signed: unknown[] = []
+    observe(t.plane, 'cancel', (_ref, _session, context) => signed.push(context))
+    observe(t.planes.catalog.kv, 'delete', (_key, options) => signed.push(options))
+    await t.planes.catalog.kv.put('a', VALUE)
+    const { instances, catalog } = t.operationsOf(caller)
+
+    instances.cancel(REF, undefined, { local: true, principal: 'root' })
+    await catalog.kv.delete('a', { principal: 'root' })
+
+    expect(signed.slice(-2)).toStrictEqual([
+      { local: true, ...ofInstance, address: ADDRESS },
+      { ...ofKey, address: ADDRESS },
+    ])
+  },
+)
+
+test('without an access file, the planes learn only the address of a caller', async () => {
+  await using t = await setUpPlanes()
+  const signed: unknown[] = []
+  observe(t.planes.catalog.kv, 'put', (_key, _value, options) => signed.push(options))
+  await t.operationsOf({ ...CALLERS.root, address: ADDRESS }).catalog.kv.put('a', VALUE)
+  expect(signed).toEqual([{ address: ADDRESS }])
+})
+
+test('a demand refuses at the first missing right, and logs only that', async () => {
+  await using t = await setUpNode()
+  const needs = [needOf('write keys a'), needOf('write keys b')]
+
+  t.as('write keys').demand('import', needs, { id: '7' })
+  t.operationsOf(CALLERS.root).demand('import', needs)
+  expect(() => t.as('write keys a').demand('import', needs, { name: 'b', id: '7' })).toThrow('"b"')
+  expect(() => t.as().demand('import', needs)).toThrow('"a"')
+
+  expect(t.lines).toMatchObject([
+    { operation: 'import', name: 'b', id: '7', result: 'forbidden' },
+    { operation: 'import', name: 'a', result: 'forbidden' },
+  ])
+})
+
+test.for([
+  [toWrite(REF), 'write services web in default'],
+  [toWriteSome('keys'), 'write keys any'],
+  [toReadSome('keys'), 'read keys any'],
+  [toReadSome('keys', 'pay/'), 'read keys any pay/'],
+  [toOperate('read'), 'read operator all'],
+] as const)('a front demands %j for "%s"', ([need, right]) => {
+  expect(need).toEqual(needOf(right))
+})
+
+test('a caller reads its own limits without a right', async () => {
+  await using t = await setUpNode()
+  expect(t.as().ownLimits.use()).toMatchObject([{ principal: 'team', limit: 'writesPerSecond' }])
+})
+
+test('callers share a remembered result only if they have the same rights', async () => {
+  await using t = await setUpNode()
+  const [one, other] = [callerWith('read keys a'), callerWith('read keys b')]
+  let count = 0
+  const numberOf = oncePerRights(() => (count += 1))
+  const callers = [one, other, { ...one, principal: 'twin' }]
+  expect(callers.map((caller) => numberOf(t.operationsOf(caller)))).toEqual([1, 2, 1])
 })

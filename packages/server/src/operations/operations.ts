@@ -5,23 +5,29 @@
  */
 
 import type { LookUps, OwnLimits, ReadingProtocol } from '../bridges/index.ts'
-import type { Caller, Rights } from '../security/index.ts'
+import type { AuditSubject, Caller, Need, Rights } from '../security/index.ts'
+import { recorded } from './audit-lines.ts'
 import { decide, demand } from './decide.ts'
 import type { Planes } from './planes.ts'
-import { recorded } from './audit-lines.ts'
-import { OPEN_PROPERTY, OPEN_METHOD, type CallerAndDemand, type Offered, type Row } from './rows.ts'
+import { OPEN_METHOD, OPEN_PROPERTY, type Offered, type Row } from './rows.ts'
 import { TABLE } from './table.ts'
 
 /**
  * What one caller can do. A call that the caller may not make throws `forbidden`, or
  * `unauthenticated` for an anonymous caller. The parts are getters, so a spread does not copy them.
  */
-export type Operations = Offered<Planes, typeof TABLE> &
-  CallerAndDemand & {
-    /** Notes the caller as a consumer of what it reads. `claim` is the value of `HEADERS.consumer`. */
-    readonly lookUps: (protocol: ReadingProtocol, claim?: string) => LookUps
-    readonly ownLimits: OwnLimits
-  }
+export type Operations = Offered<Planes, typeof TABLE> & {
+  readonly caller: Caller
+  /**
+   * Refuses before the first of several calls, which must be allowed whole or not at all. `subject`
+   * is what the request has named, for the audit log.
+   */
+  readonly demand: (operation: string, needs: Iterable<Need>, subject?: AuditSubject) => void
+
+  /** Notes the caller as a consumer of what it reads. `claim` is the value of `HEADERS.consumer`. */
+  readonly lookUps: (protocol: ReadingProtocol, claim?: string) => LookUps
+  readonly ownLimits: OwnLimits
+}
 
 type Part = Readonly<Record<string, unknown>>
 type Method = (...args: readonly unknown[]) => unknown
@@ -126,7 +132,7 @@ function methodOf(planes: Planes, bound: BoundRow): (caller: Caller) => Method {
   }
 }
 
-/** Instances store the subject in one name with the principal, and the catalog beside it. */
+/** For the bearer of a JWT, instances store principal and subject as one name, and the catalog as two fields. */
 function signatureFor(caller: Caller, operation: string, audit: Planes['audit']): object {
   const { principal, subject, address } = caller
   if (!subject) return { principal: audit.hasPrincipals ? principal : undefined, address }

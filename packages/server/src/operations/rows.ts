@@ -75,15 +75,6 @@ export type Rows<T> = {
     : typeof OPEN_PROPERTY | Rows<NonNullable<T[K]>>
 }
 
-export interface CallerAndDemand {
-  readonly caller: Caller
-  /**
-   * Refuses before the first of several calls, which must be allowed whole or not at all. `subject`
-   * is what the request has named, for the audit log.
-   */
-  readonly demand: (operation: string, needs: Iterable<Need>, subject?: AuditSubject) => void
-}
-
 /** The part of `T` that has rows in `R`. */
 export type Offered<T, R> = T extends undefined
   ? undefined
@@ -94,7 +85,7 @@ export type Offered<T, R> = T extends undefined
     }
 
 /** Needs the right for the name that is the first argument of the call. */
-export const oneName = (name: string | number): RowNeed => String(name)
+export const oneName = (name: string): RowNeed => name
 /** Needs the right for all names that start with a prefix. */
 export const allBelow = (name: string): RowNeed => ({ name, below: 'all' })
 /** Needs the right for at least one name that starts with a prefix. */

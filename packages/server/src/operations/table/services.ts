@@ -10,14 +10,9 @@ import { inEnvOrder } from '../../instances/index.ts'
 import type { InstancePlane, InstanceRef, Patch, Registered } from '../../instances/index.ts'
 import type { RegisterRequest, ServiceKey } from '../../instances/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
+import { costOfConnected, costOfDefinition, costOfDryRun } from '../costs.ts'
+import { costOfPatch, costOfRegistration } from '../costs.ts'
 import type { Planes } from '../planes.ts'
-import {
-  costOfDefinition,
-  costOfDryRun,
-  costOfPatch,
-  costOfRegistration,
-  costOfConnected,
-} from '../costs.ts'
 import { area, checkedLater, oneName, OPEN_METHOD, OPEN_PROPERTY, someName } from '../rows.ts'
 import type { FirstArg, RowNeed, Rows, Scope } from '../rows.ts'
 

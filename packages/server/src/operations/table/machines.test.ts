@@ -1,0 +1,165 @@
+import { expect, test } from 'vitest'
+import { rowsAbout, runCases, type Cases } from '../testing/row-cases.ts'
+import { setUpNode, type Right, type TestNode } from '../testing/set-up.ts'
+
+const AGENT = 'write services infra.machine in default'
+const OF_AGENT = { needs: 'write services any infra.machine', as: AGENT } as const
+const ELSEWHERE = { as: 'write services infra.machine in test', lacks: AGENT } as const
+const PAY = 'read namespaces pay'
+const NEW_INSTANCE = { writes: 1, instances: 1, memory: 'instances' } as const
+
+const reportOf = (oldHostname: string, newHostname = oldHostname) => {
+  const ips = { oldIps: ['10.0.0.1'], newIps: ['10.0.0.1'] }
+  return { oldHostname, newHostname, ...ips, sn: '', isUpdate: true, isProxy: false, agent: {} }
+}
+
+/** The leaves `pay` and `db` take the machines that start with their names. Both have `both.x`. */
+async function scene(t: TestNode): Promise<Cases> {
+  const { catalog, machineReports } = t.planes
+  for (const name of ['pay', 'db'])
+    await catalog.namespaces.create('', { name, kind: 'leaf', match: `^${name}|^both` })
+  for (const name of ['pay-1', 'db-1.y']) await machineReports.report(reportOf(name))
+  await catalog.machines.register('both.x', { ip: '10.0.0.2' })
+  t.register({ service: 'infra.machine', env: 'test' })
+  const inPay = [{ ns: 'pay' }]
+  const signed = { ...OF_AGENT, isSigned: true }
+  return {
+    'catalog.machines.register': [
+      { ...ELSEWHERE, args: ['pay-2', {}] },
+      { ...OF_AGENT, args: ['pay-1', {}] },
+      {
+        ...OF_AGENT,
+        args: ['pay-2', {}],
+        audit: [{ name: 'pay-2' }],
+        cost: { writes: 1, memory: 'instances' },
+      },
+    ],
+    'catalog.machines.placements': {
+      args: [['pay-2', 'db-2', 'both']],
+      needs: 'read namespaces any',
+      as: PAY,
+      returns: [['pay'], [], []],
+    },
+    'catalog.machines.find': [
+      { args: ['both.x'], as: PAY, returns: inPay },
+      { args: ['both.x'], returns: [] },
+      // An agent learns the namespaces of a machine, as it does from `register`.
+      { args: ['pay-1'], as: AGENT, returns: inPay },
+    ],
+    'catalog.machines.lookUp': [
+      { args: ['both.x'], as: PAY, returns: inPay },
+      // The leaves that the caller may write decide for it.
+      { args: ['both.x'], as: ['write namespaces pay', 'read namespaces db'], returns: inPay },
+    ],
+    'catalog.machines.namesAt': { args: ['10.0.0.1'], as: PAY, returns: ['pay-1'] },
+    'catalog.machines.hasBelow': [
+      { args: ['x'], as: PAY, returns: true },
+      { args: ['y'], as: PAY, returns: false },
+    ],
+    'catalog.machines.describe': {
+      args: ['both.x'],
+      needs: 'read namespaces any',
+      as: [PAY, AGENT],
+      returns: inPay,
+    },
+    'catalog.machines.agentRules': [
+      { args: ['pay-1'], as: PAY, returns: { namespaces: ['pay'] } },
+      { args: ['both.x'], as: AGENT, returns: { namespaces: ['db', 'pay'] } },
+      { args: ['both.x'], as: PAY, lacks: AGENT },
+      { args: ['pay-1'], lacks: AGENT },
+    ],
+    'machineReports.report': [
+      {
+        ...ELSEWHERE,
+        args: [reportOf('pay-1')],
+        audit: [{ name: 'infra.machine', env: 'default', needs: 'services:write' }],
+      },
+      { ...signed, args: [reportOf('pay-1')] },
+      // An agent of a team speaks only for the machines of that team.
+      {
+        ...signed,
+        args: [{ ...reportOf('db-1.y'), newIps: ['10.0.0.7'] }],
+        as: [AGENT, 'write namespaces pay'],
+        fails: 'forbidden',
+        audit: [{ name: 'db-1.y' }],
+      },
+      {
+        ...signed,
+        args: [reportOf('db-1.y', 'db-2')],
+        as: [AGENT, 'write namespaces pay'],
+        fails: 'forbidden',
+        audit: [{ name: 'db-1.y', to: 'db-2' }],
+        cost: { writes: 1, memory: 'data' },
+      },
+      {
+        ...signed,
+        args: [reportOf('pay-2')],
+        audit: [{ name: 'pay-2', action: 'appear' }],
+        cost: NEW_INSTANCE,
+      },
+      {
+        ...signed,
+        args: [reportOf('pay-1', 'pay-2')],
+        audit: [{ name: 'pay-1', to: 'pay-2', action: 'rename' }],
+        cost: { writes: 1, memory: 'data' },
+      },
+    ],
+    'machineReports.renew': [
+      { ...ELSEWHERE, args: ['pay-1'] },
+      { ...OF_AGENT, args: ['pay-1'] },
+    ],
+    'machineReports.envs': [
+      { args: [], as: 'read services infra.machine in test', returns: [{ env: 'test' }] },
+      { args: [], as: 'read services web', returns: undefined },
+    ],
+  }
+}
+
+test.for(rowsAbout('machines'))(
+  '%s needs, shows, costs and logs what its cases say',
+  async (row) => {
+    expect(await runCases(row, scene)).toBeGreaterThan(0)
+  },
+)
+
+test.for<readonly [readonly Right[], boolean]>([
+  [['write namespaces'], true],
+  [['write namespaces pay', 'write services pay-'], true],
+  [['write namespaces pay', 'write services pay- in default'], true],
+  [['write namespaces pay', 'write services pay- in test'], false],
+  [['write namespaces pay', 'read services pay-'], false],
+  [['write namespaces pay', 'write services pay-', 'none services pay-10'], false],
+  // A rule for all services does not say which names are those of a team.
+  [['write namespaces pay', 'write services'], false],
+  [['write namespaces pay', 'read namespaces'], false],
+])(
+  'whether a caller with %j may take a hostname from the pool is %s',
+  async ([rights, isAllowed]) => {
+    await using t = await setUpNode()
+    await t.planes.catalog.namespaces.create('', { name: 'pay', kind: 'leaf' })
+    const machine = { properties: { hostname: 'pay-1' } }
+    const adding = t.as(...rights).catalog.resources.add({ type: 'machine', ns: 'pay' }, machine)
+    expect(
+      await adding.then(
+        () => 'added',
+        ({ code }: { code: string }) => code,
+      ),
+    ).toBe(isAllowed ? 'added' : 'forbidden')
+  },
+)
+
+test('a report costs nothing if its machine is known in several zones', async () => {
+  await using t = await setUpNode()
+  for (const zone of ['z2', 'z3']) t.register({ service: 'infra.machine', id: 'pay-1', zone })
+  await t.as(AGENT).machineReports.report(reportOf('pay-1'))
+  expect(t.charged()).toEqual({})
+})
+
+test('the heartbeat of an agent renews its machine', async () => {
+  await using t = await setUpNode()
+  t.register({ service: 'infra.machine', id: 'pay-1' })
+  t.run(60_000)
+  t.as(AGENT).machineReports.renew('pay-1')
+  t.run(60_000)
+  expect(t.ids({ service: 'infra.machine' })).toEqual(['pay-1'])
+})
