@@ -5,7 +5,7 @@
  */
 
 import { checksText, inBrackets } from '@rollcall/protocol'
-import { reasonOf, type NamespaceRules } from './namespace-rules.ts'
+import { unreadReason, type NamespaceRules } from './namespace-rules.ts'
 import { oneLine } from './plain-text.ts'
 import { take, type Naming, type Survey, type Taken } from './registrations.ts'
 import { leftOut, type FormatTable } from './report.ts'
@@ -24,20 +24,20 @@ export function dryRunLines({ survey, naming, remote, table }: DryRun): string[]
   const taken = survey.scan.sockets.map((socket) => take(socket, naming))
   const used = new Set(taken.map(({ rule }) => rule))
   const idle = naming.rules.filter((rule) => !used.has(rule)).map(({ place }) => place)
-  const rows = taken.map((one) => rowOf(one))
+  const rows = taken.map((one) => takenRow(one))
   return [
     ...table(HEADINGS, rows),
     ...leftOut(survey.scan),
     '',
     ...(idle.length > 0 ? [`Rules that take no listener: ${idle.join(', ')}`] : []),
     remote.problem
-      ? `The rules of the namespaces are not included: ${reasonOf(remote.problem)}`
+      ? `The rules of the namespaces are not included: ${unreadReason(remote.problem)}`
       : `Namespaces of this machine: ${oneLine(remote.namespaces.join(', '))}`,
     'Nothing was registered, and no check has run.',
   ]
 }
 
-function rowOf({ socket, rule, service }: Taken): string[] {
+function takenRow({ socket, rule, service }: Taken): string[] {
   const { address, port, process } = socket
   const { pid, executable, name, application, user = '', unit = '', container } = process
   const inside =

@@ -117,7 +117,7 @@ export class NamespaceRules implements Actor {
     this.#rules ??= []
     if (this.#reported.has(error.code)) return
     this.#reported.add(error.code)
-    log.warn({ reason: reasonOf(error) }, 'cannot read the rules of the namespaces')
+    log.warn({ reason: unreadReason(error) }, 'cannot read the rules of the namespaces')
   }
 
   #take({ namespaces, guests = [], rules, token }: AgentRuleList): void {
@@ -151,7 +151,7 @@ export class NamespaceRules implements Actor {
 }
 
 /** Returns why the rules cannot be read, as a sentence. */
-export function reasonOf(error: RegistryError): string {
+export function unreadReason(error: RegistryError): string {
   return error.code === 'route_not_found'
     ? 'The registry does not offer them; it needs version 0.3.0 or later.'
     : error.message

@@ -54,10 +54,10 @@ export function worstOf(healths: readonly Health[]): Health {
 }
 
 export function isSameHealth(a: Health, b: Health): boolean {
-  if (a.status !== b.status || textOf(a) !== textOf(b)) return false
+  if (a.status !== b.status || healthText(a) !== healthText(b)) return false
   return a.parts?.every((part, at) => isSameHealth(part, b.parts?.[at] ?? b)) ?? true
 }
 
-function textOf(health: Health): string | undefined {
+function healthText(health: Health): string | undefined {
   return health.status === 'up' ? health.warning : health.reason
 }

@@ -119,7 +119,7 @@ function endWith(pipe: Readable, end: () => void): () => void {
 const PARENT_CHECK_EVERY_MS = 500
 
 /** The part of `process` that is used. */
-export interface OwnProcess {
+export interface ChildOfNpx {
   readonly pid: number
   /** Changes when the parent ends. */
   readonly ppid: number
@@ -130,7 +130,7 @@ export interface OwnProcess {
  * Sends SIGTERM to this process when its parent ends, if `npx` started it. A signal for `npx` does
  * not reach the command, which would keep running in the background.
  */
-export function endWithNpx(process: OwnProcess, env: Environment, clock: Clock): void {
+export function endWithNpx(process: ChildOfNpx, env: Environment, clock: Clock): void {
   if (env['npm_lifecycle_event'] !== 'npx') return
   const parent = process.ppid
   const check = () => {

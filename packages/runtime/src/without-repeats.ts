@@ -22,7 +22,7 @@ export function withoutRepeats(log: Logger, clock: Pick<Clock, 'after'>): Logger
   const linesWith = (message: string) =>
     [...counts.keys()].filter((line) => line.startsWith(message)).length
   const at = (level: keyof Logger) => (facts: LogFields, message: string) => {
-    const line = textOf(facts, message)
+    const line = repeatKey(facts, message)
     const isSeparate = counts.has(line) || linesWith(message) < LINES_MAX
     const key = isSeparate ? line : message
     const count = counts.get(key)
@@ -47,7 +47,7 @@ export function withoutRepeats(log: Logger, clock: Pick<Clock, 'after'>): Logger
   return { error: at('error'), warn: at('warn'), info: at('info'), debug: at('debug') }
 }
 
-function textOf(facts: LogFields, message: string): string {
+function repeatKey(facts: LogFields, message: string): string {
   const plain = (_name: string, value: unknown) => (value instanceof Error ? value.message : value)
   return message + JSON.stringify(facts, plain)
 }

@@ -5,7 +5,7 @@
  */
 
 import { posix } from 'node:path'
-import { bounded, findOperand, valueOf, type Syntax } from './operands.ts'
+import { bounded, findOperand, optionValue, type Syntax } from './operands.ts'
 import { nameOfProject, nameOfScript, stemOf, type Launch } from './projects.ts'
 import { firstSpecific, isSpecific, setOf, withRole, withoutVersion } from './words.ts'
 
@@ -51,7 +51,7 @@ export function nameOfJava(given: Launch): string | undefined {
   }
   if (word.startsWith('@')) return undefined
   if (isOption) {
-    const [module = '', main] = (valueOf([word, ...after], '-m', '--module') ?? '').split('/')
+    const [module = '', main] = (optionValue([word, ...after], '-m', '--module') ?? '').split('/')
     return nameOfClass(main ?? `${module}.Main`, options) ?? firstSpecific([module])
   }
   if (word.endsWith('.java'))
@@ -79,7 +79,7 @@ function nameOfJar(path: string, launch: Launch): string | undefined {
   const packaging = /(?:-(?:all|fat|uber|shaded|exec|runner|jar-with-dependencies|latest|\d+))+$/
   const stem = withoutVersion(stemOf(path)).replace(packaging, '')
   if (isSpecific(stem)) return stem
-  const base = valueOf(launch.args, '-Djetty.base')
+  const base = optionValue(launch.args, '-Djetty.base')
   return base === undefined ? nameOfScript(path, launch) : nameOfProject(base, launch)
 }
 
@@ -115,7 +115,7 @@ function classWord(name: string): string {
 
 function nameOfClassPath(launch: Launch): string | undefined {
   const { args, files } = launch
-  const entries = (valueOf(args, '-cp', '-classpath', '--class-path') ?? '.').split(':')
+  const entries = (optionValue(args, '-cp', '-classpath', '--class-path') ?? '.').split(':')
   const [first = '.'] = entries
   if (entries.length === 1 && JAVA.script.test(first)) return nameOfJar(first, launch)
   // Among several jars, the first may be a library.
@@ -128,7 +128,7 @@ function nameOfClassPath(launch: Launch): string | undefined {
 
 /** Returns the only web application of a Tomcat, or else the name of its folder. */
 function nameOfTomcat(launch: Launch): string | undefined {
-  const base = valueOf(launch.args, '-Dcatalina.base', '-Dcatalina.home') ?? '.'
+  const base = optionValue(launch.args, '-Dcatalina.base', '-Dcatalina.home') ?? '.'
   const deployed = launch.files.names(posix.join(base, 'webapps'))
   const apps = new Set(deployed.map((name) => withoutVersion(name.replace(/##.*|\.war$/, ''))))
   const own = [...apps].filter((name) => !TOMCAT_APPS.has(name))

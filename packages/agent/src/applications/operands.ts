@@ -68,7 +68,10 @@ export function findExisting(
 }
 
 /** Returns the value of the first option with one of these names, after a space or `=`. */
-export function valueOf(args: readonly string[], ...names: readonly string[]): string | undefined {
+export function optionValue(
+  args: readonly string[],
+  ...names: readonly string[]
+): string | undefined {
   for (const [at, word] of args.entries()) {
     if (names.includes(word)) return args[at + 1]
     const name = names.find((one) => word.startsWith(`${one}=`))

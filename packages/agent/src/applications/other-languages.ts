@@ -4,7 +4,7 @@
  * @module
  */
 
-import { findOperand, valueOf, type Syntax } from './operands.ts'
+import { findOperand, optionValue, type Syntax } from './operands.ts'
 import { nameOfProject, nameOfScript, stemOf, type Launch } from './projects.ts'
 import { firstSpecific } from './words.ts'
 
@@ -58,7 +58,7 @@ export function nameOfPhp(launch: Launch): string | undefined {
   const operand = findOperand(launch, PHP)
   if (operand?.word.startsWith('-S') !== true) return nameOfPlain(launch, PHP)
   // The script of the built-in server is only a router, often that of a framework.
-  return nameOfProject(valueOf(launch.args, '-t') ?? '.', launch)
+  return nameOfProject(optionValue(launch.args, '-t') ?? '.', launch)
 }
 
 export function nameOfPerl(launch: Launch): string | undefined {
@@ -77,10 +77,11 @@ export function nameOfShell(launch: Launch): string | undefined {
 export function nameOfBeam(launch: Launch): string | undefined {
   const end = launch.args.indexOf('-extra')
   const args = end < 0 ? launch.args : launch.args.slice(0, end)
-  const boot = valueOf(args, '-boot') ?? ''
+  const boot = optionValue(args, '-boot') ?? ''
   const release = boot.lastIndexOf('/releases/')
-  const node = valueOf(args, '-sname', '-name')?.split('@')[0] ?? ''
-  const module = valueOf(args, '-s', '-run')?.replace(/^(?:elixir|iex|escript|user_drv)$/, '') ?? ''
+  const node = optionValue(args, '-sname', '-name')?.split('@')[0] ?? ''
+  const module =
+    optionValue(args, '-s', '-run')?.replace(/^(?:elixir|iex|escript|user_drv)$/, '') ?? ''
   return (
     (release < 0 ? undefined : nameOfProject(boot.slice(0, release), launch)) ??
     firstSpecific([node, module]) ??

@@ -5,7 +5,7 @@
  */
 
 import { posix } from 'node:path'
-import { findExisting, findOperand, valueOf, type Syntax } from './operands.ts'
+import { findExisting, findOperand, optionValue, type Syntax } from './operands.ts'
 import { nameOfProject, nameOfScript, stemOf, type Launch } from './projects.ts'
 import { isLauncher, isSpecific, withRole } from './words.ts'
 
@@ -47,7 +47,7 @@ export function nameOfPython(launch: Launch): string | undefined {
 export function nameOfUwsgi(launch: Launch): string | undefined {
   const { args } = launch
   const file =
-    valueOf(args, '--wsgi-file', '--ini') ?? findExisting(launch, { script: /\.ini$/ })?.word
+    optionValue(args, '--wsgi-file', '--ini') ?? findExisting(launch, { script: /\.ini$/ })?.word
   const path = file?.replace(/:.*$/, '')
   return (path === undefined ? path : nameOfScript(path, launch)) ?? nameOfServed('uwsgi', launch)
 }
@@ -61,7 +61,7 @@ export function nameOfGunicornTitle(title: string, launch: Launch): string | und
 function nameOfServed(server: string, launch: Launch): string | undefined {
   const { args, files } = launch
   // Gunicorn and uWSGI have already changed to the folder of `--chdir`.
-  const given = valueOf(args, '--app-dir', '--pythonpath') ?? '.'
+  const given = optionValue(args, '--app-dir', '--pythonpath') ?? '.'
   const folder = files.kind(given) === 'folder' ? given : '.'
   const module = servedModule(server, folder, launch)
   if (module !== undefined) return nameOfModule(module, folder, launch)
@@ -76,7 +76,7 @@ function servedModule(server: string, folder: string, launch: Launch): string | 
   const moduleOf = (word = '') => APPLICATION.exec(word)?.[1]?.replace(/\.py$/, '')
   if (!SERVERS.test(server)) {
     const options = server === 'uwsgi' ? ['-w', '--module', '--wsgi'] : ['-A', '--app']
-    return moduleOf(valueOf(args, ...options))
+    return moduleOf(optionValue(args, ...options))
   }
   const exists = (module: string) => {
     const path = posix.join(folder, module.replaceAll('.', '/'))

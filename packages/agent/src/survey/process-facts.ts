@@ -6,7 +6,7 @@
 
 import { basename } from 'node:path'
 import { applicationName, nameOfContainer, type Started } from '../applications/application-name.ts'
-import { valueOf } from '../applications/operands.ts'
+import { optionValue } from '../applications/operands.ts'
 import { ProcessFiles } from '../applications/process-files.ts'
 import { oneLine } from '../plain-text.ts'
 import { processName } from '../service-name.ts'
@@ -141,7 +141,7 @@ export class ProcessReader {
     if (known?.key === key) return known
     let identity: Identity
     if (started.name === DOCKER_PROXY) {
-      const address = valueOf(started.args, '-container-ip')
+      const address = optionValue(started.args, '-container-ip')
       const container = address === undefined ? undefined : containerAt(state, address)
       // Docker starts the proxy before it records that the container runs.
       if (container === undefined && !this.#postponed.delete(pid)) {

@@ -8,14 +8,23 @@ import { eachOf } from '@rollcall/client/http'
 import { invalidArgument } from '@rollcall/protocol'
 import { isRegistryError } from '../errors.ts'
 import { isRateLimit, notUnderstood, segmentOf, type Endpoint } from './endpoint.ts'
-import { metadataOf, objectOf, textOf, type Entry, type Question, type Reading } from './side.ts'
+import {
+  metadataOf,
+  objectOf,
+  stringIn,
+  type SideEntry,
+  type Question,
+  type SideReading,
+} from './side.ts'
 
 export const READS_AT_ONCE = 8
 export const SERVICES_PATH = '/v1/catalog/services'
 /** Consul registers such names, but redirects the path of their instances to another name. */
 const NOT_IN_PATH = /(^|\/)\.{0,2}(\/|$)/
 
-export interface Catalog extends Required<Pick<Reading, 'entries' | 'unreadable' | 'postponed'>> {
+export interface ConsulEntries extends Required<
+  Pick<SideReading, 'entries' | 'unreadable' | 'postponed'>
+> {
   /** In lower case. A token that may not read nodes sees these services without instances. */
   readonly empty: ReadonlySet<string>
 }
@@ -28,7 +37,7 @@ export interface CatalogQuestion extends Pick<Question, 'isLate'> {
 
 interface Service {
   readonly stamp?: string | undefined
-  readonly entries: readonly Entry[]
+  readonly entries: readonly SideEntry[]
   readonly isEmpty?: boolean
   readonly failure?: string
 }
@@ -43,7 +52,7 @@ export class ConsulCatalog {
   }
 
   /** Begins with the services that have waited longest, so that all get their turn under a rate limit. */
-  async read({ names, stamp, isLate }: CatalogQuestion): Promise<Catalog> {
+  async read({ names, stamp, isLate }: CatalogQuestion): Promise<ConsulEntries> {
     const services = this.#services
     const listed = new Set(names)
     for (const name of services.keys()) if (!listed.has(name)) services.delete(name)
@@ -100,18 +109,18 @@ export class ConsulCatalog {
 }
 
 /** Takes an item of `/v1/health/service`. Its checks include those of its node, and maintenance. */
-export function entryOf(item: unknown): Entry {
+export function entryOf(item: unknown): SideEntry {
   const { Node, Service, Checks } = objectOf(item)
   const node = objectOf(Node)
   const { ID, Service: name, Address, Meta, Tags, Port, Weights, ...rest } = objectOf(Service)
-  const address = textOf(Address) || textOf(node['Address'])
+  const address = stringIn(Address) || stringIn(node['Address'])
   const statuses = [Checks ?? []].flat().map((check) => objectOf(check)['Status'])
   const isCritical = statuses.some((status) => status !== 'passing' && status !== 'warning')
   return {
-    service: textOf(name),
-    id: textOf(ID),
+    service: stringIn(name),
+    id: stringIn(ID),
     // Rollcall would refuse another address for a known id, so it gets a new copy.
-    place: `${textOf(node['Node'])} ${address}`,
+    place: `${stringIn(node['Node'])} ${address}`,
     status: isCritical ? 'critical' : statuses.includes('warning') ? 'warning' : 'passing',
     metadata: metadataOf(Meta),
     fields: {

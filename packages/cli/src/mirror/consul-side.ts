@@ -11,7 +11,7 @@ import { ConsulCatalog, entryOf, READS_AT_ONCE, SERVICES_PATH } from './consul-c
 import { isRateLimit, notUnderstood, segmentOf, type Answer, type Endpoint } from './endpoint.ts'
 import type { KeyRule } from './metadata-keys.ts'
 import { readNodes } from './rollcall-nodes.ts'
-import { objectOf, type Entry, type Question, type Reading, type Side } from './side.ts'
+import { objectOf, type SideEntry, type Question, type SideReading, type Side } from './side.ts'
 
 const CONSUL_KEYS: KeyRule = { invalid: /[^\w-]|(?<=^consul)-/gu, maxLength: 128 }
 /** Consul 1.7 answers 500 where later releases answer 404. */
@@ -38,7 +38,7 @@ export class ConsulSide implements Side {
     this.#isRollcall = isRollcall
   }
 
-  async read(question: Question): Promise<Reading> {
+  async read(question: Question): Promise<SideReading> {
     try {
       return await this.#read(question)
     } catch (error) {
@@ -49,7 +49,7 @@ export class ConsulSide implements Side {
     }
   }
 
-  async put(copy: Entry, { isNew }: { isNew: boolean }): Promise<void> {
+  async put(copy: SideEntry, { isNew }: { isNew: boolean }): Promise<void> {
     const answer = await this.#endpoint.send('PUT', '/v1/agent/service/register', {
       ...copy.fields,
       ID: copy.id,
@@ -67,15 +67,15 @@ export class ConsulSide implements Side {
     if (!isNew) await this.renew(copy)
   }
 
-  renew({ id, status }: Entry): Promise<boolean> {
+  renew({ id, status }: SideEntry): Promise<boolean> {
     return this.#call(`/v1/agent/check/update/service:${segmentOf(id)}`, { Status: status })
   }
 
-  remove({ id }: Entry): Promise<boolean> {
+  remove({ id }: SideEntry): Promise<boolean> {
     return this.#call(`/v1/agent/service/deregister/${segmentOf(id)}`)
   }
 
-  async #read({ wants, expected, isLate }: Question): Promise<Reading> {
+  async #read({ wants, expected, isLate }: Question): Promise<SideReading> {
     const writable = await this.#readAgent()
     const answer = await this.#endpoint.get(SERVICES_PATH)
     if (objectOf(answer.json) !== answer.json) throw notUnderstood(answer)
@@ -104,7 +104,7 @@ export class ConsulSide implements Side {
     return { ...catalog, writable, ended: [], epoch: this.#epoch, hides, doubt }
   }
 
-  async #readAgent(): Promise<Entry[]> {
+  async #readAgent(): Promise<SideEntry[]> {
     const services = objectOf((await this.#endpoint.get('/v1/agent/services')).json)
     const checks = objectOf((await this.#endpoint.get('/v1/agent/checks')).json)
     return Object.entries(services).map(([id, Service]) =>

@@ -14,13 +14,19 @@
 import { createHash } from 'node:crypto'
 import { RESERVED_PREFIX } from '@rollcall/protocol'
 import { renamedKeys, type KeyRule } from './metadata-keys.ts'
-import { FINGERPRINT_KEY, objectOf, type Entry, type Identity, type Reading } from './side.ts'
+import {
+  FINGERPRINT_KEY,
+  objectOf,
+  type SideEntry,
+  type EntryId,
+  type SideReading,
+} from './side.ts'
 
 const ID_START_MAX_LENGTH = 64
 const HASH_LENGTH = 12
 
 /** One direction of a mirror. */
-export interface Route {
+export interface CopyRoute {
   /** Mirrors with the same name share their copies. */
   readonly name: string
   readonly isToRollcall: boolean
@@ -30,7 +36,7 @@ export interface Route {
   readonly hasOnlyAddresses?: boolean | undefined
 }
 
-export interface Copy extends Entry {
+export interface Copy extends SideEntry {
   /** Equal for copies with the same content and status. */
   readonly state: string
   /** The keys of the original's metadata that have another name in the copy. */
@@ -38,12 +44,12 @@ export interface Copy extends Entry {
 }
 
 /** What the source of a route says about the copies, by their ids. */
-export interface Wanted extends Pick<Reading, 'epoch' | 'hides' | 'postponed'> {
+export interface DueCopies extends Pick<SideReading, 'epoch' | 'hides' | 'postponed'> {
   readonly copies: ReadonlyMap<string, Copy>
   readonly ended: ReadonlySet<string>
 }
 
-export function wantedOf(reading: Reading, route: Route): Wanted {
+export function dueCopiesOf(reading: SideReading, route: CopyRoute): DueCopies {
   const originals = reading.entries.filter((entry) => isOriginal(entry, route))
   return {
     ...reading,
@@ -53,9 +59,9 @@ export function wantedOf(reading: Reading, route: Route): Wanted {
 }
 
 /** Returns the copies that the target of a route lists. */
-export function listedOf({ writable }: Reading, route: Route): ReadonlyMap<string, Copy> {
+export function listedOf({ writable }: SideReading, route: CopyRoute): ReadonlyMap<string, Copy> {
   // The id counts too, since a real client may have taken over the metadata of a copy.
-  const isOwn = (entry: Entry) =>
+  const isOwn = (entry: SideEntry) =>
     labelIn(entry) === labelOf(route) && /-mirror-[0-9a-f]{12}$/.test(entry.id)
   const wanted = writable.filter((one) => route.wants(one.service))
   if (!route.hasOnlyAddresses) return byId(wanted.filter(isOwn).map(withState))
@@ -64,7 +70,7 @@ export function listedOf({ writable }: Reading, route: Route): ReadonlyMap<strin
 }
 
 /** Returns the ids of the copies whose place another instance has. A write would change that instance. */
-export function displacedIn({ writable }: Reading, route: Route): ReadonlySet<string> {
+export function displacedIn({ writable }: SideReading, route: CopyRoute): ReadonlySet<string> {
   if (!route.hasOnlyAddresses) return new Set()
   const ids = new Set(writable.map((one) => copyIdOf(one, route)))
   for (const one of writable) if (labelIn(one) === labelOf(route)) ids.delete(copyIdOf(one, route))
@@ -80,7 +86,7 @@ export function hasKeysOf(listed: Copy, wanted: Copy): boolean {
 export function serviceFilter(
   only: readonly string[] | undefined,
   except: readonly string[],
-): Route['wants'] {
+): CopyRoute['wants'] {
   const included = anyOf(only ?? ['*'])
   const excluded = anyOf([...except, 'consul', `${RESERVED_PREFIX}*`])
   return (service) => {
@@ -98,14 +104,14 @@ function anyOf(patterns: readonly string[]): RegExp {
 }
 
 /** Rollcall passes on the copies of other mirrors. No copy ever enters it, so there is no loop. */
-function isOriginal(entry: Entry, route: Route): boolean {
+function isOriginal(entry: SideEntry, route: CopyRoute): boolean {
   if (!route.wants(entry.service)) return false
   const label = labelIn(entry)
   if (label === undefined) return true
   return !route.isToRollcall && label.startsWith('from-') && label !== `from-${route.name}`
 }
 
-function copyOf(original: Entry, route: Route): Copy {
+function copyOf(original: SideEntry, route: CopyRoute): Copy {
   const { service, metadata, fields } = original
   const fingerprint = `${labelOf(route)} ${hashOf([service, metadata, fields])}`
   const id = copyIdOf(original, route)
@@ -120,20 +126,20 @@ function copyOf(original: Entry, route: Route): Copy {
 }
 
 /** The id is valid in every protocol, and unique among all services and nodes. */
-function copyIdOf({ service, place, id }: Identity, route: Route): string {
+function copyIdOf({ service, place, id }: EntryId, route: CopyRoute): string {
   const start = id.slice(0, ID_START_MAX_LENGTH).replace(/[^\w.:-]|\.\.+|:_:|^\./g, '_')
   return `${start}-mirror-${hashOf([labelOf(route), service.toLowerCase(), place, id])}`
 }
 
-function labelOf({ name, isToRollcall }: Route): string {
+function labelOf({ name, isToRollcall }: CopyRoute): string {
   return `${isToRollcall ? 'from' : 'to'}-${name}`
 }
 
-function labelIn({ metadata }: Entry): string | undefined {
+function labelIn({ metadata }: SideEntry): string | undefined {
   return metadata[FINGERPRINT_KEY]?.split(' ')[0]
 }
 
-function withState(entry: Entry): Copy {
+function withState(entry: SideEntry): Copy {
   return { ...entry, state: `${entry.metadata[FINGERPRINT_KEY] ?? ''} ${entry.status}` }
 }
 

@@ -7,10 +7,10 @@
 import { eachOf } from '@rollcall/client/http'
 import type { Clock } from '@rollcall/runtime'
 import { isRegistryError } from '../errors.ts'
-import { displacedIn, listedOf, wantedOf, type Copy, type Route } from './copies.ts'
-import { Planner, type Outcome, type PlannerOptions, type Step } from './planner.ts'
-import type { Failure, Report } from './report.ts'
-import type { Reading, Side } from './side.ts'
+import { displacedIn, listedOf, dueCopiesOf, type Copy, type CopyRoute } from './copies.ts'
+import { Planner, type StepOutcome, type PlannerOptions, type CopyStep } from './planner.ts'
+import type { StepFailure, MirrorLog } from './report.ts'
+import type { SideReading, Side } from './side.ts'
 
 const WRITES_AT_ONCE = 8
 
@@ -20,15 +20,15 @@ export interface NamedSide {
 }
 
 export interface DirectionOptions extends PlannerOptions {
-  readonly route: Route
+  readonly route: CopyRoute
   readonly source: NamedSide
   readonly target: NamedSide
   readonly clock: Pick<Clock, 'monotonicMs'>
-  readonly report: Report
+  readonly report: MirrorLog
 }
 
 /** Lacks the sides that have not answered. */
-export type Readings = ReadonlyMap<NamedSide, Reading>
+export type Readings = ReadonlyMap<NamedSide, SideReading>
 
 export class Direction {
   readonly source: NamedSide
@@ -46,12 +46,12 @@ export class Direction {
     this.#options = options
   }
 
-  plan(readings: Readings): Step[] {
+  plan(readings: Readings): CopyStep[] {
     const { route, clock } = this.#options
     const source = readings.get(this.source)
     this.#note(readings.get(this.target))
     const listed = this.#listed
-    const wanted = source && wantedOf(source, route)
+    const wanted = source && dueCopiesOf(source, route)
     const steps = this.planner.plan({ wanted, listed, nowMs: clock.monotonicMs() })
     // Without a list, the mirror cannot know who has an address now.
     if (route.hasOnlyAddresses && !listed) return steps.filter(({ action }) => action === 'renew')
@@ -59,21 +59,21 @@ export class Direction {
   }
 
   /** Plans the removal of all copies. `unlisted` adds those that a lagging list may still lack. */
-  planRemoval(readings: Readings, { unlisted }: { unlisted: boolean }): Step[] {
+  planRemoval(readings: Readings, { unlisted }: { unlisted: boolean }): CopyStep[] {
     const { route } = this.#options
     const source = unlisted ? readings.get(this.source) : undefined
     this.#note(readings.get(this.target))
     if (!this.#listed) return []
-    const copies = new Map([...(source ? wantedOf(source, route).copies : []), ...this.#listed])
+    const copies = new Map([...(source ? dueCopiesOf(source, route).copies : []), ...this.#listed])
     return [...copies.values()].map((copy) => ({ action: 'remove', copy }))
   }
 
   /** Starts no step after `untilMs`, or when the target is unavailable. True if all are done. */
-  async apply(steps: readonly Step[], untilMs: number): Promise<boolean> {
+  async apply(steps: readonly CopyStep[], untilMs: number): Promise<boolean> {
     const { clock, report } = this.#options
     const { name } = this.target
     let left = steps.length
-    let failure: Failure | undefined
+    let failure: StepFailure | undefined
     await eachOf(steps, WRITES_AT_ONCE, async (step) => {
       try {
         const outcome = await this.#carryOut(step)
@@ -95,13 +95,13 @@ export class Direction {
     return left === 0
   }
 
-  #note(target: Reading | undefined): void {
+  #note(target: SideReading | undefined): void {
     const { route } = this.#options
     this.#listed = target && listedOf(target, route)
     if (target) this.#displaced = displacedIn(target, route)
   }
 
-  async #carryOut({ action, copy }: Step): Promise<Outcome> {
+  async #carryOut({ action, copy }: CopyStep): Promise<StepOutcome> {
     const { side } = this.target
     const known = { isNew: action === 'add', listed: this.#listed?.get(copy.id) }
     if (this.#displaced.has(copy.id)) return 'unknown'

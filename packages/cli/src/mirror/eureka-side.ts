@@ -7,7 +7,14 @@
 import { tryJson } from '@rollcall/runtime'
 import { notUnderstood, segmentOf, type Endpoint } from './endpoint.ts'
 import type { KeyRule } from './metadata-keys.ts'
-import { metadataOf, objectOf, textOf, type Entry, type Reading, type Side } from './side.ts'
+import {
+  metadataOf,
+  objectOf,
+  stringIn,
+  type SideEntry,
+  type SideReading,
+  type Side,
+} from './side.ts'
 
 type Instance = Readonly<Record<string, unknown>>
 
@@ -46,7 +53,7 @@ export class EurekaSide implements Side {
     }
   }
 
-  async read(): Promise<Reading> {
+  async read(): Promise<SideReading> {
     // A node of Rollcall that is cut off refuses the list only to a client that has read a delta.
     const ended = await this.#ended()
     const answer = await this.#endpoint.get('/apps')
@@ -57,7 +64,7 @@ export class EurekaSide implements Side {
     return { entries, writable: entries, ended, hides: () => doubt !== undefined, doubt }
   }
 
-  async put(copy: Entry): Promise<void> {
+  async put(copy: SideEntry): Promise<void> {
     const { id, service, status, metadata, fields } = copy
     const whole = { ...fields, instanceId: id, status, metadata, leaseInfo: this.#leaseInfo }
     const instance = this.#isRollcall ? whole : withXmlTexts(whole)
@@ -71,16 +78,16 @@ export class EurekaSide implements Side {
     if (!isOut) await this.#call('DELETE', path)
   }
 
-  renew(copy: Entry): Promise<boolean> {
+  renew(copy: SideEntry): Promise<boolean> {
     return this.#call('PUT', pathOf(copy))
   }
 
-  remove(copy: Entry): Promise<boolean> {
+  remove(copy: SideEntry): Promise<boolean> {
     return this.#call('DELETE', pathOf(copy))
   }
 
   /** The delta has the removals of three minutes, and none after a restart. A server may disable it. */
-  async #ended(): Promise<Entry[]> {
+  async #ended(): Promise<SideEntry[]> {
     const { status, text } = await this.#endpoint.send('GET', '/apps/delta')
     const changes = status === 200 ? (instancesIn(tryJson(text)) ?? []) : []
     const latest = new Map(changes.map((one) => [pathOf(entryOf(one)), one]))
@@ -112,19 +119,19 @@ function instancesIn(document: unknown): Instance[] | undefined {
     .map(objectOf)
 }
 
-function entryOf(instance: Instance): Entry {
+function entryOf(instance: Instance): SideEntry {
   const cloudId = objectOf(objectOf(instance['dataCenterInfo'])['metadata'])['instance-id']
   const present = FIELDS.filter((field) => (instance[field] ?? '') !== '')
   return {
-    service: textOf(instance['app']),
-    id: textOf(instance['instanceId']) || textOf(cloudId) || textOf(instance['hostName']),
+    service: stringIn(instance['app']),
+    id: stringIn(instance['instanceId']) || stringIn(cloudId) || stringIn(instance['hostName']),
     place: '',
-    status: textOf(instance['status']),
+    status: stringIn(instance['status']),
     metadata: metadataOf(instance['metadata']),
     fields: Object.fromEntries(present.map((field) => [field, instance[field]])),
   }
 }
 
-function pathOf({ service, id }: Entry): string {
+function pathOf({ service, id }: SideEntry): string {
   return `/apps/${segmentOf(service)}/${segmentOf(id)}`
 }

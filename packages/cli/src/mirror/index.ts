@@ -22,7 +22,7 @@ import {
 import { serviceFilter } from './copies.ts'
 import { Endpoint } from './endpoint.ts'
 import { Mirror, type MirrorOptions } from './mirror.ts'
-import { Report } from './report.ts'
+import { MirrorLog } from './report.ts'
 import { sidesOf } from './sides.ts'
 
 /**
@@ -80,7 +80,7 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
     return new Endpoint({ ...address, sender, timeoutMs, clock, signal })
   }
   try {
-    const report = new Report(io, { json })
+    const report = new MirrorLog(io, { json })
     if (other.serverCheck?.isSkipped && other.servers.some(({ url }) => url.startsWith('https:'))) {
       report.note(
         "CONSUL_HTTP_SSL_VERIFY is false: the mirror does not check Consul's certificate.",

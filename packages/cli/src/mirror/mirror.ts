@@ -6,24 +6,24 @@
 
 import type { Clock } from '@rollcall/runtime'
 import { isRegistryError } from '../errors.ts'
-import type { Route } from './copies.ts'
+import type { CopyRoute } from './copies.ts'
 import { Direction, type NamedSide, type Readings } from './direction.ts'
-import type { PlannerOptions, Step } from './planner.ts'
-import type { Report } from './report.ts'
-import type { Reading } from './side.ts'
+import type { PlannerOptions, CopyStep } from './planner.ts'
+import type { MirrorLog } from './report.ts'
+import type { SideReading } from './side.ts'
 
 /** Thousands of writes must not delay the next reading for long. */
 const WRITING_MAX_MS = 5_000
 /** Nor must a slow reading delay the renewals. */
 const READING_MAX_MS = 5_000
 
-export interface MirrorOptions extends PlannerOptions, Pick<Route, 'name' | 'wants'> {
+export interface MirrorOptions extends PlannerOptions, Pick<CopyRoute, 'name' | 'wants'> {
   readonly rollcall: NamedSide
   readonly other: NamedSide
   /** Absent: both directions. */
   readonly only: 'to-rollcall' | 'from-rollcall' | undefined
   readonly clock: Clock
-  readonly report: Report
+  readonly report: MirrorLog
 }
 
 export class Mirror {
@@ -71,7 +71,7 @@ export class Mirror {
   async dryRun({ isRemoval }: { isRemoval: boolean }): Promise<boolean> {
     const readings = await this.#read(Infinity)
     for (const one of this.#directions) {
-      const steps: Step[] = isRemoval
+      const steps: CopyStep[] = isRemoval
         ? one.planRemoval(readings, { unlisted: false })
         : one.plan(readings)
       for (const step of steps) this.#options.report.step(step, one.target.name)
@@ -91,7 +91,7 @@ export class Mirror {
   async #read(untilMs: number): Promise<Readings> {
     const { rollcall, other, report, clock } = this.#options
     const isLate = () => clock.monotonicMs() >= untilMs
-    const readings = new Map<NamedSide, Reading>()
+    const readings = new Map<NamedSide, SideReading>()
     const read = async (named: NamedSide): Promise<void> => {
       const outgoing = this.#directions.find(({ source }) => source === named)
       const expected = outgoing?.planner.services() ?? new Set<string>()

@@ -10,7 +10,7 @@ import { NACOS_BEAT_KEYS, NACOS_DEFAULT_GROUP, NACOS_SEPARATOR } from '@rollcall
 import { nacosServiceName, withNacosGroup, type GroupAndName } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { isAbsent, notUnderstood, type Answer, type Endpoint } from './endpoint.ts'
-import { metadataOf, objectOf, textOf, type Entry } from './side.ts'
+import { metadataOf, objectOf, stringIn, type SideEntry } from './side.ts'
 
 const ONE_PAGE = { pageNo: '1', pageSize: '1000000' }
 const READS_AT_ONCE = 8
@@ -21,16 +21,16 @@ const WITHOUT_LIST = "With --group, the mirror needs only the API of Nacos' clie
 type Fields = Readonly<Record<string, unknown>>
 
 /** Its id is its address. The status is `healthy`, `unhealthy` or `disabled`. */
-export interface Host extends Entry {
+export interface NacosHost extends SideEntry {
   /** Only Rollcall sends it. */
   readonly ownId: string
 }
 
-export interface Catalog {
+export interface NacosEntries {
   /** The server that has answered. */
   readonly url: string
   readonly version: 'v1' | 'v3'
-  readonly hosts: readonly Host[]
+  readonly hosts: readonly NacosHost[]
   readonly unreadable?: ReadonlyMap<string, string>
 }
 
@@ -40,14 +40,17 @@ export interface CatalogPlace {
 }
 
 /** Reads the list for operators of Nacos 3, which Rollcall has too. */
-export async function readAdminList(place: CatalogPlace): Promise<Catalog> {
+export async function readAdminList(place: CatalogPlace): Promise<NacosEntries> {
   const answer = await askForAll(place, '/v3/admin/ns/service/list')
   if (answer.status !== 200) throw place.endpoint.unavailable(answer)
   return adminListIn(answer)
 }
 
 /** Nacos 1 and 2 have the list of the console instead. Nacos 3 turns that off by default. */
-export async function readAnyList(place: CatalogPlace, known?: Catalog): Promise<Catalog> {
+export async function readAnyList(
+  place: CatalogPlace,
+  known?: NacosEntries,
+): Promise<NacosEntries> {
   const { endpoint } = place
   if (known?.version !== 'v1') {
     const answer = await askForAll(place, '/v3/admin/ns/service/list')
@@ -65,7 +68,7 @@ export async function readAnyList(place: CatalogPlace, known?: Catalog): Promise
 export async function readClientLists(
   { endpoint, namespace: namespaceId }: CatalogPlace,
   { groups, wants }: { groups: readonly string[]; wants: (service: string) => boolean },
-): Promise<Catalog> {
+): Promise<NacosEntries> {
   const services: { readonly groupName: string; readonly name: string }[] = []
   let url = ''
   for (const groupName of groups) {
@@ -73,10 +76,10 @@ export async function readClientLists(
     const answer = await endpoint.get(`/v1/ns/service/list?${query.toString()}`)
     const { doms } = objectOf(answer.json)
     if (!Array.isArray(doms)) throw notUnderstood(answer)
-    for (const name of doms) services.push({ groupName, name: textOf(name) })
+    for (const name of doms) services.push({ groupName, name: stringIn(name) })
     url = answer.url
   }
-  const hosts: Host[] = []
+  const hosts: NacosHost[] = []
   const unreadable = new Map<string, string>()
   await eachOf(services, READS_AT_ONCE, async ({ groupName, name }) => {
     const service = nacosServiceName({ group: groupName, name })
@@ -104,15 +107,15 @@ function askForAll({ endpoint, namespace }: CatalogPlace, path: string): Promise
   return endpoint.send('GET', `${path}?${query.toString()}`)
 }
 
-function adminListIn(answer: Answer): Catalog {
+function adminListIn(answer: Answer): NacosEntries {
   const { pageItems } = objectOf(objectOf(tryJson(answer.text))['data'])
   if (!Array.isArray(pageItems)) throw notUnderstood(answer)
   return { url: answer.url, version: 'v3', hosts: pageItems.flatMap(hostsOf) }
 }
 
-function hostsOf(item: unknown): Host[] {
+function hostsOf(item: unknown): NacosHost[] {
   const { groupName, serviceName, clusterMap } = objectOf(item)
-  const service = nacosServiceName({ group: textOf(groupName), name: textOf(serviceName) })
+  const service = nacosServiceName({ group: stringIn(groupName), name: stringIn(serviceName) })
   return Object.entries(objectOf(clusterMap)).flatMap(([clusterName, cluster]) =>
     [objectOf(cluster)['hosts'] ?? []]
       .flat()
@@ -121,13 +124,13 @@ function hostsOf(item: unknown): Host[] {
 }
 
 /** The list of the console says `valid` for `healthy`. */
-function hostOf(service: string, host: Fields): Host {
+function hostOf(service: string, host: Fields): NacosHost {
   const { ip, port, clusterName, weight = 1, enabled, healthy = host['valid'] } = host
   const pairs = Object.entries(metadataOf(host['metadata']))
   return {
     service,
-    id: `${textOf(ip)}:${textOf(port)}`,
-    ownId: textOf(host['rollcallId']),
+    id: `${stringIn(ip)}:${stringIn(port)}`,
+    ownId: stringIn(host['rollcallId']),
     // The id of a copy ignores the case of the service, and Nacos does not.
     place: service,
     status: enabled === false ? 'disabled' : healthy === false ? 'unhealthy' : 'healthy',

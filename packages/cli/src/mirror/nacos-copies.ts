@@ -8,8 +8,8 @@
 import { NACOS_BEAT_KEYS, NACOS_WEIGHT_MAX, withNacosGroup } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { notUnderstood, type Answer } from './endpoint.ts'
-import { partsOf, type Catalog, type CatalogPlace } from './nacos-catalog.ts'
-import { objectOf, textOf, type Entry } from './side.ts'
+import { partsOf, type NacosEntries, type CatalogPlace } from './nacos-catalog.ts'
+import { objectOf, stringIn, type SideEntry } from './side.ts'
 
 /** The codes of both versions for a heartbeat of an unknown instance. */
 const UNKNOWN: ReadonlySet<unknown> = new Set([20_404, 21_003])
@@ -23,14 +23,14 @@ export interface CopiesOptions extends CatalogPlace {
 
 export class NacosCopies {
   /** That of the last reading. */
-  version: Catalog['version'] = 'v3'
+  version: NacosEntries['version'] = 'v3'
   readonly #options: CopiesOptions
 
   constructor(options: CopiesOptions) {
     this.#options = options
   }
 
-  async put(copy: Entry): Promise<void> {
+  async put(copy: SideEntry): Promise<void> {
     const { endpoint, ttlMs } = this.#options
     const form = this.#parametersOf(copy, {
       weight: String(Math.min(Number(copy.fields['weight']), NACOS_WEIGHT_MAX)),
@@ -46,7 +46,7 @@ export class NacosCopies {
   }
 
   /** Sends no `beat`. With it, Nacos would create an unknown instance, enabled and without a fingerprint. */
-  async renew(copy: Entry): Promise<boolean> {
+  async renew(copy: SideEntry): Promise<boolean> {
     const { endpoint } = this.#options
     const answer: Answer = await (this.version === 'v3'
       ? endpoint.send('POST', PATHS.v3, this.#parametersOf(copy, { heartBeat: 'true' }))
@@ -59,14 +59,14 @@ export class NacosCopies {
   }
 
   /** Nacos does not say whether it has known the instance. */
-  async remove(copy: Entry): Promise<void> {
+  async remove(copy: SideEntry): Promise<void> {
     const { endpoint } = this.#options
     const path = `${PATHS[this.version]}?${this.#parametersOf(copy).toString()}`
     endpoint.check(await endpoint.send('DELETE', path))
   }
 
   #parametersOf(
-    { service, id, fields }: Entry,
+    { service, id, fields }: SideEntry,
     more: Record<string, string> = {},
   ): URLSearchParams {
     const { namespace, sendsIds } = this.#options
@@ -75,9 +75,9 @@ export class NacosCopies {
       namespaceId: namespace,
       groupName: group,
       serviceName: this.version === 'v3' ? name : withNacosGroup({ group, name }),
-      ip: textOf(fields['ip']),
-      port: textOf(fields['port']),
-      clusterName: textOf(fields['clusterName']),
+      ip: stringIn(fields['ip']),
+      port: stringIn(fields['port']),
+      clusterName: stringIn(fields['clusterName']),
       ephemeral: 'true',
       ...(sendsIds && { copyId: id }),
       ...more,

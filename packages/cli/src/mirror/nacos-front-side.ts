@@ -6,11 +6,11 @@
 
 import { isRateLimit, type Endpoint } from './endpoint.ts'
 import type { KeyRule } from './metadata-keys.ts'
-import { partsOf, readAdminList, type Host } from './nacos-catalog.ts'
+import { partsOf, readAdminList, type NacosHost } from './nacos-catalog.ts'
 import { NacosCopies } from './nacos-copies.ts'
 import type { NacosOptions } from './nacos-side.ts'
 import { readNodes } from './rollcall-nodes.ts'
-import type { Entry, Known, Reading, Side } from './side.ts'
+import type { SideEntry, KnownCopy, SideReading, Side } from './side.ts'
 
 export interface FrontOptions extends Omit<NacosOptions, 'wants' | 'login'> {
   /** The same nodes, without the path of the front. */
@@ -29,9 +29,9 @@ export class NacosFrontSide implements Side {
     this.#copies = new NacosCopies({ ...options, sendsIds: true })
   }
 
-  async read(): Promise<Reading> {
+  async read(): Promise<SideReading> {
     const { groups } = this.#options
-    const isWanted = ({ service }: Host) => groups?.includes(partsOf(service).group) ?? true
+    const isWanted = ({ service }: NacosHost) => groups?.includes(partsOf(service).group) ?? true
     const hosts = (await this.#readHosts()).filter(isWanted)
     return {
       entries: forNacos(hosts),
@@ -42,20 +42,20 @@ export class NacosFrontSide implements Side {
     }
   }
 
-  put(copy: Entry): Promise<void> {
+  put(copy: SideEntry): Promise<void> {
     return this.#copies.put(copy)
   }
 
-  renew(copy: Entry): Promise<boolean> {
+  renew(copy: SideEntry): Promise<boolean> {
     return this.#copies.renew(copy)
   }
 
-  async remove(copy: Entry, { listed }: Known): Promise<boolean> {
+  async remove(copy: SideEntry, { listed }: KnownCopy): Promise<boolean> {
     await this.#copies.remove(copy)
     return listed !== undefined
   }
 
-  async #readHosts(): Promise<readonly Host[]> {
+  async #readHosts(): Promise<readonly NacosHost[]> {
     try {
       const { hosts } = await readAdminList(this.#options)
       const { starts } = await readNodes(this.#options.native)
@@ -73,7 +73,7 @@ export class NacosFrontSide implements Side {
  * In Nacos a heartbeat makes an instance healthy, so the copy of an unhealthy one is disabled. Of
  * several instances with one address, the last gets the copy: a healthy one, if there is any.
  */
-function forNacos(hosts: readonly Host[]): Host[] {
+function forNacos(hosts: readonly NacosHost[]): NacosHost[] {
   const sorted = hosts.toSorted((a, b) => (a.ownId < b.ownId ? -1 : 1))
   const others = sorted.filter(({ status }) => status !== 'healthy')
   return [

@@ -6,7 +6,7 @@
 
 import { tryJson, type Clock } from '@rollcall/runtime'
 import { isAbsent, notUnderstood, type Endpoint } from './endpoint.ts'
-import { objectOf, textOf } from './side.ts'
+import { objectOf, stringIn } from './side.ts'
 
 export interface Account {
   readonly username: string
@@ -52,8 +52,8 @@ export class NacosLogin {
       : newer
     if (answer.status !== 200) throw endpoint.unavailable(answer, 'The login has failed.')
     const { accessToken, tokenTtl } = objectOf(tryJson(answer.text))
-    if (!/^[!-~]+$/.test(textOf(accessToken))) throw notUnderstood(answer)
-    this.#token = textOf(accessToken)
+    if (!/^[!-~]+$/.test(stringIn(accessToken))) throw notUnderstood(answer)
+    this.#token = stringIn(accessToken)
     this.#renewAtMs = this.#clock.monotonicMs() + (Number(tokenTtl) || 0) * 500
   }
 }

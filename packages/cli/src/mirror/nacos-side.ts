@@ -7,10 +7,15 @@
 
 import { isRateLimit } from './endpoint.ts'
 import type { KeyRule } from './metadata-keys.ts'
-import { readAnyList, readClientLists, type Catalog, type CatalogPlace } from './nacos-catalog.ts'
+import {
+  readAnyList,
+  readClientLists,
+  type NacosEntries,
+  type CatalogPlace,
+} from './nacos-catalog.ts'
 import { NacosCopies } from './nacos-copies.ts'
 import type { NacosLogin } from './nacos-login.ts'
-import { textOf, type Entry, type Known, type Reading, type Side } from './side.ts'
+import { stringIn, type SideEntry, type KnownCopy, type SideReading, type Side } from './side.ts'
 
 /** If so many addresses and no others were listed, their loss at once is taken for a restart. */
 const RESTART_MIN_ADDRESSES = 3
@@ -29,8 +34,8 @@ export class NacosSide implements Side {
   readonly #options: NacosOptions
   readonly #copies: NacosCopies
   /** The disabled copies, by their ids, if the lists omit them. */
-  readonly #unlisted = new Map<string, Entry>()
-  #last: Catalog | undefined
+  readonly #unlisted = new Map<string, SideEntry>()
+  #last: NacosEntries | undefined
   #epoch = 0
 
   constructor(options: NacosOptions) {
@@ -38,7 +43,7 @@ export class NacosSide implements Side {
     this.#copies = new NacosCopies({ ...options, sendsIds: false })
   }
 
-  async read(): Promise<Reading> {
+  async read(): Promise<SideReading> {
     const catalog = await this.#readCatalog()
     if (!this.#last || mayHaveRestarted(this.#last, catalog)) this.#epoch += 1
     this.#last = catalog
@@ -54,27 +59,27 @@ export class NacosSide implements Side {
     }
   }
 
-  async put(copy: Entry, { listed }: Known): Promise<void> {
+  async put(copy: SideEntry, { listed }: KnownCopy): Promise<void> {
     // Nacos 1 would keep the address in both clusters.
     if (listed && clusterOf(listed) !== clusterOf(copy)) await this.#copies.remove(listed)
     await this.#copies.put(copy)
     this.#unlisted.delete(copy.id)
     if (!this.#options.groups || copy.status !== 'disabled') return
-    const id = `${textOf(copy.fields['ip'])}:${textOf(copy.fields['port'])}`
+    const id = `${stringIn(copy.fields['ip'])}:${stringIn(copy.fields['port'])}`
     this.#unlisted.set(copy.id, { ...copy, id, place: copy.service })
   }
 
-  renew(copy: Entry): Promise<boolean> {
+  renew(copy: SideEntry): Promise<boolean> {
     return this.#copies.renew(copy)
   }
 
-  async remove(copy: Entry, { listed }: Known): Promise<boolean> {
+  async remove(copy: SideEntry, { listed }: KnownCopy): Promise<boolean> {
     await this.#copies.remove(copy)
     this.#unlisted.delete(copy.id)
     return listed !== undefined
   }
 
-  async #readCatalog(): Promise<Catalog> {
+  async #readCatalog(): Promise<NacosEntries> {
     const options = this.#options
     const { endpoint, login, groups, wants } = options
     try {
@@ -92,17 +97,17 @@ export class NacosSide implements Side {
 }
 
 /** Another server may have just started. A quick restart fits between two readings. */
-function mayHaveRestarted(before: Catalog, now: Catalog): boolean {
+function mayHaveRestarted(before: NacosEntries, now: NacosEntries): boolean {
   const addresses = new Set(before.hosts.map(({ id }) => id))
   const isLost =
     addresses.size >= RESTART_MIN_ADDRESSES && !now.hosts.some(({ id }) => addresses.has(id))
   return isLost || before.url !== now.url
 }
 
-function isAt({ service, id }: Entry): (other: Entry) => boolean {
+function isAt({ service, id }: SideEntry): (other: SideEntry) => boolean {
   return (other) => other.id === id && other.service === service
 }
 
-function clusterOf({ fields }: Entry): string {
-  return textOf(fields['clusterName'])
+function clusterOf({ fields }: SideEntry): string {
+  return stringIn(fields['clusterName'])
 }

@@ -1,28 +1,28 @@
 import { describe, expect, test } from 'vitest'
-import { listedOf, serviceFilter, wantedOf, type Route } from './copies.ts'
-import { Planner, SETTLE_MS, type Outcome } from './planner.ts'
-import type { Entry, Reading } from './side.ts'
+import { listedOf, serviceFilter, dueCopiesOf, type CopyRoute } from './copies.ts'
+import { Planner, SETTLE_MS, type StepOutcome } from './planner.ts'
+import type { SideEntry, SideReading } from './side.ts'
 
 const RENEW_MS = 30_000
 const KEEP_MS = 300_000
-const INWARD: Route = {
+const INWARD: CopyRoute = {
   name: 'eureka',
   isToRollcall: true,
   wants: serviceFilter(undefined, []),
   keyRule: {},
 }
-const OUTWARD: Route = { ...INWARD, isToRollcall: false }
+const OUTWARD: CopyRoute = { ...INWARD, isToRollcall: false }
 
-function entry(id: string, more: Partial<Entry> = {}): Entry {
+function entry(id: string, more: Partial<SideEntry> = {}): SideEntry {
   return { service: 'orders', id, place: '', status: 'UP', metadata: {}, fields: {}, ...more }
 }
 
-function reading(entries: readonly Entry[], more: Partial<Reading> = {}): Reading {
+function reading(entries: readonly SideEntry[], more: Partial<SideReading> = {}): SideReading {
   return { entries, writable: entries, ended: [], hides: () => false, ...more }
 }
 
-function copiesOf(entries: readonly Entry[], route = INWARD): Entry[] {
-  return [...wantedOf(reading(entries), route).copies.values()]
+function copiesOf(entries: readonly SideEntry[], route = INWARD): SideEntry[] {
+  return [...dueCopiesOf(reading(entries), route).copies.values()]
 }
 
 /** Each round returns its steps in words, and records `outcome` for all of them. */
@@ -30,10 +30,10 @@ function mirror() {
   const planner = new Planner({ renewMs: RENEW_MS, keepMs: KEEP_MS })
   return (
     nowMs: number,
-    [source, target]: readonly [Reading | undefined, (readonly Entry[])?],
-    outcome: Outcome = 'done',
+    [source, target]: readonly [SideReading | undefined, (readonly SideEntry[])?],
+    outcome: StepOutcome = 'done',
   ): string[] => {
-    const wanted = source && wantedOf(source, INWARD)
+    const wanted = source && dueCopiesOf(source, INWARD)
     const listed = target && listedOf(reading(target), INWARD)
     return planner.plan({ wanted, listed, nowMs }).map((step) => {
       const again = planner.record(step, outcome, nowMs) ? '' : ' again'

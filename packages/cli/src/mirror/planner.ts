@@ -7,18 +7,18 @@
  * @module
  */
 
-import { hasKeysOf, type Copy, type Wanted } from './copies.ts'
+import { hasKeysOf, type Copy, type DueCopies } from './copies.ts'
 
 /** Eureka's caches are up to 30 s behind, and so may be those of another mirror's server. */
 export const SETTLE_MS = 75_000
 
-export interface Step {
+export interface CopyStep {
   readonly action: 'remove' | 'update' | 'renew' | 'add'
   readonly copy: Copy
 }
 
 /** `unknown`: the target does not have the copy. `failed`: it can be read, but has not judged the step. */
-export type Outcome = 'done' | 'unknown' | 'refused' | 'failed'
+export type StepOutcome = 'done' | 'unknown' | 'refused' | 'failed'
 
 export interface PlannerOptions {
   readonly renewMs: number
@@ -28,7 +28,7 @@ export interface PlannerOptions {
 
 /** Each is undefined if its side has not answered. */
 export interface Sight {
-  readonly wanted: Wanted | undefined
+  readonly wanted: DueCopies | undefined
   readonly listed: ReadonlyMap<string, Copy> | undefined
   readonly nowMs: number
 }
@@ -44,12 +44,12 @@ interface Tracked {
   isListed?: boolean
   missingSinceMs?: number | undefined
   differsSinceMs?: number | undefined
-  refused?: { readonly step: Step; readonly retryAtMs: number } | undefined
+  refused?: { readonly step: CopyStep; readonly retryAtMs: number } | undefined
   failedAtMs?: number | undefined
 }
 
 /** A round may end early. Then copies that are wrong or would lapse have had their turn. */
-const URGENCY: readonly Step['action'][] = ['remove', 'update', 'renew', 'add']
+const URGENCY: readonly CopyStep['action'][] = ['remove', 'update', 'renew', 'add']
 
 /** The state of a copy that must be written again, whatever its fingerprint says. */
 const OUTDATED = ''
@@ -71,7 +71,7 @@ export class Planner {
   }
 
   /** Returns the steps that are due, most urgent first. A step without an outcome is planned again. */
-  plan(sight: Sight): Step[] {
+  plan(sight: Sight): CopyStep[] {
     this.#track(sight)
     const steps = [...this.#tracked].flatMap(([id, tracked]) => {
       const copy = sight.wanted?.copies.get(id)
@@ -81,7 +81,7 @@ export class Planner {
       return !step || (isWaiting && sight.nowMs < refused.retryAtMs) ? [] : [step]
     })
     // A failure ends the writes of a round. A step that always fails must not block the others.
-    const failedAtMs = ({ copy }: Step) => this.#tracked.get(copy.id)?.failedAtMs
+    const failedAtMs = ({ copy }: CopyStep) => this.#tracked.get(copy.id)?.failedAtMs
     const urgent = URGENCY.flatMap((action) => steps.filter((step) => step.action === action))
     const failed = urgent.filter((step) => failedAtMs(step) !== undefined)
     return [
@@ -91,7 +91,7 @@ export class Planner {
   }
 
   /** Returns false if the target has only repeated a refusal, also for another state of the copy. */
-  record(step: Step, outcome: Outcome, nowMs: number): boolean {
+  record(step: CopyStep, outcome: StepOutcome, nowMs: number): boolean {
     const { id, state } = step.copy
     const tracked = this.#tracked.get(id)
     if (!tracked) return true
@@ -139,7 +139,7 @@ export class Planner {
     }
   }
 
-  #follow(tracked: Tracked, copy: Copy, { wanted, listed, nowMs }: Sight): Step | undefined {
+  #follow(tracked: Tracked, copy: Copy, { wanted, listed, nowMs }: Sight): CopyStep | undefined {
     tracked.copy = copy
     tracked.epoch = wanted?.epoch
     tracked.hasEnded = false
@@ -159,7 +159,7 @@ export class Planner {
   }
 
   /** Never writes old content: another mirror may still reach the source. */
-  #miss(tracked: Tracked, { wanted, listed, nowMs }: Sight): Step | undefined {
+  #miss(tracked: Tracked, { wanted, listed, nowMs }: Sight): CopyStep | undefined {
     const { id, service } = tracked.copy
     const isMissing = wanted !== undefined && !wanted.hides(service)
     if (isMissing) tracked.missingSinceMs ??= nowMs
@@ -176,6 +176,6 @@ export class Planner {
   }
 }
 
-function isSame(one: Step, other: Step): boolean {
+function isSame(one: CopyStep, other: CopyStep): boolean {
   return one.action === other.action && one.copy.state === other.copy.state
 }

@@ -6,18 +6,18 @@
 
 import type { Io } from '../context.ts'
 import { jsonLine, plainText } from '../io/output.ts'
-import type { Step } from './planner.ts'
-import type { Reading } from './side.ts'
+import type { CopyStep } from './planner.ts'
+import type { SideReading } from './side.ts'
 
 /** Keys of metadata may contain a time or an id, and then never repeat. */
 const NOTICES_MAX = 1_000
 
-export interface Failure {
-  readonly step: Step
+export interface StepFailure {
+  readonly step: CopyStep
   readonly reason: string
 }
 
-export class Report {
+export class MirrorLog {
   readonly #io: Pick<Io, 'out' | 'err'>
   readonly #json: boolean
   /** The conditions that hold now. */
@@ -31,7 +31,7 @@ export class Report {
     this.#json = json
   }
 
-  step({ action, copy: { service, id, status, renamed } }: Step, side: string): void {
+  step({ action, copy: { service, id, status, renamed } }: CopyStep, side: string): void {
     if (action === 'renew') return
     for (const [key, name] of action === 'remove' ? [] : (renamed ?? [])) {
       this.#once(`In ${side}, the key ${JSON.stringify(key)} of metadata becomes "${name}".`)
@@ -41,7 +41,7 @@ export class Report {
     this.#io.out(this.#json ? jsonLine({ side, action, service, id, status }) : line)
   }
 
-  refusal(step: Step, side: string, reason: string): void {
+  refusal(step: CopyStep, side: string, reason: string): void {
     this.#say('warn', `${side} refuses to ${wordsOf(step)}: ${reason}`)
   }
 
@@ -52,7 +52,7 @@ export class Report {
   }
 
   /** Names the services that a reading lacks, unless the previous one lacked them too. */
-  gaps(side: string, { unreadable, postponed }: Reading): void {
+  gaps(side: string, { unreadable, postponed }: SideReading): void {
     const before = this.#unreadable.get(side)
     this.#unreadable.set(side, new Set(unreadable?.keys()))
     for (const [service, reason] of unreadable ?? []) {
@@ -67,7 +67,7 @@ export class Report {
     }
   }
 
-  writes(side: string, failure: Failure | undefined): void {
+  writes(side: string, failure: StepFailure | undefined): void {
     const begin =
       failure && `Cannot write to ${side}, to ${wordsOf(failure.step)}. ${failure.reason}`
     this.#condition(`${side} accepts writes again.`, begin)
@@ -103,7 +103,7 @@ export class Report {
   }
 }
 
-function wordsOf({ action, copy }: Step): string {
+function wordsOf({ action, copy }: CopyStep): string {
   return `${action} "${copy.id}" of ${JSON.stringify(copy.service)}`
 }
 

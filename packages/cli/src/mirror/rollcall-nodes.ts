@@ -7,7 +7,7 @@
 import { API_BASE, DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import type { Endpoint } from './endpoint.ts'
-import { objectOf, textOf } from './side.ts'
+import { objectOf, stringIn } from './side.ts'
 
 export interface Nodes {
   readonly env: string
@@ -20,6 +20,6 @@ export async function readNodes(endpoint: Endpoint): Promise<Nodes> {
   // The service does not exist until a node has registered.
   if (answer.status !== 200 && answer.status !== 404) throw endpoint.unavailable(answer)
   const { env, instances } = objectOf(tryJson(answer.text))
-  const starts = [instances].flat().map((node) => textOf(objectOf(node)['registeredAt']))
-  return { env: textOf(env), starts: starts.sort().join() }
+  const starts = [instances].flat().map((node) => stringIn(objectOf(node)['registeredAt']))
+  return { env: stringIn(env), starts: starts.sort().join() }
 }

@@ -11,14 +11,14 @@ import type { KeyRule } from './metadata-keys.ts'
 /** The key in the metadata of a copy. Consul accepts no dot in it. */
 export const FINGERPRINT_KEY = 'rollcall-mirror'
 
-export interface Identity {
+export interface EntryId {
   readonly service: string
   readonly id: string
   /** Tells instances with one id apart; empty for Eureka. */
   readonly place: string
 }
 
-export interface Entry extends Identity {
+export interface SideEntry extends EntryId {
   /** In the words of the protocol. */
   readonly status: string
   readonly metadata: Readonly<Record<string, string>>
@@ -26,12 +26,12 @@ export interface Entry extends Identity {
   readonly fields: Readonly<Record<string, unknown>>
 }
 
-export interface Reading {
-  readonly entries: readonly Entry[]
+export interface SideReading {
+  readonly entries: readonly SideEntry[]
   /** Includes all entries that this mirror can have written. */
-  readonly writable: readonly Entry[]
+  readonly writable: readonly SideEntry[]
   /** Instances whose end the side has recorded. */
-  readonly ended: readonly Identity[]
+  readonly ended: readonly EntryId[]
   /** An instance has ended if a reading lacks it, and an earlier one of the same epoch had it. */
   readonly epoch?: number
   /** True if the absence of instances of this service means nothing. */
@@ -54,10 +54,10 @@ export interface Question {
 }
 
 /** What the mirror knows of a copy before a write. */
-export interface Known {
+export interface KnownCopy {
   readonly isNew: boolean
   /** The copy in the last reading of the side. */
-  readonly listed?: Entry | undefined
+  readonly listed?: SideEntry | undefined
 }
 
 /** Calls throw `unavailable` if the side cannot work now, and `invalid_argument` if it refuses. */
@@ -66,13 +66,13 @@ export interface Side {
   readonly keyRule: KeyRule
   /** The side knows an instance only by its address, so it cannot store the id of a copy. */
   readonly hasOnlyAddresses?: boolean
-  read(question: Question): Promise<Reading>
+  read(question: Question): Promise<SideReading>
   /** Creates or replaces a copy. */
-  put(copy: Entry, known: Known): Promise<void>
+  put(copy: SideEntry, known: KnownCopy): Promise<void>
   /** Returns false if the side does not know the copy. */
-  renew(copy: Entry): Promise<boolean>
+  renew(copy: SideEntry): Promise<boolean>
   /** Returns false if the side says that it does not know the copy. */
-  remove(copy: Entry, known: Known): Promise<boolean>
+  remove(copy: SideEntry, known: KnownCopy): Promise<boolean>
 }
 
 /** Returns the fields of a JSON object, and none for any other value. */
@@ -80,12 +80,12 @@ export function objectOf(value: unknown): Readonly<Record<string, unknown>> {
   return isObject(value) ? value : {}
 }
 
-export function textOf(value: unknown): string {
+export function stringIn(value: unknown): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : ''
 }
 
 /** Returns the pairs of a JSON object as texts. */
 export function metadataOf(value: unknown): Record<string, string> {
   const pairs = Object.entries(objectOf(value)).filter(([key]) => key !== '@class')
-  return Object.fromEntries(pairs.map(([key, text]) => [key, textOf(text)]))
+  return Object.fromEntries(pairs.map(([key, text]) => [key, stringIn(text)]))
 }

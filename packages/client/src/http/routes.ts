@@ -28,11 +28,11 @@ type Part<Name extends string, T> = [keyof T] extends [never]
     : Record<Name, Loose<T>>
 
 /** @internal */
-export type Target<L extends Line> = Part<'params', Record<keyof ParamsOf<L>, ParamValue>> &
+export type UrlParts<L extends Line> = Part<'params', Record<keyof ParamsOf<L>, ParamValue>> &
   Part<'query', QueryOf<L>>
 
 /** @internal */
-export type RequestTo<L extends Line> = Target<L> &
+export type RequestTo<L extends Line> = UrlParts<L> &
   Omit<Call, 'method' | 'path' | 'body'> &
   (RouteAt<L> extends { body: infer Body }
     ? Body extends Media
@@ -53,7 +53,7 @@ interface Untyped {
  *
  * @internal
  */
-export function pathTo<L extends Line>(line: L, target: NoInfer<Target<L>>): string {
+export function pathTo<L extends Line>(line: L, target: NoInfer<UrlParts<L>>): string {
   const { params = {}, query = {} } = target as Untyped
   const path = line
     .slice(line.indexOf('/'))

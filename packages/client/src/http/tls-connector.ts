@@ -10,9 +10,9 @@ import { readFileSync, statSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { checkServerIdentity, createSecureContext, type ConnectionOptions } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
+import { buildConnector } from 'undici'
 import { decodePem, invalidArgument, type RegistryError } from '@rollcall/protocol'
 import { isError, type Clock, type Logger } from '@rollcall/runtime'
-import { buildConnector } from 'undici'
 import { isRegistryError } from './problems.ts'
 import { TLS_OPTIONS, type TlsOptions } from './tls-options.ts'
 
@@ -107,7 +107,7 @@ export function readPems(tls: TlsOptions): Texts {
     const given = tls[field]
     if (given === undefined) continue
     const isPath = typeof given === 'string' && !given.includes('-----BEGIN')
-    texts[field] = textOf(isPath ? readFile(given, field) : given, field)
+    texts[field] = pemText(isPath ? readFile(given, field) : given, field)
   }
   return texts
 }
@@ -127,7 +127,7 @@ function readFile(path: string, field: Field): Uint8Array {
 }
 
 /** PowerShell writes UTF-16, and YAML indents. OpenSSL reads neither. */
-function textOf(content: string | Uint8Array, field: Field): string {
+function pemText(content: string | Uint8Array, field: Field): string {
   const text = typeof content === 'string' ? content : decodePem(content, `The ${NOUNS[field]}`)
   return text.replaceAll(/^[ \t]+/gm, '')
 }

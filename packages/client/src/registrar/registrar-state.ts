@@ -40,7 +40,7 @@ export interface Uncancelled extends InstanceAt {
 }
 
 /** A registration and its state. Only `RegistrarState` modifies it. */
-export interface Entry {
+export interface Tracked {
   readonly key: string
   registration: Registration
   session: number
@@ -56,15 +56,15 @@ export interface Entry {
 }
 
 export class RegistrarState {
-  readonly #entries = new Map<string, Entry>()
-  readonly #pending = new Set<Entry>()
+  readonly #entries = new Map<string, Tracked>()
+  readonly #pending = new Set<Tracked>()
   #session: number
 
   constructor(session: number) {
     this.#session = session
   }
 
-  get pending(): ReadonlySet<Entry> {
+  get pending(): ReadonlySet<Tracked> {
     return this.#pending
   }
 
@@ -73,17 +73,17 @@ export class RegistrarState {
     return attempted.map((entry) => ({ ...this.at(entry), session: entry.session }))
   }
 
-  get(at: InstanceAt): Entry | undefined {
-    return this.#entries.get(keyOf(at))
+  get(at: InstanceAt): Tracked | undefined {
+    return this.#entries.get(instanceKey(at))
   }
 
-  isPending(entry: Entry): boolean {
+  isPending(entry: Tracked): boolean {
     return this.#pending.has(entry)
   }
 
   /** Plans a register. Returns false if nothing has changed. */
   put(registration: Registration): boolean {
-    const key = keyOf(registration)
+    const key = instanceKey(registration)
     const known = this.#entries.get(key)
     if (!known) {
       this.#add(key, registration)
@@ -100,7 +100,7 @@ export class RegistrarState {
 
   /** Plans a cancel. Returns false if nothing has changed. */
   remove(at: InstanceAt): boolean {
-    const entry = this.#entries.get(keyOf(at))
+    const entry = this.#entries.get(instanceKey(at))
     if (!entry || entry.task === 'cancel') return false
     if (!entry.attempted) {
       this.drop(entry)
@@ -112,13 +112,13 @@ export class RegistrarState {
   }
 
   /** Plans the cancel of every instance that a server may have, and drops the others. */
-  removeAll(): readonly Entry[] {
+  removeAll(): readonly Tracked[] {
     for (const { registration } of this.#entries.values()) this.remove(registration)
     return [...this.#pending]
   }
 
   /** Returns the entries that are due for this task. */
-  due(task: 'register' | 'cancel', nowMs: number): readonly Entry[] {
+  due(task: 'register' | 'cancel', nowMs: number): readonly Tracked[] {
     return [...this.#pending].filter((entry) => entry.task === task && entry.notBeforeMs <= nowMs)
   }
 
@@ -132,24 +132,24 @@ export class RegistrarState {
   /**
    * Uses the env and zone of the first response, because the defaults of another node may differ.
    */
-  at({ registration, confirmed }: Entry): InstanceAt {
+  at({ registration, confirmed }: Tracked): InstanceAt {
     const at = confirmed ?? registration
     return { service: at.service, id: at.id, ...defined(at) }
   }
 
   /** Call this before a register is sent. */
-  registering(entry: Entry): void {
+  registering(entry: Tracked): void {
     entry.attempted = true
   }
 
   /** Call this when `sent` is confirmed. Content that was put later stays pending. */
-  registered(entry: Entry, sent: Registration, instance: Instance): void {
+  registered(entry: Tracked, sent: Registration, instance: Instance): void {
     entry.confirmed = instance
     if (entry.task === 'register' && entry.registration === sent) this.#plan(entry, 'none')
   }
 
   /** Takes a greater session if the first register was superseded, once. Returns whether it did. `spread` is from 0 to 1. */
-  raiseSession(entry: Entry, { details }: RegistryError, spread = 0): boolean {
+  raiseSession(entry: Tracked, { details }: RegistryError, spread = 0): boolean {
     const { session } = details
     if (entry.confirmed || entry.sessionRaised || typeof session !== 'number') return false
     entry.sessionRaised = true
@@ -158,27 +158,27 @@ export class RegistrarState {
   }
 
   /** Call this before a cancel is sent. A later register then needs a greater session. */
-  cancelling(entry: Entry): void {
+  cancelling(entry: Tracked): void {
     entry.cancelSent = true
     this.#session = Math.max(this.#session, entry.session + 1)
   }
 
   /** Call this after a cancel. Keeps an entry that was put again meanwhile. */
-  cancelled(entry: Entry): void {
+  cancelled(entry: Tracked): void {
     if (entry.task === 'cancel') this.drop(entry)
   }
 
   /** Call this if a renewal did not find the instance. Registers it again in the same session. */
-  missing(entry: Entry): void {
+  missing(entry: Tracked): void {
     if (entry.task === 'none') this.#plan(entry, 'register')
   }
 
   /** Delays the next attempt until `untilMs`, monotonic. */
-  postpone(entry: Entry, untilMs: number): void {
+  postpone(entry: Tracked, untilMs: number): void {
     entry.notBeforeMs = untilMs
   }
 
-  drop(entry: Entry): void {
+  drop(entry: Tracked): void {
     if (this.#entries.get(entry.key) === entry) this.#entries.delete(entry.key)
     this.#pending.delete(entry)
   }
@@ -201,7 +201,7 @@ export class RegistrarState {
   }
 
   #add(key: string, registration: Registration): void {
-    const entry: Entry = {
+    const entry: Tracked = {
       key,
       registration,
       session: this.#session,
@@ -216,14 +216,14 @@ export class RegistrarState {
     this.#pending.add(entry)
   }
 
-  #revive(entry: Entry): void {
+  #revive(entry: Tracked): void {
     entry.session = Math.max(this.#session, entry.session + 1)
     entry.confirmed = undefined
     entry.cancelSent = false
     entry.sessionRaised = false
   }
 
-  #plan(entry: Entry, task: Entry['task']): void {
+  #plan(entry: Tracked, task: Tracked['task']): void {
     entry.task = task
     if (task === 'none') this.#pending.delete(entry)
     else this.#pending.add(entry)
@@ -232,14 +232,14 @@ export class RegistrarState {
 
 /** An item of a renewal request, with its entry. */
 export interface Renewable {
-  readonly entry: Entry
+  readonly entry: Tracked
   readonly item: HeartbeatItem & InstanceRef
 }
 
-export function keyOf({ service, id, env, zone }: InstanceAt): string {
+export function instanceKey({ service, id, env, zone }: InstanceAt): string {
   return JSON.stringify([service, id, env ?? null, zone ?? null])
 }
 
-function itemOf({ session }: Entry, { service, id, env, zone, contentVersion }: Instance) {
+function itemOf({ session }: Tracked, { service, id, env, zone, contentVersion }: Instance) {
   return { service, id, env, zone, session, content: contentVersion }
 }

@@ -37,8 +37,8 @@ import { resultsIn, supersededBy } from './registrar-calls.ts'
 import { checkRegistrarOptions, type RegistrarOptions } from './registrar-options.ts'
 import {
   RegistrarState,
-  keyOf,
-  type Entry,
+  instanceKey,
+  type Tracked,
   type Registration,
   type Renewable,
   type Uncancelled,
@@ -78,7 +78,7 @@ export class Registrar implements Actor {
   readonly #failureLog: Logger
   readonly #options: RegistrarOptions
   readonly #state: RegistrarState
-  readonly #settling = new Settling<Entry>()
+  readonly #settling = new Settling<Tracked>()
   readonly #bell = new Bell()
   readonly #backoff: Backoff
   #renewAtMs = Infinity
@@ -219,13 +219,13 @@ export class Registrar implements Actor {
 
   #renewed(batch: readonly Renewable[], { missing, superseded }: HeartbeatsAnswer): void {
     if (missing.length + superseded.length === 0) return
-    const entries = new Map(batch.map(({ entry, item }) => [keyOf(item), entry]))
+    const entries = new Map(batch.map(({ entry, item }) => [instanceKey(item), entry]))
     for (const ref of missing) {
-      const entry = entries.get(keyOf(ref))
+      const entry = entries.get(instanceKey(ref))
       if (entry) this.#state.missing(entry)
     }
     for (const ref of superseded) {
-      const entry = entries.get(keyOf(ref))
+      const entry = entries.get(instanceKey(ref))
       if (entry) this.#lose(entry, supersededBy(ref))
     }
   }
@@ -237,15 +237,15 @@ export class Registrar implements Actor {
     this.#renewAtMs = Math.min(this.#renewAtMs, sinceMs + (ttlMs / 3) * jitter)
   }
 
-  #isToRegister(entry: Entry): boolean {
+  #isToRegister(entry: Tracked): boolean {
     return entry.task === 'register' && this.#state.isPending(entry)
   }
 
   /** Registers entries in one request. Returns those that have to be sent one by one. */
   async #registerBatch(
-    entries: readonly Entry[],
+    entries: readonly Tracked[],
     mayContinue: () => boolean,
-  ): Promise<readonly Entry[]> {
+  ): Promise<readonly Tracked[]> {
     const startedMs = this.#clock.monotonicMs()
     const batch = entries.map((entry) => ({ entry, sent: entry.registration }))
     const items = entries.map((entry): RegistrationItem => {
@@ -275,7 +275,7 @@ export class Registrar implements Actor {
   }
 
   /** Registers one entry. Returns whether to continue with others. */
-  async #register(entry: Entry): Promise<boolean> {
+  async #register(entry: Tracked): Promise<boolean> {
     if (!this.#isToRegister(entry)) return true
     const sent = entry.registration
     const startedMs = this.#clock.monotonicMs()
@@ -292,7 +292,7 @@ export class Registrar implements Actor {
   }
 
   #registered(
-    entry: Entry,
+    entry: Tracked,
     sent: Registration,
     { instance, startedMs }: { readonly instance: Instance; readonly startedMs: number },
   ): void {
@@ -302,7 +302,7 @@ export class Registrar implements Actor {
   }
 
   /** Returns whether to continue with other entries, or `again` to repeat this one at once. */
-  #registerFailed(entry: Entry, sent: Registration, error: RegistryError): boolean | 'again' {
+  #registerFailed(entry: Tracked, sent: Registration, error: RegistryError): boolean | 'again' {
     // A new instance without room is refused. One that has lapsed waits until it gets a place again.
     const lacksRoom = error.code === 'engine_full' || error.details['what'] === 'instances'
     if (lacksRoom ? entry.confirmed : mayPass(error)) return this.#retry(error, entry)
@@ -321,7 +321,7 @@ export class Registrar implements Actor {
   }
 
   /** Cancels one entry. Returns whether to continue with others. */
-  async #cancel(entry: Entry): Promise<boolean> {
+  async #cancel(entry: Tracked): Promise<boolean> {
     if (entry.task !== 'cancel') return true
     this.#state.cancelling(entry)
     const { session } = entry
@@ -347,7 +347,7 @@ export class Registrar implements Actor {
   }
 
   /** Schedules a retry: of all requests if no server answered, else only of the failed one. */
-  #retry(error: RegistryError, entry?: Entry): boolean {
+  #retry(error: RegistryError, entry?: Tracked): boolean {
     const nowMs = this.#clock.monotonicMs()
     if (worthAnotherServer(error)) {
       // Concurrent failures count as one.
@@ -367,7 +367,7 @@ export class Registrar implements Actor {
     return true
   }
 
-  #lose(entry: Entry, error: RegistryError): void {
+  #lose(entry: Tracked, error: RegistryError): void {
     const wanted = entry.task !== 'cancel'
     this.#state.drop(entry)
     if (wanted) this.#options.onLost?.(entry.registration, error)

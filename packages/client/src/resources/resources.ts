@@ -23,7 +23,7 @@ import { deletion, unlessAbsent, type Deleted } from '../catalog/catalog-calls.t
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
 import { everyItem } from '../http/pages.ts'
-import type { AnswerTo, Target } from '../http/routes.ts'
+import type { AnswerTo, UrlParts } from '../http/routes.ts'
 
 export interface ResourcePlace {
   readonly type: string
@@ -199,11 +199,16 @@ export class Resources {
   }
 }
 
-function placeOf({ type, ns, template }: ResourcePlace): Target<'POST /resources/{type}'> {
+function placeOf({ type, ns, template }: ResourcePlace): UrlParts<'POST /resources/{type}'> {
   return { params: { type }, query: { ns, template: flagOf(template) } }
 }
 
-function targetOf({ type, id, ns, template }: ResourceAt): Target<'DELETE /resources/{type}/{id}'> {
+function targetOf({
+  type,
+  id,
+  ns,
+  template,
+}: ResourceAt): UrlParts<'DELETE /resources/{type}/{id}'> {
   return { params: { type, id }, query: { ns, template: flagOf(template) } }
 }
 

@@ -16,7 +16,7 @@ import type { RollcallClient } from '../client.ts'
 import { defined, type InstanceAt, type Where } from '../http/paths.ts'
 import { mayPass } from '../http/problems.ts'
 import { factsOf, outcomeOf, supersededBy } from '../registrar/registrar-calls.ts'
-import { keyOf, type Body, type Registration } from '../registrar/registrar-state.ts'
+import { instanceKey, type Body, type Registration } from '../registrar/registrar-state.ts'
 import type { Registrar } from '../registrar/registrar.ts'
 import { withMachine } from './defaults.ts'
 
@@ -220,7 +220,7 @@ export class IdClaim {
     this.#leavePlace()
     this.#id = id
     this.#confirmed = undefined
-    this.#parts.places.set(keyOf(this.#at()), this)
+    this.#parts.places.set(instanceKey(this.#at()), this)
     this.#enter('taken')
     this.#send()
   }
@@ -244,7 +244,7 @@ export class IdClaim {
 
   #leavePlace(): boolean {
     const { places } = this.#parts
-    const key = keyOf(this.#at())
+    const key = instanceKey(this.#at())
     return places.get(key) === this && places.delete(key)
   }
 

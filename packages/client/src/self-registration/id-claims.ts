@@ -7,8 +7,8 @@
 import type { Actor, Clock, Logger, Random } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'
+import { instanceKey, SESSION_SPREAD_MS, type Uncancelled } from '../registrar/registrar-state.ts'
 import { Registrar } from '../registrar/registrar.ts'
-import { keyOf, SESSION_SPREAD_MS, type Uncancelled } from '../registrar/registrar-state.ts'
 import { IdClaim, type IdClaimOptions } from './id-claim.ts'
 
 export interface IdClaimsOptions {
@@ -35,10 +35,10 @@ export class IdClaims implements Actor {
       log,
       session: clock.wallMs() - Math.floor(random() * SESSION_SPREAD_MS),
       onRegistered: (registration, instance) => {
-        this.#places.get(keyOf(registration))?.registered(registration, instance)
+        this.#places.get(instanceKey(registration))?.registered(registration, instance)
       },
       onLost: (registration, error) => {
-        this.#places.get(keyOf(registration))?.lost(registration, error)
+        this.#places.get(instanceKey(registration))?.lost(registration, error)
       },
     })
   }
@@ -56,7 +56,7 @@ export class IdClaims implements Actor {
 
   /** Returns the claim of this process that has an instance. */
   at(place: InstanceAt): IdClaim | undefined {
-    return this.#places.get(keyOf(place))
+    return this.#places.get(instanceKey(place))
   }
 
   /** Resolves when all content so far is confirmed or refused. */

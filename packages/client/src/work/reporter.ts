@@ -111,7 +111,7 @@ export class Reporter {
     const nowMs = this.#parts.clock.monotonicMs()
     const { sent, due } = this.#failuresAtMs
     const soonest = Math.max(nowMs + COLLECT_FAILURES_MS, sent + FAILURES_EVERY_MS)
-    const isTold = textOf(this.#failures()) === this.#told.failures
+    const isTold = failuresText(this.#failures()) === this.#told.failures
     this.#failuresAtMs.due = isTold ? Infinity : Math.min(due, soonest)
     return this.#failuresAtMs.due - nowMs
   }
@@ -148,7 +148,7 @@ export class Reporter {
     const report = { sequence: this.#sequence, generation, stopping, ...leaving, ...failures }
     try {
       await client.groups.report(joined, report, { signal })
-      this.#told.failures = textOf(failures)
+      this.#told.failures = failuresText(failures)
     } catch (error) {
       if (!hasCode(error, 'route_not_found')) throw error
       // Nodes of 0.2.0 release only whole generations, and that deletes an earlier report.
@@ -168,6 +168,6 @@ type Failures = Required<Pick<ReportBody, 'failing' | 'failures'>>
 
 const UNKNOWN = '?'
 
-function textOf(failures: Failures): string {
+function failuresText(failures: Failures): string {
   return failures.failing === 0 ? '' : JSON.stringify(failures)
 }

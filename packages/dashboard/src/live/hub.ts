@@ -40,14 +40,14 @@ export function serve(port: MessagePort): void {
   port.start()
 }
 
-export function keyOf({ env, service }: Pick<ServiceRoll, 'env' | 'service'>): string {
+export function serviceKey({ env, service }: Pick<ServiceRoll, 'env' | 'service'>): string {
   return `${env} ${service}`
 }
 
 export function merge(known: Map<string, ServiceRoll>, changed: readonly ServiceRoll[]): void {
   for (const roll of changed) {
-    if (roll.groups.length > 0) known.set(keyOf(roll), roll)
-    else known.delete(keyOf(roll))
+    if (roll.groups.length > 0) known.set(serviceKey(roll), roll)
+    else known.delete(serviceKey(roll))
   }
 }
 

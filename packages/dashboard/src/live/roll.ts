@@ -5,16 +5,16 @@
  */
 
 import type { CatalogPart, KeyChange, NodeStatus, ServiceRoll } from '@rollcall/protocol'
-import { keyOf, merge, serve, type Access, type HubEvent } from './hub.ts'
-import { readIdentity, useMay } from './identity.ts'
 import { CREDENTIALS, currentToken, NODE } from './connection.ts'
+import { serviceKey, merge, serve, type Access, type HubEvent } from './hub.ts'
+import { readIdentity, useMay } from './identity.ts'
 import { readSignIn } from './sign-in.ts'
 import { Store } from './store.ts'
 
 const KEY_CHANGES_MAX = 1_000
 const CHECK_LOGIN_EVERY_MS = 1_000
 
-/** The services by `keyOf`. Undefined before the first list. */
+/** The services by `serviceKey`. Undefined before the first list. */
 export const roll = new Store<ReadonlyMap<string, ServiceRoll> | undefined>(undefined)
 export const status = new Store<NodeStatus | undefined>(undefined)
 export const trouble = new Store<
@@ -47,7 +47,7 @@ export function useTotal(of: 'keys' | 'leases' | 'sessions'): number | undefined
 }
 
 export function useRollOf(key: Pick<ServiceRoll, 'env' | 'service'>): ServiceRoll | undefined {
-  return roll.useOnly((all) => all?.get(keyOf(key)))
+  return roll.useOnly((all) => all?.get(serviceKey(key)))
 }
 
 export async function followNode(): Promise<void> {

@@ -99,7 +99,7 @@ export function textsOfService(roll: ServiceRoll): Texts {
   ]
 }
 
-export function stateOf({ status, heldSince, unreachableSince }: Instance): RollState {
+export function rollStateOf({ status, heldSince, unreachableSince }: Instance): RollState {
   return unreachableSince ? 'unreachable' : heldSince ? 'held' : status
 }
 
@@ -111,7 +111,7 @@ export function withOverdue(instance: Instance, roll: ServiceRoll | undefined): 
 }
 
 export function shownStateOf(instance: ShownInstance): ShownState {
-  const state = stateOf(instance)
+  const state = rollStateOf(instance)
   if (instance.overdue && !FAILING.includes(state)) return 'overdue'
   const warns = instance.checkStates?.some(({ status }) => status === 'warning')
   return state === 'up' && warns ? 'warning' : state

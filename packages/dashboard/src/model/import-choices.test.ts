@@ -1,6 +1,6 @@
-import { checkImportOptions, readRows } from '@rollcall/inventory'
 import { expect, test } from 'vitest'
-import { inWordsOfPage, linesOf, omitting, optionsOf } from './import-choices.ts'
+import { checkImportOptions, readRows } from '@rollcall/inventory'
+import { inWordsOfPage, planLines, omitting, optionsOf } from './import-choices.ts'
 
 test('every combination of choices is a valid request, and a removal stays in its namespace', () => {
   for (let bits = 0; bits < 8; bits += 1) {
@@ -13,7 +13,7 @@ test('every combination of choices is a valid request, and a removal stays in it
 
 test('a preview has problems and removals first, and both values of a change', () => {
   const at = { ns: 'pool', id: 'i' }
-  const lines = linesOf({
+  const lines = planLines({
     type: 'machine',
     adds: [{ ...at, row: 2, name: 'a', properties: { hostname: 'a', u: '07' } }],
     updates: [{ ...at, row: 3, name: 'b', changes: { ip: { from: '', to: null } } }],

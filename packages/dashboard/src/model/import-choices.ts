@@ -16,11 +16,11 @@ export interface Choices {
 }
 
 export const KINDS = ['problem', 'incomplete', 'remove', 'move', 'change', 'add'] as const
-export type Kind = (typeof KINDS)[number]
+export type ChangeKind = (typeof KINDS)[number]
 
-export interface Line {
+export interface PlanLine {
   readonly index: number
-  readonly kind: Kind
+  readonly kind: ChangeKind
   readonly rows: readonly number[]
   readonly name: string
   readonly ns: string
@@ -72,9 +72,9 @@ export function optionsOf(
 }
 
 /** What needs attention comes first. */
-export function linesOf(plan: Omit<ImportPlan, 'work'>): Line[] {
+export function planLines(plan: Omit<ImportPlan, 'work'>): PlanLine[] {
   const shown = (value: string | null): string => (value === null ? 'none' : `“${value}”`)
-  const lines: Omit<Line, 'index'>[] = [
+  const lines: Omit<PlanLine, 'index'>[] = [
     ...plan.problems.map(({ rows, message }) => ({
       kind: 'problem' as const,
       rows,

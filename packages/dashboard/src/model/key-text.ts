@@ -18,7 +18,7 @@ export function foldersAbove(key: string): { readonly name: string; readonly pat
 }
 
 /** Returns undefined unless the bytes are UTF-8. */
-export function textOf(bytes: Uint8Array): string | undefined {
+export function editableText(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes)
   } catch {

@@ -29,7 +29,7 @@ export interface PropertyField {
 
 export type Pair = readonly [name: string, value: string]
 
-export interface Draft {
+export interface ResourceDraft {
   /** The values of the fields, by name. */
   readonly values: ReadonlyMap<string, string>
   readonly pairs: readonly Pair[]
@@ -85,7 +85,7 @@ function textsOf(list: unknown): string[] | undefined {
   return Array.isArray(list) ? list.filter((one) => one !== null).map(String) : undefined
 }
 
-export function draftOf(properties: Properties, fields: readonly PropertyField[]): Draft {
+export function draftOf(properties: Properties, fields: readonly PropertyField[]): ResourceDraft {
   const all = Object.entries(properties)
   const pairs = all.filter(([name]) => !fields.some((field) => field.name === name))
   return { values: new Map(all), pairs }
@@ -93,7 +93,7 @@ export function draftOf(properties: Properties, fields: readonly PropertyField[]
 
 /** An empty field is no property, unless it was empty `before`. Throws for a name that is missing or repeated. */
 export function propertiesOf(
-  { values, pairs }: Draft,
+  { values, pairs }: ResourceDraft,
   fields: readonly PropertyField[],
   before: Properties = {},
 ): Properties {

@@ -92,8 +92,8 @@ export function ruleForm(draft: RuleDraft): { fields: FormField[]; rule: Sentine
       }
       const key = `${path} ${field.label}`
       const hasOtherUnit = isThreshold && grade !== (stored['grade'] ?? 0)
-      const text = typed[key] ?? textOf(field, hasOtherUnit ? undefined : stored[name])
-      if (key in typed) edited[name] = valueOf(field, text)
+      const text = typed[key] ?? inputText(field, hasOtherUnit ? undefined : stored[name])
+      if (key in typed) edited[name] = storedValue(field, text)
       if (key in typed && kind === 'authority' && name === 'limitApp') edited[name] = unspaced(text)
       fields.push({ ...field, path, key, text })
     }
@@ -173,13 +173,13 @@ function isEditable(name: string, { type, isRare }: SentinelField): boolean {
   return name !== 'id' && type !== 'list' && !(type === 'text' && isRare)
 }
 
-function textOf(field: SentinelField & Partial<FormField>, stored: unknown): string {
+function inputText(field: SentinelField & Partial<FormField>, stored: unknown): string {
   const value = (stored ?? field.default) as SentinelField['default']
   if (value === undefined || (field.default === NO_LIMIT && Number(value) < 0)) return ''
   return String(field.isShare ? percent(Number(value)) : value)
 }
 
-function valueOf({ type, isShare }: Partial<FormField>, text: string): unknown {
+function storedValue({ type, isShare }: Partial<FormField>, text: string): unknown {
   if (text === '') return undefined
   if (type === 'text') return text
   if (type === 'boolean') return text === 'true'

@@ -24,7 +24,7 @@ export function cellOf(value: string): string {
 }
 
 /** Undoes `cellOf`. An empty cell has no value. */
-export function valueOf(cell: string): string | undefined {
+export function cellValue(cell: string): string | undefined {
   if (cell === '') return undefined
   if (cell[0] === "'") return NEEDS_GUARD.test(cell) ? cell.slice(1) : cell
   const text = cell[0] === '=' ? TEXT_FORMULA.exec(cell)?.[1] : undefined

@@ -25,7 +25,7 @@ export interface Column {
 }
 
 /** `id`, `ns`, the header of a property as `headerOf` writes it, or `''` for a dropped column. */
-export type Target = string
+export type ColumnTarget = string
 
 const PREFIX = 'properties.'
 const RESERVED: readonly string[] = ['_id', '__proto__']
@@ -46,7 +46,7 @@ export function folded(header: string): string {
 }
 
 /** Returns one target for each column. Throws `invalid_argument` for a map that does not fit. */
-export function targetsOf(columns: readonly Column[], options: ColumnOptions): Target[] {
+export function targetsOf(columns: readonly Column[], options: ColumnOptions): ColumnTarget[] {
   const mapped = mappedColumns(columns, options)
   const headers = new Set(columns.map(({ header }) => header))
   // The "ID" of another system is a property. Only a file with namespaces has our ids.
@@ -90,14 +90,14 @@ function mappedColumns(columns: readonly Column[], options: ColumnOptions): Map<
   return mapped
 }
 
-export function propertiesAmong(targets: readonly Target[]): string[] {
+export function propertiesAmong(targets: readonly ColumnTarget[]): string[] {
   return [...new Set(targets)].filter((target) => !/^(?:id|ns|)$/.test(target)).map(propertyOf)
 }
 
 /** `values` has one entry for each target; undefined is absent. */
-export function rowOf(
+export function rowFromCells(
   number: number,
-  targets: readonly Target[],
+  targets: readonly ColumnTarget[],
   values: readonly (string | undefined)[],
 ): Row {
   const properties: Record<string, string> = {}

@@ -10,13 +10,13 @@ import {
   headerOf,
   propertiesAmong,
   rowFault,
-  rowOf,
+  rowFromCells,
   targetsOf,
   type Column,
   type ColumnOptions,
 } from './columns.ts'
 
-export interface Item {
+export interface NumberedItem {
   readonly number: number
   readonly value: unknown
 }
@@ -64,11 +64,14 @@ export function readList(document: unknown, options: ColumnOptions): Omit<Rows, 
   return { ...read, notes: [...read.notes, note] }
 }
 
-export function numbered(list: readonly unknown[]): Item[] {
+export function numbered(list: readonly unknown[]): NumberedItem[] {
   return list.map((value, at) => ({ number: at + 1, value }))
 }
 
-export function readObjects(items: readonly Item[], options: ColumnOptions): Omit<Rows, 'format'> {
+export function readObjects(
+  items: readonly NumberedItem[],
+  options: ColumnOptions,
+): Omit<Rows, 'format'> {
   const skipped = new Set<string>()
   const flats = items.map((item) => flatOf(item, skipped, options))
   const columns = new Map<string, Column>()
@@ -85,7 +88,7 @@ export function readObjects(items: readonly Item[], options: ColumnOptions): Omi
       if (seen.has(target)) throw rowFault(options, number, `it has two values for "${target}"`)
       seen.add(target)
     })
-    return rowOf(number, own, values)
+    return rowFromCells(number, own, values)
   })
   const names = [...skipped].slice(0, 10).map((field) => `"${field}"`)
   const notes =
@@ -93,7 +96,11 @@ export function readObjects(items: readonly Item[], options: ColumnOptions): Omi
   return { columns: propertiesAmong(targets), rows, notes }
 }
 
-function flatOf({ number, value }: Item, skipped: Set<string>, options: ColumnOptions): Flat {
+function flatOf(
+  { number, value }: NumberedItem,
+  skipped: Set<string>,
+  options: ColumnOptions,
+): Flat {
   if (!isObject(value)) {
     throw rowFault(options, number, 'a resource must be an object, such as {"hostname": "web-1"}')
   }

@@ -6,14 +6,14 @@
 
 import { countText, invalidArgument } from '@rollcall/protocol'
 import type { Rows } from '../row.ts'
-import { splitCells, valueOf } from './cells.ts'
+import { splitCells, cellValue } from './cells.ts'
 import {
   propertiesAmong,
   rowFault,
-  rowOf,
+  rowFromCells,
   targetsOf,
   type ColumnOptions,
-  type Target,
+  type ColumnTarget,
 } from './columns.ts'
 import {
   delimiterText,
@@ -80,7 +80,9 @@ export function readTable(whole: string, options: TableOptions): Rows {
   return {
     format: delimiter === '\t' ? 'tsv' : 'csv',
     columns: propertiesAmong(targets),
-    rows: table.body.map(({ number, cells }) => rowOf(number, targets, cells.map(valueOf))),
+    rows: table.body.map(({ number, cells }) =>
+      rowFromCells(number, targets, cells.map(cellValue)),
+    ),
     notes: notes.filter((note) => typeof note === 'string'),
   }
 }
@@ -115,10 +117,10 @@ function checkWidths({ header, body, delimiter }: Table, options: TableOptions):
   throw rowFault(options, odd.number, problem)
 }
 
-function tableTargets({ header, body }: Table, options: TableOptions): Target[] {
+function tableTargets({ header, body }: Table, options: TableOptions): ColumnTarget[] {
   const isExact = isExport(header)
   const columns = header.cells.map((cell, at) => {
-    const text = valueOf(cell) ?? ''
+    const text = cellValue(cell) ?? ''
     return { header: isExact ? text : text.trim(), position: `#${at + 1}`, isExact }
   })
   const targets = targetsOf(columns, options)

@@ -5,7 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { ImportClient, ImportOptions, ImportPlan, Step } from './plan.ts'
+import type { ImportClient, ImportOptions, ImportPlan, ImportStep } from './plan.ts'
 import { refusalOf } from './problems.ts'
 
 export interface ImportResult {
@@ -57,7 +57,7 @@ export async function applyImport(
   return { ids: [...ids.values()].flatMap((id) => id ?? []), revision }
 }
 
-function withRow(error: unknown, batch: readonly Step[]): unknown {
+function withRow(error: unknown, batch: readonly ImportStep[]): unknown {
   if (!(error instanceof RegistryError) || error.code !== 'revision_conflict') return error
   const { key: id } = error.details
   const step = batch.find(({ operation: one }) =>

@@ -6,8 +6,8 @@
  */
 
 import { LIMITS } from '@rollcall/protocol'
-import type { Step } from './plan.ts'
-import { valueOf } from './properties.ts'
+import type { ImportStep } from './plan.ts'
+import { propertyOf } from './properties.ts'
 
 /** Half of what a request and a commit may have. */
 const BATCH_MAX_BYTES = 512 * 1_024
@@ -19,11 +19,14 @@ const BATCH_MAX_NAMESPACES = 80
 const BATCH_MAX_STEPS = LIMITS.resourcesPerRequestMax - 1
 const NOT_ASCII = /[\u0080-\uFFFF]/g
 
-type Unit = [Step, ...Step[]]
+type Unit = [ImportStep, ...ImportStep[]]
 
-export function batchesOf(steps: readonly Step[], primaryKey: string | undefined): Step[][] {
-  const batches: Step[][] = []
-  let batch: Step[] = []
+export function batchesOf(
+  steps: readonly ImportStep[],
+  primaryKey: string | undefined,
+): ImportStep[][] {
+  const batches: ImportStep[][] = []
+  let batch: ImportStep[] = []
   let bytes = 0
   let namespaces = new Set<string>()
   for (const unit of unitsOf(steps, primaryKey).sort(compareUnits)) {
@@ -49,9 +52,9 @@ export function batchesOf(steps: readonly Step[], primaryKey: string | undefined
 }
 
 /** Joins the steps of one row, and each add with the delete that frees its id or primary key. */
-export function unitsOf(steps: readonly Step[], primaryKey: string | undefined): Unit[] {
-  const units = new Map<Step, Unit>(steps.map((step) => [step, [step]]))
-  const join = (one: Step, other: Step | undefined): void => {
+export function unitsOf(steps: readonly ImportStep[], primaryKey: string | undefined): Unit[] {
+  const units = new Map<ImportStep, Unit>(steps.map((step) => [step, [step]]))
+  const join = (one: ImportStep, other: ImportStep | undefined): void => {
     const [left, right] = [units.get(one), other && units.get(other)]
     if (!left || !right || left === right) return
     const [small, large] = left.length < right.length ? [left, right] : [right, left]
@@ -60,7 +63,7 @@ export function unitsOf(steps: readonly Step[], primaryKey: string | undefined):
       units.set(step, large)
     }
   }
-  const freed = new Map<string, Step>()
+  const freed = new Map<string, ImportStep>()
   for (const step of steps) {
     if (!('delete' in step.operation)) continue
     for (const slot of slotsOf(step, step.operation.delete.id, primaryKey)) freed.set(slot, step)
@@ -73,13 +76,17 @@ export function unitsOf(steps: readonly Step[], primaryKey: string | undefined):
   return [...new Set(units.values())]
 }
 
-export function deletesFirst(steps: readonly Step[]): Step[] {
-  const isDelete = ({ operation }: Step): boolean => 'delete' in operation
+export function deletesFirst(steps: readonly ImportStep[]): ImportStep[] {
+  const isDelete = ({ operation }: ImportStep): boolean => 'delete' in operation
   return [...steps.filter(isDelete), ...steps.filter((step) => !isDelete(step))]
 }
 
-function slotsOf(step: Step, id: string | undefined, primaryKey: string | undefined): string[] {
-  const value = valueOf(step.properties, primaryKey)
+function slotsOf(
+  step: ImportStep,
+  id: string | undefined,
+  primaryKey: string | undefined,
+): string[] {
+  const value = propertyOf(step.properties, primaryKey)
   return [
     ...(id === undefined ? [] : [`${step.ns}\nid ${id}`]),
     ...(value === undefined ? [] : [`${step.ns}\nkey ${value}`]),
@@ -94,8 +101,8 @@ function compareUnits([left]: Unit, [right]: Unit): number {
 }
 
 /** An upper bound for the request and the commit. An update stores the whole resource again. */
-function bytesOf({ operation, properties }: Step, primaryKey: string | undefined): number {
+function bytesOf({ operation, properties }: ImportStep, primaryKey: string | undefined): number {
   const stored = 'update' in operation ? JSON.stringify(properties) : ''
-  const text = JSON.stringify(operation) + stored + (valueOf(properties, primaryKey) ?? '')
+  const text = JSON.stringify(operation) + stored + (propertyOf(properties, primaryKey) ?? '')
   return STEP_BYTES + text.length + 2 * (text.match(NOT_ASCII)?.length ?? 0)
 }

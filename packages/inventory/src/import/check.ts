@@ -6,7 +6,7 @@
 
 import { ERROR_CODES, RegistryError, hasCode, type ErrorCode } from '@rollcall/protocol/errors'
 import { deletesFirst, unitsOf } from './batches.ts'
-import type { ImportClient, ImportOptions, ImportProblem, Step } from './plan.ts'
+import type { ImportClient, ImportOptions, ImportProblem, ImportStep } from './plan.ts'
 
 export interface Checking extends ImportOptions {
   readonly client: ImportClient
@@ -47,7 +47,7 @@ export async function hasCheckRoute(
 }
 
 export async function checkBatches(
-  batches: readonly (readonly Step[])[],
+  batches: readonly (readonly ImportStep[])[],
   checking: Checking,
 ): Promise<ImportProblem[]> {
   const total = batches.reduce((sum, { length }) => sum + length, 0)
@@ -63,7 +63,7 @@ export async function checkBatches(
 
 /** If the request fails as a whole, halves it until the rows that cause this are found. */
 async function checkSteps(
-  steps: readonly Step[],
+  steps: readonly ImportStep[],
   checking: Checking,
   problems: ImportProblem[],
 ): Promise<void> {
@@ -87,7 +87,7 @@ async function checkSteps(
 }
 
 async function ask(
-  steps: readonly Step[],
+  steps: readonly ImportStep[],
   { client, type, signal }: Checking,
 ): Promise<ImportProblem[]> {
   const operations = steps.map(({ operation }) => operation)
@@ -100,7 +100,10 @@ async function ask(
 }
 
 /** Sends the batch with a last operation that fails. Throws if an earlier one fails. */
-async function probe(steps: readonly Step[], { client, type, signal }: Checking): Promise<void> {
+async function probe(
+  steps: readonly ImportStep[],
+  { client, type, signal }: Checking,
+): Promise<void> {
   const last = { delete: { ns: steps[0]?.ns ?? '', id: NO_ID } }
   const operations = [...steps.map(({ operation }) => operation), last]
   try {
@@ -110,6 +113,6 @@ async function probe(steps: readonly Step[], { client, type, signal }: Checking)
   }
 }
 
-function rowsOf(steps: readonly Step[]): number[] {
+function rowsOf(steps: readonly ImportStep[]): number[] {
   return steps.flatMap(({ row }) => row ?? [])
 }

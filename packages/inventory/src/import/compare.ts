@@ -7,9 +7,9 @@
 import { isAtOrBelow, LIMITS, type Resource } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 import { Difference, type DifferenceRules } from './difference.ts'
-import { matchRows, type Entry, type Match } from './match.ts'
+import { matchRows, type PlacedRow, type Match } from './match.ts'
 import type { ImportProblem, ImportRequest } from './plan.ts'
-import { MACHINE, changesOf, valueOf } from './properties.ts'
+import { MACHINE, changesOf, propertyOf } from './properties.ts'
 
 /** What the registry contains. */
 export interface Stock {
@@ -56,11 +56,11 @@ export function compare(request: ImportRequest, stock: Stock): Comparison {
   return { difference, ids, problems }
 }
 
-function entriesOf(request: ImportRequest, stock: Stock, difference: Difference): Entry[] {
+function entriesOf(request: ImportRequest, stock: Stock, difference: Difference): PlacedRow[] {
   const { ns, key, place } = request
   const isTwin = twinFinder(stock.rules)
   return request.rows.rows.flatMap((row) => {
-    if (key !== undefined && valueOf(row.properties, key) === undefined) {
+    if (key !== undefined && propertyOf(row.properties, key) === undefined) {
       difference.refuse(
         row,
         'invalid_argument',
@@ -86,7 +86,7 @@ function entriesOf(request: ImportRequest, stock: Stock, difference: Difference)
 function twinFinder(rules: DifferenceRules): (row: Row) => boolean {
   const firsts = new Map<string, Row>()
   return (row) => {
-    const hostname = valueOf(row.properties, rules.primaryKey)
+    const hostname = propertyOf(row.properties, rules.primaryKey)
     if (rules.type !== MACHINE || row.ns === undefined || hostname === undefined) return false
     const first = firsts.get(hostname)
     if (!first) firsts.set(hostname, row)
@@ -112,7 +112,7 @@ function targetsOf(
       message: `A new resource needs "ns"; add it, or use ${ways}.`,
     }
   }
-  const leaves = placements.get(valueOf(row.properties, rules.primaryKey) ?? '') ?? [POOL]
+  const leaves = placements.get(propertyOf(row.properties, rules.primaryKey) ?? '') ?? [POOL]
   // A machine that no rule matches may have been placed by hand.
   if (present.length > 0 && (update !== true || leaves.join() === POOL)) return present
   if (leaves.length > 0) return leaves
@@ -124,7 +124,7 @@ function targetsOf(
 
 function pruneScope(
   { ns, place }: ImportRequest,
-  entries: readonly Entry[],
+  entries: readonly PlacedRow[],
 ): (resource: Resource) => boolean {
   if (ns !== undefined || place === true) return (resource) => isAtOrBelow(resource.ns, ns ?? '')
   const named = new Set(entries.map(({ targetNs }) => targetNs))

@@ -10,9 +10,9 @@ import type {
   PlannedUpdate,
   Properties,
   PropertyChanges,
-  Step,
+  ImportStep,
 } from './plan.ts'
-import { changesOf, patchOf, valueOf, withChanges } from './properties.ts'
+import { changesOf, patchOf, propertyOf, withChanges } from './properties.ts'
 
 export interface DifferenceRules extends MatchRules {
   /** Nodes of version 0.2 reject `ifRevision` in a batch. */
@@ -27,7 +27,7 @@ export class Difference {
   readonly moves: PlannedMove[] = []
   readonly removals: PlannedRemoval[] = []
   readonly incomplete: IncompleteRow[] = []
-  readonly steps: Step[] = []
+  readonly steps: ImportStep[] = []
   readonly #problems: ImportProblem[] = []
   readonly #rules: DifferenceRules
 
@@ -39,14 +39,14 @@ export class Difference {
   get problems(): readonly ImportProblem[] {
     const { primaryKey } = this.#rules
     const groups = groupBy(this.steps, ({ ns, operation, properties }) => {
-      const value = 'add' in operation ? valueOf(properties, primaryKey) : undefined
+      const value = 'add' in operation ? propertyOf(properties, primaryKey) : undefined
       return value === undefined ? undefined : `${ns}\n${value}`
     })
     const clashes = [...groups.values()]
       .filter(({ length }) => length > 1)
       .map((steps) => {
         const rows = steps.flatMap(({ row }) => row ?? [])
-        return repeated(primaryKey ?? '', valueOf(steps[0].properties, primaryKey) ?? '', rows)
+        return repeated(primaryKey ?? '', propertyOf(steps[0].properties, primaryKey) ?? '', rows)
       })
     return [...this.#problems, ...clashes]
   }
@@ -111,7 +111,8 @@ export class Difference {
       this.updates.push({ row: row.number, ns, name: this.#nameOf(resource), id, changes })
     const properties = withChanges(resource.properties, changes)
     this.#checkFields(row, ns, { id, properties })
-    const isRenamed = valueOf(properties, primaryKey) !== valueOf(resource.properties, primaryKey)
+    const isRenamed =
+      propertyOf(properties, primaryKey) !== propertyOf(resource.properties, primaryKey)
     if (isRenamed || ns !== resource.ns) {
       // As two operations, so that resources can swap their names or places.
       this.#delete(row.number, resource)
@@ -152,15 +153,17 @@ export class Difference {
   #isAmbiguous(row: Row, found: readonly Resource[]): boolean {
     const { key, primaryKey } = this.#rules
     if (key === undefined || found.length === 1) return false
-    const names = new Set(found.map(({ id, properties }) => valueOf(properties, primaryKey) ?? id))
+    const names = new Set(
+      found.map(({ id, properties }) => propertyOf(properties, primaryKey) ?? id),
+    )
     if (names.size === 1) return false
-    const message = `${names.size} resources have the ${key} "${valueOf(row.properties, key) ?? ''}", such as "${[...names].slice(0, 2).join('" and "')}"; use a key that is unique.`
+    const message = `${names.size} resources have the ${key} "${propertyOf(row.properties, key) ?? ''}", such as "${[...names].slice(0, 2).join('" and "')}"; use a key that is unique.`
     this.refuse(row, 'already_exists', message)
     return true
   }
 
   #nameOf({ id, properties }: { id?: string | undefined; properties: Properties }): string {
     const { primaryKey, key } = this.#rules
-    return valueOf(properties, primaryKey) ?? valueOf(properties, key) ?? id ?? ''
+    return propertyOf(properties, primaryKey) ?? propertyOf(properties, key) ?? id ?? ''
   }
 }

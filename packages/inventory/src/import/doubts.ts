@@ -10,7 +10,7 @@ import { isLoopback, PORT_MAX } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 import { groupBy } from './match.ts'
 import { problemText } from './problems.ts'
-import { MACHINE, valueOf } from './properties.ts'
+import { MACHINE, propertyOf } from './properties.ts'
 
 /** Judges a value of a column, and returns what is wrong with it. */
 type Check = (value: string) => string | undefined
@@ -130,9 +130,9 @@ function hostnameFault(value: string): string | undefined {
 
 /** Compares whole values, since lists also have the addresses of bridges, which machines share. */
 function sharedIps(rows: readonly Row[]): string[] {
-  const byIp = groupBy(rows, ({ properties }) => valueOf(properties, 'ip'))
+  const byIp = groupBy(rows, ({ properties }) => propertyOf(properties, 'ip'))
   return [...byIp].flatMap(([ip, same]) => {
-    const machines = new Set(same.map(({ properties }) => valueOf(properties, 'hostname')))
+    const machines = new Set(same.map(({ properties }) => propertyOf(properties, 'hostname')))
     if (machines.size === 1 || ipFault(ip) !== undefined || isLoopback(ip)) return []
     const message = `different machines have the ip ${quoted(ip)}.`
     return problemText({ rows: same.map(({ number }) => number), message })

@@ -7,15 +7,15 @@
 import type { Resource } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 import type { ImportProblem, Properties } from './plan.ts'
-import { MACHINE, valueOf } from './properties.ts'
+import { MACHINE, propertyOf } from './properties.ts'
 
-export interface Entry {
+export interface PlacedRow {
   readonly row: Row
   /** The namespace that the request or the row names. Undefined: wherever the resource is. */
   readonly targetNs: string | undefined
 }
 
-export interface Match extends Entry {
+export interface Match extends PlacedRow {
   /** Empty for a new resource. Several are in different namespaces. */
   readonly found: readonly Resource[]
 }
@@ -45,13 +45,13 @@ interface Lookup {
 
 /** Returns a match for each entry, except for those that repeat an earlier one. */
 export function matchRows(
-  entries: readonly Entry[],
+  entries: readonly PlacedRow[],
   existing: readonly Resource[],
   rules: MatchRules,
 ): { readonly matches: readonly Match[]; readonly problems: readonly ImportProblem[] } {
   const lookups = lookupsOf(rules)
   const { distinct, problems } = withoutRepeats(entries, lookups)
-  const found = new Map<Entry, readonly Resource[]>()
+  const found = new Map<PlacedRow, readonly Resource[]>()
   const taken = new Set<Resource>()
   const search = (lookup: Lookup, isMove: boolean): void => {
     const find = finderOf(lookup, existing, taken)
@@ -78,9 +78,9 @@ function withNamesakes(
   others: readonly Resource[],
   primaryKey: string | undefined,
 ): Match[] {
-  const byName = groupBy(others, ({ properties }) => valueOf(properties, primaryKey))
+  const byName = groupBy(others, ({ properties }) => propertyOf(properties, primaryKey))
   return matches.map((match) => {
-    const name = valueOf(match.found[0]?.properties ?? {}, primaryKey) ?? ''
+    const name = propertyOf(match.found[0]?.properties ?? {}, primaryKey) ?? ''
     const namesakes = match.targetNs === undefined ? byName.get(name) : undefined
     if (!namesakes) return match
     byName.delete(name)
@@ -97,13 +97,13 @@ export function repeated(name: string, value: string, rows: readonly number[]): 
 function lookupsOf({ type, primaryKey, key }: MatchRules): readonly Lookup[] {
   const by = (name: string): Lookup => ({
     name,
-    of: ({ properties }) => valueOf(properties, name),
+    of: ({ properties }) => propertyOf(properties, name),
     isGlobal: name !== primaryKey || type === MACHINE,
   })
   const byId: Lookup = { name: 'id', of: ({ id }) => id, isGlobal: true }
   if (key !== undefined) {
     // A resource that lacks the key gets it, such as a machine that its agent has registered.
-    const accepts = ({ properties }: Resource): boolean => valueOf(properties, key) === undefined
+    const accepts = ({ properties }: Resource): boolean => propertyOf(properties, key) === undefined
     const others = primaryKey === undefined ? [] : [{ ...by(primaryKey), accepts }]
     return [by(key), byId, ...others]
   }
@@ -143,15 +143,15 @@ function finderOf(
 }
 
 function withoutRepeats(
-  entries: readonly Entry[],
+  entries: readonly PlacedRow[],
   lookups: readonly Lookup[],
-): { readonly distinct: readonly Entry[]; readonly problems: readonly ImportProblem[] } {
+): { readonly distinct: readonly PlacedRow[]; readonly problems: readonly ImportProblem[] } {
   const problems: ImportProblem[] = []
-  const repeats = new Set<Entry>()
+  const repeats = new Set<PlacedRow>()
   for (const [at, { name, of }] of lookups.entries()) {
     if (name === undefined) continue
     // Rows without a namespace may share a primary key if their ids lead to different namespaces.
-    const isKnownOtherwise = ({ row, targetNs }: Entry): boolean =>
+    const isKnownOtherwise = ({ row, targetNs }: PlacedRow): boolean =>
       targetNs === undefined && lookups.slice(0, at).some((other) => other.of(row) !== undefined)
     const groups = groupBy(entries, (entry) =>
       isKnownOtherwise(entry) ? undefined : slot(entry.targetNs ?? '*', of(entry.row)),

@@ -11,7 +11,7 @@ import { compare } from './compare.ts'
 import { doubtsAbout } from './doubts.ts'
 import type { ImportClient, ImportPlan, ImportRequest, IncompleteRow } from './plan.ts'
 import { joinProblems } from './problems.ts'
-import { MACHINE, MAINTAINED, valueOf } from './properties.ts'
+import { MACHINE, MAINTAINED, propertyOf } from './properties.ts'
 
 /** With the longest hostnames, a request stays below the limit of a body. */
 const HOSTNAMES_AT_ONCE = 1_000
@@ -163,7 +163,7 @@ async function readPlacements(
 ): Promise<Map<string, readonly string[]>> {
   const encoder = new TextEncoder()
   const hostnames = rows.rows
-    .flatMap(({ properties }) => valueOf(properties, primaryKey) ?? [])
+    .flatMap(({ properties }) => propertyOf(properties, primaryKey) ?? [])
     .filter(
       (name) =>
         name.length * 3 <= HOSTNAME_MAX_BYTES || encoder.encode(name).length <= HOSTNAME_MAX_BYTES,

@@ -97,7 +97,7 @@ export interface ImportProblem {
 }
 
 /** One operation of a batch. */
-export interface Step {
+export interface ImportStep {
   /** Undefined for the removal of a resource that the file lacks. */
   readonly row: number | undefined
   readonly ns: string
@@ -123,7 +123,7 @@ export interface ImportPlan {
   readonly notes: readonly string[]
   /** For `applyImport`. */
   readonly work: {
-    readonly batches: readonly (readonly Step[])[]
+    readonly batches: readonly (readonly ImportStep[])[]
     /** By row, in the order of the file. Undefined until the resource is added. */
     readonly ids: ReadonlyMap<number, string | undefined>
     /** The leaf whose resources are replaced in one write. */

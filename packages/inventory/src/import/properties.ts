@@ -13,7 +13,7 @@ export const MAINTAINED: readonly string[] = ['status', 'deadSince', 'sleep']
 const OBSERVED: ReadonlySet<string> = new Set(['', 'online', 'dead'])
 
 /** Returns undefined for an empty value too. A column may be named `constructor`. */
-export function valueOf(properties: Properties, name: string | undefined): string | undefined {
+export function propertyOf(properties: Properties, name: string | undefined): string | undefined {
   if (name === undefined || !Object.hasOwn(properties, name)) return undefined
   return properties[name] === '' ? undefined : properties[name]
 }
@@ -29,7 +29,7 @@ export function changesOf(
 ): PropertyChanges | undefined {
   const names = columns.filter(
     (name) =>
-      valueOf(stored, name) !== valueOf(wanted, name) &&
+      propertyOf(stored, name) !== propertyOf(wanted, name) &&
       !(type === MACHINE && isMaintained(name, stored, wanted)),
   )
   if (names.length === 0) return undefined
@@ -53,6 +53,6 @@ export function withChanges(stored: Properties, changes: PropertyChanges | undef
 /** A file may set a status of its own, such as `offline`, and lift it. A sleep ends by itself. */
 function isMaintained(name: string, stored: Properties, wanted: Properties): boolean {
   if (name !== 'status') return MAINTAINED.includes(name)
-  if (valueOf(wanted, 'sleep') !== undefined) return true
-  return [stored, wanted].every((properties) => OBSERVED.has(valueOf(properties, name) ?? ''))
+  if (propertyOf(wanted, 'sleep') !== undefined) return true
+  return [stored, wanted].every((properties) => OBSERVED.has(propertyOf(properties, name) ?? ''))
 }

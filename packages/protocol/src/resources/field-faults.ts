@@ -18,7 +18,7 @@ export function fieldFaults(
   properties: Properties,
 ): FieldFault[] {
   return fields.flatMap((field) => {
-    const reason = reasonOf(field, properties)
+    const reason = faultReason(field, properties)
     return reason === undefined ? [] : { property: field.name, reason }
   })
 }
@@ -58,7 +58,7 @@ export function faultsText(faults: readonly FieldFault[]): string {
   )
 }
 
-function reasonOf(field: ResourceField, properties: Properties): string | undefined {
+function faultReason(field: ResourceField, properties: Properties): string | undefined {
   const { name, choices, formats = [] } = field
   const value = properties[name] ?? ''
   if (value === '') return isFieldRequired(field, properties) ? IS_MISSING : undefined

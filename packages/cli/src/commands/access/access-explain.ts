@@ -76,14 +76,14 @@ export function addAccessExplain(access: Command, context: CommandContext): void
     const wanted = withShownNames(server.describeNeed(need))
     for (const verdict of verdicts) {
       out(`"${verdict.principal}" ${verdict.isAllowed ? 'may' : 'may not'} ${wanted}.`)
-      out(reasonOf(verdict, need))
+      out(decisionText(verdict, need))
     }
     for (const claims of file.principals.get(who)?.claims ?? [])
       out(`A token with these claims is "${who}": ${server.claimRuleText(claims)}`)
   })
 }
 
-function reasonOf({ isAllowed, rule }: Decision, { below }: Need): string {
+function decisionText({ isAllowed, rule }: Decision, { below }: Need): string {
   if (rule) return `This rule of the policy "${rule.policy}" decides: ${ruleText(rule)}`
   if (isAllowed) return 'It is built in, and has all rights.'
   return `No rule of its policies matches${below ? ' all of them' : ''}.`

@@ -44,13 +44,13 @@ export function addAccessTokens(access: Command, context: CommandContext): void 
     connection.print({ tokens, ...coverage }, () =>
       tokens.length === 0
         ? ['No token is listed in an access file of the node.']
-        : tableLines(...withUsed(HEADINGS, ['LAST REFUSAL'], tokens.map(rowOf)), context.io),
+        : tableLines(...withUsed(HEADINGS, ['LAST REFUSAL'], tokens.map(tokenRow)), context.io),
     )
     if (!connection.json) for (const caveat of coverage.caveats) context.warn(caveat)
   })
 }
 
-function rowOf(token: Listed): string[] {
+function tokenRow(token: Listed): string[] {
   const { principal, name = '-', id, expiresAt, state, lastUse, lastRefusal, unusedSince } = token
   const unused = unusedSince === undefined ? 'unknown' : `not since ${timeText(unusedSince)}`
   return [

@@ -11,7 +11,7 @@ import type { AuditFilter, AuditLine } from '@rollcall/protocol'
 import { connect, registrySettings, type ClientFlags } from '../../client-options.ts'
 import type { Context } from '../../context.ts'
 
-export interface Wanted extends AuditFilter {
+export interface LinesQuery extends AuditFilter {
   readonly limit: number
 }
 
@@ -24,7 +24,7 @@ interface Answer {
 
 /** Returns the newest lines, oldest first. Throws if no server has answered, or one has refused. */
 export async function readAuditLines(
-  wanted: Wanted,
+  wanted: LinesQuery,
   flags: ClientFlags,
   context: Context,
 ): Promise<{ readonly lines: AuditLine[]; readonly missing: string[] }> {
@@ -51,7 +51,7 @@ export async function readAuditLines(
   return { lines: lines.slice(-wanted.limit), missing: [...failures.values()] }
 }
 
-async function ask(client: RollcallClient, server: string, wanted: Wanted): Promise<Answer> {
+async function ask(client: RollcallClient, server: string, wanted: LinesQuery): Promise<Answer> {
   try {
     return await askCluster(client, wanted)
   } catch (error) {
@@ -60,7 +60,7 @@ async function ask(client: RollcallClient, server: string, wanted: Wanted): Prom
   }
 }
 
-async function askCluster(client: RollcallClient, wanted: Wanted): Promise<Answer> {
+async function askCluster(client: RollcallClient, wanted: LinesQuery): Promise<Answer> {
   const lines: AuditLine[] = []
   const failures = new Map<string, string>()
   let cursor: string | undefined
@@ -77,7 +77,7 @@ async function askCluster(client: RollcallClient, wanted: Wanted): Promise<Answe
 async function askEarlierRelease(
   client: RollcallClient,
   server: string,
-  { principal, name, limit, person, since, until, refused }: Wanted,
+  { principal, name, limit, person, since, until, refused }: LinesQuery,
 ): Promise<Answer> {
   if ((person ?? since ?? until ?? refused) !== undefined) {
     const message =

@@ -56,7 +56,9 @@ export function addAudit(program: Command, context: CommandContext): void {
     })
     const wanted = { person, principal, name, since, until, refused, limit }
     const { lines, missing } = await readAuditLines(wanted, flags, context)
-    printerOf(flags, context)({ lines }, () => tableLines(HEADINGS, lines.map(rowOf), context.io))
+    printerOf(flags, context)({ lines }, () =>
+      tableLines(HEADINGS, lines.map(auditRow), context.io),
+    )
     for (const reason of missing) context.warn(`Lines may be missing. ${reason}`)
   })
 }
@@ -66,7 +68,7 @@ function parseLimit(text: string): number {
   throw invalidArgument(`--limit must be a number from 1 to ${AUDIT_LINES_MAX}, not "${text}".`)
 }
 
-function rowOf(line: AuditLine): string[] {
+function auditRow(line: AuditLine): string[] {
   const { time, node, principal, address = '', operation, name = '', result, repeated } = line
   const details = DETAILS.flatMap((field) => (line[field] ? `${field}=${line[field]}` : []))
   const outcome = repeated === undefined ? result : `${result} (${repeated} more)`

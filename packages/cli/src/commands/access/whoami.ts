@@ -48,14 +48,14 @@ export function addWhoami(program: Command, context: CommandContext): void {
       io.out(`The token expires at ${timeText(identity.expiresAt)}.`)
     io.out(sentence(identity))
     if (!identity.allRights && identity.rules.length > 0)
-      for (const line of tableLines(HEADINGS, identity.rules.map(rowOf), io)) io.out(line)
+      for (const line of tableLines(HEADINGS, identity.rules.map(ruleRow), io)) io.out(line)
     for (const [title, uses] of Object.entries({
       LIMIT: identity.limits,
       SHARE: identity.shares,
     })) {
       if (!uses) continue
       io.out('')
-      for (const line of tableLines([title, ...OF_LIMITS], uses.map(limitRowOf), io)) io.out(line)
+      for (const line of tableLines([title, ...OF_LIMITS], uses.map(limitRow), io)) io.out(line)
     }
   })
 }
@@ -72,12 +72,12 @@ function sentence(identity: Identity): string {
   return `This client is "${principals.join('" and "')}", ${how}${from}. ${allRights ? 'It has all rights.' : limited}`
 }
 
-function rowOf({ area, prefix, env, may, policy }: AccessRule): string[] {
+function ruleRow({ area, prefix, env, may, policy }: AccessRule): string[] {
   if (area !== 'services') return [area, prefix || '(all)', '-', may, policy]
   return [area, shownName(prefix) || '(all)', shownName(env ?? '(all)'), may, policy]
 }
 
-function limitRowOf({ limit, used, max, principal }: LimitUse): string[] {
+function limitRow({ limit, used, max, principal }: LimitUse): string[] {
   const text = limit.endsWith('Bytes') ? byteText : String
   return [limit, used === undefined ? '(counting)' : text(used), text(max), principal]
 }

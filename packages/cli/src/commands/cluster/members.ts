@@ -109,7 +109,7 @@ function zoneLines(zones: readonly ZoneView[], io: Io): string[] {
 
 /** Only nodes with members of the catalog have a value in the last column. */
 function tableOf(members: readonly Member[]): [readonly string[], readonly (readonly string[])[]] {
-  const rows = members.map(rowOf)
+  const rows = members.map(memberRow)
   if (members.every(({ planes }) => planes.catalog === null)) return [HEADINGS, rows]
   const withCatalog = rows.map((row, at) => [...row, catalogText(members[at]?.planes.catalog)])
   return [[...HEADINGS, 'CATALOG'], withCatalog]
@@ -120,7 +120,7 @@ function catalogText(member: Member['planes']['catalog'] | undefined): string {
   return member.state === 'failed' ? 'failed' : member.role
 }
 
-function rowOf({ id, http, zone, self, stopped, planes }: Member): string[] {
+function memberRow({ id, http, zone, self, stopped, planes }: Member): string[] {
   const { state, replacedBy, outbox, lag, digestEqual, clockOffsetMs } = planes.instances
   const shownState = replacedBy === undefined ? state : 'replaced'
   const address = http.replace('http://', '') || '-'

@@ -123,14 +123,22 @@ function printSubtree(
 ): void {
   const { added, changed, removed, skipped, unchanged } = counts
   if (changes.length > 0)
-    for (const line of tableLines(HEADINGS, changes.map(rowOf), io)) io.out(line)
+    for (const line of tableLines(HEADINGS, changes.map(changeRow), io)) io.out(line)
   const unlisted = added + changed + removed + skipped - changes.length
   if (unlisted > 0) io.out(`${unlisted} more are not listed.`)
   const sums = `${added} added, ${changed} changed, ${removed} removed, ${skipped} skipped, ${unchanged} unchanged.`
   io.out(dryRun ? `Preview of ${ns}: ${sums} Nothing was changed.` : `Restored ${ns}: ${sums}`)
 }
 
-function rowOf({ action, kind, ns, type = '-', id, key, detail = '' }: SubtreeChange): string[] {
+function changeRow({
+  action,
+  kind,
+  ns,
+  type = '-',
+  id,
+  key,
+  detail = '',
+}: SubtreeChange): string[] {
   if (ns === undefined) return [action, kind, '-', type, detail]
   const what = { namespace: kind, type: kind, resource: type, template: `${type} template` }[kind]
   return [action, what, pathText(ns), key ?? id ?? '-', detail]

@@ -68,7 +68,7 @@ function addGet(group: Command, context: CommandContext): void {
     const view = await groups.get(name, freshnessOf(flags))
     const shards = flags.shards ? await allOf(groups.everyShard(name, freshnessOf(flags))) : []
     connection.print(flags.shards ? { ...view, allShards: shards } : view, () => [
-      ...linesOf(view, context.io),
+      ...groupLines(view, context.io),
       ...(flags.shards ? ['', ...tableLines(SHARDS, shards.map(shardRow), context.io)] : []),
     ])
   })
@@ -116,7 +116,7 @@ function addDelete(group: Command, context: CommandContext): void {
   )
 }
 
-function linesOf(view: GroupView, io: Io): string[] {
+function groupLines(view: GroupView, io: Io): string[] {
   const { name, shards, members, desiredMembers, coordinator, idle, recent, drained = [] } = view
   const wanted = desiredMembers === null ? '' : `, ${desiredMembers} wanted`
   const by =

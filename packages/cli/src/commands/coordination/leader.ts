@@ -86,11 +86,13 @@ export function addLeaders(program: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const query = { ...freshnessOf(flags), ...present({ prefix: flags.prefix }) }
     const elections = await allOf(connection.client.elections.every(query))
-    connection.print({ elections }, () => tableLines(HEADINGS, elections.map(rowOf), context.io))
+    connection.print({ elections }, () =>
+      tableLines(HEADINGS, elections.map(leaderRow), context.io),
+    )
   })
 }
 
-function rowOf({ name, leader, candidates }: ElectionSummary): string[] {
+function leaderRow({ name, leader, candidates }: ElectionSummary): string[] {
   const { candidate, token, lease, since } = leader
   return [name, candidate, String(token), String(lease), timeText(since), String(candidates)]
 }

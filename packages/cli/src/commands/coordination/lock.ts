@@ -87,7 +87,7 @@ export function addLocks(program: Command, context: CommandContext): void {
       if (keys.length > 0 && hasCode(error, 'forbidden')) return []
       throw error
     })
-    const table = withUsed(HEADINGS, ['SESSION'], [...locks.map(rowOf), ...keys.map(keyRowOf)])
+    const table = withUsed(HEADINGS, ['SESSION'], [...locks.map(lockRow), ...keys.map(heldKeyRow)])
     connection.print({ locks, ...(keys.length > 0 && { keys }) }, () =>
       tableLines(...table, context.io),
     )
@@ -102,10 +102,10 @@ function withoutKeys(error: unknown, { warn }: CommandContext): HeldKey[] {
   return []
 }
 
-function rowOf({ name, owner, token, lease, since, waiting }: LockSummary): string[] {
+function lockRow({ name, owner, token, lease, since, waiting }: LockSummary): string[] {
   return [name, owner, String(token), String(lease), timeText(since), String(waiting), '-']
 }
 
-function keyRowOf({ key, session }: HeldKey): string[] {
+function heldKeyRow({ key, session }: HeldKey): string[] {
   return [key, session.name || '-', '-', '-', '-', '-', session.id]
 }

@@ -62,7 +62,7 @@ function addHistory(kv: Command, context: CommandContext): void {
     if (flags.revision === undefined) {
       const history = await client.kv.history(key, freshnessOf(flags))
       return connection.print(history, () => {
-        const table = tableLines(HEADINGS, rowsOf(history), io)
+        const table = tableLines(HEADINGS, versionRows(history), io)
         // A script gets one line for each version.
         return io.isTerminal ? [...table, ...unrecordedChange(history)] : table
       })
@@ -71,11 +71,13 @@ function addHistory(kv: Command, context: CommandContext): void {
     if (json) io.out(jsonLine({ ...version, valueBase64: value && base64Of(value) }))
     else if (value) await printValue(value, io)
     else
-      throw missing(`Revision ${version.revision} of "${key}" has no value: ${stateOf(version)}.`)
+      throw missing(
+        `Revision ${version.revision} of "${key}" has no value: ${versionState(version)}.`,
+      )
   })
 }
 
-function rowsOf(history: KvHistory): string[][] {
+function versionRows(history: KvHistory): string[][] {
   const { key, keeps, modRevision, versions } = history
   if (keeps === 0) {
     const state = modRevision === 0 ? 'does not exist, and has' : 'has'
@@ -88,7 +90,7 @@ function rowsOf(history: KvHistory): string[][] {
     version.at === undefined ? '-' : timeText(version.at),
     signerText(version) ?? '-',
     version.deleted ? '-' : String(version.bytes),
-    index === 0 && modRevision > 0 ? 'current' : stateOf(version),
+    index === 0 && modRevision > 0 ? 'current' : versionState(version),
   ])
 }
 
@@ -104,7 +106,7 @@ function unrecordedChange({ key, changed }: KvHistory): string[] {
   ]
 }
 
-function stateOf({ deleted, hasValue }: KvVersion): string {
+function versionState({ deleted, hasValue }: KvVersion): string {
   if (deleted) return 'deleted'
   return hasValue ? 'earlier' : 'not kept'
 }

@@ -33,13 +33,13 @@ export function addKvWatch(kv: Command, context: CommandContext): void {
     const { prefix, from } = flags
     const query = { ...present({ key, prefix, from }), signal: lifetime.signal }
     for await (const event of connection.client.kv.watch(query)) {
-      connection.print(jsonOf(event), () => linesOf(event))
+      connection.print(jsonOf(event), () => eventLines(event))
     }
   })
 }
 
 /** The first character of a line is `=` for an existing key, `+` for a put and `-` for a delete. */
-function linesOf(event: KvWatchEvent): readonly string[] {
+function eventLines(event: KvWatchEvent): readonly string[] {
   if (event.kind === 'resync') return [`* starting over (${event.reason})`]
   if (event.kind === 'snapshot') {
     const lines = event.entries.map((entry) => `= ${putText(entry)}`)

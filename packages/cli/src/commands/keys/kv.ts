@@ -198,14 +198,14 @@ function addList(kv: Command, context: CommandContext): void {
     } else if (keysOnly === true) for await (const { key } of found) out(key)
     else {
       const rows: string[][] = []
-      for await (const entry of found) rows.push(rowOf(entry))
+      for await (const entry of found) rows.push(keyRow(entry))
       for (const line of tableLines(...withUsed(HEADINGS, ['SESSION', 'HOLDER'], rows), context.io))
         out(line)
     }
   })
 }
 
-function rowOf({ key, value, modRevision, createRevision, lease, session }: ListedKey): string[] {
+function keyRow({ key, value, modRevision, createRevision, lease, session }: ListedKey): string[] {
   return [
     key,
     String(value?.length ?? 0),

@@ -72,7 +72,7 @@ function addGet(lease: Command, context: CommandContext): void {
     async (id: number, flags: ClientFlags & FreshnessFlags) => {
       await using connection = await connect(flags, context)
       const view = await connection.client.leases.get(id, freshnessOf(flags))
-      connection.print(view, () => linesOf(view))
+      connection.print(view, () => leaseLines(view))
     },
   )
 }
@@ -86,7 +86,7 @@ function addList(lease: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const query = { ...freshnessOf(flags), ...present({ name: flags.name }) }
     const leases = await allOf(connection.client.leases.every(query))
-    connection.print({ leases }, () => tableLines(HEADINGS, leases.map(rowOf), context.io))
+    connection.print({ leases }, () => tableLines(HEADINGS, leases.map(leaseRow), context.io))
     if (connection.json) return
     const read = connection.client.holders.list({ ...query, kind: 'session', limit: 1 })
     if ((await ifAnswered(read))?.holders.length) context.io.err(SESSIONS_TOO)
@@ -122,7 +122,7 @@ function addRevoke(lease: Command, context: CommandContext): void {
   addEnding(command, { kind: 'lease', endOne }, context)
 }
 
-function linesOf({ id, name, kind, ttlMs, remainingMs, state, keys }: LeaseView): string[] {
+function leaseLines({ id, name, kind, ttlMs, remainingMs, state, keys }: LeaseView): string[] {
   const named = name === '' ? '' : ` "${name}"`
   const left = formatDuration(Math.round(remainingMs / 1_000) * 1_000)
   return [
@@ -131,7 +131,7 @@ function linesOf({ id, name, kind, ttlMs, remainingMs, state, keys }: LeaseView)
   ]
 }
 
-function rowOf({ id, name, kind, ttlMs, state }: LeaseSummary): string[] {
+function leaseRow({ id, name, kind, ttlMs, state }: LeaseSummary): string[] {
   return [String(id), name || '-', kind, formatDuration(ttlMs), state]
 }
 

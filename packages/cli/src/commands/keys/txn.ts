@@ -50,7 +50,7 @@ export function addTxn(program: Command, context: CommandContext): void {
       noteOfLostValues(connection, branch.flatMap(writeOf), context)
     const [ifDone, ifNot] = [await noteOf(txn.then), await noteOf(txn.otherwise)]
     const answer = await connection.client.txn(txn)
-    connection.print({ ...answer, results: answer.results.map(wireOf) }, () => linesOf(answer))
+    connection.print({ ...answer, results: answer.results.map(wireOf) }, () => answerLines(answer))
     if (answer.succeeded) return ifDone()
     ifNot()
     context.exitWith(EXIT.failed)
@@ -63,12 +63,12 @@ function writeOf(operation: TxnOperation): KeyWrite[] {
   return 'get' in operation ? [] : [{ key: operation.deletePrefix.prefix, does: 'deletePrefix' }]
 }
 
-function linesOf({ succeeded, revision, results }: TxnAnswer): readonly string[] {
+function answerLines({ succeeded, revision, results }: TxnAnswer): readonly string[] {
   const first = succeeded ? 'Succeeded' : 'Not done, a compare did not hold'
-  return [`${first}, at revision ${revision}.`, ...results.map(lineOf)]
+  return [`${first}, at revision ${revision}.`, ...results.map(resultLine)]
 }
 
-function lineOf(result: TxnResult): string {
+function resultLine(result: TxnResult): string {
   if ('put' in result) return `put ${result.put.modRevision}`
   if ('deleted' in result) return `deleted ${result.deleted}`
   const { get } = result

@@ -16,7 +16,7 @@ const START_WITHIN_MS = 5_000
 /** The most reasons that are printed until the program is up again. */
 const REASONS_MAX = 10
 
-export type Report =
+export type StatusReport =
   | { readonly status: 'up' }
   | {
       readonly status: 'starting' | 'down'
@@ -51,7 +51,7 @@ export class HealthReports {
   }
 
   /** Returns undefined if the registration stays as it is. */
-  next(problem: Problem | undefined, { nowMs, hasPredecessor }: Moment): Report | undefined {
+  next(problem: Problem | undefined, { nowMs, hasPredecessor }: Moment): StatusReport | undefined {
     const isExpected =
       problem?.isClosed === true && !this.#hasBeenUp && nowMs < this.#startedMs + START_WITHIN_MS
     if (!isExpected) this.#standing = afterResult(this.#standing, problem, this.#timing)

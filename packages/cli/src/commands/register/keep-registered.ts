@@ -43,7 +43,7 @@ import type { AnyCheck } from './check-options.ts'
 import { HealthCheck } from './health-check.ts'
 import { followProgram, type ListedProgram } from './listed-program.ts'
 
-export interface Wanted {
+export interface OwnInstance {
   readonly service: string
   readonly id: string | undefined
   /** Without the address of `port`. */
@@ -63,7 +63,7 @@ export interface Surroundings extends Pick<Connection, 'client' | 'log' | 'json'
 
 /** Runs until `signal` aborts. Throws if the registry rejects the instance, or it gets a successor. */
 export async function keepRegistered(
-  wanted: Wanted,
+  wanted: OwnInstance,
   around: Surroundings,
   signal: AbortSignal,
 ): Promise<void> {
@@ -100,7 +100,7 @@ export async function keepRegistered(
  * the program listed until its signal aborts. Without a check, the program is listed at once.
  */
 export async function prepareProgram(
-  wanted: Wanted,
+  wanted: OwnInstance,
   around: Surroundings,
 ): Promise<(signal: AbortSignal) => Promise<void>> {
   const { service, body } = wanted
@@ -128,7 +128,7 @@ export async function prepareProgram(
 
 /** Returns undefined without checks. */
 function checkedProgram(
-  { service, body, checks }: Wanted,
+  { service, body, checks }: OwnInstance,
   { clock, io, log }: Surroundings,
   { claim, port }: Opened,
 ): ListedProgram | undefined {
@@ -148,7 +148,7 @@ interface Opened {
 }
 
 function open(
-  { service, id, body, port: number }: Wanted,
+  { service, id, body, port: number }: OwnInstance,
   around: Surroundings,
   { onLost, spareId }: { readonly onLost: IdClaimOptions['onLost']; readonly spareId?: string },
 ): Opened {

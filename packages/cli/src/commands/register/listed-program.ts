@@ -10,7 +10,7 @@ import type { IdClaim, OwnPort } from '@rollcall/client/self-registration'
 import { LIMITS } from '@rollcall/protocol'
 import { LinkedSignal, untilAborted, type Clock } from '@rollcall/runtime'
 import type { HealthCheck } from './health-check.ts'
-import { HealthReports, type Report } from './health-reports.ts'
+import { HealthReports, type StatusReport } from './health-reports.ts'
 
 const PORT_EVERY_MS = 200
 /** A program that cannot listen has usually ended by then. */
@@ -50,7 +50,7 @@ async function follow(program: ListedProgram, signal: AbortSignal): Promise<void
   } while (await clock.sleep(reports.pauseMs(clock.monotonicMs()), signal))
 }
 
-function publish({ service, body, claim, check, warn }: ListedProgram, report: Report): void {
+function publish({ service, body, claim, check, warn }: ListedProgram, report: StatusReport): void {
   const { address } = check
   const addresses = address === undefined ? body.addresses : [...body.addresses, address]
   if (report.status === 'up') {

@@ -7,10 +7,10 @@
 import { registerPersistent, type Host } from '@rollcall/client/self-registration'
 import { checksText, shellWord, shownName, type Check } from '@rollcall/protocol'
 import type { Connection } from '../../client-options.ts'
-import type { Wanted } from './keep-registered.ts'
+import type { OwnInstance } from './keep-registered.ts'
 
 export async function storeInstance(
-  wanted: Wanted & { readonly checks: readonly Check[] },
+  wanted: OwnInstance & { readonly checks: readonly Check[] },
   around: Connection & { readonly host: Host },
 ): Promise<void> {
   const { checks, port, body } = wanted

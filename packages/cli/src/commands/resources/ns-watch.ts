@@ -29,13 +29,13 @@ export function addNsWatch(ns: Command, context: CommandContext): void {
     const { from } = flags
     const query = { path: pathOf(path), ...present({ from }), signal: lifetime.signal }
     for await (const event of connection.client.namespaces.watch(query)) {
-      connection.print(event, () => linesOf(event))
+      connection.print(event, () => eventLines(event))
     }
   })
 }
 
 /** The first character of a line: `=` existing, `+` new or changed, `>` moved, `-` deleted. */
-function linesOf(event: NamespaceWatchEvent): readonly string[] {
+function eventLines(event: NamespaceWatchEvent): readonly string[] {
   if (event.kind === 'resync') return [`* starting over (${event.reason})`]
   if (event.kind === 'change') return event.changes.flatMap(changeLines)
   const { namespaces, resources, templates, more, revision } = event

@@ -87,7 +87,9 @@ function addListing(ns: Command, kind: keyof typeof LISTINGS, context: CommandCo
     const isTree = kind === 'tree'
     const namespaces = allBelow(tree)
     connection.print(isTree ? tree : { namespaces }, () => {
-      const rows = isTree ? rowsOf(tree, '') : namespaces.map((one) => rowOf(one.path, one))
+      const rows = isTree
+        ? treeRows(tree, '')
+        : namespaces.map((one) => namespaceRow(one.path, one))
       return tableLines(HEADINGS, rows, context.io)
     })
   })
@@ -104,7 +106,7 @@ function addGet(ns: Command, context: CommandContext): void {
       const { namespaces } = connection.client
       const found = await namespaces.get(pathOf(path), { depth: 1, ...freshnessOf(flags) })
       if (!found) throw namespaceNotFound(path)
-      connection.print(found, () => linesOf(found))
+      connection.print(found, () => detailLines(found))
     },
   )
 }
@@ -212,16 +214,16 @@ function allBelow(tree: NamespaceTree): Listed[] {
   })
 }
 
-function rowsOf(tree: NamespaceTree, indent: string): string[][] {
-  const row = rowOf(`${indent}${tree.name}`, tree)
-  return [row, ...tree.children.flatMap((child) => rowsOf(child, indent + INDENT))]
+function treeRows(tree: NamespaceTree, indent: string): string[][] {
+  const row = namespaceRow(`${indent}${tree.name}`, tree)
+  return [row, ...tree.children.flatMap((child) => treeRows(child, indent + INDENT))]
 }
 
-function rowOf(label: string, { kind, resources, match, comment }: Listed): string[] {
+function namespaceRow(label: string, { kind, resources, match, comment }: Listed): string[] {
   return [label, KIND_WORDS[kind], countsText(resources), match ?? '-', comment || '-']
 }
 
-function linesOf(namespace: NamespaceTree): string[] {
+function detailLines(namespace: NamespaceTree): string[] {
   const { id, path, kind, match, comment, revision, resources, children } = namespace
   return [
     `${pathText(path)} (${KIND_WORDS[kind]}), id ${id}, revision ${revision}`,

@@ -49,8 +49,8 @@ function addTypes(resource: Command, context: CommandContext): void {
     const { io } = context
     const fields = type === undefined ? undefined : types[0]?.fields
     const lines = [
-      ...tableLines(HEADINGS, types.map(rowOf), io),
-      ...(fields ? ['', ...tableLines(FIELD_HEADINGS, fields.map(fieldRowOf), io)] : []),
+      ...tableLines(HEADINGS, types.map(typeRow), io),
+      ...(fields ? ['', ...tableLines(FIELD_HEADINGS, fields.map(fieldRow), io)] : []),
     ]
     connection.print({ types }, () => lines)
   })
@@ -100,11 +100,11 @@ function typeNotFound(type: string): RegistryError {
   return new RegistryError('resource_not_found', message, { details: { type } })
 }
 
-function rowOf({ type, primaryKey, schema, revision }: ResourceType): string[] {
+function typeRow({ type, primaryKey, schema, revision }: ResourceType): string[] {
   return [type, primaryKey ?? '-', schema === null ? '-' : 'yes', String(revision)]
 }
 
-function fieldRowOf(field: ResourceField): string[] {
+function fieldRow(field: ResourceField): string[] {
   return [field.name, requiredText(field), valuesText(field), field.description]
 }
 

@@ -180,21 +180,21 @@ function placeOf(type: string, { ns = '/', template }: PlaceFlags) {
   return { type, ns: pathOf(ns), ...present({ template }) }
 }
 
-interface Target {
+interface NamedResource {
   readonly type: string
   readonly id: string
   readonly flags: PlaceFlags
 }
 
-function atOf({ type, id, flags: { ns, template } }: Target) {
+function atOf({ type, id, flags: { ns, template } }: NamedResource) {
   return { type, id, ...present({ ns: ns === undefined ? undefined : pathOf(ns), template }) }
 }
 
 function show(rows: readonly Resource[], { print }: Connection, { io }: CommandContext): void {
-  print({ resources: rows }, () => tableLines(HEADINGS, rows.map(rowOf), io))
+  print({ resources: rows }, () => tableLines(HEADINGS, rows.map(resourceRow), io))
 }
 
-function rowOf(resource: Resource): string[] {
+function resourceRow(resource: Resource): string[] {
   return [resource.id, pathText(resource.ns), String(resource.revision), contentText(resource)]
 }
 

@@ -71,7 +71,7 @@ export function addSearch(program: Command, context: CommandContext): void {
       }
       const { err } = context.io
       connection.print({ hits, more: isMore }, () =>
-        tableLines(HEADINGS, hits.map(rowOf), context.io),
+        tableLines(HEADINGS, hits.map(hitRow), context.io),
       )
       if (isMore && !connection.json)
         err(`There are more than ${limit} results; raise --limit to see them.`)
@@ -89,6 +89,6 @@ function soughtBy(value: string | undefined, { key, mode, where = [] }: Flags): 
   throw invalidArgument('--key and --mode belong to the value; each --where has its own.')
 }
 
-function rowOf(hit: SearchHit): string[] {
+function hitRow(hit: SearchHit): string[] {
   return [hit.type, hit.id, pathText(hit.ns), hit.matched.join(','), contentText(hit)]
 }

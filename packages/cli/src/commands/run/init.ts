@@ -71,9 +71,13 @@ export function addInit(program: Command, context: CommandContext): void {
     })
 }
 
-type Wanted = InitFlags & { readonly names: readonly string[] }
+type NamedFlags = InitFlags & { readonly names: readonly string[] }
 
-async function filesOf(server: ServerModule, folder: SetUpFolder, wanted: Wanted): Promise<Files> {
+async function filesOf(
+  server: ServerModule,
+  folder: SetUpFolder,
+  wanted: NamedFlags,
+): Promise<Files> {
   const token = (): { token: string; hash: string } => {
     const text = newToken()
     return { token: text, hash: server.hashToken(text) }
@@ -118,7 +122,7 @@ async function readAuthority(path: string): Promise<string> {
 
 function nextSteps(
   folder: SetUpFolder,
-  { nodes: { nodes, isTrial }, names, authority }: Wanted,
+  { nodes: { nodes, isTrial }, names, authority }: NamedFlags,
 ): string[] {
   const file = (name: string): string => shellWord(folder.shown(name))
   // A shell looks for a file without a slash in the PATH.

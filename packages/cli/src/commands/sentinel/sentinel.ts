@@ -50,12 +50,12 @@ function addList(sentinel: Command, context: CommandContext): void {
     const apps = await allOf(connection.client.sentinel.every(present({ search })))
     const { io } = context
     const columns = HEADINGS.length - (search === undefined ? 1 : 0)
-    const rows = apps.map((app) => rowOf(app).slice(0, columns))
+    const rows = apps.map((app) => appRow(app).slice(0, columns))
     connection.print({ apps }, () => tableLines(HEADINGS.slice(0, columns), rows, io))
   })
 }
 
-function rowOf({ app, machines, healthy, kinds, matches = [] }: Listed): string[] {
+function appRow({ app, machines, healthy, kinds, matches = [] }: Listed): string[] {
   const found = matches.map(({ id }) => id).join(',')
   return [shownName(app), String(machines), String(healthy), kinds.join(',') || '-', found || '-']
 }

@@ -70,7 +70,7 @@ function* consumerLines(answer: ServiceConsumers, io: Io): Iterable<string> {
   const tableOf = (callers: readonly Consumer[], count: number): string[] => [
     ...tableLines(
       HEADINGS,
-      callers.map((one) => rowOf(one, env)),
+      callers.map((one) => callerRow(one, env)),
       io,
     ),
     ...omitted(count - callers.length),
@@ -105,7 +105,7 @@ function* dependencyLines(answer: ServiceDependencies, io: Io): Iterable<string>
 function* watcherLines(answer: KeyWatchers, io: Io): Iterable<string> {
   const { watchers, total } = answer
   const rows = watchers.map(({ prefix, ...one }) => [
-    ...rowOf(one, undefined),
+    ...callerRow(one, undefined),
     prefix === undefined ? 'this key' : `prefix ${JSON.stringify(prefix)}`,
   ])
   if (total === 0) yield 'No watcher of this key is known.'
@@ -114,7 +114,7 @@ function* watcherLines(answer: KeyWatchers, io: Io): Iterable<string> {
 }
 
 /** A service of another env than `ownEnv` is shown with its env. */
-function rowOf(one: Consumer, ownEnv: string | undefined): string[] {
+function callerRow(one: Consumer, ownEnv: string | undefined): string[] {
   const { services, by = '-', address = '-', principal, protocol } = one
   const names = services.map(({ env, service }) =>
     (env === ownEnv ? [service] : [service, env]).map(shownName).join('@'),

@@ -51,7 +51,7 @@ export function addExplain(program: Command, context: CommandContext): void {
         ? await client.timeline(service, times)
         : await client.explain({ service, ...present({ id }) })
       print(answer, () =>
-        'verdict' in answer ? linesOf(answer, context.io) : timelineOf(answer, context.io),
+        'verdict' in answer ? verdictLines(answer, context.io) : timelineOf(answer, context.io),
       )
     },
   )
@@ -91,7 +91,7 @@ function labelOf(verdict: Explanation['verdict'], isOverdue: boolean): string {
   return isOverdue ? 'overdue' : verdict
 }
 
-function linesOf(
+function verdictLines(
   { verdict, sentence, elsewhere, similar = [], history, node, instance, overdue }: Explanation,
   io: Io,
 ): string[] {

@@ -63,7 +63,7 @@ export function addInstances(program: Command, context: CommandContext): void {
     const { out } = context.io
     if (connection.json) return out(jsonLine(view))
     const overdue = await overdueIn(view, connection.client)
-    for (const line of linesOf(view.instances, overdue.instances, context.io)) out(line)
+    for (const line of instanceLines(view.instances, overdue.instances, context.io)) out(line)
     for (const warning of warningsOf(overdue, service)) context.warn(warning)
     const protection = protectedText(view.protected)
     if (protection !== undefined) out(protection)
@@ -100,21 +100,21 @@ function warningsOf({ count, unanswered }: OverdueList, service: string): string
 }
 
 /** A script gets one line for each instance. A terminal would have no room for the last column. */
-function linesOf(
+function instanceLines(
   instances: readonly Instance[],
   overdue: readonly OverdueInstance[],
   io: Io,
 ): string[] {
   const late = new Map(overdue.map((one) => [placeOf(one), one]))
   const rows = instances.map((one) => [
-    ...rowOf(one, one.homeZone ? undefined : late.get(placeOf(one))),
+    ...instanceRow(one, one.homeZone ? undefined : late.get(placeOf(one))),
     io.isTerminal ? '-' : checksCell(one),
   ])
   const table = tableLines(...withUsed(HEADINGS, ['PROTOCOL', 'ALIASES', 'CHECKS'], rows), io)
   return io.isTerminal ? [...table, ...checkLines(instances, io)] : table
 }
 
-function rowOf(instance: Instance, overdue: OverdueInstance | undefined): string[] {
+function instanceRow(instance: Instance, overdue: OverdueInstance | undefined): string[] {
   const { id, env, zone, status, addresses, version, weight, tags } = instance
   return [
     ...[id, env, zone].map(shownName),

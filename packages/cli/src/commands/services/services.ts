@@ -26,11 +26,11 @@ export function addServices(program: Command, context: CommandContext): void {
   withClientOptions(command).action(async (flags: Flags) => {
     await using connection = await connect(flags, context)
     const services = await allOf(connection.client.everyService(present({ prefix: flags.prefix })))
-    connection.print({ services }, () => tableLines(HEADINGS, services.map(rowOf), context.io))
+    connection.print({ services }, () => tableLines(HEADINGS, services.map(serviceRow), context.io))
   })
 }
 
-function rowOf(summary: ServiceSummary): string[] {
+function serviceRow(summary: ServiceSummary): string[] {
   const { service, env, instanceCount, upCount, zones } = summary
   const counts = Object.entries(zones).map(([zone, count]) => `${shownName(zone)}:${count}`)
   const reason = summary.protected ? PROTECTION_REASONS[summary.protected.reason] : '-'

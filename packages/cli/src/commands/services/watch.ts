@@ -30,7 +30,7 @@ export function addWatch(program: Command, context: CommandContext): void {
     }
     const unseen = new Set(query.services)
     for await (const event of connection.client.watch(query)) {
-      connection.print(event, () => linesOf(event))
+      connection.print(event, () => eventLines(event))
       if (event.kind !== 'snapshot' || event.data.known || !unseen.delete(event.data.service))
         continue
       const found = await suggestionFor(connection, { service: event.data.service })
@@ -40,7 +40,7 @@ export function addWatch(program: Command, context: CommandContext): void {
 }
 
 /** The first character of a line: `=` existing, `+` new or changed, `-` removed. */
-function linesOf(event: WatchEvent): readonly string[] {
+function eventLines(event: WatchEvent): readonly string[] {
   if (event.kind === 'resync') return [`* starting over (${event.data.reason})`]
   if (event.kind === 'change') {
     const { service, upserted, removed } = event.data

@@ -9,7 +9,7 @@ import { hasCode, type KvEntry } from '@rollcall/client/browser'
 import { readKey, type KeyRead } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
-import { textOf, withLineEndsOf } from '../../model/key-text.ts'
+import { editableText, withLineEndsOf } from '../../model/key-text.ts'
 import { outcome } from '../../parts/action.tsx'
 import { closeDialog, openDialog } from '../../parts/dialog.tsx'
 import { focus } from '../../parts/dom.ts'
@@ -19,7 +19,7 @@ import { heldSentence, useHolder } from '../coordination/sessions.tsx'
 import { UndoWarning } from './history-offer.tsx'
 import type { DifferenceProps } from './key-difference.tsx'
 
-export interface Draft {
+export interface KeyDraft {
   readonly key: string
   readonly value: Uint8Array
   /** What the write replaces; undefined if the key does not exist. */
@@ -41,7 +41,7 @@ export function editKey(key: string, read?: KeyRead): void {
 }
 
 /** A rollback writes without a lease, since no version has one. */
-export function rollBack(draft: Draft): void {
+export function rollBack(draft: KeyDraft): void {
   outcome.set('')
   openDialog('Roll back', <Review draft={draft} label="Roll back" />)
 }
@@ -56,7 +56,7 @@ export function ValueDifference({
   readonly after: Uint8Array | undefined
 }): ReactNode {
   const { value: loaded, error } = useRead(() => import('./key-difference.tsx'), [])
-  const [from, to] = [textOf(before), textOf(after)]
+  const [from, to] = [editableText(before), editableText(after)]
   if (from === undefined || to === undefined) {
     return (
       <p className="soft">
@@ -71,7 +71,7 @@ export function ValueDifference({
   )
 }
 
-function Editor({ first }: { readonly first: Draft }): ReactNode {
+function Editor({ first }: { readonly first: KeyDraft }): ReactNode {
   const [draft, setDraft] = useState(first)
   const [isReviewed, setReviewed] = useState(false)
   if (isReviewed)
@@ -79,7 +79,7 @@ function Editor({ first }: { readonly first: Draft }): ReactNode {
   const review = (form: HTMLFormElement): void => {
     const key = form.querySelector('input')?.value ?? first.key
     const edited = form.querySelector('textarea')?.value ?? ''
-    const text = withLineEndsOf(textOf(first.value) ?? '', edited)
+    const text = withLineEndsOf(editableText(first.value) ?? '', edited)
     setDraft({ ...draft, key, value: new TextEncoder().encode(text) })
     setReviewed(true)
   }
@@ -100,7 +100,7 @@ function Editor({ first }: { readonly first: Draft }): ReactNode {
       )}
       <label>
         Value
-        <textarea rows={14} spellCheck={false} defaultValue={textOf(draft.value)} />
+        <textarea rows={14} spellCheck={false} defaultValue={editableText(draft.value)} />
       </label>
       <div className="actions">
         <button type="button" onClick={closeDialog}>
@@ -113,7 +113,7 @@ function Editor({ first }: { readonly first: Draft }): ReactNode {
 }
 
 interface ReviewProps {
-  readonly draft: Draft
+  readonly draft: KeyDraft
   readonly label: string
   readonly keepsLease?: true
   readonly onBack?: () => void
@@ -121,7 +121,7 @@ interface ReviewProps {
 
 function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
   const { key, value } = draft
-  const [{ base, hasHistory }, setBase] = useState<Omit<Draft, 'key' | 'value'>>(draft)
+  const [{ base, hasHistory }, setBase] = useState<Omit<KeyDraft, 'key' | 'value'>>(draft)
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
   const holder = useHolder(base)

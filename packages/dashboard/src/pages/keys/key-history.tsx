@@ -4,12 +4,12 @@
  * @module
  */
 
+import { useState, type ReactNode } from 'react'
 import type { KvEntry } from '@rollcall/client/browser'
 import { signerText, type KvHistory, type KvVersion } from '@rollcall/protocol'
-import { useState, type ReactNode } from 'react'
-import { useMay, writing } from '../../live/identity.ts'
 import type { KeyRead } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
+import { useMay, writing } from '../../live/identity.ts'
 import { useRead } from '../../live/use-read.ts'
 import { Failure } from '../../parts/page.tsx'
 import { Ago, count, size } from '../../parts/text.tsx'
@@ -35,7 +35,7 @@ export function LastChange({ history }: { readonly history: KvHistory }): ReactN
   )
 }
 
-export function History({
+export function KeyHistory({
   name,
   entry,
   history,

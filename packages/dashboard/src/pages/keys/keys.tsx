@@ -4,16 +4,16 @@
  * @module
  */
 
+import { Fragment, useMemo, type ReactNode } from 'react'
 import type { KvPage, ListedKey } from '@rollcall/client/browser'
 import type { KeySession } from '@rollcall/protocol'
-import { Fragment, useMemo, type ReactNode } from 'react'
-import { useMay, writing } from '../../live/identity.ts'
-import { keyChanges, useTotal, useVersion } from '../../live/roll.ts'
 import { readKey, type KeyRead } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
+import { useMay, writing } from '../../live/identity.ts'
+import { keyChanges, useTotal, useVersion } from '../../live/roll.ts'
 import { useList, useRead } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
-import { foldersAbove, SEPARATOR, textOf } from '../../model/key-text.ts'
+import { foldersAbove, SEPARATOR, editableText } from '../../model/key-text.ts'
 import { Action } from '../../parts/action.tsx'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { Card, Filter, Page } from '../../parts/page.tsx'
@@ -21,11 +21,11 @@ import { to, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count, quoted, size } from '../../parts/text.tsx'
 import { Watchers } from '../consumers/watchers.tsx'
-import { rulesSet, UndoWarning } from './history-offer.tsx'
-import { editKey } from './key-editor.tsx'
-import { History, LastChange } from './key-history.tsx'
 import { LeaseLink } from '../coordination/leases.tsx'
 import { heldSentence, SessionLink, useHolder } from '../coordination/sessions.tsx'
+import { rulesSet, UndoWarning } from './history-offer.tsx'
+import { editKey } from './key-editor.tsx'
+import { KeyHistory, LastChange } from './key-history.tsx'
 
 const CHANGES_MAX = 50
 const HEX_BYTES = 1_024
@@ -141,7 +141,7 @@ export function KeyPage({ name = '' }: Params): ReactNode {
   const { value: read, error } = useRead(() => readKey(name), [useVersion('keys'), rulesSet.use()])
   const entry = read?.entry
   const holder = useHolder(entry)
-  const text = entry && textOf(entry.value)
+  const text = entry && editableText(entry.value)
   return (
     <Page
       title={name}
@@ -172,7 +172,7 @@ export function KeyPage({ name = '' }: Params): ReactNode {
             ).join(' ')}
         </pre>
       )}
-      {read && <History name={name} {...read} />}
+      {read && <KeyHistory name={name} {...read} />}
     </Page>
   )
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { useRef, type ReactNode } from 'react'
 import {
   originalName,
   MACHINE_SERVICE,
@@ -11,11 +12,10 @@ import {
   type Instance,
   type Resource,
 } from '@rollcall/protocol'
-import { useRef, type ReactNode } from 'react'
-import { keyOf } from '../../live/hub.ts'
+import { api } from '../../live/connection.ts'
+import { serviceKey } from '../../live/hub.ts'
 import { readingSome, useMay } from '../../live/identity.ts'
 import { roll, useVersion } from '../../live/roll.ts'
-import { api } from '../../live/connection.ts'
 import { useEvery, useList, useRead, type Read } from '../../live/use-read.ts'
 import { isDrained, isService, keyOfInstance } from '../../model/drain.ts'
 import { matcher } from '../../model/filter.ts'
@@ -23,7 +23,7 @@ import {
   checksOf,
   FAILING,
   rankOfInstance,
-  stateOf,
+  rollStateOf,
   textsOfInstance,
   withOverdue,
   type ShownInstance,
@@ -35,10 +35,10 @@ import { Card, Facts, Filter, Page } from '../../parts/page.tsx'
 import { to, toInstance, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number } from '../../parts/text.tsx'
-import { DrainActions } from './drain.tsx'
-import { MachineState } from './machines.tsx'
 import { EditResource } from '../resources/resource-form.tsx'
 import { toResource } from '../resources/resources.tsx'
+import { DrainActions } from './drain.tsx'
+import { MachineState } from './machines.tsx'
 
 /** The stream does not say on which machine a service starts, so the page looks at this interval. */
 const NEW_SERVICES_MS = 3_000
@@ -82,7 +82,7 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
   const [machine] = machinesOf(catalog.value ?? [])
   const instances = found?.instances
     .filter(isService)
-    .map((instance) => withOverdue(instance, services?.get(keyOf(instance))))
+    .map((instance) => withOverdue(instance, services?.get(serviceKey(instance))))
     .sort((left, right) =>
       left.service < right.service ? -1 : Number(left.service > right.service),
     )
@@ -143,7 +143,7 @@ function useInstancesOn(hostname: string): Read<FoundInstances> {
   const revisions = roll.useOnly((all) => keys.current.map((key) => all?.get(key)?.revision).join())
   return useRead(async () => {
     const found = await api().instancesOn(hostname)
-    keys.current = [...new Set(found.instances.map(keyOf))]
+    keys.current = [...new Set(found.instances.map(serviceKey))]
     return found
   }, [revisions, useEvery(NEW_SERVICES_MS)])
 }
@@ -162,7 +162,7 @@ function Lead({
   readonly isAll: boolean
 }): ReactNode {
   if (instances.length === 0) return undefined
-  const states = instances.map(stateOf)
+  const states = instances.map(rollStateOf)
   const failing = states.filter((state) => FAILING.includes(state)).length
   const overdue = instances.filter((instance) => instance.overdue).length
   const drained = instances.filter(isDrained).length

@@ -16,7 +16,7 @@ import {
   patchOf,
   propertiesOf,
   type Described,
-  type Draft,
+  type ResourceDraft,
   type Pair,
   type PropertyField,
 } from '../../model/resource-fields.ts'
@@ -67,7 +67,7 @@ function AddForm({
   const isFixed = template || tree.kind === 'leaf'
   const [type, setType] = useState(first)
   const [ns, setNs] = useState(isFixed ? tree.path : '')
-  const [draft, setDraft] = useState<Draft>({ values: new Map(), pairs: [['', '']] })
+  const [draft, setDraft] = useState<ResourceDraft>({ values: new Map(), pairs: [['', '']] })
   const described = types.find((one) => one.type === type) ?? undescribed(type)
   const fields = fieldsOf(described, Object.fromEntries(draft.values))
   return (
@@ -188,8 +188,8 @@ function Properties({
   readonly fields: readonly PropertyField[]
   /** Those of the stored resource. */
   readonly faults?: readonly FieldFault[] | undefined
-  readonly draft: Draft
-  readonly onChange: (draft: Draft) => void
+  readonly draft: ResourceDraft
+  readonly onChange: (draft: ResourceDraft) => void
 }): ReactNode {
   const { values, pairs } = draft
   return (

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { signerText, type SentinelRule, type SentinelRulesHistory } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
+import { signerText, type SentinelRule, type SentinelRulesHistory } from '@rollcall/protocol'
 import { writing } from '../../live/identity.ts'
 import { readHistory, readLatest, rollBackRules, type RulesAt } from '../../live/sentinel.ts'
 import { useRead } from '../../live/use-read.ts'
@@ -18,7 +18,7 @@ import { ValueDifference } from '../keys/key-editor.tsx'
 
 type Stored = SentinelRulesHistory['versions'][number]
 
-export function History(at: RulesAt): ReactNode {
+export function RulesHistory(at: RulesAt): ReactNode {
   const { value, error } = useRead(() => readHistory(at), [])
   return (
     <>

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { useState, type ReactNode } from 'react'
 import {
   isGatewayKind,
   SENTINEL_RULE_KINDS,
@@ -11,7 +12,6 @@ import {
   type SentinelRuleKind,
   type SentinelRules,
 } from '@rollcall/protocol'
-import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
 import { adoptRules, deleteRules, putRules } from '../../live/sentinel.ts'
 import { matcher } from '../../model/filter.ts'
@@ -24,7 +24,7 @@ import { Table, type Column } from '../../parts/table.tsx'
 import { count, quoted } from '../../parts/text.tsx'
 import type { TabProps } from './calls.tsx'
 import { AddRule, editRule } from './editor.tsx'
-import { History } from './history.tsx'
+import { RulesHistory } from './history.tsx'
 
 type Row = readonly [index: number, rule: SentinelRule]
 
@@ -82,7 +82,7 @@ function Kind({ base, q }: { readonly base: SentinelRules; readonly q: string })
       <div className="titled">
         <h2>{title}</h2>
         <button
-          onClick={() => openDialog(`History of the ${name}s`, <History {...{ app, kind }} />)}
+          onClick={() => openDialog(`History of the ${name}s`, <RulesHistory {...{ app, kind }} />)}
         >
           History
         </button>

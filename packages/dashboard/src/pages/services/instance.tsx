@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { ReactNode } from 'react'
 import {
   EVENT_WORDS,
   originalName,
@@ -12,17 +13,16 @@ import {
   type Instance,
   type InstanceCheck,
 } from '@rollcall/protocol'
-import type { ReactNode } from 'react'
+import { api } from '../../live/connection.ts'
 import { writing } from '../../live/identity.ts'
 import { useRollOf } from '../../live/roll.ts'
-import { api } from '../../live/connection.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
 import {
   checksOf,
   isOnLoopback,
   ON_LOOPBACK,
   shownStateOf,
-  stateOf,
+  rollStateOf,
   upCountOf,
   type ShownInstance,
 } from '../../model/health.ts'
@@ -102,14 +102,18 @@ export function InstancePage({ env = '', service = '', zone, id = '' }: Params):
       {value && value.history.length > 0 && (
         <>
           <h2>History at node {value.node}</h2>
-          <History events={value.history} />
+          <InstanceHistory events={value.history} />
         </>
       )}
     </Page>
   )
 }
 
-export function History({ events }: { readonly events: Explanation['history'] }): ReactNode {
+export function InstanceHistory({
+  events,
+}: {
+  readonly events: Explanation['history']
+}): ReactNode {
   return (
     <ol className="events">
       {events
@@ -208,7 +212,7 @@ function Actions({
   const { statusOverride, weight, persistent } = instance
   const [id, service] = [originalName(instance.id), originalName(instance.service)]
   const needs = writing('services', instance.service, { env: instance.env })
-  const rest = upCount - Number(stateOf(instance) === 'up')
+  const rest = upCount - Number(rollStateOf(instance) === 'up')
   const left = `${service} then has ${count(rest, 'instance')} up.`
   const affected = rest === 0 && instance.status === 'up' && (
     <Affected env={instance.env} service={instance.service} />

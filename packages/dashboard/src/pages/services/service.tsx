@@ -4,10 +4,10 @@
  * @module
  */
 
-import { originalName, isReserved, type ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
-import { useRollOf } from '../../live/roll.ts'
+import { originalName, isReserved, type ServiceRoll } from '@rollcall/protocol'
 import { api, SERVER } from '../../live/connection.ts'
+import { useRollOf } from '../../live/roll.ts'
 import { useRead } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
 import {
@@ -28,7 +28,7 @@ import { Squares } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count, number } from '../../parts/text.tsx'
 import { AboutConsumers, BrokenDependencies, Consumers, useUsage } from '../consumers/consumers.tsx'
-import { History } from './instance.tsx'
+import { InstanceHistory } from './instance.tsx'
 import { GoneLately, Protection } from './losses.tsx'
 import { RegisterPersistent } from './persistent.tsx'
 
@@ -158,7 +158,7 @@ function LastLoss({ roll: { env, service, gone } }: { readonly roll: ServiceRoll
     why && (
       <Card title={`Why is ${originalName(why.id)} not here?`}>
         <p>{withOriginalNames(why.sentence)}</p>
-        <History events={why.history.slice(-5)} />
+        <InstanceHistory events={why.history.slice(-5)} />
       </Card>
     )
   )

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { FORMATS, type Rows } from '@rollcall/inventory'
 import type { ReactNode } from 'react'
+import { FORMATS, type Rows } from '@rollcall/inventory'
 import type { Choices } from '../../model/import-choices.ts'
 
 /** The rows in which an example for a column is sought. */
@@ -27,7 +27,7 @@ const DELIMITERS = { '': 'automatic', ',': 'comma', ';': 'semicolon', tab: 'tab'
 
 type How = Readonly<Record<'encoding' | 'format' | 'delimiter' | 'omitted', string>>
 
-export function Reading({
+export function FileOptions({
   how,
   rows,
   onChange,

@@ -4,15 +4,21 @@
  * @module
  */
 
+import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react'
 import {
   applyImport,
   type ImportOptions,
   type ImportPlan,
   type ImportProgress,
 } from '@rollcall/inventory'
-import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
-import { inWordsOfPage, KINDS, linesOf, type Kind, type Line } from '../../model/import-choices.ts'
+import {
+  inWordsOfPage,
+  KINDS,
+  planLines,
+  type ChangeKind,
+  type PlanLine,
+} from '../../model/import-choices.ts'
 import { outcome } from '../../parts/action.tsx'
 import { useDraft } from '../../parts/drafts.ts'
 import { Failure } from '../../parts/page.tsx'
@@ -27,9 +33,9 @@ const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
 }
 const RESUME = 'The changes that were written stay. A new preview shows the rest.'
 const ROWS_SHOWN = 100
-const STRESSED: ReadonlySet<Kind> = new Set(['problem', 'incomplete', 'remove'])
+const STRESSED: ReadonlySet<ChangeKind> = new Set(['problem', 'incomplete', 'remove'])
 
-const COLUMNS: readonly Column<Line>[] = [
+const COLUMNS: readonly Column<PlanLine>[] = [
   {
     title: 'What',
     width: 'clamp(5rem, 9vw, 12rem)',
@@ -142,13 +148,14 @@ function Changes({
   readonly onImport: () => void
 }): ReactNode {
   const { problems, removals, unchanged, notes } = plan
-  const [only, setOnly] = useState<Kind>()
-  const all = useMemo(() => linesOf(plan), [plan])
+  const [only, setOnly] = useState<ChangeKind>()
+  const all = useMemo(() => planLines(plan), [plan])
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
     heading.current?.scrollIntoView()
   }, [])
-  const ofKind = (kind: Kind | undefined): Line[] => all.filter((one) => !kind || one.kind === kind)
+  const ofKind = (kind: ChangeKind | undefined): PlanLine[] =>
+    all.filter((one) => !kind || one.kind === kind)
   const sums = sumsOf(plan, ['to add', 'to change', 'to move', 'to remove'])
   return (
     <>

@@ -4,12 +4,12 @@
  * @module
  */
 
+import { useMemo, useState, type ReactNode } from 'react'
 import { knownProperties, planImport, readRows, type Format, type Rows } from '@rollcall/inventory'
 import type { NamespaceTree } from '@rollcall/protocol'
-import { useMemo, useState, type ReactNode } from 'react'
 import { readTypes } from '../../live/catalog.ts'
-import { useMay, writing } from '../../live/identity.ts'
 import { api } from '../../live/connection.ts'
+import { useMay, writing } from '../../live/identity.ts'
 import { useRead, type Read } from '../../live/use-read.ts'
 import { inWordsOfPage, omitting, optionsOf, type Choices } from '../../model/import-choices.ts'
 import type { Described } from '../../model/resource-fields.ts'
@@ -18,7 +18,7 @@ import { Failure, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { count, quoted, size } from '../../parts/text.tsx'
 import { TypeChoice } from '../../parts/type-choice.tsx'
-import { Columns, Options, Reading } from './import-fields.tsx'
+import { Columns, Options, FileOptions } from './import-fields.tsx'
 import { Preview } from './import-preview.tsx'
 
 interface Chosen {
@@ -109,7 +109,7 @@ function Source({
           />
         </label>
         <TypeChoice types={types} value={type} onChange={setType} />
-        {file && <Reading how={how} rows={rows} onChange={setHow} />}
+        {file && <FileOptions how={how} rows={rows} onChange={setHow} />}
       </div>
       <Failure error={error ?? refusal} />
       {file && read && rows && known && type && (
