@@ -21,7 +21,8 @@ const PATHS: Readonly<Record<ForeignFront, RegExp>> = {
   sentinel: /\/registry\/machine|\/app\/|sentinel/i,
 }
 const NAMES = Object.keys(PATHS) as ForeignFront[]
-const OF_ONE_PART = /\/packages\/(?:cli|client|server\/src\/fronts\/(?!root|shared)(\w+))\//
+const OF_ONE_PART =
+  /\/packages\/(?:cli|client|server\/src\/(?:fronts\/(?!root|shared)|bridges\/(?=consul))(\w+))\//
 
 /** Undefined stands for all. */
 export function neededFronts(): ForeignFront[] | undefined {

@@ -1,0 +1,176 @@
+import { expect, test } from 'vitest'
+import { A, B, NODES, ORDERS, setUp, TTL } from './testing/set-up.ts'
+
+const STORED = `orders:${A}`
+const ON_NODE = { Node: A, ServiceID: 'orders' }
+const CALLS: [path: string, body: object | undefined, operation: string, id: string][] = [
+  ['agent/service/deregister/orders', undefined, 'instances.cancelAnywhere', 'orders'],
+  ['agent/service/maintenance/orders?enable=true', undefined, 'instances.set', 'orders'],
+  ['agent/maintenance?enable=true', undefined, 'instances.set', A],
+  ['agent/check/fail/service:orders', undefined, 'persistent.report', 'service:orders'],
+  ['agent/check/deregister/service:orders', undefined, 'persistent.register', 'service:orders'],
+  ['catalog/deregister', ON_NODE, 'instances.cancelAnywhere', 'orders'],
+  ['catalog/deregister', { Node: A }, 'instances.cancelAnywhere', A],
+]
+
+test.each(CALLS)(
+  '%s %j is refused without the right for the service',
+  async (path, body, operation, id) => {
+    await using t = await setUp()
+    await t.a.register({ ...ORDERS, Check: TTL })
+    t.audited()
+    const refusal = async (principal: string) => {
+      const { status, text } = await t.by(principal).put(path, body)
+      return { status, namesService: text.includes('"orders"'), lines: t.audited() }
+    }
+
+    const ofService = [{ operation, name: 'orders', id: STORED }]
+    expect(await refusal('curious')).toMatchObject({
+      status: 403,
+      namesService: true,
+      lines: ofService,
+    })
+    expect(await refusal('pay')).toMatchObject({
+      status: 403,
+      namesService: false,
+      lines: ofService,
+    })
+    expect(await refusal('reader')).toMatchObject({ status: 403, lines: [{ operation, id }] })
+    expect(t.stored()).toEqual([`${STORED} up`])
+  },
+)
+
+test.each(CALLS)('%s %j does not show a reader that the id is unknown', async (path, body) => {
+  await using t = await setUp()
+  expect((await t.by('reader').put(path, body)).status).toBe(403)
+})
+
+test.each([
+  ['agent/service/orders', 'orders'],
+  ['agent/services', ''],
+])('%s needs the right to read some service', async (path, id) => {
+  await using t = await setUp()
+  await t.a.register(ORDERS)
+  t.audited()
+  expect((await t.by('keys').get(path)).status).toBe(403)
+  expect(t.audited().map((line) => [line.operation, line.id ?? ''])).toEqual([
+    ['instances.list', id],
+  ])
+  expect((await t.by('reader').get(path)).text).toContain('"Port":80')
+  expect((await t.by('pay').get(path)).text).not.toContain('"Port":80')
+})
+
+test('a refused registration is audited with the id as it was sent, and its error names the service', async () => {
+  await using t = await setUp()
+  const { status, text } = await t.by('pay').register({ ...ORDERS, ID: 'mine' })
+  expect([status, text]).toEqual([403, expect.stringContaining('"orders"')])
+  expect(t.audited()).toMatchObject([
+    { operation: 'persistent.register', name: 'orders', id: 'mine' },
+  ])
+})
+
+test('a check of the node is refused without the right for nodes, also during an upgrade', async () => {
+  await using t = await setUp()
+  t.plane.registerSelf({ addresses: ['http://n1:1'], version: '0.3.0' })
+  const { status, text } = await t.by('pay').put('agent/check/register', { Name: 'disk', ...TTL })
+  expect([status, text]).toEqual([403, expect.stringContaining(NODES)])
+  expect(t.audited()).toMatchObject([{ operation: 'persistent.register', name: NODES, id: A }])
+})
+
+test('each step of a request has its own audit line, with the principal of the caller', async () => {
+  await using t = await setUp()
+  const orders = t.by('orders')
+  await orders.register({ ID: 'x', Name: 'orders-old' })
+  await orders.put('agent/service/maintenance/x?enable=true')
+  t.audited()
+  await orders.register({ ID: 'x', Name: 'orders' })
+  expect(t.audited()).toMatchObject([
+    { principal: 'orders', operation: 'persistent.register', name: 'orders' },
+    { principal: 'orders', operation: 'instances.set', name: 'orders' },
+    { principal: 'orders', operation: 'instances.cancelAnywhere', name: 'orders-old' },
+  ])
+})
+
+test('a registration cannot use a reserved name, or put its node into maintenance by its metadata', async () => {
+  await using t = await setUp()
+  const Meta = { 'rollcall.node-maintenance': '' }
+  expect((await t.a.register({ Name: NODES })).text).toContain('reserved')
+  const refused = await t.by('orders').register({ ...ORDERS, Meta })
+  expect(refused).toMatchObject({ status: 400, text: expect.stringContaining('omit it from Meta') })
+  expect([t.stored(NODES), t.stored()]).toEqual([[], []])
+  expect((await t.a.register({ ...ORDERS, Meta })).status).toBe(200)
+})
+
+test.each(['serfHealth', '_node_maintenance'])(
+  'the check %s of a service needs the right for all',
+  async (CheckID) => {
+    await using t = await setUp()
+    const service = { ...ORDERS, Check: { CheckID, ...TTL } }
+    const refused = await t.by('orders').register(service)
+    expect(refused).toMatchObject({
+      status: 400,
+      text: expect.stringContaining('choose another id'),
+    })
+    expect((await t.a.register(service)).status).toBe(200)
+    const ofNode = { Node: 'ext', Address: B, Check: { CheckID } }
+    expect((await t.by('nodes').put('catalog/register', ofNode)).status).toBe(200)
+  },
+)
+
+test('two teams on one machine use one id, and each means its own service', async () => {
+  await using t = await setUp()
+  for (const Name of ['pay', 'orders']) await t.by(Name).register({ ID: 'x', Name, Check: TTL })
+  const curious = t.by('curious')
+  expect(await curious.read('agent/service/x')).toMatchObject({ Service: 'pay' })
+  expect(await curious.read('agent/services')).toMatchObject({ x: { Service: 'pay' } })
+  expect((await t.a.deregister('x')).text).toContain('Several instances')
+  expect((await t.a.get('agent/service/x')).text).toContain('Several instances')
+  await t.by('orders').put('session/create', { Checks: ['service:x'], NodeChecks: [] })
+  expect([...t.catalog.catalog.sessions.byTie().keys()][1]).toContain(' orders ')
+  await t.by('pay').put('catalog/deregister', { Node: A })
+  expect([t.stored('pay'), t.stored()]).toEqual([[], [`x:${A} up`]])
+})
+
+test('among the services with one id, a caller means first that of its own principal', async () => {
+  await using t = await setUp()
+  await t.a.register({ ID: 'x', Name: 'orders' })
+  await t.by('pay').register({ ID: 'x', Name: 'pay' })
+  await t.a.deregister('x')
+  expect([t.stored(), t.stored('pay')]).toEqual([[], [`x:${A} up`]])
+})
+
+test('a registration does not replace the service of another team at its host and port', async () => {
+  await using t = await setUp()
+  await t.by('orders').register({ ID: 'x', Name: 'orders', Address: 'db', Port: 1 })
+  expect(
+    (await t.by('pay', B).register({ ID: 'x', Name: 'pay', Address: 'db', Port: 1 })).status,
+  ).toBe(200)
+  expect(t.records()).toEqual([{ id: 'x', address: 'db', port: 1, node: A }])
+})
+
+test('the maintenance of a node needs no right for the services that others have put there', async () => {
+  await using t = await setUp()
+  await t.by('orders').register(ORDERS)
+  await t.a.put('agent/check/register', { Name: 'disk', ...TTL })
+  await t.by('pay', B).put('catalog/register', { Node: A, Service: { Service: 'pay' } })
+  await t.by('pay', B, { via: 'proxy' }).register({ Name: 'pay-proxied', Address: A })
+  expect((await t.by('orders').put('agent/maintenance?enable=true')).status).toBe(200)
+  expect([t.stored(), t.stored('pay'), t.stored('pay-proxied')].flat()).toEqual([
+    `${STORED} out_of_service`,
+    `pay:${A} up`,
+    `pay-proxied:${A} up`,
+  ])
+})
+
+test('the name of a node describes only registrations that the caller may read', async () => {
+  await using t = await setUp()
+  const describing = (principal: string) =>
+    t.consul.resolver(t.operationsAs(principal)).describing(A)?.key.service
+  await t.a.register(ORDERS)
+  await t.pass(10)
+  await t.a.register({ Name: 'pay' })
+  await t.a.register({ ...ORDERS, Tags: ['changed'], Port: 81 })
+  expect(['all', 'pay', 'keys'].map(describing)).toEqual(['orders', 'pay', undefined])
+  await t.a.put('agent/check/register', { Name: 'disk', ...TTL })
+  expect(describing('all')).toBe(NODES)
+})
