@@ -14,7 +14,7 @@ import {
   ORIGIN_FORM,
   type ListenAddress,
 } from './listen-address.ts'
-import { ACCESS_FIELDS, AUDIT_FIELDS, CALL_FIELDS, TLS_FIELDS } from './options/access.ts'
+import { ACCESS_FIELDS, AUDIT_FIELDS } from './options/access.ts'
 import { BACKUP_FIELDS } from './options/backup.ts'
 import { DNS_FIELDS } from './options/dns.ts'
 import { ETCD_FIELDS } from './options/etcd.ts'
@@ -171,8 +171,6 @@ export const ConfigSchema = Type.Object(
       }),
     ),
     ...ACCESS_FIELDS,
-    ...CALL_FIELDS,
-    ...TLS_FIELDS,
     origins: Type.Array(Type.String(), {
       default: [],
       maxItems: ORIGINS_MAX,

@@ -25,6 +25,7 @@ import {
   endLine,
   isKept,
   LEASES_MAX,
+  STALE_GENERATION,
   type BackupEnd,
   type BackupHeader,
   type BackupLease,
@@ -32,6 +33,14 @@ import {
 import { Lines } from './lines.ts'
 import { OriginalBytes } from './original-bytes.ts'
 import { parseHeader, parseLine, type BackupEntry } from './parse-line.ts'
+
+/** The reasons to doubt that a backup is the right one. */
+export interface RestoreWarnings {
+  /** The backup has no data, and the restore deletes some; see `data-records.ts`. */
+  readonly isEmptyOverData?: true
+  /** The backup was taken without a majority, and may lack the last writes. */
+  readonly isStale?: true
+}
 
 export interface BackupContent {
   readonly revision: number
@@ -241,4 +250,15 @@ export async function checkBackup(
   for await (const chunk of chunks) keys += Array.from(reader.take(chunk)).length
   const { header, records } = reader.finish()
   return { revision: header.revision, createdMs: header.createdAt, keys, records }
+}
+
+/** Calls `deletesData` only for an empty backup. */
+export async function warningsOf(
+  { header, records }: BackupSummary,
+  deletesData: () => boolean | Promise<boolean>,
+): Promise<RestoreWarnings> {
+  return {
+    ...(records === 0 && (await deletesData()) && { isEmptyOverData: true }),
+    ...(header.generation === STALE_GENERATION && { isStale: true }),
+  }
 }

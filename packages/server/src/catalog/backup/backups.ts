@@ -7,7 +7,7 @@ import { countData } from './data-records.ts'
 import type { Deletions } from './deletions.ts'
 import type { SelfRegisteredCounts } from './restored-definitions.ts'
 import { runRestore, type RestoreProgress, type RestoreState } from './restore-run.ts'
-import type { RestoreWarnings } from './restore-warnings.ts'
+import type { RestoreWarnings } from './backup-reader.ts'
 import { Spool } from './spool.ts'
 import { writeBackup } from './write-backup.ts'
 

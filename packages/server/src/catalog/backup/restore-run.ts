@@ -12,7 +12,12 @@ import type { CatalogMemory } from '../catalog-core.ts'
 import { holdDefinitions, type RestoreHold } from '../definitions/restore-hold.ts'
 import type { Engine, Replaced } from '../engine.ts'
 import { unavailable } from '../engine/refusals.ts'
-import { BackupReader, type BackupSummary } from './backup-reader.ts'
+import {
+  BackupReader,
+  warningsOf,
+  type BackupSummary,
+  type RestoreWarnings,
+} from './backup-reader.ts'
 import { countData } from './data-records.ts'
 import { countDeletions, type Deletions } from './deletions.ts'
 import type { RestoredEntry } from '../engine/restore-check.ts'
@@ -22,7 +27,6 @@ import {
   type DefinitionChoice,
   type SelfRegisteredCounts,
 } from './restored-definitions.ts'
-import { warningsOf, type RestoreWarnings } from './restore-warnings.ts'
 import { Spool } from './spool.ts'
 import { viewBytesOf } from './format.ts'
 

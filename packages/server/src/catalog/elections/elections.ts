@@ -134,7 +134,7 @@ export class Elections {
 
   /**
    * Returns the leader in the view. It may have lost the lead already; only a write with its token
-   * can tell.
+   * checks that.
    */
   leader(name: string): Candidacy | undefined {
     return this.queue(name)[0]

@@ -1,7 +1,7 @@
 import { RegistryError, hasCode } from '@rollcall/protocol/errors'
 import type { RestoreAnswer } from '../backup/backups.ts'
 import { untilStopped } from '../backup/restore-run.ts'
-import { warningsOf } from '../backup/restore-warnings.ts'
+import { warningsOf } from '../backup/backup-reader.ts'
 import type { Claiming } from '../machines/host-claims.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { claimMatch, type NamespaceWrite } from '../namespaces/namespace-write.ts'

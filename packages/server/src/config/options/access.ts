@@ -8,7 +8,45 @@
 import { Type } from 'typebox'
 import { notes, path } from '../field-notes.ts'
 
-export const TLS_FIELDS = {
+const NETWORKS_MAX = 256
+
+const PROXIES_MAX = 256
+
+export const ACCESS_FIELDS = {
+  access: Type.Optional(
+    path({
+      description:
+        'File with principals and their rights, the same on all nodes. The node reads it again when it changes. A cluster needs `clusterSecret` too.',
+      placeholder: 'FILE',
+      defaultText: 'none',
+      changing: 'Callers that the file does not name are refused, except those with `token`.',
+    }),
+  ),
+  trustedProxies: Type.Array(Type.String(), {
+    default: [],
+    maxItems: PROXIES_MAX,
+    ...notes({
+      description:
+        'Proxies whose `X-Forwarded-For` header gives the address of a client, for the networks of `access`, for the audit log and to tell clients of Consul apart.',
+      placeholder: 'NETWORK,…',
+      form: `a list, or a text separated by commas, of at most ${PROXIES_MAX} IP addresses or networks such as 10.1.0.0/16`,
+      defaultText: 'none',
+      changing: 'Every process at an added address can claim the rights of any network.',
+    }),
+  }),
+  callNetworks: Type.Array(Type.String(), {
+    default: [],
+    maxItems: NETWORKS_MAX,
+    ...notes({
+      description:
+        'Networks in which the node runs the checks of persistent instances and calls the machines of Sentinel, besides the address from which their registration or heartbeat came. Give all nodes the same.',
+      placeholder: 'NETWORK,…',
+      form: `a list, or a text separated by commas, of at most ${NETWORKS_MAX} IP addresses or networks such as 10.1.0.0/16`,
+      defaultText: 'none',
+      changing:
+        'Whoever may register an instance can make the node connect to every port in an added network. Checks in a removed network fail.',
+    }),
+  }),
   tlsCert: Type.Optional(
     path({
       description:
@@ -44,24 +82,6 @@ export const TLS_FIELDS = {
   }),
 }
 
-const NETWORKS_MAX = 256
-
-export const CALL_FIELDS = {
-  callNetworks: Type.Array(Type.String(), {
-    default: [],
-    maxItems: NETWORKS_MAX,
-    ...notes({
-      description:
-        'Networks in which the node runs the checks of persistent instances and calls the machines of Sentinel, besides the address from which their registration or heartbeat came. Give all nodes the same.',
-      placeholder: 'NETWORK,…',
-      form: `a list, or a text separated by commas, of at most ${NETWORKS_MAX} IP addresses or networks such as 10.1.0.0/16`,
-      defaultText: 'none',
-      changing:
-        'Whoever may register an instance can make the node connect to every port in an added network. Checks in a removed network fail.',
-    }),
-  }),
-}
-
 export const AUDIT_FIELDS = {
   auditLog: Type.Optional(
     path({
@@ -72,30 +92,4 @@ export const AUDIT_FIELDS = {
       changing: 'The old files stay, and no longer count towards the limit.',
     }),
   ),
-}
-
-const PROXIES_MAX = 256
-
-export const ACCESS_FIELDS = {
-  access: Type.Optional(
-    path({
-      description:
-        'File with principals and their rights, the same on all nodes. The node reads it again when it changes. A cluster needs `clusterSecret` too.',
-      placeholder: 'FILE',
-      defaultText: 'none',
-      changing: 'Callers that the file does not name are refused, except those with `token`.',
-    }),
-  ),
-  trustedProxies: Type.Array(Type.String(), {
-    default: [],
-    maxItems: PROXIES_MAX,
-    ...notes({
-      description:
-        'Proxies whose `X-Forwarded-For` header gives the address of a client, for the networks of `access`, for the audit log and to tell clients of Consul apart.',
-      placeholder: 'NETWORK,…',
-      form: `a list, or a text separated by commas, of at most ${PROXIES_MAX} IP addresses or networks such as 10.1.0.0/16`,
-      defaultText: 'none',
-      changing: 'Every process at an added address can claim the rights of any network.',
-    }),
-  }),
 }

@@ -8,8 +8,14 @@ import { domainToUnicode } from 'node:url'
 import { isLoopback } from '@rollcall/protocol'
 import { MACHINE, type Operations, type Resource } from '../../operations/index.ts'
 import { joinLabels } from './names.ts'
-import { createRecordCache } from './record-cache.ts'
-import { addressRecords, NO_RECORDS, parseHost, type DnsHost, type RecordSet } from './records.ts'
+import {
+  createRecordCache,
+  addressRecords,
+  NO_RECORDS,
+  parseHost,
+  type DnsHost,
+  type RecordSet,
+} from './records.ts'
 import { unlessRefused } from '../../security/index.ts'
 
 /** More addresses fit into no message. */

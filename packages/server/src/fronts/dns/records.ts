@@ -8,6 +8,25 @@ import { isIP } from 'node:net'
 import { encode, type Answer } from 'dns-packet'
 import ipaddr from 'ipaddr.js'
 import type { Random } from '@rollcall/runtime'
+import { LRUCache } from 'lru-cache'
+import type { ShownInstance } from '../../operations/index.ts'
+
+const CACHE_MAX_BYTES = 32 * 1_024 * 1_024
+const ENTRY_BYTES = 1_024
+/** With the objects around it. */
+const RECORD_BYTES = 256
+
+export interface Cached {
+  readonly revision: number
+  /** Undefined if the name does not exist. */
+  readonly records: RecordSet | undefined
+  /** Until this time, queries get these records even if their source has changed. */
+  readonly keptUntilMs?: number | undefined
+  /** Instances with loopback addresses. The records then depend on the caller, and are in other entries. */
+  readonly local?: readonly ShownInstance[]
+}
+
+export type RecordCache = LRUCache<string, Cached>
 
 export const TYPES = {
   a: 1,
@@ -135,4 +154,13 @@ export function subsetOf(tiers: Tiers, count: number, random: Random): Tiers {
 /** The name of the record must be `.`. */
 export function encodeRecord(record: Answer): EncodedRecord {
   return { bytes: encode({ answers: [record] }).subarray(RECORD_AT) }
+}
+
+/** Creates a cache of records, each encoded for one revision of its source. */
+export function createRecordCache(): RecordCache {
+  return new LRUCache({
+    maxSize: CACHE_MAX_BYTES,
+    sizeCalculation: ({ records, local = [] }, id) =>
+      ENTRY_BYTES + id.length + RECORD_BYTES * (countOf(records) + local.length),
+  })
 }

@@ -17,8 +17,7 @@ import { fixedInstance } from '../shared/answers/present-instance.ts'
 import { StillBuilding } from './building.ts'
 import { createEndpoints, type EndpointOf } from './endpoints.ts'
 import { readingsOf, type Name, type ServiceLabels } from './names.ts'
-import { createRecordCache, type Cached } from './record-cache.ts'
-import { NO_RECORDS, type RecordSet } from './records.ts'
+import { createRecordCache, NO_RECORDS, type Cached, type RecordSet } from './records.ts'
 import { serviceRecords, UNUSABLE, type Selection } from './service-records.ts'
 
 /** Records that took longer to build are kept for a multiple of that time, however often their service changes. */

@@ -1,11 +1,14 @@
 /**
- * JSON bodies. As in the original, field names are case-insensitive, and null counts as absent.
+ * JSON bodies, and the comma-separated lists in fields and parameters. As in the original, field names
+ * are case-insensitive, and null counts as absent.
  *
  * @module
  */
 
 import { invalidArgument, isObject } from '@rollcall/protocol'
 import type { Properties } from '../../operations/index.ts'
+
+const SEPARATOR = ','
 
 /** One object of a body. */
 export class Body {
@@ -80,4 +83,17 @@ export function propertiesOf(name: string, value: unknown): Properties {
     throw invalidArgument(`${name} must be ${rule}; "${key}" is not a string.`, { field: name })
   }
   return value as Properties
+}
+
+/** Returns the items without duplicates and blank ones. */
+export function commaItemsOf(text: string): readonly string[] {
+  const items = text.split(SEPARATOR).map((item) => item.trim())
+  return [...new Set(items)].filter((item) => item !== '')
+}
+
+/** Returns the ids of a list. Throws `invalid_argument` if it is empty. */
+export function idsOf(text: string): readonly string[] {
+  const ids = commaItemsOf(text)
+  if (ids.length > 0) return ids
+  throw invalidArgument('resourceid is missing.', { field: 'resourceid' })
 }

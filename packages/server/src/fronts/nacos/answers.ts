@@ -1,11 +1,16 @@
 /**
- * Answers in the forms of Nacos' HTTP API: bare in v1, and inside a result in v2 and v3.
+ * Answers and errors in the forms of Nacos' HTTP API: bare or a line of text in v1, and a result
+ * with a code in v2 and v3.
  *
  * @module
  */
 
+import { withShownNames, type ErrorCode, type RegistryError } from '@rollcall/protocol'
+import type { FastifyReply } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
+import { INTERNAL, retryHeader, STATUS_OF } from '../../http/problem.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
+import { isNotOffered } from './refusals.ts'
 
 export const TEXT_HEADERS: PlainAnswer['headers'] = { 'content-type': 'text/plain; charset=utf-8' }
 
@@ -13,6 +18,64 @@ export const NOT_CACHED: PlainAnswer['headers'] = {
   'cache-control': 'no-cache,no-store',
   pragma: 'no-cache',
   expires: new Date(0).toUTCString(),
+}
+
+interface Kind {
+  readonly code: number
+  readonly message: string
+}
+
+export const INSTANCE_NOT_FOUND: Kind = { code: 21_003, message: 'instance not found' }
+const DENIED: Kind = { code: 10_001, message: 'access denied' }
+const INVALID: Kind = { code: 20_002, message: 'parameter validate error' }
+const SERVER_ERROR: Kind = { code: 30_000, message: 'server error' }
+const KIND_OF_CODE: Partial<Record<ErrorCode, Kind>> = {
+  service_not_found: { code: 21_008, message: 'service not exist' },
+}
+const KIND_OF_STATUS: Readonly<Record<number, Kind>> = {
+  403: DENIED,
+  404: { code: 20_004, message: 'resource not found' },
+  409: { code: 20_005, message: 'resource conflict' },
+  429: SERVER_ERROR,
+}
+
+const WITH_RESULTS = /^\/nacos\/v[23]\//
+const HINTS: readonly (readonly [string, string])[] = [
+  [
+    'send the header "Authorization: Bearer <token>"',
+    'set any username, and the token as password',
+  ],
+  ['The token in the header "Authorization"', 'The password'],
+]
+
+/** Whether a URL belongs to this protocol. */
+export function isNacosUrl(url: string): boolean {
+  return url.startsWith('/nacos/')
+}
+
+/** Returns the message of an error in the terms of Nacos' clients. */
+export function sentenceOf({ message }: RegistryError): string {
+  return HINTS.reduce((text, hint) => text.replace(...hint), withShownNames(message))
+}
+
+export function sendNacosError(
+  reply: FastifyReply,
+  failure: RegistryError = INTERNAL,
+): FastifyReply {
+  const status = statusOf(failure)
+  const data = sentenceOf(failure)
+  void reply.code(status).headers(retryHeader(failure)).removeHeader('www-authenticate')
+  if (!WITH_RESULTS.test(reply.request.url)) {
+    return reply.headers(TEXT_HEADERS).header('x-content-type-options', 'nosniff').send(data)
+  }
+  const usual = status < 500 ? INVALID : SERVER_ERROR
+  return reply.send({ ...(KIND_OF_CODE[failure.code] ?? KIND_OF_STATUS[status] ?? usual), data })
+}
+
+/** Clients log in again after 403, and know no 401. */
+function statusOf(failure: RegistryError): number {
+  if (isNotOffered(failure)) return 501
+  return failure.code === 'unauthenticated' ? 403 : STATUS_OF[failure.code]
 }
 
 export function textAnswer(text: string): PlainAnswer {

@@ -18,7 +18,7 @@ import type { Caller } from '../../security/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAnyBody } from '../shared/requests/body-parsers.ts'
 import { addConfigRoutes, type ConfigOptions } from './config/routes.ts'
-import { sendNacosError } from './errors.ts'
+import { sendNacosError } from './answers.ts'
 import { addAdminList } from './naming/admin-list.ts'
 import { addPrometheusRoutes } from './naming/prometheus-routes.ts'
 import { addReadRoutes } from './naming/read-routes.ts'
@@ -27,7 +27,7 @@ import { addWriteRoutes } from './naming/write-routes.ts'
 import { refusalAt } from './refusals.ts'
 import { addProbeRoutes, addServerRoutes } from './server-routes.ts'
 
-export { isNacosUrl, sendNacosError } from './errors.ts'
+export { isNacosUrl, sendNacosError } from './answers.ts'
 
 export interface NacosOptions extends ConfigOptions {
   readonly operationsOf: (caller: Caller) => Operations

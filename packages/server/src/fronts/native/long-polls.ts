@@ -25,7 +25,7 @@ import {
   type ServiceBodies,
   type ServiceBody,
 } from '../shared/answers/service-bodies.ts'
-import { leaderRevisionOf } from './coordination/present-election.ts'
+import { leaderRevisionOf } from './coordination/leader-streams.ts'
 
 const WAIT = new RegExp(WAIT_PATTERN)
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 }

@@ -1,5 +1,6 @@
 /**
- * Moves the catalog of a node that ran alone into the etcd of its new cluster.
+ * Moves a catalog into the etcd of a new cluster: that of a node that ran alone, or that of a member
+ * that has lost the others.
  *
  * The move is one restore, so the new catalog has either all content or none. It has its first
  * generation until then, and a greater one afterwards. So the generation shows whether the move is
@@ -11,7 +12,11 @@
 import type { Clock, Logger, Random } from '@rollcall/runtime'
 import { firstRevision } from '../../../catalog/engine/first-revision.ts'
 import type { Engine, Restorable, Snapshot } from '../../../catalog/engine.ts'
+import { asRefusal } from '../client/etcd-failure.ts'
+import { METHODS } from '../client/methods.ts'
 import { openEtcdEngine } from '../engine.ts'
+import { Keyspace } from '../keyspace.ts'
+import { AnyMember } from './any-member.ts'
 
 const FIRST_GENERATION = 1
 
@@ -51,4 +56,48 @@ export async function moveCatalog(options: MoveCatalogOptions): Promise<boolean>
   const { revision } = await engine.restore(select(snapshot), new AbortController().signal)
   log.info({ revision }, 'moved the catalog of this node into its cluster')
   return true
+}
+
+export interface RecoverCatalogOptions extends Omit<MoveCatalogOptions, 'openOld'> {
+  /** Epoch milliseconds. Of two recoveries of one cluster, the later one is valid. */
+  readonly recoveredAtMs: number
+}
+
+/**
+ * Prepares the content of a member that continues without the others. Can be repeated after an
+ * interruption. Rejects with a `RegistryError`.
+ */
+export async function recoverCatalog(options: RecoverCatalogOptions): Promise<void> {
+  const { url, select, clock, log } = options
+  await using engine = await openEtcdEngine({ ...options, access: { endpoints: [url] } })
+  await takeOver(options)
+  await using snapshot = await engine.snapshot()
+  const above = Math.max(snapshot.revision, firstRevision(clock.wallMs()))
+  const source = { ...select(snapshot), revision: above }
+  const { revision } = await engine.restore(source, new AbortController().signal)
+  log.warn({ keptRevision: snapshot.revision, revision }, 'recovered the catalog from this node')
+}
+
+/** Removes what the lost nodes have left, and records the recovery. */
+async function takeOver({
+  url,
+  prefix,
+  recoveredAtMs,
+  clock,
+}: RecoverCatalogOptions): Promise<void> {
+  const keyspace = new Keyspace(prefix)
+  using member = new AnyMember([url], clock)
+  try {
+    // etcd removes the other voters itself, but keeps a learner that is in its last snapshot.
+    for (const { ID, isLearner } of (await member.ask(METHODS.memberList, {})).members) {
+      if (isLearner) await member.ask(METHODS.memberRemove, { ID })
+    }
+    const success = [
+      { request_delete_range: { key: keyspace.restore } },
+      { request_put: { key: keyspace.recovered, value: Buffer.from(String(recoveredAtMs)) } },
+    ]
+    await member.ask(METHODS.txn, { compare: [], success })
+  } catch (error) {
+    throw asRefusal(error)
+  }
 }

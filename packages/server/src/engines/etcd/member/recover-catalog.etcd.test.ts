@@ -5,7 +5,7 @@ import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { contentOf, doAll, put } from '../../../testing/engine-contract/storage.ts'
 import { runEtcdEngine } from '../../../testing/etcd-engines.ts'
-import { recoverCatalog } from './recover-catalog.ts'
+import { recoverCatalog } from './move-catalog.ts'
 import { FOUND, setUpMember } from './testing/member-fixture.ts'
 
 const never = new AbortController().signal

@@ -16,7 +16,7 @@ import {
 } from '../../../operations/index.ts'
 import { FormFields } from '../../shared/requests/form-fields.ts'
 import { sendData, sendDone } from '../answers.ts'
-import { commaItemsOf } from '../comma-list.ts'
+import { commaItemsOf } from '../bodies.ts'
 import { peopleGroupOf, STANDARD_GROUPS, usersIn } from './groups.ts'
 import { groupName, nsOf, pathOf } from '../ns.ts'
 import { everyRecord, OwnRecords } from '../own-records.ts'

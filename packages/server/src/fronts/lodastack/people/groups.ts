@@ -7,7 +7,7 @@
 import { invalidArgument } from '@rollcall/protocol'
 import { OWN_TYPES, type Operations, type Properties } from '../../../operations/index.ts'
 import type { FormFields } from '../../shared/requests/form-fields.ts'
-import { commaItemsOf } from '../comma-list.ts'
+import { commaItemsOf } from '../bodies.ts'
 import { DEVELOPERS, groupName, OPERATORS } from '../ns.ts'
 
 /** Every namespace has these groups. They are empty until they have a record. */

@@ -15,7 +15,7 @@ import {
 } from '../../../operations/index.ts'
 import { FormFields } from '../../shared/requests/form-fields.ts'
 import { sendData, sendDone } from '../answers.ts'
-import { commaItemsOf } from '../comma-list.ts'
+import { commaItemsOf } from '../bodies.ts'
 import { usernameOf } from './groups.ts'
 import { groupName, nsOf } from '../ns.ts'
 import { everyRecord, OwnRecords, repeatOnConflict } from '../own-records.ts'

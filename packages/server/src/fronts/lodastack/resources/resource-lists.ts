@@ -16,8 +16,7 @@ import {
   type ResourceOperation,
 } from '../../../operations/index.ts'
 import { sendDone } from '../answers.ts'
-import { bodiesOf, type Body } from '../bodies.ts'
-import { idsOf } from '../comma-list.ts'
+import { bodiesOf, idsOf, type Body } from '../bodies.ts'
 import { updating } from './completed.ts'
 import { pathOf, typeOf } from '../ns.ts'
 import { storedAt, updateOf } from './rows.ts'

@@ -7,8 +7,12 @@
 import { invalidArgument } from '@rollcall/protocol'
 import { andThen, type Later, type Logger } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
-import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import {
+  declareFrequent,
+  sendPlain,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../../http/frequent-calls.ts'
 import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
 import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
@@ -17,8 +21,14 @@ import { SharedBody, type AnswerHead, type Slot } from '../../shared/answers/sha
 import { NOT_CACHED, resultAnswer, TEXT_HEADERS, textAnswer } from '../answers.ts'
 import { Parameters } from '../parameters.ts'
 import { notOffered } from '../refusals.ts'
-import { MISSING_TEXT, Publisher, readConfig, removeConfig } from './configs.ts'
-import type { ConfigFields, Sent } from './configs.ts'
+import {
+  MISSING_TEXT,
+  Publisher,
+  readConfig,
+  removeConfig,
+  type ConfigFields,
+  type Sent,
+} from './configs.ts'
 import { pollConfigs, type PollOptions } from './long-poll.ts'
 
 export interface ConfigOptions extends PollOptions {

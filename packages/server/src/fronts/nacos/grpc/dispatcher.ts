@@ -15,14 +15,32 @@ import { logRefusal } from '../../../http/callers/refusal-log.ts'
 import type { ServiceOrder } from '../../../http/order/service-order.ts'
 import type { Operations } from '../../../operations/index.ts'
 import { attributionOf, isOverLimit, isRefusal, type Audit } from '../../../security/index.ts'
+import { sentenceOf } from '../answers.ts'
+import { notOffered } from '../refusals.ts'
 import { objectIn } from '../values.ts'
 import { Callers, type CallersOptions } from './callers.ts'
 import type { MessageFields, GrpcCall, GrpcPart, GrpcPartOptions } from './calls.ts'
 import { CODES, GrpcStatus } from './channel.ts'
 import type { ClientConnection } from './connection.ts'
-import { encodeFailure, NOT_SET_UP_ANSWER, refuseType, switchNode } from './failures.ts'
 import { encodeAnswer, Message } from './messages.ts'
 import { decodePayload, type Payload } from './payload.ts'
+
+const [NOT_SET_UP, UNKNOWN_TYPE] = [301, 302]
+/** Others are 400 or 500. A client takes 300 and 404 for a missing configuration, and drops its copy. */
+const CODE_OF_STATUS: Readonly<Record<number, number>> = { 401: 403, 403: 403, 429: 503 }
+
+/** The types of the answers to requests that Rollcall does not serve, and what these belong to. */
+const NOT_OFFERED: Readonly<Record<string, readonly [answer: string, part: 'fuzzy' | 'locks']>> = {
+  NamingFuzzyWatchRequest: ['NamingFuzzyWatchResponse', 'fuzzy'],
+  ConfigFuzzyWatchRequest: ['ConfigFuzzyWatchResponse', 'fuzzy'],
+  LockOperationRequest: ['LockOperationResponse', 'locks'],
+}
+const OF_AI = /Mcp|Agent|Prompt|Skill/
+const TYPE = /^\w{1,64}$/
+
+const NOT_SET_UP_ANSWER = switchNode(
+  'This connection has no stream; send a ConnectionSetupRequest first.',
+)
 
 export interface DispatcherOptions extends GrpcPartOptions, Omit<CallersOptions, 'clock'> {
   readonly readiness: Readiness
@@ -181,4 +199,29 @@ export class Dispatcher {
 function welcome({ id }: ClientConnection): Buffer {
   const fields = { connectionId: id, supportAbilityNegotiation: true }
   return encodeAnswer('ServerCheckResponse', fields).bytes
+}
+
+/** Makes the client connect anew, and repeat its call there. */
+function switchNode(message: string): Buffer {
+  return failure('ErrorResponse', { errorCode: NOT_SET_UP, message })
+}
+
+function encodeFailure(answer: string, error: RegistryError): Buffer {
+  const status = STATUS_OF[error.code]
+  const errorCode = CODE_OF_STATUS[status] ?? (status < 500 ? 400 : 500)
+  return failure(answer, { errorCode, message: sentenceOf(error) })
+}
+
+/** The answer to a type of request that no part offers. */
+function refuseType(type: string): Buffer {
+  const ofAi = OF_AI.test(type) ? 'ai' : undefined
+  const known = Object.hasOwn(NOT_OFFERED, type) ? NOT_OFFERED[type] : undefined
+  const [answer = 'ErrorResponse', part = ofAi] = known ?? []
+  const name = TYPE.test(type) ? type : 'this type of request'
+  const message = part ? notOffered(part).message : `Rollcall does not offer ${name}.`
+  return failure(answer, { errorCode: UNKNOWN_TYPE, message })
+}
+
+function failure(type: string, fields: MessageFields): Buffer {
+  return encodeAnswer(type, { resultCode: 500, success: false, ...fields }).bytes
 }

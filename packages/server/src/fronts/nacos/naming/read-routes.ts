@@ -6,8 +6,12 @@
 
 import { andThen, type Clock, type Later } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
-import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import {
+  declareFrequent,
+  sendPlain,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../../http/frequent-calls.ts'
 import { Memo } from '../../../http/memo.ts'
 import { checkStarted } from '../../../operations/index.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'

@@ -6,12 +6,15 @@
 
 import { andThen, type Later } from '@rollcall/runtime'
 import type { FastifyInstance, HTTPMethods } from 'fastify'
-import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
-import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import {
+  declareFrequent,
+  sendPlain,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../../http/frequent-calls.ts'
 import { directAddress, toWrite, type Operations } from '../../../operations/index.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
-import { resultAnswer, shared, textAnswer } from '../answers.ts'
-import { INSTANCE_NOT_FOUND } from '../errors.ts'
+import { resultAnswer, shared, textAnswer, INSTANCE_NOT_FOUND } from '../answers.ts'
 import type { NacosService } from '../names.ts'
 import { Parameters } from '../parameters.ts'
 import { fault, isAbsent, objectIn } from '../values.ts'

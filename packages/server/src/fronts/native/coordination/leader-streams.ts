@@ -1,14 +1,14 @@
 /**
- * Elections as server-sent events: the current leader, and each later one.
+ * Elections as JSON, and as server-sent events: the current leader, and each later one.
  *
  * An event contains the whole state, so a slow client only gets the latest one.
  *
  * @module
  */
 
-import { HEADERS } from '@rollcall/protocol'
+import { HEADERS, type ElectionSummary, type ElectionView, type Leader } from '@rollcall/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { Leaders } from '../../../operations/index.ts'
+import type { Leaders, Candidacy, QueueSummary } from '../../../operations/index.ts'
 import {
   BYE,
   frame,
@@ -18,8 +18,8 @@ import {
   PREAMBLE,
 } from '../../../http/event-stream.ts'
 import { whenGone } from '../../../http/when-gone.ts'
+import { base64Of } from '../../shared/base64.ts'
 import type { NativeOptions } from '../options.ts'
-import { presentElection } from './present-election.ts'
 
 export class LeaderStreams {
   readonly #leaders: Leaders
@@ -64,4 +64,31 @@ export class LeaderStreams {
     })
     send()
   }
+}
+
+/** Returns the revision that identifies a leader with its value; 0 if there is no leader. */
+export function leaderRevisionOf(leader: Candidacy | undefined): number {
+  return leader?.modRevision ?? 0
+}
+
+export function presentElection(name: string, queue: readonly Candidacy[]): ElectionView {
+  const [leader] = queue
+  return {
+    name,
+    leader: presentLeader(leader),
+    queue: queue.map(({ candidate, token }) => ({ candidate, token })),
+    revision: leaderRevisionOf(leader),
+  }
+}
+
+export function presentLeader(leader: Candidacy | undefined): Leader | null {
+  return leader ? { ...withoutValue(leader), valueBase64: base64Of(leader.value) } : null
+}
+
+export function presentSummary({ name, first, waiting }: QueueSummary): ElectionSummary {
+  return { name, leader: withoutValue(first), candidates: waiting + 1 }
+}
+
+function withoutValue({ candidate, token, lease, sinceMs: since }: Candidacy) {
+  return { candidate, token, lease, since }
 }

@@ -8,12 +8,12 @@ import type { KvEntry, KvList } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
 import type { Later, Steps } from '@rollcall/runtime'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
-import { compareKeys, type Kv } from '../../../operations/index.ts'
+import { compareKeys, type Kv, type KeyValue } from '../../../operations/index.ts'
 import { atOnce, type AnswerCache } from '../../shared/answers/answer-cache.ts'
+import { base64Of } from '../../shared/base64.ts'
 import { JSON_HEADERS } from '../../shared/json-type.ts'
 import { Piece, piecesOf } from '../../shared/answers/pieces.ts'
 import { foreignCursor, pageSizeOf } from '../cursors.ts'
-import { presentEntry } from './present-entry.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { viewerOf } from '../../shared/readers.ts'
 
@@ -95,4 +95,16 @@ function parseCursor(cursor: string, prefix: string): string {
   const key = Buffer.from(cursor, 'base64url').toString()
   if (key.startsWith(prefix) && formatCursor(key) === cursor) return key
   throw foreignCursor()
+}
+
+/** Returns the JSON form of a key. */
+export function presentEntry(entry: KeyValue, keysOnly = false): KvEntry {
+  const { key, value, modRevision, createRevision, lease } = entry
+  return {
+    key,
+    ...(!keysOnly && { valueBase64: base64Of(value) }),
+    modRevision,
+    createRevision,
+    ...(lease > 0 && { lease }),
+  }
 }

@@ -4,7 +4,13 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded, LIMITS, MACHINE_SERVICE } from '@rollcall/protocol'
+import {
+  invalidArgument,
+  limitExceeded,
+  LIMITS,
+  MACHINE_SERVICE,
+  isAtOrBelow,
+} from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
 import { METADATA_PREFIX } from '../../shared/requests/instance-filter.ts'
 import type { Subject } from './groups.ts'
@@ -40,14 +46,13 @@ export function filterOf(query: TargetsQuery): (subject: Subject) => boolean {
   const pairs = Object.entries(query)
     .filter(([name]) => name.startsWith(METADATA_PREFIX))
     .map(([name, value]) => [name.slice(METADATA_PREFIX.length), value] as const)
-  const isInNs = (path: string): boolean => ns === '' || path === ns || path.startsWith(`${ns}/`)
   return (subject) =>
     (zone === undefined || subject.zone === zone) &&
     (version === undefined || subject.facts.version === version) &&
     (statuses.length === 0 || statuses.includes(subject.status)) &&
     tags.every((tag) => subject.facts.tags.includes(tag)) &&
     pairs.every(([name, value]) => subject.facts.metadata[name] === value) &&
-    (ns === undefined || subject.namespaces.some(isInNs))
+    (ns === undefined || subject.namespaces.some((path) => isAtOrBelow(path, ns)))
 }
 
 export function listOf<T extends string>(given: T | readonly T[] | undefined): readonly T[] {

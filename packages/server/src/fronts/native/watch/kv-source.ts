@@ -8,7 +8,7 @@ import type { ResyncReason, KvEvent, WatchedPut, KvSnapshotEvent } from '@rollca
 import { frame } from '../../../http/event-stream.ts'
 import type { Catalog, KvChanges, KeyValue } from '../../../operations/index.ts'
 import { base64Of } from '../../shared/base64.ts'
-import { presentEntry } from '../kv/present-entry.ts'
+import { presentEntry } from '../kv/kv-pages.ts'
 import { withRevision } from './frames.ts'
 import { PagedSnapshot, type SnapshotStep } from './paged-snapshot.ts'
 import type { PrefixSet } from './prefix-set.ts'
