@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { createMetrics } from '../../telemetry/index.ts'
 import { recount, setUpPlane, toldOthers } from '../../testing/index.ts'
 import { REFRESH_MS } from '../constants.ts'
 import { compareStamps, lifetimeOf, processStartOf, wallMsOf } from '../record/stamp.ts'
@@ -299,4 +300,15 @@ test('does not replicate a local registration, but replicates the refresh that i
   it.clock.advanceNow(REFRESH_MS + 1)
   register()
   expect(told).toEqual(['a'])
+})
+
+test('a heartbeat that makes an instance up counts as a changed registration', async () => {
+  const metrics = createMetrics({ ofProcess: false })
+  const { plane, ref } = setUpPlane({ metrics })
+  plane.register({ ref: ref(), facts: { addresses: [], status: 'down' }, protocol: 'nacos' })
+
+  plane.beat(ref(), 'nacos')
+  plane.beat(ref(), 'nacos')
+
+  expect(await metrics.text()).toContain('rollcall_registrations_total{outcome="changed"} 1\n')
 })

@@ -104,7 +104,14 @@ export function revive(core: PlaneCore, entry: Entry, protocol: Protocol): boole
     return false
   const facts = completeFacts({ ...content, status: 'up' }, content.ttlMs)
   const nowMs = core.time.nowMs()
-  applyRegistration(core, { entry, facts, lifetime: undefined, newer: false, nowMs })
+  const outcome = applyRegistration(core, {
+    entry,
+    facts,
+    lifetime: undefined,
+    newer: false,
+    nowMs,
+  })
+  core.options.metrics.registrations[outcome].inc()
   return true
 }
 
