@@ -179,3 +179,20 @@ test.each([
   expect(auditLog.lines).toMatchObject([{ result: 'unauthenticated' }])
   expect(JSON.stringify([auditLog.lines, lines])).not.toContain('hunter2')
 })
+
+test('a deregistration that ends a maintenance logs that before the cancel', async () => {
+  const auditLog = memoryAudit()
+  await using t = await setUpConsulAgent({ access: ACCESS, auditLog })
+  const pay = t.from('10.0.0.5', as('pay').headers)
+  await pay.register({ ID: 'x', Name: 'pay' })
+  await pay.put('agent/service/maintenance/x?enable=true')
+  auditLog.lines.length = 0
+
+  await pay.deregister('x')
+
+  const line = { principal: 'pay', name: 'pay', id: 'x:10.0.0.5', result: 'ok' }
+  expect(auditLog.lines).toMatchObject([
+    { ...line, operation: 'instances.set', action: 'lift' },
+    { ...line, operation: 'instances.cancelAnywhere' },
+  ])
+})

@@ -32,7 +32,12 @@ export {
 export type { Facts, FactsRequest } from './record/facts.ts'
 export { InstancePlane, type Registered } from './plane.ts'
 export type { PlaneLimits } from './plane-options.ts'
-export type { CancelContext, WriteContext, ZoneWrite } from './writes/write-context.ts'
+export type {
+  CancelContext,
+  CancelOutcome,
+  WriteContext,
+  ZoneWrite,
+} from './writes/write-context.ts'
 export type { ProtectionState } from './protection/protection.ts'
 export {
   effectiveStatus,

@@ -31,7 +31,7 @@ import { load, type LoadTally } from './loading/load.ts'
 import type { StoredInstance, Patch } from './record/record.ts'
 import { PlaneCore } from './plane-core.ts'
 import type { PlaneOptions } from './plane-options.ts'
-import type { CancelContext, WriteContext } from './writes/write-context.ts'
+import type { CancelContext, CancelOutcome, WriteContext } from './writes/write-context.ts'
 import { forbidsProtection, policyOf, type ProtectionState } from './protection/protection.ts'
 import {
   checkLimits,
@@ -239,7 +239,7 @@ export class InstancePlane implements Actor {
     ref: InstanceRef,
     processStartMs?: number,
     context: CancelContext = {},
-  ): Promise<void> {
+  ): Promise<CancelOutcome> {
     return cancelAnywhere(this, ref, { processStartMs, ...context })
   }
 

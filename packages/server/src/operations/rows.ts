@@ -23,11 +23,14 @@ export interface Scope {
   readonly demand: (need: RowNeed) => void
 }
 
+/** The subject of an audit line. With `operation`, the line has that name instead of the row's. */
+export type AuditedEffect = AuditSubject & { readonly operation?: string }
+
 /** Returns the subject of each audit line of a call. `result` is undefined if the call has failed. */
 export type AuditLines<Args = readonly unknown[], Result = unknown> = (
   args: Args,
   result: Result | undefined,
-) => readonly AuditSubject[]
+) => readonly AuditedEffect[]
 
 /** The indexes of the arguments that have a field `principal`. */
 type SignableIndex<Args extends readonly unknown[]> = {

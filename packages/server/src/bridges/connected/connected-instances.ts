@@ -6,7 +6,12 @@
 
 import { LIMITS, limitExceeded } from '@rollcall/protocol'
 import { untilAborted, type Actor, type Clock, type Later } from '@rollcall/runtime'
-import { ConnectedRecords, instanceKeyText, serviceKeyText } from '../../instances/index.ts'
+import {
+  ConnectedRecords,
+  instanceKeyText,
+  serviceKeyText,
+  type CancelOutcome,
+} from '../../instances/index.ts'
 import type {
   CancelContext,
   FactsRequest,
@@ -35,10 +40,12 @@ export interface ConnectedRequest extends ConnectedService, Registering {
   readonly instances: readonly { readonly id: string; readonly facts: FactsRequest }[]
 }
 
+export interface CancelledInstance extends InstanceKey, CancelOutcome {}
+
 /** What a request has changed. */
 export interface ConnectedChanges {
   readonly registered: readonly InstanceKey[]
-  readonly cancelled: readonly InstanceKey[]
+  readonly cancelled: readonly CancelledInstance[]
 }
 
 export class ConnectedInstances implements Actor {
@@ -91,7 +98,7 @@ export class ConnectedInstances implements Actor {
   }
 
   /** Cancels the instances that a connection has in a service, and returns their keys. */
-  cancel(request: ConnectedService): Later<readonly InstanceKey[]> {
+  cancel(request: ConnectedService): Later<readonly CancelledInstance[]> {
     const cancelled = this.#release(this.#holdsOf(request), request)
     this.#store(request, [])
     return this.#whenShipped(cancelled, cancelled)
@@ -116,14 +123,14 @@ export class ConnectedInstances implements Actor {
     return wanted
   }
 
-  #release(holds: Iterable<Hold>, context: CancelContext): InstanceKey[] {
-    const cancelled: InstanceKey[] = []
+  #release(holds: Iterable<Hold>, context: CancelContext): CancelledInstance[] {
+    const cancelled: CancelledInstance[] = []
     for (const hold of holds) {
       const isOwn = this.#isOwn(hold)
       this.#keeper.release(hold, context.principal ?? CALLERS.anyone.principal)
       if (!isOwn) continue
-      this.#records.liftOwnOverride(hold, context)
-      cancelled.push(hold.key)
+      const hasLifted = this.#records.liftOwnOverride(hold, context)
+      cancelled.push({ hasLifted, ...hold.key })
     }
     return cancelled
   }

@@ -270,8 +270,8 @@ export class Registrar {
   }
 
   /** Names the protocol, so that the cancel ends a maintenance, but not the drain of an operator. */
-  #cancel({ key }: Indexed): Promise<void> {
-    return this.#instances.cancelAnywhere(key, undefined, { protocol: 'consul' })
+  async #cancel({ key }: Indexed): Promise<void> {
+    await this.#instances.cancelAnywhere(key, undefined, { protocol: 'consul' })
   }
 
   async #maintain(

@@ -135,14 +135,14 @@ function renew(request: Request): PlainAnswer {
 }
 
 /** Ends the override too: a deployment takes an instance out of service, and then restarts it. */
-function cancel(instances: Instances, found: ShownInstance): Promise<void> {
+async function cancel(instances: Instances, found: ShownInstance): Promise<void> {
   const key = instanceKeyOf(found)
   if (found.record.content.persistence) {
     const message = `Instance "${key.id}" of "${key.service}" is persistent. Remove it with "rollcall cancel".`
     throw refusal('already_exists', message)
   }
   if (!found.homeZone && statusOverride(found.record)) instances.set(key, { statusOverride: null })
-  return instances.cancelAnywhere(key)
+  await instances.cancelAnywhere(key)
 }
 
 async function setStatus(

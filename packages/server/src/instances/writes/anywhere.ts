@@ -15,7 +15,7 @@ import { cancel } from './cancel.ts'
 import { cancelledRevision, type PersistentRecords } from './persistent.ts'
 import { checkName } from './register.ts'
 import { liftOwnOverride } from './set.ts'
-import type { CancelContext } from './write-context.ts'
+import type { CancelContext, CancelOutcome } from './write-context.ts'
 
 interface Plane {
   readonly core: PlaneCore
@@ -36,7 +36,7 @@ export async function cancelAnywhere(
   plane: Plane,
   ref: InstanceRef,
   context: CancelContext & { readonly processStartMs: number | undefined },
-): Promise<void> {
+): Promise<CancelOutcome> {
   const { core, persistent } = plane
   const { processStartMs, principal } = context
   const remotes = remotesOf(core, ref, context)
@@ -48,7 +48,7 @@ export async function cancelAnywhere(
     )
   if (remotes.some(({ hidden }) => !hidden)) {
     await cancelRemotes()
-    return
+    return { hasLifted: false }
   }
   // First, since the zone is unknown once the instance is cancelled.
   const key = resolve(core, ref)
@@ -56,9 +56,10 @@ export async function cancelAnywhere(
   if (removal) await removal
   // The definition may have had no record yet, or another node may have ended it meanwhile.
   if (!removal || persistent.recordOf(key).life?.cancelled === false) cancel(core, key, context)
-  liftOwnOverride(core, key, context)
+  const hasLifted = liftOwnOverride(core, key, context)
   // A site that the client has left may be unreachable. The instance lapses there by itself.
   if (context.local !== true) await Promise.allSettled([shipped(plane, key), cancelRemotes()])
+  return { hasLifted }
 }
 
 export async function shipped({ core, persistent }: Plane, ref: InstanceRef): Promise<void> {

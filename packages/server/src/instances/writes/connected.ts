@@ -114,8 +114,8 @@ export class ConnectedRecords {
   }
 
   /** For an instance that its client deregisters. See `liftOwnOverride`. */
-  liftOwnOverride({ key }: Tenancy, context: CancelContext): void {
-    liftOwnOverride(this.#core, key, context)
+  liftOwnOverride({ key }: Tenancy, context: CancelContext): boolean {
+    return liftOwnOverride(this.#core, key, context)
   }
 
   /** Cancels the instance if it is `own`. Without a principal, the connection has closed. */

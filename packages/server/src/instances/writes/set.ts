@@ -62,14 +62,22 @@ export function patchedParts(
   }
 }
 
-/** Lifts the override of an instance if it was set through this protocol, whether or not the instance is live. */
-export function liftOwnOverride(core: PlaneCore, key: InstanceKey, context: CancelContext): void {
+/**
+ * Lifts the override of an instance if it was set through this protocol, whether or not the instance is
+ * live. Returns whether it did.
+ */
+export function liftOwnOverride(
+  core: PlaneCore,
+  key: InstanceKey,
+  context: CancelContext,
+): boolean {
   const { protocol, principal, local } = context
   const entry = core.table.find(key)
-  if (!entry || protocol === undefined || overrideProtocol(entry.record) !== protocol) return
+  if (!entry || protocol === undefined || overrideProtocol(entry.record) !== protocol) return false
   const over = core.stamps.next(entry.record.override?.over)
   const override = signed<Override>({ over, value: null }, principal)
   core.write(entry, { override, local }, overrideNote(override))
+  return true
 }
 
 /** Ends the current protection of a service, forbids it, or allows it again. */

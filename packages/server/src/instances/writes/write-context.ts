@@ -20,6 +20,11 @@ export interface CancelContext extends WriteContext {
   readonly protocol?: Protocol | undefined
 }
 
+export interface CancelOutcome {
+  /** Whether the cancel has ended an override; see `CancelContext.protocol`. */
+  readonly hasLifted: boolean
+}
+
 /** A patch or a cancel that a node of another zone has forwarded. */
 export interface ZoneWrite {
   /** The zone and the id of that node, with a space between them. */

@@ -8,13 +8,13 @@ import { DISCOVERY_SERVICE, NODE_MAINTENANCE_KEY } from '@rollcall/protocol'
 import { aliasesOf, omittedAliasesOf, withoutAliases } from '../../bridges/index.ts'
 import { inEnvOrder } from '../../instances/index.ts'
 import type { InstancePlane, InstanceRef, Patch, Registered } from '../../instances/index.ts'
-import type { RegisterRequest, ServiceKey } from '../../instances/index.ts'
+import type { CancelOutcome, RegisterRequest, ServiceKey } from '../../instances/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
 import { costOfConnected, costOfDefinition, costOfDryRun } from '../costs.ts'
 import { costOfPatch, costOfRegistration } from '../costs.ts'
 import type { Planes } from '../planes.ts'
 import { area, checkedLater, oneName, OPEN_METHOD, OPEN_PROPERTY, someName } from '../rows.ts'
-import type { FirstArg, RowNeed, Rows, Scope } from '../rows.ts'
+import type { AuditedEffect, FirstArg, RowNeed, Rows, Scope } from '../rows.ts'
 
 const { reads, readsAsWriter, removes, writes, writesRoutinely } = area('services')
 
@@ -23,6 +23,13 @@ const namesOf = ({ planes }: Scope): InstancePlane['names'] => planes.instances.
 
 const lineOf = ({ service: name, env, id }: InstanceRef): AuditSubject => ({ name, env, id })
 const instanceLine = ([ref]: FirstArg<InstanceRef>): AuditSubject[] => [lineOf(ref)]
+
+/** The end of an override has the line of the patch that would end it, before that of the cancel. */
+function cancelLines(line: AuditSubject, outcome: CancelOutcome | undefined): AuditedEffect[] {
+  return outcome?.hasLifted
+    ? [{ ...line, operation: 'instances.set', action: 'lift' }, line]
+    : [line]
+}
 
 function registrationLines(
   [{ ref }]: FirstArg<{ readonly ref: InstanceRef }>,
@@ -101,7 +108,10 @@ export const instances = {
   set: writes(needOfPatch, { audit: patchLine, signedArgIndex: 2, cost: costOfPatch }),
   setAnywhere: writes(needOfPatch, { audit: patchLine, signedArgIndex: 2, cost: costOfPatch }),
   cancel: removes(service, { audit: instanceLine, signedArgIndex: 2 }),
-  cancelAnywhere: removes(service, { audit: instanceLine, signedArgIndex: 2 }),
+  cancelAnywhere: removes(service, {
+    audit: ([ref], outcome) => cancelLines(lineOf(ref), outcome),
+    signedArgIndex: 2,
+  }),
   protect: writes(service, {
     audit: ([{ service: name, env }, action]) => [{ name, env, action }],
   }),
@@ -189,14 +199,17 @@ export const connected = {
       changes
         ? [
             ...changes.registered.map(lineOf),
-            ...changes.cancelled.map((key) => ({ ...lineOf(key), action: 'cancel' })),
+            ...changes.cancelled.flatMap((one) =>
+              cancelLines({ ...lineOf(one), action: 'cancel' }, one),
+            ),
           ]
         : [{ name, env, id: instances[0]?.id }],
     signedArgIndex: 0,
     cost: costOfConnected,
   }),
   cancel: removes(service, {
-    audit: ([{ service: name, env }], cancelled) => cancelled?.map(lineOf) ?? [{ name, env }],
+    audit: ([{ service: name, env }], cancelled) =>
+      cancelled?.flatMap((one) => cancelLines(lineOf(one), one)) ?? [{ name, env }],
     signedArgIndex: 0,
   }),
 } satisfies Rows<Planes['connected']>

@@ -94,3 +94,28 @@ test('new certificates hold at once, and end only the connections of a removed a
   await join(next, next)
   await expect(join(next, old)).rejects.toThrow('403')
 })
+
+test.each([
+  ['InstanceRequest', instance('web', 'deregisterInstance'), 'connected.cancel'],
+  [
+    'BatchInstanceRequest',
+    { serviceName: 'web', type: 'batchRegisterInstance', instances: [{ ip: '10.0.0.1', port: 2 }] },
+    'connected.register',
+  ],
+])('a %s that ends a drain logs that before the cancel', async (type, body, operation) => {
+  const auditLog = memoryAudit()
+  await using t = await setUpApp({ access: RULES, auditLog })
+  await using grpc = await setUpNacosGrpc(t)
+  const client = await grpc.connect({ token: 'web' })
+  await client.ask('InstanceRequest', instance('web'))
+  const [id = ''] = t.ids()
+  t.plane.set(t.ref({ id }), { statusOverride: 'out_of_service', protocol: 'nacos' })
+  auditLog.lines.length = 0
+
+  await client.ask(type, body)
+
+  expect(auditLog.lines.filter((line) => line.id === id)).toMatchObject([
+    { principal: 'web', operation: 'instances.set', action: 'lift', result: 'ok' },
+    { principal: 'web', operation, result: 'ok' },
+  ])
+})
