@@ -34,7 +34,7 @@ export interface Planes {
   readonly catalog: Catalog
   readonly persistent: Pick<
     PersistentInstances,
-    'register' | 'validate' | 'report' | 'bodyOf' | 'replaceForeign'
+    'register' | 'setHealth' | 'validate' | 'report' | 'bodyOf' | 'replaceForeign'
   >
   readonly connected: Omit<ConnectedInstances, 'run'>
   readonly machineReports: Pick<MachineReports, 'report' | 'renew' | 'envs'>

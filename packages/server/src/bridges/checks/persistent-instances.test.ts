@@ -2,7 +2,7 @@ import type { Instance } from '@rollcall/protocol'
 import { start } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { describe, expect, test } from 'vitest'
-import { CallRule } from '../../security/index.ts'
+import { CALLERS, CallRule } from '../../security/index.ts'
 import {
   accessText,
   as,
@@ -358,4 +358,25 @@ describe('checks with keys', () => {
     await t.define(web({ method: 'POST' }), '10.1.0.2')
     expect(t.isDefined()).toBe(true)
   })
+})
+
+test('a given health replaces the checks, but only for an enabled instance of that protocol', async () => {
+  const auditLog = memoryAudit()
+  await using t = await setUp({ auditLog })
+  const { persistent } = t.operationsOf(CALLERS.anyone)
+  const request = { ref: KEY, status: 'down', registeredWith: 'native', from: '127.0.0.1' } as const
+  expect(await persistent.setHealth(request)).toBe('unknown')
+  await t.put({ ...DB, status: 'out_of_service' })
+  expect(await persistent.setHealth(request)).toBe('drained')
+  await t.put(CHECKED)
+  expect(await persistent.setHealth({ ...request, registeredWith: 'nacos' })).toBe('unknown')
+
+  await persistent.setHealth(request)
+  await persistent.setHealth(request)
+  await t.pass(3_000)
+
+  expect([(await t.read()).status, t.persistent.bodyOf(KEY)?.checks]).toEqual(['down', undefined])
+  expect(auditLog.lines.map(({ operation }) => operation)).toEqual(
+    Array.from({ length: 3 }, () => 'persistent.register'),
+  )
 })

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { checkPorts, hasCode, RegistryError } from '@rollcall/protocol'
+import { checkPorts, hasCode, RegistryError, type Protocol } from '@rollcall/protocol'
 import type { Actor } from '@rollcall/runtime'
 import {
   WriteQueue,
@@ -19,6 +19,7 @@ import {
   isPatched,
   isSameRegistrant,
   overrideProtocol,
+  protocolOf,
   registrantText,
   statusOverride,
   type InstanceKey,
@@ -57,6 +58,18 @@ export interface PersistentRequest extends Registering {
   readonly checksPort?: boolean | undefined
 }
 
+/** The health that a caller gives a persistent instance, in place of the results of its checks. */
+export interface HealthRequest extends Omit<Registering, 'protocol'> {
+  readonly ref: InstanceRef
+  readonly status: 'up' | 'down'
+  /** The protocol that must have registered the instance. */
+  readonly registeredWith: Protocol
+  readonly from: string | undefined
+}
+
+/** `unknown`: the protocol has no such persistent instance. `drained`: it was registered as `out_of_service`. */
+export type HealthOutcome = Registered | 'unknown' | 'drained'
+
 const PORT_CHECK = { target: 'tcp', intervalMs: 5_000 }
 
 export class PersistentInstances implements Actor {
@@ -89,6 +102,24 @@ export class PersistentInstances implements Actor {
     const key = this.#options.instances.resolve(request.ref)
     return this.#queue.run({ exclusive: [instanceKeyText(key)] }, () =>
       this.#register(key, request),
+    )
+  }
+
+  /** Also removes the checks of the instance, which would undo the status. Rejects as `register` does. */
+  async setHealth(request: HealthRequest): Promise<HealthOutcome> {
+    const { instances } = this.#options
+    const key = instances.resolve(request.ref)
+    return this.#queue.run(
+      { exclusive: [instanceKeyText(key)] },
+      async (): Promise<HealthOutcome> => {
+        const [body, { content }] = [this.bodyOf(key), instances.persistent.recordOf(key)]
+        if (!body || !content || protocolOf(content) !== request.registeredWith) return 'unknown'
+        if (body.status === 'out_of_service') return 'drained'
+        return this.#register(key, {
+          ...request,
+          body: { ...body, checks: [], status: request.status },
+        })
+      },
     )
   }
 

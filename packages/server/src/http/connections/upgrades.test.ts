@@ -128,6 +128,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       overdue: { of: () => expect.unreachable(), all: () => expect.unreachable() },
       persistent: {
         register: () => expect.unreachable(),
+        setHealth: () => expect.unreachable(),
         validate: () => Promise.resolve(),
         report: () => 'unknown',
         bodyOf: () => undefined,

@@ -181,6 +181,14 @@ export const persistent = {
     signedArgIndex: 0,
     cost: costOfDefinition,
   }),
+  // It changes the registration, and is logged as one.
+  setHealth: writes(({ ref }) => service(ref), {
+    audit: ([{ ref }], outcome) =>
+      typeof outcome === 'string' || outcome?.isRenewal
+        ? []
+        : [{ ...lineOf(ref), operation: 'persistent.register' }],
+    signedArgIndex: 0,
+  }),
   report: writesRoutinely(service, {
     audit: ([ref, { key, status }], outcome) =>
       outcome === undefined || outcome === 'changed'

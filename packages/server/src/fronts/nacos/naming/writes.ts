@@ -5,12 +5,7 @@
  */
 
 import { hasCode, invalidArgument, type InstanceStatus } from '@rollcall/protocol'
-import {
-  protocolOf,
-  statusOverride,
-  type Operations,
-  type ShownInstance,
-} from '../../../operations/index.ts'
+import { statusOverride, type Operations, type ShownInstance } from '../../../operations/index.ts'
 import { instanceKeyOf } from '../../shared/answers/present-instance.ts'
 import type { NacosService } from '../names.ts'
 import { refAt } from './find.ts'
@@ -31,6 +26,12 @@ export interface Update {
   readonly metadata: Metadata | undefined
 }
 
+const NO_HEALTH = {
+  unknown:
+    'Only a persistent instance of Nacos takes its health from this call. Update any other with enabled=false.',
+  drained: 'The instance was registered as disabled. Register it again.',
+}
+
 export async function registerPersistent(
   { operations, from }: Writer,
   service: NacosService,
@@ -46,28 +47,19 @@ export async function registerPersistent(
   })
 }
 
-/** Sets the health of a persistent instance, and ends its check. Throws `invalid_argument` for any other. */
+/** Throws `invalid_argument` unless it is a persistent instance of Nacos. */
 export async function setHealth(
-  { operations: { persistent }, from }: Writer,
+  { operations, from }: Writer,
   instance: ShownInstance,
   isHealthy: boolean,
 ): Promise<void> {
-  const ref = instanceKeyOf(instance)
-  const body = persistent.bodyOf(ref)
-  if (!body || protocolOf(instance.record.content) !== 'nacos') {
-    throw invalidArgument(
-      'Only a persistent instance of Nacos takes its health from this call. Update any other with enabled=false.',
-    )
-  }
-  if (body.status === 'out_of_service') {
-    throw invalidArgument('The instance was registered as disabled. Register it again.')
-  }
-  const status = isHealthy ? 'up' : 'down'
-  await persistent.register({
-    ref,
-    body: { ...body, checks: [], status },
+  const outcome = await operations.persistent.setHealth({
+    ref: instanceKeyOf(instance),
+    status: isHealthy ? 'up' : 'down',
+    registeredWith: 'nacos',
     from,
   })
+  if (typeof outcome === 'string') throw invalidArgument(NO_HEALTH[outcome])
 }
 
 /** As in Nacos, it is no error if there is no such instance. */
