@@ -1,11 +1,14 @@
 /**
- * Formats the registered services as a short table.
+ * The tables that the agent prints: the registered services, and the result of a dry run.
  *
  * @module
  */
 
 import type { Registration } from '@rollcall/client'
-import type { Survey } from './registrations.ts'
+import { checksText, inBrackets } from '@rollcall/protocol'
+import { unreadReason, type NamespaceRules } from './namespace-rules.ts'
+import { oneLine } from './plain-text.ts'
+import { take, type Naming, type Survey, type Taken } from './registrations.ts'
 
 const HEADINGS = ['SERVICE', 'INSTANCE', 'BIND', 'PID', 'USER', 'COMMAND']
 const ROWS_MAX = 25
@@ -31,7 +34,7 @@ export function reportLines(
       `kernel ${machine.kernel} ${machine.arch}`,
     `Addresses: ${machine.addresses.join(', ')}`,
     '',
-    ...table(HEADINGS, services.slice(0, ROWS_MAX).map(row)),
+    ...table(HEADINGS, services.slice(0, ROWS_MAX).map(serviceRow)),
     ...(services.length > ROWS_MAX ? [`… and ${services.length - ROWS_MAX} more`] : []),
     ...leftOut(scan),
   ]
@@ -55,7 +58,52 @@ export function leftOut({ readable, withoutProcess }: Survey['scan']): string[] 
   return [`Omitted ${withoutProcess} listening ${sockets} whose processes the agent cannot see.`]
 }
 
-function row({ service, id, body }: Registration): string[] {
+function serviceRow({ service, id, body }: Registration): string[] {
   const { bind = '', pid = '', user = '', command = '' } = body.metadata ?? {}
   return [service, id, bind, pid, user, command]
+}
+
+const DRY_RUN_HEADINGS = ['LISTENER', 'PID', 'PROGRAM', 'USER', 'UNIT', 'RULE', 'SERVICE', 'CHECKS']
+const SHORT_ID_LENGTH = 12
+
+interface DryRun {
+  readonly survey: Survey
+  readonly naming: Naming
+  readonly remote: Pick<NamespaceRules, 'problem' | 'namespaces'>
+  readonly table: FormatTable
+}
+
+/** Shows which rule takes which listener. */
+export function dryRunLines({ survey, naming, remote, table }: DryRun): string[] {
+  const taken = survey.scan.sockets.map((socket) => take(socket, naming))
+  const used = new Set(taken.map(({ rule }) => rule))
+  const idle = naming.rules.filter((rule) => !used.has(rule)).map(({ place }) => place)
+  const rows = taken.map((one) => takenRow(one))
+  return [
+    ...table(DRY_RUN_HEADINGS, rows),
+    ...leftOut(survey.scan),
+    '',
+    ...(idle.length > 0 ? [`Rules that take no listener: ${idle.join(', ')}`] : []),
+    remote.problem
+      ? `The rules of the namespaces are not included: ${unreadReason(remote.problem)}`
+      : `Namespaces of this machine: ${oneLine(remote.namespaces.join(', '))}`,
+    'Nothing was registered, and no check has run.',
+  ]
+}
+
+function takenRow({ socket, rule, service }: Taken): string[] {
+  const { address, port, process } = socket
+  const { pid, executable, name, application, user = '', unit = '', container } = process
+  const inside =
+    container && `container ${container.name ?? container.id.slice(0, SHORT_ID_LENGTH)}`
+  return [
+    `${inBrackets(address)}:${port}`,
+    String(pid),
+    [...new Set([executable ?? name, name, application])].join(','),
+    user,
+    inside ?? unit,
+    rule?.place ?? '',
+    service ?? '(ignored)',
+    checksText(rule?.checks ?? []),
+  ].map((cell) => oneLine(cell) || '-')
 }

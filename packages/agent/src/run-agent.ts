@@ -8,6 +8,7 @@
 import { hostname as systemHostname } from 'node:os'
 import { Prober } from '@rollcall/checks'
 import { Registrar, RollcallClient, type TlsOptions } from '@rollcall/client'
+import { present } from '@rollcall/protocol'
 import { parseRuleFile, type AgentRule } from '@rollcall/protocol/agent-rules'
 import { decodeYaml } from '@rollcall/protocol/yaml'
 import { Backoff, silentLog, systemClock, systemRandom, together } from '@rollcall/runtime'
@@ -15,11 +16,10 @@ import { untilAborted } from '@rollcall/runtime'
 import type { Clock, Logger, Random, Reloads } from '@rollcall/runtime'
 import { FollowedFiles } from '@rollcall/runtime/files'
 import { Announcer } from './announcer.ts'
-import { dryRunLines } from './dry-run.ts'
 import { NamespaceRules } from './namespace-rules.ts'
 import { Predecessor } from './predecessor.ts'
 import { machineId, type Naming, type Survey } from './registrations.ts'
-import type { FormatTable } from './report.ts'
+import { dryRunLines, type FormatTable } from './report.ts'
 import { SelfRegistration } from './self-registration.ts'
 import { machineSurveyor } from './survey/surveyor.ts'
 
@@ -182,10 +182,7 @@ function clientOf(context: Context, timeoutMs?: number): RollcallClient {
     clientCert,
     clientKey,
     tokenFile: context.tokenFile,
-    ...(token !== undefined && { token }),
-    ...(env !== undefined && { env }),
-    ...(zone !== undefined && { zone }),
-    ...(timeoutMs !== undefined && { timeoutMs }),
+    ...present({ token, env, zone, timeoutMs }),
   })
 }
 
@@ -246,8 +243,8 @@ async function untilReady(client: RollcallClient, context: Context): Promise<boo
   return false
 }
 
-/** A change is read when two looks in a row have seen it. */
-const LOOK_EVERY_MS = 500
+/** A change of the file of rules is read when two looks in a row have seen it. */
+const RULE_FILE_LOOK_EVERY_MS = 500
 
 /** The rules in the file of `--config`. */
 type RuleFile = FollowedFiles<readonly AgentRule[]>
@@ -255,11 +252,7 @@ type RuleFile = FollowedFiles<readonly AgentRule[]>
 /** Undefined without a path. Rejects with `invalid_argument`. */
 async function openRuleFile(
   path: string | undefined,
-  {
-    clock,
-    log,
-    reloads,
-  }: { readonly clock: Clock; readonly log: Logger; readonly reloads?: Reloads },
+  { clock, log, reloads }: Context,
 ): Promise<RuleFile | undefined> {
   if (path === undefined) return undefined
   return FollowedFiles.open({
@@ -267,7 +260,7 @@ async function openRuleFile(
     paths: [path],
     decode: decodeYaml,
     parse: ([text = '']) => parseRuleFile(path, text),
-    lookEveryMs: LOOK_EVERY_MS,
+    lookEveryMs: RULE_FILE_LOOK_EVERY_MS,
     reloads,
     clock,
     log,

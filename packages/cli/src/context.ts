@@ -4,10 +4,10 @@
  * @module
  */
 
+import type { EventEmitter } from 'node:events'
 import type { RegistryError } from '@rollcall/protocol'
 import type { Daemon, Lifetime } from './lifetime.ts'
 import type { ServerModule } from './server-module.ts'
-import type { OwnProcess } from './supervisor/own-process.ts'
 
 /** Where a command prints. */
 export interface Io {
@@ -25,6 +25,17 @@ export interface Io {
 
 /** The environment, as variables by name. */
 export type Environment = Readonly<Record<string, string | undefined>>
+
+/** The parts of this process that a supervisor uses. */
+interface OwnProcess {
+  /** Emits the signals. */
+  readonly signals: EventEmitter
+  readonly hasTerminal: () => boolean
+  /** Keeps a full pipe from blocking this process, and a full disk from ending it. */
+  readonly writeInBackground: () => void
+  /** The file of the `rollcall` command. */
+  readonly entry: string
+}
 
 export interface Context {
   readonly io: Io

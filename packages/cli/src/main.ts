@@ -11,12 +11,11 @@ import { isatty } from 'node:tty'
 import { systemClock } from '@rollcall/runtime'
 import { EXIT } from './errors.ts'
 import { readAll } from './io/input-file.ts'
-import { confirm, standardIo } from './io/standard-io.ts'
+import { confirm, hasTerminal, standardIo } from './io/standard-io.ts'
 import { endWithNpx, openLifetime } from './lifetime.ts'
 import { runProgram } from './program.ts'
 import { loadServer } from './server-module.ts'
 import { END_ORPHANS, endOrphans } from './supervisor/guard.ts'
-import { hasTerminal } from './supervisor/own-process.ts'
 
 // The agent registers this process under its title. Setting the title also hides secrets that
 // were given as options from the process list.

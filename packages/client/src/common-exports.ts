@@ -84,8 +84,8 @@ export type {
   ResourceListQuery,
   ResourcePlace,
   Resources,
+  SearchQuery,
 } from './resources/resources.ts'
-export type { SearchQuery } from './resources/search.ts'
 export type { OverviewEvent } from './services/overview.ts'
 export type { WatchEvent, WatchQuery } from './services/watch.ts'
 export type {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { parseCgroup } from './proc-cgroup.ts'
+import { parseCgroup } from './containers.ts'
 
 const ID = '3f'.repeat(32)
 const USER = '/user.slice/user-1000.slice'

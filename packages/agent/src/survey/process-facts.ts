@@ -11,8 +11,7 @@ import { ProcessFiles } from '../applications/process-files.ts'
 import { oneLine } from '../plain-text.ts'
 import { processName } from '../service-name.ts'
 import { commandText } from './command-line.ts'
-import { containerAt, containerOf, type Container } from './containers.ts'
-import { parseCgroup } from './proc-cgroup.ts'
+import { containerAt, containerOf, parseCgroup, type Container } from './containers.ts'
 import type { ProcReader } from './proc-reader.ts'
 
 /** The facts of a process, without those that cannot be read. */

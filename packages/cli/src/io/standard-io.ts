@@ -6,7 +6,7 @@
  */
 
 import { once } from 'node:events'
-import { write } from 'node:fs'
+import { closeSync, constants, openSync, write } from 'node:fs'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import type { Io } from '../context.ts'
@@ -104,5 +104,15 @@ export async function confirm(
     return false
   } finally {
     lines.close()
+  }
+}
+
+/** Whether programs can prompt on `/dev/tty` now, even if the standard streams are redirected. */
+export function hasTerminal(): boolean {
+  try {
+    closeSync(openSync('/dev/tty', constants.O_RDONLY | constants.O_NONBLOCK))
+    return true
+  } catch {
+    return false
   }
 }

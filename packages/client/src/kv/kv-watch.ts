@@ -4,16 +4,10 @@
  * @module
  */
 
-import {
-  type KvEvent,
-  type KvSnapshotEvent,
-  type ResyncEvent,
-  type ResyncReason,
-  type WatchedPut,
-} from '@rollcall/protocol'
-import { CatalogPoint } from '../catalog/catalog-point.ts'
+import type { KvEvent, KvSnapshotEvent, ResyncReason, WatchedPut } from '@rollcall/protocol'
+import { CatalogFeed } from '../catalog/catalog-feed.ts'
 import { fromBase64 } from '../catalog/values.ts'
-import type { EventMessage, Feed } from '../http/reconnecting.ts'
+import type { EventMessage } from '../http/reconnecting.ts'
 import { pathTo } from '../http/routes.ts'
 
 export interface KvWatchQuery {
@@ -56,30 +50,23 @@ export type KvWatchEvent =
   /** Discard everything known so far; a snapshot follows. */
   | { readonly kind: 'resync'; readonly reason: ResyncReason }
 
-const KINDS: ReadonlySet<string> = new Set(['kv-snapshot', 'kv', 'resync'])
-
 /** Delivers each revision once. */
-export class KvEventFeed implements Feed<KvWatchEvent> {
-  readonly kinds = KINDS
+export class KvEventFeed extends CatalogFeed<KvWatchEvent> {
+  readonly kinds = new Set(['kv-snapshot', 'kv', 'resync'])
   readonly #key: string | undefined
   /** Undefined while the node selects the key. */
   #prefix: string | undefined
-  readonly #point: CatalogPoint
 
   constructor({ key, prefix = '', from }: KvWatchQuery) {
+    super(from)
     this.#key = key
     this.#prefix = key === undefined ? prefix : undefined
-    this.#point = new CatalogPoint(from)
-  }
-
-  get lastEventId(): string | undefined {
-    return this.#point.lastEventId
   }
 
   path(): string {
     const kv = this.#prefix
     const key = kv === undefined ? this.#key : undefined
-    return pathTo('GET /watch', { query: { key, kv, from: this.#point.from } })
+    return pathTo('GET /watch', { query: { key, kv, from: this.from } })
   }
 
   /** A node before 0.4.0 refuses `key`. It gets the key as a prefix, and this feed drops the others. */
@@ -89,28 +76,13 @@ export class KvEventFeed implements Feed<KvWatchEvent> {
     return true
   }
 
-  connected(): void {
-    this.#point.connected()
-  }
-
-  restart(): void {
-    this.#point.restart()
-  }
-
-  take({ event, id, data }: EventMessage): KvWatchEvent | undefined {
-    if (event === 'resync') {
-      this.restart()
-      return { kind: 'resync', reason: (data as ResyncEvent).reason }
-    }
-    const taken =
-      event === 'kv' ? this.#change(data as KvEvent) : this.#page(data as KvSnapshotEvent)
-    this.#point.reached(id)
-    return taken
+  protected eventOf({ event, data }: EventMessage): KvWatchEvent | undefined {
+    return event === 'kv' ? this.#change(data as KvEvent) : this.#page(data as KvSnapshotEvent)
   }
 
   #change({ revision, puts, deletes }: KvEvent): KvWatchEvent | undefined {
-    if (this.#point.has(revision)) return undefined
-    this.#point.delivered(revision)
+    if (revision <= this.delivered) return undefined
+    this.delivered = revision
     const ours = {
       puts: puts.filter(({ key }) => this.#has(key)).map(putOf),
       deletes: deletes.filter((key) => this.#has(key)),
@@ -120,7 +92,7 @@ export class KvEventFeed implements Feed<KvWatchEvent> {
   }
 
   #page({ revision, entries, more }: KvSnapshotEvent): KvWatchEvent | undefined {
-    const first = this.#point.page({ revision, more })
+    const first = this.notePage({ revision, more })
     const isOfPrefix = this.#key === undefined
     // A key sorts first among those that start with it.
     if (!first && !isOfPrefix) return undefined

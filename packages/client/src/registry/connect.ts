@@ -6,7 +6,7 @@
 
 import { hostname } from 'node:os'
 import process from 'node:process'
-import { serverUrl } from '@rollcall/protocol'
+import { present, serverUrl } from '@rollcall/protocol'
 import { systemClock, systemRandom } from '@rollcall/runtime'
 import { DEFAULT_SERVER, DEFAULT_TIMEOUT_MS, RollcallClient } from '../client.ts'
 import { TLS_OPTIONS, type TlsOptions } from '../http/tls-options.ts'
@@ -61,8 +61,7 @@ export function connect(given: ConnectOptions | string | readonly string[] = {})
   const client = new RollcallClient({
     ...access,
     timeoutMs,
-    ...(consumer !== undefined && { consumer }),
-    ...(env !== undefined && { env }),
+    ...present({ consumer, env }),
   })
   return new Registry({
     client,
@@ -71,8 +70,7 @@ export function connect(given: ConnectOptions | string | readonly string[] = {})
     log,
     timeoutMs,
     spillBelow: options.spillBelow,
-    ...(env !== undefined && { env }),
-    ...(zone !== undefined && { zone }),
+    ...present({ env, zone }),
     hostname: hostname(),
     host: () => thisHost(servers[0]),
     signOffWith: (signOff, uncancelled) => {

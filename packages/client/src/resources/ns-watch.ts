@@ -4,16 +4,15 @@
  * @module
  */
 
-import {
-  type Namespace,
-  type NsEvent,
-  type NsSnapshotEvent,
-  type Resource,
-  type ResyncEvent,
-  type ResyncReason,
+import type {
+  Namespace,
+  NsEvent,
+  NsSnapshotEvent,
+  Resource,
+  ResyncReason,
 } from '@rollcall/protocol'
-import { CatalogPoint } from '../catalog/catalog-point.ts'
-import type { EventMessage, Feed } from '../http/reconnecting.ts'
+import { CatalogFeed } from '../catalog/catalog-feed.ts'
+import type { EventMessage } from '../http/reconnecting.ts'
 import { pathTo } from '../http/routes.ts'
 
 export interface NamespaceWatchQuery {
@@ -51,64 +50,50 @@ export type NamespaceWatchEvent =
   /** Discard everything known so far; a snapshot follows. */
   | { readonly kind: 'resync'; readonly reason: ResyncReason }
 
-const KINDS: ReadonlySet<string> = new Set(['ns-snapshot', 'ns', 'resync'])
-
 /** Collects the changes of a revision, to deliver them together and once. */
-export class NamespaceEventFeed implements Feed<NamespaceWatchEvent> {
-  readonly kinds = KINDS
+export class NamespaceEventFeed extends CatalogFeed<NamespaceWatchEvent> {
+  readonly kinds = new Set(['ns-snapshot', 'ns', 'resync'])
   readonly #path: string
-  readonly #point: CatalogPoint
   /** The changes of an incomplete revision. */
   #changes: NamespaceChange[] = []
 
   constructor({ path = '', from }: NamespaceWatchQuery) {
+    super(from)
     this.#path = path
-    this.#point = new CatalogPoint(from)
-  }
-
-  get lastEventId(): string | undefined {
-    return this.#point.lastEventId
   }
 
   path(): string {
-    return pathTo('GET /watch', { query: { ns: this.#path, from: this.#point.from } })
+    return pathTo('GET /watch', { query: { ns: this.#path, from: this.from } })
   }
 
   /** The last connection may have failed in the middle of a revision. */
-  connected(): void {
+  override connected(): void {
     this.#changes = []
-    this.#point.connected()
+    super.connected()
   }
 
-  restart(): void {
+  override restart(): void {
     this.#changes = []
-    this.#point.restart()
+    super.restart()
   }
 
-  take({ event, id, data }: EventMessage): NamespaceWatchEvent | undefined {
-    if (event === 'resync') {
-      this.restart()
-      return { kind: 'resync', reason: (data as ResyncEvent).reason }
-    }
-    const taken =
-      event === 'ns' ? this.#change(data as NsEvent) : this.#page(data as NsSnapshotEvent)
-    this.#point.reached(id)
-    return taken
+  protected eventOf({ event, data }: EventMessage): NamespaceWatchEvent | undefined {
+    return event === 'ns' ? this.#change(data as NsEvent) : this.#page(data as NsSnapshotEvent)
   }
 
   #change(event: NsEvent): NamespaceWatchEvent | undefined {
     const { more, ...change } = event
     const { revision } = event
-    if (this.#point.has(revision)) return undefined
+    if (revision <= this.delivered) return undefined
     this.#changes.push(change)
     if (more === true) return undefined
     const changes = this.#changes
     this.#changes = []
-    this.#point.delivered(revision)
+    this.delivered = revision
     return { kind: 'change', revision, changes }
   }
 
   #page({ path: _path, ...page }: NsSnapshotEvent): NamespaceWatchEvent {
-    return { kind: 'snapshot', first: this.#point.page(page), ...page }
+    return { kind: 'snapshot', first: this.notePage(page), ...page }
   }
 }

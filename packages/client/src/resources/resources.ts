@@ -1,26 +1,17 @@
 /**
- * The calls for resources.
+ * The calls for resources, and for searching them.
  *
  * @module
  */
 
-import {
-  RegistryError,
-  type AgentRuleList,
-  type BatchAnswer,
-  type BatchCheck,
-  type NewResource,
-  type PlacementAnswer,
-  type ReplaceAnswer,
-  type Resource,
-  type ResourceList,
-  type ResourceOperation,
-  type ResourceRows,
-  type TransferAnswer,
-  type TransferBody,
-} from '@rollcall/protocol'
-import { deletion, unlessAbsent, type Deleted } from '../catalog/catalog-calls.ts'
-import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import { formatCondition, RegistryError } from '@rollcall/protocol'
+import type { AgentRuleList, BatchAnswer, BatchCheck, NewResource } from '@rollcall/protocol'
+import type { PlacementAnswer, ReplaceAnswer, Resource, ResourceList } from '@rollcall/protocol'
+import type { ResourceOperation, ResourceRows, SearchAnswer } from '@rollcall/protocol'
+import type { SearchCondition, SearchHit, SearchMode, TransferAnswer } from '@rollcall/protocol'
+import type { TransferBody } from '@rollcall/protocol'
+import { deletion, unlessAbsent } from '../catalog/catalog-calls.ts'
+import type { Deleted, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
 import { everyItem } from '../http/pages.ts'
 import type { AnswerTo, UrlParts } from '../http/routes.ts'
@@ -218,4 +209,39 @@ function flagOf(template: boolean | undefined): '1' | undefined {
 
 function rowsOf(rows: Resource | ResourceRows): readonly Resource[] {
   return 'resources' in rows ? rows.resources : [rows]
+}
+
+/** Needs `value`, `where`, or both. */
+export interface SearchQuery extends ReadOptions {
+  readonly value?: string
+  /** The property to search; `_id` is the id. Default: all properties and the id. */
+  readonly key?: string
+  /** Default: `exact`. Regular expressions use the RE2 syntax. */
+  readonly mode?: SearchMode
+  /** Conditions that must all hold, besides `value`. Nodes before 0.3.0 reject them. */
+  readonly where?: readonly SearchCondition[]
+  /** Default: every type. */
+  readonly type?: string
+  /** The namespace to search, with its descendants. Default: the root. */
+  readonly ns?: string
+  /** Up to 1,000, default 100. */
+  readonly limit?: number
+  readonly cursor?: string
+}
+
+/** Reads one page of the results of a search. */
+export async function search(calls: Calls, query: SearchQuery): Promise<SearchAnswer> {
+  const { value, key, mode, type, ns, limit, cursor } = query
+  const sought = key === undefined ? { q: value } : { key, value }
+  const where = query.where?.map(formatCondition)
+  const request = { query: { ...sought, mode, where, type, ns, limit, cursor } }
+  return (await calls.read('GET /search', request, query)).body
+}
+
+/** Iterates over all results and fetches pages on demand. */
+export function everyHit(
+  calls: Calls,
+  query: Omit<SearchQuery, 'limit' | 'cursor'>,
+): AsyncGenerator<SearchHit, void, undefined> {
+  return everyItem('hits', (page) => search(calls, { ...query, ...page }))
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ResumePoint } from './resume-point.ts'
+import { ResumePoint } from './watch.ts'
 
 test('uses an event id only after the snapshots of all services', () => {
   const resume = new ResumePoint(['a', 'b'], undefined)

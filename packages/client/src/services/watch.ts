@@ -9,7 +9,6 @@ import { filterQuery, type Filters } from '../http/paths.ts'
 import type { EventMessage, Feed } from '../http/reconnecting.ts'
 import { pathTo } from '../http/routes.ts'
 import { WatchedInstances } from './missing-instances.ts'
-import { ResumePoint } from './resume-point.ts'
 
 export type WatchEvent =
   /** The complete state of one service, first and after each `resync`. */
@@ -79,5 +78,60 @@ export class ServiceFeed implements Feed<WatchEvent> {
     this.#resume.reached(id)
     if (taken.kind === 'change') return taken
     return { kind: 'snapshot', data: this.#instances.snapshot(taken.data) }
+  }
+}
+
+/**
+ * Remembers the last event id that is safe to resume from, which needs the snapshots of all services.
+ * A watcher that lost its connection between two snapshots starts over; it would otherwise never see
+ * the second service.
+ */
+export class ResumePoint {
+  readonly #services: readonly string[]
+  #missing: Set<string>
+  #after: string | undefined
+  #lastEventId: string | undefined
+
+  /** With `after`, the caller already knows everything up to that token. */
+  constructor(services: readonly string[], after: string | undefined) {
+    this.#services = services
+    this.#after = after
+    this.#missing = new Set(after === undefined ? services : [])
+  }
+
+  /** The caller's token, until an event id replaces it. */
+  get after(): string | undefined {
+    return this.#after
+  }
+
+  /** The value of `Last-Event-ID`. */
+  get lastEventId(): string | undefined {
+    return this.#lastEventId
+  }
+
+  /**
+   * Call this for each new connection. Without a point to resume from, all snapshots arrive again.
+   */
+  connected(): void {
+    if (this.#after === undefined && this.#lastEventId === undefined) this.restart()
+  }
+
+  /** Call this when the server starts over. All snapshots are needed again. */
+  restart(): void {
+    this.#after = undefined
+    this.#lastEventId = undefined
+    this.#missing = new Set(this.#services)
+  }
+
+  /** Call this for the snapshot of a service. */
+  complete(service: string): void {
+    this.#missing.delete(service)
+  }
+
+  /** Call this for the id of each event, after `complete`. */
+  reached(id: string | undefined): void {
+    if (id === undefined || id === '' || this.#missing.size > 0) return
+    this.#lastEventId = id
+    this.#after = undefined
   }
 }

@@ -5,21 +5,14 @@
  */
 
 import type { Command } from 'commander'
-import {
-  hasCode,
-  present,
-  RegistryError,
-  type Holder,
-  type HolderKind,
-  type SessionView,
-} from '@rollcall/protocol'
+import { countText, hasCode, invalidArgument, present, RegistryError } from '@rollcall/protocol'
+import type { Holder, HolderKind, SessionView } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
-import { addEnding, type Ending } from './end-holders.ts'
 import { sessionText } from './held-keys.ts'
 
 type ReadFlags = ClientFlags & FreshnessFlags
@@ -88,7 +81,7 @@ function addListing(command: Command, listing: Listing, context: CommandContext)
       ...freshnessOf(flags),
       ...present({ name: flags.name, owner: flags.owner, kind }),
     }
-    const holders = await allOf(connection.client.holders.every(query)).catch(withOldNode)
+    const holders = await allOf(connection.client.holders.every(query)).catch(explainNoSessions)
     if (flags.count) {
       const counts = countsOf(holders)
       const rows = counts.map((one) => [one.owner ?? '-', one.kind, String(one.count)])
@@ -109,7 +102,7 @@ function addGet(session: Command, context: CommandContext): void {
   withClientOptions(withFreshness(command)).action(async (id: string, flags: ReadFlags) => {
     await using connection = await connect(flags, context)
     const { holders } = connection.client
-    const view = await holders.session(id, freshnessOf(flags)).catch(withOldNode)
+    const view = await holders.session(id, freshnessOf(flags)).catch(explainNoSessions)
     const keys = (await allOf(holders.everyKey({ session: id, ...freshnessOf(flags) }))).map(
       ({ key }) => key,
     )
@@ -124,7 +117,7 @@ function addEnd(session: Command, context: CommandContext): void {
     .argument('[id...]')
     .addHelpText('after', END_HELP)
   const endOne: Ending<string>['endOne'] = async (connection, id) => {
-    await connection.client.holders.endSession(id).catch(withOldNode)
+    await connection.client.holders.endSession(id).catch(explainNoSessions)
     connection.print({ ended: id }, `Ended session ${id}.`)
   }
   addEnding(command, { kind: 'session', endOne }, context)
@@ -162,9 +155,55 @@ function holdsOf({ holds, holdsMore }: Holder): string {
   return `${names.join(', ') || '-'}${holdsMore ? ' and more' : ''}`
 }
 
-function withOldNode(error: unknown): never {
+function explainNoSessions(error: unknown): never {
   if (!hasCode(error, 'route_not_found')) throw error
   const message =
     "This node runs a release before 0.4.0, which shows sessions only in Consul's API. Upgrade it, or name a newer node in --server."
+  throw new RegistryError('precondition_failed', message)
+}
+
+export interface Ending<Id> {
+  readonly kind: HolderKind
+  /** Ends one holder, and prints that. */
+  readonly endOne: (connection: Awaited<ReturnType<typeof connect>>, id: Id) => Promise<void>
+}
+
+/**
+ * Gives `session end` or `lease revoke` its action, which takes ids or an owner. An id that has ended
+ * does not stop the others; the command fails afterwards.
+ */
+export function addEnding<Id>(command: Command, ending: Ending<Id>, context: CommandContext): void {
+  const { kind, endOne } = ending
+  command.option('--owner <NAME>', `end all ${kind}s of this principal, or subject of an issuer`)
+  withClientOptions(command).action(
+    async (ids: readonly Id[], flags: ClientFlags & { owner?: string }) => {
+      const { owner } = flags
+      if ((owner === undefined) === (ids.length === 0)) {
+        throw invalidArgument(`Name either the ids of ${kind}s, or their owner with --owner.`)
+      }
+      await using connection = await connect(flags, context)
+      if (owner !== undefined) {
+        const count = await connection.client.holders.endAll({ owner, kind }).catch(explainNoOwners)
+        const text = `Ended ${countText(count, kind)} of ${owner}.`
+        connection.print({ owner, count }, text)
+      }
+      const missing: RegistryError[] = []
+      for (const id of ids) {
+        await endOne(connection, id).catch((error: unknown) => {
+          if (!hasCode(error, `${kind}_not_found`)) throw error
+          missing.push(error)
+        })
+      }
+      const last = missing.pop()
+      for (const { message } of missing) context.warn(message)
+      if (last) throw last
+    },
+  )
+}
+
+function explainNoOwners(error: unknown): never {
+  if (!hasCode(error, 'route_not_found') && !hasCode(error, 'method_not_allowed')) throw error
+  const message =
+    'This node runs a release before 0.5.0, which ends holders only by id. Upgrade it, or name a newer node in --server.'
   throw new RegistryError('precondition_failed', message)
 }

@@ -14,7 +14,7 @@ import { tableLines } from '../../io/output.ts'
 import { durationOption, formatDuration } from '../../options/durations.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { leaseId } from '../../options/numbers.ts'
-import { addEnding, type Ending } from './end-holders.ts'
+import { addEnding, type Ending } from './holders.ts'
 import { addLeaseRun } from './lease-run.ts'
 
 interface GrantFlags extends ClientFlags {
