@@ -17,7 +17,7 @@ export interface PredecessorOptions {
   readonly log: Logger
 }
 
-/** No call rejects for a failure of the registry: instances that nobody takes over expire. */
+/** No call rejects if the registry fails: the instances of the earlier agent then expire. */
 export class Predecessor {
   readonly #options: PredecessorOptions
   readonly #machine: Instance

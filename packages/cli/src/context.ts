@@ -44,7 +44,7 @@ export interface Context {
   readonly hostname: string
   /** The version of this package. */
   readonly version: string
-  /** Tells a long-running command when to end. The caller disposes it. */
+  /** Returns the signals that end a long-running command. The caller disposes the result. */
   readonly openLifetime: (daemon?: Daemon) => Lifetime
   /** Reads all of standard input. Throws `limit_exceeded` if that is more than `maxBytes`. */
   readonly readInput: (maxBytes: number) => Promise<Uint8Array>

@@ -4,7 +4,7 @@
  * @module
  */
 
-// The SDK for browsers needs only these, and so can omit the table.
+// These stand outside `LIMITS`, so that the SDK for browsers can omit that table.
 export const NAME_MAX_LENGTH = 128
 export const PAGE_MAX = 1_000
 export const PORT_MAX = 65_535
@@ -92,7 +92,7 @@ export const LIMITS = {
 export const FAILURE_LIMITS = {
   /** The shards with their errors in the report of a member. */
   perMember: 20,
-  /** Those in the answer for a group. */
+  /** The shards with their errors in the answer for a group. */
   perGroup: 100,
   errorCharacters: 300,
 } as const

@@ -31,7 +31,7 @@ export interface CopyRoute {
   readonly name: string
   readonly isToRollcall: boolean
   readonly wants: (service: string) => boolean
-  /** Those of the target. */
+  /** Which keys of metadata the target accepts. */
   readonly keyRule: KeyRule
   readonly hasOnlyAddresses?: boolean | undefined
 }

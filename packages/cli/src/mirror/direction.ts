@@ -8,8 +8,8 @@ import { eachOf } from '@rollcall/client/http'
 import type { Clock } from '@rollcall/runtime'
 import { isRegistryError } from '../errors.ts'
 import { displacedIn, listedOf, dueCopiesOf, type Copy, type CopyRoute } from './copies.ts'
+import type { StepFailure, MirrorLog } from './mirror-log.ts'
 import { Planner, type StepOutcome, type PlannerOptions, type CopyStep } from './planner.ts'
-import type { StepFailure, MirrorLog } from './report.ts'
 import type { SideReading, Side } from './side.ts'
 
 const WRITES_AT_ONCE = 8

@@ -21,8 +21,8 @@ import {
 } from './addresses.ts'
 import { serviceFilter } from './copies.ts'
 import { Endpoint } from './endpoint.ts'
+import { MirrorLog } from './mirror-log.ts'
 import { Mirror, type MirrorOptions } from './mirror.ts'
-import { MirrorLog } from './report.ts'
 import { sidesOf } from './sides.ts'
 
 /**

@@ -8,8 +8,8 @@ import type { Clock } from '@rollcall/runtime'
 import { isRegistryError } from '../errors.ts'
 import type { CopyRoute } from './copies.ts'
 import { Direction, type NamedSide, type Readings } from './direction.ts'
+import type { MirrorLog } from './mirror-log.ts'
 import type { PlannerOptions, CopyStep } from './planner.ts'
-import type { MirrorLog } from './report.ts'
 import type { SideReading } from './side.ts'
 
 /** Thousands of writes must not delay the next reading for long. */

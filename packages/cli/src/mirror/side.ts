@@ -14,7 +14,7 @@ export const FINGERPRINT_KEY = 'rollcall-mirror'
 export interface EntryId {
   readonly service: string
   readonly id: string
-  /** Tells instances with one id apart; empty for Eureka. */
+  /** Distinguishes instances with the same id; empty for Eureka. */
   readonly place: string
 }
 

@@ -22,7 +22,7 @@ export interface ExportOptions {
   readonly name: string
   /** The archive names none. */
   readonly namespace: string
-  /** That of the node. */
+  /** The default env of the node. */
   readonly env: string
 }
 

@@ -37,7 +37,7 @@ export function withHeldOptions(command: Command, ttl: string): Command {
 }
 
 export interface HeldJob<Flags> extends Pick<Connection, 'client' | 'log'> {
-  /** Of the lock or the election. */
+  /** The name of the lock or the election. */
   readonly name: string
   readonly words: readonly string[]
   readonly flags: Flags

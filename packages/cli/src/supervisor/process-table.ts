@@ -25,7 +25,7 @@ const PS = ['-A', ...['pid', 'ppid', 'pgid', 'stat', 'comm'].flatMap((name) => [
 /** A process that has not ended. */
 export interface ProcessRow {
   readonly pid: number
-  /** Differs for a later process with the same pid, if the system tells the start time. */
+  /** Differs for a later process with the same pid, if the system reports the start time. */
   readonly key: string
   readonly name: string
   readonly parent: number

@@ -64,7 +64,7 @@ export class Supervisor implements Disposable {
   readonly #table = new ProcessTable()
   readonly #runs = new Set<CommandRun>()
   readonly #stopping = new AbortController()
-  /** The first signal that has told this process to stop. */
+  /** The first signal to stop that this process has received. */
   #told: NodeJS.Signals | undefined
   /** The last signal that was left to the commands. If it ends one, it counts as a stop. */
   #passed: Delivery | undefined
@@ -91,7 +91,7 @@ export class Supervisor implements Disposable {
     return this.#stopping.signal
   }
 
-  /** The exit code for the signal that has told this process to stop; undefined without one. */
+  /** The exit code for the first signal to stop this process; undefined without one. */
   get stopCode(): number | undefined {
     return this.#told && exitCodeOfSignal(this.#told)
   }

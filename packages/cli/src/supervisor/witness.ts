@@ -1,5 +1,5 @@
 /**
- * Tells whether a signal to this process has reached its commands too.
+ * Finds out whether a signal to this process has reached its commands too.
  *
  * Ctrl-C, `kill %1` and by default systemd signal many processes, and `kill PID` signals one.
  * Node.js cannot see the sender. So a shell runs beside the commands and reports what it receives.

@@ -39,7 +39,7 @@ export async function withLock<T>(
   const untilMs = clock.monotonicMs() + waitMs
   const leftMs = () => Math.max(0, untilMs - clock.monotonicMs())
   const backoff = new Backoff({ ...RETRY, random })
-  // A registry that has never answered may be a wrong address, for which nobody waits forever.
+  // Without a time limit, retry only after a registry has answered: its address may be wrong.
   let mayRetry = Number.isFinite(waitMs)
   for (;;) {
     const turn = whileFirst(parts, { ...options, queue, waitMs: leftMs() }, work)

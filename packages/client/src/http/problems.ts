@@ -64,7 +64,7 @@ function isDone({ code, details }: RegistryError): boolean {
   return code === 'outcome_unknown' && details['revision'] !== undefined
 }
 
-/** The loops only make calls that they may repeat, so a lost race or answer passes too. */
+/** Failures that may end by themselves. The SDK's loops may repeat each call, also after a conflict. */
 const PASSING: ReadonlySet<ErrorCode> = new Set([
   ...TRY_ELSEWHERE,
   'internal',

@@ -32,7 +32,7 @@ const OF_SETTING: KnownOf<SettingOptions<unknown>> = only('default', 'parse')
 
 export interface RegistryParts extends Where, RegisteredInstancesOptions {
   readonly spillBelow?: number | undefined
-  /** Of this machine. */
+  /** The hostname of this machine. */
   readonly hostname?: string
   /** Called with the first registration, lock, lead or work; disposed with the registry. */
   readonly signOffWith: (

@@ -35,7 +35,7 @@ export interface ServiceOptions {
   readonly log: Logger
   /** How long the first list may take. */
   readonly timeoutMs: number
-  /** Of this machine. Undefined in a browser, which gets all addresses. */
+  /** The hostname of this machine. Undefined in a browser, which gets all addresses. */
   readonly hostname?: string
   /** Ends the watches. */
   readonly closing: AbortSignal

@@ -149,7 +149,7 @@ export class IdClaim {
   async #choose(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#parts
     const { ids: all, addresses } = this.#options
-    // Without addresses, a predecessor cannot be told from another instance.
+    // Without addresses, a predecessor looks like any other instance.
     const ids = addresses.length > 0 ? all : [this.#id]
     let hasWarned = false
     do {

@@ -30,7 +30,7 @@ export class Checkpoints {
   readonly #lost: AbortSignal
   readonly #queues = new Map<string, Queue>()
   #sequence = 0
-  /** That of the last save. */
+  /** The revision of the last save. */
   #revision = 0
 
   constructor(parts: WorkParts, joined: JoinedMember, lost: AbortSignal) {

@@ -37,7 +37,7 @@ export interface AssignmentQuery {
 
 export interface Checkpoint {
   readonly shard: string
-  /** That of the shard in the last assignment. */
+  /** The token of the shard in the last assignment. */
   readonly token: number
   /** Up to 64 KiB. */
   readonly data: Value

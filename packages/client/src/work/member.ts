@@ -7,10 +7,10 @@
 
 import { hasCode, type JoinedMember, type MemberBody } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, start, untilAborted } from '@rollcall/runtime'
-import type { MemberAt } from './groups.ts'
 import { LeaseKeeper } from '../coordination/lease-keeper.ts'
 import { isRegistryError, mayPass } from '../http/problems.ts'
 import { Checkpoints } from './checkpoints.ts'
+import type { MemberAt } from './groups.ts'
 import { Reporter } from './reporter.ts'
 import { retryBackoff, type WorkParts } from './retries.ts'
 import { ShardRuns } from './shard-runs.ts'
@@ -145,7 +145,7 @@ export class Member {
     }
   }
 
-  /** Tells the group that the work of the last membership has ended, if a node answers in time. */
+  /** Reports to the group that the work of the last membership has ended, if a node answers in time. */
   async #leave(): Promise<void> {
     const { client, clock } = this.#parts
     const { isNamed, signal: stop } = this.#options

@@ -1,5 +1,5 @@
 /**
- * Tells the group which shards a member has released, that it leaves, and which shards fail.
+ * Reports to the group which shards a member has released, that it leaves, and which shards fail.
  *
  * One request is under way at a time, and contains the whole current state. So the number of writes
  * does not grow with the number of shards.
@@ -56,7 +56,7 @@ export class Reporter {
     this.look()
   }
 
-  /** Call it when all runs were told to stop, and no more can begin. */
+  /** Call it when all runs have been aborted, and no more can begin. */
   leave(): void {
     this.#isLeaving = true
     this.look()

@@ -79,7 +79,7 @@ export async function followNode(): Promise<void> {
   })
 }
 
-/** Returns a function that joins the stream of the current token, and tells whether that is a new one. */
+/** Returns a function that joins the stream of the current token, and returns whether it is a new one. */
 function joinWithToken(port: MessagePort): () => Promise<boolean> {
   let joined: Access | undefined
   return async () => {

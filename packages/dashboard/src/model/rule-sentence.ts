@@ -5,7 +5,6 @@
  */
 
 import {
-  countText,
   isObject,
   SENTINEL_RULE_FIELDS,
   type SentinelRule,
@@ -135,5 +134,5 @@ function periodOf(grade: Known[string] = 1, seconds: Known[string] = 1): string 
 }
 
 function calls(count: Known[string]): string {
-  return countText(count, 'call')
+  return count === 1 ? '1 call' : `${count} calls`
 }

@@ -7,7 +7,7 @@
 import { Type, type TEnum, type TOptional, type TString } from 'typebox'
 import { WAIT_PATTERN } from '../names.ts'
 
-/** Of all reads of the catalog. */
+/** The parameter of all reads of the catalog. */
 export const FRESHNESS = {
   consistency: Type.Optional(
     Type.Enum(['view', 'linearizable'], {
@@ -17,13 +17,13 @@ export const FRESHNESS = {
   ),
 }
 
-/** Of lists. A cursor may contain a long path or key. */
+/** The parameters of lists. A cursor may contain a long path or key. */
 export const PAGING = {
   limit: Type.Optional(Type.Integer({ minimum: 1 })),
   cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 8_192 })),
 }
 
-/** Of the lists of consumers and watchers. */
+/** The parameter `limit` of the lists of consumers and watchers. */
 export const CallersLimit = Type.Optional(
   Type.Integer({ minimum: 1, maximum: 1_000, description: 'Callers in a list. Default 100.' }),
 )
@@ -32,7 +32,7 @@ export const NamePrefix = Type.Optional(
   Type.String({ description: 'Only names that start with this text.' }),
 )
 
-/** Of the lists of locks and elections. */
+/** The parameters of the lists of locks and elections. */
 export const QUEUE_LIST = {
   prefix: NamePrefix,
   ...PAGING,

@@ -131,7 +131,7 @@ function decide({ principals }: AccessList, principal: string, need: Need): Deci
   throw invalidArgument(`The access file has no principal "${principal}"${known}.`)
 }
 
-/** As in the file. */
+/** Formats a rule as the access file writes it. */
 function ruleText({ area, prefix, env, may }: AccessRule): string {
   const quoted = `'${(area === 'services' ? shownName(prefix) : prefix).replaceAll("'", "''")}'`
   const named = WITHOUT_NAMES.includes(area) ? '' : `, prefix: ${quoted}`

@@ -94,7 +94,7 @@ function itemOf(hash: string, { name, expires }: Flags): string {
 
 function dateOf(text: string): string {
   const nowMs = systemClock.wallMs()
-  // A number alone would be milliseconds, which nobody means here.
+  // A number without a unit would be milliseconds, which is too short for a token.
   const inMs = /\D$/.test(text) ? durationMsOf(text) : undefined
   const atMs = inMs === undefined ? tokenDateMsOf(text) : nowMs + inMs
   if (atMs === undefined || atMs >= DATE_MAX_MS) {

@@ -82,7 +82,7 @@ function limitRow({ limit, used, max, principal }: LimitUse): string[] {
   return [limit, used === undefined ? '(counting)' : text(used), text(max), principal]
 }
 
-/** The address shows why a network of the access file does not match. */
+/** Adds the address of this client to a refusal, to show why no network of the access file matches. */
 function explained(error: unknown): unknown {
   if (!isRegistryError(error)) return error
   const { code, details } = error

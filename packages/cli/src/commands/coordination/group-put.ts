@@ -43,7 +43,7 @@ interface Flags extends ClientFlags, SourceFlags, ElasticFlags {
   readonly debounce?: number
 }
 
-/** Each lost race means that another client has succeeded. */
+/** How often a change is tried while other clients write the settings first. */
 const ATTEMPTS = 20
 
 export function addPut(group: Command, context: CommandContext): void {

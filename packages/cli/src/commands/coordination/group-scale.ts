@@ -191,7 +191,7 @@ class Scaler {
     )
   }
 
-  /** Of the copy that has joined the election last. */
+  /** Returns the token of the scaler that has joined the election last. */
   async #newestToken(signal: AbortSignal): Promise<number> {
     const { client, group } = this.#job
     const { queue } = await client.elections.get(electionOf(group), { signal })

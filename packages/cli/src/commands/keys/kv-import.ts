@@ -157,7 +157,10 @@ function writeOf({ key, value, flags }: FileKey, stored?: ListedKey): Write {
   return { key, value, flags: isSame ? undefined : flags, isNew: stored === undefined }
 }
 
-/** The node checks the rights for a branch that does not run, and these compares cannot both hold. */
+/**
+ * Checks the rights for a batch without writing it. The two compares cannot both hold, and a node also
+ * checks the rights for a branch that does not run.
+ */
 async function rehearse(client: Client, batch: Batch): Promise<void> {
   const [{ key }] = batch
   const compares = [true, false].map((exists) => ({ key, exists }))

@@ -28,7 +28,7 @@ import { noteOfLostValues } from './lost-values.ts'
 import { printValue, withBase64 } from './value-text.ts'
 
 const PREFIX_LIMIT = 'keys by prefix in one commit'
-/** Even the longest keys then fit into a transaction. */
+/** The keys in one write of `--in-parts`. So many fit into a transaction at any length. */
 const PART_MAX_KEYS = 200
 
 interface PutFlags extends ClientFlags {
@@ -169,7 +169,7 @@ async function deleteInParts(
   return { deleted, revision }
 }
 
-/** Returns the function to call after the write. */
+/** Warns of keys that sessions hold. Call the result after the write: it warns of lost values. */
 async function beforeWrite(
   connection: Connection,
   write: KeyWrite,

@@ -1,5 +1,5 @@
 /**
- * Tells a person at a terminal that a write has replaced a value without a history.
+ * Warns a person at a terminal that a write has replaced a value without a history.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { CommandContext } from '../../context.ts'
 import { ifAnswered } from '../../errors.ts'
 import { type KeyWrite } from './held-keys.ts'
 
-/** Each costs two requests, and one key is enough for the note. */
+/** How many writes are checked. Each costs two requests, and one key is enough for the note. */
 const CHECKED_MAX = 5
 
 /** Call it before the writes, and call its result when they are done. */

@@ -7,7 +7,7 @@
 import { afterResult, UNCHECKED, type Problem, type Standing, type Timing } from '@rollcall/checks'
 import { CHECK_DEFAULTS } from '@rollcall/protocol'
 
-/** In the first minute until the first success, so that a program is registered soon after its start. */
+/** Until its first success, but at most for a minute, a new program is checked this often. */
 const FIRST_CHECKS_EVERY_MS = 200
 const FIRST_CHECKS_FOR_MS = 60_000
 const CHECK_EVERY_MS = 2_000

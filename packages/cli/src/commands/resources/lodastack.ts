@@ -16,7 +16,7 @@ import { MONITOR_NAMESPACES, STANDARD_COLLECTS } from './lodastack-content.ts'
 const ROOT_NAME = 'loda'
 const WHOLE_TREE = 64
 const COLLECT = 'collect'
-/** These get each standard collect that they lack. The others keep their choice, if they have one. */
+/** These namespaces get each standard collect that they lack; others only if they have no collect. */
 const COMPLETED: ReadonlySet<string> = new Set([
   '',
   'pool',

@@ -148,7 +148,7 @@ function setRules(context: CommandContext): Action {
   }
 }
 
-/** No refusal, since a resource such as an SQL statement may have such a name. */
+/** A space around the name of a resource is no error, since an SQL statement may have one. */
 function warnOfSpaces({ rules }: SentinelRules, { warn }: CommandContext): void {
   const at = rules.findIndex(
     ({ resource }) => typeof resource === 'string' && resource !== resource.trim(),

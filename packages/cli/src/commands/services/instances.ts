@@ -70,7 +70,7 @@ export function addInstances(program: Command, context: CommandContext): void {
   })
 }
 
-/** Returns those that the filters of the view have selected. A node before 0.4.0 lacks the route. */
+/** Returns the overdue instances among those of the view. A node before 0.4.0 lacks the route. */
 async function overdueIn(view: ServiceView, client: RollcallClient): Promise<OverdueList> {
   const none = { count: 0, instances: [], unanswered: [] }
   const own = new Set(view.instances.filter(({ homeZone }) => !homeZone).map(placeOf))
@@ -89,7 +89,7 @@ function placeOf({ zone, id }: Pick<Instance, 'zone' | 'id'>): string {
   return `${zone} ${id}`
 }
 
-/** A narrow terminal omits the column. */
+/** Warns of overdue heartbeats too, since a narrow terminal omits the column HEARTBEAT. */
 function warningsOf({ count, unanswered }: OverdueList, service: string): string[] {
   const subject = countText(count, 'instance')
   const advice = `"rollcall explain ${shellWord(shownName(service))}" says more`
@@ -99,7 +99,7 @@ function warningsOf({ count, unanswered }: OverdueList, service: string): string
   ]
 }
 
-/** A script gets one line for each instance. A terminal would have no room for the last column. */
+/** A script gets the checks in a column. A terminal has no room for it, and gets a second table. */
 function instanceLines(
   instances: readonly Instance[],
   overdue: readonly OverdueInstance[],

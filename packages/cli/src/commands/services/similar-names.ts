@@ -18,7 +18,7 @@ interface Suggestion {
   readonly similar: readonly SimilarName[]
 }
 
-/** Returns undefined if no name is similar, or if the node does not tell. */
+/** Returns undefined if no name is similar, or if the node refuses the question. */
 export async function suggestionFor(
   { client }: Connection,
   asked: Asked,

@@ -1,12 +1,12 @@
 /**
  * The audit logs of all nodes, page by page. It reads only on request, since a search may read all
- * files of all nodes, and lines must stay in place while somebody studies them.
+ * files of all nodes, and lines must stay in place while a person reads them.
  *
  * @module
  */
 
-import { hasCode, isRefusalCode, originalName, type AuditLine } from '@rollcall/protocol'
 import { Fragment, useState, type ReactNode } from 'react'
+import { hasCode, isRefusalCode, originalName, type AuditLine } from '@rollcall/protocol'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
 import { detailsOf, localTime, queryOf, shownIn, type AuditParams } from '../../model/audit.ts'
