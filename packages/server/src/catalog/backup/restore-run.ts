@@ -6,7 +6,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
+import type { RegistryError } from '@rollcall/protocol/errors'
 import { invariant, Slices, type Clock } from '@rollcall/runtime'
 import type { CatalogMemory } from '../catalog-core.ts'
 import { holdDefinitions, type RestoreHold } from '../definitions/restore-hold.ts'

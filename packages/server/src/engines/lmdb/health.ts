@@ -7,7 +7,7 @@
 
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
-import { RegistryError } from '@rollcall/protocol/errors'
+import type { RegistryError } from '@rollcall/protocol/errors'
 import { messageOf, Listeners, type Clock, type Logger } from '@rollcall/runtime'
 import { diskSpace } from '../../catalog/engine/disk-space.ts'
 import { unavailable } from '../../catalog/engine/refusals.ts'

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
+import type { RegistryError } from '@rollcall/protocol/errors'
 import type { Clock } from '@rollcall/runtime'
 import { unavailable } from '../../catalog/engine/refusals.ts'
 import type { WriteGroup } from './group.ts'

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
+import type { RegistryError } from '@rollcall/protocol/errors'
 import { unavailable } from '../../../catalog/engine/refusals.ts'
 import type { EtcdProgram } from './find-etcd.ts'
 import type { RaftTls } from './raft-api.ts'
