@@ -89,8 +89,9 @@ test('names each object, and uses each declared name', () => {
 test('has a schema for each type of the protocol that the SDK exports', () => {
   const exported = ['index.ts', 'common-exports.ts'].flatMap((file) => {
     const source = readFileSync(join(ROOT, 'packages/client/src', file), 'utf8')
-    return (
-      /export type \{([^}]*)\} from '@rollcall\/protocol'/.exec(source)?.[1]?.match(/\w+/g) ?? []
+    const lists = [...source.matchAll(/export (type )?\{([^}]*)\} from '@rollcall\/protocol'/g)]
+    return lists.flatMap(
+      ([, areTypes, names = '']) => names.match(areTypes ? /\w+/g : /(?<=type )\w+/g) ?? [],
     )
   })
   // The sum of all pages, a text in a query, and a plain map.
