@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest'
-import { CALL_SETTINGS } from '../testing/persistent-harness.ts'
 import { CallRule, directAddress, isLoopbackIp, type CallSettings } from './call-rule.ts'
 
+const CALL_SETTINGS: CallSettings = {
+  networks: [],
+  trustedProxies: [],
+  listensOnlyOnLoopback: true,
+  machine: 'here',
+  ownAddresses: ['10.0.0.1'],
+  registry: [{ host: '127.0.0.1', port: 7070 }],
+}
 const OPEN = { listensOnlyOnLoopback: false }
 const EVERYWHERE = { networks: ['0.0.0.0/0', '::/0'] }
 const LAN = { networks: ['10.1.0.0/16', 'fd01::/64'] }
