@@ -69,7 +69,7 @@ function digestOf(path: string): string {
 type SavedKiller = [index: string, testFile: string, digest: string]
 
 function savedKillers({ path }: MutatedFile): Killers {
-  const file = join(RESULTS, `${digestOf(path)}.json`)
+  const file = join(RESULTS, `${digestOf(path)}.killers.json`)
   if (!existsSync(file) || options.fresh === true) return {}
   const saved = JSON.parse(readFileSync(file, 'utf8')) as SavedKiller[]
   const valid = saved.filter(([, testFile, digest]) => digestOf(testFile) === digest)
@@ -79,7 +79,7 @@ function savedKillers({ path }: MutatedFile): Killers {
 function saveKillers({ path }: MutatedFile, killers: Killers): void {
   const saved = Object.entries(killers).map(([index, test]) => [index, test, digestOf(test)])
   mkdirSync(RESULTS, { recursive: true })
-  writeFileSync(join(RESULTS, `${digestOf(path)}.json`), JSON.stringify(saved))
+  writeFileSync(join(RESULTS, `${digestOf(path)}.killers.json`), JSON.stringify(saved))
 }
 
 /** Returns the test files in the folder of a source file, and the others that it may get. */

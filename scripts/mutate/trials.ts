@@ -144,7 +144,10 @@ export class Trials implements AsyncDisposable {
     this.#project.provide('mutant', mutant)
     const filter = tests === undefined ? {} : { testIds: tests.map(({ id }) => id) }
     const file = this.#project.createSpecification(join(ROOT, testFile), filter)
-    return this.#vitest.runTestSpecifications([file])
+    const { testModules, unhandledErrors } = await this.#vitest.runTestSpecifications([file])
+    // The result also has the files of earlier runs, some of which have failed with other mutants.
+    const ran = testModules.filter(({ moduleId }) => moduleId === file.moduleId)
+    return { testModules: ran, unhandledErrors }
   }
 
   /** Makes the next run load a file anew, with all files that import it. */

@@ -4,7 +4,3 @@ import { priceOf } from './price.ts'
 test('adds up the pieces', () => {
   expect(priceOf(3)).toBe('6 EUR')
 })
-
-test('gives a discount on many pieces', () => {
-  expect(priceOf(20)).toBe('39 EUR')
-})
