@@ -83,8 +83,7 @@ export class ConsulBridge implements Actor {
 
   /** See `Liveness.deserted`. */
   async deserted(): Promise<DesertedNode[]> {
-    const { catalog } = this.#parts
-    return catalog.readNow() && catalog.definitions.size > 0 ? await this.#liveness.deserted() : []
+    return this.#parts.catalog.readNow() ? await this.#liveness.deserted() : []
   }
 
   async run(signal: AbortSignal): Promise<void> {

@@ -21,8 +21,7 @@ import {
 import { isOfAgent, isService, mayBeReplica, replacedBy, sharersOf, storedIdOf } from './ids.ts'
 import { UNIQUE_IDS, type LocalId } from './ids.ts'
 import type { SharedState } from './parts.ts'
-import { beginMaintenance, endMaintenance, maintenanceOf } from './maintenance.ts'
-import { isCheckOfNode } from './maintenance.ts'
+import { beginMaintenance, endMaintenance, isCheckOfNode, maintenanceOf } from './maintenance.ts'
 import type { MaintenanceKey } from './maintenance.ts'
 import type { Indexed } from './registration-index.ts'
 import { addressIn, agentIn, foreignOf, isNode, NODE_ID } from './registration.ts'
@@ -139,7 +138,7 @@ export class Registrar {
     return outcome === 'unknown' || outcome === 'called' ? 'unknown' : 'done'
   }
 
-  /** Begins the maintenance of a service, or ends it without a reason. Returns false if the service is unknown. */
+  /** Begins the maintenance of a service; without a reason, ends it. Returns false for an unknown id. */
   async maintain(asked: LocalId, reason: string | undefined): Promise<boolean> {
     const found = this.resolver.toWrite('instances.set', asked)
     await this.#maintain(found, MAINTENANCE_KEY, reason)

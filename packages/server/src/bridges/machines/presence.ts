@@ -61,7 +61,7 @@ const REVIEW_SHARE = 0.05
 const SLICE = 500
 
 export class MachinePresence implements Actor {
-  /** The nodes of Consul use them too. */
+  /** Other bridges that follow machines use them too. */
   readonly sightings: Sightings
   readonly #options: MachinePresenceOptions
   readonly #absences: Absences

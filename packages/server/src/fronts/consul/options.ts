@@ -15,5 +15,10 @@ export interface ConsulOptions {
   readonly clock: Clock
 }
 
+/** A route whose path may end in the name of a key, session, service or node. */
+export interface Named {
+  readonly Params: { readonly '*'?: string }
+}
+
 /** The schema of every route: it stays out of the OpenAPI document. */
 export const HIDDEN = { hide: true }

@@ -15,15 +15,10 @@ import type { Waiting } from '../../../http/waiting.ts'
 import type { Catalog, Watched } from '../../../operations/index.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { answerBlocking, type BlockingResult } from '../blocking.ts'
-import { HIDDEN, type ConsulOptions } from '../options.ts'
+import { HIDDEN, type ConsulOptions, type Named } from '../options.ts'
 import { Query } from '../query.ts'
 
 const CUT_OFF_LOOK_MS = 2_000
-
-/** The rest of the path names a key or a session. */
-export interface Named {
-  readonly Params: { readonly '*'?: string }
-}
 
 export interface CatalogRead {
   /** The keys for which a blocking query waits. */

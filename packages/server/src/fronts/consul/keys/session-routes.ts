@@ -28,10 +28,10 @@ import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { viewerOf } from '../../shared/readers.ts'
 import { agentOf, ownNodeName } from '../agent.ts'
 import { indexedAnswer, textAnswer, unsupported, YES } from '../answers.ts'
-import { declareRead, type Named } from './catalog-reads.ts'
+import { declareRead } from './catalog-reads.ts'
 import { textIn } from '../registrations/check-body.ts'
 import { BodyFields, jsonIn } from '../fields.ts'
-import { HIDDEN, type ConsulOptions } from '../options.ts'
+import { HIDDEN, type ConsulOptions, type Named } from '../options.ts'
 import { Query } from '../query.ts'
 
 const TTL_MIN_MS = 10_000

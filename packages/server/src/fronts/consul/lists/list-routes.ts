@@ -24,16 +24,12 @@ import { LIST_KINDS, type ListPath } from './list-forms.ts'
 import { toList } from './list-members.ts'
 import { ListReader, type ListQuery, type Caches } from './list-reader.ts'
 import { ListCache } from './list-cache.ts'
-import { HIDDEN, type ConsulOptions } from '../options.ts'
+import { HIDDEN, type ConsulOptions, type Named } from '../options.ts'
 import { Query } from '../query.ts'
 
 /** A caller without rights takes none of the places of watchers, so its wait is short. */
 export const BLIND_WAIT_MS = 2_000
 const NO_SERVICES = { ...indexedAnswer(1, '{}'), isShared: true }
-
-interface Named {
-  readonly Params: { readonly '*'?: string }
-}
 
 export function addListRoutes(api: FastifyInstance, options: ConsulOptions): void {
   const caches = { ...options, lists: new ListCache(options) }
