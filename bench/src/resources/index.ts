@@ -1,6 +1,6 @@
 /**
- * The scenarios of namespaces and resources, in the order in which they run. They have no peer, since
- * no comparable product was found.
+ * The scenarios of namespaces and resources, in the order in which they run. No comparable product
+ * was found to measure beside them.
  *
  * @module
  */
@@ -8,5 +8,6 @@
 import type { Scenario } from '../suite/scenario.ts'
 import { backup } from './backup.ts'
 import { search } from './search.ts'
+import { sortedMaps } from './sorted-maps.ts'
 
-export const resourceScenarios: readonly Scenario[] = [search, backup]
+export const resourceScenarios: readonly Scenario[] = [search, backup, sortedMaps]

@@ -15,9 +15,10 @@ export type CountBelow<Key> = (sorted: readonly Key[], key: Key) => number
 /**
  * A sorted map in one level of chunks, only for the index of search; all else uses `OrderedMap`.
  *
- * Building the index of half a million rows took 9.6 s of CPU with places in chunks, and 16.4 s with
- * rows in trees, both on a busy machine. `countWhile` also counts a range by the lengths of its
- * chunks, while the tree of `OrderedMap` would have to visit each key.
+ * Each search for a prefix first counts the values that have it, in one step. For half a million
+ * values, this map needs about 2 ms, since it adds up the lengths of its chunks. The tree of
+ * `OrderedMap` visits each key, and would block heartbeats for about 40 ms. To measure both, run
+ * `npm run bench -- resources --only sorted-maps`.
  */
 export class ChunkedMap<Key, Value> {
   readonly #countBelow: CountBelow<Key>
