@@ -20,14 +20,22 @@ export function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return isError(error) && 'syscall' in error
 }
 
-/** Resolves to undefined if the file or folder does not exist. */
-export async function unlessMissing<T>(acting: Promise<T>): Promise<T | undefined> {
+/** Resolves to undefined after a system error with one of the codes; by default, after any. */
+export async function unlessRefused<T>(
+  acting: Promise<T>,
+  codes?: readonly string[],
+): Promise<T | undefined> {
   try {
     return await acting
   } catch (error) {
-    if (isSystemError(error) && error.code === 'ENOENT') return undefined
+    if (isSystemError(error) && (codes?.includes(error.code ?? '') ?? true)) return undefined
     throw error
   }
+}
+
+/** Resolves to undefined if the file or folder does not exist. */
+export function unlessMissing<T>(acting: Promise<T>): Promise<T | undefined> {
+  return unlessRefused(acting, ['ENOENT'])
 }
 
 /** Throws if the condition is false, which means a bug and never an expected failure. */

@@ -8,7 +8,14 @@
 export { start, together, type Actor, type Running } from './actors.ts'
 export { Backoff } from './backoff.ts'
 export { sleepOn, systemClock, TIMER_MAX_MS, type Clock } from './clock.ts'
-export { invariant, isError, isSystemError, messageOf, unlessMissing } from './errors.ts'
+export {
+  invariant,
+  isError,
+  isSystemError,
+  messageOf,
+  unlessMissing,
+  unlessRefused,
+} from './errors.ts'
 export { fieldOf, itemsOf, tryJson } from './json.ts'
 export { LinkedSignal, reasonOf } from './linked-signal.ts'
 export { Listeners } from './listeners.ts'

@@ -27,7 +27,7 @@ export { isDefinition, type PersistentBody } from './checks/define.ts'
 export { PersistentInstances, type PersistentOptions } from './checks/persistent-instances.ts'
 export { machineNotFound } from './machines/machine-changes.ts'
 export { MachineReports, reportedIps } from './machines/machine-reports.ts'
-export type { Report } from './machines/report.ts'
+export type { Report } from './machines/machine-changes.ts'
 export { SentinelCallers } from './sentinel/callers.ts'
 export { CommandPort, type CommandPortOptions } from './sentinel/command-port.ts'
 export { Origins } from './sentinel/origin.ts'
@@ -44,5 +44,10 @@ export { hasEarlierRelease } from './releases.ts'
 export { ConnectedInstances, type ConnectedRequest } from './connected/connected-instances.ts'
 export type { Heap } from './memory/live-memory.ts'
 export { GROWTHS, type GrowthKind } from './memory/marks.ts'
-export { describeMemory, MemoryRoom, type MemoryRoomOptions } from './memory/memory-room.ts'
+export {
+  describeMemory,
+  mebibytes,
+  MemoryRoom,
+  type MemoryRoomOptions,
+} from './memory/memory-room.ts'
 export { Shortfalls } from './shortfalls.ts'

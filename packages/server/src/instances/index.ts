@@ -6,9 +6,9 @@
  */
 
 export type { ServiceChanges } from './changes/change-feed.ts'
-export type { Changed } from './changes/change-set.ts'
+export type { Changed } from './changes/change-feed.ts'
 export type { Silence } from './liveness/overdue.ts'
-export type { ShownInstance } from './table/entry.ts'
+export { instanceKeyOf, type ShownInstance } from './table/entry.ts'
 export { cancelledRevision } from './writes/persistent.ts'
 export { ConnectedRecords, type Tenancy } from './writes/connected.ts'
 export { inCapitals } from './names/service-names.ts'

@@ -21,22 +21,27 @@ import { Completeness } from './reads/completeness.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
 import { Digest } from './table/digest.ts'
 import { shownStatus, type Entry, type LastBeat, type Standing } from './table/entry.ts'
-import { hasSameFacts, isSameToClients } from './record/likeness.ts'
+import {
+  hasSameFacts,
+  isSameToClients,
+  isLive,
+  POLICY_ID,
+  withVersion,
+  type InstanceRecord,
+} from './record/record.ts'
 import { remember, withReason } from './reads/history.ts'
 import { Homes } from './table/homes.ts'
 import { HybridClock } from './record/hybrid-clock.ts'
 import { LapseLog } from './liveness/lapse-log.ts'
 import { LeadingClock } from './leading-clock.ts'
 import { Memory } from './loading/memory.ts'
-import { checkRoom } from './table/room.ts'
+import { checkRoom, Table } from './table/table.ts'
 import { merge } from './record/merge.ts'
 import { NO_PEERS, type Neighbours } from './neighbours.ts'
 import type { WriteContext, ZoneWrite } from './writes/write-context.ts'
 import { PlaneTime } from './plane-time.ts'
 import { Protection } from './protection/protection.ts'
-import { isLive, POLICY_ID, withVersion, type InstanceRecord } from './record/record.ts'
 import { wallMsOf, type Origin } from './record/stamp.ts'
-import { Table } from './table/table.ts'
 import { TimingWheel } from './liveness/timing-wheel.ts'
 
 /** The event for the history, and the reason if the instance disappeared. */

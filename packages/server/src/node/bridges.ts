@@ -7,14 +7,8 @@
 import { hostname } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
 import { Prober, systemLookup } from '@rollcall/checks'
-import {
-  together,
-  within,
-  type Actor,
-  type Clock,
-  type Logger,
-  type Random,
-} from '@rollcall/runtime'
+import { together, within, type Actor } from '@rollcall/runtime'
+import type { NodeParts } from './parts.ts'
 import { checksOfNode, ConsulBridge, secondFamilyOf } from '../bridges/consul/index.ts'
 import {
   CallingNodes,
@@ -37,19 +31,16 @@ import {
   type QuestionTransport,
 } from '../bridges/index.ts'
 import type { Catalog, CatalogNodes } from '../catalog/index.ts'
-import type { Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import type { CallRule } from '../security/index.ts'
-import type { Metrics } from '../telemetry/index.ts'
 import { followCallRule } from './calls.ts'
 import { createMemoryRoom, OWN_HEAP, ownMemoryLimit } from './memory.ts'
 import { openFilesMax } from './open-files.ts'
 import { createResolver } from './resolver.ts'
 import { createSentinel, type SentinelParts } from './sentinel.ts'
 
-export interface BridgesOptions {
-  readonly config: Config
+export interface BridgesOptions extends NodeParts {
   readonly instances: InstancePlane
   readonly catalog: Catalog
   /**
@@ -59,10 +50,6 @@ export interface BridgesOptions {
   readonly cluster: ClusterView
   readonly access: LimitsOptions['access']
   readonly questions: QuestionTransport
-  readonly metrics: Metrics
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 export interface Bridges extends CatalogNodes {

@@ -18,47 +18,17 @@ import {
   RegistryError,
 } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
-import {
-  deferred,
-  start,
-  untilAborted,
-  type Clock,
-  type Logger,
-  type Random,
-  type Running,
-} from '@rollcall/runtime'
+import { deferred, start, untilAborted, type Running } from '@rollcall/runtime'
+import type { NodeParts } from './parts.ts'
 import { selfRegistrationOf } from '../bridges/consul/index.ts'
 import { Catalog, firstRevision, type CatalogNodes, type Engine } from '../catalog/index.ts'
 import { gaugeCatalog } from './gauges.ts'
-import type { Config } from '../config/index.ts'
 import type { EtcdAccess } from '../engines/etcd/index.ts'
 import type { MemberCatalog } from './members/index.ts'
 import { ownMemoryLimit } from './memory.ts'
 import type { Readiness } from '../http/readiness.ts'
-import type { Metrics } from '../telemetry/index.ts'
 
-export interface NodeCatalogOptions {
-  readonly config: Pick<
-    Config,
-    | 'id'
-    | 'engine'
-    | 'peers'
-    | 'raft'
-    | 'rootName'
-    | 'access'
-    | 'etcd'
-    | 'etcdPrefix'
-    | 'etcdUser'
-    | 'etcdCa'
-    | 'etcdCert'
-    | 'etcdKey'
-  >
-  /** The data folder of the node. */
-  readonly folder: string
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
-  readonly metrics: Metrics
+export interface NodeCatalogOptions extends NodeParts {
   readonly readiness: Readiness
   readonly nodes: () => CatalogNodes | undefined
   /** Set if the catalog is in a cluster of members. */

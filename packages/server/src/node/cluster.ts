@@ -6,16 +6,8 @@
  */
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
-import {
-  deferred,
-  start,
-  together,
-  untilAborted,
-  within,
-  type Clock,
-  type Logger,
-  type Random,
-} from '@rollcall/runtime'
+import { deferred, start, together, untilAborted, within } from '@rollcall/runtime'
+import type { NodeParts } from './parts.ts'
 import { gaugeCluster } from './gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
@@ -28,17 +20,10 @@ import type { BootEnd, InstancePlane, PeerListener } from '../instances/index.ts
 import { isLongSecret, mayAdmitPeers, usesTls, hostOfAddress } from '../security/index.ts'
 import { issueCertificate } from '../security/index.ts'
 import type { NodeCertificate } from '../security/index.ts'
-import type { Metrics } from '../telemetry/index.ts'
 import { withStoppedVoters } from './stopped-voters.ts'
 
-export interface NodeClusterOptions {
-  readonly config: Config
-  readonly folder: string
+export interface NodeClusterOptions extends NodeParts {
   readonly plane: InstancePlane
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
-  readonly metrics: Metrics
   readonly readiness: Readiness
   /** Returns the certificate of this node. Undefined: it has no cluster secret. */
   readonly certificate: (() => Promise<NodeCertificate>) | undefined

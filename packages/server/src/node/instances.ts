@@ -4,27 +4,17 @@
  * @module
  */
 
-import type { Clock, Logger, Random } from '@rollcall/runtime'
+import type { NodeParts } from './parts.ts'
 import { ALIASES } from '../bridges/aliases.ts'
 import type { Catalog } from '../catalog/index.ts'
-import type { Config } from '../config/index.ts'
 import { InstancePlane, WarmStart } from '../instances/index.ts'
-import type { Metrics } from '../telemetry/index.ts'
 import { gaugeInstances } from './gauges.ts'
 import { fitToMemory, ownMemoryLimit } from './memory.ts'
-
-export interface PlaneParts {
-  readonly config: Config
-  readonly metrics: Metrics
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
-}
 
 /** Limit of the last write of the table, if the journal has failed. */
 const WRITE_WITHIN_MS = 5_500
 
-export function createPlane(parts: PlaneParts & { readonly catalog: Catalog }): InstancePlane {
+export function createPlane(parts: NodeParts & { readonly catalog: Catalog }): InstancePlane {
   const { config, catalog, metrics, clock, random, log } = parts
   const instances = new InstancePlane({
     node: config.id,
@@ -42,9 +32,8 @@ export function createPlane(parts: PlaneParts & { readonly catalog: Catalog }): 
   return instances
 }
 
-/** `folder` is the data folder. */
 export function createWarmStart(
-  parts: PlaneParts & { readonly folder: string; readonly instances: InstancePlane },
+  parts: NodeParts & { readonly instances: InstancePlane },
 ): WarmStart {
   const { config, folder, instances, metrics, clock, random, log } = parts
   const { timelineKeepMs, timelineMaxBytes } = config.limits

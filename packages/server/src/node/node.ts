@@ -43,6 +43,7 @@ import {
   type Reloads,
 } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
+import type { NodeParts } from './parts.ts'
 import type { Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access/access.ts'
 import type { Admitting } from './access/access.ts'
@@ -62,7 +63,7 @@ import { ConnectionRoom } from '../http/connections/connection-room.ts'
 import { ServiceOrder } from '../http/order/service-order.ts'
 import { Waiters } from '../http/waiters.ts'
 import type { InstancePlane, WarmStart } from '../instances/index.ts'
-import { NodeCatalog, type NodeCatalogOptions } from './catalog.ts'
+import { NodeCatalog } from './catalog.ts'
 import { certificateSource, NodeCluster } from './cluster.ts'
 import { catalogMembersOf } from './members/catalog-members.ts'
 import { openMemberCatalog, type MemberCatalog } from './members/index.ts'
@@ -72,7 +73,7 @@ import { openSafekeeping } from './safekeeping.ts'
 import { createPlane, createWarmStart } from './instances.ts'
 import { delayedStop } from './stop.ts'
 import { assertSafeToListen } from '../security/index.ts'
-import { createMetrics, type Metrics } from '../telemetry/index.ts'
+import { createMetrics } from '../telemetry/index.ts'
 import { createOperations, healthOf, type Planes } from '../operations/index.ts'
 import { serverVersion } from '../version.ts'
 
@@ -140,7 +141,7 @@ export class RegistryNode implements Actor {
 
   /** `filesFailed` rejects if the node can no longer follow its files. */
   async #runParts(signal: AbortSignal, filesFailed: Promise<void>): Promise<void> {
-    const { config, clock, log } = this.#options
+    const { config, clock, random, log } = this.#options
     await using folder = await DataFolder.open(config.data, log)
     const checking = { config, folder: folder.path, clock, tls: this.#tls, access: this.#access }
     const issuers = new Issuers({ ...this.#options, ...checking, clock })
@@ -150,17 +151,19 @@ export class RegistryNode implements Actor {
     await using _metrics = atEnd(async () => {
       metrics.close()
     })
-    await using members = await this.#openMembers(folder.path)
+    const base: NodeParts = { config, clock, random, log, folder: folder.path, metrics }
+    await using members = await openMemberCatalog({ ...base, certify: this.#certificate })
+    this.#members = members
     await using joining = members && start(members)
     // Its disposal throws the error. If the race below threw it too, it would be reported as a bug.
     const joiningEnded = joining?.ended.catch(() => {})
-    await using catalog = await this.#openCatalog({ folder: folder.path, metrics, members })
+    await using catalog = await this.#openCatalog(base, members)
     if (members) gaugeMember(metrics, members)
-    const instances = createPlane({ ...this.#options, metrics, catalog: catalog.catalog })
-    const cluster = this.#createCluster({ folder: folder.path, plane: instances, metrics, members })
+    const instances = createPlane({ ...base, catalog: catalog.catalog })
+    const cluster = this.#createCluster({ ...base, plane: instances }, members)
     const trafficPlans = new TrafficPlans()
     const planes = { instances, catalog: catalog.catalog }
-    const bridges = this.#createBridges({ ...planes, metrics }, cluster)
+    const bridges = this.#createBridges({ ...base, ...planes }, cluster)
     const shared = { ...planes, ...bridges, cluster: cluster.view, members, clock, log, metrics }
     const records = await openSafekeeping({ ...checking, ...shared })
     await using recording = start(records)
@@ -186,7 +189,7 @@ export class RegistryNode implements Actor {
     // The command waits for this to change an option of V8: see `cli/bin/v8-options.js`.
     channel('rollcall.listening').publish({ url })
     cluster.listensAt(url)
-    const warmStart = createWarmStart({ ...this.#options, folder: folder.path, instances, metrics })
+    const warmStart = createWarmStart({ ...base, instances })
     await warmStart.read(signal)
     const planPath = join(folder.path, 'scheduler.json')
     const planFile = await followTrafficPlans(trafficPlans, planPath, this.#options)
@@ -224,20 +227,10 @@ export class RegistryNode implements Actor {
     return !signal.aborted
   }
 
-  async #openMembers(folder: string): Promise<MemberCatalog | undefined> {
-    const { config, clock, random, log } = this.#options
-    const certify = this.#certificate
-    this.#members = await openMemberCatalog({ config, folder, certify, clock, random, log })
-    return this.#members
-  }
-
-  #openCatalog(
-    parts: Pick<NodeCatalogOptions, 'folder' | 'metrics' | 'members'>,
-  ): Promise<NodeCatalog> {
-    const { config, clock, random, log } = this.#options
-    gaugeDisk(parts.metrics, parts.folder)
-    const own = { readiness: this.#readiness, nodes: () => this.#bridges }
-    return NodeCatalog.open({ ...parts, ...own, config, clock, random, log })
+  #openCatalog(base: NodeParts, members: MemberCatalog | undefined): Promise<NodeCatalog> {
+    gaugeDisk(base.metrics, base.folder)
+    const nodes = (): Bridges | undefined => this.#bridges
+    return NodeCatalog.open({ ...base, members, readiness: this.#readiness, nodes })
   }
 
   async #serve(
@@ -278,28 +271,26 @@ export class RegistryNode implements Actor {
     log.info({}, 'stopped serving')
   }
 
-  #createCluster({ members, ...parts }: ClusterParts): NodeCluster {
-    const { config, clock, random, log } = this.#options
+  #createCluster(
+    parts: NodeParts & { readonly plane: InstancePlane },
+    members: MemberCatalog | undefined,
+  ): NodeCluster {
     return new NodeCluster({
       ...parts,
-      config,
-      seeds: [...config.peers, ...(members?.neighbours.seeds ?? [])],
+      seeds: [...parts.config.peers, ...(members?.neighbours.seeds ?? [])],
       voters: () => members?.voters ?? [],
       certificate: this.#certificate,
       readiness: this.#readiness,
-      clock,
-      random,
-      log,
     })
   }
 
   #createBridges(
-    parts: Pick<BridgesOptions, 'instances' | 'catalog'> & { readonly metrics: Metrics },
+    parts: NodeParts & Pick<BridgesOptions, 'instances' | 'catalog'>,
     cluster: NodeCluster,
   ): Bridges {
     const isHearing = () => this.#readiness.isReady && !cluster.isIsolated
     const others = { cluster: cluster.view, questions: cluster.questions, isHearing }
-    const bridges = createBridges({ ...this.#options, ...parts, ...others, access: this.#access })
+    const bridges = createBridges({ ...parts, ...others, access: this.#access })
     gaugeBridges(parts.metrics, bridges, parts.catalog)
     this.#bridges = bridges
     return bridges
@@ -366,13 +357,6 @@ interface CatchingUp {
   readonly cluster: NodeCluster
   readonly warmStart: WarmStart
   readonly catalog: NodeCatalog
-}
-
-interface ClusterParts {
-  readonly folder: string
-  readonly plane: InstancePlane
-  readonly metrics: Metrics
-  readonly members: MemberCatalog | undefined
 }
 
 function atEnd(act: () => Promise<void>): AsyncDisposable {

@@ -112,6 +112,7 @@ export {
   registrantOf,
   serviceKeyText,
   statusOverride,
+  instanceKeyOf,
   statusReason,
   wallMsOf,
   whereToAsk,

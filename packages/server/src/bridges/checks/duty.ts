@@ -15,7 +15,7 @@ import {
   type InstanceKey,
   type InstanceRecord,
 } from '../../instances/index.ts'
-import { rankFor } from '../calls/division.ts'
+import { rankFor } from '../calls/calling-nodes.ts'
 import {
   dutyState,
   ranksFirst,

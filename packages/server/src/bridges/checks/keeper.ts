@@ -8,10 +8,9 @@
 import { CheckRunner, type Prober } from '@rollcall/checks'
 import { withoutRepeats, type Actor, type Random } from '@rollcall/runtime'
 import { instanceKeyText, type InstanceKey } from '../../instances/index.ts'
-import { NetworkFault } from './network-fault.ts'
+import { NetworkFault, limitSockets, type SocketOptions } from './probers.ts'
 import { Duty, type DutyParts } from './duty.ts'
 import type { OwnChecks } from './own-checks.ts'
-import { limitSockets, type SocketOptions } from './sockets.ts'
 
 export interface KeeperOptions
   extends

@@ -3,8 +3,7 @@ import { silentLog } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
-import { NetworkFault } from './network-fault.ts'
-import { limitSockets } from './sockets.ts'
+import { NetworkFault, limitSockets } from './probers.ts'
 
 const checkOf = (port: number) => planCheck({ target: 'tcp' }, `tcp://db.test:${port}`)
 

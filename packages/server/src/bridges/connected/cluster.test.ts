@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { InstancePlane } from '../../instances/index.ts'
-import { keyOf } from '../../instances/table/digest.ts'
+import { instanceKeyOf } from '../../instances/table/entry.ts'
 import { testNodes, type Machine } from '../../testing/replication-harness.ts'
 import { ConnectedInstances } from './connected-instances.ts'
 import { TestConnection, WEB } from './testing/connection.ts'
@@ -43,7 +43,10 @@ async function setUp(machines: Record<string, Machine> = {}) {
 }
 
 function diskOf({ core }: InstancePlane) {
-  return Array.from(core.table.entries(), (entry) => ({ key: keyOf(entry), record: entry.record }))
+  return Array.from(core.table.entries(), (entry) => ({
+    key: instanceKeyOf(entry),
+    record: entry.record,
+  }))
 }
 
 test('every node removes an instance at the close, and says why', async () => {

@@ -14,9 +14,15 @@ import type {
   InstancePlane,
   ShownInstance,
 } from '../../instances/index.ts'
-import { changeMachine, type Changed, type Effect, type MachineChange } from './machine-changes.ts'
-import { isSameMachine, type Report } from './report.ts'
-import { PLACED_AT, REPORT_TAG } from './unplaced.ts'
+import {
+  changeMachine,
+  isSameMachine,
+  type Changed,
+  type Effect,
+  type MachineChange,
+  type Report,
+} from './machine-changes.ts'
+import { PLACED_AT, REPORT_TAG, unlessGone } from './unplaced.ts'
 
 const SEPARATOR = ','
 /** The limit of the old and of the new addresses in an instance. The catalog receives all of them. */
@@ -109,7 +115,7 @@ export class MachineReports {
       instances.register({ ref, facts, protocol: 'lodastack', ...signature })
     }
     if (!before) return 'appear'
-    const ips = textOf(report.newIps)
+    const ips = ipListOf(report.newIps)
     return ips === '' || ips === reportedIps(before.metadata).join(SEPARATOR)
       ? undefined
       : 'address'
@@ -133,8 +139,8 @@ export class MachineReports {
   #metadataOf(report: Report, placedAt: number | undefined): Metadata {
     const { instances, clock } = this.#options
     const { oldHostname, newHostname, newIps, oldIps, sn, isUpdate, agent } = report
-    const ip = textOf(newIps)
-    const oldip = textOf(oldIps)
+    const ip = ipListOf(newIps)
+    const oldip = ipListOf(oldIps)
     return {
       ...agent,
       ...(sn !== '' && { sn }),
@@ -158,13 +164,8 @@ export class MachineReports {
   }
 
   #find(key: InstanceKey): ShownInstance | undefined {
-    try {
-      const { instance } = this.#options.instances.instance(key)
-      return instance.homeZone ? undefined : instance
-    } catch (error) {
-      if (hasCode(error, 'instance_not_found')) return undefined
-      throw error
-    }
+    const instance = unlessGone(() => this.#options.instances.instance(key).instance)
+    return instance?.homeZone ? undefined : instance
   }
 
   /** Keeps the zone of a machine that is already registered. */
@@ -194,7 +195,7 @@ export function isReport({ record }: ShownInstance): boolean {
 }
 
 /** Returns as many of the first addresses as fit. */
-function textOf(ips: readonly string[]): string {
+function ipListOf(ips: readonly string[]): string {
   const list = ips.join(SEPARATOR)
   if (list.length <= IPS_CHARACTERS) return list
   return list.slice(0, Math.max(0, list.lastIndexOf(SEPARATOR, IPS_CHARACTERS)))

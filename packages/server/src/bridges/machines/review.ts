@@ -12,8 +12,9 @@ import {
   type Resources,
 } from '../../catalog/index.ts'
 import type { Absences } from './absences.ts'
-import { DEATHS_WINDOW_MS, deathsAllowed } from './bound.ts'
 import {
+  DEATHS_WINDOW_MS,
+  deathsAllowed,
   judge,
   stateOf,
   type MachineState,

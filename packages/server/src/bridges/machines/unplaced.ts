@@ -6,9 +6,9 @@
  * @module
  */
 
-import { hasCode, MACHINE_SERVICE } from '@rollcall/protocol'
+import { hasCode } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
+import { instanceKeyOf, type InstancePlane, type ShownInstance } from '../../instances/index.ts'
 
 /** Marks the instances that stand for a report of lodastack's agent. */
 export const REPORT_TAG = 'lodastack'
@@ -70,7 +70,7 @@ export class Unplaced {
   dropReport(shown: ShownInstance, viewRevision: number): void {
     if ((this.#placedAt(shown) ?? Infinity) > viewRevision) return
     unlessGone(() => {
-      this.#options.instances.cancel(keyOf(shown))
+      this.#options.instances.cancel(instanceKeyOf(shown))
     })
   }
 
@@ -84,16 +84,14 @@ export class Unplaced {
 
   /** Only the node that receives the heartbeats knows their time. */
   #renewedAtMs(shown: ShownInstance): number {
-    return unlessGone(() => this.#options.instances.instance(keyOf(shown)).lastRenewedAtMs) ?? 0
+    return (
+      unlessGone(() => this.#options.instances.instance(instanceKeyOf(shown)).lastRenewedAtMs) ?? 0
+    )
   }
 }
 
-function keyOf({ service, zone, id }: ShownInstance): Parameters<InstancePlane['instance']>[0] {
-  return { env: service.env, service: MACHINE_SERVICE, zone, id }
-}
-
-/** The end of an instance is reported after a delay. */
-function unlessGone<T>(call: () => T): T | undefined {
+/** Returns undefined if the call finds no instance, for example since its end is not reported yet. */
+export function unlessGone<T>(call: () => T): T | undefined {
   try {
     return call()
   } catch (error) {

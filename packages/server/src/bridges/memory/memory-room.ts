@@ -182,6 +182,6 @@ export function describeMemory({ node, limitBytes, level }: NodeMemory): string 
   return `The node ${node} has reached ${percent(level)} of its memory limit of ${mebibytes(limitBytes)}, ${result}; delete what is no longer needed, or give the nodes more memory.`
 }
 
-function mebibytes(bytes: number): string {
+export function mebibytes(bytes: number): string {
   return `${Math.round(bytes / MIB)} MiB`
 }

@@ -1,3 +1,4 @@
+import { Listeners } from '@rollcall/runtime'
 import type { InstancePlane } from '../../instances/index.ts'
 import { SENTINEL_ENV } from './machine.ts'
 
@@ -6,7 +7,7 @@ export type AppPlane = Pick<InstancePlane, 'list' | 'subscribe'>
 /** Calls listeners when a machine of any application appears, changes or disappears. */
 export class AppChanges {
   readonly #plane: AppPlane
-  readonly #listeners = new Set<() => void>()
+  readonly #listeners = new Listeners()
   /** By application. Empty while there are no listeners. */
   readonly #subscriptions = new Map<string, () => void>()
 
@@ -16,21 +17,18 @@ export class AppChanges {
 
   /** Returns a function that removes the listener. */
   subscribe(listener: () => void): () => void {
-    // The same function may be added several times.
-    const own = () => {
-      listener()
-    }
-    this.#listeners.add(own)
+    // Wrapped, since the same function may be added several times.
+    const remove = this.#listeners.add(() => listener())
     this.#followApps()
     return () => {
-      this.#listeners.delete(own)
-      if (this.#listeners.size === 0) this.#stop()
+      remove()
+      if (this.#listeners.isEmpty) this.#stop()
     }
   }
 
   /** Finds new applications. Call it about every second. */
   look(): void {
-    if (this.#listeners.size > 0 && this.#followApps()) this.#notify()
+    if (!this.#listeners.isEmpty && this.#followApps()) this.#listeners.notify()
   }
 
   /** Returns whether there are other applications than before. */
@@ -48,18 +46,12 @@ export class AppChanges {
       if (this.#subscriptions.has(app)) continue
       const key = { env: SENTINEL_ENV, service: app }
       const stop = this.#plane.subscribe(key, () => {
-        this.#notify()
+        this.#listeners.notify()
       })
       this.#subscriptions.set(app, stop)
       hasChanged = true
     }
     return hasChanged
-  }
-
-  #notify(): void {
-    for (const listener of Array.from(this.#listeners)) {
-      if (this.#listeners.has(listener)) listener()
-    }
   }
 
   #stop(): void {

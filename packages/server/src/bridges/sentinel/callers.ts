@@ -5,8 +5,7 @@
  */
 
 import { isLoopbackIp, type CallOrigin } from '../../security/index.ts'
-import type { CallingNodes } from '../calls/calling-nodes.ts'
-import { rankFor } from '../calls/division.ts'
+import { rankFor, type CallingNodes } from '../calls/calling-nodes.ts'
 import type { SentinelDirectory } from './directory.ts'
 import { addressOf, recordOf, reportsGateway, type SentinelMachine } from './machine.ts'
 import { ORIGIN_KEY, type Origins } from './origin.ts'

@@ -23,9 +23,8 @@ import type {
 } from '../../instances/index.ts'
 import { AppChanges } from './app-changes.ts'
 import { silentSinceMs, type HealthOptions } from './health.ts'
-import { listApps, type AppQuery, type AppSummary } from './app-list.ts'
-import { MachineKeeper } from './keeper.ts'
-import { Listing, type ListedMachine } from './listing.ts'
+import { listApps, Listing, type AppQuery, type AppSummary, type ListedMachine } from './listing.ts'
+import { MachineKeeper } from './review.ts'
 import {
   addressOf,
   factsOf,

@@ -17,6 +17,7 @@ import {
 import { refusal } from '../../http/problem.ts'
 import {
   effectiveStatus,
+  instanceKeyOf,
   statusOverride,
   toWrite,
   toWriteSome,
@@ -24,7 +25,6 @@ import {
   type Instances,
   type ShownInstance,
 } from '../../operations/index.ts'
-import { instanceKeyOf } from '../shared/answers/present-instance.ts'
 import { dirtyTimeIn, pairsOf, storedFields, timeIn, type EurekaFields } from './fields.ts'
 import { isReserved, serviceOf, storedId, nativeStatus, STATUSES } from './names.ts'
 import { readRegistration } from './registration.ts'

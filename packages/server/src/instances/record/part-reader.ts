@@ -78,13 +78,3 @@ export class PartReader {
     return items
   }
 }
-
-/** Returns undefined when the text is not valid JSON. */
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined
-    throw error
-  }
-}

@@ -12,20 +12,23 @@ import type { Metrics } from '../../telemetry/index.ts'
 import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { BATCH_EVERY_MS } from './constants.ts'
+import { BATCH_EVERY_MS, BEAT_MS } from './constants.ts'
 import type { AckMessage, BatchMessage, Beat } from './wire/messages.ts'
 import type { Taken } from './outbox.ts'
 import type { PeerLink } from './peer-link.ts'
 import type { RejoinLog } from './members/rejoin-log.ts'
 import type { Routes } from './routes.ts'
+import { isStale } from '../liveness/deadline.ts'
+import { isLive } from '../record/record.ts'
+import type { Members } from './members/members.ts'
+import { memberEntry } from './members/membership.ts'
 
 export interface BatchesOptions {
   readonly core: PlaneCore
   readonly routes: Routes
   readonly rejoinLog: RejoinLog
   readonly metrics: Metrics
-  /** Starts with the beat of this node. */
-  readonly beats: () => readonly Beat[]
+  readonly members: Members
 }
 
 export class Batches {
@@ -33,6 +36,8 @@ export class Batches {
   /** Callbacks that wait until a peer has the current state of an entry. */
   readonly #shipped = new Map<Entry, Set<() => void>>()
   #seq = 0
+  #beatCounter = 0
+  #beatAtMs = 0
   #flushing = false
 
   constructor(options: BatchesOptions) {
@@ -76,8 +81,43 @@ export class Batches {
     }
   }
 
+  /** Returns the newest beat of every node, starting with this node. */
+  beats(): Beat[] {
+    const { core, members } = this.#options
+    const { node } = core.options
+    const { inc } = core.stamps.origin
+    const own = { node, inc, counter: this.#beatCounter, ageMs: 0 }
+    return [own, ...members.beats(core.time.lastMs)]
+  }
+
+  /** Sends a heartbeat if it is due and this node is not leaving. Otherwise repeats unacknowledged changes. */
+  tick(nowMs: number, isLeaving: boolean): void {
+    if (nowMs - this.#beatAtMs < BEAT_MS) this.#resend(nowMs)
+    else {
+      this.#beatAtMs = nowMs
+      this.#beatCounter += 1
+      if (!isLeaving) this.#beat(nowMs)
+    }
+  }
+
+  #beat(nowMs: number): void {
+    const { core, routes } = this.#options
+    for (const link of routes.links.values()) {
+      if (link.isSilent(nowMs)) link.giveUp()
+      this.#flush(link, nowMs, true)
+    }
+    const own = memberEntry(core, core.options.node)
+    if (own && isLive(own.record) && isStale(core, own.record)) core.adopt(own)
+  }
+
+  #resend(nowMs: number): void {
+    for (const link of this.#options.routes.links.values()) {
+      if (link.outbox.size > 0 && !link.isSilent(nowMs)) this.#flush(link, nowMs, false)
+    }
+  }
+
   /** Sends the queued records to a peer. With `beat`, sends a message even if the queue is empty. */
-  flush(link: PeerLink, nowMs: number, beat: boolean): void {
+  #flush(link: PeerLink, nowMs: number, beat: boolean): void {
     // Tries both routes while the direct route is uncertain.
     const isRelayed = !link.isDirect(nowMs) && this.#options.routes.canRelay(link.node, nowMs)
     let isPending = beat
@@ -130,7 +170,7 @@ export class Batches {
       this.#flushing = false
       const laterMs = core.time.nowMs()
       for (const link of routes.links.values()) {
-        if (link.outbox.size > 0) this.flush(link, laterMs, false)
+        if (link.outbox.size > 0) this.#flush(link, laterMs, false)
       }
     })
   }
@@ -140,7 +180,7 @@ export class Batches {
     { entries, records }: Taken,
     { nowMs, direct }: { readonly nowMs: number; readonly direct: boolean },
   ): boolean {
-    const { core, routes, beats } = this.#options
+    const { core, routes } = this.#options
     this.#seq += 1
     const seq = this.#seq
     const message: BatchMessage = {
@@ -149,7 +189,7 @@ export class Batches {
       inc: core.stamps.origin.inc,
       wallMs: core.options.clock.wallMs(),
       leadingMs: core.leading.sharedMs(),
-      beats: beats(),
+      beats: this.beats(),
       direct: routes.direct(nowMs),
       root: core.digest.root,
       records,

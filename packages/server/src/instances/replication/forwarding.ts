@@ -6,8 +6,7 @@
  */
 
 import type { Metrics } from '../../telemetry/index.ts'
-import { keyOf } from '../table/digest.ts'
-import type { Entry } from '../table/entry.ts'
+import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
@@ -124,7 +123,7 @@ export class Forwarding {
         seq: this.#seq,
         hops: Number(hops),
         renewals: items.map(({ entry, renewedAtMs }) => ({
-          key: keyOf(entry),
+          key: instanceKeyOf(entry),
           ageMs: Math.max(0, nowMs - renewedAtMs),
         })),
       }

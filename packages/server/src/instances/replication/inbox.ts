@@ -31,8 +31,6 @@ export interface InboxOptions {
   readonly forwarding: Forwarding
   readonly rejoinLog: RejoinLog
   readonly metrics: Metrics
-  /** Starts with the beat of this node. */
-  readonly beats: () => readonly Beat[]
   readonly isBooting: () => boolean
 }
 
@@ -83,7 +81,7 @@ export class Inbox {
     message: DirectMessage,
     { nowMs, syncs }: { readonly nowMs: number; readonly syncs: Syncs },
   ): void {
-    const { core, routes, batches, forwarding, beats } = this.#options
+    const { core, routes, batches, forwarding } = this.#options
     const link = routes.links.get(from)
     switch (message.kind) {
       case 'batch':
@@ -102,7 +100,7 @@ export class Inbox {
         forwarding.acked(message.seq)
         break
       case 'digest':
-        syncs.answerDigest(from, message, beats())
+        syncs.answerDigest(from, message, batches.beats())
         break
       case 'digest-answer':
         this.#hear(message.beats, nowMs)

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Entry } from '../table/entry.ts'
+import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
 import {
   BATCH_BYTES,
@@ -16,7 +16,6 @@ import {
 } from './constants.ts'
 import type { ShippedRecord } from './wire/messages.ts'
 import { roughBytes } from './wire/shipped-codec.ts'
-import { keyOf } from '../table/digest.ts'
 import { UNKNOWN } from '../constants.ts'
 
 interface Waiting {
@@ -160,7 +159,7 @@ function partOf({ record }: Entry, lifeOnly: boolean): InstanceRecord {
 /** Combines the key of an entry, parts of its record, and its hide time if its home is lost. */
 export function shippedOf(entry: Entry, record: InstanceRecord, nowMs: number): ShippedRecord {
   const { hideAtMs, hidden } = entry
-  const key = keyOf(entry)
+  const key = instanceKeyOf(entry)
   if (hideAtMs === UNKNOWN || !isLive(entry.record)) return { key, record }
   return { key, record, orphan: { hideInMs: Math.round(hideAtMs - nowMs), hidden } }
 }

@@ -15,7 +15,7 @@ import { merge } from '../record/merge.ts'
 import { applyStanding, hide } from '../liveness/orphans.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { isLive, POLICY_ID, withVersion, type InstanceRecord } from '../record/record.ts'
-import { noteForwarded } from '../liveness/roaming.ts'
+import { noteForwarded } from '../liveness/grace.ts'
 import { stampAt, wallMsOf } from '../record/stamp.ts'
 import type { ShippedRecord } from './wire/messages.ts'
 

@@ -33,7 +33,6 @@ import { MembershipLog } from './members/membership-log.ts'
 import { endMember, memberEntry } from './members/membership.ts'
 import { Dialling } from './members/dialling.ts'
 import { Forwarding } from './forwarding.ts'
-import { Heartbeats } from './heartbeats.ts'
 import { Inbox } from './inbox.ts'
 import { Isolation } from './members/isolation.ts'
 import { LaterFacts } from './later-facts.ts'
@@ -62,7 +61,6 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly #options: ReplicatorOptions
   readonly #transport: PeerTransport
   readonly #dialling: Dialling
-  readonly #heartbeats: Heartbeats
   readonly #inbox: Inbox
   readonly #laterFacts: LaterFacts
   readonly #meetings: Meetings
@@ -91,7 +89,6 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.members = new Members(core.time.nowMs())
     this.routes = new Routes({ node: core.options.node, transport: this.#transport, metrics })
     const { members, routes } = this
-    const beats = () => this.#heartbeats.all()
     this.replacements = new Replacements({ ...options, members, routes })
     const { replacements } = this
     this.isolation = new Isolation({ core, members, replacements, log: options.log })
@@ -99,15 +96,14 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.#dialling = new Dialling({ ...options, routes, transport: this.#transport })
     this.#rejoinLog = new RejoinLog({ members, routes, log: options.log })
     const rejoinLog = this.#rejoinLog
-    this.batches = new Batches({ core, routes, rejoinLog, metrics, beats })
+    this.batches = new Batches({ core, members, routes, rejoinLog, metrics })
     this.forwarding = new Forwarding({ core, routes, metrics })
     const { batches, forwarding } = this
-    this.#heartbeats = new Heartbeats({ core, members, routes, batches })
     this.#laterFacts = new LaterFacts({ core, routes, batches })
     this.#meetings = new Meetings(core, options)
     const isBooting = () => this.#boot !== undefined
     const parts = { core, members, routes, batches, forwarding, rejoinLog, metrics }
-    this.#inbox = new Inbox({ ...parts, beats, isBooting })
+    this.#inbox = new Inbox({ ...parts, isBooting })
     this.syncs = new Syncs({
       core,
       send: (node, message) => {
@@ -242,7 +238,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.#noticeRemoval()
     this.#membershipLog.tick(nowMs)
     this.#rejoinLog.tick(nowMs)
-    this.#heartbeats.tick(nowMs, this.#isLeaving)
+    this.batches.tick(nowMs, this.#isLeaving)
     this.core.homes.review()
     this.replacements.tick(nowMs)
     this.isolation.update(nowMs, this.#boot !== undefined)

@@ -8,8 +8,7 @@ import {
   neighboursOf,
   WALL_MS,
 } from '../../testing/replication-harness.ts'
-import { keyOf } from '../table/digest.ts'
-import type { Entry } from '../table/entry.ts'
+import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { SYNC_RETRY_MS } from './constants.ts'
 import { isZoneMessage } from '../zones/messages.ts'
@@ -182,9 +181,9 @@ test('sends a large table in pages, with each record once', () => {
   const it = setUp()
   for (let at = 0; at < 2_500; at += 1) put(it.other, `i${at}`, liveRecord())
   expect(it.sync(true)?.outcome).toBe('repaired')
-  expect([...it.one.harness.plane.core.table.entries()].map((entry) => keyOf(entry))).toHaveLength(
-    2_500,
-  )
+  expect(
+    [...it.one.harness.plane.core.table.entries()].map((entry) => instanceKeyOf(entry)),
+  ).toHaveLength(2_500)
   // The digest, pages with at most a thousand records plus one bucket, and their answers.
   expect(it.sent()).toBeLessThanOrEqual(2 + 2 * 4)
 })

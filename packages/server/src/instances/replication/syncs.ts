@@ -7,8 +7,8 @@
  */
 
 import { instanceKeyText, type InstanceKey } from '../record/instance-key.ts'
-import { bucketOf, BUCKETS, keyOf, recordHash } from '../table/digest.ts'
-import type { Entry } from '../table/entry.ts'
+import { bucketOf, BUCKETS, recordHash } from '../table/digest.ts'
+import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { merge } from '../record/merge.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -234,7 +234,7 @@ export class Syncs {
     const held: { key: InstanceKey; hash: readonly [number, number] }[] = []
     const add = (bucket: number) => {
       for (const entry of digest.entries(bucket, buckets)) {
-        held.push({ key: keyOf(entry), hash: recordHash(entry) })
+        held.push({ key: instanceKeyOf(entry), hash: recordHash(entry) })
       }
     }
     for (const bucket of wanted) add(bucket)
@@ -297,7 +297,7 @@ export class Syncs {
       if (records.length >= PAGE_RECORDS_MAX || bytes >= BATCH_BYTES) break
       for (const entry of core.digest.entries(bucket, buckets)) {
         const [a, b] = recordHash(entry)
-        const hash = theirs.get(instanceKeyText(keyOf(entry)))
+        const hash = theirs.get(instanceKeyText(instanceKeyOf(entry)))
         const isEqual = hash?.[0] === a && hash[1] === b
         const { life } = entry.record
         if (!isEqual) {

@@ -13,7 +13,7 @@
  */
 
 import type { InstanceKey } from '../record/instance-key.ts'
-import type { Entry } from './entry.ts'
+import { instanceKeyOf, type Entry } from './entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import type { Origin, Stamp } from '../record/stamp.ts'
 
@@ -65,7 +65,7 @@ export class Digest {
   /** Updates the sums after the record of an entry has changed. */
   replace(entry: Entry, before: InstanceRecord, nowMs: number): void {
     if (!entry.inDigest) return
-    const key = keyOf(entry)
+    const key = instanceKeyOf(entry)
     const [bucket, [a, b]] = hashRecord(key, before)
     const [, [c, d]] = hashRecord(key, entry.record)
     this.#count(bucket, [c - a, d - b], nowMs)
@@ -166,12 +166,8 @@ export function bucketOf(entry: Entry, buckets: number): number {
   return hashOf(entry)[0] % buckets
 }
 
-export function keyOf({ service, zone, id }: Entry): InstanceKey {
-  return { env: service.env, service: service.name, zone, id }
-}
-
 function hashOf(entry: Entry): readonly [bucket: number, sum: Sum] {
-  return hashRecord(keyOf(entry), entry.record)
+  return hashRecord(instanceKeyOf(entry), entry.record)
 }
 
 export function hashRecord(

@@ -8,7 +8,7 @@
 import type { InstanceStatus } from '@rollcall/protocol'
 import { UNKNOWN } from '../constants.ts'
 import type { LossSet } from '../protection/loss-set.ts'
-import { addressInId, type ServiceKey } from '../record/instance-key.ts'
+import { addressInId, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
 import type { Origin } from '../record/stamp.ts'
 import type { Copy } from '../zones/messages.ts'
 import { NO_HISTORY, type History } from '../reads/history.ts'
@@ -298,4 +298,8 @@ export class ServiceTable {
 /** The status that clients see; undefined for an instance that they do not see. */
 export function shownStatus(entry: Entry): InstanceStatus | undefined {
   return entry.isShown() ? effectiveStatus(entry.record) : undefined
+}
+
+export function instanceKeyOf({ service, zone, id }: Place | ShownInstance): InstanceKey {
+  return { env: service.env, service: service.name, zone, id }
 }

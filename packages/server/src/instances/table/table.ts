@@ -5,9 +5,11 @@
  */
 
 import { compareText, countOfFirst, Listeners } from '@rollcall/runtime'
+import { settingExceeded } from '@rollcall/protocol/errors'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
-import { type Entry, ServiceTable } from './entry.ts'
+import { ServiceTable, type Entry } from './entry.ts'
 import { NameIndex, shownForeign, type Aliases } from '../names/name-index.ts'
+import { isLive } from '../record/record.ts'
 
 interface Placed {
   readonly text: string
@@ -123,18 +125,35 @@ export class Table {
       : [...this.services()]
     this.#sorted = (this.#sorted ?? [])
       .filter(({ service }) => !moved.has(service))
-      .concat(added.map((service) => ({ text: textOf(service), service })))
+      .concat(added.map((service) => ({ text: sortKeyOf(service), service })))
       .sort((left, right) => (left.text < right.text ? -1 : 1))
     moved.clear()
     return this.#sorted
   }
 }
 
-function textOf({ env, name }: ServiceTable): string {
+function sortKeyOf({ env, name }: ServiceTable): string {
   return serviceKeyText({ env, service: name })
 }
 
 /** Sorts in place, and keeps the order within an env. */
 export function inEnvOrder<T extends { readonly env: string }>(items: T[]): T[] {
   return items.sort((left, right) => compareText(left.env, right.env))
+}
+
+interface Counted {
+  readonly liveCount: number
+  readonly options: { readonly limits: { readonly instancesMax: number } }
+}
+
+/** Throws `limit_exceeded` if the entry is not live, and no further instance fits. */
+export function checkRoom(counted: Counted, found: Entry | undefined): void {
+  if (!found || !isLive(found.record)) checkCount(counted, counted.liveCount + 1)
+}
+
+/** Throws `limit_exceeded` for more instances than a node may have. */
+export function checkCount({ options }: Counted, actual: number): void {
+  const limit = options.limits.instancesMax
+  if (actual > limit)
+    throw settingExceeded('limits.instancesMax', { what: 'instances', limit, actual })
 }

@@ -7,7 +7,7 @@
 
 import { appendFile, readdir, readFile, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isSystemError } from '@rollcall/runtime'
+import { unlessMissing } from '@rollcall/runtime'
 
 export interface SegmentLimits {
   /** Lines are kept for at least this time, if they fit. */
@@ -100,13 +100,8 @@ export class Segments {
 
   async #read(segment: Segment): Promise<Buffer> {
     if (this.#folder === undefined) return Buffer.concat(segment.chunks)
-    try {
-      return await readFile(this.#pathOf(segment))
-    } catch (error) {
-      // Dropped in the meantime, or without lines.
-      if (isSystemError(error) && error.code === 'ENOENT') return Buffer.alloc(0)
-      throw error
-    }
+    // The file is missing if the segment was dropped in the meantime, or has no lines.
+    return (await unlessMissing(readFile(this.#pathOf(segment)))) ?? Buffer.alloc(0)
   }
 
   async #drop(nowMs: number): Promise<void> {

@@ -10,8 +10,9 @@ import {
   type HistoryEventName,
   type InstanceStatus,
 } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 import type { ServiceKey } from '../record/instance-key.ts'
-import { parseJson, PartReader } from '../record/part-reader.ts'
+import { PartReader } from '../record/part-reader.ts'
 
 /** A time that a query covers. Epoch milliseconds. */
 export interface Span {
@@ -52,7 +53,7 @@ export function encodeChange(key: ServiceKey, change: StatusChange): string {
 /** Returns undefined for a line that is not complete, or from a later release. */
 export function decodeChange(line: string): StatusChange | undefined {
   const reader = new PartReader()
-  const parts = reader.fields(parseJson(line), 11)
+  const parts = reader.fields(tryJson(line), 11)
   const change = {
     atMs: reader.count(parts[2]),
     zone: reader.name(parts[3]),

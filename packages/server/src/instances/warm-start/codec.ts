@@ -6,11 +6,12 @@
  */
 
 import { isName } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 import { withPrincipals, type InstanceRecord, type StoredInstance } from '../record/record.ts'
 import { NO_MEMORY, type KeptMemory } from '../loading/memory.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
 import { OriginPool, type OriginWriter } from '../record/origins.ts'
-import { parseJson, PartReader } from '../record/part-reader.ts'
+import { PartReader } from '../record/part-reader.ts'
 import { LAST_WALL_MS, RecordCheck } from '../record/record-check.ts'
 import {
   contentParts,
@@ -59,7 +60,7 @@ export function memoryIn(line: unknown): KeptMemory | undefined {
 
 /** Returns undefined when the line is not a header of this version. */
 export function decodeHeader(line: string): Header | undefined {
-  const header = parseJson(line)
+  const header = tryJson(line)
   if (typeof header !== 'object' || header === null) return undefined
   const { format, version, node, writtenAt, clock } = header as Record<string, unknown>
   if (format !== FORMAT || version !== VERSION || typeof node !== 'string') return undefined
@@ -193,7 +194,7 @@ export class InstanceDecoder {
 
   #read(line: string): StoredInstance | undefined {
     const reader = new PartReader()
-    const parts = reader.fields(parseJson(line), 8)
+    const parts = reader.fields(tryJson(line), 8)
     const origins = this.#origins.read(parts[7], reader)
     const source = { reader, origins, registrant: registrantIn(origins) }
     const record = withPrincipals(readRecord([parts[4], parts[5], parts[6]], source), [

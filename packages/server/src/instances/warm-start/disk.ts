@@ -1,10 +1,12 @@
 /**
- * The port through which the warm start uses files. The simulator implements it too.
+ * The port through which the warm start uses files, and reading in chunks and lines on top of it.
+ * The simulator implements the port too.
  *
  * @module
  */
 
 import { appendFile, open, readdir, rename, rm } from 'node:fs/promises'
+import { LINE_MAX_BYTES } from './codec.ts'
 
 /** Its functions reject like those of `node:fs/promises`. */
 export interface Disk {
@@ -44,5 +46,50 @@ export async function* chunksOf(file: DiskFile, from: number, to: number): Async
     if (bytesRead === 0) return
     position += bytesRead
     yield buffer.subarray(0, bytesRead)
+  }
+}
+
+/** Closes the file after its use. If both fail, it rejects with the error of the close. */
+export async function withFile<T>(
+  opening: Promise<DiskFile>,
+  use: (file: DiskFile) => Promise<T>,
+): Promise<T> {
+  const file = await opening
+  try {
+    return await use(file)
+  } finally {
+    await file.close()
+  }
+}
+
+export const NEWLINE = 0x0a
+
+/** Splits the chunks of a file into lines. */
+export class LineSplitter {
+  /** The start of an incomplete line. */
+  #rest: Buffer = Buffer.alloc(0)
+
+  /** True when the incomplete line is longer than any valid line. */
+  get isTooLong(): boolean {
+    return this.#rest.length > LINE_MAX_BYTES
+  }
+
+  /** Returns the lines that end in this chunk. */
+  take(chunk: Buffer): readonly string[] {
+    const cut = chunk.lastIndexOf(NEWLINE)
+    if (cut === -1) {
+      this.#rest = Buffer.concat([this.#rest, chunk])
+      return []
+    }
+    const lines = Buffer.concat([this.#rest, chunk.subarray(0, cut)]).toString('utf8')
+    this.#rest = chunk.subarray(cut + 1)
+    return lines.split('\n')
+  }
+
+  /** Returns the incomplete line, and drops it. */
+  end(): string {
+    const line = this.#rest.toString('utf8')
+    this.#rest = Buffer.alloc(0)
+    return line
   }
 }

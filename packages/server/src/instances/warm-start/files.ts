@@ -5,7 +5,7 @@
  */
 
 import { join } from 'node:path'
-import { systemDisk, type Disk } from './disk.ts'
+import { systemDisk, withFile, type Disk } from './disk.ts'
 
 const FILE = 'instances.ndjson'
 const LATER_FACTS_FILE = 'instances-later-facts.ndjson'
@@ -61,12 +61,7 @@ export async function syncFolder({ disk, folder }: WarmStartFiles): Promise<void
 
 /** Makes what was written to a path survive a power failure. Windows needs `r+` for a file. */
 export async function syncPath(disk: Disk, path: string, flags: 'r' | 'r+'): Promise<void> {
-  const handle = await disk.open(path, flags)
-  try {
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
+  await withFile(disk.open(path, flags), (file) => file.sync())
 }
 
 /**

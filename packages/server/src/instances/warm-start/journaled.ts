@@ -7,16 +7,14 @@
  * @module
  */
 
-import { isSystemError } from '@rollcall/runtime'
+import { tryJson, unlessMissing } from '@rollcall/runtime'
 import { instanceKeyText } from '../record/instance-key.ts'
 import type { KeptMemory } from '../loading/memory.ts'
 import { merge } from '../record/merge.ts'
-import { parseJson } from '../record/part-reader.ts'
 import { isLive, type StoredInstance } from '../record/record.ts'
 import { encodeJournalHeader, InstanceDecoder, memoryIn, type Header } from './codec.ts'
-import { chunksOf } from './disk.ts'
+import { chunksOf, withFile, LineSplitter, type DiskFile } from './disk.ts'
 import { journalFile, type WarmStartFiles } from './files.ts'
-import { LineSplitter } from './line-splitter.ts'
 
 /** The last state of each changed instance. */
 export class Journaled {
@@ -47,7 +45,7 @@ export class Journaled {
     if (!this.#isOurs) return
     const change = this.#decoder.decodeChange(line)
     if (change) this.#last.set(instanceKeyText(change.key), change)
-    else this.#takeOther(parseJson(line))
+    else this.#takeOther(tryJson(line))
   }
 
   /** Returns an instance of the snapshot with its later change. */
@@ -80,23 +78,17 @@ export async function readJournal(
 ): Promise<Journaled> {
   const journaled = new Journaled(snapshot)
   const splitter = new LineSplitter()
-  try {
-    const file = await files.disk.open(journalFile(files, snapshot.clock), 'r')
-    try {
-      for await (const bytes of chunksOf(file, 0, (await file.stat()).size)) {
-        if (signal.aborted) break
-        journaled.bytes += bytes.length
-        for (const line of splitter.take(bytes)) journaled.take(line)
-        if (splitter.isTooLong) splitter.end()
-      }
-    } finally {
-      await file.close()
+  const read = async (file: DiskFile): Promise<void> => {
+    for await (const bytes of chunksOf(file, 0, (await file.stat()).size)) {
+      if (signal.aborted) break
+      journaled.bytes += bytes.length
+      for (const line of splitter.take(bytes)) journaled.take(line)
+      if (splitter.isTooLong) splitter.end()
     }
-    // Only its newline may be missing, which the next process adds.
+    // The last line may lack only its newline, which the next process adds.
     journaled.take(splitter.end())
-  } catch (error) {
-    if (!isSystemError(error) || error.code !== 'ENOENT') throw error
   }
+  await unlessMissing(withFile(files.disk.open(journalFile(files, snapshot.clock), 'r'), read))
   return journaled
 }
 

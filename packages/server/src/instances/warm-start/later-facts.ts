@@ -8,7 +8,8 @@
  * @module
  */
 
-import { parseJson, PartReader } from '../record/part-reader.ts'
+import { tryJson } from '@rollcall/runtime'
+import { PartReader } from '../record/part-reader.ts'
 import { laterFactsOf, hasLaterFacts, withLaterFacts } from '../record/record-codec.ts'
 import type { Content, StoredInstance } from '../record/record.ts'
 
@@ -33,7 +34,7 @@ export function encodeLaterFacts(stored: StoredInstance): string | undefined {
 /** Returns undefined when the line is not valid. */
 export function decodeLaterFacts(line: string): LaterFacts | undefined {
   const reader = new PartReader()
-  const [version, facts] = reader.fields(parseJson(line), 2)
+  const [version, facts] = reader.fields(tryJson(line), 2)
   if (typeof version !== 'string' || !Array.isArray(facts)) return undefined
   return { version, facts }
 }

@@ -15,6 +15,7 @@ import {
   untilAborted,
 } from '@rollcall/runtime'
 import type { Actor, Clock, Logger } from '@rollcall/runtime'
+import { withFile, type DiskFile } from './disk.ts'
 import { FOLLOW_MS } from '../constants.ts'
 import type { LeadingClock } from '../leading-clock.ts'
 import { PartReader } from '../record/part-reader.ts'
@@ -46,8 +47,9 @@ export class LeadingFile implements Actor {
 
   /** Advances the leading clock past the answers of the earlier process. Rejects if the folder cannot be used. */
   async read(): Promise<void> {
-    const { leading, clock, log } = this.#options
-    const text = await this.#text()
+    const { files, leading, clock, log } = this.#options
+    const opening = files.disk.open(this.#path, 'r')
+    const text = await unlessMissing(withFile(opening, (file) => this.#text(file)))
     if (text === undefined) return
     const fields = (tryJson(text) ?? {}) as Record<string, unknown>
     const reader = new PartReader()
@@ -80,16 +82,10 @@ export class LeadingFile implements Actor {
     await this.#write()
   }
 
-  async #text(): Promise<string | undefined> {
-    const file = await unlessMissing(this.#options.files.disk.open(this.#path, 'r'))
-    if (!file) return undefined
-    try {
-      const buffer = Buffer.alloc(FILE_MAX_BYTES)
-      const { bytesRead } = await file.read({ buffer, position: 0 })
-      return buffer.toString('utf8', 0, bytesRead)
-    } finally {
-      await file.close()
-    }
+  async #text(file: DiskFile): Promise<string> {
+    const buffer = Buffer.alloc(FILE_MAX_BYTES)
+    const { bytesRead } = await file.read({ buffer, position: 0 })
+    return buffer.toString('utf8', 0, bytesRead)
   }
 
   /** Returns false while there is no time to keep. Logs an error of the disk, since the node can serve without the file. */
@@ -112,13 +108,10 @@ export class LeadingFile implements Actor {
   async #replace(text: string): Promise<void> {
     const { files } = this.#options
     const unfinished = `${this.#path}.tmp`
-    const file = await files.disk.open(unfinished, 'w')
-    try {
+    await withFile(files.disk.open(unfinished, 'w'), async (file) => {
       await file.appendFile(Buffer.from(`${text}\n`))
       await file.sync()
-    } finally {
-      await file.close()
-    }
+    })
     await files.disk.rename(unfinished, this.#path)
     await syncFolder(files)
   }

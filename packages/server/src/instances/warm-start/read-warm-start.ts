@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isSystemError, type Clock, type Logger } from '@rollcall/runtime'
+import { isSystemError, unlessMissing, type Clock, type Logger } from '@rollcall/runtime'
 import type { StoredInstance } from '../record/record.ts'
 import { HORIZON_MS, QUIET_MS } from '../constants.ts'
 import type { KeptMemory } from '../loading/memory.ts'
@@ -100,20 +100,14 @@ async function readUnlisted(
   signal: AbortSignal,
 ): Promise<readonly StoredInstance[]> {
   const decoder = new InstanceDecoder()
-  const path = unlistedFile(files, snapshot.clock)
-  try {
-    const stored = await readLines(path, (line) => decoder.decodeChange(line), {
-      disk: files.disk,
-      signal,
-    })
-    return stored?.lines ?? []
-  } catch (error) {
-    if (!(error instanceof DamagedFileError) && !isSystemError(error)) throw error
-    const isMissing = isSystemError(error) && error.code === 'ENOENT'
-    if (!isMissing)
-      log.warn({ reason: error.message }, 'cannot read the ended instances; ignored them')
-    return []
-  }
+  const decode = (line: string): StoredInstance | undefined => decoder.decodeChange(line)
+  const reading = readLines(unlistedFile(files, snapshot.clock), decode, {
+    disk: files.disk,
+    signal,
+  })
+  return (
+    (await ifUsable(reading, log, 'cannot read the ended instances; ignored them'))?.lines ?? []
+  )
 }
 
 async function readChanges(
@@ -139,15 +133,26 @@ async function withLaterFacts(
   { disk, laterFacts }: WarmStartFiles,
   { log, signal }: { readonly log: Logger; readonly signal: AbortSignal },
 ): Promise<readonly StoredInstance[]> {
+  const reading = readLines(laterFacts, decodeLaterFacts, { disk, signal })
+  const stored = await ifUsable(
+    reading,
+    log,
+    'cannot read the facts of newer releases; ignored them',
+  )
+  return stored ? addLaterFacts(instances, stored.lines) : instances
+}
+
+/** Resolves to undefined for a missing file, and after a warning for a damaged or unreadable one. */
+async function ifUsable<T>(
+  reading: Promise<T>,
+  log: Logger,
+  warning: string,
+): Promise<T | undefined> {
   try {
-    const stored = await readLines(laterFacts, decodeLaterFacts, { disk, signal })
-    return stored ? addLaterFacts(instances, stored.lines) : instances
+    return await unlessMissing(reading)
   } catch (error) {
     if (!(error instanceof DamagedFileError) && !isSystemError(error)) throw error
-    const isMissing = isSystemError(error) && error.code === 'ENOENT'
-    if (!isMissing) {
-      log.warn({ reason: error.message }, 'cannot read the facts of newer releases; ignored them')
-    }
-    return instances
+    log.warn({ reason: error.message }, warning)
+    return undefined
   }
 }

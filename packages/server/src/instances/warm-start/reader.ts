@@ -8,8 +8,15 @@
 import { createHash, type Hash } from 'node:crypto'
 import type { StoredInstance } from '../record/record.ts'
 import { decodeHeader, encodeEnd, InstanceDecoder, type Header } from './codec.ts'
-import { chunksOf, systemDisk, type Disk, type DiskFile } from './disk.ts'
-import { LineSplitter, NEWLINE } from './line-splitter.ts'
+import {
+  chunksOf,
+  systemDisk,
+  withFile,
+  LineSplitter,
+  NEWLINE,
+  type Disk,
+  type DiskFile,
+} from './disk.ts'
 
 /** The content of a warm-start file. */
 export interface StoredTable {
@@ -53,8 +60,7 @@ export async function readLines<T>(
   decode: (line: string) => T | undefined,
   { disk, signal }: { readonly disk: Disk; readonly signal: AbortSignal },
 ): Promise<Lines<T> | undefined> {
-  const handle = await disk.open(path, 'r')
-  try {
+  return await withFile(disk.open(path, 'r'), async (handle) => {
     const end = await findEnd(handle)
     const body = new BodyDecoder(decode)
     for await (const chunk of chunksOf(handle, 0, end.at)) {
@@ -62,9 +68,7 @@ export async function readLines<T>(
       body.take(chunk)
     }
     return body.finish(end.line)
-  } finally {
-    await handle.close()
-  }
+  })
 }
 
 interface Lines<T> {

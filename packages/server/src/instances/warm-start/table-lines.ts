@@ -9,7 +9,8 @@
 
 import { createHash, type Hash } from 'node:crypto'
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import type { Entry } from '../table/entry.ts'
+import { NEWLINE } from './disk.ts'
+import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { RecordCheck } from '../record/record-check.ts'
 import { isLive, POLICY_ID, type StoredInstance } from '../record/record.ts'
 import { encodeEnd, encodeHeader, LINE_MAX_BYTES, type Header } from './codec.ts'
@@ -115,8 +116,6 @@ export class TableLines {
   }
 }
 
-const NEWLINE = 0x0a
-
 /** Undefined for the nodes of the registry, which register themselves again. */
 function kindOf(entry: Entry): Kind | undefined {
   if (entry.service.name === DISCOVERY_SERVICE) return undefined
@@ -124,7 +123,8 @@ function kindOf(entry: Entry): Kind | undefined {
   return entry.record.life ? 'unlisted' : undefined
 }
 
-export function storedOf({ service, zone, id, record, hidden }: Entry): StoredInstance {
-  const key = { env: service.env, service: service.name, zone, id }
+export function storedOf(entry: Entry): StoredInstance {
+  const { record, hidden } = entry
+  const key = instanceKeyOf(entry)
   return hidden && isLive(record) ? { key, record, hidden } : { key, record }
 }

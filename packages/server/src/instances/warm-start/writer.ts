@@ -13,7 +13,7 @@ import type { Clock } from '@rollcall/runtime'
 import type { Entry } from '../table/entry.ts'
 import type { StoredInstance } from '../record/record.ts'
 import { encodeChange, encodeInstance, type Header } from './codec.ts'
-import type { DiskFile } from './disk.ts'
+import { withFile, type DiskFile } from './disk.ts'
 import { syncFolder, unlistedFile, type WarmStartFiles } from './files.ts'
 import { encodeLaterFacts, needsSecondFile } from './later-facts.ts'
 import { TableLines, type TableLinesOptions, type Written } from './table-lines.ts'
@@ -90,14 +90,11 @@ async function writeFile(job: FileJob, signal: AbortSignal): Promise<Written | u
 }
 
 async function writeUnfinished(job: FileJob, signal: AbortSignal): Promise<Written | undefined> {
-  const handle = await job.files.disk.open(job.files.unfinished, 'w')
-  try {
+  return await withFile(job.files.disk.open(job.files.unfinished, 'w'), async (handle) => {
     const written = await writeLines(job, { handle, signal })
     if (written) await handle.sync()
     return written
-  } finally {
-    await handle.close()
-  }
+  })
 }
 
 async function writeLines(

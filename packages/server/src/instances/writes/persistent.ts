@@ -5,15 +5,14 @@
  */
 
 import { claim } from '../liveness/deadline.ts'
-import type { ShownInstance } from '../table/entry.ts'
+import { instanceKeyOf, type ShownInstance } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
 import { contentOf, EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
 import { protocolOf } from '../record/registrant.ts'
 import { CLIENT } from '../record/stamp.ts'
-import { keyOf } from '../table/digest.ts'
-import { checkRoom } from '../table/room.ts'
+import { checkRoom } from '../table/table.ts'
 import { applyRegistration, checkName, checkNewName } from './register.ts'
 import { extend } from './renew.ts'
 
@@ -68,7 +67,7 @@ export class PersistentRecords {
 
   /** Calls `listener` during each change of a record that is or was persistent. It must not write yet. */
   follow(listener: (key: InstanceKey) => void): void {
-    this.#core.persistentChanges.add((entry) => listener(keyOf(entry)))
+    this.#core.persistentChanges.add((entry) => listener(instanceKeyOf(entry)))
   }
 
   /** Completes the facts of a definition. Throws `limit_exceeded`, `invalid_argument`, `forbidden`. */

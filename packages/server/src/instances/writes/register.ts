@@ -41,7 +41,7 @@ import {
 } from '../record/record.ts'
 import { protocolOf, registrantText, type Registering } from '../record/registrant.ts'
 import { renewEntry } from './renew.ts'
-import { checkRoom } from '../table/room.ts'
+import { checkRoom } from '../table/table.ts'
 import { CLIENT, compareStamps, lifetimeOf, type Stamp } from '../record/stamp.ts'
 
 export interface RegisterRequest extends WriteContext, Registering {

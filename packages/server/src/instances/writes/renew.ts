@@ -13,7 +13,7 @@ import { find } from '../table/find.ts'
 import { checkProcessStart, compareProcess } from '../record/lifetime.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive, type Content } from '../record/record.ts'
-import { noteDirect } from '../liveness/roaming.ts'
+import { noteDirect } from '../liveness/grace.ts'
 
 /** What the client expects to be registered. If it differs, the renewal fails. */
 export interface Expected {

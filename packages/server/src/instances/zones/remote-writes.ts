@@ -8,7 +8,6 @@
 import { RegistryError } from '@rollcall/protocol'
 import { pause } from '@rollcall/runtime'
 import { tombstoneOf } from '../writes/cancel.ts'
-import { keyOf } from '../table/digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { checkProcessStart, compareProcess } from '../record/lifetime.ts'
 import { merge } from '../record/merge.ts'
@@ -16,7 +15,7 @@ import { EMPTY_RECORD, isLive, signed, type InstanceRecord, type Patch } from '.
 import { receive } from '../replication/receive.ts'
 import { patchedParts } from '../writes/set.ts'
 import type { Contacts } from './contacts.ts'
-import type { RemoteEntry } from '../table/entry.ts'
+import { instanceKeyOf, type RemoteEntry } from '../table/entry.ts'
 import type { Send, WriteMessage } from './messages.ts'
 
 const ATTEMPTS = 6
@@ -79,7 +78,7 @@ export class RemoteWrites {
       }
       send(node, {
         kind: 'zone-write',
-        key: keyOf(remote),
+        key: instanceKeyOf(remote),
         record,
         ...(principal && { principal }),
       })

@@ -8,8 +8,7 @@
 import { shownStatus, type RemoteEntry, type HomeZone, type Place } from '../table/entry.ts'
 import { cancelText, overrideNote } from '../reads/history.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
-import { isSameToClients } from '../record/likeness.ts'
-import { statusOverride, type InstanceRecord } from '../record/record.ts'
+import { isSameToClients, statusOverride, type InstanceRecord } from '../record/record.ts'
 
 /**
  * Updates what readers see under one key. A client that moves between sites is held by two of them

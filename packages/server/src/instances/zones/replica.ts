@@ -6,14 +6,12 @@
 
 import type { Metrics } from '../../telemetry/index.ts'
 import { HORIZON_MS, VISITS_PER_TICK } from '../constants.ts'
-import { keyOf } from '../table/digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
 import { showRemotes } from './remote.ts'
-import { RemoteEntry, type HomeZone } from '../table/entry.ts'
-import type { Listing } from './listing.ts'
+import { instanceKeyOf, RemoteEntry, type HomeZone } from '../table/entry.ts'
+import type { Listing, Item } from './stream.ts'
 import type { Copy, KeyedCopy, PageMessage, ServiceName } from './messages.ts'
-import type { Item } from './stream.ts'
 import { bucketOf, count, noSums } from './sums.ts'
 
 export interface ReplicaOptions {
@@ -77,7 +75,10 @@ export class Replica implements Listing {
     if (!sweep) return
     const buckets = new Set(sweep)
     this.gap = undefined
-    this.#sweep(stream, (remote) => buckets.size > 0 && buckets.has(bucketOf(keyOf(remote))))
+    this.#sweep(
+      stream,
+      (remote) => buckets.size > 0 && buckets.has(bucketOf(instanceKeyOf(remote))),
+    )
   }
 
   /** Sets the state of the zone, and shows or hides all remote instances accordingly. */
@@ -130,7 +131,7 @@ export class Replica implements Listing {
 
   #set(remote: RemoteEntry, copy: Copy): void {
     const { core, onChange } = this.#options
-    const key = keyOf(remote)
+    const key = instanceKeyOf(remote)
     count(this.sums, [key, remote.copy], -1)
     count(this.sums, [key, copy], 1)
     if (copy.isListed) this.#unlisted.delete(remote)

@@ -10,7 +10,7 @@ import type { Config } from '../../config/index.ts'
 import { TokenUses } from '../../security/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { AccessFile } from './access.ts'
-import { datedTokens } from '../checks/tokens.ts'
+import { datedTokens } from '../checks/access.ts'
 import { TokenUseFile } from './token-use-file.ts'
 
 export interface TokenParts extends Pick<PrincipalsOptions, 'shares' | 'cluster'> {

@@ -8,7 +8,7 @@
 
 import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isSystemError } from '@rollcall/runtime'
+import { unlessRefused } from '@rollcall/runtime'
 
 const PREFIX = 'audit-backlog-'
 const NAME = new RegExp(`^${PREFIX}([1-9]\\d{0,8})$`)
@@ -65,14 +65,5 @@ export class BacklogFile {
 
   #pathOf(count: number): string {
     return join(this.#folder, PREFIX + count)
-  }
-}
-
-async function unlessRefused<T>(acting: Promise<T>): Promise<T | undefined> {
-  try {
-    return await acting
-  } catch (error) {
-    if (isSystemError(error)) return undefined
-    throw error
   }
 }

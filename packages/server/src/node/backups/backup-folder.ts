@@ -9,7 +9,7 @@ import { createReadStream } from 'node:fs'
 import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { hasCode } from '@rollcall/protocol'
-import { isSystemError, unlessMissing } from '@rollcall/runtime'
+import { unlessMissing, unlessRefused } from '@rollcall/runtime'
 import { selfRegistrationOf } from '../../bridges/consul/index.ts'
 import { checkBackup, type BackupContent } from '../../catalog/index.ts'
 
@@ -88,7 +88,8 @@ export class BackupFolder {
         selfRegistrationOf,
       )
       await rename(this.#partial, path)
-      await this.#syncNames()
+      // Windows and some network file systems cannot sync a folder.
+      await unlessRefused(this.#syncNames(), ['EINVAL', 'ENOTSUP', 'EISDIR', 'EPERM'])
       this.#checked.set(path, { version: await versionOf(path), content: Promise.resolve(content) })
       return { ...content, path }
     } finally {
@@ -124,14 +125,8 @@ export class BackupFolder {
 
   /** The new name must be on the disk before older backups are deleted. */
   async #syncNames(): Promise<void> {
-    try {
-      await using folder = await open(this.path, 'r')
-      await folder.sync()
-    } catch (error) {
-      // Windows and some network file systems cannot sync a folder.
-      const codes = ['EINVAL', 'ENOTSUP', 'EISDIR', 'EPERM']
-      if (!isSystemError(error) || !codes.includes(error.code ?? '')) throw error
-    }
+    await using folder = await open(this.path, 'r')
+    await folder.sync()
   }
 }
 

@@ -6,7 +6,14 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { isSystemError, untilAborted, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import {
+  isSystemError,
+  unlessRefused,
+  untilAborted,
+  type Actor,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import type { BackupContent, Catalog } from '../../catalog/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { BackupFolder, SavedBackup } from './backup-folder.ts'
@@ -131,11 +138,8 @@ export class ScheduledBackups implements Actor {
   }
 
   /** The next attempt reports a folder that cannot be read. */
-  #listed(): Promise<SavedBackup[]> {
-    return this.#options.folder.list().catch((error: unknown) => {
-      if (isSystemError(error)) return []
-      throw error
-    })
+  async #listed(): Promise<readonly SavedBackup[]> {
+    return (await unlessRefused(this.#options.folder.list())) ?? []
   }
 
   async #awaitCatalog(signal: AbortSignal): Promise<void> {

@@ -76,8 +76,12 @@ export async function readCertificates({
 }: Pick<Config, 'etcdCa' | 'etcdCert'>): Promise<CertificateFile[]> {
   const files: CertificateFile[] = []
   // Expired authorities do no harm beside a valid one, but each certificate of a chain must be valid.
-  if (etcdCa !== undefined) files.push(await readOne('--etcd-ca', etcdCa, Math.max))
-  if (etcdCert !== undefined) files.push(await readOne('--etcd-cert', etcdCert, Math.min))
+  if (etcdCa !== undefined)
+    files.push({ option: '--etcd-ca', path: etcdCa, expiresMs: await expiryOf(etcdCa, Math.max) })
+  if (etcdCert !== undefined) {
+    const expiresMs = await expiryOf(etcdCert, Math.min)
+    files.push({ option: '--etcd-cert', path: etcdCert, expiresMs })
+  }
   return files
 }
 
@@ -94,14 +98,6 @@ export function certificateRisks(
     const verb = expiresMs <= nowMs ? 'expired' : 'expires'
     return `${named} ${verb} on ${day}; ${remedy}.`
   })
-}
-
-async function readOne(
-  option: string,
-  path: string,
-  choose: (...times: number[]) => number,
-): Promise<CertificateFile> {
-  return { option, path, expiresMs: await expiryOf(path, choose) }
 }
 
 async function expiryOf(

@@ -26,7 +26,3 @@ export function checkedOf(...found: readonly Findings[]): Checked {
   )
   return { checks, risks }
 }
-
-export function mebibytes(bytes: number): string {
-  return `${Math.round(bytes / 1_024 ** 2)} MiB`
-}

@@ -8,7 +8,7 @@ import type { EngineMember } from '../../catalog/index.ts'
 import type { OwnMemberStatus } from '../../engines/etcd/index.ts'
 import { isUntested, NEWEST_TESTED } from '../../engines/etcd/member/releases.ts'
 import { REPAIR } from '../../engines/etcd/member/version-step.ts'
-import { mebibytes } from './findings.ts'
+import { mebibytes } from '../../bridges/index.ts'
 
 const QUOTA_SHARE = 0.8
 

@@ -7,7 +7,7 @@
  */
 
 import { link, rename, rm, constants, open, type FileHandle } from 'node:fs/promises'
-import { isSystemError } from '@rollcall/runtime'
+import { unlessMissing, unlessRefused } from '@rollcall/runtime'
 
 export interface NameClaim {
   /** A file of this process on the same file system. It gets `name` as a second name. */
@@ -22,7 +22,7 @@ export async function claimName({ ours, name, isHeld }: NameClaim): Promise<bool
   const stale = `${ours}.stale`
   while (!(await linked(ours, name))) {
     if (await isHeld(name)) return false
-    await moved(name, stale)
+    await unlessMissing(rename(name, stale))
     // Another server may have been faster. Then this is its new file, which has to be restored.
     if (await isHeld(stale)) await linked(stale, name)
     await rm(stale, { force: true })
@@ -32,21 +32,8 @@ export async function claimName({ ours, name, isHeld }: NameClaim): Promise<bool
 
 /** Returns false when the target exists. */
 async function linked(from: string, to: string): Promise<boolean> {
-  return await unless(['EEXIST'], false, () => link(from, to).then(() => true))
-}
-
-async function moved(from: string, to: string): Promise<boolean> {
-  return await unless(['ENOENT'], false, () => rename(from, to).then(() => true))
-}
-
-/** Returns `otherwise` if the system reports one of these codes. */
-export async function unless<T>(codes: readonly string[], otherwise: T, act: () => Promise<T>) {
-  try {
-    return await act()
-  } catch (error) {
-    if (isSystemError(error) && codes.includes(error.code ?? '')) return otherwise
-    throw error
-  }
+  const linking = link(from, to).then(() => true)
+  return (await unlessRefused(linking, ['EEXIST'])) ?? false
 }
 
 /** `O_EXLOCK | O_NONBLOCK`. Node.js passes the flags for locks on, but does not export them. */
@@ -63,5 +50,5 @@ export const HAS_EXCLUSIVE_FILES: boolean = process.platform in EXCLUSIVE
 /** Creates the file if it is missing. Returns undefined if another process has it open. */
 export async function openExclusively(path: string): Promise<FileHandle | undefined> {
   const flags = constants.O_RDWR | constants.O_CREAT | (EXCLUSIVE[process.platform] ?? 0)
-  return await unless(['EBUSY', 'EAGAIN'], undefined, () => open(path, flags, 0o600))
+  return await unlessRefused(open(path, flags, 0o600), ['EBUSY', 'EAGAIN'])
 }

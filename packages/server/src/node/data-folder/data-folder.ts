@@ -16,11 +16,11 @@
  */
 
 import { randomUUID } from 'node:crypto'
-import { mkdir, open, readFile, rm } from 'node:fs/promises'
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
-import { isSystemError, type Logger } from '@rollcall/runtime'
-import { claimName, unless, HAS_EXCLUSIVE_FILES, openExclusively } from './claim-name.ts'
+import { isSystemError, unlessRefused, type Logger } from '@rollcall/runtime'
+import { claimName, HAS_EXCLUSIVE_FILES, openExclusively } from './claim-name.ts'
 import { FolderSocket } from './folder-socket.ts'
 
 const LOCK = 'lock'
@@ -65,7 +65,7 @@ export class DataFolder implements AsyncDisposable {
       try {
         // On a full disk, the socket suffices: no other server can write a lock file either.
         const codes = socket ? FULL_CODES : []
-        return new DataFolder(folder, await unless(codes, undefined, () => lock(folder)), socket)
+        return new DataFolder(folder, await unlessRefused(lock(folder), codes), socket)
       } catch (error) {
         await socket?.close()
         throw error
@@ -81,7 +81,7 @@ export class DataFolder implements AsyncDisposable {
   async close(): Promise<void> {
     const systemLock = this.#systemLock
     this.#systemLock = undefined
-    if ((await textOf(this.#lock)) === this.#text) await rm(this.#lock, { force: true })
+    if ((await readIfPresent(this.#lock)) === this.#text) await rm(this.#lock, { force: true })
     await systemLock?.close()
   }
 
@@ -123,7 +123,7 @@ async function lock(folder: string): Promise<string> {
   const isHeld = async (path: string) => (await runningHolder(path)) !== undefined
   if (await isHeld(name)) throw await inUse(folder)
   try {
-    await writeWhole(ours, text)
+    await writeFile(ours, text, { mode: 0o600, flush: true })
     if (!(await claimName({ ours, name, isHeld }))) throw await inUse(folder)
     return text
   } finally {
@@ -142,7 +142,7 @@ async function inUse(folder: string): Promise<RegistryError> {
 
 /** Returns undefined if the holder has ended, or runs in another container. */
 async function runningHolder(path: string): Promise<Holder | undefined> {
-  const holder = holderOf((await textOf(path)) ?? '')
+  const holder = holderOf((await readIfPresent(path)) ?? '')
   return holder && (await lives(holder)) ? holder : undefined
 }
 
@@ -178,7 +178,7 @@ interface Seen {
 
 /** Reads the state of a process; undefined when the system does not report it. */
 async function look(pid: number): Promise<Seen | undefined> {
-  const text = await textOf(`/proc/${pid}/stat`)
+  const text = await readIfPresent(`/proc/${pid}/stat`)
   // The second field is the name of the program in brackets, which may contain any character.
   const fields = text?.slice(text.lastIndexOf(')') + 2).split(' ')
   const state = fields?.[0]
@@ -187,17 +187,7 @@ async function look(pid: number): Promise<Seen | undefined> {
   return { startedAt, ended: state === 'Z' || state === 'X' }
 }
 
-async function writeWhole(path: string, text: string): Promise<void> {
-  const handle = await open(path, 'w', 0o600)
-  try {
-    await handle.writeFile(text)
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
-}
-
 /** Returns undefined for a missing file. ESRCH: the process ended while its file was read. */
-async function textOf(path: string): Promise<string | undefined> {
-  return await unless(['ENOENT', 'ESRCH'], undefined, () => readFile(path, 'utf8'))
+async function readIfPresent(path: string): Promise<string | undefined> {
+  return await unlessRefused(readFile(path, 'utf8'), ['ENOENT', 'ESRCH'])
 }

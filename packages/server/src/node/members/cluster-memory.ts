@@ -10,6 +10,7 @@ import { RegistryError } from '@rollcall/protocol'
 import {
   untilAborted,
   withoutRepeats,
+  isSystemError,
   type Actor,
   type Clock,
   type Logger,
@@ -18,11 +19,11 @@ import {
   AnyMember,
   readCluster,
   unlessFailed,
+  EtcdFailure,
   type ClusterIdentity,
   type EtcdMember,
 } from '../../engines/etcd/index.ts'
 import type { Neighbours } from './neighbours.ts'
-import { problemOf } from './problem-of.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import type { Report } from './reports.ts'
 
@@ -138,4 +139,12 @@ export class ClusterMemory implements Actor {
       members,
     }
   }
+}
+
+/** Returns the message of a failure that a later attempt may overcome. Throws errors that are bugs. */
+export function problemOf(error: unknown): string {
+  const isExpected =
+    error instanceof RegistryError || error instanceof EtcdFailure || isSystemError(error)
+  if (isExpected) return error.message
+  throw error
 }

@@ -22,12 +22,11 @@ import {
 } from '../../engines/etcd/index.ts'
 import { RaftRelays } from '../../http/members/raft-relays.ts'
 import type { NodeCertificate } from '../../security/index.ts'
-import type { ClusterMemory } from './cluster-memory.ts'
+import { problemOf, type ClusterMemory } from './cluster-memory.ts'
 import { Entry } from './entry.ts'
 import type { MemberContent } from './member-content.ts'
 import { MemberKeeper } from './member-keeper.ts'
 import type { Neighbours } from './neighbours.ts'
-import { problemOf } from './problem-of.ts'
 import { memberFile, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
 
 const LOOK_EVERY_MS = 1_000

@@ -18,11 +18,10 @@ import { join } from 'node:path'
 import type { OwnMemberView } from '@rollcall/protocol'
 import { Backoff, withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { type MemberHistory, type MemberStart, type OwnMember } from '../../engines/etcd/index.ts'
-import type { ClusterMemory } from './cluster-memory.ts'
+import { problemOf, type ClusterMemory } from './cluster-memory.ts'
 import type { Entry } from './entry.ts'
 import type { MemberContent } from './member-content.ts'
 import { MEMBER_FOLDER, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
-import { problemOf } from './problem-of.ts'
 
 const RESTART = { firstMs: 200, maxMs: 5_000 }
 

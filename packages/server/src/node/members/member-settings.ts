@@ -9,7 +9,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { invalidArgument } from '@rollcall/protocol'
-import { isSystemError, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { unlessRefused, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
   assertMayLaunch,
@@ -19,7 +19,6 @@ import {
   type OwnMemberOptions,
 } from '../../engines/etcd/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
-import { downloadFolders } from './downloaded-etcd.ts'
 import { MEMBER_FOLDER } from './records.ts'
 
 export interface MemberSettingsOptions {
@@ -51,13 +50,14 @@ export async function memberSettings(
   const member = join(folder, MEMBER_FOLDER)
   const warnings = withoutRepeats(log, clock)
   const program: OwnMemberOptions['program'] = async () => {
+    const osRelease = (await unlessRefused(readFile('/etc/os-release', 'utf8'))) ?? ''
     const found = await findEtcd({
       configured,
       path: process.env['PATH'] ?? '',
       folders: downloadFolders(fileURLToPath(import.meta.url)),
       fits: async (one) =>
         (await launchProblem({ folder: member, program: one, tls })) === undefined,
-      system: { platform: process.platform, osRelease: await textOf('/etc/os-release') },
+      system: { platform: process.platform, osRelease },
     })
     const { version } = found
     if (isUntested(version))
@@ -79,15 +79,6 @@ export async function memberSettings(
   }
 }
 
-async function textOf(file: string): Promise<string> {
-  try {
-    return await readFile(file, 'utf8')
-  } catch (error) {
-    if (isSystemError(error)) return ''
-    throw error
-  }
-}
-
 /** The address at which other members reach this one. */
 function advertisedRaft({ raft = '', advertise }: MemberSettingsOptions['config']): string {
   const { hostname, port } = new URL(`http://${raft}`)
@@ -96,4 +87,21 @@ function advertisedRaft({ raft = '', advertise }: MemberSettingsOptions['config'
   throw invalidArgument(
     `--raft ${raft} names all interfaces, which other nodes cannot use as an address; add --advertise HOST:PORT, or list this node in --join by its id or its IP address.`,
   )
+}
+
+/** The newest release first. */
+const RELEASES = ['trixie', 'bookworm']
+/** The path of a module below the root: as source, compiled, or in the bundle. */
+const BELOW_ROOT = /\/(?:packages\/server\/(?:src|dist)\/node\/members|dist)\/[^/]+$/
+/** A checkout has the script that downloads etcd; an installed package does not. */
+const SCRIPT = 'scripts/debian/etcd.ts'
+
+/**
+ * Returns the folders into which `npm run etcd` downloads, in the checkout that contains a module of
+ * this folder. It never searches the working folder, because any user may have put a program there.
+ */
+export function downloadFolders(moduleFile: string): readonly string[] {
+  const root = moduleFile.replace(BELOW_ROOT, '/')
+  if (!existsSync(join(root, SCRIPT))) return []
+  return RELEASES.map((release) => join(root, '.cache/debian/etcd', release, 'usr/bin'))
 }

@@ -13,7 +13,7 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { RegistryError } from '@rollcall/protocol'
-import { Serial, unlessMissing } from '@rollcall/runtime'
+import { Serial, tryJson, unlessMissing } from '@rollcall/runtime'
 import { Type, type Static, type TSchema } from 'typebox'
 import { Value } from 'typebox/value'
 
@@ -105,12 +105,8 @@ export class RecordFile<T> {
   }
 
   #parse(text: string): T {
-    try {
-      const value: unknown = JSON.parse(text)
-      if (Value.Check(this.#schema, value)) return value as T
-    } catch {
-      // Reported below.
-    }
+    const value = tryJson(text)
+    if (Value.Check(this.#schema, value)) return value as T
     const message = `The file "${this.path}" is damaged; ${this.#remedy}.`
     throw new RegistryError('unavailable', message, { details: { file: this.path } })
   }

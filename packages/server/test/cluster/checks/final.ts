@@ -4,7 +4,7 @@
  * @module
  */
 
-import { keyOf } from '../../../src/instances/table/digest.ts'
+import { instanceKeyOf } from '../../../src/instances/table/entry.ts'
 import {
   effectiveStatus,
   isLive,
@@ -28,7 +28,7 @@ export function takeFinal(world: WorldView): Final {
     const held = new Map<string, string>()
     const visible = new Map<string, string>()
     for (const entry of process.plane.core.table.entries()) {
-      const { service, id } = keyOf(entry)
+      const { service, id } = instanceKeyOf(entry)
       // The digests cover these instances.
       if (service.startsWith(BULK)) continue
       held.set(`${service} ${id}`, textOf(entry.record))

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { keyOf } from '../../../src/instances/table/digest.ts'
+import { instanceKeyOf } from '../../../src/instances/table/entry.ts'
 import { CALM } from '../../../src/testing/simulation/links.ts'
 import { anyGone, isShown, servesNothing, settled, unless } from './seen.ts'
 import { THREE, type Scenario } from './scenario.ts'
@@ -125,7 +125,7 @@ export const forgetful: Scenario = {
     world.at(20, () => {
       const core = world.nodes.get('C')?.process?.plane.core
       for (const entry of core?.table.entries() ?? [])
-        if (keyOf(entry).id === 'k0') core?.drop(entry)
+        if (instanceKeyOf(entry).id === 'k0') core?.drop(entry)
     })
   },
 }

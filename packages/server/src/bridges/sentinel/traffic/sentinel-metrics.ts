@@ -23,11 +23,11 @@ import {
   matcherOf,
   missingOf,
   SHARE_WITHIN_MS,
+  ViewedApps,
   type ResourceQuery,
   type TrafficOptions,
 } from './share.ts'
 import { addPoint, type Point, type Window } from './sums.ts'
-import { ViewedApps } from './viewed-apps.ts'
 
 export interface MetricQuery extends ResourceQuery {
   /** Only the resource with this name. */

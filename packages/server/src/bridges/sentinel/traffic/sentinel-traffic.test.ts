@@ -5,7 +5,7 @@ import { LinkedShares } from '../../../testing/linked-shares.ts'
 import { createCommandPort } from '../../../testing/sentinel-harness.ts'
 import { secondOf } from './formats.ts'
 import { SentinelTraffic } from './sentinel-traffic.ts'
-import { FORGET_AFTER_MS } from './viewed-apps.ts'
+import { FORGET_AFTER_MS } from './share.ts'
 
 const ALL = { limit: 100 }
 

@@ -13,10 +13,10 @@ import {
   matcherOf,
   missingOf,
   SHARE_WITHIN_MS,
+  ViewedApps,
   type ResourceQuery,
   type TrafficOptions,
 } from './share.ts'
-import { ViewedApps } from './viewed-apps.ts'
 
 type Question = Omit<ResourceQuery, 'limit'> & { readonly app: string }
 

@@ -5,8 +5,12 @@
  */
 
 import { hasCode, invalidArgument, type InstanceStatus } from '@rollcall/protocol'
-import { statusOverride, type Operations, type ShownInstance } from '../../../operations/index.ts'
-import { instanceKeyOf } from '../../shared/answers/present-instance.ts'
+import {
+  instanceKeyOf,
+  statusOverride,
+  type Operations,
+  type ShownInstance,
+} from '../../../operations/index.ts'
 import type { NacosService } from '../names.ts'
 import { refAt } from './find.ts'
 import { nacosFactsOf, type NacosInstance, type Spot } from './instance.ts'

@@ -15,7 +15,6 @@ import {
   statusReason,
   type ProtectionState,
   type ShownInstance,
-  type InstanceKey,
 } from '../../../operations/index.ts'
 
 const SECURE = /^(?:https|wss|grpcs)$/i
@@ -81,10 +80,6 @@ export function fixedInstance(shown: ShownInstance): ShownInstance {
   const { service, zone, id, record, revision, heldSinceMs, homeZone } = shown
   const fixed = { service, zone, id, record, revision, heldSinceMs }
   return homeZone ? { ...fixed, homeZone } : fixed
-}
-
-export function instanceKeyOf({ service, zone, id }: ShownInstance): InstanceKey {
-  return { env: service.env, service: service.name, zone, id }
 }
 
 /** Whether a client has to use TLS for an address with this scheme. */

@@ -24,10 +24,7 @@ export interface DiallingOptions {
 }
 
 export class Dialling {
-  readonly #core: PlaneCore
-  readonly #routes: Routes
-  readonly #transport: PeerTransport
-  readonly #address: () => string
+  readonly #options: DiallingOptions
   readonly #seeds: ReadonlySet<string>
   /** The members, with the plane time at which each became known. */
   readonly #known = new Map<string, number>()
@@ -35,17 +32,14 @@ export class Dialling {
   readonly #dialled = new Map<string, Set<string>>()
   #probe: { readonly address: string; readonly sinceMs: number } | undefined
 
-  constructor({ core, routes, transport, address, seeds }: DiallingOptions) {
-    this.#core = core
-    this.#routes = routes
-    this.#transport = transport
-    this.#address = address
-    this.#seeds = new Set(seeds)
+  constructor(options: DiallingOptions) {
+    this.#options = options
+    this.#seeds = new Set(options.seeds)
   }
 
   /** Dials a node that has connected to this node, unless there is a channel to it. */
   dialBack({ node, address }: PeerIdentity): void {
-    if (this.#routes.links.get(node)?.connected !== true) this.#dial(node, address)
+    if (this.#options.routes.links.get(node)?.connected !== true) this.#dial(node, address)
   }
 
   /** Stops dialling the other addresses of a node that was reached at `open`. */
@@ -62,9 +56,9 @@ export class Dialling {
 
   /** Dials new members, and calls `drop` for former members. */
   tick(nowMs: number, drop: (node: string) => void): void {
-    const { node: self } = this.#core.options
+    const { node: self } = this.#options.core.options
     const present = new Set<string>()
-    for (const { node, address } of members(this.#core)) {
+    for (const { node, address } of members(this.#options.core)) {
       present.add(node)
       if (node === self) this.#probeOwn(address, nowMs)
       else this.#reach(node, address, nowMs)
@@ -84,7 +78,7 @@ export class Dialling {
 
   #reach(node: string, address: string, nowMs: number): void {
     // Created before there is a channel, since another peer may relay messages to it.
-    const link = this.#routes.linkTo(node, nowMs)
+    const link = this.#options.routes.linkTo(node, nowMs)
     const sinceMs = this.#known.get(node)
     if (sinceMs === undefined) this.#known.set(node, nowMs)
     // A seed may lead to it under another address.
@@ -97,30 +91,30 @@ export class Dialling {
     const dialled = this.#dialled.get(node) ?? new Set()
     if (this.#seeds.has(address) || dialled.has(address)) return
     this.#dialled.set(node, dialled.add(address))
-    this.#transport.connect(address)
+    this.#options.transport.connect(address)
   }
 
   #hangUp(node: string, address: string): void {
     this.#dialled.get(node)?.delete(address)
     // The address may now belong to another node, after a restart with another id.
-    const other = this.#routes.nodeAt(address)
+    const other = this.#options.routes.nodeAt(address)
     if (other !== undefined && other !== node) return
     for (const addresses of this.#dialled.values()) if (addresses.has(address)) return
     // The transport does not report the end of this channel. Without it, the node is dialled again when it returns.
-    this.#routes.links.get(node)?.open.delete(address)
-    this.#transport.disconnect(address)
+    this.#options.routes.links.get(node)?.open.delete(address)
+    this.#options.transport.disconnect(address)
   }
 
   /** Dials another address that is registered for the id of this node: an earlier process, or a second node with the same id. */
   #probeOwn(address: string, nowMs: number): void {
-    if (address === this.#address() || address === '') {
+    if (address === this.#options.address() || address === '') {
       if (this.#probe && !this.#seeds.has(this.#probe.address)) {
-        this.#transport.disconnect(this.#probe.address)
+        this.#options.transport.disconnect(this.#probe.address)
       }
       this.#probe = undefined
     } else if (this.#probe?.address !== address) {
       this.#probe = { address, sinceMs: nowMs }
-      this.#transport.connect(address)
+      this.#options.transport.connect(address)
     }
   }
 }

@@ -30,14 +30,13 @@ export interface IsolationOptions {
 
 export class Isolation implements Reach {
   readonly #options: IsolationOptions
-  readonly #log: IsolationLog
+  #period: { readonly sinceMs: number; held: number; countedAtMs: number } | undefined
   #cutOffAtMs: number | undefined
   #state: State = 'connected'
   #missesMember = false
 
   constructor(options: IsolationOptions) {
     this.#options = options
-    this.#log = new IsolationLog(options.core, options.log)
   }
 
   get isCutOff(): boolean {
@@ -65,7 +64,7 @@ export class Isolation implements Reach {
       if (!isBooting) this.#cutOffAtMs ??= nowMs
     } else if (this.#options.members.doubted(nowMs).length === 0) this.#cutOffAtMs = undefined
     this.#enter(this.#stateAt(nowMs), alive < total)
-    this.#log.tick(nowMs, this.isCutOff, headcount)
+    this.#log(nowMs, headcount)
   }
 
   #count(nowMs: number): Headcount {
@@ -96,39 +95,23 @@ export class Isolation implements Reach {
     const { homes } = this.#options.core
     for (const group of homes.groups()) homes.walk(group)
   }
-}
 
-/** Members that count towards the majority, including this node. */
-interface Headcount {
-  readonly total: number
-  readonly alive: number
-}
-
-/** Logs when this node is cut off from the other members, and when that is over. */
-class IsolationLog {
-  readonly #core: PlaneCore
-  readonly #log: Logger
-  #period: { readonly sinceMs: number; held: number; countedAtMs: number } | undefined
-
-  constructor(core: PlaneCore, log: Logger) {
-    this.#core = core
-    this.#log = log
-  }
-
-  tick(nowMs: number, isCutOff: boolean, { total, alive }: Headcount): void {
+  /** Logs when this node is cut off from the other members, and when that is over. */
+  #log(nowMs: number, { total, alive }: Headcount): void {
+    const { isCutOff } = this
     const reach = { members: total, reachable: alive }
     if (isCutOff && !this.#period) {
       this.#period = { sinceMs: nowMs, held: 0, countedAtMs: nowMs }
       const message =
         'this node is cut off from most members; it removes no instances for two hours'
-      this.#log.warn(reach, message)
+      this.#options.log.warn(reach, message)
     }
     const period = this.#period
     if (!period) return
     if (!isCutOff) {
       this.#period = undefined
       const facts = { lastedMs: nowMs - period.sinceMs, ...reach, held: period.held }
-      this.#log.info(facts, 'this node reaches enough members again')
+      this.#options.log.info(facts, 'this node reaches enough members again')
     } else if (nowMs - period.countedAtMs >= BEAT_MS) {
       period.countedAtMs = nowMs
       period.held = Math.max(period.held, this.#countHeld())
@@ -137,7 +120,13 @@ class IsolationLog {
 
   #countHeld(): number {
     let count = 0
-    for (const { isolated } of this.#core.table.services()) count += isolated?.size ?? 0
+    for (const { isolated } of this.#options.core.table.services()) count += isolated?.size ?? 0
     return count
   }
+}
+
+/** Members that count towards the majority, including this node. */
+interface Headcount {
+  readonly total: number
+  readonly alive: number
 }

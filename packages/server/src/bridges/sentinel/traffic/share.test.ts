@@ -1,6 +1,6 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { ViewedApps } from './viewed-apps.ts'
+import { ViewedApps } from './share.ts'
 
 test('a full node forgets the view that was asked for longest ago', () => {
   const apps = new ViewedApps(new FakeClock())

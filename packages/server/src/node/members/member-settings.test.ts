@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
-import { downloadFolders } from './downloaded-etcd.ts'
+import { downloadFolders } from './member-settings.ts'
 
 function checkout(): string {
   const root = mkdtempSync(join(tmpdir(), 'rollcall-checkout-'))

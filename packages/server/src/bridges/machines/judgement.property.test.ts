@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { deathsAllowed } from './bound.ts'
+import { deathsAllowed } from './judgement.ts'
 
 test.each([
   { online: 0, diedLately: 0, allowed: 3 },
