@@ -34,6 +34,7 @@ async function scene(t: TestNode): Promise<Cases> {
       { args: [], as: 'read operator', returns: t.planes.catalog.status() },
       { args: [], as: 'read keys', returns: { ...hidden, keys: 1 } },
       { args: [], as: ['read keys', 'none keys b'], returns: hidden },
+      { args: [], as: ['read operator', 'none operator b'], returns: hidden },
       { args: [], returns: hidden },
     ],
     'catalog.subscribe': { args: [() => {}] },

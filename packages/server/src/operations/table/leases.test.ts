@@ -58,7 +58,11 @@ async function nativeLeases({ planes: { catalog } }: TestNode): Promise<Cases> {
       { ...READER, args: [own], returns: { keys: ['pay/a'] } },
       { ...READER, args: [foreign], fails: 'lease_not_found' },
       { args: [foreign], as: 'read operator', returns: { id: foreign } },
-      { args: [foreign], as: 'read keys', fails: 'lease_not_found' },
+      {
+        args: [foreign],
+        as: ['read keys', 'read operator', 'none operator b'],
+        fails: 'lease_not_found',
+      },
       // The entries of raftd's leases are no keys; the right for its name covers them.
       { args: [raftd], as: 'read keys pub/', returns: { keys: ['entry'] } },
     ],

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { rowsAbout, runCases, type Cases } from '../testing/row-cases.ts'
-import { setUpNode, type Right, type TestNode } from '../testing/set-up.ts'
+import { observe, setUpNode, type Right, type TestNode } from '../testing/set-up.ts'
 
 const AGENT = 'write services infra.machine in default'
 const OF_AGENT = { needs: 'write services any infra.machine', as: AGENT } as const
@@ -162,4 +162,30 @@ test('the heartbeat of an agent renews its machine', async () => {
   t.as(AGENT).machineReports.renew('pay-1')
   t.run(60_000)
   expect(t.ids({ service: 'infra.machine' })).toEqual(['pay-1'])
+})
+
+test('the writer of a leaf may add a machine that the rule of its leaf finds', async () => {
+  await using t = await setUpNode()
+  await scene(t)
+  const { resources } = t.as('write namespaces pay').catalog
+  const machine = { properties: { hostname: 'pay-2' } }
+  await resources.add({ type: 'machine', ns: 'pay' }, machine)
+  expect(t.planes.catalog.machines.find('pay-2')).toMatchObject([{ ns: 'pay' }])
+})
+
+test('only the writer of the whole tree may set a rule that can find any machine', async () => {
+  await using t = await setUpNode()
+  const createAs = (...rights: readonly Right[]) =>
+    t.as(...rights).catalog.namespaces.create('', { name: 'pay', kind: 'leaf', match: 'pay' })
+  await expect(createAs('write namespaces', 'read namespaces db')).rejects.toThrow('could find')
+  expect(await createAs('write namespaces')).toMatchObject({ namespace: { match: 'pay' } })
+})
+
+test('a caller without rights is refused before the rules of a machine are counted', async () => {
+  await using t = await setUpNode()
+  const asked: string[] = []
+  // Their count would be in the error for too many rules.
+  observe(t.planes.catalog.machines, 'agentRules', (hostname) => asked.push(hostname))
+  expect(() => t.as().catalog.machines.agentRules('pay-1')).toThrow('may not')
+  expect(asked).toEqual([])
 })

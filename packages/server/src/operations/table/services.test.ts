@@ -11,6 +11,7 @@ const [A, NEW, DEFINED] = [
   { ...WEB, id: 'new' },
   { ...key('web-db'), id: 'defined' },
 ]
+const UNCHECKED = { ...DEFINED, id: 'unchecked' }
 const AT_ADDRESS = { ...WEB, id: '10.0.0.1:80' }
 const SICK = { ...WEB, id: '10.0.0.1:80/east' }
 const FACTS = { addresses: ['http://10.0.0.1:80'] }
@@ -33,8 +34,15 @@ async function scene(t: TestNode): Promise<Cases> {
   t.register({ env: 'test' })
   t.register({ env: 'hidden' })
   t.plane.register({ ref: SICK, facts: { ...FACTS, status: 'down' }, protocol: 'nacos' })
+  t.plane.set(SICK, { statusOverride: 'out_of_service', protocol: 'nacos' })
   t.plane.registerSelf({ addresses: ['http://10.0.0.9:7070'] })
   await t.persistent.register({ ref: DEFINED, body: BODY, from: undefined })
+  await t.persistent.register({
+    ref: UNCHECKED,
+    body: { ...FACTS, persistent: true },
+    from: undefined,
+    protocol: 'nacos',
+  })
   return { ...instanceWrites(t), ...instanceReads(t), ...NAMES, ...PERSISTENT, ...USES }
 }
 
@@ -102,7 +110,15 @@ function instanceWrites(t: TestNode): Cases {
     'instances.set': patches,
     'instances.setAnywhere': patches,
     'instances.cancel': cancel,
-    'instances.cancelAnywhere': cancel,
+    'instances.cancelAnywhere': [
+      cancel,
+      // It also ends an override that its protocol has set.
+      {
+        ...cancel,
+        args: [SICK, undefined, { protocol: 'nacos' }],
+        audit: [{ ...lineOf(SICK), operation: 'instances.set', action: 'lift' }, lineOf(SICK)],
+      },
+    ],
     'instances.protect': {
       args: [WEB, 'forbid'],
       needs: WRITE,
@@ -217,6 +233,12 @@ const NAMES: Cases = {
 
 const define = (ref: typeof A) => ({ ref, body: { ...BODY, weight: 2 }, from: undefined })
 const OF_DEFINED = { needs: 'write services web-db in default' } as const
+const DOWN = { ref: UNCHECKED, status: 'down', registeredWith: 'nacos', from: undefined } as const
+const OF_HEALTH = {
+  ...OF_DEFINED,
+  isSigned: true,
+  cost: { writes: 1, memory: 'instances' },
+} as const
 const reportLine = (type: string) => ({ ...lineOf(DEFINED), type, action: 'passing' })
 
 const PERSISTENT: Cases = {
@@ -236,6 +258,15 @@ const PERSISTENT: Cases = {
       isSigned: true,
       audit: [lineOf(A)],
       cost: { writes: 0, isUnrated: true, persistentInstances: 1 },
+    },
+  ],
+  'persistent.setHealth': [
+    { ...OF_HEALTH, args: [{ ...DOWN, registeredWith: 'consul' }], returns: 'unknown' },
+    { args: [DOWN], lacks: OF_DEFINED.needs },
+    {
+      ...OF_HEALTH,
+      args: [DOWN],
+      audit: [{ ...lineOf(UNCHECKED), operation: 'persistent.register' }],
     },
   ],
   'persistent.validate': [
@@ -343,4 +374,11 @@ test('a search for longer names gives up at too many, also if the caller may not
   await using t = await setUpNode()
   for (let at = 0; at < 65; at++) t.register({ service: `db${at}.web` })
   expect(t.as(READ).instances.names.endingIn(WEB)).toBeUndefined()
+})
+
+test('a health that an instance has already gets no audit line', async () => {
+  await using t = await setUpNode()
+  await scene(t)
+  for (const _ of [1, 2]) await t.as(OF_DEFINED.needs).persistent.setHealth(DOWN)
+  expect(t.lines).toHaveLength(1)
 })

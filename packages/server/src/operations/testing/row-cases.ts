@@ -7,9 +7,9 @@
 import { AREAS, RegistryError, type Area, type ErrorCode } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect } from 'vitest'
-import type { AuditSubject } from '../../security/index.ts'
 import type { PlanesSetUp } from '../../testing/planes-harness.ts'
 import type { Operations } from '../operations.ts'
+import type { AuditedEffect } from '../rows.ts'
 import { TABLE } from '../table.ts'
 import { ADDRESS, bytesOf, needOf, observe, setUpNode } from './set-up.ts'
 import type { Charged, Right, TestNode } from './set-up.ts'
@@ -30,7 +30,7 @@ interface Case<Args> {
   /** A part of the result. An iterable counts as a list. */
   readonly returns?: unknown
   /** The subjects of its audit lines. With `lacks`, the default is any one line. */
-  readonly audit?: readonly AuditSubject[]
+  readonly audit?: readonly AuditedEffect[]
   /** After a `removal`, the other calls of the request are free too. */
   readonly cost?: Charged | 'removal'
   /** Whether the plane gets the principal and the address of the caller. */
@@ -77,6 +77,8 @@ export function allRows(rows: object = TABLE, before = ''): (readonly [string, u
   )
 }
 
+const PATHS: ReadonlySet<string> = new Set(allRows().map(([path]) => path))
+
 /** Returns the paths of the rows of a topic that need rights. */
 export function rowsAbout(topic: keyof typeof TOPICS | 'others'): string[] {
   const topicOf = (path: string) =>
@@ -86,11 +88,15 @@ export function rowsAbout(topic: keyof typeof TOPICS | 'others'): string[] {
   )
 }
 
-/** Runs the cases of a row, and returns their count. A node serves cases until one has changed it. */
+/**
+ * Runs the cases of a row, and returns their count. A node serves cases until one has changed it.
+ * Fails if the scene has a case for a row that the table lacks.
+ */
 export async function runCases(path: string, scene: Scene, setUp?: PlanesSetUp): Promise<number> {
   for (let at = 0; ;) {
     await using t = await setUpNode(setUp)
     const all: Readonly<Record<string, unknown>> = await scene(t)
+    expect(Object.keys(all).filter((one) => !PATHS.has(one))).toEqual([])
     const cases = [all[path] ?? []].flat() as Case<unknown[]>[]
     const before = stateOf(t)
     for (const one of cases.slice(at)) {
