@@ -8,7 +8,6 @@
 import type { EventEmitter } from 'node:events'
 import type { Readable } from 'node:stream'
 import type { Clock, Reloads } from '@rollcall/runtime'
-import type { Environment } from './context.ts'
 
 /** Disposing removes the signal handlers. */
 export interface Lifetime extends Disposable {
@@ -130,7 +129,7 @@ export interface ChildOfNpx {
  * Sends SIGTERM to this process when its parent ends, if `npx` started it. A signal for `npx` does
  * not reach the command, which would keep running in the background.
  */
-export function endWithNpx(process: ChildOfNpx, env: Environment, clock: Clock): void {
+export function endWithNpx(process: ChildOfNpx, env: NodeJS.ProcessEnv, clock: Clock): void {
   if (env['npm_lifecycle_event'] !== 'npx') return
   const parent = process.ppid
   const check = () => {

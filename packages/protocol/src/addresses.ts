@@ -7,7 +7,6 @@
 
 import { invalidArgument } from './errors.ts'
 import { PORT_MAX } from './limits.ts'
-import type { Instance } from './services/instance.ts'
 
 /** The metadata with the real hostname of the machine, since `hostname` may be any name. */
 export const MACHINE_METADATA_KEY = 'rollcall.machine'
@@ -32,7 +31,8 @@ export function isLoopbackAddress(address: string): boolean {
 }
 
 /** The parts of an instance that say where it runs. */
-export interface Whereabouts extends Pick<Instance, 'hostname'> {
+export interface Whereabouts {
+  readonly hostname: string
   readonly addresses: readonly string[]
   readonly tags: readonly string[]
   readonly metadata: Readonly<Record<string, string>>
