@@ -5,8 +5,7 @@
  * @module
  */
 
-export type { ServiceChanges } from './changes/change-feed.ts'
-export type { Changed } from './changes/change-feed.ts'
+export type { Changed, ServiceChanges } from './changes/change-feed.ts'
 export type { Silence } from './liveness/overdue.ts'
 export { instanceKeyOf, type ShownInstance } from './table/entry.ts'
 export { cancelledRevision } from './writes/persistent.ts'
@@ -48,7 +47,7 @@ export {
   type InstanceRecord,
   type Patch,
 } from './record/record.ts'
-export type { RegisterRequest } from './writes/register.ts'
+export { checkNewName, type RegisterRequest } from './writes/register.ts'
 export type { Expected } from './writes/renew.ts'
 export {
   ClusterStatusView,
@@ -80,6 +79,5 @@ export {
 export { whereToAsk } from './zones/selection.ts'
 export { ZoneFile } from './zones/zone-file.ts'
 export { inEnvOrder } from './table/table.ts'
-export { checkNewName } from './writes/register.ts'
 export { principalText } from './reads/history.ts'
 export { InstanceCounts } from './reads/census.ts'

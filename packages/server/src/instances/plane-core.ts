@@ -188,9 +188,7 @@ export class PlaneCore {
     this.setHidden(entry, false, { event: 'shown' })
   }
 
-  /**
-   * Gives the record of this node itself a new version, with the current incarnation as its home.
-   */
+  /** Gives a record a new version, with the current incarnation as its home. */
   adopt(entry: Entry): void {
     const { life } = entry.record
     if (!life) return

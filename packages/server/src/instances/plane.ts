@@ -57,7 +57,7 @@ export interface Registered {
   readonly instance: ShownInstance
 }
 
-export interface Beat {
+export interface BeatOutcome {
   readonly isRevived: boolean
   readonly metadata: Facts['metadata']
 }
@@ -181,7 +181,7 @@ export class InstancePlane implements Actor {
    * The heartbeat of a protocol whose clients report no health: it also makes their instance `up`.
    * Without a protocol, it only renews. Returns undefined for an unknown instance. Throws `ambiguous_zone`.
    */
-  beat(ref: InstanceRef, protocol?: Protocol): Beat | undefined {
+  beat(ref: InstanceRef, protocol?: Protocol): BeatOutcome | undefined {
     const renewal = renew(this.#core, ref, {})
     if (renewal.outcome !== 'renewed') return undefined
     const isRevived = protocol !== undefined && revive(this.#core, renewal.entry, protocol)

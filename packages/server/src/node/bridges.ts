@@ -34,10 +34,9 @@ import type { Catalog, CatalogNodes } from '../catalog/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import type { CallRule } from '../security/index.ts'
-import { followCallRule } from './calls.ts'
+import { followCallRule, createResolver } from './calls.ts'
 import { createMemoryRoom, OWN_HEAP, ownMemoryLimit } from './memory.ts'
 import { openFilesMax } from './open-files.ts'
-import { createResolver } from './resolver.ts'
 import { createSentinel, type SentinelParts } from './sentinel.ts'
 
 export interface BridgesOptions extends NodeParts {

@@ -1,16 +1,19 @@
 /**
- * The rule for calls of this node, with the present addresses of its machine and its cluster.
+ * What a node needs to reach other machines: the rule for its calls, with the present addresses of
+ * its machine and its cluster, and the resolver for the host names of instances.
  *
  * @module
  */
 
 import { networkInterfaces } from 'node:os'
+import { Resolver } from 'node:dns/promises'
 import { isLoopback } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { isSystemError, untilAborted, type Clock, type Actor } from '@rollcall/runtime'
 import type { Catalog } from '../catalog/index.ts'
-import type { Config } from '../config/index.ts'
+import { NO_RESOLVER, type Config } from '../config/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import { CallRule, hostOfAddress, type CallSettings } from '../security/index.ts'
+import type { Resolve } from '../bridges/index.ts'
 
 export interface CallParts {
   readonly config: Config
@@ -65,5 +68,47 @@ function ownAddresses(): readonly string[] {
     return Object.values(networkInterfaces()).flatMap((list = []) => list.map((one) => one.address))
   } catch {
     return []
+  }
+}
+
+/** Each round over all servers doubles the timeout. */
+const ATTEMPTS = { timeout: 500, tries: 3 }
+
+export interface NodeResolver extends Actor {
+  readonly resolve: Resolve | undefined
+}
+
+/**
+ * Without `servers`, the resolver asks those of the machine. Its end cancels the open lookups.
+ *
+ * It sends DNS queries itself. `lookup` of Node.js would also read `/etc/hosts`, but it runs only two
+ * lookups at a time, so one name whose server hangs would delay all others and the health checks.
+ */
+export function createResolver(servers: readonly string[]): NodeResolver {
+  let resolver: Resolver | undefined
+  const resolve: Resolve = async (name, family) => {
+    if (!resolver) {
+      resolver = new Resolver(ATTEMPTS)
+      if (servers.length > 0) resolver.setServers(servers)
+    }
+    try {
+      const records = await (family === 4
+        ? resolver.resolve4(name, { ttl: true })
+        : resolver.resolve6(name, { ttl: true }))
+      const ttlMs = records.length > 0 ? 1_000 * Math.min(...records.map(({ ttl }) => ttl)) : 0
+      return { addresses: records.map(({ address }) => address), ttlMs }
+    } catch (error) {
+      const code = isSystemError(error) ? error.code : undefined
+      if (code === 'ENODATA') return { addresses: [], ttlMs: 0 }
+      if (code === 'ENOTFOUND' || code === 'ECANCELLED') return { addresses: undefined, ttlMs: 0 }
+      throw error
+    }
+  }
+  return {
+    resolve: servers.includes(NO_RESOLVER) ? undefined : resolve,
+    async run(signal) {
+      await untilAborted(signal)
+      resolver?.cancel()
+    },
   }
 }

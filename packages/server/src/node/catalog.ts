@@ -88,7 +88,7 @@ export class NodeCatalog implements AsyncDisposable {
     this.#engineRuns = start({
       run: async (signal) => {
         await Promise.race([served, untilAborted(signal)])
-        // Even its first check would take the lane from a running node with this id.
+        // If another node with this id runs, the engine's first check would already take its lane.
         if (!signal.aborted) await engine.run(signal)
       },
     })

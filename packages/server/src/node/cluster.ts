@@ -112,7 +112,7 @@ export class NodeCluster {
    */
   async boot(signal: AbortSignal): Promise<BootEnd | undefined> {
     await this.#zoneFile.read()
-    // Otherwise it would use up the time in which peers have to answer.
+    // Issuing the certificate later would use up the time in which peers have to answer.
     if (this.#options.seeds.length > 0) await this.#certificate?.()
     const end = await new Promise<BootEnd | undefined>((resolve, reject) => {
       this.#booted = resolve

@@ -11,7 +11,7 @@ import { loadConfig, type Flags } from '../config/index.ts'
 import { recordingLog } from '../testing/recording-log.ts'
 import { soon } from '../testing/soon.ts'
 import { RegistryNode } from './node.ts'
-import { createResolver } from './resolver.ts'
+import { createResolver } from './calls.ts'
 
 function nodeWith(flags: Flags): { readonly node: RegistryNode; readonly lines: string[] } {
   const { config } = loadConfig({

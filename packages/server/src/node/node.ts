@@ -155,7 +155,7 @@ export class RegistryNode implements Actor {
     await using members = await openMemberCatalog({ ...base, certify: this.#certificate })
     this.#members = members
     await using joining = members && start(members)
-    // Its disposal throws the error. If the race below threw it too, it would be reported as a bug.
+    // Disposing `joining` throws its error. Thrown by the race below too, it would count as a bug.
     const joiningEnded = joining?.ended.catch(() => {})
     await using catalog = await this.#openCatalog(base, members)
     if (members) gaugeMember(metrics, members)

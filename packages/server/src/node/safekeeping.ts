@@ -63,7 +63,7 @@ export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeep
     ...together({ run: untilAborted }, ...actors, ...[log, backups].flatMap((part) => part ?? [])),
     forApp: { audit, clusterAudit, ...tokens },
     beginBackups: () => backups?.begin(),
-    // Apart, since the folder of the backups may be on a network disk that hangs.
+    // Two probes, since the folder of the backups may be on a network disk that hangs.
     probes: [
       () => Promise.resolve(log ? { audit: auditRisks(log) } : {}),
       async () => (backups ? { backups: await backups.risks() } : {}),

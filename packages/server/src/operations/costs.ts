@@ -7,7 +7,13 @@
 
 import { hasCode, MACHINE_SERVICE } from '@rollcall/protocol'
 import { SENTINEL_ENV, sentinelIdOf } from '../bridges/index.ts'
-import type { ConnectedRequest, Growth, GrowthKind, Heartbeat, Report } from '../bridges/index.ts'
+import type {
+  ConnectedRequest,
+  Growth,
+  GrowthKind,
+  Heartbeat,
+  AgentReport,
+} from '../bridges/index.ts'
 import { sizeOfKey } from '../catalog/index.ts'
 import type { CheckpointRequest, KeyedLeaseEntry, KeyStep, Queues } from '../catalog/index.ts'
 import type { Txn, TxnOperation } from '../catalog/index.ts'
@@ -79,7 +85,7 @@ export function costOfSentinelBeat(planes: Planes, heartbeat: Heartbeat): Cost {
 }
 
 /** A report under a new hostname replaces the instance of the old one. */
-export function costOfReport(planes: Planes, { oldHostname, newHostname }: Report): Cost {
+export function costOfReport(planes: Planes, { oldHostname, newHostname }: AgentReport): Cost {
   const { env } = planes.instances.place
   const isKnown = (id: string): boolean => {
     try {

@@ -141,7 +141,7 @@ export {
   type ListenPlace,
 } from '../bridges/index.ts'
 export type { CalledCheck } from '../catalog/index.ts'
-export { machineNotFound, reportedIps, type Report } from '../bridges/index.ts'
+export { machineNotFound, reportedIps, type AgentReport } from '../bridges/index.ts'
 export type { ClusterHealth, ClusterNode } from './cluster-view.ts'
 export type { KeyStep, MarkedKey, NewSession, Session, StepFailure } from '../catalog/index.ts'
 export type { RulesWritten } from '../catalog/index.ts'

@@ -64,7 +64,7 @@ export async function define(body: PersistentBody, context: DefineContext): Prom
     endpoints.map(async ({ target, host, port }) => {
       const addresses = isIP(host) === 0 ? await addressesOf(host) : [host]
       const refusals = addresses.map((address) =>
-        refusalOf(rule, { checks, origin }, { address, port }),
+        callRefusal(rule, { checks, origin }, { address, port }),
       )
       const allowed = addresses.filter((_, at) => refusals[at] === undefined)
       if (allowed.length === 0 && refusals[0] !== undefined)
@@ -79,7 +79,7 @@ export async function define(body: PersistentBody, context: DefineContext): Prom
  * Returns why the checks of a definition must not call an address. `--call-networks` lets clients
  * look at other machines, but not send them requests that may change something.
  */
-export function refusalOf(
+export function callRefusal(
   rule: CallRule,
   { checks = [], origin = {} }: Pick<Definition, 'checks' | 'origin'>,
   { address, port }: { readonly address: string; readonly port: number },

@@ -8,7 +8,7 @@
 import type { StoredDefinition } from '../../catalog/index.ts'
 import { isLive, type InstanceRecord } from '../../instances/index.ts'
 import { verdictIn } from './listing.ts'
-import { needsSecond, type Verdict } from './verdict.ts'
+import { needsSecond, type CheckVerdict } from './verdict.ts'
 
 export interface DutyFacts {
   readonly node: string
@@ -59,7 +59,7 @@ export type DutyState =
 export interface First {
   readonly kind: 'first'
   readonly stored: StoredDefinition
-  readonly published: Verdict
+  readonly published: CheckVerdict
   readonly canCheck: boolean
   readonly hasSecond: boolean
 }
@@ -68,7 +68,7 @@ export interface First {
 export interface Second {
   readonly kind: 'second'
   readonly stored: StoredDefinition
-  readonly published: Verdict
+  readonly published: CheckVerdict
 }
 
 export function dutyState(facts: DutyFacts): DutyState {

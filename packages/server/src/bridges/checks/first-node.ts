@@ -14,7 +14,7 @@ import { reportedIn, statusOf } from './check-states.ts'
 import type { First } from './duty-state.ts'
 import type { OwnChecks } from './own-checks.ts'
 import { ReportTimers } from './reports.ts'
-import { verdictOfFirst, type Verdict } from './verdict.ts'
+import { verdictOfFirst, type CheckVerdict } from './verdict.ts'
 
 export interface FirstNodeParts {
   readonly instances: InstancePlane
@@ -25,7 +25,7 @@ export interface FirstNodeParts {
 }
 
 export interface Evaluation {
-  readonly verdict: Verdict
+  readonly verdict: CheckVerdict
   /** Whether the instance has been down for its `removeAfterDownMs`. */
   readonly isRemovalDue: boolean
   /** The monotonic time at which the next timer ends. */
@@ -65,7 +65,7 @@ export class FirstNode {
   #called(
     { stored, published, canCheck, hasSecond }: First,
     nowMs: number,
-  ): { readonly called: Verdict; readonly giveUpAtMs: number } {
+  ): { readonly called: CheckVerdict; readonly giveUpAtMs: number } {
     const { checks, callsLoopback } = stored.definition
     if (!checks || !canCheck) {
       this.#stopChecks()
@@ -106,7 +106,7 @@ export class FirstNode {
   }
 
   /** A removal is final, so a failure counts only if this node itself cannot be its cause. */
-  #removalAtMs({ definition }: StoredDefinition, verdict: Verdict, nowMs: number): number {
+  #removalAtMs({ definition }: StoredDefinition, verdict: CheckVerdict, nowMs: number): number {
     const { removeAfterDownMs } = definition
     if (removeAfterDownMs === undefined) return Infinity
     const { health: own, isRefused } = this.#checks

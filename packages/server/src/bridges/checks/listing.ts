@@ -16,9 +16,9 @@ import {
   type InstanceRecord,
 } from '../../instances/index.ts'
 import { calledIn, statusOf } from './check-states.ts'
-import type { Verdict } from './verdict.ts'
+import type { CheckVerdict } from './verdict.ts'
 
-export function factsOf(definition: Definition): FactsRequest {
+export function definedFacts(definition: Definition): FactsRequest {
   const { checks, metadata } = definition
   if (!checks) return definition
   return { ...definition, metadata: { ...metadata, [CHECKS_METADATA_KEY]: checksText(checks) } }
@@ -28,11 +28,11 @@ export function factsOf(definition: Definition): FactsRequest {
 export function verdictIn(
   record: InstanceRecord,
   { definition, revision }: StoredDefinition,
-): Verdict {
+): CheckVerdict {
   const { checks, addresses } = definition
   const { life, content } = record
   const called = calledIn(record, definition)
-  const unchecked: Verdict = { health: called ?? UNCHECKED, checker: checks ? 'home' : 'none' }
+  const unchecked: CheckVerdict = { health: called ?? UNCHECKED, checker: checks ? 'home' : 'none' }
   if (!checks || !content?.persistence || life?.cancelled !== false) return unchecked
   const { revision: written, checks: states, ...checking } = content.persistence
   const hasSameTargets =
@@ -73,7 +73,7 @@ interface StoredEdits {
 export function recordFacts(
   defined: Facts,
   { edits, revision }: StoredEdits,
-  verdict: Verdict & { readonly checks: readonly CheckState[] },
+  verdict: CheckVerdict & { readonly checks: readonly CheckState[] },
 ): Facts {
   const { health, checks, checker, second } = verdict
   const persistence = {

@@ -2,7 +2,7 @@ import { planCheck, type CheckRunner, type Health } from '@rollcall/checks'
 import type { StoredDefinition } from '../../catalog/index.ts'
 import type { InstanceKey } from '../../instances/index.ts'
 import type { CallRule } from '../../security/index.ts'
-import { refusalOf } from './define.ts'
+import { callRefusal } from './define.ts'
 
 export interface OwnChecksParts {
   readonly runner: CheckRunner<OwnChecks>
@@ -34,7 +34,7 @@ export class OwnChecks {
       const { checks = [], addresses } = stored.definition
       const planned = checks.map((check) => planCheck(check, addresses[0]))
       const refusal = (address: string, port: number): string | undefined => {
-        const why = refusalOf(rule(), stored.definition, { address, port })
+        const why = callRefusal(rule(), stored.definition, { address, port })
         this.isRefused = why !== undefined
         return why
       }

@@ -29,9 +29,9 @@ import {
 } from '../../instances/index.ts'
 import { define, type PersistentBody } from './define.ts'
 import { Keeper, type KeeperOptions } from './keeper.ts'
-import { factsOf, verdictIn } from './listing.ts'
+import { definedFacts, verdictIn } from './listing.ts'
 import { publish } from './publish.ts'
-import { report, type Report, type ReportOutcome } from './reports.ts'
+import { report, type CheckReport, type ReportOutcome } from './reports.ts'
 
 export interface PersistentOptions extends Omit<KeeperOptions, 'definitions' | 'catalog'> {
   readonly catalog: Pick<Catalog, 'definitions' | 'readNow'>
@@ -127,7 +127,7 @@ export class PersistentInstances implements Actor {
   async validate(request: PersistentRequest): Promise<void> {
     const { instances } = this.#options
     const key = instances.resolve(request.ref)
-    instances.persistent.complete(key, factsOf(await this.#define(key, request)))
+    instances.persistent.complete(key, definedFacts(await this.#define(key, request)))
   }
 
   /** See `Keeper.review`. */
@@ -140,7 +140,7 @@ export class PersistentInstances implements Actor {
    * `unknown` if there is no such instance or key, and `called` for a check that the nodes run.
    * Throws `ambiguous_zone`.
    */
-  report(ref: InstanceRef, result: Report): ReportOutcome {
+  report(ref: InstanceRef, result: CheckReport): ReportOutcome {
     return report(this.#options.instances, ref, result)
   }
 
@@ -174,7 +174,7 @@ export class PersistentInstances implements Actor {
     const stored = definitions.get(key)
     if (stored?.definition.foreign !== before) return
     const definition = { ...stored.definition, foreign: after }
-    instances.persistent.complete(key, factsOf(definition))
+    instances.persistent.complete(key, definedFacts(definition))
     await this.#saveEdits(key)
     await definitions.replace(stored, definition)
     const [now, record] = [definitions.get(key), instances.persistent.recordOf(key)]
@@ -189,7 +189,7 @@ export class PersistentInstances implements Actor {
     const [known = '', sent] = [earlier?.registrant, registrantText(request)]
     const isKept = sent === '' || isSameRegistrant(known, sent)
     const definition = Object.assign(defined, { registrant: isKept ? known : sent })
-    const { addresses } = persistent.complete(key, factsOf(definition))
+    const { addresses } = persistent.complete(key, definedFacts(definition))
     persistent.checkRoom(key)
     if (nodes.areSeparate) throw catalogNotShared()
     const before = persistent.recordOf(key)

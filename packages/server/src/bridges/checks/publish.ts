@@ -3,8 +3,8 @@ import { markedProtocol } from '@rollcall/protocol'
 import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
 import type { CheckState, InstancePlane, ShownInstance } from '../../instances/index.ts'
 import { calledStates, withChangeTimes, reportedIn } from './check-states.ts'
-import { editsIn, factsOf, recordFacts } from './listing.ts'
-import type { Verdict } from './verdict.ts'
+import { editsIn, definedFacts, recordFacts } from './listing.ts'
+import type { CheckVerdict } from './verdict.ts'
 
 export interface PublishParts {
   readonly instances: InstancePlane
@@ -26,12 +26,12 @@ export interface Published {
 export function publish(
   parts: PublishParts,
   stored: StoredDefinition,
-  verdict: Verdict,
+  verdict: CheckVerdict,
 ): Published {
   const { instances, definitions, checksOfNode } = parts
   const { place, definition, createRevision, revision } = stored
   const record = instances.persistent.recordOf(place)
-  const defined = instances.persistent.complete(place, factsOf(definition))
+  const defined = instances.persistent.complete(place, definedFacts(definition))
   const saved = definitions.editsOf(place)
   const edits = editsIn(record, defined, { edits: saved, revision })
   const isSaved = isDeepStrictEqual(edits, saved)

@@ -17,7 +17,7 @@ import {
 } from '../../instances/index.ts'
 import { withChangeTimes, isReported, statusOf } from './check-states.ts'
 
-export interface Report {
+export interface CheckReport {
   readonly key: string
   readonly status: CheckStatus
   /** Readers of the service see it. A long one is cut. */
@@ -36,7 +36,7 @@ const LAPSE_MAX_TTLS = 3
 export function report(
   instances: InstancePlane,
   ref: InstanceRef,
-  { key, status, note = '', principal }: Report,
+  { key, status, note = '', principal }: CheckReport,
 ): ReportOutcome {
   const place = instances.resolve(ref)
   const record = instances.persistent.recordOf(place)

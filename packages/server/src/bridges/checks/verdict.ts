@@ -11,7 +11,7 @@
 import { UNCHECKED, type Health } from '@rollcall/checks'
 import type { Checker, CheckState } from '../../instances/index.ts'
 
-export interface Verdict {
+export interface CheckVerdict {
   readonly health: Health
   readonly checker: Checker
   readonly second?: string
@@ -22,11 +22,15 @@ export interface Verdict {
 /** `none`: there is no second node. `silent`: it has not answered in time. */
 export type SecondAnswer = 'present' | 'silent' | 'none'
 
-export function needsSecond({ checker }: Verdict): boolean {
+export function needsSecond({ checker }: CheckVerdict): boolean {
   return checker === 'asked' || checker === 'second'
 }
 
-export function verdictOfFirst(published: Verdict, own: Health, second: SecondAnswer): Verdict {
+export function verdictOfFirst(
+  published: CheckVerdict,
+  own: Health,
+  second: SecondAnswer,
+): CheckVerdict {
   if (own.status === 'starting') {
     return published.health.status === 'starting' ? { health: own, checker: 'home' } : published
   }
@@ -44,6 +48,6 @@ export function asConfirmedDown(own: Health): Health | undefined {
   return hasFailed ? { ...own, status: 'down', ...(parts && { parts }) } : undefined
 }
 
-export function verdictOfSecond(published: Verdict, own: Health, node: string): Verdict {
+export function verdictOfSecond(published: CheckVerdict, own: Health, node: string): CheckVerdict {
   return own.status === 'starting' ? published : { health: own, checker: 'second', second: node }
 }

@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { MAINTENANCE_KEY, NODE_MAINTENANCE_KEY, RegistryError } from '@rollcall/protocol'
 import { checkNewName, type InstanceKey, type Registering } from '../../instances/index.ts'
 import type { PersistentRequest } from '../checks/persistent-instances.ts'
-import type { Report } from '../checks/reports.ts'
+import type { CheckReport } from '../checks/reports.ts'
 import { isNeedless, nodeKeyOf } from './node-record.ts'
 import {
   checksIn,
@@ -130,7 +130,7 @@ export class Registrar {
   }
 
   /** Takes the result of a TTL check. A check that the nodes call is `unknown` too. */
-  report(agent: Agent, report: Report): 'done' | 'unknown' | 'ambiguous' {
+  report(agent: Agent, report: CheckReport): 'done' | 'unknown' | 'ambiguous' {
     const asked = { agent, by: 'check', id: report.key } as const
     const meant = this.resolver.meantToWrite('persistent.report', asked)
     if (typeof meant === 'string') return meant === 'ambiguous' ? meant : 'unknown'

@@ -23,21 +23,22 @@ import {
 } from '../locations/address-index.ts'
 import { activityOf, byName, listCallers, NEIGHBOURS_MAX, type CallerList } from './caller-list.ts'
 import { CAVEATS, coverageOf } from './coverage.ts'
-import type { AccessList } from '../../security/index.ts'
-import { LookUps, type Memory, type Reader } from './look-ups.ts'
-import { sourcesOf } from './meanings.ts'
-import { addUsage, ShareReader } from './shares.ts'
-import type {
-  CallerGroup,
-  CallersShare,
-  DependenciesShare,
-  Share,
-  SharedDependency,
+import {
+  addUsage,
+  ShareReader,
+  type CallerGroup,
+  type CallersShare,
+  type DependenciesShare,
+  type Share,
+  type SharedDependency,
 } from './shares.ts'
+import type { AccessList } from '../../security/index.ts'
+import { LookUps, type CallerMemory, type ReadingCaller } from './look-ups.ts'
+import { sourcesOf } from './meanings.ts'
 import { UseTable } from './use-table.ts'
 
 export interface ConsumersOptions {
-  readonly instances: Memory['instances'] & IndexedInstances & Pick<InstancePlane, 'list'>
+  readonly instances: CallerMemory['instances'] & IndexedInstances & Pick<InstancePlane, 'list'>
   readonly shares: NodeShares
   readonly cluster: {
     members(): readonly Pick<MemberStatus, 'id' | 'state'>[]
@@ -66,7 +67,7 @@ const STEPS_PER_DEPENDENCY = 64
 
 export class Consumers implements Actor {
   readonly #options: ConsumersOptions
-  readonly #memory: Memory
+  readonly #memory: CallerMemory
   readonly #byAddress: AddressIndex
   readonly #consumers: Topic<ServiceKey, CallersShare>
   readonly #dependencies: Topic<ServiceKey, DependenciesShare>
@@ -91,7 +92,7 @@ export class Consumers implements Actor {
     )
   }
 
-  lookUpsOf(reader: Reader): LookUps {
+  lookUpsOf(reader: ReadingCaller): LookUps {
     return new LookUps(this.#memory, reader)
   }
 

@@ -16,7 +16,7 @@ import type { SecondFamilyOf } from '../locations/address-index.ts'
 import type { ServiceKey } from '../../instances/index.ts'
 import type { Caller } from '../../security/index.ts'
 import { missingService, servicesMeant, type NamedInstances } from './meanings.ts'
-import type { Kind, PoolName, Use, UseTable, Wanted, Who } from './use-table.ts'
+import type { NameKind, PoolName, NameUse, UseTable, AskedName, Who } from './use-table.ts'
 
 /** How each protocol compares the names of services. */
 const KIND_OF = {
@@ -28,11 +28,11 @@ const KIND_OF = {
   eureka: 'anyCase',
   consul: 'anyCase',
   dns: 'anySpelling',
-} as const satisfies Record<string, Kind>
+} as const satisfies Record<string, NameKind>
 export type ReadingProtocol = keyof typeof KIND_OF
 
 /** What a node remembers of its callers. */
-export interface Memory {
+export interface CallerMemory {
   /** Undefined if the node notes nothing. */
   readonly table: UseTable | undefined
   readonly instances: NamedInstances
@@ -47,7 +47,7 @@ export interface Watched {
   readonly prefixes?: readonly string[]
 }
 
-export interface Reader {
+export interface ReadingCaller {
   readonly caller: Caller
   readonly protocol: ReadingProtocol
   /** The value of `HEADERS.consumer`. */
@@ -59,12 +59,12 @@ export class LookUps implements Who {
   readonly principal: string
   readonly protocol: ReadingProtocol
   readonly claim: string
-  readonly #memory: Memory
+  readonly #memory: CallerMemory
   /** Undefined for a caller that is no consumer. */
   readonly #table: UseTable | undefined
   readonly #rights: Caller['rights']
 
-  constructor(memory: Memory, { caller, protocol, claim = '' }: Reader) {
+  constructor(memory: CallerMemory, { caller, protocol, claim = '' }: ReadingCaller) {
     this.address = caller.address ?? ''
     this.principal = caller.principal
     this.protocol = protocol
@@ -103,7 +103,7 @@ export class LookUps implements Who {
     }
   }
 
-  #open(wanted: Wanted): Use | undefined {
+  #open(wanted: AskedName): NameUse | undefined {
     const use = this.#note(wanted)
     if (!use) return undefined
     use.watches += 1
@@ -113,14 +113,14 @@ export class LookUps implements Who {
   }
 
   /** The SDK opens its watches again after each registration, with one more name. */
-  #markRenamed(wanted: Wanted, nowS: number): void {
+  #markRenamed(wanted: AskedName, nowS: number): void {
     const { address, principal, protocol } = this
     const claim = this.claim.replace(/,?[^,]*$/, '')
     const earlier = this.#table?.find(wanted, { address, principal, protocol, claim })
     if (earlier?.hasWatched) earlier.renamedS = nowS
   }
 
-  #note(wanted: Wanted): Use | undefined {
+  #note(wanted: AskedName): NameUse | undefined {
     const table = this.#table
     if (!table) return undefined
     const nowS = this.#memory.nowS()
@@ -134,7 +134,7 @@ export class LookUps implements Who {
   }
 
   /** Returns undefined for a name that is invalid, or that the caller may not read. */
-  #poolOf(wanted: Wanted): PoolName | undefined {
+  #poolOf(wanted: AskedName): PoolName | undefined {
     const { kind, env, name } = wanted
     const rights = this.#rights
     const below = kind === 'all' || kind === 'prefix' ? 'some' : undefined

@@ -11,14 +11,14 @@ import { normalIp } from '../../catalog/index.ts'
 import { registrantOf } from '../../instances/index.ts'
 import type { InstancePlane, ServiceKey, ShownInstance } from '../../instances/index.ts'
 import { ipsOf, type SecondFamilyOf } from '../locations/address-index.ts'
-import type { Wanted } from './use-table.ts'
+import type { AskedName } from './use-table.ts'
 
 export type NamedInstances = Pick<InstancePlane, 'place' | 'names' | 'revisionOf'>
 
 /** Returns the known services with this name or alias; none for a missing service. */
 export function servicesMeant(
   instances: NamedInstances,
-  { kind, env, name }: Wanted,
+  { kind, env, name }: AskedName,
 ): ServiceKey[] {
   const { names } = instances
   const key = { env, service: name }
@@ -32,12 +32,12 @@ export function servicesMeant(
 }
 
 /** The service of a look-up that has found none. Protocols that ignore case register in lower case. */
-export function missingService({ kind, env, name }: Wanted): ServiceKey {
+export function missingService({ kind, env, name }: AskedName): ServiceKey {
   return { env, service: kind === 'exact' ? name : name.toLowerCase() }
 }
 
 /** Whether a look-up finds a service, or would find it once it is registered. */
-export function means(instances: NamedInstances, wanted: Wanted, key: ServiceKey): boolean {
+export function means(instances: NamedInstances, wanted: AskedName, key: ServiceKey): boolean {
   const { kind, env, name } = wanted
   if (kind === 'exact') return env === key.env && name === key.service
   const found = servicesMeant(instances, wanted)

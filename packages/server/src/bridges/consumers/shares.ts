@@ -9,7 +9,7 @@ import { crc32 } from 'node:zlib'
 import type { Steps } from '@rollcall/runtime'
 import { normalIp } from '../../catalog/index.ts'
 import { serviceKeyText, type ServiceKey, type ShownInstance } from '../../instances/index.ts'
-import type { Memory } from './look-ups.ts'
+import type { CallerMemory } from './look-ups.ts'
 import {
   isSame,
   means,
@@ -18,8 +18,16 @@ import {
   servicesMeant,
   sourcesOf,
 } from './meanings.ts'
-import { chainOf, isRemembered, KEEP_S } from './use-table.ts'
-import type { Kind, PoolName, Subject, Use, UseTable } from './use-table.ts'
+import {
+  chainOf,
+  isRemembered,
+  KEEP_S,
+  type NameKind,
+  type PoolName,
+  type UsedName,
+  type NameUse,
+  type UseTable,
+} from './use-table.ts'
 
 export interface Share {
   /** For how long the node has noted its callers. */
@@ -59,19 +67,19 @@ export interface DependenciesShare extends Share {
 /** Keeps a share far below the limit of a message. */
 const CALLERS_MAX = 20_000
 const DEPENDENCIES_MAX = 5_000
-const OF_SERVICES: readonly Kind[] = ['exact', 'anyCase', 'anySpelling']
+const OF_SERVICES: readonly NameKind[] = ['exact', 'anyCase', 'anySpelling']
 /** Resolving a name takes several look-ups. */
 const STEPS_PER_NAME = 8
 
 /** Reads the table for one question. */
 export class ShareReader {
   readonly #table: UseTable
-  readonly #instances: Memory['instances']
-  readonly #secondFamilyOf: Memory['secondFamilyOf']
+  readonly #instances: CallerMemory['instances']
+  readonly #secondFamilyOf: CallerMemory['secondFamilyOf']
   readonly #nowS: number
   #isFull = false
 
-  constructor(table: UseTable, { instances, secondFamilyOf, nowS }: Memory) {
+  constructor(table: UseTable, { instances, secondFamilyOf, nowS }: CallerMemory) {
     this.#secondFamilyOf = secondFamilyOf
     this.#table = table
     this.#instances = instances
@@ -115,7 +123,7 @@ export class ShareReader {
     return { ...this.#share(['services', 'missing']), dependencies: [...found.values()], readsAll }
   }
 
-  #addDependency(found: Map<string, SharedDependency>, subject: Subject, used: Usage): void {
+  #addDependency(found: Map<string, SharedDependency>, subject: UsedName, used: Usage): void {
     const known = servicesMeant(this.#instances, subject)
     for (const key of known.length > 0 ? known : [missingService(subject)]) {
       const id = serviceKeyText(key)
@@ -124,7 +132,7 @@ export class ShareReader {
     }
   }
 
-  *#usedBy(subject: Subject, key: ServiceKey, ips: ReadonlySet<string>): Steps<Usage | undefined> {
+  *#usedBy(subject: UsedName, key: ServiceKey, ips: ReadonlySet<string>): Steps<Usage | undefined> {
     const used: Usage = { isByName: false, ageS: KEEP_S, callers: [] }
     for (const [claim, byAddress] of subject.uses) {
       yield STEPS_PER_NAME
@@ -145,7 +153,10 @@ export class ShareReader {
     return used.callers.length > 0 ? used : undefined
   }
 
-  *#callers(kinds: readonly Kind[], fits: (subject: Subject) => boolean): Steps<CallerGroup[]> {
+  *#callers(
+    kinds: readonly NameKind[],
+    fits: (subject: UsedName) => boolean,
+  ): Steps<CallerGroup[]> {
     const groups: CallerGroup[] = []
     let count = 0
     for (const subject of this.#table.subjects(kinds)) {
@@ -162,7 +173,7 @@ export class ShareReader {
     return groups
   }
 
-  *#callersIn(byAddress: ReadonlyMap<string, Use>, room: number): Steps<SharedCaller[]> {
+  *#callersIn(byAddress: ReadonlyMap<string, NameUse>, room: number): Steps<SharedCaller[]> {
     const callers: SharedCaller[] = []
     for (const [address, first] of byAddress) {
       // Each claim keeps a caller, so that no service is missing.
@@ -178,12 +189,12 @@ export class ShareReader {
     return callers
   }
 
-  #remembered(first: Use): Use[] {
+  #remembered(first: NameUse): NameUse[] {
     return chainOf(first).filter((use) => isRemembered(use, this.#nowS))
   }
 
   /** A look-up may be newer than the question, which takes several turns. */
-  #ageOf({ watches, lastS }: Use): number {
+  #ageOf({ watches, lastS }: NameUse): number {
     return watches > 0 ? WATCHING : Math.max(0, this.#nowS - lastS)
   }
 

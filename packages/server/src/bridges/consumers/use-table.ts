@@ -16,12 +16,12 @@ import { shareOf } from '../limits/shared-limits.ts'
  * `exact`, `anyCase` and `anySpelling` name a service, as the protocol of the caller compares names.
  * `all` stands for the services with a prefix, and `prefix` for keys.
  */
-export type Kind = 'exact' | 'anyCase' | 'anySpelling' | 'all' | 'key' | 'prefix'
+export type NameKind = 'exact' | 'anyCase' | 'anySpelling' | 'all' | 'key' | 'prefix'
 export type PoolName = 'services' | 'missing' | 'keys'
 
 /** What a caller has asked for. `env` is empty for keys, and for all envs. */
-export interface Wanted {
-  readonly kind: Kind
+export interface AskedName {
+  readonly kind: NameKind
   readonly env: string
   readonly name: string
 }
@@ -36,7 +36,7 @@ export interface Who {
 }
 
 /** One caller of one subject. Times are whole seconds, which take no memory of their own. */
-export interface Use extends Pick<Who, 'principal' | 'protocol'> {
+export interface NameUse extends Pick<Who, 'principal' | 'protocol'> {
   readonly pool: PoolName
   lastS: number
   /** The number of its open watches. */
@@ -45,18 +45,18 @@ export interface Use extends Pick<Who, 'principal' | 'protocol'> {
   /** When the same caller began a watch with one more name. */
   renamedS: number
   /** Another principal or protocol at the same address. */
-  next: Use | undefined
+  next: NameUse | undefined
 }
 
-export interface Subject extends Wanted {
+export interface UsedName extends AskedName {
   /** By claim, then by address. */
-  readonly uses: Map<string, Map<string, Use>>
+  readonly uses: Map<string, Map<string, NameUse>>
   size: number
   /** When it last had no room for a caller. */
   refusedS: number
 }
 
-interface Pool extends Pick<Subject, 'size' | 'refusedS'> {
+interface Pool extends Pick<UsedName, 'size' | 'refusedS'> {
   readonly max: number
   readonly byPrincipal: Map<string, number>
 }
@@ -77,7 +77,7 @@ const MISSING_PER_ADDRESS_MAX = 256
 
 export class UseTable {
   /** By env, then by name. */
-  readonly #subjects: Readonly<Record<Kind, Map<string, Map<string, Subject>>>> = {
+  readonly #subjects: Readonly<Record<NameKind, Map<string, Map<string, UsedName>>>> = {
     exact: new Map(),
     anyCase: new Map(),
     anySpelling: new Map(),
@@ -106,7 +106,7 @@ export class UseTable {
     this.#subjectMax = usesMax * SHARE_OF.oneSubject
   }
 
-  find(wanted: Wanted, who: Who): Use | undefined {
+  find(wanted: AskedName, who: Who): NameUse | undefined {
     let use = this.#subject(wanted)?.uses.get(who.claim)?.get(who.address)
     while (use && (use.protocol !== who.protocol || use.principal !== who.principal)) use = use.next
     return use
@@ -114,10 +114,10 @@ export class UseTable {
 
   /** Adds a caller that `find` lacks. Returns undefined if there is no room. */
   add(
-    wanted: Wanted,
+    wanted: AskedName,
     who: Who,
     at: { readonly pool: PoolName; readonly nowS: number },
-  ): Use | undefined {
+  ): NameUse | undefined {
     const known = this.#subject(wanted)
     if (known && who.claim !== '' && known.uses.size >= CLAIMS_MAX && !known.uses.has(who.claim)) {
       const unnamed = { ...who, claim: '' }
@@ -148,7 +148,7 @@ export class UseTable {
     return use
   }
 
-  *subjects(kinds: readonly Kind[]): Iterable<Subject> {
+  *subjects(kinds: readonly NameKind[]): Iterable<UsedName> {
     for (const kind of kinds) {
       for (const byName of this.#subjects[kind].values()) yield* byName.values()
     }
@@ -161,7 +161,7 @@ export class UseTable {
 
   /** Removes the callers that are no longer remembered, which makes room. */
   *sweep(nowS: number): Steps {
-    for (const subject of this.subjects(Object.keys(this.#subjects) as Kind[])) {
+    for (const subject of this.subjects(Object.keys(this.#subjects) as NameKind[])) {
       for (const [claim, byAddress] of subject.uses) {
         for (const address of byAddress.keys()) {
           this.#sweepAddress(subject, { byAddress, address }, nowS)
@@ -177,11 +177,11 @@ export class UseTable {
   }
 
   #sweepAddress(
-    subject: Subject,
-    { byAddress, address }: { readonly byAddress: Map<string, Use>; readonly address: string },
+    subject: UsedName,
+    { byAddress, address }: { readonly byAddress: Map<string, NameUse>; readonly address: string },
     nowS: number,
   ): void {
-    let kept: Use | undefined
+    let kept: NameUse | undefined
     for (const use of chainOf(byAddress.get(address))) {
       if (isRemembered(use, nowS)) kept = Object.assign(use, { next: kept })
       else this.#count(subject, { address, pool: use.pool, principal: use.principal }, -1)
@@ -190,11 +190,11 @@ export class UseTable {
     else byAddress.delete(address)
   }
 
-  #subject({ kind, env, name }: Wanted): Subject | undefined {
+  #subject({ kind, env, name }: AskedName): UsedName | undefined {
     return this.#subjects[kind].get(env)?.get(name)
   }
 
-  #addSubject(wanted: Wanted): Subject {
+  #addSubject(wanted: AskedName): UsedName {
     const [env, name] = [ownText(wanted.env), ownText(wanted.name)]
     const subject = { kind: wanted.kind, env, name, uses: new Map(), size: 0, refusedS: NEVER_S }
     mapIn(this.#subjects[wanted.kind], env).set(name, subject)
@@ -202,7 +202,7 @@ export class UseTable {
   }
 
   #hasRoom(
-    subject: Subject | undefined,
+    subject: UsedName | undefined,
     { address, claim, principal }: Who,
     pool: PoolName,
   ): boolean {
@@ -218,8 +218,12 @@ export class UseTable {
   }
 
   #count(
-    subject: Subject,
-    { address, pool, principal }: Pick<Use, 'pool' | 'principal'> & { readonly address: string },
+    subject: UsedName,
+    {
+      address,
+      pool,
+      principal,
+    }: Pick<NameUse, 'pool' | 'principal'> & { readonly address: string },
     by: 1 | -1,
   ): void {
     subject.size += by
@@ -233,13 +237,13 @@ export class UseTable {
   }
 }
 
-export function isRemembered({ watches, lastS, renamedS }: Use, nowS: number): boolean {
+export function isRemembered({ watches, lastS, renamedS }: NameUse, nowS: number): boolean {
   return watches > 0 || (nowS - lastS <= KEEP_S && Math.abs(lastS - renamedS) > RENAMED_WITHIN_S)
 }
 
 /** Returns the callers at one address. */
-export function chainOf(first: Use | undefined): Use[] {
-  const uses: Use[] = []
+export function chainOf(first: NameUse | undefined): NameUse[] {
+  const uses: NameUse[] = []
   for (let use = first; use; use = use.next) uses.push(use)
   return uses
 }

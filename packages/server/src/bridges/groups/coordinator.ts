@@ -140,7 +140,7 @@ export class GroupCoordinator implements Actor {
   /** Returns the number of shards that were planned. */
   async #look(name: string, group: GroupEntry): Promise<number> {
     const { clock, catalog } = this.#options
-    // It may have been deleted meanwhile.
+    // The group may have been deleted while an earlier one was planned.
     if (!group.spec) return 0
     const schedule = this.#schedules.get(group) ?? new GroupSchedule(catalog.groups)
     this.#schedules.set(group, schedule)

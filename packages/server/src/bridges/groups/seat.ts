@@ -25,7 +25,7 @@ const OWNER = 'node'
 const TTL_MS = 5_000
 const LOOK_EVERY_MS = 1_000
 
-interface Place {
+interface Candidacy {
   readonly lease: number
   readonly token: number
 }
@@ -33,7 +33,7 @@ interface Place {
 export class Seat implements Actor {
   readonly #options: SeatOptions
   readonly #log: Logger
-  #place: Place | undefined
+  #place: Candidacy | undefined
 
   constructor(options: SeatOptions) {
     this.#options = options

@@ -98,7 +98,7 @@ export class ShardLists {
       this.#options.catalog.resources.list({ type: MACHINE, ns, limit: 1 })
       return true
     } catch (error) {
-      // It may be in the middle of a move.
+      // The namespace may be in the middle of a move, so its list counts as incomplete.
       if (hasCode(error, 'namespace_not_found')) return false
       throw error
     }

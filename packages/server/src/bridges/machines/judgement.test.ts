@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { Properties, Resource } from '../../catalog/index.ts'
-import { judge, stateOf, writtenBy, type Sight, type Verdict } from './judgement.ts'
+import { judge, machineStateOf, writtenBy, type Sight, type PresenceVerdict } from './judgement.ts'
 
 const WALL_MS = 1_700_000_000_000
 const WALL_S = WALL_MS / 1_000
@@ -27,7 +27,7 @@ const dead = { status: 'dead' }
 const offline = { status: 'offline' }
 
 describe('decides for one resource', () => {
-  test.each<[string, Properties, Sight, Verdict]>([
+  test.each<[string, Properties, Sight, PresenceVerdict]>([
     ['online and present', online, present, 'keep'],
     ['online and just disappeared', online, absentFor(0), 'keep'],
     ['online and in its grace period', online, absentFor(-1), 'keep'],
@@ -45,12 +45,12 @@ describe('decides for one resource', () => {
     ['with an unknown status, present', { status: 'racked' }, present, 'keep'],
     ['with an unknown status, absent', { status: 'racked' }, gone, 'keep'],
   ])('%s', (...[, properties, sight, verdict]) => {
-    expect(judge(stateOf(rows(properties)), sight, SETTINGS)).toBe(verdict)
+    expect(judge(machineStateOf(rows(properties)), sight, SETTINGS)).toBe(verdict)
   })
 })
 
 describe('an operator’s offline status', () => {
-  test.each<[string, string | undefined, Verdict]>([
+  test.each<[string, string | undefined, PresenceVerdict]>([
     ['remains without a sleep', undefined, 'keep'],
     ['ends at its sleep', String(WALL_S), 'wake'],
     ['ends after its sleep', String(WALL_S - 86_400), 'wake'],
@@ -59,14 +59,14 @@ describe('an operator’s offline status', () => {
     ['remains if sleep is empty', '', 'keep'],
     ['remains if sleep is not a number', 'tomorrow', 'keep'],
   ])('%s', (_what, sleep, verdict) => {
-    const state = stateOf(rows({ ...offline, ...(sleep !== undefined && { sleep }) }))
+    const state = machineStateOf(rows({ ...offline, ...(sleep !== undefined && { sleep }) }))
     for (const sight of [present, held, gone]) expect(judge(state, sight, SETTINGS)).toBe(verdict)
   })
 
   test('of one resource applies to the machine, until its latest sleep', () => {
     const past = String(WALL_S - 1)
     const future = String(WALL_S + 1)
-    const verdictOf = (...all: Properties[]) => judge(stateOf(rows(...all)), gone, SETTINGS)
+    const verdictOf = (...all: Properties[]) => judge(machineStateOf(rows(...all)), gone, SETTINGS)
     expect(verdictOf(online, offline)).toBe('keep')
     expect(verdictOf({ ...offline, sleep: past }, { ...offline, sleep: future })).toBe('keep')
     expect(verdictOf({ ...offline, sleep: past }, offline)).toBe('keep')
@@ -76,14 +76,14 @@ describe('an operator’s offline status', () => {
 
 describe('several resources of a machine', () => {
   test('get the same status again', () => {
-    const state = stateOf(rows(online, dead, {}))
+    const state = machineStateOf(rows(online, dead, {}))
     expect(state).toMatchObject({ status: 'mixed', revision: 3 })
     expect(judge(state, present, SETTINGS)).toBe('revive')
     expect(judge(state, gone, SETTINGS)).toBe('die')
   })
 
   test('are not changed if one of them has an unknown status', () => {
-    expect(judge(stateOf(rows(online, { status: 'racked' })), gone, SETTINGS)).toBe('keep')
+    expect(judge(machineStateOf(rows(online, { status: 'racked' })), gone, SETTINGS)).toBe('keep')
   })
 })
 
@@ -91,7 +91,7 @@ describe('removal', () => {
   const settings = { ...SETTINGS, removeAfterMs: 60 * MINUTE_MS }
   const diedBefore = (ms: number) => ({ ...dead, deadSince: String((WALL_MS - ms) / 1_000) })
 
-  test.each<[string, Properties, Sight, Verdict]>([
+  test.each<[string, Properties, Sight, PresenceVerdict]>([
     ['dead for long enough', diedBefore(60 * MINUTE_MS), gone, 'remove'],
     ['not dead for long enough', diedBefore(59 * MINUTE_MS), gone, 'keep'],
     [
@@ -111,11 +111,11 @@ describe('removal', () => {
     ],
     ['offline for long enough', { ...diedBefore(1e9), ...offline }, gone, 'keep'],
   ])('%s', (...[, properties, sight, verdict]) => {
-    expect(judge(stateOf(rows(properties)), sight, settings)).toBe(verdict)
+    expect(judge(machineStateOf(rows(properties)), sight, settings)).toBe(verdict)
   })
 
   test('never happens by default', () => {
-    const state = stateOf(rows(diedBefore(1e10)))
+    const state = machineStateOf(rows(diedBefore(1e10)))
     expect(judge(state, absentFor(1e10), SETTINGS)).toBe('keep')
   })
 })

@@ -30,7 +30,7 @@ export type Sight =
   | { readonly kind: 'absent'; readonly forMs: number }
 
 /** What to do with all resources of a machine. */
-export type Verdict = 'keep' | 'revive' | 'wake' | 'die' | 'remove'
+export type PresenceVerdict = 'keep' | 'revive' | 'wake' | 'die' | 'remove'
 
 /** The combined state of all resources with one hostname. */
 export interface MachineState {
@@ -61,7 +61,7 @@ export function judge(
   state: MachineState,
   sight: Sight,
   { wallMs, deadAfterMs, removeAfterMs }: PresenceSettings & { readonly wallMs: number },
-): Verdict {
+): PresenceVerdict {
   if (state.status === 'offline') {
     const { sleepUntilS } = state
     return sleepUntilS !== undefined && sleepUntilS * MS_PER_S <= wallMs ? 'wake' : 'keep'
@@ -95,7 +95,7 @@ export function writtenBy(
  * Combines the resources of one machine. If an operator has set one of them offline, the whole
  * machine is offline.
  */
-export function stateOf(rows: readonly Resource[]): MachineState {
+export function machineStateOf(rows: readonly Resource[]): MachineState {
   const of = (name: string) => rows.map(({ properties }) => properties[name] ?? '')
   const statuses = new Set(of(STATUS))
   return {

@@ -11,7 +11,7 @@ import { STATUS } from './judgement.ts'
 
 export interface MachineChange extends Claiming {
   readonly machines: Pick<Machines, 'find' | 'register' | 'rename'>
-  readonly report: Report
+  readonly report: AgentReport
   /** Whether another machine is present under the new hostname. */
   readonly isNameInUse: boolean
   /** Whether to add a machine that is in no namespace. */
@@ -21,7 +21,7 @@ export interface MachineChange extends Claiming {
 /** What a report has done to its machine. */
 export type Effect = 'appear' | 'rename' | 'address'
 
-export interface Changed {
+export interface ChangedMachine {
   /** A revision at which the catalog has the machine. */
   readonly revision: number
   readonly effect: Effect | undefined
@@ -32,12 +32,12 @@ export interface Changed {
  * `resource_not_found` for a change of an unknown machine, and with `already_exists` while another
  * machine uses the new hostname.
  */
-export function changeMachine(change: MachineChange): Promise<Changed | undefined> {
+export function changeMachine(change: MachineChange): Promise<ChangedMachine | undefined> {
   const { oldHostname, newHostname } = change.report
   return oldHostname === newHostname ? update(change) : rename(change)
 }
 
-async function update(change: MachineChange): Promise<Changed | undefined> {
+async function update(change: MachineChange): Promise<ChangedMachine | undefined> {
   const { machines, report, isNameInUse, registers, hosts } = change
   const { newHostname: hostname, sn } = report
   const rows = machines.find(hostname)
@@ -60,7 +60,7 @@ async function update(change: MachineChange): Promise<Changed | undefined> {
   return { revision: (await machines.rename(hostname, to, { hosts })).revision, effect: 'appear' }
 }
 
-async function rename(change: MachineChange): Promise<Changed | undefined> {
+async function rename(change: MachineChange): Promise<ChangedMachine | undefined> {
   const { machines, report, isNameInUse } = change
   const { oldHostname, newHostname, sn } = report
   const rows = machines.find(oldHostname)
@@ -97,12 +97,12 @@ function ownOf(rows: readonly Resource[], sn: string): readonly Resource[] {
   return rows.filter((row) => isSameMachine(row.properties, sn))
 }
 
-function factsOf({ newIps, sn }: Report): Properties {
+function factsOf({ newIps, sn }: AgentReport): Properties {
   return { ...(newIps.length > 0 && { ip: newIps.join(',') }), ...(sn !== '' && { sn }) }
 }
 
 /** An empty list means that the agent does not know its addresses. */
-function hasNewAddresses({ oldIps, newIps }: Report): boolean {
+function hasNewAddresses({ oldIps, newIps }: AgentReport): boolean {
   return oldIps.length > 0 && newIps.length > 0 && oldIps.join() !== newIps.join()
 }
 
@@ -112,7 +112,7 @@ export function machineNotFound(hostname: string): RegistryError {
 }
 
 /** What an agent that cannot register itself, such as lodastack's, reports about its machine. */
-export interface Report {
+export interface AgentReport {
   readonly oldHostname: string
   readonly newHostname: string
   readonly oldIps: readonly string[]

@@ -17,10 +17,10 @@ import type {
 import {
   changeMachine,
   isSameMachine,
-  type Changed,
+  type ChangedMachine,
   type Effect,
   type MachineChange,
-  type Report,
+  type AgentReport,
 } from './machine-changes.ts'
 import { PLACED_AT, REPORT_TAG, unlessGone } from './unplaced.ts'
 
@@ -58,7 +58,7 @@ export class MachineReports {
 
   /** A routine report has no effect, and is only a heartbeat. Rejects as `changeMachine` does. */
   report(
-    report: Report,
+    report: AgentReport,
     { hosts, ...signature }: Reporter = {},
   ): Promise<{ readonly effect: Effect | undefined }> {
     const { oldHostname, newHostname } = report
@@ -86,14 +86,14 @@ export class MachineReports {
     return this.#options.instances.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })
   }
 
-  #change(report: Report, { hosts }: Claiming): Promise<Changed | undefined> {
+  #change(report: AgentReport, { hosts }: Claiming): Promise<ChangedMachine | undefined> {
     const { catalog, registers } = this.#options
     const isNameInUse = this.#isNameInUse(report)
     return changeMachine({ machines: catalog.machines, report, isNameInUse, registers, hosts })
   }
 
   /** Throws `limit_exceeded` if `#keep` would, and changes nothing. */
-  #checkLimits(report: Report): void {
+  #checkLimits(report: AgentReport): void {
     const ref = this.#keyOf(report.newHostname)
     const known = this.#find(ref)
     const kept = known && !isReport(known) ? known.record.content.metadata : {}
@@ -102,7 +102,11 @@ export class MachineReports {
   }
 
   /** Stores a report and renews the machine. The catalog has the machine at the revision `placedAt`. */
-  #keep(report: Report, placedAt: number | undefined, signature: Reporter): Effect | undefined {
+  #keep(
+    report: AgentReport,
+    placedAt: number | undefined,
+    signature: Reporter,
+  ): Effect | undefined {
     const { instances } = this.#options
     const ref = this.#keyOf(report.newHostname)
     const before = this.#find(ref)?.record.content
@@ -122,7 +126,7 @@ export class MachineReports {
   }
 
   /** Whether another machine is present under the new hostname, by serial number or else by address. */
-  #isNameInUse({ newHostname, newIps, oldIps, sn }: Report): boolean {
+  #isNameInUse({ newHostname, newIps, oldIps, sn }: AgentReport): boolean {
     const metadata = this.#find(this.#keyOf(newHostname))?.record.content.metadata
     if (!metadata) return false
     const { sn: known = '' } = metadata
@@ -131,12 +135,12 @@ export class MachineReports {
     return !reportedIps(metadata).some((ip) => own.has(ip))
   }
 
-  #factsOf({ newHostname: hostname }: Report, metadata: Metadata): FactsRequest {
+  #factsOf({ newHostname: hostname }: AgentReport, metadata: Metadata): FactsRequest {
     const { reportTtlMs: ttlMs } = this.#options
     return { addresses: [], hostname, tags: [REPORT_TAG], ttlMs, metadata }
   }
 
-  #metadataOf(report: Report, placedAt: number | undefined): Metadata {
+  #metadataOf(report: AgentReport, placedAt: number | undefined): Metadata {
     const { instances, clock } = this.#options
     const { oldHostname, newHostname, newIps, oldIps, sn, isUpdate, agent } = report
     const ip = ipListOf(newIps)
@@ -154,7 +158,7 @@ export class MachineReports {
   }
 
   /** Cancels the instance with the old hostname, unless it belongs to another machine. */
-  #drop({ oldHostname, sn }: Report, signature: Reporter): boolean {
+  #drop({ oldHostname, sn }: AgentReport, signature: Reporter): boolean {
     const ref = this.#keyOf(oldHostname)
     const known = this.#find(ref)
     if (!known || !isReport(known) || !isSameMachine(known.record.content.metadata, sn))

@@ -21,7 +21,7 @@ import type { PresenceSettings } from './judgement.ts'
 import { reviewAll, reviewSeen, type MachineCatalog, type Task } from './review.ts'
 import { Sightings, type SeenPlane } from './sightings.ts'
 import { Unplaced, type UnplacedOptions } from './unplaced.ts'
-import { PresenceWriter, type Registration } from './writer.ts'
+import { PresenceWriter, type NewMachine } from './writer.ts'
 
 export interface MachinePresenceSettings extends PresenceSettings {
   /** Whether to update the status of machines. */
@@ -140,7 +140,7 @@ export class MachinePresence implements Actor {
   }
 
   /** Returns what to do for a machine that is present. */
-  #tasksFor(hostname: string): readonly (Task | Registration)[] {
+  #tasksFor(hostname: string): readonly (Task | NewMachine)[] {
     const { catalog, settings, clock } = this.#options
     const sighting = this.sightings.of(hostname)
     if (!sighting) return []

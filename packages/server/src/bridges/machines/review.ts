@@ -16,11 +16,11 @@ import {
   DEATHS_WINDOW_MS,
   deathsAllowed,
   judge,
-  stateOf,
+  machineStateOf,
   type MachineState,
   type PresenceSettings,
   type Sight,
-  type Verdict,
+  type PresenceVerdict,
 } from './judgement.ts'
 import type { Sightings } from './sightings.ts'
 
@@ -35,7 +35,7 @@ export interface Task {
   readonly hostname: string
   /** Undefined: the resources in all namespaces. */
   readonly ns: string | undefined
-  readonly verdict: Exclude<Verdict, 'keep'>
+  readonly verdict: Exclude<PresenceVerdict, 'keep'>
   readonly revision: number
 }
 
@@ -66,7 +66,7 @@ interface Dying {
 interface Reviewed extends Pick<Task, 'hostname' | 'ns'> {
   readonly state: MachineState
   readonly sight: Sight
-  readonly verdict: Verdict
+  readonly verdict: PresenceVerdict
 }
 
 /** Takes a few milliseconds. */
@@ -133,8 +133,8 @@ function review(
 ): readonly Reviewed[] {
   const { catalog, settings, wallMs } = options
   const parts = catalog.machines.hasTeams
-    ? rows.map((row) => ({ ns: row.ns, state: stateOf([row]) }))
-    : [{ ns: undefined, state: stateOf(rows) }]
+    ? rows.map((row) => ({ ns: row.ns, state: machineStateOf([row]) }))
+    : [{ ns: undefined, state: machineStateOf(rows) }]
   return parts.map(({ ns, state }) => {
     const sight = sightOf({ hostname, ns }, options)
     return { hostname, ns, state, sight, verdict: judge(state, sight, { ...settings, wallMs }) }

@@ -114,7 +114,7 @@ export class Sightings {
     if (!known) this.#options.onAppeared(shown)
   }
 
-  #take(gone: Place): void {
+  #take(gone: SightingPlace): void {
     const known = this.#seen.get(gone.id) ?? []
     const left = known.filter(({ shown }) => !isSamePlace(shown, gone))
     if (left.length === 0) this.#seen.delete(gone.id)
@@ -122,9 +122,9 @@ export class Sightings {
   }
 }
 
-type Place = Pick<ShownInstance, 'service' | 'zone' | 'id'>
+type SightingPlace = Pick<ShownInstance, 'service' | 'zone' | 'id'>
 
 /** An instance that was removed and registered again is a new object in the same place. */
-function isSamePlace(left: Place, right: Place): boolean {
+function isSamePlace(left: SightingPlace, right: SightingPlace): boolean {
   return left.zone === right.zone && left.service.env === right.service.env
 }

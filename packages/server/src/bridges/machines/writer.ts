@@ -13,7 +13,7 @@ import { STATUS, writtenBy } from './judgement.ts'
 import { subjectOf, type MachineCatalog, type Task } from './review.ts'
 
 /** A machine that is in no namespace. */
-export interface Registration {
+export interface NewMachine {
   readonly hostname: string
   readonly verdict: 'register'
   readonly shown: ShownInstance
@@ -58,7 +58,7 @@ export class PresenceWriter {
   }
 
   /** Performs all tasks, or stops if the catalog is not writable. Rejects only for bugs. */
-  async write(tasks: readonly (Task | Registration)[]): Promise<void> {
+  async write(tasks: readonly (Task | NewMachine)[]): Promise<void> {
     const done: Record<string, number> = {}
     const failures: RegistryError[] = []
     for (const some of chunksOf(tasks, AT_ONCE)) {
@@ -73,7 +73,7 @@ export class PresenceWriter {
     this.#log(done, failures)
   }
 
-  async #tryTo(task: Task | Registration): Promise<'done' | 'late' | RegistryError> {
+  async #tryTo(task: Task | NewMachine): Promise<'done' | 'late' | RegistryError> {
     try {
       await this.#do(task)
       this.#options.log.debug(
@@ -87,7 +87,7 @@ export class PresenceWriter {
     }
   }
 
-  async #do(task: Task | Registration): Promise<void> {
+  async #do(task: Task | NewMachine): Promise<void> {
     const { machines, absences, clock } = this.#options
     const { hostname, verdict } = task
     if (verdict === 'register') {

@@ -19,10 +19,10 @@ import type { CalledMachine, SentinelCallers } from './callers.ts'
 import type { CallFailure } from './command-port.ts'
 import type { RuleDelivery } from './delivery.ts'
 import type { SentinelDirectory } from './directory.ts'
-import { idOf, reportsGateway } from './machine.ts'
-import { SENDING, type MachineState } from './recipient.ts'
+import { sentinelIdOf, reportsGateway } from './machine.ts'
+import { SENDING, type DeliveryState } from './recipient.ts'
 import { GARBLES, getCommand, isGarbled, rulesIn, type RuleList } from './rule-formats.ts'
-import { NO_RULES, obstacleOf, reasonOf, type Port } from './shipment.ts'
+import { NO_RULES, kindRefusal, failureText, type CalledPort } from './shipment.ts'
 
 export interface AppMachinesOptions {
   readonly catalog: Pick<Catalog, 'sentinelRules'>
@@ -30,7 +30,7 @@ export interface AppMachinesOptions {
   readonly callers: Pick<SentinelCallers, 'all'>
   readonly delivery: Pick<RuleDelivery, 'stateOf'>
   readonly shares: Pick<NodeShares, 'topic'>
-  readonly port: Port
+  readonly port: CalledPort
   /** The id of this node. */
   readonly node: string
 }
@@ -65,11 +65,11 @@ const HELD_WITHIN_MS = 5_000
 /** Five such answers fit into the answer of a node. */
 const HELD_MAX_BYTES = 1_536 * 1_024
 const MACHINES_TRIED = 3
-const UNHEALTHY: MachineState = { delivery: 'unhealthy', reason: 'it sends no heartbeats' }
-const UNHEARD: MachineState = { delivery: 'pending', reason: 'the nodes await its next heartbeat' }
+const UNHEALTHY: DeliveryState = { delivery: 'unhealthy', reason: 'it sends no heartbeats' }
+const UNHEARD: DeliveryState = { delivery: 'pending', reason: 'the nodes await its next heartbeat' }
 
 interface Topics {
-  readonly states: Topic<StatesQuestion, [string, MachineState][]>
+  readonly states: Topic<StatesQuestion, [string, DeliveryState][]>
   readonly held: Topic<HeldQuery, HeldKind[]>
 }
 
@@ -110,7 +110,7 @@ export class AppMachines {
     const states = new Map([...answers.values()].flat())
     const machines = listed.map((machine): SentinelMachine => {
       const { hostname, version, isHealthy: healthy, lastHeartbeatMs: lastHeartbeatAt } = machine
-      const id = idOf(machine)
+      const id = sentinelIdOf(machine)
       const node = nodes.get(id)
       const gateway = reportsGateway(machine) && { gateway: true }
       const facts = { id, hostname, version, ...gateway, healthy, lastHeartbeatAt }
@@ -168,7 +168,7 @@ export class AppMachines {
     return Math.max(0, ...stored.map(({ revision }) => revision))
   }
 
-  #ownStates({ app, revision }: StatesQuestion): [string, MachineState][] {
+  #ownStates({ app, revision }: StatesQuestion): [string, DeliveryState][] {
     const { callers, delivery, node } = this.#options
     const isBehind = this.#revisionOf(app) < revision
     const own = callers.all(app).filter((machine) => machine.node === node)
@@ -185,7 +185,7 @@ export class AppMachines {
   }
 
   async #readKind(machine: CalledMachine, kind: SentinelRuleKind): Promise<HeldKind> {
-    const obstacle = obstacleOf(kind, machine)
+    const obstacle = kindRefusal(kind, machine)
     if (obstacle) return { kind, reason: obstacle.reason, lacksModule: true }
     const result = await this.#options.port.call(machine, getCommand(kind, HELD_MAX_BYTES))
     if (result.outcome === 'answered') {
@@ -195,7 +195,7 @@ export class AppMachines {
       return isGarbled(JSON.stringify(rules)) ? { kind, reason: GARBLES } : { kind, rules }
     }
     if (result.outcome === 'rejected' || result.isTooLarge === true) {
-      return { kind, reason: reasonOf(kind, result), lacksModule: lacks(machine, kind, result) }
+      return { kind, reason: failureText(kind, result), lacksModule: lacks(machine, kind, result) }
     }
     const message = `The rules of ${machine.id} cannot be read: ${result.reason}.`
     if (result.outcome === 'not_called') throw invalidArgument(message)

@@ -7,11 +7,11 @@
 import { isLoopbackIp, type CallOrigin } from '../../security/index.ts'
 import { rankFor, type CallingNodes } from '../calls/calling-nodes.ts'
 import type { SentinelDirectory } from './directory.ts'
-import { addressOf, recordOf, reportsGateway, type SentinelMachine } from './machine.ts'
+import { machineAddressOf, recordOf, reportsGateway, type SentinelMachine } from './machine.ts'
 import { ORIGIN_KEY, type Origins } from './origin.ts'
 
 export interface CalledMachine extends SentinelMachine {
-  /** Of Sentinel. */
+  /** The version of its Sentinel client. */
   readonly version: string
   /** Whether its heartbeats say that it is a gateway. */
   readonly reportsGateway: boolean
@@ -44,7 +44,7 @@ export class SentinelCallers {
     return directory.healthy(app).flatMap((shown) => {
       const { id } = shown
       const { content } = shown.record
-      const address = addressOf(id)
+      const address = machineAddressOf(id)
       if (!address) return []
       const machine = { app, id, ...address, hostname: content.hostname, version: content.version }
       if (!this.#origins.has(content)) {
@@ -59,7 +59,7 @@ export class SentinelCallers {
     })
   }
 
-  /** Those of them that this node calls. */
+  /** The healthy machines of an application that this node calls. */
   own(app: string): readonly CalledMachine[] {
     return this.all(app).filter(({ node }) => node === this.#options.node)
   }

@@ -20,7 +20,7 @@ export interface Command {
   readonly params?: Readonly<Record<string, string>>
   /** Default: GET. POST sends the parameters as a form. */
   readonly method?: 'GET' | 'POST'
-  /** Of the answer. Default: 4 MiB. */
+  /** The limit for the answer. Default: 4 MiB. */
   readonly maxBytes?: number
   /** Counts from the connection, not from the wait for a socket. Default: 3 s. */
   readonly timeoutMs?: number

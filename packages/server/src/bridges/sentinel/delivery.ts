@@ -20,8 +20,8 @@ import type { NodeShares, Topic } from '../calls/node-shares.ts'
 import type { CalledMachine, SentinelCallers } from './callers.ts'
 import type { SentinelDirectory } from './directory.ts'
 import { SENTINEL_ENV } from './machine.ts'
-import { Recipient, SENDING, type MachineState, type RecipientParts } from './recipient.ts'
-import { Shipment, type Port } from './shipment.ts'
+import { Recipient, SENDING, type DeliveryState, type RecipientParts } from './recipient.ts'
+import { Shipment, type CalledPort } from './shipment.ts'
 
 export interface DeliveryOptions {
   /** The id of this node. */
@@ -32,7 +32,7 @@ export interface DeliveryOptions {
   readonly nodes: Pick<CallingNodes, 'live' | 'isCutOff'>
   readonly callers: Pick<SentinelCallers, 'all'>
   readonly shares: Pick<NodeShares, 'topic'>
-  readonly port: Port
+  readonly port: CalledPort
   /** A machine had lost or changed its rules, and has them again. */
   readonly onRestored: () => void
   readonly clock: Clock
@@ -43,7 +43,7 @@ interface App {
   /** The node of each healthy machine. */
   nodes: ReadonlyMap<string, string>
   readonly recipients: Map<string, Recipient>
-  /** The machines whose heartbeats this node has accepted, and not yet told their nodes. */
+  /** The machines whose heartbeats this node has accepted, and not passed on yet. */
   readonly heard: Set<string>
   /** Of the instances and of the calling nodes, when the machines were divided. */
   version: string
@@ -102,7 +102,7 @@ export class RuleDelivery implements Actor {
   }
 
   /** The state of a machine that this node calls. */
-  stateOf(machine: CalledMachine): MachineState {
+  stateOf(machine: CalledMachine): DeliveryState {
     const reason = this.#options.port.refusal(machine)
     if (reason !== undefined) return { delivery: 'not_called', reason }
     if (this.#parts.rules.of(machine.app).size === 0) return { delivery: 'current' }
@@ -176,7 +176,7 @@ export class RuleDelivery implements Actor {
     if (this.#apps.size > 0) this.#tickAfter(TICK_MS)
   }
 
-  /** Tells the calling nodes of heartbeats. If this is lost, the period of the comparisons remains. */
+  /** Passes each heartbeat to the node that calls its machine, which otherwise compares only by its timer. */
   #tell(nowMs: number): void {
     const heard = new Map<string, Heard>()
     for (const [name, app] of this.#apps) {

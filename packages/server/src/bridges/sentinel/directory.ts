@@ -22,18 +22,25 @@ import type {
   WriteContext,
 } from '../../instances/index.ts'
 import { AppChanges } from './app-changes.ts'
-import { silentSinceMs, type HealthOptions } from './health.ts'
-import { listApps, Listing, type AppQuery, type AppSummary, type ListedMachine } from './listing.ts'
-import { MachineKeeper } from './review.ts'
 import {
-  addressOf,
-  factsOf,
-  idOf,
+  silentSinceMs,
+  machineAddressOf,
+  heartbeatFacts,
+  sentinelIdOf,
   SENTINEL_ENV,
+  type HealthOptions,
   type Heartbeat,
   type MachineAddress,
   type SentinelMachine,
 } from './machine.ts'
+import {
+  listApps,
+  AppListing,
+  type AppQuery,
+  type AppSummary,
+  type ListedMachine,
+} from './listing.ts'
+import { MachineKeeper } from './review.ts'
 import { ORIGIN_KEY, type Origins } from './origin.ts'
 
 export interface SentinelSettings {
@@ -86,7 +93,7 @@ export class SentinelDirectory implements Actor {
   readonly #options: SentinelDirectoryOptions
   readonly #settings: SentinelSettings
   readonly #changes: AppChanges
-  readonly #listing: Listing
+  readonly #listing: AppListing
   readonly #keeper: MachineKeeper
   /** Monotonic time since which `isCertain` is true. */
   #certainSinceMs: number | undefined
@@ -97,7 +104,7 @@ export class SentinelDirectory implements Actor {
     this.#settings = withMinimums(options.settings)
     this.#changes = new AppChanges(options.instances)
     this.#keeper = new MachineKeeper(parts)
-    this.#listing = new Listing({
+    this.#listing = new AppListing({
       ...parts,
       health: () => this.#health,
       hasListened: () => this.#hasListened,
@@ -121,7 +128,7 @@ export class SentinelDirectory implements Actor {
     const { instances } = this.#options
     for (const { service: app } of instances.list({ env: SENTINEL_ENV })) {
       for (const { id, record } of this.#shown(app)) {
-        const address = addressOf(id)
+        const address = machineAddressOf(id)
         if (address) yield { app, id, ...address, hostname: record.content.hostname }
       }
     }
@@ -151,8 +158,8 @@ export class SentinelDirectory implements Actor {
   beat(heartbeat: Heartbeat, from?: string, caller: Registering = {}): boolean {
     const { instances, origins } = this.#options
     const { zone } = instances.place
-    const ref = { env: SENTINEL_ENV, zone, service: heartbeat.app, id: idOf(heartbeat) }
-    const facts = factsOf(heartbeat)
+    const ref = { env: SENTINEL_ENV, zone, service: heartbeat.app, id: sentinelIdOf(heartbeat) }
+    const facts = heartbeatFacts(heartbeat)
     const origin = origins.write({ ...heartbeat, id: ref.id }, from)
     const metadata = { ...facts.metadata, [ORIGIN_KEY]: origin }
     const ttlMs = this.#settings.unhealthyAfterMs
@@ -193,7 +200,7 @@ export class SentinelDirectory implements Actor {
     { principal }: WriteContext = {},
   ): Promise<boolean> {
     const { instances, catalog } = this.#options
-    const id = idOf(address)
+    const id = sentinelIdOf(address)
     const shown = Array.from(this.#shown(app)).filter((instance) => instance.id === id)
     const isStored = catalog.sentinel.apps.get(app)?.has(id) === true
     for (const { zone } of shown) {

@@ -9,8 +9,15 @@ import type { Clock } from '@rollcall/runtime'
 import { originalName, type SentinelAppList } from '@rollcall/protocol'
 import type { SentinelMachines, StoredMachine, SentinelRuleSets } from '../../catalog/index.ts'
 import { instanceKeyOf, type InstancePlane, type ShownInstance } from '../../instances/index.ts'
-import { silentSinceMs, type HealthOptions } from './health.ts'
-import { addressOf, recordOf, SENTINEL_ENV, idOf, type Heartbeat } from './machine.ts'
+import {
+  silentSinceMs,
+  machineAddressOf,
+  recordOf,
+  SENTINEL_ENV,
+  sentinelIdOf,
+  type HealthOptions,
+  type Heartbeat,
+} from './machine.ts'
 
 export interface ListedMachine extends Heartbeat {
   readonly isHealthy: boolean
@@ -27,7 +34,7 @@ export interface ListingOptions {
   readonly hasListened: () => boolean
 }
 
-export class Listing {
+export class AppListing {
   readonly #options: ListingOptions
 
   constructor(options: ListingOptions) {
@@ -49,7 +56,7 @@ export class Listing {
     const records = stored.apps.get(app)
     const machines = new Map<string, ListedMachine>()
     const add = (id: string, state: Omit<ListedMachine, 'app' | 'ip' | 'port'>) => {
-      const address = addressOf(id)
+      const address = machineAddressOf(id)
       if (address) machines.set(id, { app, ...address, ...state })
     }
     for (const [id, machine] of records ?? []) add(id, this.#missing(machine, health))
@@ -108,7 +115,7 @@ const MATCHES_MAX = 5
  * undefined for each one that the search omits, so that a reader can pause.
  */
 export function* listApps(
-  listing: Listing,
+  listing: AppListing,
   rules: Pick<SentinelRuleSets, 'apps' | 'of'>,
   { search, after = '', among = () => true }: AppQuery,
 ): Iterable<AppSummary | undefined> {
@@ -141,10 +148,10 @@ function matching(
     words.includes(ip.toLowerCase()) || words.includes(hostname.toLowerCase())
   return machines
     .filter((machine) => {
-      const text = `${idOf(machine)} ${machine.hostname}`.toLowerCase()
+      const text = `${sentinelIdOf(machine)} ${machine.hostname}`.toLowerCase()
       return words.every((word) => text.includes(word))
     })
     .sort((left, right) => Number(isExact(right)) - Number(isExact(left)))
     .slice(0, MATCHES_MAX)
-    .map((machine) => ({ id: idOf(machine), hostname: machine.hostname }))
+    .map((machine) => ({ id: sentinelIdOf(machine), hostname: machine.hostname }))
 }

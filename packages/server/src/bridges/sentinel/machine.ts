@@ -9,7 +9,7 @@
  */
 
 import { isIP } from 'node:net'
-import type { SentinelRecord } from '../../catalog/index.ts'
+import type { SentinelRecord, StoredMachine } from '../../catalog/index.ts'
 import type { FactsRequest, ShownInstance } from '../../instances/index.ts'
 
 /** The env of all machines, whatever the env of the node. */
@@ -39,19 +39,19 @@ export function reportsGateway({ appType }: Pick<Heartbeat, 'appType'>): boolean
   return GATEWAY_TYPES.includes(appType)
 }
 
-export function idOf({ ip, port }: MachineAddress): string {
+export function sentinelIdOf({ ip, port }: MachineAddress): string {
   return `${ip}:${port}`
 }
 
 /** Returns undefined for an instance that is not a machine, which only the native API can register. */
-export function addressOf(id: string): MachineAddress | undefined {
+export function machineAddressOf(id: string): MachineAddress | undefined {
   const colon = id.lastIndexOf(':')
   const ip = id.slice(0, colon)
   const port = id.slice(colon + 1)
   return isIP(ip) !== 0 && PORT.test(port) ? { ip, port: Number(port) } : undefined
 }
 
-export function factsOf({ ip, port, hostname, appType, version }: Heartbeat): FactsRequest {
+export function heartbeatFacts({ ip, port, hostname, appType, version }: Heartbeat): FactsRequest {
   const host = isIP(ip) === 6 ? `[${ip}]` : ip
   return {
     // Sentinel's dashboard lists a machine with port 0, but nothing can connect to it.
@@ -62,9 +62,42 @@ export function factsOf({ ip, port, hostname, appType, version }: Heartbeat): Fa
   }
 }
 
-/** Returns the record of an instance that was registered with `factsOf`. */
+/** Returns the record of an instance that was registered with `heartbeatFacts`. */
 export function recordOf({ record }: ShownInstance): SentinelRecord {
   const { hostname, version, metadata } = record.content
   const appType = Number(metadata[APP_TYPE] ?? 0)
   return { hostname, version, appType: Number.isSafeInteger(appType) ? appType : 0 }
+}
+
+export interface HealthOptions {
+  /** The id of this node. */
+  readonly node: string
+  /** Whether other nodes have the same catalog. */
+  readonly isShared: boolean
+  readonly unhealthyAfterMs: number
+}
+
+/** Whether this node decides about a machine in the plane, and writes its record. */
+export function decides({ record }: ShownInstance, { node, isShared }: HealthOptions): boolean {
+  return !isShared || record.life.home.node === node
+}
+
+/**
+ * Returns when an unhealthy machine in the plane sent its last heartbeat, in epoch milliseconds.
+ * Returns undefined for a healthy machine.
+ *
+ * A machine without heartbeats disappears from the instance plane, unless protection holds it there.
+ * Only the home of the instance knows that it is held. So the home writes the time of the last
+ * heartbeat to the catalog, where the other nodes read it.
+ */
+export function silentSinceMs(
+  shown: ShownInstance,
+  stored: StoredMachine | undefined,
+  options: HealthOptions,
+): number | undefined {
+  if (shown.heldSinceMs > 0) return shown.heldSinceMs - options.unhealthyAfterMs
+  const seenAtMs = stored?.seenAtMs
+  if (seenAtMs === undefined || decides(shown, options)) return undefined
+  // A machine that has registered since is healthy, although its home has not updated the record yet.
+  return shown.record.content.registeredAtMs > seenAtMs ? undefined : seenAtMs
 }

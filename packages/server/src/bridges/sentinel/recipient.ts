@@ -9,12 +9,12 @@ import { isGatewayKind, type SentinelMachine, type SentinelRuleKind } from '@rol
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { SentinelRuleSets, StoredRules } from '../../catalog/index.ts'
 import type { CalledMachine } from './callers.ts'
-import { reasonOf, type Comparison, type Port, type Shipment } from './shipment.ts'
+import { failureText, type Comparison, type CalledPort, type Shipment } from './shipment.ts'
 
-export type MachineState = Pick<SentinelMachine, 'delivery' | 'reason'>
+export type DeliveryState = Pick<SentinelMachine, 'delivery' | 'reason'>
 
 export interface RecipientParts {
-  readonly port: Port
+  readonly port: CalledPort
   readonly rules: Pick<SentinelRuleSets, 'of'>
   readonly shipmentOf: (kind: SentinelRuleKind, stored: StoredRules) => Shipment
   /** Resolves true when the view has all changes up to now, and false without a majority. */
@@ -31,7 +31,7 @@ export interface RecipientParts {
 /** Of the last attempt for one kind. */
 interface Result {
   readonly stored: StoredRules
-  readonly state: MachineState
+  readonly state: DeliveryState
   /** Of the rules that the machine had after it accepted the stored ones, if they differed. */
   readonly digest?: string
   /** Two attempts had the same effect. Until this time, only other rules on the machine cause a third. */
@@ -46,13 +46,13 @@ const COMPARE_EVERY_MS = 5_000
 const HEARD_WITHIN_MS = 12_000
 const PAUSE_MIN_MS = 500
 
-export const SENDING: MachineState = { delivery: 'pending', reason: 'the rules are being sent' }
-const CURRENT: MachineState = { delivery: 'current' }
-const NO_GATEWAY: MachineState = {
+export const SENDING: DeliveryState = { delivery: 'pending', reason: 'the rules are being sent' }
+const CURRENT: DeliveryState = { delivery: 'current' }
+const NO_GATEWAY: DeliveryState = {
   delivery: 'current',
   reason: 'it is no gateway, so gateway and api rules do not apply',
 }
-const UNCERTAIN: MachineState = {
+const UNCERTAIN: DeliveryState = {
   delivery: 'pending',
   reason: 'it has other rules, which may be newer: the catalog is unavailable to its node',
 }
@@ -69,7 +69,7 @@ export class Recipient {
   /** The kinds that were sent from an uncertain view. */
   readonly #filled = new Set<SentinelRuleKind>()
   /** Why the last visit did not reach the machine. */
-  #unreached: MachineState | undefined
+  #unreached: DeliveryState | undefined
   #failures = 0
   #beganAtMs = -Infinity
   #heardAtMs = -Infinity
@@ -79,7 +79,7 @@ export class Recipient {
     this.#parts = parts
   }
 
-  get state(): MachineState {
+  get state(): DeliveryState {
     if (this.#unreached) return this.#unreached
     const kinds = [...this.#parts.rules.of(this.machine.app)]
     const states = kinds.map(([kind, stored]) => this.#resultOf(kind, stored)?.state ?? SENDING)
@@ -106,7 +106,7 @@ export class Recipient {
     // New versions come first. A kind that has failed comes last, since it may end the visit again.
     const rank = ([kind, stored]: [SentinelRuleKind, StoredRules]): number =>
       ['pending', 'current', 'failed'].indexOf(this.#resultOf(kind, stored)?.state.delivery ?? '')
-    let unreached: MachineState | undefined
+    let unreached: DeliveryState | undefined
     for (const [kind] of [...rules.of(app)].sort((a, b) => rank(a) - rank(b))) {
       unreached ??= await this.#deliver(kind)
     }
@@ -138,7 +138,7 @@ export class Recipient {
   }
 
   /** Returns a state if the machine cannot be reached. */
-  async #deliver(kind: SentinelRuleKind): Promise<MachineState | undefined> {
+  async #deliver(kind: SentinelRuleKind): Promise<DeliveryState | undefined> {
     const { port, shipmentOf, catchUp } = this.#parts
     const stored = this.#stored(kind)
     if (!stored) return undefined
@@ -177,7 +177,7 @@ export class Recipient {
     return isEmpty && !(this.#filled.has(kind) && this.#parts.isCutOff())
   }
 
-  #note(kind: SentinelRuleKind, stored: StoredRules, found: Comparison): MachineState | undefined {
+  #note(kind: SentinelRuleKind, stored: StoredRules, found: Comparison): DeliveryState | undefined {
     const last = this.#resultOf(kind, stored)
     if (found.outcome === 'same') this.#results.set(kind, { stored, state: CURRENT })
     else if (found.outcome === 'different') {
@@ -199,7 +199,7 @@ export class Recipient {
       this.#results.set(kind, { stored, state: NO_GATEWAY })
     } else {
       const delivery = found.outcome === 'not_called' ? 'not_called' : 'failed'
-      const state: MachineState = { delivery, reason: reasonOf(kind, found) }
+      const state: DeliveryState = { delivery, reason: failureText(kind, found) }
       const isReached = found.outcome === 'rejected'
       if (isReached || last?.state.delivery !== 'current')
         this.#results.set(kind, { stored, state })

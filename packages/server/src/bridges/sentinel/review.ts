@@ -9,8 +9,14 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import { chunksOf, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import type { SentinelRecord, StoredMachine, SentinelMachines } from '../../catalog/index.ts'
 import type { ShownInstance, InstancePlane } from '../../instances/index.ts'
-import { decides, silentSinceMs, type HealthOptions } from './health.ts'
-import { addressOf, recordOf, SENTINEL_ENV } from './machine.ts'
+import {
+  decides,
+  silentSinceMs,
+  machineAddressOf,
+  recordOf,
+  SENTINEL_ENV,
+  type HealthOptions,
+} from './machine.ts'
 
 /** A record to write; undefined removes the machine. */
 export interface RecordChange {
@@ -20,7 +26,7 @@ export interface RecordChange {
   readonly ifRevision: number
 }
 
-export interface ReviewOptions extends HealthOptions {
+export interface AppReviewOptions extends HealthOptions {
   /** Whether a machine that is missing in the plane would have sent a heartbeat by now. */
   readonly hasListened: boolean
   /** Time since its last heartbeat after which a machine is removed. 0: never. */
@@ -34,13 +40,13 @@ export interface ReviewOptions extends HealthOptions {
 export function review(
   shown: Iterable<ShownInstance>,
   stored: ReadonlyMap<string, StoredMachine>,
-  options: ReviewOptions,
+  options: AppReviewOptions,
 ): readonly RecordChange[] {
   const changes: RecordChange[] = []
   const present = new Set<string>()
   for (const instance of shown) {
     const { id } = instance
-    if (!addressOf(id)) continue
+    if (!machineAddressOf(id)) continue
     present.add(id)
     const known = stored.get(id)
     if (!decides(instance, options)) continue
@@ -69,7 +75,7 @@ export function review(
 function lifetimeOf(
   missing: readonly (readonly [string, StoredMachine])[],
   hasPresent: boolean,
-  { removeAfterMs, removeAppAfterMs, wallMs }: ReviewOptions,
+  { removeAfterMs, removeAppAfterMs, wallMs }: AppReviewOptions,
 ): number {
   const newestMs = Math.max(...missing.map(([, { seenAtMs }]) => seenAtMs ?? wallMs))
   const isAppGone = !hasPresent && removeAppAfterMs > 0 && wallMs - newestMs > removeAppAfterMs
@@ -86,7 +92,7 @@ function isSame(left: SentinelRecord, right: SentinelRecord): boolean {
   )
 }
 
-export interface KeeperOptions {
+export interface MachineKeeperOptions {
   readonly instances: Pick<InstancePlane, 'snapshot'>
   readonly stored: Pick<SentinelMachines, 'apps' | 'put'>
   readonly clock: Clock
@@ -102,10 +108,10 @@ const AT_ONCE = 32
  * Each review compares the current states. So the next one corrects whatever could not be written.
  */
 export class MachineKeeper {
-  readonly #options: KeeperOptions
+  readonly #options: MachineKeeperOptions
   readonly #log: Logger
 
-  constructor(options: KeeperOptions) {
+  constructor(options: MachineKeeperOptions) {
     this.#options = options
     this.#log = withoutRepeats(options.log, options.clock)
   }
@@ -113,7 +119,7 @@ export class MachineKeeper {
   /** Reviews these applications, and yields to other work between them. Rejects only for bugs. */
   async review(
     apps: readonly string[],
-    options: () => ReviewOptions,
+    options: () => AppReviewOptions,
     signal: AbortSignal,
   ): Promise<void> {
     const { instances, stored, clock } = this.#options

@@ -18,7 +18,7 @@ import {
   type RuleList,
 } from './rule-formats.ts'
 
-export type Port = Pick<CommandPort, 'call' | 'refusal'>
+export type CalledPort = Pick<CommandPort, 'call' | 'refusal'>
 
 export type Comparison =
   | { readonly outcome: 'same' }
@@ -56,8 +56,8 @@ export class Shipment {
     this.#get = getCommand(kind, least + eachRule * rules.length + eachCharacter * characters)
   }
 
-  async compare(port: Port, machine: CalledMachine): Promise<Comparison> {
-    const result = obstacleOf(this.#kind, machine) ?? (await port.call(machine, this.#get))
+  async compare(port: CalledPort, machine: CalledMachine): Promise<Comparison> {
+    const result = kindRefusal(this.#kind, machine) ?? (await port.call(machine, this.#get))
     if (result.outcome !== 'answered') {
       if (result.isTooLarge !== true) return result
       const reason = `answers with far more than the stored ${this.#kind} rules`
@@ -76,8 +76,8 @@ export class Shipment {
   }
 
   /** Returns undefined if the machine accepts the rules. It also does if it ignores some. */
-  async send(port: Port, machine: CalledMachine): Promise<CallFailure | undefined> {
-    const obstacle = obstacleOf(this.#kind, machine)
+  async send(port: CalledPort, machine: CalledMachine): Promise<CallFailure | undefined> {
+    const obstacle = kindRefusal(this.#kind, machine)
     if (obstacle) return obstacle
     let result = await port.call(machine, this.#set)
     if (['rejected', 'failed'].includes(result.outcome) && mayNeedGet(machine.version)) {
@@ -90,7 +90,7 @@ export class Shipment {
 }
 
 /** Returns why a machine must not get or give one kind, although it knows the commands. */
-export function obstacleOf(
+export function kindRefusal(
   kind: SentinelRuleKind,
   { version, reportsGateway }: CalledMachine,
 ): CallFailure | undefined {
@@ -100,7 +100,7 @@ export function obstacleOf(
 }
 
 /** Returns the sentence for a failed command about one kind of rules. */
-export function reasonOf(kind: SentinelRuleKind, failure: CallFailure): string {
+export function failureText(kind: SentinelRuleKind, failure: CallFailure): string {
   if (failure.outcome !== 'rejected') return failure.reason
   if (failure.isUnknownCommand !== true) return `${kind} rules: ${failure.reason}`
   return failure.isNotFound === true ? `${lackOf(kind)} (${failure.reason})` : lackOf(kind)

@@ -10,7 +10,7 @@ import {
   reportedIps,
   type Operations,
   type ShownInstance,
-  type Report,
+  type AgentReport,
 } from '../../operations/index.ts'
 import { fixedInstance } from '../shared/answers/present-instance.ts'
 import type { Body } from './bodies.ts'
@@ -96,7 +96,7 @@ function utimeOf({ record }: ShownInstance): string {
  *
  * Some agents send the old hostname only if it has changed, even in a report with new addresses.
  */
-export function readReport(body: Body): Report {
+export function readReport(body: Body): AgentReport {
   const newHostname = hostnameIn(body, 'newhostname')
   const isSame = body.text('oldhostname') === ''
   return {

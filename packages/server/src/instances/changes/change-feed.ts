@@ -8,7 +8,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { Listeners, type Clock } from '@rollcall/runtime'
 import type { RemovalReason } from '@rollcall/protocol'
 import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
 import { COALESCE_MS } from '../constants.ts'
@@ -57,7 +57,7 @@ export class ChangeFeed {
   readonly #ring: (Change | undefined)[] = []
   readonly #ringSize: number
   readonly #topics = new Map<string, Topic>()
-  readonly #ofAll = new Set<AnyChangeListener>()
+  readonly #ofAll = new Listeners<Parameters<AnyChangeListener>>()
   #revision = 0
 
   constructor({ clock, ringSize }: ChangeFeedOptions) {
@@ -78,7 +78,7 @@ export class ChangeFeed {
     entry.revision = this.#revision
     service.changed(this.#revision, this.#clock.wallMs())
     const key = { env: service.env, service: service.name }
-    for (const listener of this.#ofAll) listener(key, entry)
+    this.#ofAll.notify(key, entry)
     const topic = this.#topics.get(serviceKeyText(key))
     if (!topic) return
     if (!topic.pending) topic.first = this.#revision
@@ -118,8 +118,7 @@ export class ChangeFeed {
 
   /** Calls `listener` during each change of any service. It must not read the plane yet. */
   subscribeAll(listener: AnyChangeListener): () => void {
-    this.#ofAll.add(listener)
-    return () => this.#ofAll.delete(listener)
+    return this.#ofAll.add(listener)
   }
 
   /** Delivers the pending changes of a service now. */

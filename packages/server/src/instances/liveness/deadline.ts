@@ -30,11 +30,7 @@ export function isStale(core: PlaneCore, { life }: LiveRecord): boolean {
 
 /** Gives a record a new version. This node must be its home. Clients see no change. */
 export function refresh(core: PlaneCore, entry: Entry): void {
-  const { life } = entry.record
-  if (!life) return
-  core.write(entry, {
-    life: withVersion(life, core.stamps.next(life.lifeVersion), core.stamps.origin),
-  })
+  core.adopt(entry)
   watchDeadline(core, entry)
 }
 

@@ -145,7 +145,7 @@ function startIncarnation(core: PlaneCore): void {
   for (const entry of core.table.entries()) {
     entry.lastRenewalMs = UNKNOWN
     if (!isLive(entry.record) || entry.hidden) continue
-    // A member record. The one of this node moves to the new incarnation.
+    // The records of nodes never lapse. That of this node moves to the new incarnation.
     if (!core.canLapse(entry)) {
       if (entry.record.life.home.node === core.options.node) core.adopt(entry)
       continue

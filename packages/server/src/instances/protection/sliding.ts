@@ -6,80 +6,66 @@
 
 const BUCKETS = 8
 
-/** An event expires after one to nine eighths of the window. */
-export class SlidingCount {
+/** The buckets of a window, and one more that is being filled. */
+class Ring {
+  protected readonly values: number[] = []
   readonly #widthMs: number
-  readonly #counts: number[] = []
   #newest = 0
 
   constructor(windowMs: number) {
     this.#widthMs = windowMs / BUCKETS
   }
 
+  /** Moves the window to `nowMs`, and returns the index of the newest bucket. New buckets start with `initial`. */
+  protected advance(nowMs: number, initial: number): number {
+    const bucket = Math.floor(nowMs / this.#widthMs)
+    const passed = Math.min(bucket - this.#newest, BUCKETS + 1)
+    for (let step = 0; step < passed; step += 1)
+      this.values[(bucket - step) % (BUCKETS + 1)] = initial
+    if (bucket > this.#newest) this.#newest = bucket
+    return this.#newest % (BUCKETS + 1)
+  }
+
+  /** Returns the index of the bucket of a time; undefined if that has left the window. */
+  protected indexOf(atMs: number): number | undefined {
+    const bucket = Math.floor(atMs / this.#widthMs)
+    return bucket < this.#newest - BUCKETS ? undefined : bucket % (BUCKETS + 1)
+  }
+}
+
+/** An event expires after one to nine eighths of the window. */
+export class SlidingCount extends Ring {
   add(nowMs: number, count = 1): void {
-    this.#advance(nowMs)
-    this.#counts[this.#newest % (BUCKETS + 1)] = this.#at(this.#newest) + count
+    const at = this.advance(nowMs, 0)
+    this.values[at] = (this.values[at] ?? 0) + count
   }
 
   /** Removes one event of `atMs`, if it has not expired. */
   remove(atMs: number, nowMs: number): void {
-    this.#advance(nowMs)
-    const bucket = this.#bucketOf(atMs)
-    if (bucket < this.#newest - BUCKETS || this.#at(bucket) === 0) return
-    this.#counts[bucket % (BUCKETS + 1)] = this.#at(bucket) - 1
+    this.advance(nowMs, 0)
+    const at = this.indexOf(atMs)
+    if (at !== undefined) this.values[at] = Math.max(0, (this.values[at] ?? 0) - 1)
   }
 
   total(nowMs: number): number {
-    this.#advance(nowMs)
-    return this.#counts.reduce((sum, count) => sum + count, 0)
-  }
-
-  #advance(nowMs: number): void {
-    const bucket = this.#bucketOf(nowMs)
-    const passed = Math.min(bucket - this.#newest, BUCKETS + 1)
-    for (let step = 0; step < passed; step += 1) this.#counts[(bucket - step) % (BUCKETS + 1)] = 0
-    if (bucket > this.#newest) this.#newest = bucket
-  }
-
-  #at(bucket: number): number {
-    return this.#counts[bucket % (BUCKETS + 1)] ?? 0
-  }
-
-  #bucketOf(atMs: number): number {
-    return Math.floor(atMs / this.#widthMs)
+    this.advance(nowMs, 0)
+    return this.values.reduce((sum, count) => sum + count, 0)
   }
 }
 
 /** A level expires one to nine eighths of the window after it changed. */
-export class SlidingMax {
-  readonly #widthMs: number
-  readonly #peaks: number[] = []
-  #newest = 0
+export class SlidingMax extends Ring {
   #level = 0
-
-  constructor(windowMs: number) {
-    this.#widthMs = windowMs / BUCKETS
-  }
 
   /** Sets the current level. */
   note(nowMs: number, level: number): void {
-    this.#advance(nowMs)
+    const at = this.advance(nowMs, this.#level)
     this.#level = level
-    const at = this.#newest % (BUCKETS + 1)
-    this.#peaks[at] = Math.max(this.#peaks[at] ?? 0, level)
+    this.values[at] = Math.max(this.values[at] ?? 0, level)
   }
 
   max(nowMs: number): number {
-    this.#advance(nowMs)
-    return Math.max(0, ...this.#peaks.filter((peak) => peak > 0))
-  }
-
-  #advance(nowMs: number): void {
-    const bucket = Math.floor(nowMs / this.#widthMs)
-    const passed = Math.min(bucket - this.#newest, BUCKETS + 1)
-    for (let step = 0; step < passed; step += 1) {
-      this.#peaks[(bucket - step) % (BUCKETS + 1)] = this.#level
-    }
-    if (bucket > this.#newest) this.#newest = bucket
+    this.advance(nowMs, this.#level)
+    return Math.max(0, ...this.values.filter((peak) => peak > 0))
   }
 }

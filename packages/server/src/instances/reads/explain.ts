@@ -46,7 +46,7 @@ export interface ExplainQuery extends ServiceKey {
   readonly overdue?: OverdueList | undefined
 }
 
-interface Place {
+interface OtherPlace {
   readonly env: string
   readonly zone: string
   readonly id: string
@@ -60,7 +60,7 @@ export interface Explanation {
   /** Only if the heartbeat of `instance` is overdue. */
   readonly overdue: OverdueInstance | undefined
   /** Other places with a visible instance of that name. */
-  readonly elsewhere: readonly Place[]
+  readonly elsewhere: readonly OtherPlace[]
   /** What the caller may have meant by an unknown name. */
   readonly similar: readonly SimilarName[]
   readonly history: History
@@ -254,7 +254,7 @@ function othersText(core: PlaneCore, query: ExplainQuery, best: Entry): string {
 }
 
 interface Hints {
-  readonly elsewhere: readonly Place[]
+  readonly elsewhere: readonly OtherPlace[]
   readonly similar: readonly SimilarName[]
   /** The zones that have the service, if this node does not copy it. */
   readonly zones: readonly ZoneView[]
@@ -329,8 +329,8 @@ function rank(entry: Entry): number {
   return entry.record.life ? 2 : 1
 }
 
-function placesElsewhere(core: PlaneCore, query: ExplainQuery): Place[] {
-  const places: Place[] = []
+function placesElsewhere(core: PlaneCore, query: ExplainQuery): OtherPlace[] {
+  const places: OtherPlace[] = []
   for (const service of inEnvOrder([...core.table.named(query.service)])) {
     if (query.among?.({ env: service.env, service: service.name }) === false) continue
     for (const entry of service.withRemotes(query.id)) {

@@ -4,8 +4,7 @@
  * @module
  */
 
-import { signerOf } from '@rollcall/protocol'
-import type { HistoryEventName } from '@rollcall/protocol'
+import { signerOf, type HistoryEventName } from '@rollcall/protocol'
 import { HISTORY_MAX } from '../constants.ts'
 import { isReleased, type InstanceRecord, type Life, type Override } from '../record/record.ts'
 

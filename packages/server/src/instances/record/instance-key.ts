@@ -31,7 +31,7 @@ export function serviceKeyText({ env, service }: ServiceKey): string {
   return `${env} ${service}`
 }
 
-/** The same for an instance. Nodes of all releases rank each other by it, so its form is fixed. */
+/** A unique text for an instance. Nodes of all releases divide work by its hash, so its form is fixed. */
 export function instanceKeyText({ env, service, zone, id }: InstanceKey): string {
   return `${env} ${service} ${zone} ${id}`
 }

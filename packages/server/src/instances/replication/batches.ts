@@ -8,13 +8,12 @@
  * @module
  */
 
-import type { Metrics } from '../../telemetry/index.ts'
 import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { BATCH_EVERY_MS, BEAT_MS } from './constants.ts'
 import type { AckMessage, BatchMessage, Beat } from './wire/messages.ts'
-import type { Taken } from './outbox.ts'
+import type { NextBatch } from './outbox.ts'
 import type { PeerLink } from './peer-link.ts'
 import type { RejoinLog } from './members/rejoin-log.ts'
 import type { Routes } from './routes.ts'
@@ -27,7 +26,6 @@ export interface BatchesOptions {
   readonly core: PlaneCore
   readonly routes: Routes
   readonly rejoinLog: RejoinLog
-  readonly metrics: Metrics
   readonly members: Members
 }
 
@@ -138,7 +136,7 @@ export class Batches {
     if (!sent) return
     if (sent.direct) link.ackedAtMs = nowMs
     if (link.outbox.size === 0) link.waitingSinceMs = UNKNOWN
-    this.#options.metrics.peerRecordsSent.inc(sent.entries.length)
+    this.#options.core.options.metrics.peerRecordsSent.inc(sent.entries.length)
     this.#options.rejoinLog.sent(link.node, sent.entries)
     sent.entries.forEach((entry, at) => {
       if (entry.record === sent.records[at]) this.#notifyShipped(entry)
@@ -157,7 +155,7 @@ export class Batches {
     if (link.waitingSinceMs === UNKNOWN) link.waitingSinceMs = this.#options.core.time.lastMs
     if (!link.outbox.takeOverflow()) return
     link.needsSync = true
-    this.#options.metrics.peerOutboxOverflows.inc()
+    this.#options.core.options.metrics.peerOutboxOverflows.inc()
   }
 
   #flushSoon(nowMs: number): void {
@@ -177,7 +175,7 @@ export class Batches {
 
   #send(
     link: PeerLink,
-    { entries, records }: Taken,
+    { entries, records }: NextBatch,
     { nowMs, direct }: { readonly nowMs: number; readonly direct: boolean },
   ): boolean {
     const { core, routes } = this.#options

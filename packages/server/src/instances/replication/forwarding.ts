@@ -5,6 +5,7 @@
  * @module
  */
 
+import { claim } from '../liveness/deadline.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
@@ -13,7 +14,7 @@ import { isLive } from '../record/record.ts'
 import { FORWARD_RENEWALS_MAX, HOPS_MAX } from './constants.ts'
 import { Forwards, isOverdue, type Forward } from './forwards.ts'
 import type { ForwardMessage } from './wire/messages.ts'
-import { claimRenewed, receiveRenewal } from './receive.ts'
+import { receiveRenewal } from './receive.ts'
 import type { Routes } from './routes.ts'
 
 export interface ForwardingOptions {
@@ -108,7 +109,7 @@ export class Forwarding {
     // is lost.
     const isOurs = forward.isFresh || (isLost && forward.hops === 0)
     if (isOurs && entry.lastRenewalMs !== UNKNOWN && nowMs - forward.renewedAtMs < ttlMs)
-      claimRenewed(core, entry)
+      claim(core, entry)
     return undefined
   }
 

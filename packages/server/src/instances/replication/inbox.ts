@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { Metrics } from '../../telemetry/index.ts'
 import { reincarnateAfter } from '../liveness/lapse.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { Batches } from './batches.ts'
@@ -30,7 +29,6 @@ export interface InboxOptions {
   readonly batches: Batches
   readonly forwarding: Forwarding
   readonly rejoinLog: RejoinLog
-  readonly metrics: Metrics
   readonly isBooting: () => boolean
 }
 
@@ -43,10 +41,10 @@ export class Inbox {
 
   /** Handles a message of an authenticated peer, for this node or for relaying. */
   take(node: string, message: MemberMessage, syncs: Syncs): void {
-    const { core, routes, metrics } = this.#options
+    const { core, routes } = this.#options
     // First, since this call detects a stall, which must be handled before the message.
     const nowMs = core.time.nowMs()
-    metrics.peerMessagesReceived[message.kind].inc()
+    core.options.metrics.peerMessagesReceived[message.kind].inc()
     if (message.kind !== 'relay') this.#handle(node, message, { nowMs, syncs })
     else if (message.to === core.options.node) {
       this.#handle(message.from, message.message, { nowMs, syncs })
@@ -55,7 +53,7 @@ export class Inbox {
 
   /** Merges a record of a peer. `isNewChange`: it is a new change, not part of a sync. */
   receive(from: string, shipped: ShippedRecord, isNewChange: boolean): Reception {
-    const { core, forwarding, rejoinLog, metrics, isBooting } = this.#options
+    const { core, forwarding, rejoinLog, isBooting } = this.#options
     const isReturning = rejoinLog.includes(from)
     const before = isReturning ? core.table.find(shipped.key)?.record : undefined
     const home = shipped.record.life?.home
@@ -69,9 +67,9 @@ export class Inbox {
     })
     const entry = isReturning ? core.table.find(shipped.key) : undefined
     if (entry && entry.record !== before) rejoinLog.received(from, entry, before)
-    if (reception === 'merged') metrics.peerRecordsMerged.inc()
+    if (reception === 'merged') core.options.metrics.peerRecordsMerged.inc()
     else if (reception !== 'known' && reception !== 'incomplete') {
-      metrics.peerRecordsRefused[reception].inc()
+      core.options.metrics.peerRecordsRefused[reception].inc()
     }
     return reception
   }

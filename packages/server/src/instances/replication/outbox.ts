@@ -26,7 +26,7 @@ interface Waiting {
 }
 
 /** The content of the next batch. */
-export interface Taken {
+export interface NextBatch {
   readonly entries: readonly Entry[]
   /** The parts of each record that are sent. */
   readonly records: readonly ShippedRecord[]
@@ -35,7 +35,7 @@ export interface Taken {
 }
 
 /** A batch that was sent. */
-export interface Sent {
+export interface SentBatch {
   readonly entries: readonly Entry[]
   readonly records: readonly InstanceRecord[]
   /** True for each record of which only the life was sent. */
@@ -50,7 +50,7 @@ const NEVER = -1_000_000
 export class Outbox {
   /** Ordered by the time of the last sending. */
   readonly #waiting = new Map<Entry, Waiting>()
-  readonly #inFlight = new Map<number, Sent>()
+  readonly #inFlight = new Map<number, SentBatch>()
   #overflowed = false
 
   get size(): number {
@@ -90,7 +90,7 @@ export class Outbox {
   }
 
   /** Returns the next batch: new entries, and entries without an acknowledgement in time. */
-  take(nowMs: number): Taken {
+  take(nowMs: number): NextBatch {
     this.#expire(nowMs)
     const taken = { entries: [] as Entry[], records: [] as ShippedRecord[], isFull: false }
     if (this.#waiting.size === 0 || this.#inFlight.size >= BATCHES_IN_FLIGHT_MAX) return taken
@@ -129,7 +129,7 @@ export class Outbox {
    * Removes the entries of an acknowledged batch. Queues the complete records at `missing` again.
    * Returns the batch; undefined when the acknowledgement is too late.
    */
-  acked(seq: number, missing: readonly number[]): Sent | undefined {
+  acked(seq: number, missing: readonly number[]): SentBatch | undefined {
     const sent = this.#inFlight.get(seq)
     if (!sent) return undefined
     this.#inFlight.delete(seq)

@@ -7,7 +7,7 @@
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { noteReport } from '../liveness/overdue.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS, UNKNOWN } from '../constants.ts'
-import { claim, watchDeadline } from '../liveness/deadline.ts'
+import { watchDeadline } from '../liveness/deadline.ts'
 import type { Entry } from '../table/entry.ts'
 import { cancelText, overrideNote } from '../reads/history.ts'
 import { stampsOf } from '../loading/load.ts'
@@ -238,9 +238,4 @@ export function receiveRenewal(core: PlaneCore, entry: Entry, renewedAtMs: numbe
   core.renewed(entry, renewedAtMs)
   watchDeadline(core, entry)
   return false
-}
-
-/** Claims an entry after its renewal could not be delivered. */
-export function claimRenewed(core: PlaneCore, entry: Entry): void {
-  if (isLive(entry.record) && entry.home?.standing !== 'own') claim(core, entry)
 }

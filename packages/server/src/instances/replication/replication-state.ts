@@ -21,9 +21,9 @@ export interface Conditions {
 }
 
 /** The state before the start. */
-export const BEGINNING = stateOf({ isBooting: true, isRemoved: false, clock: undefined })
+export const BEGINNING = replicationStateOf({ isBooting: true, isRemoved: false, clock: undefined })
 
-export function stateOf({ isBooting, isRemoved, clock }: Conditions): ReplicationState {
+export function replicationStateOf({ isBooting, isRemoved, clock }: Conditions): ReplicationState {
   const reasons = [
     ...(isBooting ? ['copying the instances of its peers'] : []),
     ...(isRemoved ? ['this node was removed from the cluster; restart it to join again'] : []),

@@ -25,7 +25,7 @@ import {
   clockAlarm,
   BEGINNING,
   isSameState,
-  stateOf,
+  replicationStateOf,
   type ReplicationState,
 } from './replication-state.ts'
 import { BEAT_MS } from './constants.ts'
@@ -35,7 +35,7 @@ import { Dialling } from './members/dialling.ts'
 import { Forwarding } from './forwarding.ts'
 import { Inbox } from './inbox.ts'
 import { Isolation } from './members/isolation.ts'
-import { LaterFacts } from './later-facts.ts'
+import { FactsRepair } from './facts-repair.ts'
 import { Meetings } from './meetings.ts'
 import { Members } from './members/members.ts'
 import type { MemberMessage } from './wire/messages.ts'
@@ -62,7 +62,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly #transport: PeerTransport
   readonly #dialling: Dialling
   readonly #inbox: Inbox
-  readonly #laterFacts: LaterFacts
+  readonly #laterFacts: FactsRepair
   readonly #meetings: Meetings
   readonly #membershipLog: MembershipLog
   readonly #rejoinLog: RejoinLog
@@ -83,7 +83,6 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
       core,
       settings: options.zones,
       transport: this.#transport,
-      metrics,
       isReady,
     })
     this.members = new Members(core.time.nowMs())
@@ -96,13 +95,13 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.#dialling = new Dialling({ ...options, routes, transport: this.#transport })
     this.#rejoinLog = new RejoinLog({ members, routes, log: options.log })
     const rejoinLog = this.#rejoinLog
-    this.batches = new Batches({ core, members, routes, rejoinLog, metrics })
+    this.batches = new Batches({ core, members, routes, rejoinLog })
     this.forwarding = new Forwarding({ core, routes, metrics })
     const { batches, forwarding } = this
-    this.#laterFacts = new LaterFacts({ core, routes, batches })
+    this.#laterFacts = new FactsRepair({ core, routes, batches })
     this.#meetings = new Meetings(core, options)
     const isBooting = () => this.#boot !== undefined
-    const parts = { core, members, routes, batches, forwarding, rejoinLog, metrics }
+    const parts = { core, members, routes, batches, forwarding, rejoinLog }
     this.#inbox = new Inbox({ ...parts, isBooting })
     this.syncs = new Syncs({
       core,
@@ -377,7 +376,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   }
 
   #review(): void {
-    const state = stateOf({
+    const state = replicationStateOf({
       isBooting: this.#boot !== undefined,
       isRemoved: this.#isRemoved,
       clock: clockAlarm(this.routes.links.values()),

@@ -132,14 +132,14 @@ export class RemoteEntry extends Entry {
   stream = 0
   readonly replica: { readonly homeZone: HomeZone; shownCount: number }
 
-  constructor({ service, zone, id }: Place, replica: RemoteEntry['replica']) {
+  constructor({ service, zone, id }: EntryPlace, replica: RemoteEntry['replica']) {
     super(service, zone, id)
     this.replica = replica
     this.homeZone = replica.homeZone
   }
 }
 
-export type Place = Pick<Entry, 'service' | 'zone' | 'id'>
+export type EntryPlace = Pick<Entry, 'service' | 'zone' | 'id'>
 
 /** The entries of a zone share one string for its name, which saves memory with a million instances. */
 interface Zone {
@@ -300,6 +300,6 @@ export function shownStatus(entry: Entry): InstanceStatus | undefined {
   return entry.isShown() ? effectiveStatus(entry.record) : undefined
 }
 
-export function instanceKeyOf({ service, zone, id }: Place | ShownInstance): InstanceKey {
+export function instanceKeyOf({ service, zone, id }: EntryPlace | ShownInstance): InstanceKey {
   return { env: service.env, service: service.name, zone, id }
 }

@@ -17,11 +17,15 @@ import { protocolOf } from '../record/registrant.ts'
  * zone of this node. Throws `ambiguous_zone` when the instance is live in several zones.
  */
 export function resolve(core: PlaneCore, ref: InstanceRef): InstanceKey {
-  return keyOf(core, ref, ref.zone === undefined ? find(core, ref) : undefined)
+  return completeKey(core, ref, ref.zone === undefined ? find(core, ref) : undefined)
 }
 
 /** Completes a reference for which `find` has returned `found`. */
-export function keyOf(core: PlaneCore, ref: InstanceRef, found: Entry | undefined): InstanceKey {
+export function completeKey(
+  core: PlaneCore,
+  ref: InstanceRef,
+  found: Entry | undefined,
+): InstanceKey {
   const { env, service, id, zone = found?.zone ?? core.options.zone } = ref
   return { env, service, id, zone }
 }

@@ -44,14 +44,14 @@ export function lineStart({ env, service }: ServiceKey): string {
   return `\n["${env}","${service}",`
 }
 
-export function encodeChange(key: ServiceKey, change: StatusChange): string {
+export function encodeEvent(key: ServiceKey, change: StatusChange): string {
   const { atMs, zone, id, event, detail, before, after, instanceCount, upCount } = change
   const rest = [atMs, zone, id, event, detail, before ?? '', after ?? '', instanceCount, upCount]
   return lineStart(key) + JSON.stringify(rest).slice(1)
 }
 
 /** Returns undefined for a line that is not complete, or from a later release. */
-export function decodeChange(line: string): StatusChange | undefined {
+export function decodeEvent(line: string): StatusChange | undefined {
   const reader = new PartReader()
   const parts = reader.fields(tryJson(line), 11)
   const change = {

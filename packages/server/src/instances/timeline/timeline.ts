@@ -15,8 +15,8 @@ import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { Segments, type SegmentLimits } from './segments.ts'
 import {
-  decodeChange,
-  encodeChange,
+  decodeEvent,
+  encodeEvent,
   lineStart,
   type Counts,
   type Span,
@@ -117,7 +117,7 @@ export class Timeline implements Actor {
       for (let at = bytes.indexOf(start); at !== -1; at = bytes.indexOf(start, at + 1)) {
         const end = bytes.indexOf(NEWLINE, at + 1)
         const line = bytes.toString('utf8', at + 1, end === -1 ? bytes.length : end)
-        const change = decodeChange(line)
+        const change = decodeEvent(line)
         if (change && change.atMs >= fromMs) yield change
         count += 1
         if (count % STEP === 0) await this.#options.clock.sleep(0, signal)
@@ -132,7 +132,7 @@ export class Timeline implements Actor {
     this.#pending = []
     for (let at = 0; at < pending.length; at += STEP) {
       let lines = ''
-      for (const { key, change } of pending.slice(at, at + STEP)) lines += encodeChange(key, change)
+      for (const { key, change } of pending.slice(at, at + STEP)) lines += encodeEvent(key, change)
       await this.#append(Buffer.from(lines))
       if (slices.isOver(STEP)) await slices.pause()
     }

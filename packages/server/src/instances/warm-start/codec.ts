@@ -29,7 +29,7 @@ const VERSION = 1
 /** Includes the newline. Far more than an instance within the limits needs. */
 export const LINE_MAX_BYTES = 1_048_576
 
-export interface Header {
+export interface FileHeader {
   /** The id of the node that wrote the file. */
   readonly node: string
   /** Epoch milliseconds. */
@@ -40,7 +40,7 @@ export interface Header {
   readonly memory?: KeptMemory
 }
 
-export function encodeHeader({ node, writtenAt, clock, memory }: Header): string {
+export function encodeHeader({ node, writtenAt, clock, memory }: FileHeader): string {
   return JSON.stringify({ format: FORMAT, version: VERSION, node, writtenAt, clock, memory })
 }
 
@@ -59,7 +59,7 @@ export function memoryIn(line: unknown): KeptMemory | undefined {
 }
 
 /** Returns undefined when the line is not a header of this version. */
-export function decodeHeader(line: string): Header | undefined {
+export function decodeHeader(line: string): FileHeader | undefined {
   const header = tryJson(line)
   if (typeof header !== 'object' || header === null) return undefined
   const { format, version, node, writtenAt, clock } = header as Record<string, unknown>
@@ -71,10 +71,10 @@ export function decodeHeader(line: string): Header | undefined {
 }
 
 /** The header of a snapshot that does not exist: a journal can begin before the first one. */
-export const NO_SNAPSHOT: Header = { node: '', writtenAt: 0, clock: 0, memory: NO_MEMORY }
+export const NO_SNAPSHOT: FileHeader = { node: '', writtenAt: 0, clock: 0, memory: NO_MEMORY }
 
 /** Writes the line that begins a journal. It names the snapshot to which the journal belongs. */
-export function encodeJournalHeader({ node, writtenAt, clock }: Header): string {
+export function encodeJournalHeader({ node, writtenAt, clock }: FileHeader): string {
   return JSON.stringify({ journal: VERSION, snapshot: { node, writtenAt, clock } })
 }
 

@@ -12,10 +12,16 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import {
+  isSystemError,
+  unlessRefused,
+  type Actor,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { encodeChange, encodeJournalHeader, encodeMemory, type Header } from './codec.ts'
+import { encodeChange, encodeJournalHeader, encodeMemory, type FileHeader } from './codec.ts'
 import { journalFile, removeOthers, syncFolder, syncPath, type WarmStartFiles } from './files.ts'
 import { storedOf } from './table-lines.ts'
 
@@ -49,7 +55,7 @@ const STEP_LENGTH = 262_144
 
 /** The journal of one snapshot. */
 interface Part {
-  readonly snapshot: Header
+  readonly snapshot: FileHeader
   bytes: number
   /** True when this process has written the header. */
   begun: boolean
@@ -77,7 +83,7 @@ export class Journal implements Actor {
   }
 
   /** Starts to append changes. `bytes`: the size of the journal that an earlier process has left. */
-  open(snapshot: Header, bytes: number): void {
+  open(snapshot: FileHeader, bytes: number): void {
     this.#current = partOf(snapshot, bytes)
     this.#options.core.memory.peerCountChanges.add(() => {
       this.#hasNewMemory = true
@@ -91,7 +97,7 @@ export class Journal implements Actor {
   }
 
   /** Call it before the first instance of a new snapshot is read from the table. */
-  begin(snapshot: Header): void {
+  begin(snapshot: FileHeader): void {
     if (this.#current) this.#next = partOf(snapshot, 0)
   }
 
@@ -106,12 +112,8 @@ export class Journal implements Actor {
   async tidy(): Promise<void> {
     this.#next = undefined
     if (!this.#current) return
-    try {
-      await removeOthers(this.#options.files, this.#current.snapshot.clock)
-    } catch (error) {
-      // The next call tries again, and a reader ignores the files.
-      if (!isSystemError(error)) throw error
-    }
+    // After a failure, the next call tries again, and a reader ignores the files.
+    await unlessRefused(removeOthers(this.#options.files, this.#current.snapshot.clock))
   }
 
   /** Appends the changes 50 ms after the first one, and the last ones when `signal` aborts. */
@@ -239,6 +241,6 @@ export class Journal implements Actor {
   }
 }
 
-function partOf(snapshot: Header, bytes: number): Part {
+function partOf(snapshot: FileHeader, bytes: number): Part {
   return { snapshot, bytes, begun: false, ended: false }
 }

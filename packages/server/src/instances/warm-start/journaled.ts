@@ -12,7 +12,7 @@ import { instanceKeyText } from '../record/instance-key.ts'
 import type { KeptMemory } from '../loading/memory.ts'
 import { merge } from '../record/merge.ts'
 import { isLive, type StoredInstance } from '../record/record.ts'
-import { encodeJournalHeader, InstanceDecoder, memoryIn, type Header } from './codec.ts'
+import { encodeJournalHeader, InstanceDecoder, memoryIn, type FileHeader } from './codec.ts'
 import { chunksOf, withFile, LineSplitter, type DiskFile } from './disk.ts'
 import { journalFile, type WarmStartFiles } from './files.ts'
 
@@ -32,7 +32,7 @@ export class Journaled {
   memory: KeptMemory | undefined
 
   /** Accepts only changes that follow the header of this snapshot. */
-  constructor(snapshot: Header) {
+  constructor(snapshot: FileHeader) {
     this.#header = encodeJournalHeader(snapshot)
   }
 
@@ -73,7 +73,7 @@ export class Journaled {
 /** Reads the journal of a snapshot, if there is one. Stops early when `signal` aborts. */
 export async function readJournal(
   files: WarmStartFiles,
-  snapshot: Header,
+  snapshot: FileHeader,
   signal: AbortSignal,
 ): Promise<Journaled> {
   const journaled = new Journaled(snapshot)

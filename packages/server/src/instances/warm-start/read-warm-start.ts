@@ -8,7 +8,7 @@ import { isSystemError, unlessMissing, type Clock, type Logger } from '@rollcall
 import type { StoredInstance } from '../record/record.ts'
 import { HORIZON_MS, QUIET_MS } from '../constants.ts'
 import type { KeptMemory } from '../loading/memory.ts'
-import { InstanceDecoder, NO_SNAPSHOT, type Header } from './codec.ts'
+import { InstanceDecoder, NO_SNAPSHOT, type FileHeader } from './codec.ts'
 import { removeOthers, setAside, unlistedFile, type WarmStartFiles } from './files.ts'
 import { Journaled, readJournal } from './journaled.ts'
 import { addLaterFacts, decodeLaterFacts } from './later-facts.ts'
@@ -26,7 +26,7 @@ export interface ReadOptions {
 /** The instances on disk: a snapshot, and the changes after it. */
 export interface StoredState {
   /** `NO_SNAPSHOT` if there is no usable one. */
-  readonly snapshot: Header
+  readonly snapshot: FileHeader
   /** The stamp number after which the next process of the node must start. */
   readonly clock: number
   readonly memory: KeptMemory
@@ -96,7 +96,7 @@ async function readSnapshot(
 
 async function readUnlisted(
   files: WarmStartFiles,
-  { snapshot, log }: { readonly snapshot: Header; readonly log: Logger },
+  { snapshot, log }: { readonly snapshot: FileHeader; readonly log: Logger },
   signal: AbortSignal,
 ): Promise<readonly StoredInstance[]> {
   const decoder = new InstanceDecoder()
@@ -112,7 +112,7 @@ async function readUnlisted(
 
 async function readChanges(
   files: WarmStartFiles,
-  { snapshot, log }: { readonly snapshot: Header; readonly log: Logger },
+  { snapshot, log }: { readonly snapshot: FileHeader; readonly log: Logger },
   signal: AbortSignal,
 ): Promise<Journaled> {
   try {

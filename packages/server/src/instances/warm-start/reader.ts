@@ -7,7 +7,7 @@
 
 import { createHash, type Hash } from 'node:crypto'
 import type { StoredInstance } from '../record/record.ts'
-import { decodeHeader, encodeEnd, InstanceDecoder, type Header } from './codec.ts'
+import { decodeHeader, encodeEnd, InstanceDecoder, type FileHeader } from './codec.ts'
 import {
   chunksOf,
   systemDisk,
@@ -20,7 +20,7 @@ import {
 
 /** The content of a warm-start file. */
 export interface StoredTable {
-  readonly header: Header
+  readonly header: FileHeader
   /**
    * The stamp number after which the next process of the node must start. It is later than in the
    * header when the node took a new incarnation during the write.
@@ -72,7 +72,7 @@ export async function readLines<T>(
 }
 
 interface Lines<T> {
-  readonly header: Header
+  readonly header: FileHeader
   readonly lines: readonly T[]
 }
 
@@ -100,7 +100,7 @@ class BodyDecoder<T> {
   readonly #decode: (line: string) => T | undefined
   readonly #lines: T[] = []
   readonly #splitter = new LineSplitter()
-  #header: Header | undefined
+  #header: FileHeader | undefined
 
   constructor(decode: (line: string) => T | undefined) {
     this.#decode = decode

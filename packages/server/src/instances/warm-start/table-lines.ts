@@ -13,20 +13,20 @@ import { NEWLINE } from './disk.ts'
 import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { RecordCheck } from '../record/record-check.ts'
 import { isLive, POLICY_ID, type StoredInstance } from '../record/record.ts'
-import { encodeEnd, encodeHeader, LINE_MAX_BYTES, type Header } from './codec.ts'
+import { encodeEnd, encodeHeader, LINE_MAX_BYTES, type FileHeader } from './codec.ts'
 
-export type Kind = 'listed' | 'unlisted'
+export type LineKind = 'listed' | 'unlisted'
 
 export interface TableLinesOptions {
-  readonly header: Header
+  readonly header: FileHeader
   readonly entries: Iterable<Entry>
   /** `listed`: visible instances and policies. `unlisted`: tombstones and hidden instances. */
-  readonly kind: Kind
+  readonly kind: LineKind
   /** Returns undefined for an instance that the file omits. */
   readonly encode: (stored: StoredInstance) => string | undefined
 }
 
-export interface Written {
+export interface WrittenLines {
   readonly bytes: number
   readonly count: number
   /** Omitted instances, because a reader would reject them. */
@@ -37,7 +37,7 @@ const BUFFER_BYTES = 2 * LINE_MAX_BYTES
 
 export class TableLines {
   readonly #entries: Iterator<Entry>
-  readonly #kind: Kind
+  readonly #kind: LineKind
   readonly #encode: TableLinesOptions['encode']
   readonly #check = new RecordCheck()
   readonly #hash: Hash = createHash('sha256')
@@ -61,7 +61,7 @@ export class TableLines {
     return this.#ended
   }
 
-  get written(): Written {
+  get written(): WrittenLines {
     return { bytes: this.#bytes, count: this.#count, unsound: this.#unsound }
   }
 
@@ -117,7 +117,7 @@ export class TableLines {
 }
 
 /** Undefined for the nodes of the registry, which register themselves again. */
-function kindOf(entry: Entry): Kind | undefined {
+function kindOf(entry: Entry): LineKind | undefined {
   if (entry.service.name === DISCOVERY_SERVICE) return undefined
   if (entry.isShown() || (entry.id === POLICY_ID && entry.record.override !== null)) return 'listed'
   return entry.record.life ? 'unlisted' : undefined

@@ -26,7 +26,7 @@ import { warmStartFiles, type WarmStartFiles } from './files.ts'
 import { Journal, type JournalLimits } from './journal.ts'
 import { LeadingFile } from './leading-file.ts'
 import { readWarmStart, type StoredState } from './read-warm-start.ts'
-import type { Written } from './table-lines.ts'
+import type { WrittenLines } from './table-lines.ts'
 import { writeTable } from './writer.ts'
 
 export interface WarmStartOptions {
@@ -42,7 +42,7 @@ export interface WarmStartOptions {
   readonly onWrite: (outcome: 'written' | 'failed', bytes: number) => void
   /** Time limit of the last write when the node stops. After it, the old file is kept. */
   readonly stopWithinMs?: number
-  /** The same if the journal has all changes. */
+  /** Replaces `stopWithinMs` if the journal has all changes. */
   readonly optionalWithinMs?: number
   readonly journalLimits?: JournalLimits
   readonly timelineLimits?: SegmentLimits
@@ -259,7 +259,7 @@ export class WarmStart implements Actor {
     return true
   }
 
-  #succeed({ bytes, count, unsound }: Written): void {
+  #succeed({ bytes, count, unsound }: WrittenLines): void {
     const { log, onWrite } = this.#options
     onWrite('written', bytes)
     log.debug({ count, bytes }, 'wrote the warm-start file')

@@ -12,15 +12,15 @@
 import type { Clock } from '@rollcall/runtime'
 import type { Entry } from '../table/entry.ts'
 import type { StoredInstance } from '../record/record.ts'
-import { encodeChange, encodeInstance, type Header } from './codec.ts'
+import { encodeChange, encodeInstance, type FileHeader } from './codec.ts'
 import { withFile, type DiskFile } from './disk.ts'
 import { syncFolder, unlistedFile, type WarmStartFiles } from './files.ts'
 import { encodeLaterFacts, needsSecondFile } from './later-facts.ts'
-import { TableLines, type TableLinesOptions, type Written } from './table-lines.ts'
+import { TableLines, type TableLinesOptions, type WrittenLines } from './table-lines.ts'
 
 export interface WriteJob {
   readonly files: WarmStartFiles
-  readonly header: Header
+  readonly header: FileHeader
   readonly entries: () => Iterable<Entry>
   /** False when the table has no tombstones and no hidden instances. */
   readonly hasUnlisted?: boolean
@@ -38,7 +38,10 @@ const SLICE_MS = 4
  * Writes the new file, then replaces the old one. Returns undefined when `signal` aborts, and
  * rejects on an error of the disk. In both cases the old file is unchanged.
  */
-export async function writeTable(job: WriteJob, signal: AbortSignal): Promise<Written | undefined> {
+export async function writeTable(
+  job: WriteJob,
+  signal: AbortSignal,
+): Promise<WrittenLines | undefined> {
   const { disk, file, laterFacts } = job.files
   // First, so that the snapshot never exists without it.
   if (job.hasUnlisted === true && !(await writeUnlisted(job, signal))) return undefined
@@ -55,13 +58,13 @@ export async function writeTable(job: WriteJob, signal: AbortSignal): Promise<Wr
   return written
 }
 
-function writeLaterFacts(job: WriteJob, signal: AbortSignal): Promise<Written | undefined> {
+function writeLaterFacts(job: WriteJob, signal: AbortSignal): Promise<WrittenLines | undefined> {
   const { laterFacts: file, unfinishedFacts: unfinished } = job.files
   const own = { files: { ...job.files, unfinished }, file, onReplaced: () => {} }
   return writeFile({ ...job, ...own, kind: 'listed', encode: encodeLaterFacts }, signal)
 }
 
-function writeUnlisted(job: WriteJob, signal: AbortSignal): Promise<Written | undefined> {
+function writeUnlisted(job: WriteJob, signal: AbortSignal): Promise<WrittenLines | undefined> {
   const file = unlistedFile(job.files, job.header.clock)
   const onReplaced = () => {}
   return writeFile({ ...job, file, kind: 'unlisted', encode: encodeChange, onReplaced }, signal)
@@ -73,7 +76,7 @@ interface FileJob extends WriteJob, Pick<TableLinesOptions, 'kind' | 'encode'> {
   readonly prepare?: () => Promise<boolean>
 }
 
-async function writeFile(job: FileJob, signal: AbortSignal): Promise<Written | undefined> {
+async function writeFile(job: FileJob, signal: AbortSignal): Promise<WrittenLines | undefined> {
   const { disk, unfinished } = job.files
   let placed = false
   try {
@@ -89,7 +92,10 @@ async function writeFile(job: FileJob, signal: AbortSignal): Promise<Written | u
   }
 }
 
-async function writeUnfinished(job: FileJob, signal: AbortSignal): Promise<Written | undefined> {
+async function writeUnfinished(
+  job: FileJob,
+  signal: AbortSignal,
+): Promise<WrittenLines | undefined> {
   return await withFile(job.files.disk.open(job.files.unfinished, 'w'), async (handle) => {
     const written = await writeLines(job, { handle, signal })
     if (written) await handle.sync()
@@ -100,7 +106,7 @@ async function writeUnfinished(job: FileJob, signal: AbortSignal): Promise<Writt
 async function writeLines(
   { header, entries, kind, encode, clock, restFactor }: FileJob,
   { handle, signal }: { readonly handle: DiskFile; readonly signal: AbortSignal },
-): Promise<Written | undefined> {
+): Promise<WrittenLines | undefined> {
   const lines = new TableLines({ header, entries: entries(), kind, encode })
   for (;;) {
     const fromMs = clock.monotonicMs()

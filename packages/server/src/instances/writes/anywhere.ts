@@ -1,5 +1,5 @@
 /**
- * The cancel whose answer waits for others: the catalog, a peer, or the site that holds the instance.
+ * A cancel that resolves only when the catalog, a peer, or the site that holds the instance has it.
  *
  * @module
  */

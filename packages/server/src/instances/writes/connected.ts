@@ -10,7 +10,6 @@
 
 import { crc32 } from 'node:zlib'
 import { checkPorts } from '@rollcall/protocol'
-import { claim } from '../liveness/deadline.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { cancelText } from '../reads/history.ts'
 import { completeFacts, type Facts } from '../record/facts.ts'
@@ -19,12 +18,12 @@ import { isLive, isReleased, signed } from '../record/record.ts'
 import { registrantText } from '../record/registrant.ts'
 import { compareStamps, type Origin, type Stamp } from '../record/stamp.ts'
 import type { Entry } from '../table/entry.ts'
-import { find, keyOf } from '../table/find.ts'
+import { find, completeKey } from '../table/find.ts'
 import { checkCount } from '../table/table.ts'
 import { tombstoneOf, writeTombstone } from './cancel.ts'
 import { applyRegistration, checkNewName, persistentExists } from './register.ts'
 import type { RegisterOutcome, RegisterRequest } from './register.ts'
-import { extend } from './renew.ts'
+import { renewAsHome } from './renew.ts'
 import { liftOwnOverride } from './set.ts'
 import type { CancelContext } from './write-context.ts'
 
@@ -65,7 +64,7 @@ export class ConnectedRecords {
     const found = find(core, ref)
     if (found?.record.content?.persistence && isLive(found.record)) throw persistentExists(ref)
     const facts = { ...given, registrant: registrantText(request), connection: checksumOf(given) }
-    return { key: keyOf(core, ref, found), facts, lifetime: undefined }
+    return { key: completeKey(core, ref, found), facts, lifetime: undefined }
   }
 
   /** Throws `limit_exceeded` unless all of these fit, and the node may keep `count` tenancies. */
@@ -105,11 +104,7 @@ export class ConnectedRecords {
     const entry = core.table.find(tenancy.key)
     const state = stateOf(entry, tenancy)
     if (!entry || state !== 'own') return state
-    if (core.isHome(entry)) extend(core, entry, nowMs)
-    else {
-      core.renewed(entry, nowMs)
-      claim(core, entry)
-    }
+    renewAsHome(core, entry, nowMs)
     return state
   }
 

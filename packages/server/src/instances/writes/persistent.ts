@@ -4,7 +4,6 @@
  * @module
  */
 
-import { claim } from '../liveness/deadline.ts'
 import { instanceKeyOf, type ShownInstance } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
@@ -14,7 +13,7 @@ import { protocolOf } from '../record/registrant.ts'
 import { CLIENT } from '../record/stamp.ts'
 import { checkRoom } from '../table/table.ts'
 import { applyRegistration, checkName, checkNewName } from './register.ts'
-import { extend } from './renew.ts'
+import { renewAsHome } from './renew.ts'
 
 export interface PersistentWrite {
   readonly facts: Facts
@@ -115,10 +114,6 @@ export class PersistentRecords {
     const entry = core.table.find(key)
     if (!entry || !isLive(entry.record)) return
     const nowMs = core.time.nowMs()
-    if (core.isHome(entry)) extend(core, entry, nowMs)
-    else {
-      core.renewed(entry, nowMs)
-      claim(core, entry)
-    }
+    renewAsHome(core, entry, nowMs)
   }
 }

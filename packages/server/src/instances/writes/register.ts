@@ -20,7 +20,7 @@ import { watchDeadline } from '../liveness/deadline.ts'
 import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
-import { find, keyOf } from '../table/find.ts'
+import { find, completeKey } from '../table/find.ts'
 import {
   checkNewProcessStart,
   checkProcessStart,
@@ -77,7 +77,7 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   }
   if (processStartMs !== undefined && order === 'newer')
     checkNewProcessStart(processStartMs, clock.wallMs())
-  const entry = core.takeForLife(keyOf(core, ref, found), found)
+  const entry = core.takeForLife(completeKey(core, ref, found), found)
   const lifetime = processStartMs !== undefined ? lifetimeOf(processStartMs) : undefined
   const outcome = applyRegistration(core, {
     entry,

@@ -123,9 +123,9 @@ export function renewEntry(core: PlaneCore, entry: Entry, nowMs: number): void {
 }
 
 /**
- * Like `renewEntry`, but does not count as a report of a persistent instance. Its keeper uses this.
+ * Like `renewEntry`, but does not count as a report of a persistent instance.
  */
-export function extend(core: PlaneCore, entry: Entry, nowMs: number): void {
+function extend(core: PlaneCore, entry: Entry, nowMs: number): void {
   const { record } = entry
   if (!isLive(record) || !core.canLapse(entry)) return
   noteDirect(entry, nowMs)
@@ -137,4 +137,11 @@ export function extend(core: PlaneCore, entry: Entry, nowMs: number): void {
   } else if (!core.neighbours.forward(entry, nowMs)) {
     claim(core, entry)
   }
+}
+
+/** Renews a live entry for which this node takes the place of the client, and so has to be the home. */
+export function renewAsHome(core: PlaneCore, entry: Entry, nowMs: number): void {
+  if (core.isHome(entry)) return extend(core, entry, nowMs)
+  core.renewed(entry, nowMs)
+  claim(core, entry)
 }

@@ -12,7 +12,7 @@ import { readShipped, shippedParts, type MessageParts } from '../replication/wir
 import { readRuns, runsOf } from '../replication/wire/sum-runs.ts'
 import { SELECTED_MAX, ZONES_MAX, COPIES_MAX } from './constants.ts'
 import type { KeyedCopy, OfStream, ServiceName, ZoneMessage, ZoneNote } from './messages.ts'
-import { BUCKETS } from './sums.ts'
+import { ZONE_BUCKETS } from './sums.ts'
 
 type Of<Kind> = Extract<ZoneMessage, { kind: Kind }>
 type Writers = {
@@ -56,14 +56,14 @@ export const ZONE_READERS: Readers = {
     const fields = reader.fields(part, 6)
     const selection = reader.list(fields[3], SELECTED_MAX, (item) => readText(item, reader))
     const sums = readRuns(fields[4], reader)
-    if (sums.length !== 2 * BUCKETS) reader.refuse()
+    if (sums.length !== 2 * ZONE_BUCKETS) reader.refuse()
     const asOfMs = reader.number(fields[5])
     return { kind: 'zone-follow', ...readStream(fields, reader), selection, sums, asOfMs }
   },
   'zone-page'(part, message) {
     const { reader } = message
     const fields = reader.fields(part, 12)
-    const readBucket = (item: unknown): number => reader.count(item, BUCKETS - 1)
+    const readBucket = (item: unknown): number => reader.count(item, ZONE_BUCKETS - 1)
     return {
       kind: 'zone-page',
       ...readStream(fields, reader),
@@ -75,7 +75,7 @@ export const ZONE_READERS: Readers = {
       isIsolated: reader.flag(fields[8]),
       copies: reader.list(fields[9], COPIES_MAX, (item) => readCopy(item, message)),
       names: reader.list(fields[10], COPIES_MAX, (item) => readName(item, reader)),
-      sweep: fields[11] === null ? undefined : reader.list(fields[11], BUCKETS, readBucket),
+      sweep: fields[11] === null ? undefined : reader.list(fields[11], ZONE_BUCKETS, readBucket),
     }
   },
   'zone-next'(part, { reader }) {

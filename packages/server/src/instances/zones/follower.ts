@@ -41,7 +41,7 @@ export class Follower {
 
   constructor(options: FollowerOptions) {
     this.#options = options
-    // Differs from the streams of an earlier process.
+    // Numbers start at the wall time, so that they differ from those of an earlier process.
     this.#streams = options.clock.wallMs()
   }
 

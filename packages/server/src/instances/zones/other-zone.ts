@@ -7,10 +7,10 @@
 import { DISCOVERY_SERVICE, type ZoneView } from '@rollcall/protocol'
 import { addressOf, schemeOf, type Scheme } from '../replication/members/membership.ts'
 import { UNREACHABLE_MS } from './constants.ts'
+import type { Send, ZoneNote } from './messages.ts'
 import type { Contact, Contacts } from './contacts.ts'
 import { Follower } from './follower.ts'
 import type { RemoteEntry, HomeZone } from '../table/entry.ts'
-import type { Send, ZoneNote } from './messages.ts'
 import { Replica, type ReplicaOptions } from './replica.ts'
 import { Sources } from './sources.ts'
 

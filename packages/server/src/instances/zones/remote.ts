@@ -5,7 +5,7 @@
  * @module
  */
 
-import { shownStatus, type RemoteEntry, type HomeZone, type Place } from '../table/entry.ts'
+import { shownStatus, type RemoteEntry, type HomeZone, type EntryPlace } from '../table/entry.ts'
 import { cancelText, overrideNote } from '../reads/history.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { isSameToClients, statusOverride, type InstanceRecord } from '../record/record.ts'
@@ -14,7 +14,7 @@ import { isSameToClients, statusOverride, type InstanceRecord } from '../record/
  * Updates what readers see under one key. A client that moves between sites is held by two of them
  * for a while. Readers then see the instance of this site, or else the best remote instance.
  */
-export function showRemotes(core: PlaneCore, { service, zone, id }: Place): void {
+export function showRemotes(core: PlaneCore, { service, zone, id }: EntryPlace): void {
   const remotes = service.remotes?.get(id)?.filter((remote) => remote.zone === zone)
   if (!remotes) return
   const isOwn = service.get(zone, id)?.isShown() === true

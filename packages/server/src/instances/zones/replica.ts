@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { Metrics } from '../../telemetry/index.ts'
 import { HORIZON_MS, VISITS_PER_TICK } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
@@ -12,12 +11,11 @@ import { showRemotes } from './remote.ts'
 import { instanceKeyOf, RemoteEntry, type HomeZone } from '../table/entry.ts'
 import type { Listing, Item } from './stream.ts'
 import type { Copy, KeyedCopy, PageMessage, ServiceName } from './messages.ts'
-import { bucketOf, count, noSums } from './sums.ts'
+import { zoneBucketOf, count, noSums } from './sums.ts'
 
 export interface ReplicaOptions {
   readonly zone: string
   readonly core: PlaneCore
-  readonly metrics: Metrics
   readonly onChange: (item: Item) => void
 }
 
@@ -77,7 +75,7 @@ export class Replica implements Listing {
     this.gap = undefined
     this.#sweep(
       stream,
-      (remote) => buckets.size > 0 && buckets.has(bucketOf(instanceKeyOf(remote))),
+      (remote) => buckets.size > 0 && buckets.has(zoneBucketOf(instanceKeyOf(remote))),
     )
   }
 
@@ -117,9 +115,9 @@ export class Replica implements Listing {
   }
 
   #add(key: InstanceKey): RemoteEntry | undefined {
-    const { core, metrics } = this.#options
+    const { core } = this.#options
     if (this.#remotes.size - this.#unlisted.size >= core.options.limits.instancesMax) {
-      metrics.peerRecordsRefused.limit.inc()
+      core.options.metrics.peerRecordsRefused.limit.inc()
       return undefined
     }
     const service = core.table.takeService(key, core.feed.revision)

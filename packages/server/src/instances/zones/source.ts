@@ -7,8 +7,8 @@
 import type { Clock } from '@rollcall/runtime'
 import { BATCH_EVERY_MS, BEAT_MS, OUTBOX_MAX } from '../replication/constants.ts'
 import { SYNC_SILENT_MS } from './constants.ts'
-import { Stream, type Listing, type Item } from './stream.ts'
 import type { FollowMessage, NextMessage, PageMessage, Send } from './messages.ts'
+import { Stream, type Listing, type Item } from './stream.ts'
 
 export interface SourceOptions {
   readonly clock: Clock

@@ -10,8 +10,8 @@ import type { Clock } from '@rollcall/runtime'
 import { hashRecord } from '../table/digest.ts'
 import { EMPTY_RECORD } from '../record/record.ts'
 import { RETRY_SOURCE_MS, SOURCE_SILENT_MS, UNREACHABLE_MS } from './constants.ts'
-import type { Contacts } from './contacts.ts'
 import type { ZoneNote } from './messages.ts'
+import type { Contacts } from './contacts.ts'
 
 export interface SourcesOptions {
   readonly zone: string

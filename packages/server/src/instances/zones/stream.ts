@@ -9,10 +9,10 @@ import { Entry, instanceKeyOf, RemoteEntry } from '../table/entry.ts'
 import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
 import { BATCH_BYTES } from '../replication/constants.ts'
 import { COPIES_MAX, OVERLAP_MS } from './constants.ts'
-import { roughBytes } from '../replication/wire/shipped-codec.ts'
 import type { FollowMessage, KeyedCopy, PageMessage, ServiceName } from './messages.ts'
+import { roughBytes } from '../replication/wire/shipped-codec.ts'
 import { selector } from './selection.ts'
-import { bucketOf, count, differingBuckets, noSums } from './sums.ts'
+import { zoneBucketOf, count, differingBuckets, noSums } from './sums.ts'
 import { gapOf, type Gap } from '../reads/completeness.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { EMPTY_RECORD } from '../record/record.ts'
@@ -117,7 +117,7 @@ export class Stream {
     // needs every tombstone, also to pass it on to its peers.
     const needsEnds = listing.gap !== undefined
     const isNeeded = ({ key, isListed }: KeyedCopy): boolean => {
-      const bucket = bucketOf(key)
+      const bucket = zoneBucketOf(key)
       return isListed
         ? differing.has(bucket)
         : needsEnds || (differing.has(bucket) && filled.has(bucket))

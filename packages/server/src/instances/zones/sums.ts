@@ -10,15 +10,15 @@ import type { InstanceKey } from '../record/instance-key.ts'
 import { EMPTY_RECORD } from '../record/record.ts'
 import type { Copy } from './messages.ts'
 
-export const BUCKETS = 1_024
+export const ZONE_BUCKETS = 1_024
 
 /** Returns two lanes of zeros for each bucket. */
 export function noSums(): Uint32Array {
-  return new Uint32Array(2 * BUCKETS)
+  return new Uint32Array(2 * ZONE_BUCKETS)
 }
 
-export function bucketOf(key: InstanceKey): number {
-  return hashRecord(key, EMPTY_RECORD)[0] % BUCKETS
+export function zoneBucketOf(key: InstanceKey): number {
+  return hashRecord(key, EMPTY_RECORD)[0] % ZONE_BUCKETS
 }
 
 /** Adds (1) or subtracts (-1) an instance, if it is listed. */
@@ -34,7 +34,7 @@ export function count(
     content,
     override,
   })
-  const at = 2 * (bucket % BUCKETS)
+  const at = 2 * (bucket % ZONE_BUCKETS)
   sums[at] = (sums[at] ?? 0) + by * a
   sums[at + 1] = (sums[at + 1] ?? 0) + by * (copy.heldSinceMs > 0 ? ~b : b)
 }

@@ -7,7 +7,6 @@
 
 import { RegistryError, type ZoneView } from '@rollcall/protocol'
 import { withoutRepeats, type Logger } from '@rollcall/runtime'
-import type { Metrics } from '../../telemetry/index.ts'
 import { TICK_MS } from '../constants.ts'
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -16,11 +15,11 @@ import { BEAT_MS, BOOT_MAX_MS, BOOT_OTHERS_MS } from '../replication/constants.t
 import { peerName, type PeerIdentity, type PeerTransport } from '../replication/peer-transport.ts'
 import { ZONES_PEER_VERSION } from '../replication/wire/peer-version.ts'
 import { RETRY_SOURCE_MS, SOURCE_SILENT_MS, ZONES_MAX } from './constants.ts'
+import type { FollowMessage, Send, ZoneMessage, ZoneNote } from './messages.ts'
 import { Contacts, type Contact } from './contacts.ts'
 import { RemoteWrites, receiveWrite } from './remote-writes.ts'
 import { showRemotes } from './remote.ts'
 import { ownListing, type Listing } from './stream.ts'
-import type { FollowMessage, Send, ZoneMessage, ZoneNote } from './messages.ts'
 import { isRemoval, OtherZone } from './other-zone.ts'
 import { selectionFor } from './selection.ts'
 import { Source } from './source.ts'
@@ -37,7 +36,6 @@ export interface ZonesOptions {
   readonly core: PlaneCore
   readonly settings: ZoneSettings
   readonly transport: PeerTransport
-  readonly metrics: Metrics
   /** Whether this node answers clients. */
   readonly isReady: () => boolean
 }
@@ -59,11 +57,11 @@ export class Zones {
   #beatAtMs = -Infinity
 
   constructor(options: ZonesOptions) {
-    const { core, settings, transport, metrics } = options
+    const { core, settings, transport } = options
     const { zone, clock } = core.options
     const send: Send = (to, message) => {
       const isSent = transport.send(to, message)
-      if (isSent) metrics.peerMessagesSent[message.kind].inc()
+      if (isSent) core.options.metrics.peerMessagesSent[message.kind].inc()
       return isSent
     }
     this.#options = options
@@ -142,10 +140,10 @@ export class Zones {
   }
 
   received(peer: PeerIdentity, message: ZoneMessage): void {
-    const { core, metrics } = this.#options
+    const { core } = this.#options
     const from = peerName(peer, core.options.zone)
     const atMs = core.time.nowMs()
-    metrics.peerMessagesReceived[message.kind].inc()
+    core.options.metrics.peerMessagesReceived[message.kind].inc()
     const isForeign = peer.zone !== core.options.zone
     if (isForeign) {
       if (!this.#link(peer.zone)) return
@@ -186,14 +184,13 @@ export class Zones {
   }
 
   #add(zone: string, epoch: number): OtherZone | undefined {
-    const { core, settings, metrics } = this.#options
+    const { core, settings } = this.#options
     if (zone === core.options.zone) return undefined
     const isFull = this.others.size >= ZONES_MAX
     if (isFull && (isRemoval(epoch) || !this.#makeSpaceFor(zone))) return undefined
     const other = new OtherZone({
       zone,
       core,
-      metrics,
       selection: selectionFor(zone, settings.zoneServices),
       hideAfterMs: settings.zoneHideAfterMs,
       contacts: this.contacts,

@@ -12,7 +12,7 @@ import { isChange, type AuditEvent } from '../../security/index.ts'
 const TEXT_MAX_LENGTH = LIMITS.kvKeyMaxBytes
 /** JSON allows these, but they end lines in some readers, or control terminals. */
 const UNSAFE = /[\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2066-\u2069]/g
-/** Quotes inside texts are unicodeEscape, so a text cannot imitate the field. */
+/** Quotes inside texts are escaped, so a text cannot imitate the field. */
 const RESULT = /,"result":"(\w+)"/
 
 /** Returns the fields from `principal` on, with the end of the line. Equal events have equal texts. */

@@ -55,7 +55,7 @@ export class LostData {
     const running = new Set(files.filter((file) => !isBefore(file)).map(({ node }) => node))
     const last = await this.#lastWithData(
       files.filter((file) => isBefore(file) && (file.isOwn || !running.has(file.node))),
-      // Otherwise a clock was wrong.
+      // A file whose content does not fit its time was written with a wrong clock, and proves nothing.
       (content) => isBefore(content) && content.revision < firstRevision(content.createdMs + 1),
     )
     // A later generation comes from a restore or a recovery, which raise the revision as well.

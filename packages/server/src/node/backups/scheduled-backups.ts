@@ -100,7 +100,7 @@ export class ScheduledBackups implements Actor {
       )
       return risks
     }
-    // The operator may have removed them since.
+    // The operator may have removed the held files since the last backup.
     const saved = this.#held.length > 0 ? await this.#listed() : []
     const held = this.#held.filter(({ path }) => saved.some((one) => one.path === path))
     if (held[0]) {

@@ -135,7 +135,7 @@ type DatedToken = OwnedToken & { readonly endsAtMs: number }
 
 const NAMED_MAX = 10
 
-/** Each scrape asks for them. */
+/** A cache of `datedTokens`, which each scrape calls. */
 const known = new WeakMap<AccessList, readonly DatedToken[]>()
 
 /** Returns the tokens that have a date, the earliest first. */

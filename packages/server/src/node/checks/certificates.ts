@@ -6,8 +6,7 @@
 
 import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
-import { certificateBlocks, decodePem } from '@rollcall/protocol'
-import { hasCode } from '@rollcall/protocol'
+import { certificateBlocks, decodePem, hasCode } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
 import { faultText, readTlsFiles, type ServedTls, type TlsPaths } from '../tls-files.ts'
 

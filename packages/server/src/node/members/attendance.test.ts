@@ -1,7 +1,7 @@
 import { start } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
-import { expect, onTestFinished, test } from 'vitest'
-import { Attendance } from './attendance.ts'
+import { expect, onTestFinished, test, describe } from 'vitest'
+import { Attendance, obstacleOf } from './attendance.ts'
 
 function setUp(given: Partial<Record<'own' | 'others' | 'leader', boolean>>) {
   const world = { own: false, others: false, leader: false, ...given }
@@ -52,4 +52,22 @@ test('a member that loses the majority is never absent, so its node stays in tra
   const { during } = setUp({ own: true, others: true, leader: true })
   expect(await during(500)).toEqual(['joined'])
   expect(await during(60_000, { own: false, others: false })).toEqual(['joined', 'no_majority'])
+})
+
+describe.each([{ problem: undefined }, undefined])('with the member %j', (own) => {
+  const voters = ['a', 'b', 'c']
+  const facts = { own, tunnelProblem: undefined, hasCluster: true, voters, isLasting: true }
+
+  test('advises a recovery when most voters are gone', () => {
+    expect(obstacleOf({ ...facts, running: ['a', 'x'] })).toContain('members recover')
+    expect(obstacleOf({ ...facts, voters: ['a', 'b'], running: ['a'] })).toContain('recover')
+  })
+
+  test.each([
+    { running: ['a', 'b'] },
+    { running: ['a'], voters: ['a'] },
+    { running: ['a'], isLasting: false },
+  ])('advises none for %j', (more) => {
+    expect(obstacleOf({ ...facts, ...more })).not.toContain('recover')
+  })
 })

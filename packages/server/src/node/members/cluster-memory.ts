@@ -23,16 +23,16 @@ import {
   type ClusterIdentity,
   type EtcdMember,
 } from '../../engines/etcd/index.ts'
-import type { Neighbours } from './neighbours.ts'
+import type { OtherNodes } from './other-nodes.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
-import type { Report } from './reports.ts'
+import type { NodeReport } from './reports.ts'
 
 const READ_EVERY_MS = 1_000
 const RETRY_AFTER_MS = 250
 
 export interface ClusterMemoryOptions {
   readonly cluster: RecordFile<ClusterRecord>
-  readonly neighbours: Neighbours
+  readonly neighbours: OtherNodes
   /** The prefix of the catalog. */
   readonly prefix: string
   readonly any: AnyMember
@@ -71,7 +71,7 @@ export class ClusterMemory implements Actor {
     const { clock, log } = this.#options
     const warnings = withoutRepeats(log, clock)
     const warn = (error: unknown): void => {
-      warnings.warn({ reason: problemOf(error) }, 'cannot save the state of the cluster')
+      warnings.warn({ reason: expectedFailure(error) }, 'cannot save the state of the cluster')
     }
     do await this.refresh().catch(warn)
     while (await clock.sleep(this.#hasMajority ? READ_EVERY_MS : RETRY_AFTER_MS, signal))
@@ -85,7 +85,7 @@ export class ClusterMemory implements Actor {
     return this.#hasMajority
   }
 
-  /** The same from a member that no other node can use yet. Rejects if it does not answer. */
+  /** Like `refresh`, from the own member before other nodes can use it. Rejects if it does not answer. */
   async refreshAt(url: string): Promise<void> {
     using member = new AnyMember([url], this.#options.clock)
     if (await this.#read(member)) return
@@ -94,7 +94,7 @@ export class ClusterMemory implements Actor {
 
   /** Makes the cluster of another node that of this one. */
   async adopt(
-    other: Report & { readonly identity: ClusterIdentity },
+    other: NodeReport & { readonly identity: ClusterIdentity },
     hasStrayMember: boolean,
   ): Promise<void> {
     await this.#options.cluster.update((before) => {
@@ -132,7 +132,7 @@ export class ClusterMemory implements Actor {
       return { ID, name, peerURLs: [...peerURLs], isLearner, ...(http !== undefined && { http }) }
     })
     const present = others.filter(({ state }) => state !== 'removed').map(({ address }) => address)
-    // At its start, a node has not met any.
+    // A node that has just started has met no other yet, and must keep their stored addresses.
     const known = present.length > 0 ? present : (before?.nodes ?? [])
     return {
       nodes: [...new Set([...known, ...members.flatMap(({ http }) => http ?? [])])],
@@ -142,7 +142,7 @@ export class ClusterMemory implements Actor {
 }
 
 /** Returns the message of a failure that a later attempt may overcome. Throws errors that are bugs. */
-export function problemOf(error: unknown): string {
+export function expectedFailure(error: unknown): string {
   const isExpected =
     error instanceof RegistryError || error instanceof EtcdFailure || isSystemError(error)
   if (isExpected) return error.message

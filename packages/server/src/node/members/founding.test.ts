@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { judgeFounding, mayFound, type FoundingFacts } from './founding.ts'
-import type { Report } from './reports.ts'
+import type { NodeReport } from './reports.ts'
 import { member, report } from './testing/reports.ts'
 
 const LIST = ['a:1', 'b:1', 'c:1']
@@ -11,7 +11,7 @@ const empty = (node: string, more: Parameters<typeof member>[1] = {}) =>
   report(node, { member: member('empty', { founding: 'possible', hasOwnCatalog: false, ...more }) })
 
 /** The facts of a node for which every listed address without a report is silent. */
-function factsOf(id: string, reports: readonly Report[], more: Partial<FoundingFacts> = {}) {
+function factsOf(id: string, reports: readonly NodeReport[], more: Partial<FoundingFacts> = {}) {
   const { join = LIST, peers = [], record } = more
   const answered = new Set([`${id}:1`, ...reports.map(({ address }) => address)])
   const asked = [...join, ...peers, ...(record?.nodes ?? [])]
@@ -89,7 +89,7 @@ test('in any order of answers, and whichever node finds itself in its list, at m
       const nodes = ids.map((id) => ({
         id,
         own: empty(id, { founding: 'undecided' }),
-        read: [] as Report[],
+        read: [] as NodeReport[],
       }))
       for (const { at, findsItself } of steps) {
         const node = nodes[at]

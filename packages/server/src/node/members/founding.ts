@@ -9,7 +9,7 @@
  */
 
 import type { ClusterRecord } from './records.ts'
-import { mayHaveData, type Report, type Round } from './reports.ts'
+import { mayHaveData, type NodeReport, type Round } from './reports.ts'
 
 /** Other nodes dial a lost node at least every two seconds. */
 const REPORTS_WITHIN_MS = 5_000
@@ -28,7 +28,7 @@ export interface FoundingFacts {
   readonly waitedMs: number
 }
 
-export type Verdict =
+export type FoundingVerdict =
   | { readonly kind: 'found' }
   /** The reason is missing if the wait ends by itself within seconds. */
   | { readonly kind: 'wait'; readonly reason?: string }
@@ -38,7 +38,7 @@ export function mayFound({ join, round }: Pick<FoundingFacts, 'join' | 'round'>)
   return join.length === 0 || join.some((address) => round.own.includes(address))
 }
 
-export function judgeFounding(facts: FoundingFacts): Verdict {
+export function judgeFounding(facts: FoundingFacts): FoundingVerdict {
   const reason = obstacle(facts)
   if (reason !== undefined) return { kind: 'wait', reason }
   const voters = facts.round.reports.filter(({ member }) => member !== undefined)
@@ -80,7 +80,7 @@ function missingMembers({ id, record, round: { reports } }: FoundingFacts): stri
 }
 
 /** A node with a catalog of its own has the best rank, and then the node with the lowest id. */
-function goesFirst({ node, member }: Report, { id, hasOwnCatalog }: FoundingFacts): boolean {
+function goesFirst({ node, member }: NodeReport, { id, hasOwnCatalog }: FoundingFacts): boolean {
   if (member?.founding === 'never') return false
   if (member?.founding !== 'possible') return true
   return member.hasOwnCatalog === hasOwnCatalog ? node < id : !hasOwnCatalog

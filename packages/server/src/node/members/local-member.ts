@@ -22,11 +22,11 @@ import {
 } from '../../engines/etcd/index.ts'
 import { RaftRelays } from '../../http/members/raft-relays.ts'
 import type { NodeCertificate } from '../../security/index.ts'
-import { problemOf, type ClusterMemory } from './cluster-memory.ts'
-import { Entry } from './entry.ts'
+import { expectedFailure, type ClusterMemory } from './cluster-memory.ts'
+import { Entrance } from './entrance.ts'
 import type { MemberContent } from './member-content.ts'
 import { MemberKeeper } from './member-keeper.ts'
-import type { Neighbours } from './neighbours.ts'
+import type { OtherNodes } from './other-nodes.ts'
 import { memberFile, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
 
 const LOOK_EVERY_MS = 1_000
@@ -42,7 +42,7 @@ export interface LocalMemberOptions {
   /** Reads the history of the cluster that this node joins. */
   readonly history: () => Promise<MemberHistory>
   readonly content: MemberContent
-  readonly neighbours: Neighbours
+  readonly neighbours: OtherNodes
   readonly memory: ClusterMemory
   readonly cluster: RecordFile<ClusterRecord>
   readonly certificate: NodeCertificate | undefined
@@ -58,7 +58,7 @@ export class LocalMember {
   readonly keeper: MemberKeeper
   readonly #options: LocalMemberOptions
   readonly #own: RecordFile<MemberRecord>
-  readonly #entry: Entry
+  readonly #entry: Entrance
   readonly #log: Logger
   #facts: MemberFacts | undefined
 
@@ -68,7 +68,7 @@ export class LocalMember {
     this.#options = options
     this.#own = memberFile(folder)
     this.#log = withoutRepeats(log, clock)
-    this.#entry = new Entry({
+    this.#entry = new Entrance({
       ...options,
       candidate: { id: config.id, raft: settings.advertise },
       hasOwnCatalog: () => content.hasOwnCatalog,
@@ -234,7 +234,10 @@ export class LocalMember {
       await act()
     } catch (error) {
       const level = hasCode(error, 'invalid_argument') ? 'warn' : 'debug'
-      this.#log[level]({ reason: problemOf(error) }, 'the other members do not know this one yet')
+      this.#log[level](
+        { reason: expectedFailure(error) },
+        'the other members do not know this one yet',
+      )
     }
   }
 }

@@ -35,13 +35,12 @@ import { ClusterMemory } from './cluster-memory.ts'
 import { LocalMember } from './local-member.ts'
 import { MemberContent } from './member-content.ts'
 import { memberSettings, type MemberSettingsOptions } from './member-settings.ts'
-import { Neighbours } from './neighbours.ts'
-import { NOT_JOINED, obstacleOf } from './obstacle.ts'
+import { OtherNodes } from './other-nodes.ts'
+import { NOT_JOINED, obstacleOf, Attendance } from './attendance.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { assertMayRecover } from './recovery.ts'
 import { RivalWatch } from './rival-watch.ts'
 import { SocketFolder } from './socket-folder.ts'
-import { Attendance } from './attendance.ts'
 
 export interface MemberCatalogOptions {
   readonly config: MemberSettingsOptions['config'] &
@@ -68,7 +67,7 @@ const BEGINS_WITHIN_MS = { withMember: 15_000, without: 5_000 }
 
 export class MemberCatalog implements Actor, AsyncDisposable {
   readonly membership: Membership
-  readonly neighbours: Neighbours
+  readonly neighbours: OtherNodes
   /** Connects other nodes to the member of this node. */
   readonly acceptor: TunnelAcceptor
   /** Undefined on a node without `--raft`. */
@@ -101,7 +100,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       prefix: config.etcdPrefix,
       any: this.#any,
       hasOwnCatalog: () => this.#content.hasOwnCatalog,
-      // A node with a member waits for that.
+      // A node with a member begins only when that member has entered the cluster.
       onReached: process ? () => {} : this.#entered.resolve,
     })
     this.membership = new Membership({
@@ -148,7 +147,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   static async open(options: MemberCatalogOptions): Promise<MemberCatalog> {
     const given = await memberSettings(options)
     const sockets = await SocketFolder.open(options.folder, options.clock)
-    const neighbours = new Neighbours(options)
+    const neighbours = new OtherNodes(options)
     const tunnel = await Tunnel.open({
       ...options,
       folder: sockets.path,
@@ -347,7 +346,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
 
 interface Parts {
   readonly settings: OwnMemberOptions | undefined
-  readonly neighbours: Neighbours
+  readonly neighbours: OtherNodes
   readonly tunnel: Tunnel
   readonly sockets: SocketFolder
 }

@@ -2,7 +2,7 @@
  * Keeps the member of this node running. No failure of the member ends the node.
  *
  * ```
- * no data ─────────────────────▶ join or found a cluster (`entry.ts`)
+ * no data ─────────────────────▶ join or found a cluster (`entrance.ts`)
  * data ────────────────────────▶ restart it
  * a recovery was requested ────▶ restart it as the only member, with greater revisions
  * the others have recovered ───▶ set the data aside, and join
@@ -18,8 +18,8 @@ import { join } from 'node:path'
 import type { OwnMemberView } from '@rollcall/protocol'
 import { Backoff, withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { type MemberHistory, type MemberStart, type OwnMember } from '../../engines/etcd/index.ts'
-import { problemOf, type ClusterMemory } from './cluster-memory.ts'
-import type { Entry } from './entry.ts'
+import { expectedFailure, type ClusterMemory } from './cluster-memory.ts'
+import type { Entrance } from './entrance.ts'
 import type { MemberContent } from './member-content.ts'
 import { MEMBER_FOLDER, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
 
@@ -29,7 +29,7 @@ export interface MemberKeeperOptions {
   /** The data folder of the node. */
   readonly folder: string
   readonly member: OwnMember
-  readonly entry: Entry
+  readonly entry: Entrance
   readonly content: MemberContent
   readonly memory: ClusterMemory
   readonly cluster: RecordFile<ClusterRecord>
@@ -103,7 +103,7 @@ export class MemberKeeper {
       if (this.#staysOut) continue
       const startedMs = clock.monotonicMs()
       this.#isInterrupted = false
-      const end = await this.#runOnce(sinceMs, signal).catch(problemOf)
+      const end = await this.#runOnce(sinceMs, signal).catch(expectedFailure)
       if (signal.aborted) return
       if (end === 'refused') throw this.#options.content.ownCatalogRefusal()
       this.#hasData = await member.hasData()

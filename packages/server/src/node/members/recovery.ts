@@ -5,7 +5,7 @@
  */
 
 import { RegistryError, type OwnMemberView } from '@rollcall/protocol'
-import type { Report } from './reports.ts'
+import type { NodeReport } from './reports.ts'
 
 export interface RecoveryFacts {
   readonly id: string
@@ -18,7 +18,7 @@ export interface RecoveryFacts {
   /** The nodes whose members have a vote. */
   readonly voters: readonly string[]
   /** Of the other nodes of this cluster. */
-  readonly reports: readonly Report[]
+  readonly reports: readonly NodeReport[]
 }
 
 /** Throws `precondition_failed` if a recovery cannot work, or would lose writes that still exist. */
@@ -44,7 +44,7 @@ function problemOf(facts: RecoveryFacts): string | undefined {
   if (running.length > voters.length / 2) {
     return `Most members of the catalog run (${running.join(', ')}), so it needs no recovery. Wait for their election, and check that they can reach each other's raft ports. To recover nevertheless, stop the others first.`
   }
-  const revisionOf = ({ member }: Pick<Report, 'member'>): number => member?.revision ?? 0
+  const revisionOf = ({ member }: Pick<NodeReport, 'member'>): number => member?.revision ?? 0
   const [best] = up.toSorted((one, other) => revisionOf(other) - revisionOf(one))
   if (!best || revisionOf(best) <= revisionOf({ member: own })) return undefined
   return `The node "${best.node}" has newer writes (revision ${revisionOf(best)}, against ${own.revision ?? 0} here); recover there, with --server ${scheme}://${best.address}.`

@@ -12,7 +12,7 @@ import type { NodeCertificate } from '../../security/index.ts'
 
 const ANSWER_WITHIN_MS = 2_000
 
-export interface Report {
+export interface NodeReport {
   readonly node: string
   /** The HTTP address at which it has answered. */
   readonly address: string
@@ -28,7 +28,7 @@ export interface Report {
 /** The result of asking several addresses once. */
 export interface Round {
   /** Of the other nodes of this zone, one for each. */
-  readonly reports: readonly Report[]
+  readonly reports: readonly NodeReport[]
   /** The addresses that lead to this node. */
   readonly own: readonly string[]
   /** The addresses at which no node has answered, with the reason. */
@@ -42,7 +42,7 @@ export interface Asker {
 }
 
 export async function askNodes(addresses: readonly string[], asker: Asker): Promise<Round> {
-  const reports = new Map<string, Report>()
+  const reports = new Map<string, NodeReport>()
   const own: string[] = []
   const silent = new Map<string, string>()
   const answers = await Promise.all(addresses.map((address) => clusterAt(address, asker)))
@@ -57,7 +57,7 @@ export async function askNodes(addresses: readonly string[], asker: Asker): Prom
 }
 
 /** Whether a node stores a catalog in a member. A node of release 0.2.0 does not say so, but may. */
-export function mayHaveData({ node, identity, members, member }: Report): boolean {
+export function mayHaveData({ node, identity, members, member }: NodeReport): boolean {
   if (member) return member.state !== 'empty'
   return identity !== undefined && (members.length === 0 || members.includes(node))
 }
@@ -76,7 +76,7 @@ async function clusterAt(address: string, { certificate }: Asker): Promise<Clust
   }
 }
 
-function reportOf(address: string, { node, catalog }: Cluster): Report {
+function reportOf(address: string, { node, catalog }: Cluster): NodeReport {
   const { clusterToken: token, foundedAt: foundedAtMs, etcdMembers = [], member } = catalog ?? {}
   const identity =
     token === undefined || foundedAtMs === undefined ? undefined : { token, foundedAtMs }

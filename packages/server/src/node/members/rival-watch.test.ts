@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { AnyMember } from '../../engines/etcd/index.ts'
 import type { MemberStatus } from '../../instances/index.ts'
 import { ClusterMemory } from './cluster-memory.ts'
-import { Neighbours } from './neighbours.ts'
+import { OtherNodes } from './other-nodes.ts'
 import { clusterFile } from './records.ts'
 import { RivalWatch } from './rival-watch.ts'
 
@@ -36,7 +36,7 @@ test('a node that follows its member into another cluster opens no tunnel before
   await cluster.update(() => ({ token: 'own', foundedAtMs: 2, nodes: [], members }))
   const config = { id: 'n4', zone: 'default', join: [], peers: [] }
   const parts = { config, cluster, clock: new FakeClock(), log: silentLog }
-  const neighbours = new Neighbours({ ...parts, certificate: undefined })
+  const neighbours = new OtherNodes({ ...parts, certificate: undefined })
   neighbours.follow({ members: () => [{ id: 'n1', address, state: 'alive' } as MemberStatus] })
   const unused = { any: new AnyMember([], parts.clock), hasOwnCatalog: () => false, onReached() {} }
   const memory = new ClusterMemory({ ...parts, ...unused, neighbours, prefix: '/rollcall' })

@@ -8,7 +8,7 @@
 import type { Actor, Clock, Logger } from '@rollcall/runtime'
 import type { ClusterMemory } from './cluster-memory.ts'
 import type { LocalMember } from './local-member.ts'
-import type { Neighbours } from './neighbours.ts'
+import type { OtherNodes } from './other-nodes.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { mayHaveData } from './reports.ts'
 import { isRival, judgeRivals, type Ruling } from './rivals.ts'
@@ -19,7 +19,7 @@ export interface RivalWatchOptions {
   readonly config: { readonly id: string }
   readonly cluster: RecordFile<ClusterRecord>
   readonly memory: ClusterMemory
-  readonly neighbours: Neighbours
+  readonly neighbours: OtherNodes
   /** Undefined on a node without `--raft`. */
   readonly local: LocalMember | undefined
   readonly clock: Clock

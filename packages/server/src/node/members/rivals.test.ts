@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Report } from './reports.ts'
-import { judgeRivals, type Standing } from './rivals.ts'
+import type { NodeReport } from './reports.ts'
+import { judgeRivals, type OwnCluster } from './rivals.ts'
 import { member, report } from './testing/reports.ts'
 
 const OLD = { token: 'b', foundedAtMs: 1_000 }
@@ -8,9 +8,9 @@ const YOUNG = { token: 'c', foundedAtMs: 2_000 }
 const ALL = ['n1', 'n2', 'n3']
 const data = { recoveredAtMs: 0 }
 
-const running = (node: string, more: Partial<Report>) =>
+const running = (node: string, more: Partial<NodeReport>) =>
   report(node, { member: member('running'), hasLeader: true, ...more })
-const kindOf = (own: Standing, ...reports: Report[]) => judgeRivals(own, reports)?.kind
+const kindOf = (own: OwnCluster, ...reports: NodeReport[]) => judgeRivals(own, reports)?.kind
 
 test.each([
   ['a', 999, 'separate'],

@@ -8,9 +8,9 @@
  */
 
 import type { ClusterIdentity } from '../../engines/etcd/index.ts'
-import { mayHaveData, type Report } from './reports.ts'
+import { mayHaveData, type NodeReport } from './reports.ts'
 
-export interface Standing {
+export interface OwnCluster {
   readonly id: string
   readonly identity: ClusterIdentity
   /** The nodes with a member in its cluster. Empty if it does not know them. */
@@ -22,15 +22,15 @@ export interface Standing {
 export type Ruling = { readonly reason?: string } &
   /** The cluster was recovered without the member of this node, which has to join anew. */
   (
-    | { readonly kind: 'superseded'; readonly by: Report }
+    | { readonly kind: 'superseded'; readonly by: NodeReport }
     /** The node leaves its cluster for that of the other node. No node stays behind with a member. */
-    | { readonly kind: 'follow'; readonly by: Report & { readonly identity: ClusterIdentity } }
+    | { readonly kind: 'follow'; readonly by: NodeReport & { readonly identity: ClusterIdentity } }
     /** The node refuses writes, and if it is displaced also reads, until an operator has decided. */
-    | { readonly kind: 'separate' | 'displaced'; readonly by: Report; readonly reason: string }
+    | { readonly kind: 'separate' | 'displaced'; readonly by: NodeReport; readonly reason: string }
   )
 
 /** Returns undefined if the catalog of this node is the valid one. */
-export function judgeRivals(own: Standing, reports: readonly Report[]): Ruling | undefined {
+export function judgeRivals(own: OwnCluster, reports: readonly NodeReport[]): Ruling | undefined {
   const recovered = reports.find((other) => supersedes(other, own))
   if (recovered) return { kind: 'superseded', by: recovered }
   const rivals = reports.filter((other) => isRival(other, own))
@@ -43,20 +43,20 @@ export function judgeRivals(own: Standing, reports: readonly Report[]): Ruling |
     : { kind: 'separate', by, reason: separate(by) }
 }
 
-type Rival = Report & { readonly identity: ClusterIdentity }
+type Rival = NodeReport & { readonly identity: ClusterIdentity }
 
-export function isRival(other: Report, own: Pick<Standing, 'identity'>): other is Rival {
+export function isRival(other: NodeReport, own: Pick<OwnCluster, 'identity'>): other is Rival {
   return other.identity !== undefined && other.identity.token !== own.identity.token
 }
 
 /** Whether the other cluster has a member for this node, or for another member of its cluster. */
-function isClaimed(own: Standing, other: Report): boolean {
+function isClaimed(own: OwnCluster, other: NodeReport): boolean {
   const isFirst = !own.members.includes(other.node)
   return isFirst && [own.id, ...own.members].some((name) => other.members.includes(name))
 }
 
 /** Both nodes come to the same result, also if both clusters were founded in the same millisecond. */
-function yieldsTo(own: Standing, other: Rival): boolean {
+function yieldsTo(own: OwnCluster, other: Rival): boolean {
   // A node without data of its own only repeats what it remembers.
   if (!mayHaveData(other)) return false
   if (own.members.includes(other.node) && !other.members.includes(own.id)) return false
@@ -68,15 +68,15 @@ function yieldsTo(own: Standing, other: Rival): boolean {
     : identity.foundedAtMs < foundedAtMs
 }
 
-function supersedes(other: Report, { id, identity, data }: Standing): boolean {
+function supersedes(other: NodeReport, { id, identity, data }: OwnCluster): boolean {
   const isLater = data !== undefined && (other.member?.recoveredAt ?? 0) > data.recoveredAtMs
   const isWithout = other.members.length > 0 && !other.members.includes(id)
   return isLater && isWithout && other.identity?.token === identity.token
 }
 
 function mayFollow(
-  own: Standing,
-  { other, reports }: { readonly other: Rival; readonly reports: readonly Report[] },
+  own: OwnCluster,
+  { other, reports }: { readonly other: Rival; readonly reports: readonly NodeReport[] },
 ): boolean {
   if (own.members.length === 0) return false
   const others = own.members.filter((name) => name !== own.id)
@@ -86,11 +86,11 @@ function mayFollow(
   return others.every(hasLeft)
 }
 
-function displaced({ node, address }: Report): string {
+function displaced({ node, address }: NodeReport): string {
   return `This node has another catalog than "${node}", whose cluster it belongs to, so it answers no reads or writes. Start the other members of that cluster; if this node is the only member of its own, it then joins them by itself. Otherwise ${toJoin(address)} If the catalog of "${node}" is the obsolete one, stop that node, and restart this one.`
 }
 
-function separate({ node, address }: Report): string {
+function separate({ node, address }: NodeReport): string {
   return `This node and "${node}" have founded separate clusters, and the younger one, that of this node, accepts no writes. To join the other cluster, ${toJoin(address)} To keep both, start the nodes without --peers, and remove "${node}" with "rollcall members remove".`
 }
 

@@ -10,9 +10,9 @@ import { GARBLES, isGarbled } from '../rule-formats.ts'
 import { knownResourcesOf } from './formats.ts'
 import { NOT_SENTINEL } from './metric-feed.ts'
 import { Polls } from './polls.ts'
-import { coverageOf, type Coverage, type TrafficOptions } from './share.ts'
+import { nodeCoverageOf, type NodeCoverage, type TrafficOptions } from './share.ts'
 
-export interface ResourceShare extends Coverage {
+export interface ResourceShare extends NodeCoverage {
   /** Each name with the number of machines that know it. */
   readonly resources: readonly [string, number][]
 }
@@ -62,7 +62,7 @@ export class AppResources {
     const resources = [...this.#names.values()]
       .filter(({ name }) => matches(name))
       .map((known): [string, number] => [known.name, known.machines])
-    return { ...coverageOf(this.#polls.problems()), resources }
+    return { ...nodeCoverageOf(this.#polls.problems()), resources }
   }
 
   async #fetch(machine: CalledMachine): Promise<string | undefined> {

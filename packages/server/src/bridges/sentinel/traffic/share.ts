@@ -27,7 +27,7 @@ export interface ResourceQuery {
 }
 
 /** The machines of one node. */
-export interface Coverage {
+export interface NodeCoverage {
   readonly complete: readonly string[]
   readonly missing: SentinelMetrics['missing']
 }
@@ -43,7 +43,7 @@ export function matcherOf(search: string = ''): (resource: string) => boolean {
   }
 }
 
-export function coverageOf(problems: ReadonlyMap<string, string | undefined>): Coverage {
+export function nodeCoverageOf(problems: ReadonlyMap<string, string | undefined>): NodeCoverage {
   const all = [...problems]
   return {
     complete: all.flatMap(([machine, reason]) => (reason === undefined ? [machine] : [])),
@@ -56,7 +56,7 @@ export function coverageOf(problems: ReadonlyMap<string, string | undefined>): C
 /** Returns the healthy machines that no share contains completely, sorted, each with the reason. */
 export function missingOf(
   machines: readonly CalledMachine[],
-  { answers, failures }: Shares<Coverage>,
+  { answers, failures }: Shares<NodeCoverage>,
 ): SentinelMetrics['missing'] {
   const shares = [...answers.values()]
   const complete = new Set(shares.flatMap((share) => share.complete))

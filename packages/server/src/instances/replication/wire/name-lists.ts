@@ -11,7 +11,7 @@ import type { PartReader } from '../../record/part-reader.ts'
 import type { Origin } from '../../record/stamp.ts'
 import { FIRST_PEER_VERSION, PRINCIPALS_PEER_VERSION } from './peer-version.ts'
 
-export type Place = Omit<InstanceKey, 'id'>
+export type ServicePlace = Omit<InstanceKey, 'id'>
 
 /** Far more than a valid message contains. */
 const LISTED_MAX = 20_000
@@ -34,7 +34,7 @@ export class NameWriter implements OriginWriter {
     this.takesPrincipals = version >= PRINCIPALS_PEER_VERSION
   }
 
-  place({ env, service, zone }: Place): number {
+  place({ env, service, zone }: ServicePlace): number {
     // Unique, since names contain no spaces.
     return indexIn(this.#places, `${env} ${service} ${zone}`, () =>
       this.places.push([env, service, zone]),
@@ -61,7 +61,7 @@ function indexIn(known: Map<string, number>, text: string, append: () => number)
   return at
 }
 
-export function readPlaces(part: unknown, reader: PartReader): Place[] {
+export function readPlaces(part: unknown, reader: PartReader): ServicePlace[] {
   return reader.list(part, LISTED_MAX, (item) => {
     const fields = reader.fields(item, 3)
     const env = reader.name(fields[0])

@@ -18,11 +18,11 @@ import {
 } from '../../record/record-codec.ts'
 import { POLICY_ID, withPrincipals, type Content } from '../../record/record.ts'
 import type { ShippedRecord } from './messages.ts'
-import type { NameWriter, Place } from './name-lists.ts'
+import type { NameWriter, ServicePlace } from './name-lists.ts'
 
 /** The context for reading the parts of one message. */
 export interface MessageParts extends RecordSource {
-  readonly places: readonly Place[]
+  readonly places: readonly ServicePlace[]
   readonly check: RecordCheck
 }
 

@@ -5,10 +5,10 @@
  */
 
 import type { OwnMemberView } from '@rollcall/protocol'
-import type { Report } from '../reports.ts'
+import type { NodeReport } from '../reports.ts'
 
 /** By default a node without `--raft` and without a cluster. Its address is `<node>:1`. */
-export function report(node: string, more: Partial<Report> = {}): Report {
+export function report(node: string, more: Partial<NodeReport> = {}): NodeReport {
   const none = { identity: undefined, members: [], hasLeader: false, member: undefined }
   return { node, address: `${node}:1`, ...none, ...more }
 }

@@ -19,16 +19,16 @@ import {
 } from '../../engines/etcd/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import { judgeFounding, mayFound } from './founding.ts'
-import type { Neighbours } from './neighbours.ts'
+import type { OtherNodes } from './other-nodes.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 
 const RETRY_AFTER_MS = 500
 
-export interface EntryOptions {
+export interface EntranceOptions {
   readonly config: Pick<Config, 'id' | 'join' | 'peers'>
   readonly candidate: Candidate
   readonly cluster: RecordFile<ClusterRecord>
-  readonly neighbours: Neighbours
+  readonly neighbours: OtherNodes
   readonly membership: Pick<Membership, 'list' | 'add'>
   /** Whether this node has a catalog from the time when it ran alone, which it would lose by joining. */
   readonly hasOwnCatalog: () => boolean
@@ -38,13 +38,13 @@ export interface EntryOptions {
   readonly log: Logger
 }
 
-export class Entry {
-  readonly #options: EntryOptions
+export class Entrance {
+  readonly #options: EntranceOptions
   readonly #log: Logger
   #waitsFor: string | undefined
   #founding: NonNullable<OwnMemberView['founding']> = 'undecided'
 
-  constructor(options: EntryOptions) {
+  constructor(options: EntranceOptions) {
     this.#options = options
     this.#log = withoutRepeats(options.log, options.clock)
   }
@@ -68,7 +68,7 @@ export class Entry {
     const { member, membership, hasOwnCatalog, clock } = this.#options
     this.#waitsFor = undefined
     await member.check().catch((error: unknown) => {
-      // The others need not wait for this node.
+      // This node cannot run a member, so the others must not wait for it to found the cluster.
       this.#founding = 'never'
       throw error
     })

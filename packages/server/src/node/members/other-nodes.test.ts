@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { Neighbours } from './neighbours.ts'
+import { OtherNodes } from './other-nodes.ts'
 import { clusterFile } from './records.ts'
 
 const SECOND_RELEASE = fileURLToPath(new URL('../../testing/second-release', import.meta.url))
@@ -19,7 +19,7 @@ async function setUp(...answers: object[]) {
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
   const cluster = clusterFile(SECOND_RELEASE)
   const config = { id: 'n1', zone: 'default', join: [address], peers: [] }
-  const neighbours = new Neighbours({
+  const neighbours = new OtherNodes({
     config,
     cluster,
     certificate: undefined,

@@ -20,7 +20,7 @@ interface Parts {
   readonly batches: Batches
 }
 
-export class LaterFacts {
+export class FactsRepair {
   readonly #parts: Parts
   /** Nodes of the first release. */
   readonly #older = new Set<string>()

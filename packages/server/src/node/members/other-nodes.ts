@@ -10,22 +10,22 @@ import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { MemberStatus } from '../../instances/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
-import { askNodes, type Report, type Round } from './reports.ts'
+import { askNodes, type NodeReport, type Round } from './reports.ts'
 
 /** While nothing is wrong, reports change with the start of a node, and rarely otherwise. */
 const ASK_AGAIN_AFTER_MS = 30_000
 
-export interface NeighboursOptions {
+export interface OtherNodesOptions {
   readonly config: Pick<Config, 'id' | 'zone' | 'join' | 'peers'>
   readonly cluster: RecordFile<ClusterRecord>
   readonly certificate: NodeCertificate | undefined
   readonly clock: Clock
 }
 
-export class Neighbours {
-  readonly #options: NeighboursOptions
+export class OtherNodes {
+  readonly #options: OtherNodesOptions
   /** By the id of the node. A report stays while its node is silent, and is a member. */
-  readonly #reports = new Map<string, Report>()
+  readonly #reports = new Map<string, NodeReport>()
   /** Addresses that have led to another node. That of a load balancer leads to this node at times. */
   readonly #foreign = new Set<string>()
   #view: Pick<ClusterView, 'members'> | undefined
@@ -33,7 +33,7 @@ export class Neighbours {
   /** Which processes were alive at the last round, if that has left no question open. */
   #settled: { readonly alive: string; readonly atMs: number } | undefined
 
-  constructor(options: NeighboursOptions) {
+  constructor(options: OtherNodesOptions) {
     this.#options = options
   }
 
@@ -73,7 +73,7 @@ export class Neighbours {
     this.#areTunnelsClosed = true
   }
 
-  get reports(): readonly Report[] {
+  get reports(): readonly NodeReport[] {
     return [...this.#reports.values()]
   }
 
