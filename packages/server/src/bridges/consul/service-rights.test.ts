@@ -87,6 +87,7 @@ test('each step of a request has its own audit line, with the principal of the c
   expect(t.audited()).toMatchObject([
     { principal: 'orders', operation: 'persistent.register', name: 'orders' },
     { principal: 'orders', operation: 'instances.set', name: 'orders' },
+    { principal: 'orders', operation: 'instances.set', name: 'orders-old', action: 'lift' },
     { principal: 'orders', operation: 'instances.cancelAnywhere', name: 'orders-old' },
   ])
 })
