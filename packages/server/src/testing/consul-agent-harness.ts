@@ -5,9 +5,11 @@
  */
 
 import { start } from '@rollcall/runtime'
+import type { FastifyInstance } from 'fastify'
 import type { ConsulEntry } from '../fronts/consul/entry.ts'
 import { setUpApp, type AppSetUp } from './app-harness.ts'
 import { scriptedTargets } from './persistent-harness.ts'
+import type { PlanesHarness } from './planes-harness.ts'
 
 /** What a default Spring application sends. */
 export function spring(host: string, more: object = {}): object {
@@ -22,11 +24,34 @@ export async function setUpConsulAgent(more: AppSetUp = {}) {
   const t = await setUpApp({ ...more, persistent: { prober: targets, addressesOf } })
   t.cluster.hidesOthers = true
   const running = [start(t.persistent), start(t.plane), start(t.consul)]
-  const from = (remoteAddress: string, headers: Readonly<Record<string, string>> = {}) => {
+  const from = callersOf(t.app)
+  const health = async (name = 'orders') =>
+    (await from('10.9.9.9').read(`health/service/${name}`)) as ConsulEntry[]
+  return {
+    ...t,
+    targets,
+    from,
+    health,
+    ...timeAndInstancesOf(t),
+    async checks(name = 'orders') {
+      const checks = (await health(name)).flatMap(({ Checks }) => Checks)
+      const own = checks.filter(({ CheckID }) => CheckID !== 'serfHealth')
+      return own.map(({ CheckID, Status }) => `${CheckID} ${Status}`).sort()
+    },
+    async [Symbol.asyncDispose]() {
+      for (const part of running) await part[Symbol.asyncDispose]()
+      await t[Symbol.asyncDispose]()
+    },
+  }
+}
+
+/** Returns a function that creates a caller of Consul's API with an address and headers. */
+export function callersOf(app: FastifyInstance) {
+  return (remoteAddress: string, headers: Readonly<Record<string, string>> = {}) => {
     const send = async (method: 'GET' | 'PUT', path: string, body?: unknown) => {
       const payload = typeof body === 'string' ? body : JSON.stringify(body)
       const request = { method, url: `/v1/${path}`, remoteAddress, headers }
-      const answer = await t.app.inject({ ...request, ...(body !== undefined && { payload }) })
+      const answer = await app.inject({ ...request, ...(body !== undefined && { payload }) })
       return { status: answer.statusCode, text: answer.payload }
     }
     return {
@@ -37,32 +62,20 @@ export async function setUpConsulAgent(more: AppSetUp = {}) {
       deregister: (id = 'orders-8080') => send('PUT', `agent/service/deregister/${id}`),
     }
   }
-  const health = async (name = 'orders') =>
-    (await from('10.9.9.9').read(`health/service/${name}`)) as ConsulEntry[]
+}
+
+export function timeAndInstancesOf(t: PlanesHarness) {
   return {
-    ...t,
-    targets,
-    from,
-    health,
     /** The stored ids, with their status. */
     stored: (service = 'orders') =>
       [...t.plane.snapshot({ env: 'default', service }).instances]
         .map(({ id, record }) => `${id} ${record.override?.value ?? record.content.status}`)
         .sort(),
-    async checks(name = 'orders') {
-      const checks = (await health(name)).flatMap(({ Checks }) => Checks)
-      const own = checks.filter(({ CheckID }) => CheckID !== 'serfHealth')
-      return own.map(({ CheckID, Status }) => `${CheckID} ${Status}`).sort()
-    },
     async pass(ms: number) {
       for (let left = ms; left > 0; left -= 1_000) {
         await t.clock.advance(Math.min(left, 1_000))
         await t.catalog.clock.advance(0)
       }
-    },
-    async [Symbol.asyncDispose]() {
-      for (const part of running) await part[Symbol.asyncDispose]()
-      await t[Symbol.asyncDispose]()
     },
   }
 }

@@ -9,7 +9,10 @@ test('a service stores its node in its own record, and no instance for it', asyn
   await using t = await setUp()
   await t.a.put('catalog/register', { ...EXT, Service })
   await t.a.put('catalog/register', { ...EXT, Address: A, Service })
-  expect([t.records(), t.stored(NODES)]).toEqual([[{ id: 'orders', ...OF_EXT, nodeAddress: A }], []])
+  expect([t.records(), t.stored(NODES)]).toEqual([
+    [{ id: 'orders', ...OF_EXT, nodeAddress: A }],
+    [],
+  ])
 })
 
 test('a service that repeats its stored node does not write that node', async () => {
@@ -51,7 +54,11 @@ test('a service on the node of an agent keeps the address that was sent, and the
   await t.a.register({ Name: 'pay' })
   await t.a.put('catalog/register', { Node: A, Address: B, Service })
   await t.a.put('catalog/register', { Node: A, Address: A, Service: { Service: 'same' } })
-  await t.a.put('catalog/register', { Node: A, Address: B, Service: { Service: 'own', Address: 'db' } })
+  await t.a.put('catalog/register', {
+    Node: A,
+    Address: B,
+    Service: { Service: 'own', Address: 'db' },
+  })
   const addresses = ['orders', 'same', 'own', 'pay'].map((name) => t.records(name)[0]?.address)
   expect(addresses).toEqual([B, undefined, 'db', undefined])
 })
@@ -88,7 +95,11 @@ test('the checks of a service stay when it moves, or registers with other checks
   await using t = await setUp()
   const check = (Name: string) => ({ Name, ServiceID: 'orders' })
   await t.a.put('catalog/register', { ...EXT, Service, Check: check('a') })
-  await t.a.put('catalog/register', { ...EXT, Service: { ...Service, Address: 'db' }, Check: check('b') })
+  await t.a.put('catalog/register', {
+    ...EXT,
+    Service: { ...Service, Address: 'db' },
+    Check: check('b'),
+  })
   expect(t.records()).toMatchObject([{ address: 'db', checks: [{ id: 'a' }, { id: 'b' }] }])
 })
 
@@ -97,7 +108,8 @@ test('a refused check of one service leaves the checks of the node and of the ot
   await t.a.put('catalog/register', { ...EXT, Service })
   const refused = { Name: 'far', ServiceID: 'orders', Definition: { TCP: '10.7.0.1:1' } }
   const unknown = { Name: 'lost', ServiceID: 'pay' }
-  const write = (Check: object) => t.a.put('catalog/register', { ...EXT, Checks: [{ Name: 'ping' }, Check] })
+  const write = (Check: object) =>
+    t.a.put('catalog/register', { ...EXT, Checks: [{ Name: 'ping' }, Check] })
   expect((await write(refused)).status).toBe(403)
   expect((await write(unknown)).text).toContain('no service with its ServiceID')
   expect(t.stored(NODES)).toEqual([])
@@ -108,12 +120,18 @@ test.each([
   ['one of two services', 'all', ['orders', 'pay'], []],
   ['no service', 'all', [], []],
   ['its last service, by a caller who may not write nodes', 'orders', ['orders'], []],
-])('a node is stored after the end of %s only if nothing else keeps it', async (_what, principal, names, nodes) => {
-  await using t = await setUp()
-  for (const name of names) await t.a.put('catalog/register', { ...EXT, Service: { Service: name } })
-  const answer = await t.by(principal).put('catalog/deregister', { Node: 'ext', ServiceID: 'orders' })
-  expect([answer.status, t.stored(), t.records(NODES)]).toEqual([200, [], nodes])
-})
+])(
+  'a node is stored after the end of %s only if nothing else keeps it',
+  async (_what, principal, names, nodes) => {
+    await using t = await setUp()
+    for (const name of names)
+      await t.a.put('catalog/register', { ...EXT, Service: { Service: name } })
+    const answer = await t
+      .by(principal)
+      .put('catalog/deregister', { Node: 'ext', ServiceID: 'orders' })
+    expect([answer.status, t.stored(), t.records(NODES)]).toEqual([200, [], nodes])
+  },
+)
 
 test('the node of an agent ends with its last service', async () => {
   await using t = await setUp()
@@ -133,4 +151,51 @@ test('a node that may lack instances refuses to call an id unknown, but serves t
   await t.a.deregister('orders')
   await t.a.put('catalog/deregister', { Node: A })
   expect([t.stored(), t.stored('pay')]).toEqual([[], []])
+})
+
+test('a new node needs its address', async () => {
+  await using t = await setUp()
+  const { status, text } = await t.a.put('catalog/register', { Node: 'ext', Service })
+  expect([status, text, t.stored()]).toEqual([400, expect.stringContaining('Address'), []])
+})
+
+test('a service that names a new address moves its stored node, and the other services there', async () => {
+  await using t = await setUp()
+  await t.a.put('catalog/register', EXT)
+  await t.a.put('catalog/register', { ...EXT, Service })
+  await t.a.put('catalog/register', { ...EXT, Address: A, Service: { Service: 'pay' } })
+  expect([NODES, 'orders', 'pay'].map((name) => t.records(name)[0]?.nodeAddress)).toEqual([A, A, A])
+})
+
+test('a team neither changes the metadata of a stored node, nor moves the services of others', async () => {
+  await using t = await setUp()
+  await t.a.put('catalog/register', { ...EXT, NodeMeta: { rack: '4' } })
+  await t.by('pay').put('catalog/register', { ...EXT, Service: { Service: 'pay' } })
+  expect(t.records('pay')).toMatchObject([{ nodeMeta: { rack: '4' } }])
+  await t.a.put('catalog/register', { ...EXT, Service })
+  expect((await t.by('ops').put('catalog/register', { ...EXT, Address: A })).status).toBe(200)
+  expect([NODES, 'orders', 'pay'].map((name) => t.records(name)[0]?.nodeAddress)).toEqual([A, A, B])
+})
+
+test('a call that moves no node writes only the services that it names', async () => {
+  await using t = await setUp()
+  await t.a.put('catalog/register', EXT)
+  await t.a.put('catalog/register', { ...EXT, Service })
+  await t.by('nodes').put('catalog/register', { ...EXT, Address: A })
+  await t.a.put('catalog/register', { ...EXT, Address: A, Service: { Service: 'pay' } })
+  const Check = { Name: 'c', ServiceID: 'pay' }
+  expect((await t.by('pay').put('catalog/register', { Node: 'ext', Check })).status).toBe(200)
+  expect(t.records()).toMatchObject([{ nodeAddress: B }])
+  t.audited()
+  expect((await t.by('orders').put('catalog/register', { Node: 'ext', Check })).status).toBe(403)
+  expect(t.audited()).toMatchObject([{ operation: 'persistent.register', name: 'pay' }])
+})
+
+test('a move of a node leaves the services of the agent with that name as they are', async () => {
+  await using t = await setUp()
+  await t.a.put('catalog/register', { Node: A, Address: B })
+  await t.a.register(ORDERS)
+  await t.a.put('catalog/register', { Node: A, Address: '10.8.0.2' })
+  await t.a.put('catalog/register', { Node: A, Service: { ...Service, Port: 81 } })
+  expect(t.records()).toEqual([{ id: 'orders', port: 80, node: A }])
 })

@@ -1,24 +1,16 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { setUpConsulAgent } from '../../testing/consul-agent-harness.ts'
-import { accessText, as } from '../../testing/index.ts'
+import { checksOf as checkStatesOf } from '../../instances/index.ts'
 import { GONE_AFTER_MS, REMOVED_AFTER_MS } from './liveness.ts'
+import { A, NODES, ORDERS, setUp } from './testing/set-up.ts'
 
-const A = '10.1.0.1'
-const ORDERS = { Name: 'orders', Port: 80 }
 const EXT = { Node: 'ext', Address: '10.8.0.1', NodeMeta: { rack: '4' } }
-const NODES = 'infra.consul-node'
-const rule = (...prefixes: string[]) => [
-  ...prefixes.map((prefix) => ({ area: 'services', prefix, may: 'write' }) as const),
-  { area: 'keys', prefix: '', may: 'write' } as const,
-]
-const ACCESS = accessText({ all: rule(''), pay: rule('pay'), ops: rule(NODES, 'orders') })
 
-let t: Awaited<ReturnType<typeof setUpConsulAgent>>
-let a: ReturnType<typeof t.from>
+let t: Awaited<ReturnType<typeof setUp>>
+let a: ReturnType<typeof t.by>
 
 beforeEach(async () => {
-  t = await setUpConsulAgent({ access: ACCESS })
-  a = t.from(A, as('all').headers)
+  t = await setUp()
+  a = t.a
 })
 afterEach(() => t[Symbol.asyncDispose]())
 
@@ -29,14 +21,6 @@ const checksOf = async (path: string) =>
 const passing = async () => ((await a.read('health/service/orders?passing')) as unknown[]).length
 const sessions = async () =>
   ((await a.read('session/list')) as { Name: string }[]).map(({ Name }) => Name).sort()
-const machine = (id: string, addresses = A, tags = ['agent']) => {
-  const ref = { env: 'default', service: 'infra.machine', id }
-  t.plane.register({
-    ref,
-    facts: { addresses: [], tags, ttlMs: 86_400_000, metadata: { addresses } },
-  })
-  return () => t.plane.cancel(ref)
-}
 
 test('all that agent/self names exists, also without a service', async () => {
   const self = (await a.read('agent/self')) as { Config: { NodeName: string; Version: string } }
@@ -48,7 +32,7 @@ test('all that agent/self names exists, also without a service', async () => {
   expect(await checksOf(`health/node/${A}`)).toEqual(['serfHealth passing'])
   await a.put('session/create', { Name: 'mine' })
   expect(await a.read(`session/node/${A}`)).toMatchObject([{ Name: 'mine', Node: A }])
-  expect(await t.from('10.1.0.2', as('all').headers).read(`catalog/node/${A}`)).toBeNull()
+  expect(await t.by('all', '10.1.0.2').read(`catalog/node/${A}`)).toBeNull()
 })
 
 describe('a node of catalog/register', () => {
@@ -83,7 +67,7 @@ describe('a node of catalog/register', () => {
     await register('orders', { Check })
     await register('pay')
     const moved = { Node: 'ext', Address: '10.8.0.2', NodeMeta: { rack: '5' }, ...more }
-    const elsewhere = t.from('10.2.0.1', as('all').headers)
+    const elsewhere = t.by('all', '10.2.0.1')
     expect((await elsewhere.put('catalog/register', moved)).text).toBe('true')
     await register('late', { SkipNodeUpdate: true })
     await t.pass(2_000)
@@ -104,11 +88,10 @@ describe('a node of catalog/register', () => {
     const shown = { ...ping('critical'), Node: 'ext', CheckID: 'ping', ServiceID: '' }
     expect(await a.read('health/service/orders')).toMatchObject([{ Checks: [shown] }])
     expect(await a.read('health/state/any')).toMatchObject([shown])
-    const { body } = await t.api('GET /services/orders/instances/orders:ext', as('all'))
-    expect(body).toMatchObject({
-      statusReason: 'the check "ping" of its node "ext" fails (o)',
-      checkStates: [{ id: 'ping', ofNode: 'ext' }],
-    })
+    const { content } = t.plane.instance({ env: 'default', service: 'orders', id: 'orders:ext' })
+      .instance.record
+    expect(content.statusReason).toBe('the check "ping" of its node "ext" fails (o)')
+    expect(checkStatesOf(content.persistence)).toMatchObject([{ id: 'ping', ofNode: 'ext' }])
     await a.put('catalog/register', { Node: 'ext', Check: ping('passing') })
     await t.pass(100)
     expect(await passing()).toBe(1)
@@ -127,7 +110,7 @@ describe('a node of catalog/register', () => {
   })
 
   test('is changed only with the right for nodes, and each team moves only its services', async () => {
-    const [pay, ops] = [t.from(A, as('pay').headers), t.from(A, as('ops').headers)]
+    const [pay, ops] = [t.by('pay'), t.by('ops')]
     expect((await pay.put('catalog/register', EXT)).status).toBe(403)
     expect((await register('pay', { Check: { Name: 'ping' } }, pay)).status).toBe(403)
     await ops.put('catalog/register', EXT)
@@ -156,9 +139,7 @@ describe('the node of an agent', () => {
     await a.register(ORDERS)
     expect(await a.read('agent/checks')).toMatchObject({ disk: { Notes: 'n', ServiceID: '' } })
     expect(Object.keys((await a.read('agent/services')) as object)).toEqual(['orders'])
-    expect((await t.from('10.1.0.2', as('all').headers).put('agent/check/pass/disk')).status).toBe(
-      500,
-    )
+    expect((await t.by('all', '10.1.0.2').put('agent/check/pass/disk')).status).toBe(500)
     expect(await passing()).toBe(0)
     await a.put('agent/check/pass/disk')
     await t.pass(2_000)
@@ -188,7 +169,7 @@ describe('the node of an agent', () => {
     async (EnableTagOverride, Tags) => {
       const Check = { TCP: `${A}:81`, Interval: '1s' }
       await a.register({ ...ORDERS, Tags: ['own'], Meta: { a: 'b' }, EnableTagOverride, Check })
-      await t.from('10.2.0.1', as('all').headers).put('catalog/register', {
+      await t.by('all', '10.2.0.1').put('catalog/register', {
         Node: A,
         Address: '10.6.6.6',
         Service: { Service: 'orders', Tags: ['leader'] },
@@ -208,13 +189,13 @@ describe('the node of an agent', () => {
     await a.register(ORDERS)
     await a.put('session/create', { Name: 'default' })
     await a.put('session/create', { Name: 'untied', Checks: [] })
-    machine('web-1')()
-    const stop = machine('web-1')
+    t.machine('web-1')()
+    const stop = t.machine('web-1')
     await t.pass(4_000)
     expect((await t.consul.endlessSessions()).map(({ name }) => name)).toEqual(['untied'])
     stop()
     await t.pass(GONE_AFTER_MS - 2_000)
-    machine('web-1')
+    t.machine('web-1')
     await t.pass(4_000)
     expect([await passing(), await sessions()]).toEqual([1, ['default', 'untied']])
     stop()
@@ -226,7 +207,7 @@ describe('the node of an agent', () => {
     ])
     expect(await checksOf('health/state/any')).toEqual(['serfHealth critical'])
     expect((await a.put('session/create')).text).toContain('"web-1" is gone')
-    machine('web-1')
+    t.machine('web-1')
     await t.pass(2_000)
     expect([await passing(), await checksOf('health/state/any')]).toEqual([
       1,
@@ -236,7 +217,7 @@ describe('the node of an agent', () => {
 
   test('ends with its services three days after its machine, and not while the node is deaf', async () => {
     await a.register(ORDERS)
-    const stop = machine('web-1')
+    const stop = t.machine('web-1')
     await t.pass(4_000)
     t.readiness.block('test', 'starting')
     stop()
@@ -252,10 +233,10 @@ describe('the node of an agent', () => {
 
   test("follows no address that two machines have, and no report of lodastack's agent", async () => {
     await a.register(ORDERS)
-    await t.from('10.1.0.2', as('all').headers).register({ Name: 'pay' })
-    machine('web-1', `10.1.0.8,${A}`)
-    machine('web-2', `10.1.0.9,${A}`)
-    machine('web-3', '10.1.0.2', ['lodastack'])
+    await t.by('all', '10.1.0.2').register({ Name: 'pay' })
+    t.machine('web-1', `10.1.0.8,${A}`)
+    t.machine('web-2', `10.1.0.9,${A}`)
+    t.machine('web-3', '10.1.0.2', { tags: ['lodastack'] })
     await t.pass(4_000)
     expect(t.stored(NODES)).toEqual([])
   })
@@ -288,15 +269,13 @@ describe('a session', () => {
     await a.register({ ...ORDERS, Check: { TTL: '10s' } })
     expect((await a.put('session/create', tied)).text).toContain('is in critical state')
     await a.put('agent/check/pass/service:orders')
-    expect((await t.from(A, as('pay').headers).put('session/create', tied)).text).toContain(
-      'Missing check',
-    )
+    expect((await t.by('pay').put('session/create', tied)).text).toContain('Missing check')
     expect((await a.put('session/create', { Checks: ['service:orders'] })).status).toBe(200)
   })
 
   test('ends with its node, by a caller that may end it', async () => {
     await a.put('session/create', { Name: 'on ext', Node: 'ext' })
-    await t.from(A, as('pay').headers).put('catalog/deregister', { Node: 'ext' })
+    await t.by('pay').put('catalog/deregister', { Node: 'ext' })
     expect(await sessions()).toEqual(['on ext'])
     await a.put('catalog/deregister', { Node: 'ext' })
     expect(await sessions()).toEqual([])

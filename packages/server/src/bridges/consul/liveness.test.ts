@@ -31,7 +31,7 @@ test.each([
 ])('a node that only a session names by %s', async (_name, Node, stored) => {
   await using t = await setUp()
   await t.a.put('session/create', { Node })
-  t.machine('web-1', `${B},${A},127.0.0.1`, 'WEB-1.example')
+  t.machine('web-1', `${B},${A},127.0.0.1`, { hostname: 'WEB-1.example' })
   await t.pass(BIND_MS)
   expect(t.records(NODES)).toEqual(stored ? [{ id: '', ...stored, machine: 'web-1' }] : [])
 })
@@ -148,4 +148,12 @@ test('a write that has failed is logged, and the next look repeats it', async ()
   await t.catalog.clock.advance(BIND_MS)
   await t.pass(BIND_MS)
   expect(t.records(NODES)).toMatchObject([{ machine: 'web-1' }])
+})
+
+test('only the first server for its name binds a node', async () => {
+  await using t = await setUp({ nodes: { live: [{ id: 'n2', machine: 'there', isStale: false }] } })
+  await t.a.register(ORDERS)
+  t.machine('web-1')
+  await t.pass(BIND_MS)
+  expect(t.stored(NODES)).toEqual([])
 })

@@ -133,3 +133,13 @@ test('a failed check ends no session on a node that may have an old state of it'
   await t.pass(1_000)
   expect(t.sessions()).toEqual([])
 })
+
+test('a failed check ends a session only on the home of its instance', async () => {
+  await using t = await setUp()
+  await t.a.register({ ...ORDERS, Check: TTL })
+  await arrive(t, 'tied', CHECK_TIE)
+  await t.a.put('agent/check/fail/service:orders')
+  using _ = vi.spyOn(t.plane.core, 'isHome').mockReturnValue(false)
+  await t.pass(1_000)
+  expect(t.sessions()).toEqual(['tied'])
+})
