@@ -7,6 +7,7 @@
 
 import { join, relative } from 'node:path'
 import { Writable } from 'node:stream'
+import { Listeners, systemClock } from '@rollcall/runtime'
 import type { Plugin } from 'vitest/config'
 import { createVitest, type TestProject, type TestRunResult, type Vitest } from 'vitest/node'
 import { UNIT_TESTS } from '../../vitest.config.ts'
@@ -23,7 +24,7 @@ export interface MeasuredTest {
 }
 
 /** With a mutant, a test may take this much longer before it counts as hanging. */
-const SLOWER = { factor: 5, plusMs: 3000 }
+const SLOWER = { factor: 5, plusMs: 2000 }
 /** Enough for a new worker to load the server on a busy machine. */
 const LOAD_MAX_MS = 60_000
 
@@ -36,15 +37,18 @@ export class Trials implements AsyncDisposable {
   readonly #vitest: Vitest
   readonly #project: TestProject
   readonly #worker: KeptWorker
+  /** The worker has loaded a test file, and begins with its tests. */
+  readonly #loads: Listeners
   /** The ids of the mutants whose code runs while modules load. */
   readonly #atLoad = new Set<string>()
   /** A file that the worker has loaded with a mutant. */
   #tainted: string | undefined
 
-  private constructor(vitest: Vitest, worker: KeptWorker) {
+  private constructor(vitest: Vitest, worker: KeptWorker, loads: Listeners) {
     this.#vitest = vitest
     this.#project = vitest.getRootProject()
     this.#worker = worker
+    this.#loads = loads
   }
 
   static async open(files: readonly MutatedFile[]): Promise<Trials> {
@@ -54,7 +58,7 @@ export class Trials implements AsyncDisposable {
       return text === undefined ? undefined : outsideOfTests(text)
     }
     const mutate: Plugin = { name: 'mutate', enforce: 'pre', load }
-    const worker = new KeptWorker()
+    const [worker, loads] = [new KeptWorker(), new Listeners()]
     const { test, plugins, ...vite } = UNIT_TESTS
     const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() })
     const vitest = await createVitest(
@@ -65,7 +69,7 @@ export class Trials implements AsyncDisposable {
         config: false,
         watch: false,
         cache: false,
-        reporters: [{}],
+        reporters: [{ onTestModuleCollected: () => loads.notify() }],
         pool: worker,
         maxWorkers: 1,
         setupFiles: [...test.setupFiles, 'scripts/mutate/in-worker.ts'],
@@ -74,7 +78,7 @@ export class Trials implements AsyncDisposable {
       { stdout: nowhere, stderr: nowhere },
     )
     await vitest.standalone()
-    return new Trials(vitest, worker)
+    return new Trials(vitest, worker, loads)
   }
 
   /** Returns the paths of all files of unit tests. */
@@ -118,11 +122,8 @@ export class Trials implements AsyncDisposable {
       testTimeoutMs: SLOWER.factor * longestMs + SLOWER.plusMs,
     }
     if (this.actsAtLoad(mutant)) this.#unload(path)
-    const limit = AbortSignal.timeout(Math.ceil(SLOWER.factor * totalMs) + LOAD_MAX_MS)
-    const kill = (): void => this.#worker.kill()
-    limit.addEventListener('abort', kill)
-    const result = await this.#run(testFile, active, tests)
-    limit.removeEventListener('abort', kill)
+    const limitMs = Math.max(SLOWER.factor * totalMs, active.testTimeoutMs) + SLOWER.plusMs
+    const result = await this.#runWithin(limitMs, () => this.#run(testFile, active, tests))
     if (this.actsAtLoad(mutant)) this.#tainted = path
     // Work that a test has left running could fail the tests of the next mutant.
     if (result.unhandledErrors.length > 0) this.#worker.kill()
@@ -132,6 +133,20 @@ export class Trials implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#worker.kill()
     await this.#vitest.close()
+  }
+
+  /** A loop without an `await` escapes the timeout of its test, so this ends the worker. */
+  async #runWithin(testsMs: number, run: () => Promise<TestRunResult>): Promise<TestRunResult> {
+    const kill = (): void => this.#worker.kill()
+    let cancel = systemClock.after(LOAD_MAX_MS, kill)
+    const unfollow = this.#loads.add(() => {
+      cancel()
+      cancel = systemClock.after(testsMs, kill)
+    })
+    const result = await run()
+    unfollow()
+    cancel()
+    return result
   }
 
   async #run(
