@@ -111,15 +111,15 @@ The node asks the nodes that receive the heartbeats. It omits instances that nee
     id: 'getServiceTimeline',
     summary: 'Explain why a service was short of instances, also before a restart',
     description:
-      'Send either `at` or `since`; the `at` of the answer is the judged moment. Each node answers from its own record, which `limits.timelineKeepMs` and `limits.timelineMaxBytes` limit.',
+      'Send either `at` or `since`; the `at` of the answer is the worst moment, at which the number of instances that were up had fallen furthest. Each node answers from its own record, which `limits.timelineKeepMs` and `limits.timelineMaxBytes` limit.',
     needs: 'read services',
     params,
     query: {
       env,
       at: time(
-        'Judges the minute from this time: the moment after the greatest loss, compared with the hour around it.',
+        'Describes the worst moment of the minute that begins at this time, and compares it with the moment at which the most instances were up in the hour around it.',
       ),
-      since: time('Judges the moment after the greatest loss since then. Default: an hour ago.'),
+      since: time('Describes the worst moment since this time. Default: an hour ago.'),
     },
     answers: { 200: ServiceTimeline },
     example: { path },

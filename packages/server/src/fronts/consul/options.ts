@@ -19,6 +19,3 @@ export interface ConsulOptions {
 export interface Named {
   readonly Params: { readonly '*'?: string }
 }
-
-/** The schema of every route: it stays out of the OpenAPI document. */
-export const HIDDEN = { hide: true }

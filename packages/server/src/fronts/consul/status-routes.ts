@@ -13,7 +13,7 @@ import { jsonAnswer } from '../shared/json-type.ts'
 import { ownNodeName } from './agent.ts'
 import { unsupported } from './answers.ts'
 import { toList } from './lists/list-members.ts'
-import { HIDDEN, type ConsulOptions } from './options.ts'
+import type { ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
 
 /** The release of Consul whose API this is. Clients choose features by it; Nomad needs this one. */
@@ -29,7 +29,7 @@ export function addStatusRoutes(api: FastifyInstance, { version }: ConsulOptions
     const handle = (request: PlainRequest) => jsonAnswer(read(request, new Query(request)))
     // Load balancers and clients probe a server with this route.
     const config = { isUrgent: url === '/status/leader' }
-    declareFrequent(api, { method: 'GET', url, schema: HIDDEN, config, handle })
+    declareFrequent(api, { method: 'GET', url, config, handle })
   }
   add('/status/leader', ({ operations }) => {
     const [first] = maySeeNodes(operations) ? serversOf(operations) : []

@@ -64,9 +64,9 @@ export class Entry implements Timed<Entry> {
   hideAtMs = UNKNOWN
   /** Set when `hideAtMs` has passed; cleared by a renewal or by a trusted home. */
   hidden = false
-  /** Greater than 0 when the client sends its renewals to several nodes. Only `liveness/roaming.ts` writes it. */
+  /** Greater than 0 when the client sends its renewals to several nodes. Only `liveness/grace.ts` writes it. */
   roaming = 0
-  /** True when another node received the last renewal. Only `liveness/roaming.ts` writes it. */
+  /** True when another node received the last renewal. Only `liveness/grace.ts` writes it. */
   wasForwarded = false
   /** Bits for the sets of protection that count it. Only `protection.ts` writes it. */
   countedIn = 0

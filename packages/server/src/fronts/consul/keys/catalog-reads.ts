@@ -15,7 +15,7 @@ import type { Waiting } from '../../../http/waiting.ts'
 import type { Catalog, Watched } from '../../../operations/index.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { answerBlocking, type BlockingResult } from '../blocking.ts'
-import { HIDDEN, type ConsulOptions, type Named } from '../options.ts'
+import type { ConsulOptions, Named } from '../options.ts'
 import { Query } from '../query.ts'
 
 const CUT_OFF_LOOK_MS = 2_000
@@ -66,7 +66,6 @@ export function declareRead(
   declareFrequent<Named>(api, {
     method: 'GET',
     url,
-    schema: HIDDEN,
     handle: (request, wait) => {
       const query = new Query(request)
       const read = readOf(request, query)

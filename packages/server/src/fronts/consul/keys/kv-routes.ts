@@ -23,7 +23,7 @@ import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { indexedAnswer, indexHeaders, NO, textAnswer, YES } from '../answers.ts'
 import { declareRead, type CatalogRead } from './catalog-reads.ts'
 import { keyJson, missingKey, NO_BYTES, unsignedOf } from './kv-shapes.ts'
-import { HIDDEN, type ConsulOptions, type Named } from '../options.ts'
+import type { ConsulOptions, Named } from '../options.ts'
 import { Query } from '../query.ts'
 
 const PATH = '/kv/*'
@@ -55,16 +55,13 @@ export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void 
   declareFrequent<Named>(api, {
     method: 'PUT',
     url: PATH,
-    schema: HIDDEN,
     bodyLimit: options.limits.catalogBodyMaxBytes,
     // As in Consul, a value stays compressed.
     config: { streamsBody: true },
     takes: 'bytes',
     handle: put,
   })
-  api.delete<Named>(PATH, { schema: HIDDEN }, async (request, reply) =>
-    sendPlain(reply, await remove(request)),
-  )
+  api.delete<Named>(PATH, async (request, reply) => sendPlain(reply, await remove(request)))
 }
 
 function keyRead(answers: AnswerCache, { request, key, query }: Asked): CatalogRead {

@@ -31,7 +31,7 @@ import { indexedAnswer, textAnswer, unsupported, YES } from '../answers.ts'
 import { declareRead } from './catalog-reads.ts'
 import { textIn } from '../registrations/check-body.ts'
 import { BodyFields, jsonIn } from '../fields.ts'
-import { HIDDEN, type ConsulOptions, type Named } from '../options.ts'
+import type { ConsulOptions, Named } from '../options.ts'
 import { Query } from '../query.ts'
 
 const TTL_MIN_MS = 10_000
@@ -48,14 +48,14 @@ type Sessions = Operations['catalog']['sessions']
 type Find = (sessions: Sessions, request: PlainRequest<Named>) => Iterable<string>
 
 export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): void {
-  const shared = { schema: HIDDEN, preHandler: mustShareCatalog }
+  const shared = { preHandler: mustShareCatalog }
   api.put('/session/create', shared, async (request, reply) => {
     const { catalog, caller } = checked(request)
     const { principals } = caller
     const { id } = await catalog.sessions.create({ ...newSessionOf(request, options), principals })
     return sendPlain(reply, jsonAnswer({ ID: id }))
   })
-  api.put<Named>('/session/destroy/*', { schema: HIDDEN }, async (request, reply) => {
+  api.put<Named>('/session/destroy/*', async (request, reply) => {
     await checked(request).catalog.sessions.destroy(nameIn(request, 'session'))
     return sendPlain(reply, YES)
   })
@@ -63,7 +63,6 @@ export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): 
   declareFrequent<Named>(api, {
     method: 'PUT',
     url,
-    schema: HIDDEN,
     config: URGENT,
     takes: 'bytes',
     handle: renew,

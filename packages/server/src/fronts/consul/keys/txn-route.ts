@@ -24,7 +24,7 @@ import { unsupported } from '../answers.ts'
 import { fresh } from './catalog-reads.ts'
 import { BodyFields, jsonIn } from '../fields.ts'
 import { keyJson, NO_BYTES, unsignedOf } from './kv-shapes.ts'
-import { HIDDEN, type ConsulOptions } from '../options.ts'
+import type { ConsulOptions } from '../options.ts'
 import { Query } from '../query.ts'
 
 const SHOWN_MAX_LENGTH = 64
@@ -32,7 +32,7 @@ const READ_FIELDS = ',"Index":0,"LastContact":0,"KnownLeader":true,"ConsistencyL
 const OTHER_KINDS = ['Node', 'Service', 'Check', 'Session', 'Intention']
 
 export function addTxnRoute(api: FastifyInstance, { limits, clock }: ConsulOptions): void {
-  const route = { schema: HIDDEN, bodyLimit: limits.catalogBodyMaxBytes }
+  const route = { bodyLimit: limits.catalogBodyMaxBytes }
   api.put('/txn', route, async (request, reply) => sendPlain(reply, await run(request, clock)))
 }
 

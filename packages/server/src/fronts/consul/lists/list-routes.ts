@@ -24,7 +24,7 @@ import { LIST_KINDS, type ListPath } from './list-forms.ts'
 import { toList } from './list-members.ts'
 import { ListReader, type ListQuery, type Caches } from './list-reader.ts'
 import { ListCache } from './list-cache.ts'
-import { HIDDEN, type ConsulOptions, type Named } from '../options.ts'
+import type { ConsulOptions, Named } from '../options.ts'
 import { Query } from '../query.ts'
 
 /** A caller without rights takes none of the places of watchers, so its wait is short. */
@@ -38,7 +38,6 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
     declareFrequent<Named>(api, {
       method: 'GET',
       url: LIST_KINDS[path].names ? `${path}/*` : path,
-      schema: HIDDEN,
       handle(request, wait) {
         const asked = askedIn(request, path)
         for (const key of servicesIn(asked)) lookUpsOf(request, 'consul').service(key)

@@ -27,7 +27,7 @@ import { agentOf } from '../agent.ts'
 import { textAnswer, unsupported } from '../answers.ts'
 import { consulEntryOf, type ConsulCheck, type ConsulEntry } from '../entry.ts'
 import { compileFilter } from '../filter.ts'
-import { HIDDEN, type ConsulOptions } from '../options.ts'
+import type { ConsulOptions } from '../options.ts'
 import { Query } from '../query.ts'
 import { CHECK_SHAPE, SERVICE_SHAPE } from '../filter-shapes.ts'
 
@@ -59,7 +59,7 @@ const HANDLERS: Readonly<Record<string, (read: Read) => Later<PlainAnswer>>> = {
 
 export function addAgentReads(api: FastifyInstance, { consul, clock }: ConsulOptions): void {
   for (const [path, handler] of Object.entries(HANDLERS)) {
-    api.get<WithId>(`/agent/${path}`, { schema: HIDDEN }, async (request, reply) => {
+    api.get<WithId>(`/agent/${path}`, async (request, reply) => {
       const resolver = consul.resolver(request.operations)
       return sendPlain(
         reply,

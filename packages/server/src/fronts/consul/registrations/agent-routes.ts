@@ -25,7 +25,7 @@ import { agentOf, senderOf } from '../agent.ts'
 import { DONE, textAnswer, unsupported } from '../answers.ts'
 import { checkIn, invalidCheck, statusIn, textIn } from './check-body.ts'
 import { BodyFields, jsonIn } from '../fields.ts'
-import { HIDDEN, type ConsulOptions } from '../options.ts'
+import type { ConsulOptions } from '../options.ts'
 import { Query } from '../query.ts'
 import { checksIn, refuseNamespaces, serviceIn } from './service-body.ts'
 
@@ -60,7 +60,6 @@ export function addAgentRoutes(api: FastifyInstance, { consul }: ConsulOptions):
     declareFrequent<WithId>(api, {
       method: 'PUT',
       url: `/agent/${path}`,
-      schema: HIDDEN,
       config: { isUrgent: REPORT.test(path) },
       takes: 'bytes',
       bodyLimit: BODY_MAX_BYTES,

@@ -14,7 +14,7 @@ import { BODY_MAX_BYTES } from './agent-routes.ts'
 import { senderOf } from '../agent.ts'
 import { catalogCheckIn, textIn } from './check-body.ts'
 import { BodyFields, jsonIn } from '../fields.ts'
-import { HIDDEN, type ConsulOptions } from '../options.ts'
+import type { ConsulOptions } from '../options.ts'
 import { checkDatacenter, Query } from '../query.ts'
 import { refuseNamespaces, serviceIn } from './service-body.ts'
 
@@ -29,7 +29,6 @@ export function addCatalogWrites(api: FastifyInstance, { consul }: ConsulOptions
     declareFrequent(api, {
       method: 'PUT',
       url: `/catalog/${path}`,
-      schema: HIDDEN,
       takes: 'bytes',
       bodyLimit: BODY_MAX_BYTES,
       handle: async (request) => {
