@@ -66,6 +66,7 @@ interface HttpAnswer {
 
 type Outcome = HttpAnswer | 'not HTTP' | 'more than 1 MiB of headers' | undefined
 
+/** Reads the head of an HTTP answer. It keeps one line at a time, so large headers cost no memory. */
 class HeadReader {
   #characters = 0
   #line = ''

@@ -9,7 +9,10 @@
 import type { Clock } from './clock.ts'
 import { LinkedSignal } from './linked-signal.ts'
 
-/** Resolves after `ms`. With 0, it resolves in the next turn of the event loop. */
+/**
+ * Resolves after `ms`; with 0, in the next turn of the event loop. Unlike `sleep`, it adds no listener
+ * to a signal, so any number of callers can wait: Node.js warns after ten listeners.
+ */
 export function pause(clock: Pick<Clock, 'after'>, ms: number): Promise<void> {
   return new Promise((resolve) => {
     clock.after(ms, resolve)

@@ -94,6 +94,10 @@ export function parseCgroup(text: string): Cgroup {
   return { ...(unit !== undefined && { unit }), ...(containerId !== undefined && { containerId }) }
 }
 
+/**
+ * Each line is `NUMBER:CONTROLLERS:PATH`. With cgroup v2 there is one line; with v1, systemd has its
+ * own hierarchy, `name=systemd`.
+ */
 function pathOf(text: string): string {
   const lines = [...text.matchAll(/^\d+:([^:]*):(\/.+)$/gm)]
   const line =

@@ -206,6 +206,10 @@ function switchNode(message: string): Buffer {
   return failure('ErrorResponse', { errorCode: NOT_SET_UP, message })
 }
 
+/**
+ * Give a failed call an answer of its own type: only then does Java's client log in again after 403,
+ * and show the message. After an `ErrorResponse`, clients repeat the call and check their connection.
+ */
 function encodeFailure(answer: string, error: RegistryError): Buffer {
   const status = STATUS_OF[error.code]
   const errorCode = CODE_OF_STATUS[status] ?? (status < 500 ? 400 : 500)
