@@ -158,3 +158,16 @@ test('only a trusted proxy can name the client and its machine', () => {
     expect(call({ address: '10.1.0.2', forwardedFor })).toStrictEqual(direct)
   }
 })
+
+test('admits anonymous callers only if they have a right', () => {
+  const listWith = (policies: string) =>
+    parseAccessFile('a.yaml', `principals: { anonymous: { policies: [${policies}] } }`)
+  const current = listWith('reader')
+  expect(setUp({ file: { current } }).call({})).toEqual({
+    principal: 'anonymous',
+    by: 'nothing',
+    rights: current.principals.get('anonymous')?.rights,
+    address,
+  })
+  expect(() => setUp({ file: { current: listWith('') } }).call({})).toThrow(NO_TOKEN)
+})

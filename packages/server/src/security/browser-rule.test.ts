@@ -171,3 +171,25 @@ test.each<[string, Headers]>([
   expect(isFromBrowser(headers)).toBe(false)
   expect(verdict({ ...headers, host: 'registry.internal' })).toBe('passes')
 })
+
+test('recognizes a browser by its origin, or by the three headers that it always sends', () => {
+  const { 'accept-encoding': _, ...two } = UNMARKED
+  expect([{ origin: PAGE }, UNMARKED, two].map(isFromBrowser)).toEqual([true, true, false])
+})
+
+test('a request for a document passes only if it is a navigation', () => {
+  const headers = { ...NAVIGATION, 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'no-cors' }
+  expect(verdict(headers, { method: 'GET' })).toContain('pages of other sites')
+})
+
+test.each(['null', `blob:${EVIL}`, `${EVIL} --insecure`, 'a b'])(
+  'the refusal does not repeat the origin %j',
+  (origin) => {
+    expect(verdict({ origin })).toContain('--origins URL.')
+  },
+)
+
+test('skips a name of the node that is no host, and refuses a browser without a host', () => {
+  const admit = createBrowserRule({ ...rule, hosts: [''] })
+  expect(() => admit({ headers: { origin: PAGE } })).toThrow('"Host" is missing')
+})

@@ -258,11 +258,11 @@ test('listens to the plane only while it has instances, and not after a stop', a
   expect(listeners).toBe(0)
 })
 
-test('a sweep and a close work in slices', () => {
+/** Each reading of the clock takes a whole slice, and the next slice runs when the test says so. */
+function setUpSlices() {
   const it = setUpPlane()
   const turns: (() => void)[] = []
   let workedMs = 0
-  // Each reading takes a whole slice.
   const clock = {
     wallMs: () => it.clock.wallMs(),
     sleep: () => expect.unreachable(),
@@ -270,7 +270,26 @@ test('a sweep and a close work in slices', () => {
     after: (ms: number, act: () => void) =>
       ms > 0 ? it.clock.after(ms, act) : (turns.push(act), () => {}),
   }
-  const connection = new TestConnection(new ConnectedInstances({ instances: it.plane, clock }))
+  const connected = new ConnectedInstances({ instances: it.plane, clock })
+  return { it, turns, connect: () => new TestConnection(connected) }
+}
+
+test('a close during a long sweep does not wait for all of it', () => {
+  const { it, turns, connect } = setUpSlices()
+  connect().register(idsUpTo(640))
+  const last = connect().register(['a'])
+  it.run(5_000)
+  last.close()
+  expect(turns).toHaveLength(1)
+  let count = 0
+  for (; it.shown() && turns.length > 0; count += 1) turns.shift()?.()
+  // A slice has 64 visits, and the sweep has queued 256.
+  expect(count).toBe(4)
+})
+
+test('a sweep and a close work in slices', () => {
+  const { it, turns, connect } = setUpSlices()
+  const connection = connect()
   const renewed = () => idsUpTo(640).filter((id) => it.entry({ id })?.renewalGapMs !== 0).length
   const finish = () => {
     while (turns.length > 0) turns.shift()?.()
@@ -332,6 +351,7 @@ test('a deregistration records its principal, and ends an override of its own pr
 
 test('a client that registers again on its new connection is still moving', () => {
   const it = setUp()
+  it.run(60_000)
   it.connect().register(['a']).close('reset')
   it.connect().register(['a']).register(['a']).close('left')
   it.run(24_000)
@@ -437,4 +457,38 @@ test('its timers do not keep the process alive', () => {
   it.run(5_000)
   it.connect().register(['a']).close()
   expect(it.clock.pending).toBe(pending)
+})
+
+test('a client that repeats its registration on the same connection has not moved', () => {
+  const it = setUp()
+  it.connect().register(['a']).register(['a']).close('left')
+  expect(it.ids()).toEqual([])
+})
+
+test('a deregistration is answered only after its cancel has been sent', async () => {
+  const it = setUp()
+  let ship = () => {}
+  vi.spyOn(it.plane, 'shipped').mockReturnValue(new Promise((resolve) => (ship = resolve)))
+  let isAnswered = false
+  void Promise.resolve(it.connect().register(['a']).cancel()).then(() => (isAnswered = true))
+  await it.settle()
+  expect(isAnswered).toBe(false)
+  ship()
+  await it.settle()
+  expect(isAnswered).toBe(true)
+})
+
+test('the hold of a closed connection ends at the next sweep after its client has moved', () => {
+  const it = setUp({ limits: { instancesMax: 2 } })
+  it.connect().register(['a']).close('reset')
+  it.connect().register(['a'])
+  it.run(5_000)
+  it.connect().register(['b'])
+  expect(it.ids()).toEqual(['a', 'b'])
+})
+
+test('a node without connections can cancel nothing, and can stop', async () => {
+  const it = setUp()
+  expect(it.connect().cancel()).toEqual([])
+  await expect(start(it.connected)[Symbol.asyncDispose]()).resolves.toBeUndefined()
 })

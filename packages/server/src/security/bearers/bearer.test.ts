@@ -79,3 +79,8 @@ test('the refusal does not say "no groups" if the issuer has omitted them', () =
     /^No principal matches the subject "u@idp"\. The token has "_claim_names" or "hasgroups"/,
   )
 })
+
+test('an unverified address, also as the name of the user, leaves the other claims valid', () => {
+  const claims = { roles: 'a', email: 'e', preferred_username: 'e', email_verified: false }
+  expect(bearerOf(list, 'idp', claims).principals).toEqual(['a'])
+})

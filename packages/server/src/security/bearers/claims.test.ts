@@ -80,35 +80,7 @@ test('prints an entry as the file has it', () => {
   const rules = [...list.principals.values()].flatMap(({ claims }) => claims)
   expect(rules).toHaveLength(4)
   for (const rule of rules) expect(FILE).toContain(claimRuleText(rule))
-})
-
-test('issuers and claims are part of the digest', () => {
-  for (const word of ['rollcall,', 'true'])
-    expect(parseAccessFile('a', FILE.replace(word, `x${word}`)).digest).not.toBe(list.digest)
-})
-
-test.each([
-  ['https://login', 'http://login', ':2: "url" must start with https://'],
-  ['keys: keys.json', 'keys: keys.json, client: ui', ':3: "url" must start with https://'],
-  [
-    /kubernetes.*json/,
-    'https://login.example.org, audience: a',
-    ':3: "company" has the same "url"',
-  ],
-  [/https.*ui/, 'kubernetes/serviceaccount, audience: a, keys: keys.json', 'its own "keys"'],
-  ['audience: rollcall,', '', ':2: "audience" must be'],
-  ['[rollcall]', '[]', ':3: "audience" must be'],
-  ['client: ui', 'secret: ui', ':2: an issuer has the key "secret"'],
-  ['  k8s:', '  k@s:', ':3: the name of an issuer'],
-  ['issuer: company, groups', 'groups', ':7: an entry of "claims" needs "issuer"'],
-  ['issuer: company, groups', 'issuer: firm, groups', ':7: an entry of "claims" needs "issuer"'],
-  ['groups: pay', 'groups: ', ':7: a claim must be one text'],
-  ['groups: pay', 'groups: [a, b]', ':7: a claim must be one text'],
-  ['{ namespace: pay }', '{}', ':8: a claim must be one text'],
-  ['pay:api', 'pay:*', ':9: a claim has no wildcard'],
-  ['staff:', 'anonymous:', ':10: "anonymous" is for callers without a token'],
-])('refuses a file with %j as %j', (from, to, problem) => {
-  expect(() => parseAccessFile('a.yaml', FILE.replace(from, to))).toThrow(problem)
+  expect(rules.map(claimRuleText)).toContain('{ issuer: k8s, kubernetes.io: { namespace: pay } }')
 })
 
 test('a signature is a name that earlier releases accept, whatever the claims are', () => {

@@ -17,8 +17,8 @@ policies:
     - { area: metrics, may: read }
 `
 
-function identify(credentials: Partial<Credentials>, text = FILE): string {
-  const file = { current: parseAccessFile('a.yaml', text) }
+function identify(credentials: Partial<Credentials>): string {
+  const file = { current: parseAccessFile('a.yaml', FILE) }
   const authorize = createAuthorize('main', { file, trustedProxies: ['192.0.2.0/24'] })
   try {
     const { principal, by } = authorize({
@@ -53,30 +53,11 @@ test.each<[Partial<Credentials>, string]>([
   expect(identify(credentials)).toBe(expected)
 })
 
-test('names a certificate that no principal has', () => {
-  const authorize = createAuthorize(undefined, {
-    file: { current: parseAccessFile('a.yaml', FILE) },
-  })
-  const credentials = {
-    path: '/metrics',
-    authorizationHeader: undefined,
-    certificateNames: ['shop'],
-  }
-  expect(() => authorize(credentials)).toThrow('No principal has the certificate "shop"')
-})
-
 test('reads the line ends of every system', () => {
   const digests = ['\n', '\r\n', '\r'].map(
     (end) => parseAccessFile('a.yaml', FILE.replaceAll('\n', end)).digest,
   )
   expect(new Set(digests).size).toBe(1)
-})
-
-test('admits anonymous callers only if they have a right', () => {
-  expect(identify({}, 'principals: { anonymous: { policies: [reader] } }')).toBe(
-    'anonymous by nothing',
-  )
-  expect(identify({}, 'principals: { anonymous: { policies: [] } }')).toBe('unauthenticated')
 })
 
 test('keeps prefixes as text, and shares equal rights', () => {

@@ -43,7 +43,9 @@ test.each([
   [`${IDP}, keys: "a\\tb"`, '"keys" must be the path of a JWKS file'],
   ['audience: a', '"url" must be the claim "iss" of the tokens'],
   ['url: https://login.test', '"audience" must be the claim "aud" of the tokens'],
+  ['url: https://login.test, audience: []', '"audience" must be the claim "aud" of the tokens'],
   ['url: http://login.test, audience: a', UNPROTECTED],
+  ['url: k8s, audience: a, keys: keys.json, client: ui', UNPROTECTED],
   ['url: "https://login.test?a", audience: a', UNPROTECTED],
   ['url: "https://login.test#a", audience: a', UNPROTECTED],
 ])('the issuer { %s } has exactly one problem', (fields, problem) => {
@@ -55,6 +57,7 @@ test('two issuers are twins only if they have the same url and the same keys', (
     'a:1: "a" has the same "url" and the same keys; give each its own "keys", or keep one with a list as "audience"',
   ])
   expect(problemsOf(`a: { ${IDP} }, b: { url: https://b.test, audience: a }`)).toBeUndefined()
+  expect(problemsOf(`a: { ${IDP}, keys: k }, b: { ${IDP}, keys: k }`)).toHaveLength(1)
   expect(problemsOf('a: { audience: a }, b: { audience: a }')).toHaveLength(2)
 })
 
@@ -65,6 +68,10 @@ test('a file may have 32 issuers', () => {
   expect(problemsOf(many(33))).toEqual(['a:1: the limit is 32 issuers'])
 })
 
+const NO_TEXT = 'a:2: a claim must be one text; write an entry for each value'
+const NO_ISSUER =
+  'a:2: an entry of "claims" needs "issuer", with a name that is defined under "issuers"'
+
 test('a claim may be four levels deep', () => {
   const issuers = `idp: { ${IDP} }`
   const { principals } = listWith(issuers, '{ issuer: idp, a: { b: { c: { d: v } }, e: "*w" } }')
@@ -74,17 +81,39 @@ test('a claim may be four levels deep', () => {
   ]
   expect(principals.get('pay')?.claims).toEqual([{ issuer: 'idp', claims }])
   expect(problemsOf(issuers, '{ issuer: idp, a: { b: { c: { d: { e: v } } } } }')).toEqual([
-    'a:2: a claim must be one text; write an entry for each value',
+    NO_TEXT,
   ])
 })
 
 test.each([
   ['idp', 'a:2: an entry of "claims" must have the form "key: value"'],
   ['{ issuer: idp, a: { b: c, b: d } }', 'a:2: a claim has the same key twice'],
-  [
-    '{ sub: a }',
-    'a:2: an entry of "claims" needs "issuer", with a name that is defined under "issuers"',
-  ],
+  ['{ issuer: idp, groups: }', NO_TEXT],
+  ['{ issuer: idp, groups: [a, b] }', NO_TEXT],
+  ['{ issuer: idp, kubernetes.io: {} }', NO_TEXT],
+  ['{ issuer: idp, sub: "pay:*" }', 'a:2: a claim has no wildcard; write the whole value'],
+  ['{ issuer: firm }', NO_ISSUER],
+  ['{ sub: a }', NO_ISSUER],
 ])('refuses the claims %s', (claims, problem) => {
   expect(problemsOf(`idp: { ${IDP} }`, claims)).toContain(problem)
+})
+
+test('refuses a wrong name, an unknown key, and claims for callers without a token', () => {
+  expect(problemsOf(`k@s: { ${IDP}, secret: a }`)).toEqual([
+    'a:1: the name of an issuer must be 1 to 128 of A-Z a-z 0-9 . _ - : /',
+    'a:1: an issuer has the key "secret"; use url, audience, client, scope, keys',
+  ])
+  const text = `issuers: { idp: { ${IDP} } }\nprincipals: { anonymous: { claims: { issuer: idp } } }`
+  expect(() => parseAccessFile('a', text)).toThrow(
+    'a:2: "anonymous" is for callers without a token; omit "claims"',
+  )
+})
+
+test('issuers and claims are part of the digest', () => {
+  const lists = [
+    listWith(`idp: { ${IDP} }`, '{ issuer: idp, sub: a }'),
+    listWith(`idp: { ${IDP} }`, '{ issuer: idp, sub: b }'),
+    listWith(`idp: { ${IDP}, client: ui }`, '{ issuer: idp, sub: a }'),
+  ]
+  expect(new Set(lists.map(({ digest }) => digest)).size).toBe(3)
 })

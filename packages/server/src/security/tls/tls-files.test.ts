@@ -1,7 +1,9 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { createPrivateKey, webcrypto, X509Certificate } from 'node:crypto'
 import { createAuthority } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { thrownBy } from '../../testing/thrown.ts'
 import { certifiedHostsOf, parseTlsFiles, servingFaultOf, uncoveredHosts } from './tls-files.ts'
+import { certify, generateKeys, keyText } from './x509.ts'
 
 const root = await createAuthority()
 const issuer = await root.intermediate('Issuing')
@@ -66,12 +68,13 @@ test.each<[string, ...Parameters<typeof parse>]>([
   ],
   ['--tls-cert c.pem: it is DER or PKCS #12, not PEM; convert it with "openssl x509', der, ec.key],
   ['--tls-key k.pem: it contains no private key as PEM', ec.cert, 'a text with 0\n'],
+  ['--tls-key k.pem: it contains no private key as PEM', ec.cert, '0123456789abcdef'],
   ['--tls-cert c.pem: it contains no certificate', ec.key, ec.cert],
   ['--tls-cert c.pem: it contains no private key; name the file of the key', ec.cert],
   ['--tls-cert c.pem: its certificate number 2 is damaged', ec.cert.slice(0, -80), ec.key],
   ['--tls-client-ca ca.pem: it contains no certificate', ec.cert, ec.key, ''],
 ])('refuses %s', (message, ...files) => {
-  expect(() => parse(...files)).toThrow(`Cannot use ${message}`)
+  expect(thrownBy(() => parse(...files))?.message).toContain(`Cannot use ${message}`)
 })
 
 test('trusts only the named authorities for clients, also an intermediate one', () => {
@@ -137,4 +140,27 @@ test('a common name covers no host', async () => {
     [],
     ['a.test'],
   ])
+})
+
+const WEAK = {
+  name: 'RSASSA-PKCS1-v1_5',
+  modulusLength: 512,
+  publicExponent: new Uint8Array([1, 0, 1]),
+  hash: 'SHA-256',
+}
+
+test('refuses a pair that TLS does not accept, with the path in the details', async () => {
+  const { publicKey, privateKey } = await webcrypto.subtle.generateKey(WEAK, true, ['sign'])
+  const signer = { subject: 'CN=Signer', keys: await generateKeys() }
+  const dates = { notBefore: new Date(0), notAfter }
+  const cert = await certify(
+    { subject: 'CN=Weak', publicKey, uses: ['serverAuth'], ...dates },
+    signer,
+  )
+  expect(thrownBy(() => parse(cert, keyText(privateKey)))).toEqual({
+    code: 'invalid_argument',
+    message:
+      'Cannot use --tls-cert c.pem: TLS does not accept it (ee key too small); replace the file.',
+    details: { path: 'c.pem' },
+  })
 })
