@@ -60,7 +60,7 @@ export class Hunt {
   }
 
   async #findKiller(
-    { path }: MutatedFile,
+    file: MutatedFile,
     mutant: Mutant,
     testFiles: readonly string[],
   ): Promise<string | undefined> {
@@ -71,7 +71,7 @@ export class Hunt {
       const tests = actsAtLoad ? all : all.filter(({ hits }) => mutant.id in hits)
       if (tests.length === 0) continue
       this.reached.add(mutant.id)
-      if (await this.#trials.kills({ path, mutant }, testFile, tests)) return testFile
+      if (await this.#trials.kills({ file, mutant }, testFile, tests)) return testFile
       spentMs += tests.reduce((sum, test) => sum + test.durationMs, START_MS * (actsAtLoad ? 3 : 1))
       if (spentMs > TESTS_PER_MUTANT_MS) break
     }

@@ -14,6 +14,11 @@ export class KeptWorker implements PoolRunnerInitializer {
   readonly name = 'kept'
   #child: ChildProcess | undefined
 
+  constructor() {
+    // A worker in an endless loop would not notice that this process has ended.
+    process.once('exit', () => this.kill())
+  }
+
   /** Vitest calls this without its object. */
   readonly createPoolWorker = ({ distPath, env, execArgv }: PoolOptions): PoolWorker => {
     const isNew = this.#child?.connected !== true

@@ -24,6 +24,8 @@ export interface MutatedFile {
   readonly path: string
   /** The text with all mutants in it. */
   readonly switched: string
+  /** A variable of the module, such as a cache, would outlast a mutant or hide it. */
+  readonly hasVariables: boolean
   readonly mutants: readonly Mutant[]
 }
 
@@ -44,6 +46,7 @@ export async function mutateFiles(paths: readonly string[]): Promise<MutatedFile
     return {
       path: name,
       switched: files[index]?.content ?? content,
+      hasVariables: /^let /m.test(content),
       mutants: mutants
         .filter(({ fileName }) => fileName === name)
         .map(({ id, location: { start, end }, replacement }) => {

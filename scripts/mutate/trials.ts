@@ -109,7 +109,7 @@ export class Trials implements AsyncDisposable {
 
   /** True if one of the tests fails or hangs with the mutant. */
   async kills(
-    { path, mutant }: { path: string; mutant: Mutant },
+    { file, mutant }: { file: MutatedFile; mutant: Mutant },
     testFile: string,
     tests: readonly MeasuredTest[],
   ): Promise<boolean> {
@@ -121,10 +121,11 @@ export class Trials implements AsyncDisposable {
       hitsMax: 100 * hits + 100_000,
       testTimeoutMs: SLOWER.factor * longestMs + SLOWER.plusMs,
     }
-    if (this.actsAtLoad(mutant)) this.#unload(path)
+    const needsReload = this.actsAtLoad(mutant) || file.hasVariables
+    if (needsReload) this.#unload(file.path)
     const limitMs = Math.max(SLOWER.factor * totalMs, active.testTimeoutMs) + SLOWER.plusMs
     const result = await this.#runWithin(limitMs, () => this.#run(testFile, active, tests))
-    if (this.actsAtLoad(mutant)) this.#tainted = path
+    if (needsReload) this.#tainted = file.path
     // Work that a test has left running could fail the tests of the next mutant.
     if (result.unhandledErrors.length > 0) this.#worker.kill()
     return hasFailed(result)
