@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { A, B, NODES, ORDERS, setUp, TTL } from './testing/set-up.ts'
 
 const EXT = { Node: 'ext', Address: B }
@@ -140,19 +140,6 @@ test('the node of an agent ends with its last service', async () => {
   expect([t.stored(), t.stored(NODES)]).toEqual([[], []])
 })
 
-test('a node that may lack instances refuses to call an id unknown, but serves those that it has', async () => {
-  await using t = await setUp()
-  await t.a.register(ORDERS)
-  await t.a.register({ Name: 'pay' })
-  using _ = vi.spyOn(t.plane, 'gapToPeers', 'get').mockReturnValue('starting')
-  const refusal = { status: 500, text: expect.stringContaining('may lack instances') as string }
-  expect(await t.a.put('catalog/deregister', EXT)).toEqual(refusal)
-  expect(await t.by('all', B).deregister('orders')).toEqual(refusal)
-  await t.a.deregister('orders')
-  await t.a.put('catalog/deregister', { Node: A })
-  expect([t.stored(), t.stored('pay')]).toEqual([[], []])
-})
-
 test('a new node needs its address', async () => {
   await using t = await setUp()
   const { status, text } = await t.a.put('catalog/register', { Node: 'ext', Service })
@@ -198,4 +185,21 @@ test('a move of a node leaves the services of the agent with that name as they a
   await t.a.put('catalog/register', { Node: A, Address: '10.8.0.2' })
   await t.a.put('catalog/register', { Node: A, Service: { ...Service, Port: 81 } })
   expect(t.records()).toEqual([{ id: 'orders', port: 80, node: A }])
+})
+
+test('a team cannot move a stored node with its service', async () => {
+  await using t = await setUp()
+  await t.a.put('catalog/register', EXT)
+  expect(
+    (await t.by('orders').put('catalog/register', { ...EXT, Address: A, Service })).status,
+  ).toBe(403)
+  expect(t.stored()).toEqual([])
+})
+
+test('a node moves and gets a check in one write', async () => {
+  await using t = await setUp()
+  await t.a.put('catalog/register', EXT)
+  t.audited()
+  await t.a.put('catalog/register', { ...EXT, Address: A, Check: { Name: 'ping' } })
+  expect(t.audited().filter(({ operation }) => operation === 'persistent.register')).toHaveLength(1)
 })

@@ -127,9 +127,8 @@ export class CatalogWriter {
     // The address of an agent may be loopback, where the clients of this service would not find it.
     const sent = entry.keepsNode ? undefined : entry.node.nodeAddress
     const address = kept.address ?? (sent === (node.nodeAddress ?? node.node) ? undefined : sent)
-    const at = address === undefined ? undefined : { address }
     // A spread that new fields follow is slow in Node 20, and the order of the fields is stored.
-    const onNode = Object.assign({}, kept, at, node)
+    const onNode = Object.assign({}, kept, { address }, node)
     const registration = Object.assign(onNode, { via: 'catalog' } as const)
     await this.#registrar.register({
       service,

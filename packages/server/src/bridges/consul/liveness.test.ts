@@ -1,3 +1,4 @@
+import { hostname } from 'node:os'
 import { expect, test, vi } from 'vitest'
 import { GONE_AFTER_MS, REMOVED_AFTER_MS } from './liveness.ts'
 import { A, B, NODES, ORDERS, setUp, TTL } from './testing/set-up.ts'
@@ -156,4 +157,23 @@ test('only the first server for its name binds a node', async () => {
   t.machine('web-1')
   await t.pass(BIND_MS)
   expect(t.stored(NODES)).toEqual([])
+})
+
+test('only the home of a node reports that its machine is gone', async () => {
+  await using t = await setUp()
+  await t.a.register(ORDERS)
+  const stop = t.machine('web-1')
+  await t.pass(3_000)
+  using _ = vi.spyOn(t.plane.core, 'isHome').mockReturnValue(false)
+  stop()
+  await t.pass(GONE_AFTER_MS + 3_000)
+  expect(t.stored(NODES)).toEqual([`${A} up`])
+})
+
+test('the node of the callers on loopback keeps that address when it follows its machine', async () => {
+  await using t = await setUp()
+  await t.by('all', '127.0.0.1').register(ORDERS)
+  t.machine('here', A, { hostname: hostname() })
+  await t.pass(3_000)
+  expect(t.records(NODES)).toMatchObject([{ nodeAddress: '127.0.0.1', machine: 'here' }])
 })

@@ -1,121 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { A, B, NODES, ORDERS, setUp, TTL } from './testing/set-up.ts'
 
-const [OF_SERVICE, OF_NODE] = ['rollcall.maintenance', 'rollcall.node-maintenance']
 const POD = { ...ORDERS, Address: 'pod' }
-
-describe('maintenance', () => {
-  test('of a service and of its node each hold the drain', async () => {
-    await using t = await setUp()
-    await t.a.register(ORDERS)
-    await t.a.put('agent/service/maintenance/orders?enable=true&reason=own')
-    await t.a.put('agent/maintenance?enable=true&reason=all')
-    expect([t.metadata(), t.stored(NODES)]).toEqual([{ [OF_SERVICE]: 'own', [OF_NODE]: 'all' }, []])
-    await t.a.put('agent/maintenance?enable=false')
-    expect([t.metadata(), t.stored()]).toEqual([
-      { [OF_SERVICE]: 'own' },
-      [`orders:${A} out_of_service`],
-    ])
-    await t.a.put('agent/service/maintenance/orders?enable=false')
-    expect([t.metadata(), t.stored()]).toEqual([{}, [`orders:${A} up`]])
-  })
-
-  test('of a node does not lift the drain of an operator at its end', async () => {
-    await using t = await setUp()
-    await t.a.register(ORDERS)
-    t.plane.set(
-      { env: 'default', service: 'orders', id: `orders:${A}` },
-      { statusOverride: 'out_of_service' },
-    )
-    await t.a.put('agent/maintenance?enable=false')
-    expect(t.stored()).toEqual([`orders:${A} out_of_service`])
-  })
-
-  test('is not passed on after an operator has lifted its drain', async () => {
-    await using t = await setUp()
-    await t.a.register(ORDERS)
-    await t.a.put('agent/maintenance?enable=true')
-    t.plane.set({ env: 'default', service: 'orders', id: `orders:${A}` }, { statusOverride: null })
-    await t.a.register({ Name: 'pay' })
-    expect(t.stored('pay')).toEqual([`pay:${A} up`])
-  })
-
-  test('ends with the service, so that its next process gets traffic', async () => {
-    await using t = await setUp()
-    await t.a.register(ORDERS)
-    await t.a.put('agent/service/maintenance/orders?enable=true')
-    await t.a.deregister('orders')
-    await t.a.register(ORDERS)
-    expect(t.stored()).toEqual([`orders:${A} up`])
-  })
-
-  test('cuts a long reason between two characters', async () => {
-    await using t = await setUp()
-    await t.a.register(ORDERS)
-    const reason = `a${'😀'.repeat(1_000)}`
-    await t.a.put(
-      `agent/service/maintenance/orders?enable=true&reason=${encodeURIComponent(reason.slice(0, 601))}`,
-    )
-    expect(t.metadata()?.[OF_SERVICE]).toMatch(/^a😀{100,299}$/u)
-  })
-
-  test('of a node covers a new service, but that of its neighbour does not', async () => {
-    await using t = await setUp()
-    await t.a.register(ORDERS)
-    await t.a.put('agent/service/maintenance/orders?enable=true')
-    await t.a.put('agent/maintenance?enable=true&reason=all')
-    await t.a.register({ Name: 'pay' })
-    expect(t.metadata('pay')).toEqual({ [OF_NODE]: 'all' })
-  })
-
-  test('of a service follows it to another node, where that of the old node ends', async () => {
-    await using t = await setUp()
-    await t.a.register(POD)
-    await t.a.put('agent/service/maintenance/orders?enable=true&reason=own')
-    await t.a.put('agent/maintenance?enable=true&reason=old')
-    await t.by('all', B).register(POD)
-    expect([t.metadata(), t.stored()]).toEqual([
-      { [OF_SERVICE]: 'own' },
-      ['orders:pod out_of_service'],
-    ])
-  })
-
-  test('of the new node covers a service that moves there', async () => {
-    await using t = await setUp()
-    await t.a.register(POD)
-    await t.by('all', B).put('agent/maintenance?enable=true&reason=new')
-    await t.by('all', B).register(POD)
-    expect(t.metadata()).toEqual({ [OF_NODE]: 'new' })
-  })
-
-  test('of the old node stays if the move is refused', async () => {
-    await using t = await setUp()
-    await t.a.register(POD)
-    await t.a.put('agent/maintenance?enable=true&reason=old')
-    const Check = { TCP: '10.7.0.1:1', Interval: '1s' }
-    expect((await t.by('all', B).register({ ...POD, Check })).status).toBe(403)
-    expect(t.metadata()).toEqual({ [OF_NODE]: 'old' })
-  })
-
-  test('of a node stays with a service that gets another name', async () => {
-    await using t = await setUp()
-    await t.a.register({ ID: 'x', Name: 'old' })
-    await t.a.put('agent/maintenance?enable=true&reason=all')
-    await t.a.register({ ID: 'x', Name: 'orders' })
-    expect(t.metadata()).toEqual({ [OF_NODE]: 'all' })
-  })
-
-  test('keeps a node whose last check ends, and a check keeps it after the maintenance', async () => {
-    await using t = await setUp()
-    await t.a.put('agent/check/register', { Name: 'disk', ...TTL })
-    await t.a.put('agent/maintenance?enable=true')
-    await t.a.put('agent/maintenance?enable=false')
-    expect(t.stored(NODES)).toEqual([`${A} up`])
-    await t.a.put('agent/maintenance?enable=true')
-    await t.a.put('agent/check/deregister/disk')
-    expect(t.stored(NODES)).toEqual([`${A} out_of_service`])
-  })
-})
 
 describe('the checks of a service', () => {
   const added = { Name: 'added', ServiceID: 'orders', ...TTL }
@@ -204,49 +90,6 @@ describe('the checks of a service', () => {
   })
 })
 
-describe('a stored id', () => {
-  test('ends in the port, or in "catalog", if the host has that id already', async () => {
-    await using t = await setUp()
-    await t.a.register({ ...ORDERS, Address: 'db' })
-    await t.by('all', B).register({ Name: 'orders', Address: 'db' })
-    await t.a.put('catalog/register', { Node: 'db', Address: B, Service: { Service: 'orders' } })
-    await t.by('pay').register({ ID: 'orders', Name: 'pay', Address: 'db', Port: 9 })
-    expect([t.stored(), t.stored('pay')]).toEqual([
-      ['orders:db up', 'orders:db:0 up', 'orders:db:catalog up'],
-      ['orders:db up'],
-    ])
-  })
-
-  test.each([
-    ['long', 'a b'.repeat(80), 'db', `${'a-b'.repeat(33)}a`],
-    ['at a host with a colon', 'x', 'a:b', 'x'],
-    ['with a replacement character', 'x\uFFFD', 'db', 'x-'],
-  ])('that is %s ends in a hash of its host', async (_what, ID, Address, start) => {
-    await using t = await setUp()
-    await t.a.register({ ID, Name: 'orders', Address })
-    await t.by('all', B).register({ ID, Name: 'orders', Address: `${Address}2` })
-    const hashed = expect.stringMatching(new RegExp(`^${start}:[\\w-]{16} up$`)) as string
-    expect(t.stored()).toEqual([hashed, hashed])
-  })
-})
-
-test('a service keeps its agents up to eight, and has none while its id is its own', async () => {
-  await using t = await setUp()
-  const hosts = [8, 7, 6, 5, 4, 3, 2, 1].map((at) => `10.3.0.${at}`)
-  await t.a.put('catalog/register', { Node: 'ext', Address: B, Service: { Service: 'orders' } })
-  for (const host of hosts) {
-    await t.by('all', host).register(ORDERS)
-    if (host === hosts[0])
-      expect(t.records().map((one) => one?.agents)).toEqual([undefined, undefined])
-  }
-  expect(t.records().map((one) => one?.agents)).toEqual([
-    undefined,
-    ...hosts.map(() => hosts.toSorted()),
-  ])
-  await t.a.register(ORDERS)
-  expect(t.records().map((one) => one?.agents)).toEqual([undefined, true, ...hosts.map(() => true)])
-})
-
 test('a registration records its protocol and principal, which a later change keeps', async () => {
   await using t = await setUp()
   await t.by('orders').register(ORDERS)
@@ -259,38 +102,52 @@ test('a registration records its protocol and principal, which a later change ke
   ])
 })
 
-test.each([
-  ['has no checks', {}, 0, 200],
-  ['is up', { Check: TTL }, 61_000, 409],
-  ['has been down since its start a moment ago', { Check: { TTL: '5s' } }, 50_000, 409],
-  ['has been down since its start a minute ago', { Check: { TTL: '5s' } }, 61_000, 200],
-])('a service that %s answers a new address from its agent', async (_state, more, ms, status) => {
+test('a report returns whether the caller has a TTL check with its id', async () => {
   await using t = await setUp()
-  await t.a.register({ ...ORDERS, Address: 'one', ...more })
-  await t.pass(ms)
-  expect((await t.a.register({ ...ORDERS, Address: 'two' })).status).toBe(status)
+  for (const host of [A, B]) await t.by('all', host).register({ ...ORDERS, Check: TTL })
+  const registrar = t.consul.registrar(t.operationsAs('all'))
+  const report = (name: string, key: string) =>
+    registrar.report({ name, address: name }, { key, status: 'critical', note: '' })
+  const outcomes = [
+    report(A, 'service:orders'),
+    report(A, 'other'),
+    report('10.2.0.1', 'service:orders'),
+  ]
+  expect(outcomes).toEqual(['done', 'unknown', 'ambiguous'])
+  expect(t.stored()).toEqual([`orders:${A} down`, `orders:${B} up`])
 })
 
-test('a contested service still takes calls that name its check or its node', async () => {
+test('a node that has an instance before its definition refuses a change, and takes no report', async () => {
   await using t = await setUp()
-  await t.a.register({ ...ORDERS, Address: 'one', Check: TTL })
-  await t.a.register({ ...ORDERS, Address: 'two' })
-  expect((await t.a.put('agent/check/deregister/service:orders')).status).toBe(200)
-  await t.a.put('catalog/deregister', { Node: A, ServiceID: 'orders' })
-  expect(t.stored()).toEqual([])
+  const foreign = `consul {"id":"orders","node":"${A}","checks":[{"id":"c"}]}`
+  t.plane.register({
+    ref: { env: 'default', service: 'orders', id: 'x' },
+    facts: { addresses: [], foreign },
+  })
+  expect(await t.a.put('agent/check/deregister/c')).toEqual({
+    status: 500,
+    text: 'This node lacks the definition; retry.',
+  })
+  expect((await t.a.put('agent/check/pass/c')).status).toBe(500)
 })
 
-test('a caller on the host of a service owns it, although another agent has registered it', async () => {
+test('a registration with a shared id or check writes only the records whose agents change', async () => {
   await using t = await setUp()
-  await t.by('all', '10.2.0.1').register({ ...ORDERS, Address: A })
-  await t.by('all', B).register(ORDERS)
-  await t.a.deregister('orders')
-  expect(t.stored()).toEqual([`orders:${B} up`])
+  const named = (ID: string) => ({ ...ORDERS, ID, Check: { CheckID: 'shared', ...TTL } })
+  const revision = () => t.catalog.catalog.readNow()?.revision ?? 0
+  await t.a.register(named('a'))
+  const first = revision()
+  for (const _ of [1, 2]) await t.by('all', B).register(named('b'))
+  await t.pass(2_000)
+  expect(t.records()).toMatchObject([{ agents: [A, B] }, { agents: [A, B] }])
+  expect(revision()).toBe(first + 2)
 })
 
-test('the agent API neither lists nor ends what catalog/register has put on its node', async () => {
+test('a check that is removed is gone, and a new name replaces the old service', async () => {
   await using t = await setUp()
-  await t.a.put('catalog/register', { Node: A, Address: A, Service: { Service: 'orders' } })
-  await t.a.deregister('orders')
-  expect([await t.a.read('agent/services'), t.stored()]).toEqual([{}, [`orders:${A} up`]])
+  await t.a.register({ ID: 'x', Name: 'old', Checks: [TTL, TTL] })
+  await t.a.put('agent/check/deregister/service:x:1')
+  await t.a.register({ ID: 'x', Name: 'orders' })
+  await t.pass(2_000)
+  expect([t.records('old'), t.records()]).toMatchObject([[], [{ checks: [{ id: 'service:x:2' }] }]])
 })

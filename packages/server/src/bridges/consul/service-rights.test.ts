@@ -175,3 +175,9 @@ test('the name of a node describes only registrations that the caller may read',
   await t.a.put('agent/check/register', { Name: 'disk', ...TTL })
   expect(describing('all')).toBe(NODES)
 })
+
+test('a rule against one service takes away the right for all', async () => {
+  await using t = await setUp()
+  const Check = { CheckID: 'serfHealth', ...TTL }
+  expect((await t.by('most').register({ ...ORDERS, Check })).status).toBe(400)
+})

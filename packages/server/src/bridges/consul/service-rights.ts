@@ -37,7 +37,6 @@ export class ServiceRights {
 
   /** Refuses unless the caller may write the instance. The error names no service that it may not read. */
   demand(operation: GuardedOperation, key: ServiceKey & Partial<InstanceKey>): void {
-    if (this.may('write', key)) return
     // A key without a zone comes from the request, so the caller knows the name already.
     const isHidden = key.zone !== undefined && !this.may('read', key)
     const subject = { name: key.service, env: key.env, id: key.id }

@@ -39,6 +39,7 @@ const ACCESS = accessText({
   reader: [{ area: 'services', prefix: '', may: 'read' }],
   nodes: [writes(NODES)],
   keys: [KEYS],
+  most: [writes(''), { area: 'services', prefix: 'secret', may: 'none' }],
 })
 
 export async function setUp(more: Partial<ConsulBridgeOptions> = {}) {
