@@ -86,7 +86,7 @@ test('full memory refuses the growth of a caller without limits, and nothing els
   await using t = await setUpNode()
   await t.planes.catalog.kv.put('a', VALUE)
   await t.fillMemory()
-  const { kv } = t.operationsOf(CALLERS.root).catalog
+  const { kv } = t.operationsOf({ ...CALLERS.root }).catalog
 
   expect(() => kv.put('b', VALUE)).toThrow('memory')
   await kv.put('a', bytesOf('w'))

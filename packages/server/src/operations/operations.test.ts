@@ -10,7 +10,7 @@ const VALUE = bytesOf('v')
 
 test('a caller has the operations of the table, and no other method of a plane', async () => {
   await using t = await setUpPlanes()
-  const { instances, catalog, catalogMembers } = t.operationsOf(CALLERS.root)
+  const { instances, catalog, catalogMembers } = t.operationsOf({ ...CALLERS.root })
   await catalog.kv.put('a', VALUE)
   expect(catalog.kv.get('a')).toEqual(t.planes.catalog.kv.get('a'))
   expect(['run' in catalog, 'tick' in instances, 'stop' in catalog.backups]).not.toContain(true)
@@ -34,7 +34,7 @@ test('a node without an audit log and without limits checks rights too', async (
 
 test('a caller with all rights gets its audit lines, and the unfiltered answers', async () => {
   await using t = await setUpNode()
-  const { catalog } = t.operationsOf(CALLERS.root)
+  const { catalog } = t.operationsOf({ ...CALLERS.root })
   await catalog.namespaces.create('', { name: 'pay', kind: 'leaf' })
   await catalog.resources.add({ type: 'note', ns: 'pay' }, { properties: { name: 'a' } })
   expect(t.lines).toMatchObject([{ principal: 'root', name: 'pay' }, { type: 'note' }])
@@ -99,7 +99,7 @@ test('a demand refuses at the first missing right, and logs only that', async ()
   const needs = [needOf('write keys a'), needOf('write keys b')]
 
   t.as('write keys').demand('import', needs, { id: '7' })
-  t.operationsOf(CALLERS.root).demand('import', needs)
+  t.operationsOf({ ...CALLERS.root }).demand('import', needs)
   expect(() => t.as('write keys a').demand('import', needs, { name: 'b', id: '7' })).toThrow('"b"')
   expect(() => t.as().demand('import', needs)).toThrow('"a"')
 
