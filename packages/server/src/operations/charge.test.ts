@@ -1,6 +1,6 @@
 import type { RegistryError } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { sizeOfKey } from '../catalog/index.ts'
+import { RECORD_BYTES, sizeOfKey } from '../catalog/index.ts'
 import { CALLERS } from '../security/index.ts'
 import { Rights } from '../security/rights.ts'
 import { accessText, withLimits } from '../testing/access.ts'
@@ -92,4 +92,13 @@ test('full memory refuses the growth of a caller without limits, and nothing els
   await kv.put('a', bytesOf('w'))
   await kv.delete('a')
   expect(t.lines.map(({ result }) => result)).toEqual(['engine_full', 'ok', 'ok'])
+})
+
+test('a write needs room for a record only in the areas whose sizes are known after the commit', async () => {
+  await using t = await setUpNode()
+  await t.as('write namespaces').catalog.namespaces.create('', { name: 'pay', kind: 'leaf' })
+  expect(t.charged()).toStrictEqual({ writes: 1, resourceBytes: RECORD_BYTES, memory: 'data' })
+  await t.planes.catalog.kv.put('a', VALUE)
+  await t.as('write keys').catalog.kv.put('a', VALUE)
+  expect(t.charged()).toStrictEqual({ writes: 1 })
 })

@@ -1,7 +1,10 @@
+import type { Area } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { CALLERS } from '../security/index.ts'
-import { demand } from './decide.ts'
-import { callerWith, needOf, type Right } from './testing/set-up.ts'
+import type { Cost } from './costs.ts'
+import { decide, demand } from './decide.ts'
+import { area, checkedLater } from './rows.ts'
+import { callerWith, needOf, setUpNode, type Right } from './testing/set-up.ts'
 
 function refusalOf(...args: Parameters<typeof demand>): unknown {
   try {
@@ -28,8 +31,8 @@ test('the details of a refusal have an env and a scope only if its need has them
   expect(detailsOf('read services all in test')).toBe('principal,area,may,name,env,below')
 })
 
-const askFor = (area: string) =>
-  `ask an operator for a rule with "area: ${area}" and "may: write" in the access file`
+const askFor = (name: Area) =>
+  `ask an operator for a rule with "area: ${name}" and "may: write" in the access file`
 
 test.for<readonly [Right, readonly Right[], string]>([
   ['write services web', [], askFor('services')],
@@ -49,3 +52,30 @@ test.for<readonly [Right, readonly Right[], string]>([
     ),
   })
 })
+
+/** Each list has the bytes that the keys of one branch gain or lose. */
+const ofKeys = (...branches: number[][]): Cost => ({
+  writes: 1,
+  keyBytes: branches.map((all) => new Map(all.map((bytes, at) => [`key${at}`, bytes]))),
+})
+
+test.for<readonly [Area, string, Cost, string | undefined]>([
+  ['services', 'a write', { writes: 1 }, 'instances'],
+  ['coordination', 'a write', { writes: 1 }, 'leases'],
+  ['namespaces', 'a write', { writes: 1 }, 'data'],
+  ['namespaces', 'an instance', { writes: 0, instances: 1 }, 'instances'],
+  ['namespaces', 'no write', { writes: 0 }, undefined],
+  ['keys', 'more bytes', ofKeys([5, -4]), 'data'],
+  ['keys', 'as many bytes', ofKeys([5, -5]), undefined],
+  ['keys', 'fewer bytes', ofKeys([-5]), undefined],
+  ['keys', 'more bytes in one branch', ofKeys([-5], [1]), 'data'],
+])(
+  'by default, a call in %s that costs %s needs its kind of memory',
+  async ([name, , cost, memory]) => {
+    await using t = await setUpNode()
+    const row = area(name).writes<readonly unknown[], unknown>(checkedLater, { cost: () => cost })
+    const call = { planes: t.planes, caller: callerWith(), operation: 'op', accounts: [] }
+    expect(decide({ ...call, row, method: () => 'made' }, [])).toBe('made')
+    expect(t.charged()).toStrictEqual(memory ? { memory } : {})
+  },
+)

@@ -60,6 +60,11 @@ test.for<readonly [string, (catalog: Catalog) => Promise<unknown>, readonly obje
     (c) => c.namespaces.change('pay/api/v1', { name: 'v2' }),
     one({ kind: 'moved' }),
   ],
+  [
+    'a move from a hidden path that also makes a leaf a branch',
+    (c) => c.namespaces.change('pay/db', { parent: 'pay/api/v1' }, { mayBranch: () => true }),
+    INCOMPLETE,
+  ],
   ['a move between hidden paths', (c) => c.namespaces.change('pay/db', { name: 'sql' }), []],
   [
     'a move to a hidden path',

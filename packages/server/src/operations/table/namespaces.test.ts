@@ -141,13 +141,7 @@ async function namespaceCases({ namespaces }: Catalog): Promise<Cases> {
     },
     'catalog.namespaces.subscribe': { ...READ_BELOW, args: ['pay', () => {}] },
     'catalog.namespaces.changesSince': [
-      {
-        ...READ_BELOW,
-        args: ['pay', namespaces.get('pay').revision],
-        returns: expect.not.arrayContaining([
-          expect.objectContaining({ changes: [expect.objectContaining({ path: 'pay/db' })] }),
-        ]),
-      },
+      { ...READ_BELOW, args: ['pay', 0] },
       { args: ['pay', -1], as: READ, returns: undefined },
     ],
   }
@@ -246,7 +240,7 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
       {
         ...READ_ANY,
         args: [type, [{ add: { ns: api.ns, ...named('new') } }]],
-        returns: [{ error: { code: 'forbidden' } }],
+        returns: [{ error: { code: 'forbidden', details: { may: 'write' } } }],
       },
       { args: [type, [{ add: { ns: api.ns, ...named('new') } }]], as: WRITE, returns: [] },
       {
@@ -264,7 +258,12 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
       },
       { ...transferred, args: [transfer], needs: [READ, toOwn] },
     ],
-    'catalog.resources.move': { ...transferred, args: [transfer], needs: [WRITE, toOwn] },
+    'catalog.resources.move': {
+      ...transferred,
+      args: [transfer],
+      needs: [WRITE, toOwn],
+      returns: { resources: [{ ns: db.ns }, { ns: db.ns }] },
+    },
     'catalog.resources.list': {
       ...READ_BELOW,
       args: [{ type, ns: 'pay', limit: 9 }],
@@ -350,4 +349,20 @@ test('the report of a restore names the new place of a resource only if the call
 
   expect(await reportOf(WRITE)).toContain('has moved to another namespace')
   expect(await reportOf(WRITE, 'read namespaces pay/db')).toContain('has moved to pay/db')
+})
+
+test('a watcher of a subtree gets only the revisions in which it may see something', async () => {
+  await using t = await setUpNode()
+  const { namespaces, resources } = t.planes.catalog
+  await fill(t.planes.catalog)
+  const { revision } = t.planes.catalog.status()
+  const { catalog } = t.as(READ)
+  const heard: unknown[] = []
+  catalog.namespaces.subscribe('pay', (changes) => heard.push(changes))
+
+  await namespaces.change('pay/db', { comment: 'hidden' })
+  await resources.add({ type, ns: 'pay/api' }, named('new'))
+
+  expect(heard).toMatchObject([{ changes: [{ path: 'pay/api' }] }])
+  expect(catalog.namespaces.changesSince('pay', revision)).toEqual(heard)
 })

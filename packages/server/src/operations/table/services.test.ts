@@ -1,7 +1,7 @@
 import { DISCOVERY_SERVICE, NODE_MAINTENANCE_KEY } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { rowsAbout, runCases, type Cases } from '../testing/row-cases.ts'
-import { setUpNode, type TestNode } from '../testing/set-up.ts'
+import { observe, setUpNode, type TestNode } from '../testing/set-up.ts'
 
 const key = (service: string, env = 'default') => ({ env, service })
 const WEB = key('web')
@@ -381,4 +381,13 @@ test('a health that an instance has already gets no audit line', async () => {
   await scene(t)
   for (const _ of [1, 2]) await t.as(OF_DEFINED.needs).persistent.setHealth(DOWN)
   expect(t.lines).toHaveLength(1)
+})
+
+test('the cancel of a connection that fails has a line for its service', async () => {
+  await using t = await setUpNode()
+  observe(t.planes.connected, 'cancel', () => {
+    throw new Error('a bug')
+  })
+  expect(() => t.as(WRITE).connected.cancel({ ...WEB, connection: connection() })).toThrow('a bug')
+  expect(t.lines).toMatchObject([{ name: 'web', env: 'default', result: 'internal' }])
 })
