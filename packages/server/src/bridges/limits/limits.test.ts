@@ -33,6 +33,7 @@ async function setUp(given: Record<string, PrincipalLimits>) {
   return {
     ...harness,
     limits,
+    access,
     account,
     reload: (next: Record<string, PrincipalLimits>) => access.write(fileWith(next)),
     register: (service: string, count: number) => registerMany(count, 'i', { service }),
@@ -234,4 +235,41 @@ test.each([
     t.catalog.usage.ledger('shards').add(name, count)
   t.reload({ pay: { watchers: 1 }, shop: { watchers: 1 } })
   expect(t.limits.shardsLeft(group)).toBe(left)
+})
+
+test('the share of a principal that may only read a group does not limit it', async () => {
+  await using t = await setUp({})
+  t.catalog.usage.ledger('shards').add('free', 450_000)
+  const text = accessText({ pay: [{ area: 'coordination', prefix: '', may: 'read' }] })
+  t.access.write(withLimits(text, { pay: { watchers: 1 } }))
+  expect(t.limits.shardsLeft('free')).toBe(Infinity)
+})
+
+test('reports the bytes of keys only when the catalog is loaded, and counts them then', async () => {
+  await using t = await setUp({})
+  await t.catalog.kv.put('pay', new Uint8Array(7))
+  t.engine.cutOff()
+  await using late = await t.another('n2')
+  const access = new ChangingAccess(fileWith({ pay: { instances: 5, keyBytes: 50 } }))
+  const parts = { instances: setUpPlane().plane, catalog: late.catalog, clock: t.clock }
+  const limits = new Limits({ ...parts, access, ofNode: OF_NODE })
+  const used = () => limits.useOf('pay').map((one) => one.used)
+  expect(used()).toEqual([0, undefined])
+  t.engine.mend()
+  await t.clock.advance(10_000)
+  expect(used()).toEqual([0, 10])
+})
+
+test('the catalog reports its changes only while some principal has limits', async () => {
+  await using t = await setUp({ pay: { watchers: 1 } })
+  expect(t.catalog.usage.ledger('groups').hasCensus).toBe(true)
+  t.reload({})
+  expect(t.catalog.usage.ledger('groups').hasCensus).toBe(false)
+})
+
+test('a node without an access file limits no caller', async () => {
+  await using t = await setUp({})
+  const parts = { instances: setUpPlane().plane, catalog: t.catalog, clock: t.clock }
+  const limits = new Limits({ ...parts, access: undefined, ofNode: OF_NODE })
+  expect(limits.accountsOf(CALLERS.anyone)).toBeUndefined()
 })

@@ -29,3 +29,12 @@ test('only an issuer on loopback may have its keys on loopback', async () => {
   expect(idp.requests).toEqual([])
   expect(await fetchKeys(idp.url, metadata, OPTIONS)).toEqual(idp.keys.map(({ jwk }) => jwk))
 })
+
+test('reads an https:// address only with TLS, and fails as unavailable', async () => {
+  await using idp = await TestIssuer.start()
+  await expect(discover(idp.url.replace('http', 'https'), OPTIONS)).rejects.toMatchObject({
+    code: 'unavailable',
+    cause: { code: 'EPROTO' },
+  })
+  expect(idp.requests).toEqual([])
+})
