@@ -122,7 +122,7 @@ test.each([
   ['its last service, by a caller who may not write nodes', 'orders', ['orders'], []],
 ])(
   'a node is stored after the end of %s only if nothing else keeps it',
-  async (_what, principal, names, nodes) => {
+  async (...[, principal, names, nodes]) => {
     await using t = await setUp()
     for (const name of names)
       await t.a.put('catalog/register', { ...EXT, Service: { Service: name } })

@@ -1,263 +1,148 @@
-import { afterAll, beforeEach, describe, expect, test } from 'vitest'
-import { setUpConsulAgent, spring } from '../../testing/consul-agent-harness.ts'
-import { meantByOther } from './ids.ts'
-import { RegistrationIndex } from './registration-index.ts'
+import { describe, expect, test } from 'vitest'
+import { A, B, NODES, ORDERS, setUp, TTL } from './testing/set-up.ts'
 
-const t = await setUpConsulAgent({
-  limits: { changeRingSize: 16 },
-  trustedProxies: ['10.6.0.0/24', '127.0.0.1'],
+describe('a stored id', () => {
+  test('ends in the port, or in "catalog", if the host has that id already', async () => {
+    await using t = await setUp()
+    await t.a.register({ ...ORDERS, Address: 'db' })
+    await t.by('all', B).register({ Name: 'orders', Address: 'db' })
+    await t.a.put('catalog/register', { Node: 'db', Address: B, Service: { Service: 'orders' } })
+    await t.by('pay').register({ ID: 'orders', Name: 'pay', Address: 'db', Port: 9 })
+    expect([t.stored(), t.stored('pay')]).toEqual([
+      ['orders:db up', 'orders:db:0 up', 'orders:db:catalog up'],
+      ['orders:db up'],
+    ])
+  })
+
+  test.each([
+    ['long', 'a b'.repeat(80), 'db', `${'a-b'.repeat(33)}a`],
+    ['at a host with a colon', 'x', 'a:b', 'x'],
+    ['with a replacement character', 'x\uFFFD', 'db', 'x-'],
+  ])('that is %s ends in a hash of its host', async (...[, ID, Address, start]) => {
+    await using t = await setUp()
+    await t.a.register({ ID, Name: 'orders', Address })
+    await t.by('all', B).register({ ID, Name: 'orders', Address: `${Address}2` })
+    const hashed = expect.stringMatching(new RegExp(`^${start}:[\\w-]{16} up$`)) as string
+    expect(t.stored()).toEqual([hashed, hashed])
+  })
 })
-afterAll(() => t[Symbol.asyncDispose]())
-beforeEach(async () => {
-  t.targets.failing.clear()
-  for (const key of t.plane.serviceKeys()) {
-    const { own } = t.plane.snapshot(key)
-    await Promise.all([...own].map(({ id }) => t.plane.cancelAnywhere({ ...key, id })))
+
+test('a service keeps its agents up to eight, and has none while its id is its own', async () => {
+  await using t = await setUp()
+  const hosts = [8, 7, 6, 5, 4, 3, 2, 1].map((at) => `10.3.0.${at}`)
+  await t.a.put('catalog/register', { Node: 'ext', Address: B, Service: { Service: 'orders' } })
+  for (const host of hosts) {
+    await t.by('all', host).register(ORDERS)
+    if (host === hosts[0])
+      expect(t.records().map((one) => one?.agents)).toEqual([undefined, undefined])
   }
+  expect(t.records().map((one) => one?.agents)).toEqual([
+    undefined,
+    ...hosts.map(() => hosts.toSorted()),
+  ])
+  await t.a.register(ORDERS)
+  expect(t.records().map((one) => one?.agents)).toEqual([undefined, true, ...hosts.map(() => true)])
 })
 
-const [A, B] = ['10.1.0.1', '10.1.0.2']
-const [a, b, operator] = [t.from(A), t.from(B), t.from('10.2.0.1')]
-const TTL = { Check: { TTL: '30s' } }
-const PASS = 'agent/check/pass/service:orders-8080'
-const WAY_OUT = expect.stringContaining('spring.cloud.consul.discovery.instance-id') as string
+test.each([
+  ['has no checks', {}, 0, 200],
+  ['is up', { Check: TTL }, 61_000, 409],
+  ['has been down since its start a moment ago', { Check: { TTL: '5s' } }, 50_000, 409],
+  ['has been down since its start a minute ago', { Check: { TTL: '5s' } }, 61_000, 200],
+])('a service that %s answers a new address from its agent', async (...[, more, ms, status]) => {
+  await using t = await setUp()
+  await t.a.register({ ...ORDERS, Address: 'one', ...more })
+  await t.pass(ms)
+  expect((await t.a.register({ ...ORDERS, Address: 'two' })).status).toBe(status)
+})
 
-describe('replicas with one id', () => {
-  test('are separate instances on separate nodes, and each ends only itself', async () => {
-    await Promise.all([a.register(spring(A)), b.register(spring(B))])
-    await t.pass(1_000)
-    expect(t.stored()).toEqual([`orders-8080:${A} up`, `orders-8080:${B} up`])
-    const places = (await t.health()).map(({ Node, Service }) => `${Node.Node} ${Service.ID}`)
-    expect(places.sort()).toEqual([`${A} orders-8080`, `${B} orders-8080`])
-    await b.put('agent/service/maintenance/orders-8080?enable=true')
-    await a.deregister()
-    expect(t.stored()).toEqual([`orders-8080:${B} out_of_service`])
-    await b.deregister()
-  })
-
-  test('report only their own checks', async () => {
-    await a.register(spring(A, TTL))
-    await b.register(spring(B, TTL))
-    await b.put(PASS)
-    expect(t.stored()).toEqual([`orders-8080:${A} starting`, `orders-8080:${B} up`])
-    expect(await operator.put(PASS)).toEqual({ status: 500, text: WAY_OUT })
-  })
-
-  test.each([
-    ['first', a, B],
-    ['second', b, A],
-  ])('ignore late calls of the %s, which is gone', async (_which, gone, last) => {
-    await a.register(spring(A, TTL))
-    await b.register(spring(B, TTL))
-    await gone.deregister()
-    expect((await gone.deregister()).status).toBe(200)
-    expect((await gone.put(PASS)).status).toBe(500)
-    expect((await gone.put('agent/service/maintenance/orders-8080?enable=true')).status).toBe(404)
-    expect(t.stored()).toEqual([`orders-8080:${last} starting`])
-    await operator.deregister()
-    expect(t.stored()).toEqual([])
-  })
-
-  test('are remembered by a new index, and by the replicas that follow them', async () => {
-    await a.register(spring(A))
-    await b.register(spring(B))
-    await b.deregister()
-    await t.from('10.1.0.3').register(spring('10.1.0.3'))
-    await a.deregister()
-    const finder = { index: new RegistrationIndex(t.plane), among: () => true }
-    const meantBy = (name: string) =>
-      meantByOther(finder, { agent: { name, address: name }, by: 'id', id: 'orders-8080' })
-    expect(meantBy(B)).toBe('gone')
-    expect(meantBy('10.2.0.1')).toMatchObject({ key: { id: 'orders-8080:10.1.0.3' } })
-  })
-
-  test('learn of a replica that another node has accepted at the same moment', async () => {
-    await a.register(spring(A, TTL))
-    const ref = { env: 'default', service: 'orders', id: `orders-8080:${B}` }
-    const foreign = `consul {"id":"orders-8080","node":"${B}"}`
-    await t.persistent.register({
-      ref,
-      body: { addresses: [], persistent: true, foreign },
-      from: B,
+test('a service with checks may change its name and address at once, and move through the catalog', async () => {
+  await using t = await setUp()
+  await t.a.register({ ID: 'x', Name: 'old', Address: 'one', Check: TTL })
+  expect((await t.a.register({ ID: 'x', Name: 'orders', Address: 'two' })).status).toBe(200)
+  const Check = { Name: 'c', ServiceID: 'pay', Status: 'passing' }
+  for (const Address of ['one', 'two'])
+    await t.a.put('catalog/register', {
+      Node: 'ext',
+      Address: B,
+      Service: { Service: 'pay', Address },
+      Check,
     })
-    await t.pass(2_000)
-    await t.plane.cancelAnywhere(ref)
-    await b.deregister()
-    expect(t.stored()).toEqual([`orders-8080:${A} starting`])
-  })
-
-  test('refuse an operator, who can name the node instead', async () => {
-    await a.register(spring(A))
-    await b.register(spring(B))
-    expect(await operator.deregister()).toEqual({ status: 400, text: WAY_OUT })
-    await operator.put('catalog/deregister', { Node: A, ServiceID: 'orders-8080' })
-    expect(t.stored()).toEqual([expect.stringContaining(B)])
-  })
-
-  test('protect the last one also when they were too many to name', async () => {
-    const hosts = Array.from({ length: 20 }, (_, at) => `10.3.0.${at + 1}`)
-    for (const host of hosts) await t.from(host).register(spring(host, TTL))
-    // More changes than the feed keeps, without a request to the front.
-    for (const host of hosts.slice(1)) {
-      const key = { env: 'default', service: 'orders', id: `orders-8080:${host}` }
-      await t.plane.cancelAnywhere(key)
-    }
-    expect((await t.from('10.3.0.20').deregister()).status).toBe(400)
-    expect(t.stored()).toEqual(['orders-8080:10.3.0.1 starting'])
-    await t.from('10.3.0.1').deregister()
-    expect(t.stored()).toEqual([])
-  })
-
-  test('may share a host with different ports', async () => {
-    await a.register(spring('host', { ...TTL, Port: 1 }))
-    await b.register(spring('host', { ...TTL, Port: 2 }))
-    await a.deregister()
-    await b.register(spring('host', { ...TTL, Port: 2 }))
-    expect(t.stored()).toEqual(['orders-8080:host:2 starting'])
-  })
-
-  test('may all register localhost', async () => {
-    await a.register(spring('localhost', TTL))
-    await b.register(spring('localhost', TTL))
-    expect(t.stored()).toHaveLength(2)
-  })
+  expect(t.records('pay')).toMatchObject([{ address: 'two' }])
 })
 
-test('a container that returns with a new IP address and its old name takes its place', async () => {
-  t.targets.names.set('pod', A)
-  await a.register(spring('pod'))
-  t.targets.names.set('pod', B)
-  await b.register(spring('pod'))
-  await a.deregister()
-  await t.pass(11_000)
-  expect(t.stored()).toEqual(['orders-8080:pod up'])
-  expect(await t.health()).toMatchObject([{ Node: { Node: B } }])
+test('an agent replaces neither a service of the catalog nor one that it may not write', async () => {
+  await using t = await setUp()
+  await t.a.put('catalog/register', {
+    Node: A,
+    Address: A,
+    Service: { Service: 'orders', Port: 80 },
+  })
+  await t.a.register(ORDERS)
+  expect(t.records()).toMatchObject([{ via: 'catalog' }, { node: A }])
+  expect(
+    (await t.by('pay', B).register({ ID: 'orders', Name: 'pay', Address: A, Port: 80 })).status,
+  ).toBe(200)
+  expect((await t.by('pay').deregister('orders')).status).toBe(200)
+  expect([t.stored().length, t.stored('pay')]).toEqual([2, []])
 })
 
-describe.each([
-  ['NAT', t.from('10.4.0.1')],
-  ['a proxy', t.from('10.4.0.1', { 'x-forwarded-for': '10.5.0.1' })],
-  ['a trusted proxy that names no address', t.from('10.6.0.1', { 'x-forwarded-for': 'unknown' })],
-])('behind %s', (_what, behind) => {
-  test('a second replica is refused, until the first is down', async () => {
-    await behind.register(spring(A, TTL))
-    expect(await behind.register(spring(B, TTL))).toEqual({ status: 409, text: WAY_OUT })
-    await behind.put(PASS.replace('pass', 'fail'))
-    expect((await behind.register(spring(B, TTL))).status).toBe(409)
-    await behind.put(PASS)
-    await t.pass(32_000)
-    expect((await behind.register(spring(B, TTL))).status).toBe(200)
-    expect(t.stored()).toEqual([`orders-8080:${B} starting`])
-  })
-
-  test('a refused replica cannot deregister or drain the first', async () => {
-    await behind.register(spring(A, TTL))
-    await behind.put(PASS)
-    await behind.register(spring(B, TTL))
-    await t.pass(2_000)
-    const drain = 'agent/service/maintenance/orders-8080?enable=true'
-    expect(await behind.deregister()).toEqual({ status: 400, text: WAY_OUT })
-    expect(await behind.put(drain)).toEqual({ status: 400, text: WAY_OUT })
-    expect((await behind.put(PASS)).status).toBe(200)
-    expect(t.stored()).toEqual([`orders-8080:${A} up`])
-    await t.pass(32_000)
-    await behind.deregister()
-    expect(t.stored()).toEqual([])
-  })
-
-  test('unique ids work', async () => {
-    await behind.register(spring(A, { ...TTL, ID: 'a' }))
-    await behind.register(spring(B, { ...TTL, ID: 'b' }))
-    await behind.put('agent/check/pass/service:b')
-    await behind.deregister('a')
-    expect(t.stored()).toEqual([`b:${B} up`])
-  })
+test('a stored id ends in a hash if the id with its port is taken too', async () => {
+  await using t = await setUp()
+  const hosts = [A, B, '10.1.0.3']
+  for (const [Port, host] of hosts.entries())
+    await t.by('all', host).register({ Name: 'orders', Address: 'db', Port })
+  await t.by('all', B).register({ Name: 'orders', Address: 'db', Port: 7 })
+  await t.by('all', '10.1.0.4').register({ Name: 'orders', Address: 'db', Port: 1 })
+  expect(t.records().map((one) => one?.port)).toEqual([undefined, 7, 2, 1])
+  expect(t.stored()).toContainEqual(expect.stringMatching(/^orders:[\w-]{16} up$/))
 })
 
-describe('behind a trusted proxy', () => {
-  const through = (proxy: string, client: string, more = {}) =>
-    t.from(proxy, { 'x-forwarded-for': client, ...more })
-
-  test('replicas with one id report and end only themselves, through any proxy', async () => {
-    await through('10.6.0.1', A).register(spring(A, TTL))
-    await through('10.6.0.1', `${A}, ${B}`).register(spring(B, { ...TTL, Address: '' }))
-    await through('10.6.0.2', B).put(PASS)
-    expect(t.stored()).toEqual([`orders-8080:${A} starting`, `orders-8080:${B} up`])
-    await through('10.6.0.2', A).deregister()
-    await through('10.6.0.2', A).deregister()
-    expect(t.stored()).toEqual([`orders-8080:${B} up`])
-    expect(await b.read('agent/services')).toHaveProperty('orders-8080')
-  })
-
-  test('another proxy cannot name a replica, and the refusal names the option', async () => {
-    await a.register(spring(A, TTL))
-    await b.register(spring(B, TTL))
-    const other = through('10.4.0.1', A)
-    const text = expect.stringContaining('--trusted-proxies') as string
-    expect(await other.deregister()).toEqual({ status: 400, text })
-    expect(await other.put(PASS)).toEqual({ status: 500, text })
-    expect(await other.register({ Name: 'orders' })).toEqual({ status: 400, text })
-  })
-
-  test.each([
-    ['127.0.0.1', '10.6.0.1', '10.6.0.1'],
-    ['127.0.0.1, 10.6.0.2', '10.6.0.1', '10.6.0.2'],
-    [`${B}, ::1`, '10.6.0.1', '10.6.0.1'],
-    ['::1', '127.0.0.1', '127.0.0.1'],
-  ])('the client %s of %s is on the machine %s', async (client, proxy, machine) => {
-    await through(proxy, client).register({ Name: 'orders' })
-    expect(await t.from(machine).read('agent/services')).toHaveProperty('orders')
-  })
-
-  test('mirrors on all machines are one agent', async () => {
-    const mirror = { via: '1.1 rollcall-mirror, 1.1 balancer' }
-    await through('10.6.0.1', A, mirror).register(spring('web', TTL))
-    const seen = await through('10.6.0.1', B, mirror).read('agent/services')
-    expect(seen).toHaveProperty('orders-8080')
-  })
+test('nodes and the services of the catalog share their ids with no agent', async () => {
+  await using t = await setUp()
+  await t.a.register({ ...ORDERS, Check: { CheckID: 'disk', ...TTL } })
+  await t.a.put('catalog/register', { Node: 'ext', Address: B, Service: { Service: 'orders' } })
+  for (const Name of ['disk', 'other'])
+    await t.by('all', B).put('agent/check/register', { Name, ...TTL })
+  expect([...t.records(), ...t.records(NODES)].map((one) => one?.agents)).toEqual([
+    undefined,
+    undefined,
+    undefined,
+  ])
 })
 
-test('explain names the stored id for the id as it was sent', async () => {
-  await a.register(spring(A, TTL))
-  const { similar } = t.plane.explain({ env: 'default', service: 'orders', id: 'orders-8080' })
-  expect(similar).toMatchObject([{ id: `orders-8080:${A}` }])
+test('a caller means its own service, then one on its host, and then the only one of any agent', async () => {
+  await using t = await setUp()
+  const far = '10.2.0.1'
+  const meantBy = (name: string, principal = 'all') =>
+    t.consul
+      .resolver(t.operationsAs(principal))
+      .find({ agent: { name, address: name }, by: 'id', id: 'orders' })?.key.id
+  await t.a.put('catalog/register', { Node: A, Address: A, Service: { Service: 'orders' } })
+  expect([meantBy(A), meantBy(far)]).toEqual([undefined, undefined])
+  await t.by('all', B).register({ ...ORDERS, Address: 'db' })
+  expect([meantBy(A), meantBy(far), meantBy(B, 'pay')]).toEqual([
+    'orders:db',
+    'orders:db',
+    undefined,
+  ])
+  await t.by('all', far).register({ ...ORDERS, Address: A })
+  expect(meantBy(A)).toBe(`orders:${A}:80`)
 })
 
-test('a known id replaces its service under a new name, port or address', async () => {
-  await a.register({ ID: 'x', Name: 'old', Port: 1 })
-  await a.register({ ID: 'x', Name: 'orders', Port: 2 })
-  await a.put('agent/service/maintenance/x?enable=true')
-  await a.register({ ID: 'x', Name: 'orders', Port: 3, Address: 'db.example' })
-  expect([t.stored('old'), t.stored()]).toEqual([[], ['x:db.example out_of_service']])
-  await a.deregister('x')
+test('two teams on one machine keep their services with one id, and one of the catalog replaces its own', async () => {
+  await using t = await setUp()
+  for (const Name of ['orders', 'pay']) await t.by(Name).register({ ID: 'x', Name })
+  for (const Service of ['old', 'new'])
+    await t.a.put('catalog/register', { Node: 'ext', Address: B, Service: { ID: 'y', Service } })
+  expect(['orders', 'pay', 'old', 'new'].map((name) => t.stored(name).length)).toEqual([1, 1, 0, 1])
 })
 
-test('an empty address is that of the caller, which a proxy hides', async () => {
-  await t.from('::ffff:10.1.0.7').register({ Name: 'orders', Port: 80 })
-  await t.from('fd00::7').register({ Name: 'orders', Port: 80 })
-  expect((await t.api('GET /services/orders')).body).toMatchObject({
-    instances: [
-      { id: 'orders:10.1.0.7', addresses: ['http://10.1.0.7:80'] },
-      { id: 'orders:fd00--7', addresses: ['http://[fd00::7]:80'] },
-    ],
-  })
-  const refused = await t.from(A, { via: 'x' }).register({ Name: 'orders' })
-  expect(refused).toEqual({ status: 400, text: expect.stringContaining('set Address') as string })
+test('a service with checks may register again, and another agent may take over its host', async () => {
+  await using t = await setUp()
+  const service = { ...ORDERS, Check: TTL }
+  await t.a.register(service)
+  expect((await t.a.register(service)).status).toBe(200)
+  await t.a.register({ ...service, ID: 'x', Address: 'localhost' })
+  expect((await t.by('all', B).register({ ...service, ID: 'x', Address: A })).status).toBe(200)
 })
-
-test('both loopback addresses are one agent', async () => {
-  await t.from('::1').register({ Name: 'orders' })
-  expect(await t.from('127.0.0.1').read('agent/services')).toHaveProperty('orders')
-  expect(await a.read('agent/services')).toEqual({})
-})
-
-test.each(['/team/web/1', 'a b@c#d?', '订单', '__proto__', 'x'.repeat(256)])(
-  'the id %s returns as sent',
-  async (ID) => {
-    await a.register({ ID, Name: 'orders', Check: { TTL: '1m' } })
-    expect((await a.put(`agent/check/pass/service:${encodeURIComponent(ID)}`)).status).toBe(200)
-    expect(Object.keys((await a.read('agent/services')) as object)).toEqual([ID])
-    await a.deregister(encodeURIComponent(ID).replaceAll('%2F', '/'))
-    expect(t.stored()).toEqual([])
-  },
-)

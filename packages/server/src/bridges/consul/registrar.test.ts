@@ -11,7 +11,7 @@ describe('the checks of a service', () => {
     ['again, replacing them', '?replace-existing-checks', ORDERS, undefined],
     ['under another name', '', { ID: 'orders', Name: 'orders-2' }, ['added']],
     ['with another address', '', { ID: 'orders', Name: 'orders-2', Address: 'db' }, undefined],
-  ])('after it has registered %s', async (_how, query, service, ids) => {
+  ])('after it has registered %s', async (...[, query, service, ids]) => {
     await using t = await setUp()
     await t.a.register(ORDERS)
     await t.a.put('agent/check/register', added)

@@ -15,7 +15,7 @@ const CALLS: [path: string, body: object | undefined, operation: string, id: str
 
 test.each(CALLS)(
   '%s %j is refused without the right for the service',
-  async (path, body, operation, id) => {
+  async (...[path, body, operation, id]) => {
     await using t = await setUp()
     await t.a.register({ ...ORDERS, Check: TTL })
     t.audited()

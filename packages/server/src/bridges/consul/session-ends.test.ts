@@ -103,7 +103,7 @@ test.each([
   ],
   ['an unknown caller', {}, { via: 'proxy' }, []],
   ['an unknown caller and a check', { Checks: ['service:orders'] }, { via: 'proxy' }, [CHECK_TIE]],
-])('a session with %s stores its ties', async (_what, body, headers, ties) => {
+])('a session with %s stores its ties', async (...[, body, headers, ties]) => {
   await using t = await setUp()
   await t.a.register({ ...ORDERS, Check: TTL })
   expect((await t.by('all', A, headers).put('session/create', body)).status).toBe(200)
