@@ -7,7 +7,6 @@ import { setUpPlane } from '../../testing/plane-harness.ts'
 import { thrownBy } from '../../testing/thrown.ts'
 import type { UseName } from './account.ts'
 import { Limits } from './limits.ts'
-import { sharedLimitsOf, shareOf } from './shared-limits.ts'
 
 const OF_NODE = { ...NODE_LIMITS, instancesMax: 20, watchersMax: 10 }
 
@@ -42,33 +41,6 @@ async function setUp(given: Record<string, PrincipalLimits>) {
       thrownBy(() => limits.checkRoom(account(), what, growth))?.details,
   }
 }
-
-test.each([
-  [100, 0, 80],
-  [100, 50, 40],
-  [100, 98, 1],
-  [100, 120, 0],
-  [100, -20, 80],
-])('of a limit of %d, of which others use %d, the share is %d', (max, usedByOthers, share) => {
-  expect(shareOf(max, usedByOthers)).toBe(share)
-})
-
-test('shares follow from the limits of the node and from its heap', () => {
-  expect(sharedLimitsOf({ ...OF_NODE, persistentMax: 30, heapBytes: 4_002 })).toEqual({
-    instances: { max: 20 },
-    watchers: { max: 10 },
-    persistentInstances: { max: 30 },
-    sessions: { max: 100_000 },
-    leases: { each: 200_000 },
-    groups: { max: 1_000 },
-    shards: { max: 500_000 },
-    coordinationBytes: { each: 1_000 },
-    resourceBytes: { each: 1_000 },
-    sentinelApps: { max: 20_000 },
-    sentinelBytes: { max: 128 * 2 ** 20 },
-    searches: { each: 204 },
-  })
-})
 
 test('a caller has the accounts of those of its principals that have limits', async () => {
   await using t = await setUp({ pay: { instances: 1 }, shop: { watchers: 2 } })
