@@ -1,7 +1,6 @@
 import type { RegistryError } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { RECORD_BYTES, sizeOfKey } from '../catalog/index.ts'
-import { CALLERS } from '../security/index.ts'
 import { Rights } from '../security/rights.ts'
 import { accessText, withLimits } from '../testing/access.ts'
 import { bytesOf, callerWith, setUpNode, type TestNode } from './testing/set-up.ts'
@@ -80,18 +79,6 @@ test('a caller with several principals is charged to each for the names that it 
   expect(await put('pay/b')).toBe('team limit_exceeded')
   // A lease has no name, so it concerns all of them.
   expect(await outcomeOf(() => catalog().leases.grant({ ttlMs: 60_000 }))).toBe('db rate_limited')
-})
-
-test('full memory refuses the growth of a caller without limits, and nothing else', async () => {
-  await using t = await setUpNode()
-  await t.planes.catalog.kv.put('a', VALUE)
-  await t.fillMemory()
-  const { kv } = t.operationsOf({ ...CALLERS.root }).catalog
-
-  expect(() => kv.put('b', VALUE)).toThrow('memory')
-  await kv.put('a', bytesOf('w'))
-  await kv.delete('a')
-  expect(t.lines.map(({ result }) => result)).toEqual(['engine_full', 'ok', 'ok'])
 })
 
 test('a write needs room for a record only in the areas whose sizes are known after the commit', async () => {

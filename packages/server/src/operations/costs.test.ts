@@ -121,3 +121,17 @@ test.for<readonly [string, readonly KeyStep[], unknown, string | undefined]>([
   expect(named(costs.costOfSteps(t.planes, steps))).toEqual(cost)
   expect(costs.growthOfSteps(t.planes, steps)).toBe(growth)
 })
+
+test('only a new definition needs room, and is rated only if its instance is new too', async () => {
+  await using t = await setUpNode()
+  const body = { ...FACTS, persistent: true }
+  await t.persistent.register({ ref: { ...WEB, id: 'defined' }, body, from: undefined })
+  t.register({ id: 'ordinary' })
+  const costOf = (id: string) => named(costs.costOfDefinition(t.planes, { ref: { ...WEB, id } }))
+  const adds = { persistentInstances: 1 }
+  expect(['defined', 'ordinary', 'new'].map(costOf)).toEqual([
+    'free',
+    { writes: 0, isUnrated: true, adds },
+    { ...NEW_INSTANCE, isUnrated: false, adds },
+  ])
+})

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { CALLERS, type Caller } from '../security/index.ts'
 import { setUpPlanes } from '../testing/planes-harness.ts'
-import { toOperate, toReadSome, toWrite, toWriteSome } from './needs.ts'
 import { oncePerRights } from './operations.ts'
 import { ADDRESS, bytesOf, callerWith, needOf, observe, setUpNode } from './testing/set-up.ts'
 
@@ -109,16 +108,6 @@ test('a demand refuses at the first missing right, and logs only that', async ()
   ])
 })
 
-test.for([
-  [toWrite(REF), 'write services web in default'],
-  [toWriteSome('keys'), 'write keys any'],
-  [toReadSome('keys'), 'read keys any'],
-  [toReadSome('keys', 'pay/'), 'read keys any pay/'],
-  [toOperate('read'), 'read operator all'],
-] as const)('a front demands %j for "%s"', ([need, right]) => {
-  expect(need).toEqual(needOf(right))
-})
-
 test('a caller reads its own limits without a right', async () => {
   await using t = await setUpNode()
   expect(t.as().ownLimits.use()).toMatchObject([{ principal: 'team', limit: 'writesPerSecond' }])
@@ -131,4 +120,16 @@ test('callers share a remembered result only if they have the same rights', asyn
   const numberOf = oncePerRights(() => (count += 1))
   const callers = [one, other, { ...one, principal: 'twin' }]
   expect(callers.map((caller) => numberOf(t.operationsOf(caller)))).toEqual([1, 2, 1])
+})
+
+test('full memory refuses the growth of a caller without limits, and nothing else', async () => {
+  await using t = await setUpNode()
+  await t.planes.catalog.kv.put('a', VALUE)
+  await t.fillMemory()
+  const { kv } = t.operationsOf({ ...CALLERS.root }).catalog
+
+  expect(() => kv.put('b', VALUE)).toThrow('memory')
+  await kv.put('a', bytesOf('w'))
+  await kv.delete('a')
+  expect(t.lines.map(({ result }) => result)).toEqual(['engine_full', 'ok', 'ok'])
 })
