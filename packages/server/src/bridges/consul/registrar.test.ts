@@ -2,6 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { A, B, NODES, ORDERS, setUp, TTL } from './testing/set-up.ts'
 
 const POD = { ...ORDERS, Address: 'pod' }
+const ASKED = { agent: { name: A, address: A }, by: 'id', id: 'orders' } as const
+const adding = (id: string) => ({ added: [{ kept: { id }, reported: { key: id } }], from: A })
 
 describe('the checks of a service', () => {
   const added = { Name: 'added', ServiceID: 'orders', ...TTL }
@@ -27,32 +29,29 @@ describe('the checks of a service', () => {
     expect(t.records()).toEqual([expect.not.objectContaining({ checks: expect.anything() })])
   })
 
-  test('all stay if they are added at the same moment', async () => {
+  test('all stay if they are added at the same moment, also to a node in two spellings', async () => {
     await using t = await setUp()
-    const names = ['a', 'b', 'c']
     await t.a.register(ORDERS)
+    const registrar = t.consul.registrar(t.operationsAs('all'))
     await Promise.all(
-      names.flatMap((Name) => [
-        t.a.put('agent/check/register', { ...added, Name }),
-        t.a.put('catalog/register', {
-          Node: Name === 'b' ? 'EXT' : 'ext',
-          Address: B,
-          Check: { Name },
-        }),
+      ['ext', 'EXT'].flatMap((node) => [
+        registrar.change(ASKED, adding(node)),
+        registrar.changeNode({ node, via: 'catalog' }, adding(node)),
       ]),
     )
-    const checks = names.map((id) => ({ id }))
+    const checks = [{ id: 'ext' }, { id: 'EXT' }]
     expect([t.records(), t.records(NODES)]).toMatchObject([[{ checks }], [{ checks }]])
   })
 
   test('cannot bring back a service that has ended while they waited', async () => {
     await using t = await setUp()
     await t.a.register(ORDERS)
-    const [, late] = await Promise.all([
-      t.a.deregister('orders'),
-      t.a.put('agent/check/register', added),
+    const registrar = t.consul.registrar(t.operationsAs('all'))
+    const [, isAdded] = await Promise.all([
+      registrar.deregister(ASKED),
+      registrar.change(ASKED, adding('late')),
     ])
-    expect([late.status, t.stored()]).toEqual([404, []])
+    expect([isAdded, t.stored()]).toEqual([false, []])
   })
 
   test('may call only the machine that adds them, and keep their right through other changes', async () => {
