@@ -74,3 +74,49 @@ test('a node that may lack instances refuses to call an id unknown, but serves t
   await t.a.put('catalog/deregister', { Node: A })
   expect([t.stored(), t.stored('pay')]).toEqual([[], []])
 })
+
+test('two teams on one machine use one id, and each means its own service', async () => {
+  await using t = await setUp()
+  for (const Name of ['pay', 'orders']) await t.by(Name).register({ ID: 'x', Name, Check: TTL })
+  const curious = t.by('curious')
+  expect(await curious.read('agent/service/x')).toMatchObject({ Service: 'pay' })
+  expect(await curious.read('agent/services')).toMatchObject({ x: { Service: 'pay' } })
+  expect((await t.a.deregister('x')).text).toContain('Several instances')
+  expect((await t.a.get('agent/service/x')).text).toContain('Several instances')
+  await t.by('orders').put('session/create', { Checks: ['service:x'], NodeChecks: [] })
+  expect([...t.catalog.catalog.sessions.byTie().keys()][1]).toContain(' orders ')
+  await t.by('pay').put('catalog/deregister', { Node: A })
+  expect([t.stored('pay'), t.stored()]).toEqual([[], [`x:${A} up`]])
+})
+
+test('among the services with one id, a caller means first that of its own principal', async () => {
+  await using t = await setUp()
+  await t.a.register({ ID: 'x', Name: 'orders' })
+  await t.by('pay').register({ ID: 'x', Name: 'pay' })
+  await t.a.deregister('x')
+  expect([t.stored(), t.stored('pay')]).toEqual([[], [`x:${A} up`]])
+})
+
+test.each([
+  ['agent/service/orders', 'orders'],
+  ['agent/services', ''],
+])('%s needs the right to read some service', async (path, id) => {
+  await using t = await setUp()
+  await t.a.register(ORDERS)
+  t.audited()
+  expect((await t.by('keys').get(path)).status).toBe(403)
+  expect(t.audited().map((line) => [line.operation, line.id ?? ''])).toEqual([
+    ['instances.list', id],
+  ])
+  expect((await t.by('reader').get(path)).text).toContain('"Port":80')
+  expect((await t.by('pay').get(path)).text).not.toContain('"Port":80')
+})
+
+test.each([
+  ['agent/service/deregister/orders', undefined],
+  ['catalog/deregister', { Node: A, ServiceID: 'orders' }],
+])('%s is refused if only other teams have the id', async (path, body) => {
+  await using t = await setUp()
+  await t.by('orders').register(ORDERS)
+  expect([(await t.by('pay').put(path, body)).status, t.stored().length]).toEqual([403, 1])
+})

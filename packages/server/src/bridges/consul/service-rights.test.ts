@@ -45,21 +45,6 @@ test.each(CALLS)('%s %j does not show a reader that the id is unknown', async (p
   expect((await t.by('reader').put(path, body)).status).toBe(403)
 })
 
-test.each([
-  ['agent/service/orders', 'orders'],
-  ['agent/services', ''],
-])('%s needs the right to read some service', async (path, id) => {
-  await using t = await setUp()
-  await t.a.register(ORDERS)
-  t.audited()
-  expect((await t.by('keys').get(path)).status).toBe(403)
-  expect(t.audited().map((line) => [line.operation, line.id ?? ''])).toEqual([
-    ['instances.list', id],
-  ])
-  expect((await t.by('reader').get(path)).text).toContain('"Port":80')
-  expect((await t.by('pay').get(path)).text).not.toContain('"Port":80')
-})
-
 test('a refused registration is audited with the id as it was sent, and its error names the service', async () => {
   await using t = await setUp()
   const { status, text } = await t.by('pay').register({ ...ORDERS, ID: 'mine' })
@@ -117,28 +102,6 @@ test.each(['serfHealth', '_node_maintenance'])(
     expect((await t.by('nodes').put('catalog/register', ofNode)).status).toBe(200)
   },
 )
-
-test('two teams on one machine use one id, and each means its own service', async () => {
-  await using t = await setUp()
-  for (const Name of ['pay', 'orders']) await t.by(Name).register({ ID: 'x', Name, Check: TTL })
-  const curious = t.by('curious')
-  expect(await curious.read('agent/service/x')).toMatchObject({ Service: 'pay' })
-  expect(await curious.read('agent/services')).toMatchObject({ x: { Service: 'pay' } })
-  expect((await t.a.deregister('x')).text).toContain('Several instances')
-  expect((await t.a.get('agent/service/x')).text).toContain('Several instances')
-  await t.by('orders').put('session/create', { Checks: ['service:x'], NodeChecks: [] })
-  expect([...t.catalog.catalog.sessions.byTie().keys()][1]).toContain(' orders ')
-  await t.by('pay').put('catalog/deregister', { Node: A })
-  expect([t.stored('pay'), t.stored()]).toEqual([[], [`x:${A} up`]])
-})
-
-test('among the services with one id, a caller means first that of its own principal', async () => {
-  await using t = await setUp()
-  await t.a.register({ ID: 'x', Name: 'orders' })
-  await t.by('pay').register({ ID: 'x', Name: 'pay' })
-  await t.a.deregister('x')
-  expect([t.stored(), t.stored('pay')]).toEqual([[], [`x:${A} up`]])
-})
 
 test('a registration does not replace the service of another team at its host and port', async () => {
   await using t = await setUp()
