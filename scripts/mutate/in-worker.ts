@@ -6,6 +6,7 @@
  */
 
 import { afterEach, beforeEach, inject, vi } from 'vitest'
+import { confine } from './confine.ts'
 
 /** How often the code of each mutant ran, by the id of the mutant. */
 export type Hits = Record<string, number>
@@ -41,6 +42,10 @@ declare module 'vitest' {
     loadHits?: Hits
   }
 }
+
+// Once for each worker. It does not use `isLoopback` of the product, which may be a mutant.
+if (globalThis['__stryker__'] === undefined)
+  confine((address) => /^(?:(?:::ffff:)?127\.|::1$)/.test(address))
 
 const switches = (globalThis['__stryker__'] ??= { mutantCoverage: { static: {}, perTest: {} } })
 const mutant = inject('mutant')
