@@ -150,3 +150,52 @@ test('a check that is removed is gone, and a new name replaces the old service',
   await t.pass(2_000)
   expect([t.records('old'), t.records()]).toMatchObject([[], [{ checks: [{ id: 'service:x:2' }] }]])
 })
+
+test('a registration cannot use a reserved name, or put its node into maintenance by its metadata', async () => {
+  await using t = await setUp()
+  const Meta = { 'rollcall.node-maintenance': '' }
+  expect((await t.a.register({ Name: NODES })).text).toContain('reserved')
+  const refused = await t.by('orders').register({ ...ORDERS, Meta })
+  expect(refused).toMatchObject({ status: 400, text: expect.stringContaining('omit it from Meta') })
+  expect([t.stored(NODES), t.stored()]).toEqual([[], []])
+  expect((await t.a.register({ ...ORDERS, Meta })).status).toBe(200)
+})
+
+test.each(['serfHealth', '_node_maintenance'])(
+  'the check %s of a service needs the right for all',
+  async (CheckID) => {
+    await using t = await setUp()
+    const service = { ...ORDERS, Check: { CheckID, ...TTL } }
+    const refused = await t.by('orders').register(service)
+    expect(refused).toMatchObject({
+      status: 400,
+      text: expect.stringContaining('choose another id'),
+    })
+    expect((await t.a.register(service)).status).toBe(200)
+    const ofNode = { Node: 'ext', Address: B, Check: { CheckID } }
+    expect((await t.by('nodes').put('catalog/register', ofNode)).status).toBe(200)
+  },
+)
+
+test('the maintenance of a node needs no right for the services that others have put there', async () => {
+  await using t = await setUp()
+  await t.by('orders').register(ORDERS)
+  await t.a.put('agent/check/register', { Name: 'disk', ...TTL })
+  await t.by('pay', B).put('catalog/register', { Node: A, Service: { Service: 'pay' } })
+  await t.by('pay', B, { via: 'proxy' }).register({ Name: 'pay-proxied', Address: A })
+  expect((await t.by('orders').put('agent/maintenance?enable=true')).status).toBe(200)
+  expect([t.stored(), t.stored('pay'), t.stored('pay-proxied')].flat()).toEqual([
+    `orders:${A} out_of_service`,
+    `pay:${A} up`,
+    `pay-proxied:${A} up`,
+  ])
+})
+
+test('the maintenance of a node needs the right for every service of its agent', async () => {
+  await using t = await setUp()
+  for (const Name of ['orders', 'pay']) await t.a.register({ Name })
+  expect((await t.by('orders').put('agent/maintenance?enable=true')).status).toBe(403)
+  await t.a.put('agent/maintenance?enable=true')
+  await t.by('orders').put('agent/maintenance?enable=false')
+  expect([t.stored(), t.stored('pay')]).toEqual([[`orders:${A} up`], [`pay:${A} out_of_service`]])
+})
