@@ -1,18 +1,20 @@
 /**
- * Chooses the tests for each mutant. Nearly every test of the server reaches the check of a right,
- * so all of them for each mutant would take days. A mutant gets the most promising tests, for a
- * limited time. This can only lower the score: a killed mutant has really failed a test.
+ * Chooses the tests for each mutant. A mutant gets all tests in the folder of its file that reach it.
+ * Nearly every test of the server reaches the check of a right, so all of those for each mutant would
+ * take days: it gets only the most promising of them, for a limited time. This can only lower the
+ * score, since a killed mutant has really failed a test.
  *
  * @module
  */
 
+import { dirname } from 'node:path'
 import type { Mutant, MutatedFile } from './mutants.ts'
 import type { MeasuredTest, Trials } from './trials.ts'
 
 /** The test file that has killed each mutant of a source file, by the index of the mutant. */
 export type Killers = Record<number, string>
 
-/** A mutant gets no further test file when those that it has survived took this long. */
+/** A mutant gets no further test file of another folder when those that it has survived took this long. */
 const TESTS_PER_MUTANT_MS = 2000
 /** About what it costs to start a test file. */
 const START_MS = 150
@@ -73,7 +75,7 @@ export class Hunt {
       this.reached.add(mutant.id)
       if (await this.#trials.kills({ file, mutant }, testFile, tests)) return testFile
       spentMs += tests.reduce((sum, test) => sum + test.durationMs, START_MS * (actsAtLoad ? 3 : 1))
-      if (spentMs > TESTS_PER_MUTANT_MS) break
+      if (spentMs > TESTS_PER_MUTANT_MS && dirname(testFile) !== dirname(file.path)) break
     }
     return undefined
   }
