@@ -50,7 +50,7 @@ export function lookAtLines(server: string): string[] {
 }
 
 /** Returns what a scan could not see. */
-export function leftOut({ readable, withoutProcess }: Survey['scan']): string[] {
+function leftOut({ readable, withoutProcess }: Survey['scan']): string[] {
   if (!readable)
     return ['This system has no /proc/net/tcp, so the agent cannot find listening sockets.']
   if (withoutProcess === 0) return []

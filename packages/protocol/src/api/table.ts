@@ -41,7 +41,7 @@ const SECTIONS = {
   cluster: CLUSTER_ROUTES,
   node: NODE_ROUTES,
 }
-export type Sections = typeof SECTIONS
+type Sections = typeof SECTIONS
 
 /** The tag in OpenAPI of a section, where that is not its name. */
 const TAGS: Readonly<Record<string, string>> = {

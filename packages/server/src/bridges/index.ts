@@ -4,7 +4,7 @@
  * @module
  */
 
-export { ALIASES, aliasesOf, hasAlias, omittedAliasesOf, withoutAliases } from './aliases.ts'
+export { aliasesOf, hasAlias, omittedAliasesOf, withoutAliases } from './aliases.ts'
 export { ClusterAudit } from './cluster-audit.ts'
 export { GroupCoordinator, type ShardCounts } from './groups/coordinator.ts'
 export { MachinePresence } from './machines/presence.ts'

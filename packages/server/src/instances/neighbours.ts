@@ -64,7 +64,7 @@ export const NO_PEERS: Neighbours = {
 }
 
 /** What the plane needs from the copies of other zones. */
-export interface OtherZones {
+interface OtherZones {
   changed(entry: Entry): void
   views(service?: ServiceKey): ZoneView[]
   readonly writes: {

@@ -15,7 +15,7 @@ import type { NamespaceNode, NamespacePlace, NamespaceTable } from './namespace-
 import { presentNode, type Namespace } from './present-node.ts'
 
 /** A namespace and its place. */
-export interface PlacedNode {
+interface PlacedNode {
   readonly node: NamespaceNode
   readonly place: NamespacePlace
 }

@@ -29,7 +29,7 @@ export function encodeSentinelRecord({
   return encodeJson({ hostname, appType, version, seenAtMs })
 }
 
-export function decodeSentinelRecord(value: Uint8Array): SentinelRecord {
+function decodeSentinelRecord(value: Uint8Array): SentinelRecord {
   return decodeJson(value) as SentinelRecord
 }
 

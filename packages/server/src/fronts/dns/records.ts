@@ -123,7 +123,7 @@ export function tiersOf(groups: Tiers): Tiers | undefined {
   return filled.length > 0 ? filled : undefined
 }
 
-export function countOf({ a, aaaa, cname, srv }: RecordSet = NO_RECORDS): number {
+function countOf({ a, aaaa, cname, srv }: RecordSet = NO_RECORDS): number {
   return [a, aaaa, cname, srv]
     .flatMap((tiers) => tiers ?? [])
     .reduce((sum, tier) => sum + tier.length, 0)

@@ -279,7 +279,7 @@ export function* rowsOf(apps: readonly App[], fits: Fits): Steps<Row[]> {
  * and undoes only later removals. But eureka-js-client removes by host and port, so a removal comes
  * before a new instance at the same address.
  */
-export function* rowsOfDelta(apps: readonly (readonly RowChange[])[], fits: Fits): Steps<Row[]> {
+function* rowsOfDelta(apps: readonly (readonly RowChange[])[], fits: Fits): Steps<Row[]> {
   const found: Row[] = []
   for (const changes of apps) {
     const [live, removed]: [Row[], Row[]] = [[], []]

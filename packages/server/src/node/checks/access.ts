@@ -149,7 +149,7 @@ export function datedTokens(list: AccessList): readonly DatedToken[] {
   return dated
 }
 
-export function tokenRisks(list: AccessList, nowMs: number): string[] {
+function tokenRisks(list: AccessList, nowMs: number): string[] {
   const inState = (state: string) =>
     datedTokens(list).filter((token) => stateOfToken(token, nowMs) === state)
   // Those that can still be replaced in time come first.

@@ -57,7 +57,7 @@ export function needOf(right: Right): Need {
   return { area, may, name, ...(env && { env }), ...(below && { below }) } as Need
 }
 
-export function rightsOf(...rights: readonly Right[]): Rights {
+function rightsOf(...rights: readonly Right[]): Rights {
   const rules = rights.map(needOf).map(({ area, may, name: prefix, env }) => {
     return { policy: 'own', area, may, prefix, ...(env && { env }) }
   })
