@@ -333,6 +333,8 @@ test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(
       ]),
     )
   },
+  // It sends thousands of requests, which takes about 10 s on an idle machine.
+  180_000,
 )
 
 test('the network of Sentinel clients reaches only their machines and the nodes', async () => {
