@@ -10,7 +10,7 @@ import { isIP, Server, Socket } from 'node:net'
 /** Returns the host in the arguments of `connect` or `listen`. Node.js itself passes them as one array. */
 function hostIn(args: readonly unknown[]): string | undefined {
   const [first, second] = args.flat()
-  const host = typeof first === 'object' ? (first as { host?: unknown } | null)?.host : second
+  const host = typeof first === 'object' && first !== null && 'host' in first ? first.host : second
   return typeof host === 'string' ? host : undefined
 }
 
