@@ -30,6 +30,7 @@ const rows = [
   mayImport('protocol', pkg('protocol'), []),
   mayImport('runtime', pkg('runtime'), [protocolErrors]),
   mayImport('checks', pkg('checks'), [pkg('protocol'), pkg('runtime')]),
+  mayImport('sentinel', pkg('sentinel'), [pkg('checks'), pkg('protocol'), pkg('runtime')]),
   mayImport('instances', server('instances'), [telemetryIndex, pkg('runtime'), pkg('protocol')]),
   mayImport('catalog', `${server('catalog')}(?!definitions/)`, [
     server('catalog'),
@@ -54,6 +55,7 @@ const rows = [
     planeIndex('catalog'),
     security,
     pkg('checks'),
+    pkg('sentinel'),
     pkg('runtime'),
     pkg('protocol'),
   ]),
@@ -111,6 +113,7 @@ const rows = [
     pkg('inventory'),
     pkg('protocol'),
     pkg('runtime'),
+    pkg('sentinel'),
     '^packages/server/(src|dist)/index\\.',
   ]),
 ]

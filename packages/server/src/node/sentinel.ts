@@ -6,15 +6,17 @@
 
 import { randomUUID } from 'node:crypto'
 import { together, untilAborted, type Actor } from '@rollcall/runtime'
+import { CommandPort } from '@rollcall/sentinel'
 import {
   AppMachines,
-  CommandPort,
+  callRefusal,
   Origins,
   RuleDelivery,
   SentinelCallers,
   SentinelDirectory,
   SentinelTraffic,
   type CallingNodes,
+  type MachinePort,
   type NodeShares,
   type SentinelDirectoryOptions,
 } from '../bridges/index.ts'
@@ -36,7 +38,7 @@ export interface SentinelOptions extends Omit<SentinelDirectoryOptions, 'origins
 export interface SentinelParts {
   readonly directory: SentinelDirectory
   readonly callers: SentinelCallers
-  readonly port: CommandPort
+  readonly port: MachinePort
   readonly traffic: SentinelTraffic
   readonly delivery: RuleDelivery
   readonly machines: AppMachines
@@ -52,8 +54,9 @@ export function createSentinel(options: SentinelOptions): SentinelParts {
   const origins = new Origins(rule, secretsOf(config))
   const directory = new SentinelDirectory({ ...options, origins, settings: config.sentinel })
   const callers = new SentinelCallers({ ...options, node: config.id, directory, origins })
-  const port = new CommandPort({
+  const port: MachinePort = new CommandPort({
     ...options,
+    refusal: (machine) => callRefusal(rule(), machine),
     socketsMax: Math.min(SOCKETS_MAX, Math.floor(openFilesMax() * FILES)),
     onCall: (outcome) => {
       metrics.sentinelCalls[outcome].inc()

@@ -1,14 +1,16 @@
 import { silentLog, systemClock, type Clock } from '@rollcall/runtime'
 import { SentinelStandIn } from '@rollcall/runtime/testing'
+import { CommandPort, type CommandPortOptions } from '@rollcall/sentinel'
 import {
   AppMachines,
-  CommandPort,
+  callRefusal,
   Origins,
   RuleDelivery,
   SentinelCallers,
   SentinelDirectory,
   SentinelTraffic,
-  type CommandPortOptions,
+  type Callee,
+  type MachinePort,
   type DeliveryOptions,
   type SentinelDirectoryOptions,
 } from '../bridges/index.ts'
@@ -54,8 +56,9 @@ export function createTraffic(directory: SentinelDirectory, clock: Clock): Senti
 }
 
 /** It calls the machines on loopback whose heartbeat came from there. */
-export function createCommandPort(options: Partial<CommandPortOptions> = {}): CommandPort {
-  const defaults = { rule: () => RULE, socketsMax: 64, onCall: () => {}, clock: systemClock }
+export function createCommandPort(options: Partial<CommandPortOptions<Callee>> = {}): MachinePort {
+  const refusal = (machine: Callee) => callRefusal(RULE, machine)
+  const defaults = { refusal, socketsMax: 64, onCall: () => {}, clock: systemClock }
   return new CommandPort({ ...defaults, ...options })
 }
 

@@ -13,15 +13,15 @@ import {
   type SentinelMachine,
   type SentinelRuleKind,
 } from '@rollcall/protocol'
+import { GARBLES, isGarbled, type CallFailure } from '@rollcall/sentinel'
 import type { Catalog } from '../../catalog/index.ts'
 import type { NodeShares, Topic } from '../calls/node-shares.ts'
 import type { CalledMachine, SentinelCallers } from './callers.ts'
-import type { CallFailure } from './command-port.ts'
 import type { RuleDelivery } from './delivery.ts'
 import type { SentinelDirectory } from './directory.ts'
 import { sentinelIdOf, reportsGateway } from './machine.ts'
 import { SENDING, type DeliveryState } from './recipient.ts'
-import { GARBLES, getCommand, isGarbled, rulesIn, type RuleList } from './rule-formats.ts'
+import { getCommand, rulesIn, type RuleList } from './rule-formats.ts'
 import { NO_RULES, kindRefusal, failureText, type CalledPort } from './shipment.ts'
 
 export interface AppMachinesOptions {

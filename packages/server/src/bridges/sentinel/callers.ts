@@ -4,7 +4,8 @@
  * @module
  */
 
-import { isLoopbackIp, type CallOrigin } from '../../security/index.ts'
+import type { CommandPort } from '@rollcall/sentinel'
+import { isLoopbackIp, type CallOrigin, type CallRule } from '../../security/index.ts'
 import { rankFor, type CallingNodes } from '../calls/calling-nodes.ts'
 import type { SentinelDirectory } from './directory.ts'
 import { machineAddressOf, recordOf, reportsGateway, type SentinelMachine } from './machine.ts'
@@ -19,6 +20,17 @@ export interface CalledMachine extends SentinelMachine {
   readonly origin: CallOrigin | undefined
   /** The node that calls it, or that says why it does not: see `CommandPort.refusal`. */
   readonly node: string
+}
+
+export type Callee = Pick<CalledMachine, 'ip' | 'port' | 'origin'>
+
+/** The port through which a node calls machines. */
+export type MachinePort = CommandPort<Callee>
+
+/** Returns why the rule for calls forbids a machine, in the terms of heartbeats. */
+export function callRefusal(rule: CallRule, { ip, port, origin }: Callee): string | undefined {
+  const why = rule.refusal(origin ?? {}, ip, port)?.replace('the registration', 'the heartbeat')
+  return origin ? why : why?.replace('came through a proxy', 'has no known origin yet')
 }
 
 export interface SentinelCallersOptions {

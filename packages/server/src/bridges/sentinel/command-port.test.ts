@@ -4,7 +4,7 @@ import { CallRule } from '../../security/index.ts'
 import { soon } from '../../testing/index.ts'
 import { CALL_SETTINGS } from '../../testing/persistent-harness.ts'
 import { createCommandPort } from '../../testing/sentinel-harness.ts'
-import type { Callee } from './command-port.ts'
+import { callRefusal, type Callee } from './callers.ts'
 import { Origins } from './origin.ts'
 
 const GET = { name: 'getRules', params: { type: 'flow' } }
@@ -66,7 +66,7 @@ test('an origin counts only with the signature for its machine', () => {
   const [origins, rotated] = [signer('old'), signer('', 'old')]
   const machine = { app: 'shop', id: '192.0.2.5:8719', ip: '192.0.2.5' }
   const refusal = (text: string | undefined, of = machine) =>
-    createCommandPort({ rule: () => rule }).refusal({
+    callRefusal(rule, {
       ip: of.ip,
       port: 8719,
       origin: rotated.read(of, text),

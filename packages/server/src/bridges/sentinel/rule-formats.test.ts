@@ -1,6 +1,6 @@
 import type { SentinelRuleKind } from '@rollcall/protocol'
+import { answerIn } from '@rollcall/sentinel'
 import { expect, test } from 'vitest'
-import { answerIn } from './http-answer.ts'
 import { differenceOf, outlineOf } from './rule-difference.ts'
 import { rulesIn, setCommand, type RuleList } from './rule-formats.ts'
 

@@ -10,12 +10,9 @@ import {
   type SentinelRule,
   type SentinelRuleKind,
 } from '@rollcall/protocol'
-import type { Command } from './command-port.ts'
+import type { Command } from '@rollcall/sentinel'
 
 export type RuleList = readonly SentinelRule[]
-
-export const GARBLES =
-  'it garbles names outside ASCII; start it with -Dfile.encoding=UTF-8, and for spring-mvc also with -Dserver.servlet.encoding.force=true'
 
 /** The other kinds share `getRules` and `setRules`. */
 const OWN_COMMANDS: Partial<Record<SentinelRuleKind, Record<'get' | 'set', string>>> = {
@@ -66,11 +63,6 @@ export function rulesIn(text: string): RuleList | undefined {
   } catch {
     return undefined
   }
-}
-
-/** Whether a client has replaced characters that it could not encode. */
-export function isGarbled(text: string): boolean {
-  return /\uFFFD|\?\?/.test(text)
 }
 
 function isShallow(value: unknown, depthMax: number): boolean {

@@ -6,8 +6,8 @@
 
 import { createHash } from 'node:crypto'
 import { isGatewayKind, type SentinelRuleKind } from '@rollcall/protocol'
-import type { CalledMachine } from './callers.ts'
-import type { CallFailure, Command, CommandPort } from './command-port.ts'
+import type { CallFailure, Command } from '@rollcall/sentinel'
+import type { CalledMachine, MachinePort } from './callers.ts'
 import { differenceOf, outlineOf } from './rule-difference.ts'
 import {
   getCommand,
@@ -18,7 +18,7 @@ import {
   type RuleList,
 } from './rule-formats.ts'
 
-export type CalledPort = Pick<CommandPort, 'call' | 'refusal'>
+export type CalledPort = Pick<MachinePort, 'call' | 'refusal'>
 
 export type Comparison =
   | { readonly outcome: 'same' }

@@ -5,10 +5,8 @@
  * @module
  */
 
+import { GARBLES, isGarbled, knownResourcesOf, NOT_SENTINEL } from '@rollcall/sentinel'
 import type { CalledMachine } from '../callers.ts'
-import { GARBLES, isGarbled } from '../rule-formats.ts'
-import { knownResourcesOf } from './formats.ts'
-import { NOT_SENTINEL } from './metric-feed.ts'
 import { Polls } from './polls.ts'
 import { nodeCoverageOf, type NodeCoverage, type TrafficOptions } from './share.ts'
 

@@ -8,13 +8,20 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import type { Callee, CommandPort } from '../command-port.ts'
-import { GARBLES, isGarbled } from '../rule-formats.ts'
-import { knownResourcesOf, metricPageOf, secondOf, type MetricLine } from './formats.ts'
+import {
+  GARBLES,
+  isGarbled,
+  knownResourcesOf,
+  metricPageOf,
+  NOT_SENTINEL,
+  secondOf,
+  type MetricLine,
+} from '@rollcall/sentinel'
+import type { Callee, MachinePort } from '../callers.ts'
 import type { Sums } from './sums.ts'
 
 export interface MetricFeedOptions {
-  readonly port: Pick<CommandPort, 'call'>
+  readonly port: Pick<MachinePort, 'call'>
   readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>
   readonly sums: Sums
   /** By how much the sums may grow. */
@@ -26,7 +33,6 @@ export const WINDOW_MS = 300_000
 export const KEEP_MS = WINDOW_MS + 10_000
 /** The part of the sums that one machine may create, which leaves room for the others. */
 const MACHINE_POINTS_MAX = 300_000
-export const NOT_SENTINEL = "the answer is not in Sentinel's format"
 
 const PAGE_LINES = 5_000
 /** Of one fetch. The next one goes on from there. */

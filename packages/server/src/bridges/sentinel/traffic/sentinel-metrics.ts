@@ -14,9 +14,9 @@
 
 import type { SentinelMetrics, SentinelPoint } from '@rollcall/protocol'
 import { compareText } from '@rollcall/runtime'
+import { loggedName, secondOf } from '@rollcall/sentinel'
 import type { Shares, Topic } from '../../calls/node-shares.ts'
 import type { CalledMachine } from '../callers.ts'
-import { loggedName, secondOf } from './formats.ts'
 import { WINDOW_MS, KEEP_MS, MetricFeed } from './metric-feed.ts'
 import {
   matcherOf,

@@ -1,9 +1,9 @@
 import type { SentinelMetrics } from '@rollcall/protocol'
 import { FakeClock, SentinelStandIn, until, type SentinelSecond } from '@rollcall/runtime/testing'
+import { secondOf } from '@rollcall/sentinel'
 import { expect, onTestFinished, test } from 'vitest'
 import { LinkedShares } from '../../../testing/linked-shares.ts'
 import { createCommandPort } from '../../../testing/sentinel-harness.ts'
-import { secondOf } from './formats.ts'
 import { SentinelTraffic } from './sentinel-traffic.ts'
 import { FORGET_AFTER_MS } from './share.ts'
 

@@ -7,15 +7,14 @@
 import { compareText, type Clock } from '@rollcall/runtime'
 import type { SentinelMetrics } from '@rollcall/protocol'
 import type { NodeShares, Shares } from '../../calls/node-shares.ts'
-import type { CalledMachine, SentinelCallers } from '../callers.ts'
-import type { CommandPort } from '../command-port.ts'
+import type { CalledMachine, MachinePort, SentinelCallers } from '../callers.ts'
 import { WAIT_MS } from './polls.ts'
 
 export interface TrafficOptions {
   /** The id of this node. */
   readonly node: string
   readonly callers: Pick<SentinelCallers, 'all' | 'own'>
-  readonly port: Pick<CommandPort, 'call'>
+  readonly port: Pick<MachinePort, 'call'>
   readonly shares: Pick<NodeShares, 'topic'>
   readonly clock: Pick<Clock, 'after' | 'wallMs' | 'monotonicMs'>
 }

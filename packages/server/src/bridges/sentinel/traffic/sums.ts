@@ -6,7 +6,7 @@
  */
 
 import { ownText } from '@rollcall/runtime'
-import type { MetricLine } from './formats.ts'
+import type { MetricLine } from '@rollcall/sentinel'
 
 /** `totalMs` is the response time of all calls that ended, so that means are weighted by calls. */
 export type Point = [

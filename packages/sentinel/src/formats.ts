@@ -33,6 +33,11 @@ export interface KnownResources {
   readonly nowMs: number | undefined
 }
 
+export const GARBLES =
+  'it garbles names outside ASCII; start it with -Dfile.encoding=UTF-8, and for spring-mvc also with -Dserver.servlet.encoding.force=true'
+
+export const NOT_SENTINEL = "the answer is not in Sentinel's format"
+
 const RESOURCE_MAX_LENGTH = 1_024
 /** Sentinel reports these figures of the whole process as if they were resources. */
 const PSEUDO = new Set(['__total_inbound_traffic__', '__system_load__', '__cpu_usage__'])
@@ -85,6 +90,11 @@ export function knownResourcesOf(text: string): KnownResources | undefined {
     if (Number.isSafeInteger(timestamp)) nowMs = timestamp as number
   }
   return { names, nowMs }
+}
+
+/** Whether a client has replaced characters that it could not encode. */
+export function isGarbled(text: string): boolean {
+  return /\uFFFD|\?\?/.test(text)
 }
 
 /** Returns the start of the second. */

@@ -8,11 +8,12 @@
 import { connect } from 'node:net'
 import { authorityOf, problemOfError } from '@rollcall/checks'
 import type { Clock } from '@rollcall/runtime'
-import type { CallRule } from '../../security/index.ts'
-import type { CalledMachine } from './callers.ts'
 import { announcedBytes, answerIn } from './http-answer.ts'
 
-export type Callee = Pick<CalledMachine, 'ip' | 'port' | 'origin'>
+export interface MachineAddress {
+  readonly ip: string
+  readonly port: number
+}
 
 export interface Command {
   /** Such as `getRules`. */
@@ -33,6 +34,8 @@ export interface CallFailure {
   readonly outcome: Exclude<CallOutcome, 'answered'>
   /** May be published: it contains nothing of the body. */
   readonly reason: string
+  /** Of an answer that is `rejected`. */
+  readonly status?: number
   /** Whether the client lacks the module of this command. */
   readonly isUnknownCommand?: boolean
   /** Whether the status is 404, which may also mean that no command has a path. */
@@ -42,8 +45,9 @@ export interface CallFailure {
 
 export type CallResult = { readonly outcome: 'answered'; readonly text: string } | CallFailure
 
-export interface CommandPortOptions {
-  readonly rule: () => CallRule
+export interface CommandPortOptions<Callee> {
+  /** Returns why this process must not call a machine, or undefined if it may. */
+  readonly refusal: (machine: Callee) => string | undefined
   readonly socketsMax: number
   readonly onCall: (outcome: CallOutcome) => void
   readonly clock: Pick<Clock, 'after'>
@@ -60,8 +64,8 @@ const SUSPECTS_MAX = 100_000
 const WAITING_MAX = 100_000
 const STOPPED: CallFailure = { outcome: 'failed', reason: 'the node is stopping' }
 
-export class CommandPort {
-  readonly #options: CommandPortOptions
+export class CommandPort<Callee extends MachineAddress> {
+  readonly #options: CommandPortOptions<Callee>
   readonly #suspects = new Set<string>()
   readonly #usual = new Lane()
   readonly #suspect = new Lane()
@@ -70,17 +74,13 @@ export class CommandPort {
   #bufferedBytes = 0
   #isClosed = false
 
-  constructor(options: CommandPortOptions) {
+  constructor(options: CommandPortOptions<Callee>) {
     this.#options = options
   }
 
-  /** Returns why this node does not call a machine, or undefined if it does. */
-  refusal({ ip, port, origin }: Callee): string | undefined {
-    if (port === 0) return 'it reports no command port'
-    const rule = this.#options.rule()
-    const why = rule.refusal(origin ?? {}, ip, port)?.replace('the registration', 'the heartbeat')
-    if (origin) return why
-    return why?.replace('came through a proxy', 'has no known origin yet')
+  /** Returns why a machine is not called, or undefined if it is. */
+  refusal(machine: Callee): string | undefined {
+    return machine.port === 0 ? 'it reports no command port' : this.#options.refusal(machine)
   }
 
   /** Never rejects. */
@@ -204,7 +204,7 @@ function resultOf(bytes: Buffer): CallResult {
   const reason = `the answer has status ${status}${adviceFor(status)}`
   const isNotFound = status === 404
   const isUnknownCommand = isNotFound || text.startsWith('Unknown command')
-  return { outcome: 'rejected', reason, isUnknownCommand, isNotFound }
+  return { outcome: 'rejected', reason, status, isUnknownCommand, isNotFound }
 }
 
 /** With `spring-mvc`, the filters of the application come first, and it gets all unknown paths. */

@@ -1,0 +1,17 @@
+/**
+ * What nodes and fetchers share about Sentinel: the command port and the metric log of a machine,
+ * and the files and series in which its metrics are kept.
+ *
+ * @module
+ */
+
+export { CommandPort } from './command-port.ts'
+export type { CallFailure, Command, CommandPortOptions } from './command-port.ts'
+export { GARBLES, isGarbled, knownResourcesOf, loggedName, NOT_SENTINEL } from './formats.ts'
+export { metricPageOf, secondOf, type MetricLine } from './formats.ts'
+export { answerIn } from './http-answer.ts'
+export { dayFileName, dayFileOf, dayOf } from './day-files.ts'
+export type { DayFile, LossRow, SumRow } from './day-files.ts'
+export { COARSE, COUNTS, FINE, LOST_SECONDS, OTHER_RESOURCES } from './series.ts'
+export type { Count, Resolution } from './series.ts'
+export { SeriesStore, type StoreAnswer, type StoreSettings } from './series-store.ts'

@@ -1,0 +1,146 @@
+/**
+ * Sends requests to Prometheus or its equal. Its errors and `shownUrl` contain no secret.
+ *
+ * @module
+ */
+
+import { readFile } from 'node:fs/promises'
+import { Agent, request, type IncomingMessage } from 'node:http'
+import { Agent as TlsAgent, request as tlsRequest } from 'node:https'
+import { certificateBlocks, decodePem, decodeText } from '@rollcall/protocol'
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { LinkedSignal, messageOf, reasonOf, type Clock } from '@rollcall/runtime'
+
+export interface StoreSettings {
+  /** May contain `USER:PASSWORD@`. */
+  readonly url: string
+  /** Has a line `Name: value` for each header. It is read for each request, so a token may change. */
+  readonly headersFile?: string | undefined
+  /** The authorities of an https server, as PEM. Default: those of Node.js. */
+  readonly caFile?: string | undefined
+}
+
+export interface StoreRequest {
+  /** Is appended to the path of the URL. */
+  readonly path?: string
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: Uint8Array | string
+  readonly timeoutMs: number
+  /** The limit for the answer. */
+  readonly maxBytes: number
+  readonly signal?: AbortSignal
+}
+
+export interface StoreAnswer {
+  readonly status: number
+  readonly text: string
+}
+
+const HEADER = /^([\w-]+):\s*(.*)$/
+
+export class SeriesStore implements Disposable {
+  readonly shownUrl: string
+  readonly #url: URL
+  readonly #headersFile: string | undefined
+  readonly #agent: Agent
+  readonly #clock: Clock
+
+  /** Rejects with `invalid_argument`. `option` names the source of the URL in that error. */
+  static async open(
+    settings: StoreSettings,
+    { option, clock }: { readonly option: string; readonly clock: Clock },
+  ): Promise<SeriesStore> {
+    const { headersFile, caFile } = settings
+    const url = URL.canParse(settings.url) ? new URL(settings.url) : undefined
+    if (url?.protocol !== 'http:' && url?.protocol !== 'https:') {
+      throw invalidArgument(`${option} must be a URL that begins with http:// or https://.`)
+    }
+    await headersIn(headersFile)
+    const ca = caFile === undefined ? undefined : decodePem(await bytesOf(caFile), caFile)
+    if (ca !== undefined && certificateBlocks(ca).length === 0) {
+      throw invalidArgument(`${caFile} has no certificate. Name a file in the format PEM.`)
+    }
+    const options = { keepAlive: true, ...(ca !== undefined && { ca }) }
+    const agent = url.protocol === 'https:' ? new TlsAgent(options) : new Agent(options)
+    return new SeriesStore({ url, headersFile, agent }, clock)
+  }
+
+  private constructor(
+    { url, headersFile, agent }: { url: URL; headersFile: string | undefined; agent: Agent },
+    clock: Clock,
+  ) {
+    this.shownUrl = url.origin + url.pathname
+    this.#url = url
+    this.#headersFile = headersFile
+    this.#agent = agent
+    this.#clock = clock
+  }
+
+  /** Returns an answer with any status, and follows no redirect. Else rejects with `unavailable`. */
+  async post(call: StoreRequest): Promise<StoreAnswer> {
+    using limited = new LinkedSignal(call.signal)
+    const late = (): Error => new Error(`no answer within ${call.timeoutMs / 1_000} s`)
+    limited.limit(this.#clock, call.timeoutMs, late)
+    try {
+      const response = await this.#send(call, limited.signal)
+      return { status: response.statusCode ?? 0, text: await bodyOf(response, call.maxBytes) }
+    } catch (error) {
+      const reason = messageOf(limited.signal.aborted ? reasonOf(limited.signal) : error)
+      const code = error instanceof Error && 'code' in error ? String(error.code) : 'no reason'
+      throw new RegistryError('unavailable', `${this.shownUrl} failed (${reason || code}).`)
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#agent.destroy()
+  }
+
+  async #send(
+    { path, body, ...call }: StoreRequest,
+    signal: AbortSignal,
+  ): Promise<IncomingMessage> {
+    const url = new URL(this.#url)
+    if (path !== undefined) url.pathname = url.pathname.replace(/\/+$/, '') + path
+    const own = await headersIn(this.#headersFile)
+    const headers = { 'user-agent': 'rollcall', ...own, ...call.headers }
+    const options = { method: 'POST', headers, agent: this.#agent, signal }
+    return new Promise((resolve, reject) => {
+      const send = url.protocol === 'https:' ? tlsRequest : request
+      send(url, options, resolve).on('error', reject).end(body)
+    })
+  }
+}
+
+async function bodyOf(response: IncomingMessage, maxBytes: number): Promise<string> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    bytes += chunk.length
+    if (bytes > maxBytes) throw new Error(`the answer is larger than ${maxBytes} bytes`)
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks).toString()
+}
+
+async function headersIn(file: string | undefined): Promise<Record<string, string>> {
+  const headers: Record<string, string> = {}
+  const lines =
+    file === undefined ? [] : decodeText(await bytesOf(file), { name: file }).split('\n')
+  for (const [at, line] of lines.map((text) => text.trim()).entries()) {
+    if (line === '' || line.startsWith('#')) continue
+    const [, name, value = ''] = HEADER.exec(line) ?? []
+    if (name === undefined || /[^\t -~]/.test(value)) {
+      throw invalidArgument(
+        `Line ${at + 1} of ${file} is no header. Write one in each line, such as "Authorization: Bearer TOKEN".`,
+      )
+    }
+    headers[name.toLowerCase()] = value
+  }
+  return headers
+}
+
+function bytesOf(file: string): Promise<Uint8Array> {
+  return readFile(file).catch((error: unknown) => {
+    throw invalidArgument(`Cannot read ${file} (${messageOf(error)}). Check its path and rights.`)
+  })
+}
