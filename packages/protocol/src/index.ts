@@ -243,6 +243,7 @@ export {
   SentinelAdoption,
   SentinelApp,
   SentinelAppList,
+  SentinelHistory,
   SentinelMachine,
   SentinelMetrics,
   SentinelPoint,

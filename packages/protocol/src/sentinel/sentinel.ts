@@ -196,3 +196,38 @@ export const SentinelMetrics = Type.Object({
   missing: Missing,
 })
 export type SentinelMetrics = Static<typeof SentinelMetrics>
+
+const Steps = Type.Array(SentinelPoint, {
+  description: 'One for each step that had calls, oldest first. `at` is the start of the step.',
+})
+
+export const SentinelHistory = Type.Object({
+  app: Type.String(),
+  source: Type.Enum(['folder', 'query', 'none'], {
+    description: 'Where the node reads the sums. With `none`, all lists are empty.',
+  }),
+  from: Type.Integer({ description: 'Epoch milliseconds; a multiple of `stepMs`.' }),
+  to: Type.Integer({ description: 'Likewise, and exclusive. The last step may still be running.' }),
+  stepMs: Type.Integer(),
+  points: Steps,
+  resources: Type.Array(Type.Object({ resource: Type.String(), points: Steps }), {
+    description:
+      'The one with the most passed and blocked calls first. `points` of the answer sums all that match, also beyond `limit`.',
+  }),
+  total: Type.Integer({ description: 'How many resources match, also beyond `limit`.' }),
+  changes: Type.Array(
+    Type.Object({
+      at: Type.Integer({ description: 'Epoch milliseconds.' }),
+      kind: Kind,
+      revision: Type.Integer(),
+      principal: Type.Optional(Type.String()),
+      resources: Type.Array(Type.String(), {
+        description: 'Those whose rules differ. Empty if the change concerns the application.',
+      }),
+    }),
+    { description: 'The changes of rules in the range, oldest first.' },
+  ),
+  lostSeconds: Type.Integer({ description: 'Seconds of machines that fetchers could not get.' }),
+  incomplete: Type.Optional(Type.String({ description: 'Why the sums are not whole yet.' })),
+})
+export type SentinelHistory = Static<typeof SentinelHistory>
