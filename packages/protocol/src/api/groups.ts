@@ -144,7 +144,7 @@ In a cluster, the lease needs a ttl of at least 5 seconds.`,
   'PUT /groups/{name}/shards/{shard}/checkpoint': {
     id: 'saveCheckpoint',
     summary: 'Store up to 64 KiB for the next owner of a shard',
-    description: `A member may store checkpoints until it has released the shard or has left. \`not_holder\` means that it does not have the shard with this token. A checkpoint is deleted when its shard does not exist any more.
+    description: `A member may store checkpoints until it has released the shard or has left. \`not_holder\` means that it does not have the shard with this token. A checkpoint is deleted when its shard leaves the count or list of the group, or 7 days after its instance or machine has gone.
 With a growing number in the header \`X-Rollcall-Sequence\`, a request that arrives late does not overwrite a later one.`,
     needs: 'write coordination',
     params: OF_SHARD,

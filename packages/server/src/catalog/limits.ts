@@ -118,6 +118,16 @@ export const GROUP_LIMITS = {
   recent: 10,
 } as const
 
+/** For the checkpoints of instances and machines that are gone. */
+export const ABSENT_CHECKPOINT_LIMITS = {
+  /** Sentinel keeps six files of its metric log, and begins at least one each day. */
+  keepMs: 7 * 86_400_000,
+  /** These two are for one group. */
+  count: 10_000,
+  bytes: 32 * 1_024 * 1_024,
+  totalBytes: 128 * 1_024 * 1_024,
+} as const
+
 export const NAMESPACE_LIMITS = {
   nameCharacters: 64,
   /** Levels below the root. A move compares each of them. */

@@ -19,6 +19,8 @@ import type { Network } from './network.ts'
 export interface Store {
   readonly process: SimProcess
   readonly engine: Engine
+  /** One table for all nodes, since replication has its own simulation. */
+  readonly instances: ReturnType<typeof setUpPlane>
   /** Stops all nodes after the run. Node.js never collects a combined signal that has listeners. */
   readonly end: AbortController
 }
@@ -36,7 +38,7 @@ export function startStore(network: Network): Store {
     log: silentLog,
   })
   void engine.run(new AbortController().signal)
-  return { process, engine, end: new AbortController() }
+  return { process, engine, instances: setUpPlane(), end: new AbortController() }
 }
 
 export function startNode(node: string, network: Network, store: Store): GroupNode {
@@ -44,9 +46,9 @@ export function startNode(node: string, network: Network, store: Store): GroupNo
   const parts = { node, clock: process.clock, random: network.random, log: silentLog }
   const engine = remote(store, network, process)
   const catalog = new Catalog({ ...parts, engine, metrics: createHandles(), spoolFolder: '' })
-  const { plane: instances } = setUpPlane()
+  const instances = store.instances.plane
   const sentinel = createDirectory({ ...parts, instances, catalog })
-  const limits = { shardsLeft: () => Infinity }
+  const limits = { shardsLeft: () => Infinity, spareCoordinationBytes: () => Infinity }
   const coordinator = new GroupCoordinator({ ...parts, catalog, instances, sentinel, limits })
   void together(catalog, coordinator).run(store.end.signal)
   return { process, catalog }

@@ -57,6 +57,8 @@ class GroupWorld {
   readonly #ttlMs: number
   #faultsEndAtMs = 0
   #saves = 0
+  /** The shards that are instances, and so may disappear. */
+  #discovered: readonly string[] = []
 
   constructor(network: Network) {
     this.#network = network
@@ -68,8 +70,11 @@ class GroupWorld {
   async run(): Promise<void> {
     const network = this.#network
     const count = network.pick([2, 4, 6])
+    const shards = Array.from({ length: count }, (_, at) => String(at))
+    this.#discovered = network.pick([[], shards])
+    for (const id of this.#discovered) this.#store.instances.register({ id })
     const spec = {
-      source: { count },
+      source: this.#discovered.length > 0 ? { service: 'web' } : { count },
       debounceMs: network.pick([0, 1_000]),
       graceMs: network.pick([0, 0, 3_000]),
     }
@@ -84,7 +89,6 @@ class GroupWorld {
     }
     network.isCalm = true
     await network.pass(this.#faultsEndAtMs - network.queue.nowMs)
-    const shards = Array.from({ length: count }, (_, at) => String(at))
     for (let second = 0; second < SETTLED_WITHIN_S; second += 1) {
       await network.pass(1_000)
       if (shards.every((shard) => this.owners.of(shard).some(({ own }) => own.isOwned))) return
@@ -124,6 +128,17 @@ class GroupWorld {
           process.kill()
           if (member) later(() => this.#startMember(name))
           else later(() => (this.#nodes[nodeAt] = startNode(name, network, this.#store)))
+        },
+      }),
+      ...(this.#discovered.length > 0 && {
+        absence: () => {
+          const { instances } = this.#store
+          const id = network.pick(this.#discovered)
+          this.#note(`shard ${id} disappears, and ${name} is not affected`)
+          // An earlier fault may have cancelled it.
+          instances.register({ id })
+          instances.plane.cancel(instances.ref({ id }))
+          later(() => instances.register({ id }))
         },
       }),
       ...(member && {

@@ -2,69 +2,14 @@ import { silentLog, start } from '@rollcall/runtime'
 import { collectGarbage, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { encodeJson } from '../../catalog/engine/json-value.ts'
-import { failingOf, type GroupSpec, type WorkerRecord } from '../../catalog/index.ts'
+import { failingOf, type GroupSpec } from '../../catalog/index.ts'
 import { publicationOf } from '../../catalog/groups/publication.ts'
 import { groupPublicationKey, groupSpecKey } from '../../catalog/key-schema.ts'
 import { backupOf, inPieces } from '../../testing/backup-files.ts'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
-import { setUpPlane } from '../../testing/plane-harness.ts'
-import { createDirectory } from '../../testing/sentinel-harness.ts'
-import { GroupCoordinator } from './coordinator.ts'
-
-const MEMBER: WorkerRecord = { weight: 1, capacity: 1_000, labels: {}, state: 'active' }
-
-async function setUp(spec: Partial<GroupSpec> = {}, log = silentLog) {
-  const harness = await setUpCatalog({ log })
-  const { clock, catalog } = harness
-  const { groups } = catalog
-  const instances = setUpPlane()
-  const { plane } = instances
-  const sentinel = createDirectory({ instances: plane, catalog, clock: instances.clock })
-  const limits = { shardsLeft: () => Infinity }
-  const options = { instances: plane, sentinel, limits, clock, log: silentLog }
-  const coordinator = (node: string, of = catalog) =>
-    start(new GroupCoordinator({ ...options, node, catalog: of }))
-  await groups.put('g', { source: { count: 6 }, debounceMs: 1_000, graceMs: 0, ...spec })
-  const join = async (member: string, more: Partial<WorkerRecord> = {}) => {
-    const { id: lease } = await catalog.leases.grant({ ttlMs: 5_000 })
-    const { inc } = await groups.members.join({ ...MEMBER, ...more, group: 'g', member, lease })
-    return { group: 'g', member, inc, lease }
-  }
-  type Joined = Awaited<ReturnType<typeof join>>
-  const assignmentOf = ({ member, inc }: Joined) => {
-    const own = groups.get('g').assignments.get(member)
-    return own?.inc === inc ? own : undefined
-  }
-  /** Passes time. These members renew their leases, and stop what is revoked. */
-  const pass = async (ms: number, ...working: readonly Joined[]) => {
-    for (let at = 0; at < ms; at += 100) {
-      await clock.advance(100)
-      if (at % 1_000 === 0) await catalog.leases.keepAlive(working.map(({ lease }) => lease))
-      for (const one of working) {
-        const own = assignmentOf(one)
-        if (own) await groups.reports.acknowledge(one, own.generation)
-      }
-    }
-  }
-  const loads = (...all: readonly Joined[]) => all.map((one) => assignmentOf(one)?.shards.size ?? 0)
-  return {
-    harness,
-    clock,
-    catalog,
-    groups,
-    instances,
-    sentinel,
-    coordinator,
-    observer: new GroupCoordinator({ ...options, node: 'observer', catalog }),
-    join,
-    pass,
-    loads,
-    assignmentOf,
-  }
-}
+import { setUpGroup } from '../../testing/group-harness.ts'
 
 test('six shards on two members are three and three; a third member takes one from each', async () => {
-  const t = await setUp()
+  const t = await setUpGroup()
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
   const [a, b] = [await t.join('a'), await t.join('b')]
@@ -78,7 +23,7 @@ test('six shards on two members are three and three; a third member takes one fr
 })
 
 test('the shards of a silent member are owned again within its ttl and three seconds', async () => {
-  const t = await setUp()
+  const t = await setUpGroup()
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
   const [a, b] = [await t.join('a'), await t.join('b')]
@@ -90,7 +35,7 @@ test('the shards of a silent member are owned again within its ttl and three sec
 })
 
 test('a member that leaves hands over its shards at once, and one that returns gets its own back', async () => {
-  const t = await setUp({ graceMs: 20_000, debounceMs: 0 })
+  const t = await setUpGroup({ graceMs: 20_000, debounceMs: 0 })
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
   const [a, b] = [await t.join('a'), await t.join('b')]
@@ -107,7 +52,7 @@ test('a member that leaves hands over its shards at once, and one that returns g
 })
 
 test('a plan that could not be stored is repeated soon', async () => {
-  const t = await setUp({ debounceMs: 0 })
+  const t = await setUpGroup({ debounceMs: 0 })
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
   const a = await t.join('a')
@@ -121,7 +66,7 @@ test('a plan that could not be stored is repeated soon', async () => {
 })
 
 test('shards are assigned again after a restore', async () => {
-  const t = await setUp()
+  const t = await setUpGroup()
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
   await t.pass(3_000, await t.join('a'))
@@ -138,7 +83,7 @@ test('shards are assigned again after a restore', async () => {
 })
 
 test('another node continues when the coordinator is gone', async () => {
-  const t = await setUp()
+  const t = await setUpGroup()
   await using _harness = t.harness
   await using other = await t.harness.another('n2')
   await using first = t.coordinator('n1')
@@ -153,7 +98,7 @@ test('another node continues when the coordinator is gone', async () => {
 })
 
 test('the shards of a service follow its instances, but none is removed while instances may be missing', async () => {
-  const t = await setUp({ source: { service: 'web' } })
+  const t = await setUpGroup({ source: { service: 'web' } })
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
   const a = await t.join('a')
@@ -175,7 +120,7 @@ test('the shards of a service follow its instances, but none is removed while in
 })
 
 test('each live machine of the Sentinel applications is a shard', async () => {
-  const t = await setUp({ source: { sentinel: '*' } })
+  const t = await setUpGroup({ source: { sentinel: '*' } })
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
   const beat = (app: string, port: number) => {
@@ -191,7 +136,7 @@ test('each live machine of the Sentinel applications is a shard', async () => {
   ])
 })
 
-type SetUp = Awaited<ReturnType<typeof setUp>>
+type SetUp = Awaited<ReturnType<typeof setUpGroup>>
 
 const counted = (count: number): GroupSpec => ({
   source: { count },
@@ -224,7 +169,7 @@ async function fill(t: SetUp, shards: number): Promise<void> {
 }
 
 test('refuses counts, lists and new groups beyond the limit for all groups', async () => {
-  const t = await setUp()
+  const t = await setUpGroup()
   await using _harness = t.harness
   await fill(t, 499_992)
   const shards = ['a', 'b', 'c'].map((id) => ({ id }))
@@ -241,7 +186,7 @@ test('refuses counts, lists and new groups beyond the limit for all groups', asy
 })
 
 test('simultaneous writes stay within the limit, and those of one group count once', async () => {
-  const t = await setUp({ source: { count: 0 } })
+  const t = await setUpGroup({ source: { count: 0 } })
   await using _harness = t.harness
   const names = Array.from({ length: 83 }, (_, at) => `big${Math.max(0, at - 1)}`)
   const ends = await Promise.allSettled(names.map((name) => t.groups.put(name, counted(20_000))))
@@ -250,7 +195,7 @@ test('simultaneous writes stay within the limit, and those of one group count on
 })
 
 test('stored groups beyond the limit keep running, and may change without growing', async () => {
-  const t = await setUp()
+  const t = await setUpGroup()
   await using _harness = t.harness
   await fill(t, 600_000)
   await store(t, 'g', { source: { service: 'web' }, debounceMs: 0, graceMs: 0 })
@@ -298,7 +243,7 @@ test.each<[GroupSpec['source'], (t: SetUp, at: number) => unknown]>([
     },
   ],
 ])('new shards of %j wait for room, and take it from other groups', async (source, add) => {
-  const t = await setUp({ source, debounceMs: 0 })
+  const t = await setUpGroup({ source, debounceMs: 0 })
   await using _harness = t.harness
   await fill(t, 499_998)
   await using _sentinel = start(t.sentinel)
@@ -324,7 +269,7 @@ test.each<[GroupSpec['source'], (t: SetUp, at: number) => unknown]>([
 })
 
 test('groups of the same machines label them by their own affinity', async () => {
-  const t = await setUp({ source: { machines: 'shop' }, affinity: 'site' })
+  const t = await setUpGroup({ source: { machines: 'shop' }, affinity: 'site' })
   await using _harness = t.harness
   await addMachine(t, 'm1', 'east')
   await t.groups.put('h', { ...counted(0), source: { machines: 'shop' } })
@@ -334,7 +279,7 @@ test('groups of the same machines label them by their own affinity', async () =>
 })
 
 test('keeps the numbers of all groups that were shown, but only the last plan', async () => {
-  const t = await setUp()
+  const t = await setUpGroup()
   await using _harness = t.harness
   await t.groups.put('h', counted(2))
   const plan = new WeakRef(t.observer.planOf(t.groups.get('g')).unassigned)
@@ -346,7 +291,7 @@ test('keeps the numbers of all groups that were shown, but only the last plan', 
 })
 
 test('a node with an old view refuses the checkpoint of a member that has lost the shard', async () => {
-  const t = await setUp({ source: { count: 1 } })
+  const t = await setUpGroup({ source: { count: 1 } })
   await using _harness = t.harness
   const a = await t.join('a')
   const group = t.groups.get('g')
@@ -370,7 +315,7 @@ test('a node with an old view refuses the checkpoint of a member that has lost t
 })
 
 test('a node with an old view refuses the checkpoint of a shard that was released since', async () => {
-  const t = await setUp({ source: { count: 1 }, debounceMs: 0 })
+  const t = await setUpGroup({ source: { count: 1 }, debounceMs: 0 })
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
   const a = await t.join('a')
@@ -388,7 +333,7 @@ test('a node with an old view refuses the checkpoint of a shard that was release
 })
 
 test('the shards of an evicted member wait while its lease is renewed', async () => {
-  const t = await setUp({ debounceMs: 0 })
+  const t = await setUpGroup({ debounceMs: 0 })
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
   const a = await t.join('a')
@@ -407,7 +352,7 @@ test('the shards of an evicted member wait while its lease is renewed', async ()
 })
 
 test('a node whose view still has the shards of an earlier membership stores a report', async () => {
-  const t = await setUp()
+  const t = await setUpGroup()
   await using _harness = t.harness
   const group = t.groups.get('g')
   const publication = () => ({ ...t.observer.planOf(group), atMs: 0, desired: undefined })
@@ -429,7 +374,7 @@ test('a node whose view still has the shards of an earlier membership stores a r
 test('a node counts the failing shards, and logs each new one', async () => {
   const lines: unknown[] = []
   const write = (facts: object, message: string) => void lines.push([message, facts])
-  const t = await setUp({}, { ...silentLog, warn: write, info: write })
+  const t = await setUpGroup({}, { ...silentLog, warn: write, info: write })
   await using _harness = t.harness
   const a = await t.join('a')
   const report = async (sequence: number, ...shards: string[]) => {
@@ -449,7 +394,7 @@ test('a node counts the failing shards, and logs each new one', async () => {
 test('the desired number falls when fewer members were enough for the cooldown', async () => {
   const elastic = { shardsPerMember: 3, min: 1, max: 9, cooldownMs: 5_000 }
   const spec = { source: { count: 12 }, debounceMs: 0, graceMs: 0, elastic }
-  const t = await setUp(spec)
+  const t = await setUpGroup(spec)
   await using _harness = t.harness
   await using _coordinator = t.coordinator('n1')
   const desired = () => t.groups.get('g').published?.desired?.members

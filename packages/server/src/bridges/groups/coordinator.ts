@@ -16,6 +16,7 @@ import { together, withoutRepeats, type Actor, type Clock, type Logger } from '@
 import {
   fixedCount,
   unassignedUntil,
+  type AbsentRoom,
   type Catalog,
   type GroupEntry,
   type GroupPlan,
@@ -31,7 +32,10 @@ export interface GroupCoordinatorOptions {
   readonly instances: ShardListsOptions['instances']
   readonly sentinel: ShardListsOptions['sentinel']
   readonly catalog: ShardListsOptions['catalog'] & SeatOptions['catalog'] & Pick<Catalog, 'groups'>
-  readonly limits: ShardShares
+  readonly limits: ShardShares & {
+    /** See `AbsentRoom.spareBytes`. */
+    spareCoordinationBytes(group: string): number
+  }
   readonly clock: Clock
   readonly log: Logger
 }
@@ -49,6 +53,12 @@ interface Shown {
   /** The part of its quota that the plan has used. */
   readonly usedQuota: number
   readonly counts: ShardCounts
+}
+
+/** A plan with what the schedule adds to it. */
+interface Decided extends GroupPlan, Pick<LimitedList, 'isComplete'> {
+  readonly members: number | undefined
+  readonly forgotten: readonly string[]
 }
 
 const LOOK_EVERY_MS = 100
@@ -130,16 +140,21 @@ export class GroupCoordinator implements Actor {
       }
       // A copy, since the view may change meanwhile.
       const groups = [...catalog.groups.from('')]
-      for (const [name, group] of groups) {
-        const planned = await this.#look(name, group)
+      const kept = groups.map(([, group]) => this.#schedules.get(group)?.absentBytes ?? 0)
+      const keepers = kept.filter((bytes) => bytes > 0).length
+      const keptBytes = kept.reduce((sum, bytes) => sum + bytes, 0)
+      for (const [at, [name, group]] of groups.entries()) {
+        const own = kept[at] ?? 0
+        const others = { groups: keepers - Math.sign(own), bytes: keptBytes - own }
+        const planned = await this.#look(name, group, others)
         if (planned > LARGE_PLAN && !(await clock.sleep(0, signal))) return
       }
     }
   }
 
   /** Returns the number of shards that were planned. */
-  async #look(name: string, group: GroupEntry): Promise<number> {
-    const { clock, catalog } = this.#options
+  async #look(name: string, group: GroupEntry, others: AbsentRoom['others']): Promise<number> {
+    const { clock, catalog, limits } = this.#options
     // The group may have been deleted while an earlier one was planned.
     if (!group.spec) return 0
     const schedule = this.#schedules.get(group) ?? new GroupSchedule(catalog.groups)
@@ -149,8 +164,11 @@ export class GroupCoordinator implements Actor {
       const next = schedule.next(group, list, clock.monotonicMs())
       if (!next) return 0
       const planned = { ...next, isComplete: list.isComplete }
-      const members = schedule.desiredMembers(group, planned, clock.monotonicMs())
-      await this.#publish(name, group, { ...planned, members })
+      const nowMs = clock.monotonicMs()
+      const members = schedule.desiredMembers(group, planned, nowMs)
+      const room = () => ({ others, spareBytes: limits.spareCoordinationBytes(name) })
+      const forgotten = schedule.forgotten(group, planned, { room, nowMs })
+      await this.#publish(name, group, { ...planned, members, forgotten })
       return next.total
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
@@ -162,11 +180,7 @@ export class GroupCoordinator implements Actor {
     }
   }
 
-  async #publish(
-    name: string,
-    group: GroupEntry,
-    next: GroupPlan & Pick<LimitedList, 'isComplete'> & { readonly members: number | undefined },
-  ): Promise<void> {
+  async #publish(name: string, group: GroupEntry, next: Decided): Promise<void> {
     const { clock, catalog } = this.#options
     const { changed, forgotten, members } = next
     const { source } = specOf(group)

@@ -5,9 +5,11 @@
  */
 
 import {
+  AbsentCheckpoints,
   Demand,
   fixedCount,
   plan,
+  type AbsentRoom,
   type GroupEntry,
   type Groups,
   type GroupSpec,
@@ -16,7 +18,7 @@ import {
 } from '../../catalog/index.ts'
 import type { ShardList } from './shard-lists.ts'
 
-/** Every group is planned again after this time, in case something was missed. */
+/** Every group is planned again after this time, in case something was missed, and to expire checkpoints. */
 const RECONCILE_MS = 60_000
 const RETRY_MS = 1_000
 
@@ -37,11 +39,17 @@ export class GroupSchedule {
   #tightQuota = Infinity
   /** When this node first saw that a membership had ended. */
   readonly #endedAtMs = new Map<number, number>()
+  readonly #absent = new AbsentCheckpoints()
   readonly #demand = new Demand()
   readonly #groups: Pick<Groups, 'isRenewable'>
 
   constructor(groups: Pick<Groups, 'isRenewable'>) {
     this.#groups = groups
+  }
+
+  /** The bytes of the checkpoints that the group keeps for absent shards. */
+  get absentBytes(): number {
+    return this.#absent.keptBytes
   }
 
   /**
@@ -84,6 +92,19 @@ export class GroupSchedule {
     })
     this.#againAtMs = Math.min(this.#againAtMs, againAtMs)
     return members
+  }
+
+  /** Returns the shards whose checkpoints are deleted with a plan. */
+  forgotten(
+    group: GroupEntry,
+    { absent, isComplete }: Pick<GroupPlan, 'absent'> & Pick<ShardList, 'isComplete'>,
+    { room, nowMs }: { readonly room: () => AbsentRoom; readonly nowMs: number },
+  ): readonly string[] {
+    // A shard leaves a count or a list only because a user has removed it.
+    const isFixed = fixedCount(specOf(group).source) !== undefined
+    this.#absent.note(isFixed ? [] : absent, group.checkpoints, nowMs)
+    if (isFixed) return absent
+    return isComplete && !this.#absent.isEmpty ? this.#absent.forget(room(), nowMs) : []
   }
 
   /** Plans again soon, because the last plan was not stored. */

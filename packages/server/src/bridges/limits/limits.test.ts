@@ -209,6 +209,15 @@ test.each([
   expect(t.limits.shardsLeft(group)).toBe(left)
 })
 
+test('absent checkpoints must leave a fifth of the coordination bytes of each writer', async () => {
+  await using t = await setUp({})
+  const fourFifths = Math.floor(Math.floor(OF_NODE.heapBytes / 4) * 0.8)
+  t.catalog.usage.ledger('coordinationBytes').add('pay-locks', fourFifths + 7)
+  t.reload({ pay: { watchers: 1 }, shop: { watchers: 1 } })
+  const spare = ['pay', 'shop', 'free'].map((name) => t.limits.spareCoordinationBytes(name))
+  expect(spare).toEqual([-7, fourFifths, Infinity])
+})
+
 test('the share of a principal that may only read a group does not limit it', async () => {
   await using t = await setUp({})
   t.catalog.usage.ledger('shards').add('free', 450_000)

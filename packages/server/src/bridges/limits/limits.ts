@@ -97,6 +97,21 @@ export class Limits {
     return left
   }
 
+  /**
+   * Returns how many bytes the principals that may write a group can spare for checkpoints of absent
+   * shards; negative if they use too much. The last fifth of their limit is for shards that exist.
+   */
+  spareCoordinationBytes(name: string): number {
+    let spare = Infinity
+    for (const account of this.accounts) {
+      if (!account.rights.allows({ area: 'coordination', may: 'write', name })) continue
+      const used = this.#used(account, 'coordinationBytes')
+      const { max = Infinity } = this.#ceiling(account, 'coordinationBytes', used) ?? {}
+      spare = Math.min(spare, shareOf(max, 0) - used)
+    }
+    return spare
+  }
+
   nowMs(): number {
     return this.#options.clock.monotonicMs()
   }

@@ -64,8 +64,8 @@ export type Unassigned = Idle | 'awaiting_release' | 'pending' | 'limit'
 export interface GroupPlan {
   /** Changed assignments by member. Undefined: the assignment is deleted. */
   readonly changed: ReadonlyMap<string, Assignment | undefined>
-  /** Shards with a checkpoint that do not exist any more. */
-  readonly forgotten: readonly string[]
+  /** Shards that have a checkpoint and are not in the list. If that is incomplete, they may exist. */
+  readonly absent: readonly string[]
   /** The number of shards that exist. */
   readonly total: number
   /** The number of shards that have room. */
@@ -106,12 +106,9 @@ export function plan(request: PlanRequest): GroupPlan {
     }
     if (next?.isChanged) changed.set(id, next.assignment)
   }
-  const forgotten = request.isComplete
-    ? [...state.checkpoints.keys()].filter((shard) => !shards.has(shard))
-    : []
   return {
     changed,
-    forgotten,
+    absent: [...state.checkpoints.keys()].filter((shard) => !shards.has(shard)),
     total: shards.size,
     admitted: admitted.size,
     unassigned,

@@ -14,7 +14,9 @@ import type { GroupEntry } from './group-table.ts'
 import { put } from './group-writes.ts'
 import type { GroupPlan } from './plan.ts'
 
-export interface Publication extends Pick<GroupPlan, 'changed' | 'forgotten'> {
+export interface Publication extends Pick<GroupPlan, 'changed'> {
+  /** The shards whose checkpoints are deleted. */
+  readonly forgotten?: readonly string[]
   readonly atMs: number
   readonly desired: PublicationRecord['desired']
   readonly admitted: PublicationRecord['admitted']
@@ -32,7 +34,7 @@ const FORGOTTEN_AT_ONCE = 1_000
 export function publicationOf(
   name: string,
   { assignments, acks, published: last }: GroupEntry,
-  { changed, forgotten, atMs, desired, admitted }: Publication,
+  { changed, forgotten = [], atMs, desired, admitted }: Publication,
 ): Commit {
   const operations: Operation[] = forgotten
     .slice(0, FORGOTTEN_AT_ONCE)

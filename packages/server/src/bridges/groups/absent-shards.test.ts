@@ -1,0 +1,128 @@
+import { inLongRun, until } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { encodeJson } from '../../catalog/engine/json-value.ts'
+import type { ShardSource } from '../../catalog/index.ts'
+import { groupPartKey } from '../../catalog/key-schema.ts'
+import { backupOf, inPieces } from '../../testing/backup-files.ts'
+import { setUpGroup } from '../../testing/group-harness.ts'
+
+const WEEK_MS = 7 * 86_400_000
+const MINUTE_MS = 60_000
+
+async function setUp(source: ShardSource) {
+  const t = await setUpGroup({ source, debounceMs: 0 })
+  const coordinator = t.coordinator('n1')
+  await t.pass(1_500)
+  return {
+    ...t,
+    /** Stores checkpoints as earlier owners did. */
+    store: async (shards: readonly string[], { group = 'g', dataBase64 = '' } = {}) => {
+      const value = encodeJson({ token: 1, dataBase64 })
+      const keys = shards.map((shard) => groupPartKey(group, 'checkpoint', shard))
+      const then = keys.map((key) => ({ kind: 'put', key, value }) as const)
+      await t.harness.engine.commit({ compares: [], then })
+    },
+    /** Returns the shards that have a checkpoint after some time. */
+    keptAfter: async (ms: number) => {
+      t.skip(ms)
+      await t.pass(300)
+      return [...t.groups.get('g').checkpoints.keys()]
+    },
+    async [Symbol.asyncDispose]() {
+      await coordinator[Symbol.asyncDispose]()
+      await t.harness[Symbol.asyncDispose]()
+    },
+  }
+}
+
+test('the last save of a machine that has disappeared waits for its return', async () => {
+  await using t = await setUp({ service: 'web' })
+  const a = await t.join('a')
+  t.instances.register({ id: 'm' })
+  await t.pass(300, a)
+  const token = t.assignmentOf(a)?.shards.get('m')?.token ?? 0
+  t.instances.plane.cancel(t.instances.ref({ id: 'm' }))
+  await t.pass(300)
+  expect(t.assignmentOf(a)?.revoking.has('m')).toBe(true)
+  await t.groups.saveCheckpoint({ ...a, shard: 'm', token, data: Buffer.from('last') })
+  await t.pass(300, a)
+  await t.keptAfter(WEEK_MS - MINUTE_MS)
+
+  t.instances.register({ id: 'm' })
+  await t.pass(300, a)
+  await t.keptAfter(WEEK_MS)
+  expect(t.loads(a)).toEqual([1])
+  expect(t.groups.get('g').checkpoints.get('m')?.dataBase64).toBe(btoa('last'))
+})
+
+test('an idle group deletes the checkpoint after a week', async () => {
+  for (const source of [{ service: 'web' }, { machines: 'pool' }, { sentinel: '*' }]) {
+    await using t = await setUp(source)
+    await t.store(['m'])
+    await t.keptAfter(0)
+    const { changes } = t.groups.get('g')
+    expect(await t.keptAfter(WEEK_MS - MINUTE_MS)).toEqual(['m'])
+    expect(t.groups.get('g').changes).toBe(changes)
+    expect(await t.keptAfter(MINUTE_MS)).toEqual([])
+  }
+})
+
+test.each([{ count: 1 }, { shards: [{ id: '0' }] }])(
+  'a change to %j deletes the checkpoints of other shards at once',
+  async (source) => {
+    await using t = await setUp({ service: 'web' })
+    await t.store(['0', '1'])
+    expect(await t.keptAfter(0)).toEqual(['0', '1'])
+    await t.groups.put('g', { source, debounceMs: 0, graceMs: 0 })
+    expect(await t.keptAfter(0)).toEqual(['0'])
+  },
+)
+
+test('no checkpoint is deleted while instances may be missing', async () => {
+  await using t = await setUp({ service: 'web' })
+  const { completeness, time } = t.instances.plane.core
+  await t.store(['m'])
+  await t.keptAfter(0)
+  completeness.startOver(time.lastMs)
+  expect(await t.keptAfter(WEEK_MS)).toEqual(['m'])
+  completeness.complete()
+  expect(await t.keptAfter(0)).toEqual([])
+})
+
+test('restored checkpoints wait a new week for the heartbeats of their machines', async () => {
+  await using t = await setUp({ sentinel: '*' })
+  await t.store(['shop/10.0.0.1:8719'])
+  await t.keptAfter(0)
+  await t.keptAfter(WEEK_MS - MINUTE_MS)
+  const restored = t.catalog.backups.restore(inPieces(await backupOf(t.harness.engine)))
+  await until('the backup is restored', async () => {
+    await t.clock.advance(50)
+    return t.catalog.backups.status().state === 'idle' || undefined
+  })
+  await restored
+  await t.pass(3_000)
+  expect(await t.keptAfter(WEEK_MS - MINUTE_MS)).toHaveLength(1)
+  expect(await t.keptAfter(MINUTE_MS)).toEqual([])
+})
+
+test('an idle group makes room within a minute when its principal needs it', async () => {
+  await using t = await setUp({ service: 'web' })
+  for (const shard of ['b', 'a', 'c']) await t.store([shard])
+  await t.keptAfter(0)
+  t.limits.spareCoordinationBytes = () => 512 * (1 - t.groups.get('g').checkpoints.size)
+  expect(await t.keptAfter(MINUTE_MS)).toEqual(['c'])
+})
+
+inLongRun(test)('five groups that exceed the limit for all keep a fifth of it each', async () => {
+  await using t = await setUp({ service: 'web' })
+  const names = ['g', 'h', 'i', 'j', 'k']
+  const dataBase64 = 'A'.repeat(1_024 * 1_024 - 512)
+  for (const group of names) {
+    await t.groups.put(group, { source: { service: 'web' }, debounceMs: 0, graceMs: 0 })
+    for (let mib = 0; mib < 30; mib += 1) await t.store([String(mib)], { group, dataBase64 })
+    await t.clock.advance(0)
+  }
+  await t.keptAfter(0)
+  await t.keptAfter(MINUTE_MS)
+  expect(names.map((name) => t.groups.get(name).checkpoints.size)).toEqual([25, 25, 25, 25, 25])
+})

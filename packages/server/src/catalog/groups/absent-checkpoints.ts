@@ -1,0 +1,82 @@
+/**
+ * Decides how long a group keeps the checkpoints of instances and machines that are gone. They may
+ * only have missed some heartbeats, and their work should then continue where it stopped.
+ *
+ * The times are in the memory of the coordinator, so they start again with the next one.
+ *
+ * @module
+ */
+
+import { ABSENT_CHECKPOINT_LIMITS as LIMITS, RECORD_BYTES } from '../limits.ts'
+import type { GroupEntry } from './group-table.ts'
+
+interface Absence {
+  readonly sinceMs: number
+  /** That of the checkpoint. The last owner may save again while it stops. */
+  readonly revision: number
+  readonly bytes: number
+}
+
+/** What limits the absent checkpoints of a group from outside. */
+export interface AbsentRoom {
+  /** How many other groups keep absent checkpoints, and their bytes. */
+  readonly others: { readonly groups: number; readonly bytes: number }
+  /** What the principals of the group can spare beyond their present use. Negative: they need room. */
+  readonly spareBytes: number
+}
+
+export class AbsentCheckpoints {
+  /** By shard, the longest absence first. */
+  readonly #absences = new Map<string, Absence>()
+  #keptBytes = 0
+
+  get isEmpty(): boolean {
+    return this.#absences.size === 0
+  }
+
+  /** The bytes that remain after the last `forget`, as the shares of principals count them. */
+  get keptBytes(): number {
+    return this.#keptBytes
+  }
+
+  /** Notes which shards have a checkpoint and do not exist now. */
+  note(shards: readonly string[], checkpoints: GroupEntry['checkpoints'], nowMs: number): void {
+    const added = new Set(shards)
+    for (const [shard, { revision }] of this.#absences) {
+      if (checkpoints.get(shard)?.revision !== revision || !added.delete(shard))
+        this.#absences.delete(shard)
+    }
+    const found = [...added].flatMap((shard) => {
+      const checkpoint = checkpoints.get(shard)
+      return checkpoint ? [{ shard, ...checkpoint }] : []
+    })
+    // A new coordinator finds all at once. Their last saves show which have been gone longest.
+    found.sort((one, other) => one.revision - other.revision)
+    for (const { shard, revision, dataBase64 } of found) {
+      const bytes = RECORD_BYTES + dataBase64.length
+      this.#absences.set(shard, { sinceMs: nowMs, revision, bytes })
+    }
+    if (this.isEmpty) this.#keptBytes = 0
+  }
+
+  /** Returns the shards whose checkpoints are too old or have no room, until they are deleted. */
+  forget({ others, spareBytes }: AbsentRoom, nowMs: number): string[] {
+    let bytes = 0
+    for (const absence of this.#absences.values()) bytes += absence.bytes
+    // A group always gets an equal part of the total. Larger ones then shrink at their next plan.
+    const partBytes = Math.max(
+      LIMITS.totalBytes - others.bytes,
+      LIMITS.totalBytes / (others.groups + 1),
+    )
+    const maxBytes = Math.min(LIMITS.bytes, partBytes, bytes + spareBytes)
+    const forgotten: string[] = []
+    for (const [shard, absence] of this.#absences) {
+      const hasRoom = bytes <= maxBytes && this.#absences.size - forgotten.length <= LIMITS.count
+      if (hasRoom && nowMs - absence.sinceMs < LIMITS.keepMs) break
+      forgotten.push(shard)
+      bytes -= absence.bytes
+    }
+    this.#keptBytes = bytes
+    return forgotten
+  }
+}
