@@ -18,6 +18,10 @@ export type Killers = Record<number, string>
 const TESTS_PER_MUTANT_MS = 2000
 /** About what it costs to start a test file. */
 const START_MS = 150
+/** A mutant that acts while its module loads costs this many starts. */
+const STARTS_AT_LOAD = 3
+/** Test files are tried in the order of their points. Each mutant that a file reaches gives one. */
+const POINTS = { forKill: 10, forNameOfSource: 1_000_000 }
 
 export class Hunt {
   /** The ids of the mutants that some test has reached. */
@@ -34,20 +38,24 @@ export class Hunt {
   /** Tries the test files on the mutants that have no killer. Returns the earlier and new killers. */
   async run(file: MutatedFile, testFiles: readonly string[], earlier: Killers): Promise<Killers> {
     if (file.mutants.every((_, index) => index in earlier)) return earlier
-    const reach = new Map<string, number>()
+    const points = new Map<string, number>()
+    const pointsOf = (testFile: string): number => points.get(testFile) ?? 0
+    const award = (testFile: string, more: number) =>
+      points.set(testFile, pointsOf(testFile) + more)
     for (const testFile of testFiles) {
       const tests = await this.#measure(testFile)
       const reached = file.mutants.filter(({ id }) => tests.some(({ hits }) => id in hits))
-      reach.set(testFile, reached.length + (isNamedAfter(testFile, file) ? 1e6 : 0))
+      award(testFile, reached.length + (isNamedAfter(testFile, file) ? POINTS.forNameOfSource : 0))
     }
     const killers = { ...earlier }
-    const rank = (testFile: string): number =>
-      (reach.get(testFile) ?? 0) + 10 * Object.values(killers).filter((k) => k === testFile).length
+    for (const killer of Object.values(earlier)) award(killer, POINTS.forKill)
     for (const [index, mutant] of file.mutants.entries()) {
       if (index in killers) continue
-      const ranked = testFiles.toSorted((left, right) => rank(right) - rank(left))
+      const ranked = testFiles.toSorted((left, right) => pointsOf(right) - pointsOf(left))
       const killer = await this.#findKiller(file, mutant, ranked)
-      if (killer !== undefined) killers[index] = killer
+      if (killer === undefined) continue
+      killers[index] = killer
+      award(killer, POINTS.forKill)
     }
     return (await this.#stillPass(killers, earlier)) ? killers : earlier
   }
@@ -67,6 +75,7 @@ export class Hunt {
     testFiles: readonly string[],
   ): Promise<string | undefined> {
     const actsAtLoad = this.#trials.actsAtLoad(mutant)
+    const startMs = START_MS * (actsAtLoad ? STARTS_AT_LOAD : 1)
     let spentMs = 0
     for (const testFile of testFiles) {
       const all = await this.#measure(testFile)
@@ -74,8 +83,8 @@ export class Hunt {
       if (tests.length === 0) continue
       this.reached.add(mutant.id)
       if (await this.#trials.kills({ file, mutant }, testFile, tests)) return testFile
-      spentMs += tests.reduce((sum, test) => sum + test.durationMs, START_MS * (actsAtLoad ? 3 : 1))
-      if (spentMs > TESTS_PER_MUTANT_MS && dirname(testFile) !== dirname(file.path)) break
+      spentMs += tests.reduce((sum, test) => sum + test.durationMs, startMs)
+      if (spentMs > TESTS_PER_MUTANT_MS && !isNear(testFile, file)) break
     }
     return undefined
   }
@@ -88,6 +97,11 @@ export class Hunt {
     this.#warn(`${last} now fails without a mutant, so the last results do not count.`)
     return false
   }
+}
+
+/** Whether a test file is in the folder of a source file. */
+export function isNear(testFile: string, { path }: MutatedFile): boolean {
+  return dirname(testFile) === dirname(path)
 }
 
 function isNamedAfter(testFile: string, { path }: MutatedFile): boolean {

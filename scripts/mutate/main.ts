@@ -16,11 +16,11 @@
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative, resolve } from 'node:path'
+import { join, relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { LAST_RELEASE_COMMIT } from '../../bench/src/tools/releases.ts'
 import { ROOT } from '../run-step.mjs'
-import { Hunt, type Killers } from './hunt.ts'
+import { Hunt, isNear, type Killers } from './hunt.ts'
 import { mutateFiles, type MutatedFile } from './mutants.ts'
 import { Trials } from './trials.ts'
 
@@ -83,9 +83,9 @@ function saveKillers({ path }: MutatedFile, killers: Killers): void {
 }
 
 /** Returns the test files in the folder of a source file, and the others that it may get. */
-function testsFor({ path }: MutatedFile, all: readonly string[]): string[][] {
-  const near = all.filter((test) => dirname(test) === dirname(path))
-  const ownPackage = `${path.split('/', 2).join('/')}/`
+function testsFor(file: MutatedFile, all: readonly string[]): string[][] {
+  const near = all.filter((test) => isNear(test, file))
+  const ownPackage = `${file.path.split('/', 2).join('/')}/`
   const starts = options.tests?.map(fromRoot) ?? (options.near === true ? [] : [ownPackage])
   const far = all.filter((test) => starts.some((start) => test.startsWith(start)))
   return [near, far.filter((test) => !near.includes(test))]

@@ -4,7 +4,6 @@ import { text as textOf } from 'node:stream/consumers'
 import { AREAS, type Area, type Level } from '@rollcall/protocol'
 import { byRun, createAuthority, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import type { CatalogMembers } from '../operations/catalog-members.ts'
 import { TABLE } from '../operations/table.ts'
 import {
   CALLERS,
@@ -13,6 +12,7 @@ import {
   parseTlsFiles,
   type AccessList,
 } from '../security/index.ts'
+import { ACCEPTING_MEMBERS } from '../testing/accepting-members.ts'
 import { DECLARED_CALLS, OTHER_CALLS, OPEN_ROUTES, type RouteCall } from '../testing/every-route.ts'
 import {
   as,
@@ -51,19 +51,6 @@ const files = parseTlsFiles({
 
 /** Names the request that hangs, which the timeout of the test would not. */
 const SILENCE_MAX_MS = 10_000
-
-/** A member list that accepts every change, for the routes that need one. */
-const MEMBERS: CatalogMembers = {
-  identity: undefined,
-  own: undefined,
-  absence: undefined,
-  isSecretRequired: false,
-  add: () => Promise.resolve({ memberId: '4', clusterToken: 't', initialCluster: [] }),
-  promote: () => Promise.resolve(),
-  remove: () => Promise.resolve(false),
-  transfer: () => Promise.resolve('n2'),
-  recover: () => Promise.resolve(),
-}
 
 function rowsOf(rules: object, before = ''): string[] {
   return Object.entries(rules).flatMap(([name, rule]: [string, object | string]) =>
@@ -112,7 +99,7 @@ async function setUp(kind: Kind) {
     access: accessOf(kind, [], 'none'),
     ...(isTls && { tls: { files: { current: files, onChange() {} }, allowsPlain: false } }),
     auditLog: memoryAudit(),
-    catalogMembers: MEMBERS,
+    catalogMembers: ACCEPTING_MEMBERS,
     observe: (operations) => recording(operations, used),
   })
   t.cluster.hidesOthers = true

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { ACCEPTING_MEMBERS } from '../testing/accepting-members.ts'
 import { backupOf, inPieces } from '../testing/backup-files.ts'
-import type { CatalogMembers } from './catalog-members.ts'
 import { areaOfOperation } from './table.ts'
 import { allRows, rowsAbout, runCases, type Cases } from './testing/row-cases.ts'
 import { bytesOf, setUpNode, type Right, type TestNode } from './testing/set-up.ts'
@@ -8,19 +8,6 @@ import { bytesOf, setUpNode, type Right, type TestNode } from './testing/set-up.
 const READ = { args: [], needs: 'read operator all' } as const
 const WRITE = { needs: 'write operator all' } as const
 const changing = (name: string) => ({ needs: `write operator ${name}`, audit: [{ name }] }) as const
-
-/** Accepts every change. */
-const catalogMembers: CatalogMembers = {
-  identity: undefined,
-  own: undefined,
-  absence: undefined,
-  isSecretRequired: false,
-  add: () => Promise.resolve({ memberId: '4', clusterToken: 't', initialCluster: [] }),
-  promote: () => Promise.resolve(),
-  remove: () => Promise.resolve(true),
-  transfer: () => Promise.resolve('n2'),
-  recover: () => Promise.resolve(),
-}
 
 async function scene(t: TestNode): Promise<Cases> {
   const { kv, leases, sessions } = t.planes.catalog
@@ -68,7 +55,7 @@ async function scene(t: TestNode): Promise<Cases> {
 }
 
 test.for(rowsAbout('others'))('%s needs, shows, costs and logs what its cases say', async (row) => {
-  expect(await runCases(row, scene, { catalogMembers })).toBeGreaterThan(0)
+  expect(await runCases(row, scene, { catalogMembers: ACCEPTING_MEMBERS })).toBeGreaterThan(0)
 })
 
 test('only facts about the node are open to everybody', () => {

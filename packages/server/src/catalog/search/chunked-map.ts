@@ -16,8 +16,8 @@ export type CountBelow<Key> = (sorted: readonly Key[], key: Key) => number
  * A sorted map in one level of chunks, only for the index of search; all else uses `OrderedMap`.
  *
  * Each search for a prefix first counts the values that have it, in one step. For half a million
- * values, this map needs about 2 ms, since it adds up the lengths of its chunks. The tree of
- * `OrderedMap` visits each key, and would block heartbeats for about 40 ms. To measure both, run
+ * values, this map needs 1 to 6 ms, since it adds up the lengths of its chunks. The tree of
+ * `OrderedMap` visits each key, and would block heartbeats for 52 to 86 ms. To measure both, run
  * `npm run bench -- resources --only sorted-maps`.
  */
 export class ChunkedMap<Key, Value> {
