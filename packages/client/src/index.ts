@@ -16,6 +16,7 @@ export type {
   SentinelAdoption,
   SentinelApp,
   SentinelAppList,
+  SentinelHistory,
   SentinelMachine,
   SentinelMetrics,
   SentinelResources,

@@ -10,6 +10,7 @@ import {
   type SentinelAdoption,
   type SentinelApp,
   type SentinelAppList,
+  type SentinelHistory,
   type SentinelMetrics,
   type SentinelResources,
   type SentinelRule,
@@ -138,6 +139,22 @@ export class Sentinel {
     const { search, resource, limit, signal } = query
     const request = { params: { app: storedName(app) }, query: { search, resource, limit }, signal }
     return (await this.#calls.send('GET /sentinel/apps/{app}/metrics', request)).body
+  }
+
+  /**
+   * Reads the calls that fetchers have stored for the last `sinceMs`, by default an hour, with the
+   * changes of the rules. Ask again while the answer has `incomplete`. Throws `store_failed`, and
+   * at a node before 0.5.0 `route_not_found`.
+   */
+  async metricsHistory(
+    app: string,
+    query: SentinelQuery & { readonly resource?: string; readonly sinceMs?: number } = {},
+  ): Promise<SentinelHistory> {
+    const { sinceMs, search, resource, limit, signal } = query
+    const since = sinceMs === undefined ? undefined : `${Math.ceil(sinceMs)}ms`
+    const params = { app: storedName(app) }
+    const request = { params, query: { since, search, resource, limit }, signal }
+    return (await this.#calls.send('GET /sentinel/apps/{app}/metrics/history', request)).body
   }
 }
 

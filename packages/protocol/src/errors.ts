@@ -49,6 +49,7 @@ export const ERROR_CODES = [
   'compacted',
   'precondition_failed',
   'schema_violation',
+  'store_failed',
   'too_many_watchers',
   'rate_limited',
   'not_ready',

@@ -171,6 +171,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'sentinel metrics': [
     'rollcall sentinel metrics shop',
     'rollcall sentinel metrics shop --resource checkout',
+    'rollcall sentinel metrics shop --since 1d',
   ],
 
   members: ['rollcall members'],

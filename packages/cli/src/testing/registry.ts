@@ -20,7 +20,11 @@ export interface Registry extends AsyncDisposable {
 export async function openRegistry({
   nodes = 1,
   ...access
-}: { nodes?: 1 | 3; access?: string } = {}): Promise<Registry> {
+}: {
+  nodes?: 1 | 3
+  access?: string
+  sentinelHistory?: { store: string }
+} = {}): Promise<Registry> {
   const t = await setUpApp({ ...access, limits: { bodyMaxBytes: 1_024 * 1_024 } })
   if (nodes === 1) for (const id of ['n2', 'n3']) t.cluster.removeMember(id)
   const { url } = await t.listen()

@@ -182,6 +182,7 @@ const SENTINEL: Table<Client['sentinel']> = {
   adopt: [_, _, WRITE],
   resources: [_, only('search', 'limit', 'signal')],
   metrics: [_, only('search', 'limit', 'resource', 'signal')],
+  metricsHistory: [_, only('sinceMs', 'search', 'limit', 'resource', 'signal')],
 }
 
 /** Makes the calls of `client.kv` and of the other groups check their options. */

@@ -50,6 +50,7 @@ export { ResourceOperation, ResourcePatch, SearchAnswer, SearchHit } from '../re
 export { TransferAnswer, TransferBody } from '../resources/resource.ts'
 export { SentinelAdoptBody, SentinelAdoption, SentinelApp } from '../sentinel/sentinel.ts'
 export { SentinelAppList, SentinelMachine, SentinelMetrics } from '../sentinel/sentinel.ts'
+export { SentinelHistory } from '../sentinel/sentinel.ts'
 export { SentinelPoint, SentinelResources, SentinelRollbackBody } from '../sentinel/sentinel.ts'
 export { SentinelRules, SentinelRulesBody, SentinelRulesHistory } from '../sentinel/sentinel.ts'
 export { Check } from '../services/check.ts'

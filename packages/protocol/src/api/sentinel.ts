@@ -1,6 +1,11 @@
 import { Type, type TInteger, type TOptional } from 'typebox'
 import { SENTINEL_RULE_KINDS, SentinelAdoptBody, SentinelAdoption } from '../sentinel/sentinel.ts'
-import { SentinelApp, SentinelAppList, SentinelMetrics } from '../sentinel/sentinel.ts'
+import {
+  SentinelApp,
+  SentinelAppList,
+  SentinelHistory,
+  SentinelMetrics,
+} from '../sentinel/sentinel.ts'
 import { SentinelResources, SentinelRollbackBody, SentinelRules } from '../sentinel/sentinel.ts'
 import { SentinelRulesBody, SentinelRulesHistory } from '../sentinel/sentinel.ts'
 import { Name } from '../services/instance.ts'
@@ -20,6 +25,14 @@ const search = Type.Optional(
 function limitOf(usual: string, max: string): TOptional<TInteger> {
   const description = `How many resources: by default ${usual}, and at most ${max}.`
   return Type.Optional(Type.Integer({ minimum: 1, description }))
+}
+
+const CHARTS = {
+  search,
+  resource: Type.Optional(
+    Type.String({ minLength: 1, maxLength: 1_024, description: 'Only the resource of this name.' }),
+  ),
+  limit: limitOf('20', '200'),
 }
 
 const WRITE_RULES = {
@@ -89,19 +102,29 @@ export const SENTINEL_ROUTES = {
     summary: 'The calls of the last five minutes, summed over the machines of an application',
     needs: 'read sentinel',
     params,
-    query: {
-      search,
-      resource: Type.Optional(
-        Type.String({
-          minLength: 1,
-          maxLength: 1_024,
-          description: 'Only the resource of this name.',
-        }),
-      ),
-      limit: limitOf('20', '200'),
-    },
+    query: CHARTS,
     answers: { 200: SentinelMetrics },
     example: { path: shop, query: 'resource=/pay' },
+  },
+  'GET /sentinel/apps/{app}/metrics/history': {
+    id: 'getSentinelHistory',
+    summary: 'The calls of an application in up to 31 days, with the changes of its rules',
+    description:
+      'The node reads [what fetchers have stored](sentinel.md#charts-of-an-hour-a-day-and-a-week). If that takes more than a few seconds, the answer has `incomplete`: ask again.',
+    needs: 'read sentinel',
+    params,
+    query: {
+      since: Type.Optional(
+        Type.String({
+          pattern: '^[0-9]{1,12}(ms|s|m|h|d)?$',
+          description: 'A duration from `1m` to `31d`. Default: `1h`.',
+        }),
+      ),
+      ...CHARTS,
+    },
+    answers: { 200: SentinelHistory },
+    errors: ['store_failed'],
+    example: { path: shop, query: 'since=24h' },
   },
   'PUT /sentinel/apps/{app}/rules/{kind}': {
     id: 'putSentinelRules',

@@ -172,11 +172,11 @@ export const SentinelResources = Type.Object({
 export type SentinelResources = Static<typeof SentinelResources>
 
 export const SentinelPoint = Type.Object({
-  at: Type.Integer({ description: 'Epoch milliseconds at which the second starts.' }),
+  at: Type.Integer({ description: 'Epoch milliseconds at which the second or step starts.' }),
   passed: Type.Integer(),
   blocked: Type.Integer(),
   failed: Type.Integer(),
-  responseMs: Type.Number({ description: 'The mean of the calls that ended in this second.' }),
+  responseMs: Type.Number({ description: 'The mean of the calls that ended in it.' }),
 })
 export type SentinelPoint = Static<typeof SentinelPoint>
 

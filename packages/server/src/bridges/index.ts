@@ -13,6 +13,7 @@ export {
   type SentinelApp,
   type SentinelDirectoryOptions,
 } from './sentinel/directory.ts'
+export { SentinelHistories, type HistorySettings } from './sentinel/history/sentinel-histories.ts'
 export type { ListedMachine } from './sentinel/listing.ts'
 export { SENTINEL_ENV, type Heartbeat } from './sentinel/machine.ts'
 export { SentinelTraffic } from './sentinel/traffic/sentinel-traffic.ts'

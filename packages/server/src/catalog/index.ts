@@ -89,7 +89,7 @@ export type { SearchHit } from './search/search-run.ts'
 export type { Ending } from './search/work.ts'
 export type { SentinelMachines } from './sentinel/sentinel-machines.ts'
 export type { StoredRules } from './sentinel/rule-table.ts'
-export type { RulesWritten, SentinelRuleSets } from './sentinel/sentinel-rules.ts'
+export type { RulesVersion, RulesWritten, SentinelRuleSets } from './sentinel/sentinel-rules.ts'
 export { type SentinelRecord, type StoredMachine } from './sentinel/sentinel-table.ts'
 export {
   Definition,

@@ -39,7 +39,7 @@ limits:
 export function renderConfigReference(): string {
   const options = FIELDS.filter(({ flagName }) => flagName !== undefined)
   const machines = FIELDS.filter(({ path }) => path[0] === 'machines')
-  const sentinel = FIELDS.filter(({ path }) => path[0] === 'sentinel')
+  const sentinel = FIELDS.filter(({ path, flagName }) => path[0] === 'sentinel' && !flagName)
   const limits = FIELDS.filter(({ path }) => path[0] === 'limits')
   return [
     INTRODUCTION,

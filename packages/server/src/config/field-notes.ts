@@ -22,6 +22,8 @@ export interface OptionNotes extends CommonNotes {
   readonly defaultText?: string
   /** What a change costs. */
   readonly changing: string
+  /** Gives a field of a section a flag: `sentinelStore` for `--sentinel-store`. */
+  readonly flag?: string
   /** Masked when printed, and omitted from messages. */
   readonly secret?: true
 }

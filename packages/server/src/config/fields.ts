@@ -84,7 +84,7 @@ function fieldsUnder(schema: FieldSchema, path: readonly string[]): ConfigField[
 
 function fieldOf(schema: FieldSchema, path: readonly string[]): ConfigField {
   const kind = kindOf(schema)
-  const isOption = path.length === 1
+  const flag = path.length === 1 ? path[0] : schema.flag
   const field: ConfigField = {
     key: path.join('.'),
     path,
@@ -94,8 +94,8 @@ function fieldOf(schema: FieldSchema, path: readonly string[]): ConfigField {
         .map((name) => kebabCase(name).replaceAll('-', '_'))
         .join('_')
         .toUpperCase(),
-    ...(isOption && { flagName: `--${kebabCase(path.join('.'))}` }),
-    ...(isOption && schema.placeholder !== undefined && { placeholder: schema.placeholder }),
+    ...(flag && { flagName: `--${kebabCase(flag)}` }),
+    ...(flag && schema.placeholder !== undefined && { placeholder: schema.placeholder }),
     kind,
     ...(schema.default !== undefined && { defaultValue: schema.default }),
     defaultText: schema.defaultText ?? defaultTextOf(schema.default),

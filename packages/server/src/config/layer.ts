@@ -56,7 +56,7 @@ export function flagLayer(flags: Flags): Layer {
   for (const [name, raw] of Object.entries(flags)) {
     if (raw === undefined || name === 'config') continue
     const label = `--${kebabCase(name)}`
-    const field = FIELDS.find(({ flagName, key }) => flagName !== undefined && key === name)
+    const field = FIELDS.find(({ flagName }) => flagName === label)
     if (field === undefined) problems.push(unknownKey(label, undefined))
     else settings.push({ field, raw, label })
   }

@@ -334,3 +334,14 @@ test('does not hide a bug in the reader', () => {
   }
   expect(() => load({ readFile, flags: { config: 'x' } })).toThrow(TypeError)
 })
+
+test("accepts one source of Sentinel's charts, and shows no password of its URL", () => {
+  const flags = { sentinelQuery: 'https://ann:hidden@store' }
+  expect(load({ flags }).config.sentinel.queryUrl).toBe(flags.sentinelQuery)
+  const problems = [
+    ...problemsOf({ flags, file: 'sentinel: { store: metrics }' }),
+    ...problemsOf({ flags: { sentinelQuery: 'ann:hidden@store' } }),
+  ]
+  expect(problems.join('; ')).toMatch(/^both --sentinel-store.*; --sentinel-query must be a URL/)
+  expect(problems.join('; ')).not.toContain('hidden')
+})

@@ -56,6 +56,11 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
       else chosen.set(setting.field.key, { value, origin })
     }
   }
+  if (chosen.has('sentinel.store') && chosen.has('sentinel.queryUrl')) {
+    problems.push(
+      'both --sentinel-store (sentinel.store) and --sentinel-query (sentinel.queryUrl) are set; keep the one that the fetchers write to',
+    )
+  }
   if (problems.length > 0) throw invalidConfig(problems)
   return { config: configOf(chosen, sources), origins: originsOf(chosen) }
 }

@@ -63,6 +63,7 @@ function valueOf(field: ConfigField): fc.Arbitrary<string | number | boolean> {
   if (key === 'backupEvery') return fc.stringMatching(/^[1-9][0-9]{0,5}[smhd]$/)
   if (key === 'stopDelay') return fc.stringMatching(/^(0|[0-9]{1,3}m?s)$/)
   if (key === 'rootName') return fc.stringMatching(/^[a-z0-9-]{1,64}$/)
+  if (key === 'sentinel.queryUrl') return fc.webUrl()
   if (secret) return fc.stringMatching(/^[!-~]{5,40}$/)
   if (kind === 'boolean') return fc.boolean()
   if (kind === 'text') return name
@@ -80,6 +81,7 @@ const environments = fc
     ),
   )
   .map((pairs): Record<string, string> => Object.fromEntries(pairs))
+  .filter((env) => !(env['ROLLCALL_SENTINEL_STORE'] && env['ROLLCALL_SENTINEL_QUERY_URL']))
 
 test('the printed text loads again to the same configuration, except for secrets', () => {
   fc.assert(
@@ -89,12 +91,14 @@ test('the printed text loads again to the same configuration, except for secrets
       const text = printConfig(first)
       const again = loadConfig({ ...sources, env: { ROLLCALL_CONFIG: 'x' }, readFile: () => text })
       const { token, clusterSecret, oldClusterSecret, etcdUser, ...open } = first.config
-      expect(again.config).toEqual(open)
+      const { queryUrl, ...sentinel } = open.sentinel
+      expect(again.config).toEqual({ ...open, sentinel })
       for (const [name, secret] of Object.entries({
         token,
         clusterSecret,
         oldClusterSecret,
         etcdUser,
+        queryUrl,
       })) {
         expect(text).toContain(`# ${name}: ${secret === undefined ? 'not set' : '"****"'}`)
       }

@@ -50,6 +50,7 @@ export const STATUS_OF: Readonly<Record<ErrorCode, number>> = {
   uri_too_long: 414,
   unsupported_media_type: 415,
   schema_violation: 422,
+  store_failed: 424,
   too_many_watchers: 429,
   rate_limited: 429,
   headers_too_large: 431,

@@ -44,6 +44,7 @@ import {
 } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import type { NodeParts } from './parts.ts'
+import { SentinelHistories } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access/access.ts'
 import type { Admitting } from './access/access.ts'
@@ -298,7 +299,7 @@ export class RegistryNode implements Actor {
 
   /** DNS and the gRPC of Nacos have the same operations, and close with the server. */
   async #createApp(
-    parts: Omit<Planes, 'health' | 'metrics'> &
+    parts: Omit<Planes, 'health' | 'metrics' | 'sentinelHistory'> &
       Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers' | 'consul'> &
       Omit<Admitting, 'clock'>,
   ) {
@@ -309,7 +310,9 @@ export class RegistryNode implements Actor {
       tls: this.#tls,
       config: this.#options.configReload,
     })
-    const operationsOf = createOperations({ ...parts, health: () => healthOf(parts.cluster) })
+    const sentinelHistory = await SentinelHistories.open(config.sentinel, { ...parts, clock })
+    const health: Planes['health'] = () => healthOf(parts.cluster)
+    const operationsOf = createOperations({ ...parts, sentinelHistory, health })
     const options: AppOptions = {
       node: config.id,
       version: serverVersion(),
@@ -333,6 +336,7 @@ export class RegistryNode implements Actor {
       sinceStallMs: () => instances.sinceStallMs(),
     }
     const app = await createApp(options)
+    app.addHook('onClose', async () => sentinelHistory[Symbol.dispose]())
     const shared = {
       access: this.#access,
       readiness: this.#readiness,

@@ -18,6 +18,13 @@ test.each([
   ['--etcd-ca', { etcdCa: 'f' }, { etcd: ETCD }, { etcd: 'https://127.0.0.1:1' }],
   ['--etcd-cert', { etcdCert: 'f' }, {}, { etcd: 'https://127.0.0.1:1' }],
   ['--etcd-key', { etcdKey: 'f' }, { raft: RAFT }, { etcd: 'https://127.0.0.1:1' }],
+  ['--sentinel-query-headers', { sentinelQueryHeaders: 'f' }, {}, { sentinelQuery: ETCD }],
+  [
+    '--sentinel-query-ca',
+    { sentinelQueryCa: 'f' },
+    { sentinelQuery: ETCD },
+    { sentinelQuery: 'https://127.0.0.1:1' },
+  ],
   ['--insecure', { insecure: true }, {}, { http: '0.0.0.0:1' }],
   ['--insecure', { insecure: true, http: '0.0.0.0:1' }, { token: 't' }, {}],
   ['--insecure', { insecure: true, raft: '192.0.2.1:2' }, { clusterSecret: 's' }, {}],

@@ -27,7 +27,9 @@ const forBackups: Rule = ({ backupDir }) =>
 
 const forDns: Rule = ({ dns }) => (dns === undefined ? 'it needs --dns' : undefined)
 
-const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
+type Key = keyof Config | `sentinel.${keyof Config['sentinel']}`
+
+const RULES: Readonly<Partial<Record<Key, Rule>>> = {
   engine: (config) => (usesEtcd(config) ? 'the catalog is stored in etcd' : undefined),
   etcdBin: forMember,
   etcdQuotaBytes: forMember,
@@ -43,6 +45,10 @@ const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
   dnsRate: forDns,
   dnsAnswers: forDns,
   dnsResolver: forDns,
+  'sentinel.queryHeaders': ({ sentinel }) =>
+    sentinel.queryUrl === undefined ? 'it needs --sentinel-query' : undefined,
+  'sentinel.queryCa': ({ sentinel }) =>
+    sentinel.queryUrl?.startsWith('https:') ? undefined : 'it needs --sentinel-query with https:',
   tlsClientCa: ({ access }) =>
     access === undefined ? 'only the file of --access gives rights to certificates' : undefined,
   tlsAllowPlain: ({ tlsAllowPlain, tlsCert }) =>

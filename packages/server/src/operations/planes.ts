@@ -19,6 +19,7 @@ import type {
   PersistentInstances,
   Principals,
   SentinelDirectory,
+  SentinelHistories,
   SentinelTraffic,
   Shortfalls,
 } from '../bridges/index.ts'
@@ -46,6 +47,7 @@ export interface Planes {
   readonly shortfalls: Pick<Shortfalls, 'note'>
   readonly sentinel: SentinelDirectory
   readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics'>
+  readonly sentinelHistory: Pick<SentinelHistories, 'read'>
   readonly sentinelMachines: Pick<AppMachines, 'show' | 'held'>
   readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
   readonly cluster: ClusterView

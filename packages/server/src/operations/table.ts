@@ -14,7 +14,8 @@ import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
 import { machineReports } from './table/machines.ts'
 import { tree } from './table/namespaces.ts'
-import { sentinel, sentinelMachines, sentinelRules, sentinelTraffic } from './table/sentinel.ts'
+import { sentinel, sentinelHistory, sentinelMachines } from './table/sentinel.ts'
+import { sentinelRules, sentinelTraffic } from './table/sentinel.ts'
 import {
   connected,
   consumers,
@@ -61,6 +62,7 @@ export const TABLE = {
   connected,
   sentinel,
   sentinelTraffic,
+  sentinelHistory,
   sentinelMachines,
   machineReports,
   catalog: {

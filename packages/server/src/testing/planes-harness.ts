@@ -27,6 +27,7 @@ import {
 } from '../bridges/index.ts'
 import type { Catalog, CatalogNodes } from '../catalog/index.ts'
 import { NODE_LIMITS } from './access.ts'
+import { SentinelHistories, type HistorySettings } from '../bridges/index.ts'
 import { gaugeLimits } from '../node/gauges.ts'
 import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
 import type { InstancePlane, PlaneLimits } from '../instances/index.ts'
@@ -56,6 +57,8 @@ export interface PlanesSetUp {
   readonly memoryOf?: (parts: { instances: InstancePlane; catalog: Catalog }) => MemoryRoom
   /** Returns the served catalog. By default, the catalog of the harness. */
   readonly catalogOf?: (harness: CatalogHarness) => Promise<Catalog>
+  /** The source of charts, which have the clock of the catalog. By default, there is none. */
+  readonly sentinelHistory?: HistorySettings
   readonly limits?: Partial<PlaneLimits & LimitsOptions['ofNode']>
 }
 
@@ -130,6 +133,8 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
     refusals: metrics.accessRefusals,
     hasPrincipals: access !== undefined,
   })
+  const ofHistory = { catalog: served, clock: catalog.clock }
+  const history = await SentinelHistories.open(setUp.sentinelHistory ?? {}, ofHistory)
   const shortfalls = new Shortfalls(clock)
   const shares = new LinkedShares().add(plane.place.node)
   const ofTokens = { node: plane.place.node, file: accessFile, clock }
@@ -142,6 +147,7 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
     machineReports: new MachineReports({ instances: plane, catalog: served, clock, ...REPORTS }),
     sentinel,
     sentinelTraffic: createTraffic(sentinel, clock),
+    sentinelHistory: history,
     sentinelMachines: createDelivery({
       instances: plane,
       catalog: served,
@@ -196,6 +202,7 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
     ofPrincipals,
     async [Symbol.asyncDispose]() {
       await catalog[Symbol.asyncDispose]()
+      history[Symbol.dispose]()
       metrics.close()
     },
   }

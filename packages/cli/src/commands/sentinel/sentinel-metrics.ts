@@ -9,20 +9,24 @@ import {
   countText,
   present,
   shellWord,
+  type SentinelHistory,
   type SentinelMetrics,
   type SentinelPoint,
   type SentinelResources,
 } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
-import type { CommandContext } from '../../context.ts'
-import { jsonLine, tableLines, timeText } from '../../io/output.ts'
+import type { CommandContext, Io } from '../../context.ts'
+import { jsonLine, sectionLines, tableLines, timeText } from '../../io/output.ts'
+import { durationOption } from '../../options/durations.ts'
 import { numberOption } from '../../options/numbers.ts'
 import { demandKnown } from './sentinel-delivery.ts'
+import { changeText, wholeHistory } from './sentinel-history.ts'
 
 interface Flags extends ClientFlags {
   readonly search?: string
   readonly limit?: number
   readonly resource?: string
+  readonly since?: number
 }
 
 const CALLS = ['PASSED', 'BLOCKED', 'FAILED', 'RESPONSE MS']
@@ -48,9 +52,11 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
     }
   })
   const metrics = listing(sentinel, 'metrics')
-    .description('show the calls of the last five minutes, summed over the machines')
-    .option('--resource <NAME>', 'only this resource, second by second')
+    .description('show the calls of the last five minutes or of --since, summed over the machines')
+    .option('--resource <NAME>', 'only this resource, second by second or step by step')
+    .addOption(durationOption('--since', 'what fetchers have stored for this time: 1h, 1d or 7d'))
   withClientOptions(metrics).action(async (app: string, flags: Flags) => {
+    if (flags.since !== undefined) return showHistory(app, flags, context)
     await using connection = await connect(flags, context)
     const { search, limit, resource } = flags
     const query = present({ search, limit, resource })
@@ -68,6 +74,46 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
   })
 }
 
+async function showHistory(app: string, flags: Flags, context: CommandContext): Promise<void> {
+  const { io, warn } = context
+  const { since: sinceMs, search, limit, resource } = flags
+  await using connection = await connect(flags, context)
+  const { sentinel } = connection.client
+  const query = present({ sinceMs, search, limit, resource })
+  const answer = await wholeHistory(sentinel, { app, query }, context)
+  const isWithoutCalls = answer.total === 0 && answer.incomplete === undefined
+  if (isWithoutCalls) demandKnown(await sentinel.get(app))
+  if (connection.json) return io.out(jsonLine(answer))
+  const lines = resource === undefined ? resourceLines(answer, io) : stepLines(answer, io)
+  print({ ...answer, missing: [] }, lines, context)
+  if (isWithoutCalls) {
+    warn(
+      `No such calls are stored since ${timeText(answer.from)}. Check that "rollcall sentinel fetch" runs, and writes to where the node reads.`,
+    )
+  }
+  if (answer.lostSeconds > 0) {
+    const lost = countText(answer.lostSeconds, 'second')
+    warn(`The sums lack ${lost} of machines; the log of the fetchers has the reasons.`)
+  }
+}
+
+function resourceLines(answer: SentinelHistory, io: Io): string[] {
+  const sums = tableLines(['RESOURCE', ...CALLS], sumsOf(answer), io)
+  const changes = answer.changes.map((change) => [timeText(change.at), changeText(change)])
+  return [...sums, ...sectionLines(['TIME', 'CHANGE'], changes, io)]
+}
+
+/** A change has a line of its own, after that of the step in which it was made. */
+function stepLines({ points, changes }: SentinelHistory, io: Io): string[] {
+  const rows = [
+    ...points.map((point) => ({ at: point.at, cells: cellsOf([point]) })),
+    ...changes.map((one) => ({ at: one.at, cells: [...CALLS.map(() => ''), changeText(one)] })),
+  ].sort((a, b) => a.at - b.at)
+  const head = ['TIME', ...CALLS, ...(changes.length === 0 ? [] : ['CHANGE'])]
+  const cells = rows.map((row) => [timeText(row.at), ...row.cells])
+  return tableLines(head, cells, io)
+}
+
 function listing(sentinel: Command, name: string): Command {
   return sentinel
     .command(name)
@@ -82,7 +128,11 @@ function isEmpty({ total, missing }: SentinelResources | SentinelMetrics): boole
 
 /** Says on stderr what the table lacks. */
 function print(
-  { resources, total, missing }: SentinelResources | SentinelMetrics,
+  {
+    resources,
+    total,
+    missing,
+  }: Omit<SentinelResources, 'resources'> & { resources: readonly unknown[] },
   table: readonly string[],
   { io, warn }: CommandContext,
 ): void {
@@ -98,7 +148,7 @@ function print(
   }
 }
 
-function sumsOf({ resources }: SentinelMetrics): string[][] {
+function sumsOf({ resources }: SentinelMetrics | SentinelHistory): string[][] {
   return resources.map(({ resource, points }) => [resource, ...cellsOf(points)])
 }
 

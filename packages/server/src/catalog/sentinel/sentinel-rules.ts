@@ -88,13 +88,18 @@ export class SentinelRuleSets {
   }
 
   /** The newest version first. */
-  history({ app, kind }: RulesPlace): RulesVersion[] {
-    return this.#history
-      .versionsOf(sentinelRulesKey(app, kind))
-      .flatMap(({ revision, atMs, principal, bearer, bytes, value }) => {
-        const rules = value === undefined ? undefined : decodeRules(unpackValue(value))
-        return rules || bytes === undefined ? [{ revision, atMs, principal, bearer, rules }] : []
-      })
+  history(place: RulesPlace): RulesVersion[] {
+    return [...this.versions(place)]
+  }
+
+  /** Like `history`, but decodes each version only when it is read. */
+  *versions({ app, kind }: RulesPlace): Generator<RulesVersion> {
+    if (!this.#apps) return
+    const versions = this.#history.versionsOf(sentinelRulesKey(app, kind))
+    for (const { revision, atMs, principal, bearer, bytes, value } of versions) {
+      const rules = value === undefined ? undefined : decodeRules(unpackValue(value))
+      if (rules || bytes === undefined) yield { revision, atMs, principal, bearer, rules }
+    }
   }
 
   /** Checks the rules, and replaces those of their kind. Equal rules keep their revision. */

@@ -1,13 +1,13 @@
 /**
- * How long machines of Sentinel clients stay in the lists (`sentinel.…`). These options have no
- * flags.
+ * How long machines of Sentinel clients stay in the lists, and where the node reads the history of
+ * their metrics (`sentinel.…`).
  *
  * @module
  */
 
 import { LIMITS } from '@rollcall/protocol'
 import { Type } from 'typebox'
-import { limit, CENTURY_MS } from '../field-notes.ts'
+import { limit, CENTURY_MS, notes, path } from '../field-notes.ts'
 
 export const SentinelSchema = Type.Object(
   {
@@ -37,11 +37,55 @@ export const SentinelSchema = Type.Object(
       'Applications that are gone stay in the lists for longer.',
       'An application that was off for a short time is missing until its next heartbeat.',
     ),
+    store: Type.Optional(
+      path({
+        description:
+          "Directory in which fetchers keep Sentinel's metrics, for charts beyond five minutes. The node only reads it.",
+        flag: 'sentinelStore',
+        placeholder: 'DIR',
+        defaultText: 'none',
+        changing: 'Charts show only what the new directory has.',
+      }),
+    ),
+    queryUrl: Type.Optional(
+      Type.String({
+        maxLength: 4_096,
+        pattern: '^https?://[!-~]+$',
+        ...notes({
+          description:
+            "URL of the Prometheus or its equal to which fetchers send Sentinel's metrics, without `/api/v1/query`. It replaces `sentinel.store`, and may contain `USER:PASSWORD@`.",
+          flag: 'sentinelQuery',
+          placeholder: 'URL',
+          form: 'a URL that begins with http:// or https://',
+          defaultText: 'none',
+          changing: 'Charts show only what the new store has.',
+          secret: true,
+        }),
+      }),
+    ),
+    queryHeaders: Type.Optional(
+      path({
+        description: 'File with headers for `sentinel.queryUrl`, a `Name: value` in each line.',
+        flag: 'sentinelQueryHeaders',
+        placeholder: 'FILE',
+        defaultText: 'none',
+        changing: 'The node reads the file for each query, so a new token needs no restart.',
+      }),
+    ),
+    queryCa: Type.Optional(
+      path({
+        description: 'PEM file with the authorities that the node trusts for `sentinel.queryUrl`.',
+        flag: 'sentinelQueryCa',
+        placeholder: 'FILE',
+        defaultText: 'the authorities that Node.js trusts',
+        changing: 'The node refuses a store with a certificate of any other authority.',
+      }),
+    ),
   },
   { additionalProperties: false },
 )
 
 function timer(description: string, raising: string, lowering: string) {
-  const notes = { description, unit: 'milliseconds', raising, lowering }
-  return limit(0, notes, { minimum: 0, maximum: CENTURY_MS })
+  const about = { description, unit: 'milliseconds', raising, lowering }
+  return limit(0, about, { minimum: 0, maximum: CENTURY_MS })
 }

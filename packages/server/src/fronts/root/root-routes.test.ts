@@ -176,6 +176,7 @@ describe('openapi.json', () => {
     'GET /registry/v1/search': ['200', false],
     'GET /registry/v1/sentinel/apps/{app}/resources': ['200', false],
     'GET /registry/v1/sentinel/apps/{app}/metrics': ['200', false],
+    'GET /registry/v1/sentinel/apps/{app}/metrics/history': ['200', false],
     'GET /registry/v1/backup': ['200', false],
     'GET /registry/v1/restore': ['200', false],
     'POST /registry/v1/restore': ['200', true],

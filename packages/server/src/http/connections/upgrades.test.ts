@@ -104,6 +104,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
         resources: () => expect.unreachable(),
         metrics: () => expect.unreachable(),
       },
+      sentinelHistory: { read: () => expect.unreachable() },
       sentinelMachines: { show: () => expect.unreachable(), held: () => expect.unreachable() },
       connected: new ConnectedInstances({ instances: plane, clock }),
       shortfalls: { note: () => expect.unreachable() },

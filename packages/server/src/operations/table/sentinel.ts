@@ -6,6 +6,7 @@
 
 import { SENTINEL_ENV } from '../../bridges/index.ts'
 import type { AppMachines, SentinelDirectory, SentinelTraffic } from '../../bridges/index.ts'
+import type { SentinelHistories } from '../../bridges/index.ts'
 import type { SentinelRuleSets } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
 import { costOfSentinelBeat } from '../costs.ts'
@@ -47,6 +48,8 @@ export const sentinelTraffic = {
   resources: reads(oneName),
   metrics: reads(oneName),
 } satisfies Rows<SentinelTraffic>
+
+export const sentinelHistory = { read: reads(oneName) } satisfies Rows<SentinelHistories>
 
 export const sentinelRules = {
   get: reads(oneName),

@@ -5,10 +5,13 @@
  * @module
  */
 
-import { limitExceeded, type SentinelAppList } from '@rollcall/protocol'
+import { durationMsOf, limitExceeded, type SentinelAppList } from '@rollcall/protocol'
+import type { SentinelHistory } from '@rollcall/protocol'
 import { Slices } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
+import { joinInSlices, jsonListPieces } from '../../shared/answers/long-text.ts'
 import { route } from '../../shared/declared-routes.ts'
+import { JSON_TYPE } from '../../shared/json-type.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 import type { NativeOptions } from '../options.ts'
 
@@ -42,6 +45,19 @@ export const appRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits
   route(app, 'GET /sentinel/apps/{app}/metrics', ({ operations, params, query }) =>
     operations.sentinelTraffic.metrics(params.app, withLimit(query, CHARTS)),
   )
+
+  route(app, 'GET /sentinel/apps/{app}/metrics/history', async (request, reply) => {
+    const { since = '1h', ...query } = withLimit(request.query, CHARTS)
+    const wanted = { ...query, sinceMs: durationMsOf(since) ?? 0 }
+    const history = await request.operations.sentinelHistory.read(request.params.app, wanted)
+    return reply.type(JSON_TYPE).send(await joinInSlices(clock, piecesOf(history)))
+  })
+}
+
+function* piecesOf({ resources, changes, ...rest }: SentinelHistory): Iterable<string> {
+  yield JSON.stringify(rest).slice(0, -1)
+  yield* jsonListPieces(resources, (one) => JSON.stringify(one), [',"resources":[', ']'])
+  yield* jsonListPieces(changes, (one) => JSON.stringify(one), [',"changes":[', ']}'])
 }
 
 function withLimit<Query extends { readonly limit?: number }>(

@@ -1,0 +1,80 @@
+/**
+ * The steps of a chart, and what both sources of sums return for it. Pure.
+ *
+ * @module
+ */
+
+import { RegistryError, type SentinelHistory, type SentinelPoint } from '@rollcall/protocol'
+import { compareText } from '@rollcall/runtime'
+import { COUNTS } from '@rollcall/sentinel'
+import type { MetricQuery } from '../traffic/sentinel-metrics.ts'
+
+export interface ChartQuery extends MetricQuery {
+  readonly sinceMs: number
+}
+
+export type Range = Pick<SentinelHistory, 'from' | 'to' | 'stepMs'>
+export type Chart = Omit<SentinelHistory, 'app' | 'source' | 'changes'>
+
+export interface ChartSource extends Disposable {
+  readonly kind: SentinelHistory['source']
+  /**
+   * Waits about `WAIT_MS` for the sums, and then returns an `incomplete` chart while it reads on.
+   * The names in `query` are those of Sentinel's log. Rejects with `store_failed`.
+   */
+  read(app: string, query: ChartQuery): Promise<Chart>
+}
+
+/** Well below the timeouts of clients. */
+export const WAIT_MS = 2_500
+/** A row has this many numbers for each step, in the order of `COUNTS`. */
+export const WIDTH = COUNTS.length
+
+/** Each is a multiple of the steps of the series that it is read from. */
+const STEPS_MS = [10_000, 30_000, 300_000, 1_800_000]
+const LONGEST_STEP_MS = 7_200_000
+const STEPS_MAX = 400
+
+/** Returns the whole steps that cover the time since `sinceMs` ago. */
+export function rangeOf(sinceMs: number, nowMs: number): Range {
+  const stepMs = STEPS_MS.find((ms) => sinceMs <= ms * STEPS_MAX) ?? LONGEST_STEP_MS
+  return { from: floorTo(nowMs - sinceMs, stepMs), to: floorTo(nowMs, stepMs) + stepMs, stepMs }
+}
+
+export function floorTo(ms: number, stepMs: number): number {
+  return Math.floor(ms / stepMs) * stepMs
+}
+
+export function emptyChart(range: Range): Chart {
+  return { ...range, points: [], resources: [], total: 0, lostSeconds: 0 }
+}
+
+export function emptyRow({ from, to, stepMs }: Range): Float64Array {
+  return new Float64Array(((to - from) / stepMs) * WIDTH)
+}
+
+/** Omits the steps without calls. */
+export function pointsOf(row: Float64Array, { from, stepMs }: Range): SentinelPoint[] {
+  const points: SentinelPoint[] = []
+  for (let at = 0; at < row.length; at += WIDTH) {
+    const count = (index: number): number => Math.round(row[at + index] ?? 0)
+    const [passed, blocked, ended, failed] = [count(0), count(1), count(2), count(3)]
+    if (passed + blocked + ended + failed === 0) continue
+    const responseMs = ended === 0 ? 0 : Math.round((100 * (row[at + 4] ?? 0)) / ended) / 100
+    points.push({ at: from + (at / WIDTH) * stepMs, passed, blocked, failed, responseMs })
+  }
+  return points
+}
+
+/** Returns the resources that have calls. */
+export function busiestFirst(calls: ReadonlyMap<string, number>): string[] {
+  return [...calls]
+    .filter(([, count]) => count > 0)
+    .sort(([a, ofA], [b, ofB]) => ofB - ofA || compareText(a, b))
+    .map(([name]) => name)
+}
+
+/** Not `unavailable`, after which a client would leave a node that works. */
+export function storeFailed(message: string): RegistryError {
+  return new RegistryError('store_failed', message)
+}

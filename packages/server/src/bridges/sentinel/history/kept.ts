@@ -1,0 +1,61 @@
+import type { Clock } from '@rollcall/runtime'
+
+export interface KeptLimits {
+  readonly countMax: number
+  /** For the sum of the sizes. */
+  readonly sizeMax: number
+  readonly forgetAfterMs: number
+}
+
+interface Work {
+  readonly size: number
+  /** Is aborted when the work is forgotten. */
+  readonly stop: AbortController
+}
+
+/** The work for the charts that were asked for last. */
+export class Kept<T extends Work> implements Disposable {
+  readonly #clock: Pick<Clock, 'after'>
+  readonly #limits: KeptLimits
+  readonly #entries = new Map<string, { readonly work: T; readonly cancel: () => void }>()
+
+  constructor(clock: Pick<Clock, 'after'>, limits: KeptLimits) {
+    this.#clock = clock
+    this.#limits = limits
+  }
+
+  /** Returns the work of a key, which is then the last to be forgotten. */
+  use(key: string, create: () => T): T {
+    const { work = create(), cancel: cancelEarlier } = this.#entries.get(key) ?? {}
+    cancelEarlier?.()
+    this.#entries.delete(key)
+    const forget = (): void => this.forget(key)
+    const cancel = this.#clock.after(this.#limits.forgetAfterMs, forget, 'background')
+    this.#entries.set(key, { work, cancel })
+    this.trim()
+    return work
+  }
+
+  /** Forgets the oldest work until the rest is within the limits. Call it when a size has grown. */
+  trim(): void {
+    const { countMax, sizeMax } = this.#limits
+    let size = 0
+    for (const { work } of this.#entries.values()) size += work.size
+    for (const [key, { work }] of this.#entries) {
+      if (this.#entries.size <= countMax && size <= sizeMax) return
+      size -= work.size
+      this.forget(key)
+    }
+  }
+
+  forget(key: string): void {
+    const entry = this.#entries.get(key)
+    this.#entries.delete(key)
+    entry?.cancel()
+    entry?.work.stop.abort()
+  }
+
+  [Symbol.dispose](): void {
+    for (const key of this.#entries.keys()) this.forget(key)
+  }
+}

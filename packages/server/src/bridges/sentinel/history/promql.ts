@@ -1,0 +1,76 @@
+/**
+ * The queries for the series of fetchers. Pure.
+ *
+ * @module
+ */
+
+import { originalName } from '@rollcall/protocol'
+import { batchesOf } from '@rollcall/runtime'
+import { COARSE, FINE, type Resolution } from '@rollcall/sentinel'
+import { floorTo, type ChartQuery, type Range } from './chart.ts'
+
+/** Steps that are read from the same series. */
+export interface Segment extends Range {
+  readonly series: Resolution
+}
+
+/** The coarse samples of a step have arrived this long after its end. */
+const COARSE_LAG_MS = 120_000
+/** By default, VictoriaMetrics refuses a query of more than 16 KiB. */
+const NAMES = { itemsMax: Infinity, maxBytes: 10_000 }
+
+export function segmentsOf(range: Range, nowMs: number): Segment[] {
+  if (range.stepMs < COARSE.stepMs) return [{ ...range, series: FINE }]
+  const cut = floorTo(nowMs - COARSE_LAG_MS, range.stepMs)
+  return [
+    { ...range, to: cut, series: COARSE },
+    { ...range, from: cut, series: FINE },
+  ]
+}
+
+/** Returns the matchers of the labels, with their braces. */
+export function labelsOf(
+  app: string,
+  { search = '', resource }: Pick<ChartQuery, 'search' | 'resource'> = {},
+): string {
+  const words = [...new Set(search.split(/\s+/))].filter(Boolean)
+  const matchers = [
+    `app=${quoted(originalName(app))}`,
+    ...(resource === undefined ? [] : [`resource=${quoted(resource)}`]),
+    ...words.map((word) => `resource=~${quoted(`(?is).*${literal(word)}.*`)}`),
+  ]
+  return `{${matchers.join(',')}}`
+}
+
+/**
+ * Returns by how much each counter has grown in the `ms` before the time of the query. `increase`
+ * would estimate that. A sample at the start of the range changes nothing, so it does not matter
+ * whether a store includes it. A counter that has restarted counts from its least value.
+ */
+export function growthOf(selector: string, ms: number, { idleMs }: Resolution): string {
+  const range = `${selector}[${ms / 1_000}s]`
+  const before = `last_over_time(${selector}[${idleMs / 1_000 + 1}s] offset ${ms / 1_000}s)`
+  const least = `min_over_time(${range})`
+  return `(last_over_time(${range}) - ((${before} <= ${least}) or ${least}))`
+}
+
+/** Sums by the label `shown`, which is the resource if `pattern` matches it, and else empty. */
+export function sumsOf(growth: string, pattern: string): string {
+  const named = `label_replace(${growth}, "shown", "$1", "resource", ${quoted(pattern)})`
+  return `sum by (shown) (${named})`
+}
+
+/** Returns patterns that together match the names, and at least one. */
+export function patternsOf(names: readonly string[]): string[] {
+  const batches = batchesOf(names.map(literal), NAMES, (name) => Buffer.byteLength(quoted(name)))
+  return batches.length === 0 ? ['()'] : batches.map((batch) => `(${batch.join('|')})`)
+}
+
+function literal(text: string): string {
+  return text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`)
+}
+
+/** PromQL knows the escapes of JSON. Prometheus refuses half a surrogate pair, and a bare U+FFFD. */
+function quoted(text: string): string {
+  return JSON.stringify(Buffer.from(text).toString()).replaceAll('\uFFFD', String.raw`\ufffd`)
+}

@@ -1,0 +1,82 @@
+import { Serial, within, type Clock } from '@rollcall/runtime'
+import type { SeriesStore } from '@rollcall/sentinel'
+import { emptyChart, rangeOf, WAIT_MS } from './chart.ts'
+import type { Chart, ChartQuery, ChartSource } from './chart.ts'
+import { Kept } from './kept.ts'
+import { StoreQueries } from './store-queries.ts'
+
+/** The requests for one chart. */
+interface Asked {
+  readonly stop: AbortController
+  /** In points, of about 100 bytes. */
+  size: number
+  reading?: Promise<Chart>
+  /** When a request first got the result of `reading`. */
+  returnedAtMs?: number | undefined
+  /** Stands in while the next reading is slow. */
+  last?: Chart
+}
+
+const CHARTS = { countMax: 64, sizeMax: 400_000, forgetAfterMs: 120_000 }
+/** Equal requests share a result for this long. */
+const SHARED_MS = 3_000
+/** The queries that a node runs at once. */
+const LANES = 4
+const WAITING = 'The node is waiting for the store.'
+
+/** Reads charts from Prometheus or its equal. A result waits for the next request, however late. */
+export class QueryCharts implements ChartSource {
+  readonly kind = 'query'
+  readonly #store: SeriesStore
+  readonly #clock: Clock
+  readonly #asked: Kept<Asked>
+  readonly #lanes = Array.from({ length: LANES }, () => ({ serial: new Serial(), charts: 0 }))
+
+  constructor(store: SeriesStore, clock: Clock) {
+    this.#store = store
+    this.#clock = clock
+    this.#asked = new Kept(clock, CHARTS)
+  }
+
+  async read(app: string, query: ChartQuery): Promise<Chart> {
+    const clock = this.#clock
+    const key = JSON.stringify([app, query.sinceMs, query.search, query.resource, query.limit])
+    const asked = this.#asked.use(key, () => ({ stop: new AbortController(), size: 0 }))
+    if (!asked.reading || clock.monotonicMs() - (asked.returnedAtMs ?? Infinity) >= SHARED_MS) {
+      asked.reading = this.#query(app, query, asked)
+      asked.returnedAtMs = undefined
+    }
+    try {
+      const chart = await within(asked.reading, { clock, ms: WAIT_MS })
+      if (chart) {
+        asked.returnedAtMs ??= clock.monotonicMs()
+        return chart
+      }
+    } catch (error) {
+      asked.returnedAtMs ??= clock.monotonicMs()
+      if (!asked.stop.signal.aborted) throw error
+    }
+    const known = asked.last ?? emptyChart(rangeOf(query.sinceMs, clock.wallMs()))
+    return { ...known, incomplete: WAITING }
+  }
+
+  [Symbol.dispose](): void {
+    this.#asked[Symbol.dispose]()
+    this.#store[Symbol.dispose]()
+  }
+
+  async #query(app: string, query: ChartQuery, asked: Asked): Promise<Chart> {
+    const options = { store: this.#store, clock: this.#clock, signal: asked.stop.signal }
+    const lane = this.#lanes.reduce((best, one) => (one.charts < best.charts ? one : best))
+    lane.charts += 1
+    try {
+      const chart = await lane.serial.run(() => new StoreQueries(options).chart(app, query))
+      asked.last = chart
+      asked.size = chart.resources.reduce((sum, { points }) => sum + points.length, 0)
+      this.#asked.trim()
+      return chart
+    } finally {
+      lane.charts -= 1
+    }
+  }
+}
