@@ -8,7 +8,7 @@ import { tryJson } from '@rollcall/runtime'
 
 /** The calls of one resource in one second. */
 export interface MetricLine {
-  /** The start of the second, by the clock of the machine. */
+  /** The start of the second. */
   readonly atMs: number
   readonly resource: string
   readonly passed: number

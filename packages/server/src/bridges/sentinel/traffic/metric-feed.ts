@@ -1,22 +1,11 @@
 /**
  * Follows the metric log of one machine, and adds each line to the sums once.
  *
- * Sentinel appends a second to its log up to two seconds after its start, and later during a pause
- * of the process. So the position is the last line that was read, never the time of the last call.
- *
  * @module
  */
 
 import type { Clock } from '@rollcall/runtime'
-import {
-  GARBLES,
-  isGarbled,
-  knownResourcesOf,
-  metricPageOf,
-  NOT_SENTINEL,
-  secondOf,
-  type MetricLine,
-} from '@rollcall/sentinel'
+import { GARBLES, MetricLog, secondOf, type CallMachine, type MetricLine } from '@rollcall/sentinel'
 import type { Callee, MachinePort } from '../callers.ts'
 import type { Sums } from './sums.ts'
 
@@ -37,17 +26,10 @@ const MACHINE_POINTS_MAX = 300_000
 const PAGE_LINES = 5_000
 /** Of one fetch. The next one goes on from there. */
 const PAGES_MAX = 60
-const COMPARE_CLOCKS_EVERY_MS = 60_000
-/** A smaller difference between the clocks is not corrected, since seconds have no parts. */
-const CLOCK_TOLERANCE_MS = 1_000
 
 export class MetricFeed {
   readonly #options: MetricFeedOptions
-  /** The clock of the machine minus that of this node, in whole seconds. */
-  #offsetMs = 0
-  #comparedMs = -Infinity
-  /** The last second that was read, by the clock of the machine, and how many of its lines. */
-  #position = { atMs: 0, lines: 0 }
+  readonly #log: MetricLog
   #reading: Promise<string | undefined> | undefined
   #summedAtMs = -Infinity
   #loss: { readonly atMs: number; readonly reason: string } | undefined
@@ -56,6 +38,7 @@ export class MetricFeed {
 
   constructor(options: MetricFeedOptions) {
     this.#options = options
+    this.#log = new MetricLog(options.clock)
   }
 
   /** Whether the sums contain calls of this machine from `fromMs` on. */
@@ -80,72 +63,38 @@ export class MetricFeed {
 
   async #read(machine: Callee): Promise<string | undefined> {
     const { port, clock } = this.#options
-    const problem = await this.#compareClocks(machine)
-    if (problem !== undefined) return problem
+    const log = this.#log
+    const call: CallMachine = (command) => port.call(machine, command)
+    const uncompared = await log.compareClocks(call)
+    if (uncompared) return uncompared.problem
     for (let pages = 0; pages < PAGES_MAX; pages += 1) {
-      const oldestMs = secondOf(clock.wallMs() - KEEP_MS) + this.#offsetMs
-      if (this.#position.atMs < oldestMs) this.#position = { atMs: oldestMs, lines: 0 }
-      const before = this.#position
-      // With `endTime`, Sentinel would ignore `maxLines`.
-      const maxLines = Math.min(before.lines, PAGE_LINES) + PAGE_LINES
-      const params = { startTime: String(before.atMs), maxLines: String(maxLines) }
-      const result = await port.call(machine, { name: 'metric', params })
-      if (result.outcome !== 'answered') return result.reason
-      const page = metricPageOf(result.text)
-      if (!page) return NOT_SENTINEL
-      if (!this.#take(page.lines)) {
-        this.#comparedMs = -Infinity
-        return 'its clock has jumped, and its metric log has times in the future'
-      }
-      if (isGarbled(result.text)) this.#lose(GARBLES)
+      const oldestMs = secondOf(clock.wallMs() - KEEP_MS) + log.offsetMs
+      if (log.position.atMs < oldestMs) log.position = { atMs: oldestMs, lines: 0 }
+      const page = await log.read(call, PAGE_LINES)
+      if ('problem' in page) return page.problem
+      this.#add(page.lines)
+      if (page.isGarbled) this.#lose(GARBLES)
       if (page.unreadable > 0) this.#lose('some lines of its metrics are unreadable')
-      if (page.count < maxLines) return undefined
-      if (this.#position === before) break
+      if (page.isLast) return undefined
     }
     return 'its metric log has too many lines'
   }
 
-  /** Only `clusterNode` and its relatives show the clock of a machine in every version. */
-  async #compareClocks(machine: Callee): Promise<string | undefined> {
-    const { port, clock } = this.#options
-    if (clock.monotonicMs() - this.#comparedMs < COMPARE_CLOCKS_EVERY_MS) return undefined
-    const sentMs = clock.wallMs()
-    const result = await port.call(machine, { name: 'clusterNode' })
-    if (result.outcome !== 'answered') return result.reason
-    const known = knownResourcesOf(result.text)
-    if (!known) return NOT_SENTINEL
-    if (known.nowMs === undefined) return undefined
-    this.#comparedMs = clock.monotonicMs()
-    // The machine read its clock at some time during the call, which may have waited for a socket.
-    const leastMs = known.nowMs - clock.wallMs()
-    const mostMs = known.nowMs - sentMs
-    const fits = (offsetMs: number) =>
-      offsetMs > leastMs - CLOCK_TOLERANCE_MS && offsetMs < mostMs + CLOCK_TOLERANCE_MS
-    this.#offsetMs = [this.#offsetMs, 0].find(fits) ?? secondOf(leastMs + 500)
-    return undefined
-  }
-
-  /** Adds the lines after the position. Returns false at a line that the machine cannot have yet. */
-  #take(lines: readonly MetricLine[]): boolean {
-    const { sums, clock } = this.#options
-    const latestMs = clock.wallMs() + CLOCK_TOLERANCE_MS
+  #add(lines: readonly MetricLine[]): void {
+    const { sums } = this.#options
     const sizeMax = sums.size + Math.min(this.#options.room(), this.#ownRoom())
-    let known = this.#position.lines
     for (const line of lines) {
-      const atMs = line.atMs - this.#offsetMs
-      if (atMs > latestMs) return false
-      if (line.atMs < this.#position.atMs) continue
-      const isSame = line.atMs === this.#position.atMs
-      known = isSame ? known - 1 : -1
-      if (known >= 0) continue
-      this.#position = { atMs: line.atMs, lines: isSame ? this.#position.lines + 1 : 1 }
+      const { atMs } = line
       const { size } = sums
-      if (sums.add(line, atMs, sizeMax - size)) this.#summedAtMs = Math.max(this.#summedAtMs, atMs)
-      else this.#lose('some of its resources exceed the limit for points of metrics')
+      if (sums.add(line, sizeMax - size)) this.#summedAtMs = Math.max(this.#summedAtMs, atMs)
+      else
+        this.#loss = {
+          atMs,
+          reason: 'some of its resources exceed the limit for points of metrics',
+        }
       const minute = Math.floor(atMs / 60_000)
       this.#growth.set(minute, (this.#growth.get(minute) ?? 0) + sums.size - size)
     }
-    return true
   }
 
   #ownRoom(): number {
@@ -159,6 +108,6 @@ export class MetricFeed {
   }
 
   #lose(reason: string): void {
-    this.#loss = { atMs: this.#position.atMs - this.#offsetMs, reason }
+    this.#loss = { atMs: this.#log.position.atMs - this.#log.offsetMs, reason }
   }
 }

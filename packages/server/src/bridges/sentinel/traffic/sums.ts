@@ -33,9 +33,9 @@ export class Sums {
     return this.#size
   }
 
-  /** Adds a line at the time `atMs`. Returns false if the size would grow by more than `room`. */
-  add(line: MetricLine, atMs: number, room: number): boolean {
-    const { resource, passed, blocked, ended, failed, responseMs } = line
+  /** Adds a line. Returns false if the size would grow by more than `room`. */
+  add(line: MetricLine, room: number): boolean {
+    const { atMs, resource, passed, blocked, ended, failed, responseMs } = line
     let points = this.#resources.get(resource)
     const growth = (points ? 0 : sizeOf(resource)) + (points?.has(atMs) ? 0 : 1)
     if (growth > Math.max(room, 0)) return false
