@@ -58,6 +58,8 @@ export interface Context {
 
 /** The context of the commands of one run. */
 export interface CommandContext extends Context {
+  /** The whole command line, without Node.js and the script. */
+  readonly words: readonly string[]
   /** The words after `--`: a program to run, with its arguments. */
   readonly program: readonly string[]
   /** Prints a sentence on stderr about an option without effect, or a doubtful result; as JSON with `--json`. */

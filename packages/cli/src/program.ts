@@ -38,7 +38,8 @@ export async function runProgram(words: readonly string[], context: Context): Pr
       print = (text) => context.io.err(inRaftdTerms(text, server.serverOptions))
     const messageOf = (error: RegistryError): string =>
       inCommandTerms(withOptionName(error, line.command).message)
-    const ofCommands = { ...context, exitWith, warn, messageOf, program: words.slice(dashesAt + 1) }
+    const ofLine = { words, program: words.slice(dashesAt + 1) }
+    const ofCommands = { ...context, ...ofLine, exitWith, warn, messageOf }
     const program = buildProgram(ofCommands, server)
     const line = locate(program, argv)
     await program.parseAsync(withGlobalsMoved(line), { from: 'user' }).catch((error: unknown) => {

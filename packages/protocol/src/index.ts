@@ -321,4 +321,4 @@ export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from '.
 export { parseJsonText, withFlagsAsText } from './text/json-text.ts'
 export { isObject, mismatchOf } from './text/mismatch.ts'
 export { certificateBlocks, decodePem, decodeText } from './text/text-file.ts'
-export { durationMsOf, tokenDateMsOf, tokenDateText } from './text/times.ts'
+export { byteCountOf, durationMsOf, tokenDateMsOf, tokenDateText } from './text/times.ts'

@@ -167,6 +167,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall sentinel adopt shop',
     'rollcall sentinel adopt shop --machine 10.0.0.7:8719 --kinds flow,degrade --replace',
   ],
+  'sentinel fetch': [
+    'rollcall sentinel fetch --store sentinel-metrics',
+    'rollcall sentinel fetch --remote-write http://prometheus:9090/api/v1/write',
+  ],
   'sentinel resources': ['rollcall sentinel resources shop --search /orders'],
   'sentinel metrics': [
     'rollcall sentinel metrics shop',

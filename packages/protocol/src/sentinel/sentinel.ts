@@ -137,6 +137,12 @@ export const SentinelMachine = Type.Object({
   healthy: Type.Boolean(),
   lastHeartbeatAt: Type.Integer({ description: 'Epoch milliseconds.' }),
   node: Type.Optional(Type.String({ description: 'The node that calls it.' })),
+  callableFrom: Type.Optional(
+    Type.String({
+      description:
+        'Where a fetcher may call it: `*` for anywhere, or for a loopback address the host name of its machine. Absent unless its node may call it.',
+    }),
+  ),
   delivery: Type.Enum([...DELIVERY_STATES], { description: 'Whether it has the stored rules.' }),
   reason: Type.Optional(
     Type.String({ description: 'Why it is not `current`, or why some rules do not apply to it.' }),

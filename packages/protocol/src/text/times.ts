@@ -1,5 +1,5 @@
 /**
- * Durations and dates as people write them: `250ms`, `10s`, `5m`; `2026-01-31`.
+ * Durations, sizes and dates as people write them: `250ms`, `10s`, `5m`; `100MiB`; `2026-01-31`.
  *
  * @module
  */
@@ -19,6 +19,19 @@ export function durationMsOf(text: string): number | undefined {
   const [, count, unit = 'ms'] = DURATION.exec(text) ?? []
   const perUnit = MS_PER_UNIT[unit]
   return count === undefined || perUnit === undefined ? undefined : Number(count) * perUnit
+}
+
+const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
+  KiB: 2 ** 10,
+  MiB: 2 ** 20,
+  GiB: 2 ** 30,
+}
+
+/** A number without a unit is bytes. Returns undefined for a text that is no size. */
+export function byteCountOf(text: string): number | undefined {
+  const [, digits, unit = ''] = /^(\d+) ?([KMG]iB)?$/.exec(text) ?? []
+  const bytes = Number(digits) * (BYTES_PER_UNIT[unit] ?? 1)
+  return Number.isSafeInteger(bytes) ? bytes : undefined
 }
 
 const DATE = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d))?$/

@@ -4,10 +4,9 @@
  * @module
  */
 
-import { createHash } from 'node:crypto'
 import type { Command } from 'commander'
 import type { OwnLead } from '@rollcall/client'
-import { invalidArgument, LIMITS, present, RegistryError, shellWord } from '@rollcall/protocol'
+import { invalidArgument, present, RegistryError, shellWord } from '@rollcall/protocol'
 import {
   Backoff,
   LinkedSignal,
@@ -23,6 +22,7 @@ import {
   type Connection,
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
+import { electionOf } from '../../group-election.ts'
 import { jsonLine } from '../../io/output.ts'
 import { checkDuration, durationOption, formatDuration } from '../../options/durations.ts'
 import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-command.ts'
@@ -101,7 +101,11 @@ class Scaler {
     try {
       await this.#checkGroup(signal)
       while (supervisor.stopCode === undefined) {
-        const code = await client.lead(electionOf(group), (held) => this.#follow(held), options)
+        const code = await client.lead(
+          electionOf(group, 'scale'),
+          (held) => this.#follow(held),
+          options,
+        )
         if (code !== undefined) return code
         // Without the lead, so that a machine on which the command works can take over.
         await systemClock.sleep(this.#backoff.nextMs(), signal)
@@ -194,7 +198,7 @@ class Scaler {
   /** Returns the token of the scaler that has joined the election last. */
   async #newestToken(signal: AbortSignal): Promise<number> {
     const { client, group } = this.#job
-    const { queue } = await client.elections.get(electionOf(group), { signal })
+    const { queue } = await client.elections.get(electionOf(group, 'scale'), { signal })
     return queue.at(-1)?.token ?? 0
   }
 
@@ -203,12 +207,4 @@ class Scaler {
     const facts = { group: this.#job.group, reason: error.message }
     this.#quietLog.warn(facts, 'could not read the number of members, waiting')
   }
-}
-
-/** Begins like the group, so that a right for a prefix covers both. */
-function electionOf(group: string): string {
-  const name = `${group}:scale`
-  if (name.length <= LIMITS.nameMaxLength) return name
-  const end = `:${createHash('sha256').update(group).digest('hex').slice(0, 8)}:scale`
-  return group.slice(0, LIMITS.nameMaxLength - end.length) + end
 }

@@ -21,6 +21,7 @@ import {
   withWait,
   type WaitFlags,
 } from './sentinel-delivery.ts'
+import { addSentinelFetch } from './sentinel-fetch.ts'
 import { addSentinelMetrics } from './sentinel-metrics.ts'
 import { addSentinelRules } from './sentinel-rules.ts'
 
@@ -37,6 +38,7 @@ export function addSentinel(program: Command, context: CommandContext): void {
   addSentinelRules(sentinel, context)
   addSentinelAdopt(sentinel, context)
   addSentinelMetrics(sentinel, context)
+  addSentinelFetch(sentinel, context)
 }
 
 function addList(sentinel: Command, context: CommandContext): void {

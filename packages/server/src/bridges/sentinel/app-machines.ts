@@ -103,20 +103,25 @@ export class AppMachines {
       return stored ? [{ kind, revision: stored.revision, count: stored.rules.length }] : []
     })
     const listed = directory.find(app)?.machines ?? []
-    const nodes = new Map(callers.all(app).map(({ id, node }) => [id, node]))
+    const called = new Map(callers.all(app).map((machine) => [machine.id, machine]))
+    const nodes = Array.from(called.values(), ({ node }) => node)
     const question = { app, revision: this.#revisionOf(app) }
     const topics = rules.some(({ kind }) => isGatewayKind(kind)) ? this.#ofGateways : this.#common
-    const { answers, failures } = await topics.states.askAll(question, nodes.values())
+    const { answers, failures } = await topics.states.askAll(question, nodes)
     const states = new Map([...answers.values()].flat())
     const machines = listed.map((machine): SentinelMachine => {
       const { hostname, version, isHealthy: healthy, lastHeartbeatMs: lastHeartbeatAt } = machine
       const id = sentinelIdOf(machine)
-      const node = nodes.get(id)
+      const { node, origin } = called.get(id) ?? {}
       const gateway = reportsGateway(machine) && { gateway: true }
       const facts = { id, hostname, version, ...gateway, healthy, lastHeartbeatAt }
       if (node === undefined) return { ...facts, ...(healthy ? UNHEARD : UNHEALTHY) }
+      const state = states.get(id)
       const reason = failures.get(node) ?? 'another node is taking it over'
-      return { ...facts, node, ...(states.get(id) ?? { delivery: 'pending', reason }) }
+      if (!state) return { ...facts, node, delivery: 'pending', reason }
+      // Only a loopback address has a machine in its origin.
+      const callable = state.delivery !== 'not_called' && { callableFrom: origin?.machine ?? '*' }
+      return { ...facts, node, ...callable, ...state }
     })
     return { app, rules, machines }
   }

@@ -5,6 +5,7 @@
  */
 
 import {
+  byteCountOf,
   LIMIT_NAMES,
   RegistryError,
   type ErrorCode,
@@ -33,11 +34,12 @@ interface LimitSyntax {
   readonly form: string
 }
 
-const UNITS: Readonly<Record<string, number>> = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 }
-
 const SYNTAX: Readonly<Record<LimitName, LimitSyntax>> = {
   instances: { parse: countIn, form: 'a whole number' },
-  keyBytes: { parse: bytesIn, form: 'a whole number of bytes, KiB, MiB or GiB, such as 100MiB' },
+  keyBytes: {
+    parse: byteCountOf,
+    form: 'a whole number of bytes, KiB, MiB or GiB, such as 100MiB',
+  },
   writesPerSecond: {
     parse: (text) => (countIn(text) === 0 ? undefined : countIn(text)),
     form: 'a whole number above 0',
@@ -101,10 +103,4 @@ export function isOverLimit(error: unknown): boolean {
 
 function countIn(text: string): number | undefined {
   return /^\d{1,15}$/.test(text) ? Number(text) : undefined
-}
-
-function bytesIn(text: string): number | undefined {
-  const [, digits, unit = ''] = /^(\d+) ?([KMG]iB)?$/.exec(text) ?? []
-  const bytes = Number(digits) * (UNITS[unit] ?? 1)
-  return Number.isSafeInteger(bytes) ? bytes : undefined
 }

@@ -1,0 +1,118 @@
+/**
+ * `rollcall sentinel fetch`: fetches the metrics of all machines and stores them, until interrupted.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import { byteCountOf, invalidArgument, storedName } from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import type { FetchSettings } from '../../fetcher/index.ts'
+import { checkDuration, durationOption } from '../../options/durations.ts'
+
+interface Flags extends ClientFlags {
+  readonly store?: string
+  readonly keep?: number
+  readonly maxSize?: number
+  readonly remoteWrite?: string
+  readonly remoteHeaders?: string
+  readonly remoteCa?: string
+  readonly single?: true
+  readonly group?: string
+  readonly app?: string
+  readonly every?: number
+  readonly backfill?: number
+  readonly ttl?: number
+}
+
+const GROUP = 'sentinel-fetchers'
+const DAY_MS = 86_400_000
+const KEEP_MS = 8 * DAY_MS
+const MAX_BYTES = 10 * 2 ** 30
+const MAX_BYTES_MIN = 2 ** 20
+const EVERY_MS = 2_000
+const BACKFILL_MS = 300_000
+
+const HELP = `
+It creates a worker group whose shards are the machines, and starts a fetcher for each 500 of them.
+Run it on further machines to share the work. "rollcall group get ${GROUP}" shows the
+fetchers, and the machines that fail. Each second of a machine counts once, also after a crash.
+
+For charts, start the nodes with --sentinel-store DIR, or with --sentinel-query URL.`
+
+export function addSentinelFetch(sentinel: Command, context: CommandContext): void {
+  const command = sentinel
+    .command('fetch')
+    .description('fetch the metrics of all machines and store them, until interrupted')
+    .option('--store <DIR>', 'write them to a file for each day in this folder')
+    .addOption(durationOption('--keep', 'delete older files (default: 8d)'))
+    .option('--max-size <SIZE>', 'delete the oldest files beyond it (default: 10GiB)', sizeOf)
+    .option('--remote-write <URL>', 'send them to Prometheus, VictoriaMetrics or an equal')
+    .option('--remote-headers <FILE>', 'has a line "Name: value" for each header of that URL')
+    .option('--remote-ca <FILE>', 'authorities of that URL, as PEM')
+    .option('--single', 'be one fetcher, for another program to scale')
+    .option('--app <NAME>', 'only the machines of this application; needs --group')
+    .option('--group <NAME>', `the worker group (default: ${GROUP})`)
+    .addOption(durationOption('--every', 'how often each machine is called (default: 2s)'))
+    .addOption(durationOption('--backfill', 'how far back a new machine is read (default: 5m)'))
+    .addOption(
+      durationOption('--ttl', 'how long the others wait if a fetcher fails (default: 15s)'),
+    )
+    .addHelpText('after', HELP)
+  withClientOptions(command).action(async (flags: Flags) => {
+    const settings = settingsOf(flags)
+    using lifetime = context.openLifetime()
+    await using connection = await connect(flags, context)
+    const { runFetch } = await import('../../fetcher/index.ts')
+    await runFetch(settings, { ...context, ...connection, signal: lifetime.signal })
+  })
+}
+
+function settingsOf(flags: Flags): FetchSettings {
+  const { app, group = GROUP, every = EVERY_MS, backfill = BACKFILL_MS } = flags
+  checkDuration('--every', every, [200, 60_000])
+  checkDuration('--backfill', backfill, [0, 7 * DAY_MS])
+  if (app !== undefined && flags.group === undefined) {
+    throw invalidArgument(`Add --group to --app, since the group ${GROUP} has all applications.`)
+  }
+  return {
+    store: storeOf(flags),
+    group,
+    app: app === undefined ? undefined : storedName(app),
+    isSingle: flags.single === true,
+    everyMs: every,
+    backfillMs: backfill,
+    ttlMs: flags.ttl,
+  }
+}
+
+function storeOf(flags: Flags): FetchSettings['store'] {
+  const { store, keep, maxSize, remoteWrite, remoteHeaders, remoteCa } = flags
+  if (remoteWrite !== undefined) {
+    if ((store ?? keep ?? maxSize) === undefined) {
+      return { url: remoteWrite, headersFile: remoteHeaders, caFile: remoteCa }
+    }
+    throw invalidArgument(
+      'Omit --store, --keep and --max-size with --remote-write. For two stores, run the command twice, each with its own --group.',
+    )
+  }
+  if (store === undefined || store === '') {
+    throw invalidArgument(
+      'Say where to keep the metrics: --store DIR for files, or --remote-write URL for Prometheus.',
+    )
+  }
+  if ((remoteHeaders ?? remoteCa) !== undefined) {
+    throw invalidArgument('Omit --remote-headers and --remote-ca with --store.')
+  }
+  if (keep !== undefined && keep < DAY_MS) {
+    throw invalidArgument('--keep must be at least 1d, since a file holds a day.')
+  }
+  return { path: store, keepMs: keep ?? KEEP_MS, maxBytes: maxSize ?? MAX_BYTES }
+}
+
+function sizeOf(text: string): number {
+  const bytes = byteCountOf(text)
+  if (bytes !== undefined && bytes >= MAX_BYTES_MIN) return bytes
+  throw invalidArgument(`--max-size must be 1MiB or more, such as 500MiB or 20GiB; not "${text}".`)
+}

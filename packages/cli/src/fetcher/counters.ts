@@ -1,0 +1,218 @@
+/**
+ * The counters of one machine, and the samples that `series.ts` of `@rollcall/sentinel` promises.
+ * The same totals and lines give the same value at each time, however they are cut into batches.
+ * Pure.
+ *
+ * @module
+ */
+
+import { fieldOf, itemsOf, ownText } from '@rollcall/runtime'
+import { COARSE, COUNTS, FINE, LOST_SECONDS, OTHER_RESOURCES } from '@rollcall/sentinel'
+import type { Count, MetricLine, Resolution } from '@rollcall/sentinel'
+
+export interface Sample {
+  readonly name: string
+  readonly resource: string | undefined
+  readonly isCoarse: boolean
+  readonly atMs: number
+  readonly value: number
+}
+
+/** The name, the time of the last call, and the totals in the order of `COUNTS`. */
+type SavedResource = [string, number, ...number[]]
+
+export interface Totals {
+  readonly resources: readonly SavedResource[]
+  readonly lostSeconds: number
+}
+
+interface Resource {
+  readonly name: string
+  calledMs: number
+  /** In the order of `COUNTS`. Most resources never block a call, and need no series for that. */
+  readonly counters: (Counter | undefined)[]
+}
+
+/** The totals must fit into a checkpoint of 64 KiB. */
+const SAVED_MAX_BYTES = 60_000
+const SAVED_NUMBERS_BYTES = 100
+const HOUR_MS = 3_600_000
+/** A resource without calls for this long makes room. If it returns, its counters begin at 0. */
+const FORGET_AFTER_MS = 24 * HOUR_MS
+
+class Counter {
+  total: number
+  readonly #count: Count
+  readonly #resource: string
+  /** The time for which `total` holds. */
+  #grewMs = 0
+  /** The times of the last samples. */
+  #fineMs = 0
+  #coarseMs = 0
+
+  constructor(count: Count, resource: string, total: number) {
+    this.#count = count
+    this.#resource = resource
+    this.total = total
+  }
+
+  /** Adds the calls of the second that begins at `atMs`. */
+  add(amount: number, atMs: number, out: Sample[]): void {
+    this.#beforeGrowth(FINE, atMs, out)
+    this.#beforeGrowth(COARSE, atMs, out)
+    this.total += amount
+    this.#holdAt(atMs + 1_000)
+  }
+
+  /** Sends the total if it has grown before `beforeMs` without a sample. */
+  flush(resolution: Resolution, beforeMs: number, out: Sample[]): void {
+    if (this.#grewMs <= beforeMs) this.#sample(resolution, this.#grewMs, out)
+  }
+
+  restate(atMs: number, out: Sample[]): void {
+    this.#holdAt(atMs)
+    this.flush(FINE, Infinity, out)
+    this.flush(COARSE, Infinity, out)
+  }
+
+  #beforeGrowth(resolution: Resolution, atMs: number, out: Sample[]): void {
+    this.flush(resolution, atMs - (atMs % resolution.stepMs), out)
+    if (atMs - this.#grewMs >= resolution.idleMs) this.#sample(resolution, atMs, out)
+  }
+
+  /** A line may be late, and a store takes no second sample for a time. */
+  #holdAt(atMs: number): void {
+    this.#grewMs = Math.max(atMs, this.#grewMs, this.#fineMs + 1, this.#coarseMs + 1)
+  }
+
+  #sample(resolution: Resolution, atMs: number, out: Sample[]): void {
+    const isCoarse = resolution === COARSE
+    if (atMs <= (isCoarse ? this.#coarseMs : this.#fineMs)) return
+    if (isCoarse) this.#coarseMs = atMs
+    else this.#fineMs = atMs
+    const value = this.#count === 'totalMs' ? this.total / 1_000 : this.total
+    out.push({
+      name: resolution.names[this.#count],
+      resource: this.#resource,
+      isCoarse,
+      atMs,
+      value,
+    })
+  }
+}
+
+export class Counters {
+  readonly #resources = new Map<string, Resource>()
+  #savedBytes = 0
+  #lostSeconds: number
+  #lostMs = 0
+  /** Of the newest line. */
+  #hour = 0
+
+  /** `totals` may be anything that a checkpoint had. */
+  constructor(totals: unknown) {
+    const lostSeconds = fieldOf(totals, 'lostSeconds')
+    this.#lostSeconds = typeof lostSeconds === 'number' ? lostSeconds : 0
+    for (const saved of itemsOf(fieldOf(totals, 'resources')).filter(isSavedResource)) {
+      const [name, calledMs, ...numbers] = saved
+      const { counters } = this.#create(name, calledMs)
+      for (const [at, count] of COUNTS.entries()) {
+        if (numbers[at]) counters[at] = new Counter(count, name, numbers[at])
+      }
+      this.#hour = Math.max(this.#hour, Math.floor(calledMs / HOUR_MS))
+    }
+  }
+
+  totals(): Totals {
+    const resources = Array.from(this.#resources.values(), ({ name, calledMs, counters }) => {
+      const numbers = COUNTS.map((_, at) => counters[at]?.total ?? 0)
+      return [name, calledMs, ...numbers] satisfies SavedResource
+    })
+    return { resources, lostSeconds: this.#lostSeconds }
+  }
+
+  /** Returns the new samples. No later call may have a second before `completeMs`, unless it is late. */
+  add(lines: readonly MetricLine[], completeMs: number): Sample[] {
+    const out: Sample[] = []
+    for (const line of lines) this.#addLine(line, out)
+    const stepStartMs = Math.floor(completeMs / COARSE.stepMs) * COARSE.stepMs
+    this.#forEach((counter) => {
+      counter.flush(FINE, Infinity, out)
+      counter.flush(COARSE, stepStartMs, out)
+    })
+    return out
+  }
+
+  /** Returns a sample of each counter, for a store that may lack the last ones. */
+  restate(atMs: number): Sample[] {
+    const out: Sample[] = []
+    this.#forEach((counter) => counter.restate(atMs, out))
+    return out
+  }
+
+  lose(seconds: number, nowMs: number): Sample[] {
+    const sample = (atMs: number): Sample => {
+      this.#lostMs = Math.max(atMs, this.#lostMs + 1)
+      const series = { name: LOST_SECONDS, resource: undefined, isCoarse: false }
+      return { ...series, atMs: this.#lostMs, value: this.#lostSeconds }
+    }
+    const before = sample(nowMs - 1_000)
+    this.#lostSeconds += seconds
+    return [before, sample(nowMs)]
+  }
+
+  #addLine(line: MetricLine, out: Sample[]): void {
+    const { atMs } = line
+    if (atMs >= (this.#hour + 1) * HOUR_MS) this.#forgetIdle(atMs, out)
+    const resource = this.#resources.get(line.resource) ?? this.#admit(line)
+    resource.calledMs = Math.max(resource.calledMs, atMs)
+    const { counters, name } = resource
+    let at = 0
+    for (const count of COUNTS) {
+      const amount = count === 'totalMs' ? line.responseMs * line.ended : line[count]
+      if (amount > 0) (counters[at] ??= new Counter(count, name, 0)).add(amount, atMs, out)
+      at += 1
+    }
+  }
+
+  #admit({ resource, atMs }: MetricLine): Resource {
+    const hasRoom = this.#savedBytes + savedBytesOf(resource) <= SAVED_MAX_BYTES
+    if (hasRoom) return this.#create(ownText(resource), atMs)
+    return this.#resources.get(OTHER_RESOURCES) ?? this.#create(OTHER_RESOURCES, atMs)
+  }
+
+  #create(name: string, calledMs: number): Resource {
+    const resource = { name, calledMs, counters: [] }
+    this.#resources.set(name, resource)
+    this.#savedBytes += savedBytesOf(name)
+    return resource
+  }
+
+  #forgetIdle(atMs: number, out: Sample[]): void {
+    this.#hour = Math.floor(atMs / HOUR_MS)
+    for (const { name, calledMs, counters } of this.#resources.values()) {
+      if (atMs - calledMs < FORGET_AFTER_MS) continue
+      for (const counter of counters) {
+        counter?.flush(FINE, Infinity, out)
+        counter?.flush(COARSE, Infinity, out)
+      }
+      this.#resources.delete(name)
+      this.#savedBytes -= savedBytesOf(name)
+    }
+  }
+
+  #forEach(visit: (counter: Counter) => void): void {
+    for (const { counters } of this.#resources.values()) {
+      for (const counter of counters) if (counter) visit(counter)
+    }
+  }
+}
+
+function savedBytesOf(name: string): number {
+  return Buffer.byteLength(JSON.stringify(name)) + SAVED_NUMBERS_BYTES
+}
+
+function isSavedResource(saved: unknown): saved is SavedResource {
+  const [name, ...numbers] = itemsOf(saved)
+  return typeof name === 'string' && numbers.length > 0 && numbers.every(Number.isFinite)
+}

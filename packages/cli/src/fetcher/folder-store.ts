@@ -1,0 +1,142 @@
+/**
+ * `--store DIR`. The folder has the position of each machine beside its files, and a commit changes
+ * both or neither. The positions are in LMDB, whose transaction also locks out other fetchers, and
+ * is released when its process is killed.
+ *
+ * @module
+ */
+
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { messageOf } from '@rollcall/runtime'
+import type { LogPosition } from '@rollcall/sentinel'
+import { open, type Database, type RootDatabase } from 'lmdb'
+import { DayFolder, type FolderSettings } from './day-folder.ts'
+import { additionsOf, type MachineBatch } from './day-rows.ts'
+import { Outbox, type OutboxParts } from './outbox.ts'
+import { isAfter, type Machine, type MachineWriter, type Progress, type Store } from './store.ts'
+
+interface Write extends MachineBatch {
+  /** The position before the batch; undefined for the first batch of a new machine. */
+  readonly from: LogPosition | undefined
+}
+
+const POSITIONS = '.positions'
+const COMMITS = 'commits'
+const COLLECTING = { collectMs: 250, fullSize: 50_000, atOnce: 1 }
+const TIDY_EVERY_MS = 3_600_000
+/** No log of Sentinel reaches this far back, unless its machine is idle. */
+const FORGET_AFTER_MS = 30 * 86_400_000
+
+export class FolderStore implements Store {
+  readonly name: string
+  readonly #parts: OutboxParts
+  readonly #folder: DayFolder
+  readonly #root: RootDatabase
+  readonly #positions: Database<Progress, string>
+  readonly #counts: Database<number, string>
+  /** Its result has the writes that another fetcher has overtaken. */
+  readonly #outbox: Outbox<Write, ReadonlySet<Write>>
+  #cancelTidying = (): void => {}
+
+  /** Throws `invalid_argument` if the folder cannot be written. */
+  constructor(settings: FolderSettings, parts: OutboxParts) {
+    const { path } = settings
+    this.name = path
+    this.#parts = parts
+    this.#folder = new DayFolder(settings, parts.log)
+    try {
+      mkdirSync(path, { recursive: true })
+      const options = { noSubdir: true, encoding: 'json', overlappingSync: false } as const
+      this.#root = open({ path: join(path, POSITIONS), ...options })
+      this.#positions = this.#root.openDB({ name: 'positions' })
+      this.#counts = this.#root.openDB({ name: 'counts' })
+    } catch (error) {
+      throw invalidArgument(
+        `Cannot write to ${path} (${messageOf(error)}). Give --store a folder of this user on a local disk.`,
+      )
+    }
+    this.#outbox = new Outbox({ ...parts, ...COLLECTING, send: (writes) => this.#commit(writes) })
+    this.#tidy()
+  }
+
+  progressOf(shard: string): Progress | undefined {
+    this.#root.resetReadTxn()
+    return this.#positions.get(shard)
+  }
+
+  /** The checkpoint is ahead if the last owner had another folder, or the log has been idle. */
+  open(machine: Machine, saved: Progress | undefined): MachineWriter {
+    const own = this.progressOf(machine.shard)
+    const start = own && (!saved || isAfter(own.position, saved.position)) ? own : saved
+    let from = start?.position
+    return {
+      start,
+      write: async (batch, signal) => {
+        if (batch.lines.length + batch.losses.length === 0) return []
+        const write = { machine, batch, from }
+        const overtaken = await this.#outbox.put(write, batch.lines.length, signal)
+        if (overtaken.has(write)) throw new Error('Another fetcher has stored the same seconds.')
+        from = batch.progress.position
+        return []
+      },
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#cancelTidying()
+    this.#outbox[Symbol.dispose]()
+    await this.#root.close()
+  }
+
+  #commit(writes: readonly Write[]): ReadonlySet<Write> {
+    const nowMs = this.#parts.clock.wallMs()
+    return this.#locked((commit) => {
+      const overtaken = new Set<Write>()
+      for (const write of writes) {
+        const { machine, batch, from } = write
+        const stored = this.#positions.get(machine.shard)?.position
+        if (stored && (!from || isAfter(stored, from))) overtaken.add(write)
+        else this.#positions.putSync(machine.shard, batch.progress)
+      }
+      const fresh = writes.filter((write) => !overtaken.has(write))
+      this.#folder.append(additionsOf(fresh, nowMs), { commit, nowMs })
+      return overtaken
+    })
+  }
+
+  /** Applies the limits while no machine has calls, and forgets machines that are long gone. */
+  #tidy(): void {
+    const { clock, log } = this.#parts
+    const nowMs = clock.wallMs()
+    this.#cancelTidying = clock.after(TIDY_EVERY_MS, () => this.#tidy(), 'background')
+    try {
+      this.#locked((commit) => {
+        this.#folder.append([], { commit, nowMs })
+        const all = [...this.#positions.getRange()]
+        const gone = all.filter(({ value }) => value.readToMs < nowMs - FORGET_AFTER_MS)
+        for (const { key } of gone) this.#positions.removeSync(key)
+      })
+    } catch (error) {
+      log.warn({ reason: messageOf(error) }, 'could not delete old metrics')
+    }
+  }
+
+  /** Undoes what a fetcher has left that failed in its commit. Throws `unavailable`. */
+  #locked<Result>(write: (commit: number) => Result): Result {
+    try {
+      return this.#root.transactionSync(() => {
+        const commit = (this.#counts.get(COMMITS) ?? 0) + 1
+        this.#folder.undo(commit)
+        this.#counts.putSync(COMMITS, commit)
+        return write(commit)
+      })
+    } catch (error) {
+      // The errors of LMDB and of the system have a code.
+      if (!(error instanceof Error && 'code' in error)) throw error
+      const message = `Cannot write to ${this.name} (${error.message}). Check its disk and its rights.`
+      throw new RegistryError('unavailable', message)
+    }
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * Starts `rollcall sentinel fetch`: checks the store, the group and the rights, and then runs a pool
+ * of fetchers, or one of them.
+ *
+ * @module
+ */
+
+import { mayPass } from '@rollcall/client'
+import { hasCode, invalidArgument, present, shellWord, shownName } from '@rollcall/protocol'
+import type { GroupSettings } from '@rollcall/protocol'
+import { messageOf, systemClock, systemRandom, withoutRepeats } from '@rollcall/runtime'
+import { SeriesStore, type StoreSettings } from '@rollcall/sentinel'
+import type { Connection } from '../client-options.ts'
+import type { CommandContext } from '../context.ts'
+import { jsonLine } from '../io/output.ts'
+import type { FolderSettings } from './day-folder.ts'
+import { Fetcher } from './fetcher.ts'
+import type { OutboxParts } from './outbox.ts'
+import { MACHINES_PER_FETCHER, MEMBER_VARIABLE, Pool } from './pool.ts'
+import type { Store } from './store.ts'
+
+export interface FetchSettings {
+  readonly store: FolderSettings | StoreSettings
+  readonly group: string
+  /** The stored name; undefined for all applications. */
+  readonly app: string | undefined
+  readonly isSingle: boolean
+  readonly everyMs: number
+  readonly backfillMs: number
+  readonly ttlMs: number | undefined
+}
+
+interface FetchContext extends CommandContext, Pick<Connection, 'client' | 'json' | 'log'> {
+  readonly signal: AbortSignal
+}
+
+const ELASTIC = { shardsPerMember: MACHINES_PER_FETCHER, min: 1, max: 32 }
+const EVERY_APP = '*'
+const RETRY_MS = 1_000
+
+/** Resolves when the signal has aborted. Waits for a registry that is away, also at the start. */
+export async function runFetch(settings: FetchSettings, context: FetchContext): Promise<void> {
+  const { client, io, json, log, hostname, env, own, words, signal } = context
+  const { group, ttlMs } = settings
+  const parts = { clock: systemClock, random: systemRandom, log }
+  const member = env[MEMBER_VARIABLE]
+  own.writeInBackground()
+  await using store = await openStore(settings.store, parts)
+  if (member === undefined) await store.check?.(signal)
+  const joined = await patiently(() => groupFor(settings, context), context)
+  if (!joined) return
+  const report = (facts: object, sentence: string): void => {
+    io.err(json ? jsonLine(facts) : sentence)
+  }
+  if (member === undefined) {
+    const what = settings.app === undefined ? 'all applications' : shownName(settings.app)
+    const sentence = `Fetches the metrics of ${what} into ${store.name}, in the group ${group}.`
+    report({ group, store: store.name }, sentence)
+  }
+  if (settings.isSingle || member !== undefined) {
+    const work = { settings: joined, member: present({ name: member }), ...present({ ttlMs }) }
+    const options = { ...settings, ...parts, client, store, work, hostname }
+    return await new Fetcher(options).run(signal)
+  }
+  const command = [own.entry, ...words]
+  await new Pool({ ...parts, client, group, ttlMs, store, command, hostname, env, report }).run(
+    signal,
+  )
+}
+
+/** Each store has its own libraries. */
+async function openStore(settings: FetchSettings['store'], parts: OutboxParts): Promise<Store> {
+  if ('path' in settings) {
+    const { FolderStore } = await import('./folder-store.ts')
+    return new FolderStore(settings, parts)
+  }
+  const { RemoteStore } = await import('./remote-store.ts')
+  const series = await SeriesStore.open(settings, { ...parts, option: '--remote-write' })
+  return new RemoteStore(series, parts)
+}
+
+/** Returns the settings of the group, which an operator may have changed, or those for a new one. */
+async function groupFor(
+  { group, app = EVERY_APP }: FetchSettings,
+  { client, signal }: FetchContext,
+): Promise<GroupSettings> {
+  // Without this right, each machine would fail by itself.
+  if (app === EVERY_APP) await client.sentinel.list({ limit: 1, signal })
+  else await client.sentinel.get(app, { signal })
+  const { settings } = await client.groups.get(group, { signal }).catch((error: unknown) => {
+    if (!hasCode(error, 'group_not_found')) throw error
+    return client.groups.put(group, { source: { sentinel: app }, elastic: ELASTIC }, { signal })
+  })
+  if ('sentinel' in settings.source && settings.source.sentinel === app) return settings
+  throw invalidArgument(
+    `The group "${group}" exists, and has other shards. Choose another --group, or run: rollcall group set ${shellWord(group)} --sentinel ${shellWord(app)}`,
+  )
+}
+
+/** Repeats `ask` while the registry is away. Returns undefined when the signal aborts. */
+async function patiently<Result>(
+  ask: () => Promise<Result>,
+  { log, signal }: FetchContext,
+): Promise<Result | undefined> {
+  const quietLog = withoutRepeats(log, systemClock)
+  do {
+    try {
+      return await ask()
+    } catch (error) {
+      if (signal.aborted) break
+      if (!mayPass(error)) throw error
+      quietLog.warn({ reason: messageOf(error) }, 'could not reach the registry, waiting')
+    }
+  } while (await systemClock.sleep(RETRY_MS, signal))
+  return undefined
+}

@@ -1,0 +1,204 @@
+/**
+ * `--remote-write URL`. The store cannot say how far it has a machine. So the next owner sends again
+ * what follows the checkpoint, with the same values, and the store ignores or refuses that.
+ *
+ * @module
+ */
+
+import { invalidArgument, originalName, RegistryError } from '@rollcall/protocol'
+import { messageOf } from '@rollcall/runtime'
+import type { SeriesStore, StoreAnswer } from '@rollcall/sentinel'
+import { Counters, type Sample, type Totals } from './counters.ts'
+import { Outbox, type OutboxParts } from './outbox.ts'
+import type { Batch, Checkpoint, Loss, Machine, MachineWriter, Progress, Store } from './store.ts'
+import { labelOf, WRITE_HEADERS, writeRequestOf, type MachineSamples } from './write-request.ts'
+
+/** Why a store has refused a request. It may have taken a part of it. */
+interface Refusal {
+  readonly kind: 'repeated' | 'old' | 'other'
+  readonly reason: string
+}
+
+type Send = (samples: readonly Sample[], signal: AbortSignal) => Promise<Refusal | undefined>
+
+const COLLECTING = { collectMs: 100, fullSize: 5_000, atOnce: 4 }
+const TIMEOUT_MS = 30_000
+const ANSWER_MAX_BYTES = 1_024 * 1_024
+const REASON_MAX_LENGTH = 200
+/** These judge the samples. All other failures are the store's own, and pass. */
+const REFUSING: ReadonlySet<number> = new Set([400, 409, 413, 422])
+const OLD = /out of bounds|too.old/i
+const REPEATED = /out.of.order|duplicate/i
+/** How long a store is believed that it refuses all samples before some time. */
+const OLD_HOLDS_MS = 60_000
+/** The log of a running machine has a second this long after its start. */
+const LOGGED_AFTER_MS = 3_000
+/** The same, for a machine that pauses. */
+const SURELY_LOGGED_AFTER_MS = 60_000
+
+export class RemoteStore implements Store {
+  readonly name: string
+  readonly #store: SeriesStore
+  readonly #parts: OutboxParts
+  readonly #outbox: Outbox<MachineSamples, Refusal | undefined>
+  #old: { readonly atMs: number; readonly untilMs: number; readonly refusal: Refusal } | undefined
+
+  constructor(store: SeriesStore, parts: OutboxParts) {
+    this.name = store.shownUrl
+    this.#store = store
+    this.#parts = parts
+    this.#outbox = new Outbox({ ...parts, ...COLLECTING, send: this.#send.bind(this) })
+  }
+
+  async check(signal: AbortSignal): Promise<void> {
+    const answer = await this.#post([], signal).catch(messageOf)
+    if (typeof answer !== 'string' && answer.status < 300) return
+    const reason = typeof answer === 'string' ? answer : this.#failureOf(answer)
+    if (typeof answer !== 'string' && answer.status < 429) throw invalidArgument(reason)
+    if (!signal.aborted)
+      this.#parts.log.warn({ reason }, 'the store is away, starting all the same')
+  }
+
+  open({ app, id }: Machine, saved: Checkpoint | undefined): MachineWriter {
+    const labels = [labelOf('app', originalName(app)), labelOf('machine', id)]
+    return new SeriesWriter(saved, {
+      clock: this.#parts.clock,
+      send: (samples, signal) => this.#outbox.put({ labels, samples }, samples.length, signal),
+      sendAlone: (samples, signal) => this.#sendAlone({ labels, samples }, signal),
+    })
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    this.#outbox[Symbol.dispose]()
+    this.#store[Symbol.dispose]()
+    return Promise.resolve()
+  }
+
+  /** All samples have the same time. After hours of absence, each machine has thousands of old ones. */
+  async #sendAlone(part: MachineSamples, signal: AbortSignal): Promise<Refusal | undefined> {
+    const { clock } = this.#parts
+    const atMs = part.samples[0]?.atMs ?? 0
+    const known = this.#old
+    if (known && atMs <= known.atMs && clock.monotonicMs() < known.untilMs) return known.refusal
+    const refusal = await this.#outbox.put(part, COLLECTING.fullSize, signal)
+    if (refusal?.kind === 'old') {
+      this.#old = { atMs, untilMs: clock.monotonicMs() + OLD_HOLDS_MS, refusal }
+    }
+    return refusal
+  }
+
+  async #send(parts: readonly MachineSamples[], signal: AbortSignal): Promise<Refusal | undefined> {
+    const answer = await this.#post(parts, signal)
+    if (answer.status < 300) return undefined
+    const kind = OLD.test(answer.text) ? 'old' : REPEATED.test(answer.text) ? 'repeated' : 'other'
+    // A proxy or another program may answer 400 to everything, which must lose no sample.
+    const isRefusal =
+      REFUSING.has(answer.status) &&
+      (kind !== 'other' || (await this.#post([], signal)).status < 300)
+    if (!isRefusal) throw new RegistryError('unavailable', this.#failureOf(answer))
+    const advice =
+      kind === 'old' ? '; Prometheus takes older ones with out_of_order_time_window' : ''
+    return { kind, reason: `the store refuses their samples (${shortText(answer)})${advice}` }
+  }
+
+  #post(parts: readonly MachineSamples[], signal: AbortSignal): Promise<StoreAnswer> {
+    const limits = { timeoutMs: TIMEOUT_MS, maxBytes: ANSWER_MAX_BYTES, signal }
+    return this.#store.post({ headers: WRITE_HEADERS, body: writeRequestOf(parts), ...limits })
+  }
+
+  /** The answer to a refused login may repeat the secret. */
+  #failureOf(answer: StoreAnswer): string {
+    const { status } = answer
+    const start = `${this.name} answered ${status}`
+    if (status === 401 || status === 403) return `${start}. Check --remote-headers.`
+    const advice =
+      ' The URL usually ends in /api/v1/write, and Prometheus needs --web.enable-remote-write-receiver.'
+    return `${start} (${shortText(answer)}).${status < 429 ? advice : ''}`
+  }
+}
+
+interface SeriesWriterOptions {
+  readonly clock: OutboxParts['clock']
+  readonly send: Send
+  /** In a request without other machines. */
+  readonly sendAlone: Send
+}
+
+class SeriesWriter implements MachineWriter {
+  readonly start: Progress | undefined
+  readonly #options: SeriesWriterOptions
+  readonly #counters: Counters
+  /** Set while the store may lack the totals at this point. */
+  #doubted: Progress | undefined
+
+  constructor(saved: Checkpoint | undefined, options: SeriesWriterOptions) {
+    this.start = saved
+    this.#options = options
+    this.#counters = new Counters(saved?.totals)
+    this.#doubted = saved
+  }
+
+  totals(): Totals {
+    return this.#counters.totals()
+  }
+
+  async write(batch: Batch, signal: AbortSignal): Promise<readonly Loss[]> {
+    const { lines, losses, progress, isLast } = batch
+    const counters = this.#counters
+    const lostSeconds = losses.reduce((sum, { seconds }) => sum + seconds, 0)
+    const samples = [
+      ...(this.#doubted ? counters.restate(endOf(this.#doubted)) : []),
+      ...counters.add(lines, isLast ? Infinity : progress.readToMs - LOGGED_AFTER_MS),
+      ...(lostSeconds > 0 ? counters.lose(lostSeconds, this.#options.clock.wallMs()) : []),
+    ]
+    const isRefused = samples.length > 0 && (await this.#options.send(samples, signal))
+    this.#doubted = undefined
+    return isRefused ? this.#sendByTime(samples, batch, signal) : []
+  }
+
+  /**
+   * Prometheus drops a whole request for one sample that is old, or older than the last one of its
+   * series. The samples of a machine up to some time are of that kind, and the later ones are not.
+   */
+  async #sendByTime(
+    samples: readonly Sample[],
+    { lines, progress }: Batch,
+    signal: AbortSignal,
+  ): Promise<Loss[]> {
+    const lost = new Map<Refusal['kind'], Loss>()
+    let seconds = [...new Set(lines.map(({ atMs }) => atMs))]
+    for (const group of byTime(samples)) {
+      const [{ atMs, isCoarse }] = group
+      const refusal = await this.#options.sendAlone(group, signal)
+      if (refusal) this.#doubted = progress
+      if (isCoarse) continue
+      const later = seconds.filter((startMs) => startMs >= atMs)
+      const count = seconds.length - later.length
+      seconds = later
+      if (!refusal || refusal.kind === 'repeated' || count === 0) continue
+      const { kind, reason } = refusal
+      lost.set(kind, { seconds: (lost.get(kind)?.seconds ?? 0) + count, reason })
+    }
+    return [...lost.values()]
+  }
+}
+
+/** Groups the samples by time and resolution, oldest first. */
+function byTime(samples: readonly Sample[]): [Sample, ...Sample[]][] {
+  const groups = new Map<number, [Sample, ...Sample[]]>()
+  for (const sample of samples) {
+    const key = 2 * sample.atMs + Number(sample.isCoarse)
+    if (!groups.get(key)?.push(sample)) groups.set(key, [sample])
+  }
+  return [...groups].sort(([a], [b]) => a - b).map(([, group]) => group)
+}
+
+/** Returns a time at which the totals at `progress` were true, and which is recent for an idle machine. */
+function endOf({ position, offsetMs, readToMs }: Progress): number {
+  return Math.max(position.atMs - offsetMs + 1_000, readToMs - SURELY_LOGGED_AFTER_MS)
+}
+
+function shortText({ status, text }: StoreAnswer): string {
+  const plain = text.trimStart().startsWith('<') ? '' : text.replace(/\s+/g, ' ').trim()
+  return plain.slice(0, REASON_MAX_LENGTH) || `status ${status}`
+}
