@@ -16,6 +16,7 @@ export interface Segment extends Range {
 
 /** The coarse samples of a step have arrived this long after its end. */
 const COARSE_LAG_MS = 120_000
+const DAY_MS = 86_400_000
 /** By default, VictoriaMetrics refuses a query of more than 16 KiB. */
 const NAMES = { itemsMax: Infinity, maxBytes: 10_000 }
 
@@ -26,6 +27,18 @@ export function segmentsOf(range: Range, nowMs: number): Segment[] {
     { ...range, to: cut, series: COARSE },
     { ...range, from: cut, series: FINE },
   ]
+}
+
+/**
+ * Divides a segment into days. A fetcher restarts the counters of a resource after a day without
+ * calls, and the growth in a longer time would lack the calls before that.
+ */
+export function daysOf(segment: Segment): Segment[] {
+  const days: Segment[] = []
+  for (let from = segment.from; from < segment.to; from += DAY_MS) {
+    days.push({ ...segment, from, to: Math.min(from + DAY_MS, segment.to) })
+  }
+  return days
 }
 
 /** Returns the matchers of the labels, with their braces. */
@@ -56,8 +69,8 @@ export function growthOf(selector: string, ms: number, { idleMs }: Resolution): 
 
 /** Sums by the label `shown`, which is the resource if `pattern` matches it, and else empty. */
 export function sumsOf(growth: string, pattern: string): string {
-  const named = `label_replace(${growth}, "shown", "$1", "resource", ${quoted(pattern)})`
-  return `sum by (shown) (${named})`
+  const sums = `sum by (resource) (${growth})`
+  return `sum by (shown) (label_replace(${sums}, "shown", "$1", "resource", ${quoted(pattern)}))`
 }
 
 /** Returns patterns that together match the names, and at least one. */

@@ -94,6 +94,19 @@ test('ranks the resources, and joins the coarse steps of a day with the newest f
   expect(t.forms.at(-1)).toMatchObject({ query: lost, time: `${S + 300}` })
 })
 
+test('ranks by the calls of each day, since counters may restart in a week', async () => {
+  await using t = await setUp(() => found())
+  await t.read({ sinceMs: 2 * DAY + HOUR / 2 })
+  const ranges = t.forms
+    .filter(({ query }) => query.startsWith('sum by (resource)') && query.includes('passed'))
+    .map(({ query, time }) => [Number(time) - S, /\[(\d+)s/.exec(query)?.[1]])
+  expect(ranges).toEqual([
+    [-88_200, '86400'],
+    [-1_800, '86400'],
+    [1_800, '3600'],
+  ])
+})
+
 test('subtracts the last value before a range, or its least value if that is lower', () => {
   const series = { stepMs: 10_000, idleMs: 60_000 } as Parameters<typeof growthOf>[2]
   expect(growthOf('m', 10_000, series)).toBe(
@@ -137,7 +150,7 @@ test('shares a result between equal requests, and returns the last one while the
   await t.clock.advance(10_000)
   gate.resolve()
   const [first] = await t.withTurns(Promise.all([t.read(), t.read()]))
-  await t.clock.advance(2_999)
+  await t.clock.advance(3_000 + 4 * 12_500 - 1)
   expect([await t.read(), t.forms.length]).toEqual([first, 8])
   gate = deferred()
   await t.clock.advance(1)

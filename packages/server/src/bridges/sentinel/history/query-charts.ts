@@ -13,13 +13,17 @@ interface Asked {
   reading?: Promise<Chart>
   /** When a request first got the result of `reading`. */
   returnedAtMs?: number | undefined
+  /** How long equal requests share that result from then on. */
+  sharedMs: number
   /** Stands in while the next reading is slow. */
   last?: Chart
 }
 
 const CHARTS = { countMax: 64, sizeMax: 400_000, forgetAfterMs: 120_000 }
-/** Equal requests share a result for this long. */
-const SHARED_MS = 3_000
+const SHARED_MIN_MS = 3_000
+const SHARED_MAX_MS = 60_000
+/** A result that took long is shared for longer, so that an open page does not keep the store busy. */
+const SHARED_FACTOR = 4
 /** The queries that a node runs at once. */
 const LANES = 4
 const WAITING = 'The node is waiting for the store.'
@@ -41,8 +45,12 @@ export class QueryCharts implements ChartSource {
   async read(app: string, query: ChartQuery): Promise<Chart> {
     const clock = this.#clock
     const key = JSON.stringify([app, query.sinceMs, query.search, query.resource, query.limit])
-    const asked = this.#asked.use(key, () => ({ stop: new AbortController(), size: 0 }))
-    if (!asked.reading || clock.monotonicMs() - (asked.returnedAtMs ?? Infinity) >= SHARED_MS) {
+    const create = (): Asked => ({ stop: new AbortController(), size: 0, sharedMs: SHARED_MIN_MS })
+    const asked = this.#asked.use(key, create)
+    if (
+      !asked.reading ||
+      clock.monotonicMs() - (asked.returnedAtMs ?? Infinity) >= asked.sharedMs
+    ) {
       asked.reading = this.#query(app, query, asked)
       asked.returnedAtMs = undefined
     }
@@ -68,6 +76,7 @@ export class QueryCharts implements ChartSource {
   async #query(app: string, query: ChartQuery, asked: Asked): Promise<Chart> {
     const options = { store: this.#store, clock: this.#clock, signal: asked.stop.signal }
     const lane = this.#lanes.reduce((best, one) => (one.charts < best.charts ? one : best))
+    const startedMs = this.#clock.monotonicMs()
     lane.charts += 1
     try {
       const chart = await lane.serial.run(() => new StoreQueries(options).chart(app, query))
@@ -77,6 +86,8 @@ export class QueryCharts implements ChartSource {
       return chart
     } finally {
       lane.charts -= 1
+      const tookMs = this.#clock.monotonicMs() - startedMs
+      asked.sharedMs = Math.min(SHARED_MIN_MS + SHARED_FACTOR * tookMs, SHARED_MAX_MS)
     }
   }
 }

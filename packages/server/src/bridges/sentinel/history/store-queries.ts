@@ -3,7 +3,8 @@ import { fieldOf, itemsOf, Slices, tryJson, type Clock } from '@rollcall/runtime
 import { COUNTS, FINE, LOST_SECONDS, type SeriesStore } from '@rollcall/sentinel'
 import { busiestFirst, emptyRow, pointsOf, rangeOf, storeFailed, WIDTH } from './chart.ts'
 import type { Chart, ChartQuery, Range } from './chart.ts'
-import { growthOf, labelsOf, patternsOf, segmentsOf, sumsOf, type Segment } from './promql.ts'
+import { daysOf, growthOf, labelsOf, patternsOf, segmentsOf, sumsOf } from './promql.ts'
+import type { Segment } from './promql.ts'
 
 export interface StoreQueriesOptions {
   readonly store: Pick<SeriesStore, 'post' | 'shownUrl'>
@@ -61,7 +62,7 @@ export class StoreQueries {
 
   async #rank(labels: string, segments: readonly Segment[]): Promise<string[]> {
     const calls = new Map<string, number>()
-    for (const { from, to, series } of segments) {
+    for (const { from, to, series } of segments.flatMap(daysOf)) {
       for (const metric of [series.names.passed, series.names.blocked]) {
         const query = `sum by (resource) (${growthOf(metric + labels, to - from, series)})`
         for (const { name, samples } of await this.#ask('query', { query, time: to / 1_000 })) {
