@@ -26,6 +26,7 @@ import { consulScenarios } from './peers/consul.ts'
 import { eurekaScenarios } from './peers/eureka.ts'
 import { nacosScenarios } from './peers/nacos.ts'
 import { resourceScenarios } from './resources/index.ts'
+import { fetchScenarios, fetchSoakScenarios } from './sentinel/fetch.ts'
 import { sentinelScenarios } from './sentinel/index.ts'
 import { millionStallScenarios, stallScenarios } from './stalls/index.ts'
 import { stormScenarios } from './storm/index.ts'
@@ -44,7 +45,8 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   instances: instanceScenarios,
   catalog: catalogScenarios,
   checks: checkScenarios,
-  sentinel: sentinelScenarios,
+  sentinel: [...sentinelScenarios, ...fetchScenarios],
+  'sentinel-soak': fetchSoakScenarios,
   cluster: clusterScenarios,
   groups: groupScenarios,
   resources: resourceScenarios,

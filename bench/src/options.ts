@@ -17,8 +17,8 @@ export interface Options extends Omit<Bench, 'tools' | 'note'> {
 
 export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
 
-  SUITE            clients, stalls, stalls-million, instances, catalog, checks, sentinel, groups,
-                   resources, import, dashboard, dns, eureka, consul, nacos, storm: one node;
+  SUITE            clients, stalls, stalls-million, instances, catalog, checks, sentinel, sentinel-soak,
+                   groups, resources, import, dashboard, dns, eureka, consul, nacos, storm: one node;
                    cluster: three; zones: 2 to 10 zones; agent: its CPU time;
                    guard: fails if a row is more than a tenth worse than in the last release
   --only NAME,…    run these scenarios only; "read" also selects "read-sdk"

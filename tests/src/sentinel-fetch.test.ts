@@ -175,7 +175,8 @@ inLongRun(test)(
     const first = site.fetch('a', '--single')
     await site.expectEachOnce()
     for (const { ip, port } of site.machines) {
-      await call(`${site.node.url}/app/shop/machine/remove.json?ip=${ip}&port=${port}`)
+      const removal = `${site.node.url}/app/shop/machine/remove.json?ip=${ip}&port=${port}`
+      expect((await call(removal, { method: 'POST' })).text).toContain('"success":true')
     }
     await site.untilLoads('0')
     await first.stop()

@@ -19,6 +19,8 @@ interface Refusal {
   readonly reason: string
 }
 
+type Receiver = Pick<SeriesStore, 'shownUrl' | 'post'> & Disposable
+
 type Send = (samples: readonly Sample[], signal: AbortSignal) => Promise<Refusal | undefined>
 
 const COLLECTING = { collectMs: 100, fullSize: 5_000, atOnce: 4 }
@@ -38,12 +40,12 @@ const SURELY_LOGGED_AFTER_MS = 60_000
 
 export class RemoteStore implements Store {
   readonly name: string
-  readonly #store: SeriesStore
+  readonly #store: Receiver
   readonly #parts: OutboxParts
   readonly #outbox: Outbox<MachineSamples, Refusal | undefined>
   #old: { readonly atMs: number; readonly untilMs: number; readonly refusal: Refusal } | undefined
 
-  constructor(store: SeriesStore, parts: OutboxParts) {
+  constructor(store: Receiver, parts: OutboxParts) {
     this.name = store.shownUrl
     this.#store = store
     this.#parts = parts

@@ -9,7 +9,7 @@ import { openRegistry } from '../testing/registry.ts'
 
 /** These run until they are interrupted, or need workers, a cluster, a disk, a browser or another registry. */
 const NOT_RUN =
-  /^(start|init|cert .*|server|config print|agent|mirror|register|lock|leader|work|lease run|.*watch|group (drain|scale)|members .*|access .*|login|audit|doctor|restore|completion|help)$/
+  /^(start|init|cert .*|server|config print|agent|mirror|sentinel fetch|register|lock|leader|work|lease run|.*watch|group (drain|scale)|members .*|access .*|login|audit|doctor|restore|completion|help)$/
 
 const BEFORE = [
   'kv retention set config/',

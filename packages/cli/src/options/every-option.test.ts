@@ -40,6 +40,8 @@ const LATER: readonly RegExp[] = [
   /^kv rollback --(to|if-revision)$/,
   // `sentinel.test.ts` and `sentinel-input.test.ts`.
   /^sentinel (get|rules \w+) --(wait|encoding)$/,
+  // `sentinel-fetch.test.ts`. Its example would create a folder.
+  /^sentinel fetch --/,
   // It needs a terminal: `backup.test.ts`.
   /^restore --yes$/,
   /^doctor --(ignore|data|config)$/,
