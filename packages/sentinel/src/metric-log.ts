@@ -26,6 +26,8 @@ export interface LogPage {
   readonly hasGap: boolean
   readonly unreadable: number
   readonly isGarbled: boolean
+  /** Whether its times go back, as when several processes write to the same files. */
+  readonly isUnordered: boolean
 }
 
 export interface LogProblem {
@@ -81,7 +83,11 @@ export class MetricLog {
     const mostMs = known.nowMs - sentMs
     const fits = (offsetMs: number): boolean =>
       offsetMs > leastMs - CLOCK_TOLERANCE_MS && offsetMs < mostMs + CLOCK_TOLERANCE_MS
-    this.#offsetMs = [this.#offsetMs, 0].find(fits) ?? secondOf(leastMs + 500)
+    const offsetMs = [this.#offsetMs, 0].find(fits) ?? secondOf(leastMs + 500)
+    // Before the first line, the position is a time of this process, with the former offset.
+    const { atMs, lines } = this.position
+    if (lines === 0) this.position = { atMs: atMs + offsetMs - this.#offsetMs, lines }
+    this.#offsetMs = offsetMs
     return undefined
   }
 
@@ -98,7 +104,7 @@ export class MetricLog {
     }
     const page = metricPageOf(result.text)
     if (!page) return { problem: NOT_SENTINEL, isAtPosition: true }
-    const { lines, isCut } = this.#take(page.lines)
+    const { lines, isCut, isUnordered } = this.#take(page.lines)
     const isLast = !isCut && page.count < maxLines
     if (isCut) this.#comparedMs = -Infinity
     if (lines.length === 0 && !isLast) {
@@ -107,19 +113,21 @@ export class MetricLog {
         : { problem: 'its metric log has too many lines', isAtPosition: true }
     }
     const hasGap = before.lines > 0 && (page.lines[0]?.atMs ?? Infinity) > before.atMs
-    return { lines, isLast, hasGap, unreadable: page.unreadable, isGarbled: isGarbled(result.text) }
+    const { unreadable } = page
+    return { lines, isLast, hasGap, unreadable, isGarbled: isGarbled(result.text), isUnordered }
   }
 
   /** Returns the lines after the position. It stops at a line that the machine cannot have yet. */
-  #take(all: readonly MetricLine[]): { lines: MetricLine[]; isCut: boolean } {
+  #take(all: readonly MetricLine[]): Pick<LogPage, 'lines' | 'isUnordered'> & { isCut: boolean } {
     const latestMs = this.#clock.wallMs() + CLOCK_TOLERANCE_MS + this.#offsetMs
     const lines: MetricLine[] = []
     let { atMs, lines: count } = this.position
     let known = count
-    let isCut = false
+    let [isCut, isUnordered] = [false, false]
     for (const line of all) {
       isCut = line.atMs > latestMs
       if (isCut) break
+      isUnordered ||= line.atMs < atMs && lines.length > 0
       if (line.atMs < atMs) continue
       known = line.atMs === atMs ? known - 1 : -1
       if (known >= 0) continue
@@ -128,6 +136,6 @@ export class MetricLog {
       lines.push(this.#offsetMs === 0 ? line : { ...line, atMs: atMs - this.#offsetMs })
     }
     this.position = { atMs, lines: count }
-    return { lines, isCut }
+    return { lines, isCut, isUnordered }
   }
 }

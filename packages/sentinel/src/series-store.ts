@@ -9,7 +9,7 @@ import { Agent, request, type IncomingMessage } from 'node:http'
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https'
 import { certificateBlocks, decodePem, decodeText } from '@rollcall/protocol'
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
-import { LinkedSignal, messageOf, reasonOf, type Clock } from '@rollcall/runtime'
+import { fieldOf, LinkedSignal, messageOf, reasonOf, type Clock } from '@rollcall/runtime'
 
 export interface StoreSettings {
   /** May contain `USER:PASSWORD@`. */
@@ -55,6 +55,9 @@ export class SeriesStore implements Disposable {
     if (url?.protocol !== 'http:' && url?.protocol !== 'https:') {
       throw invalidArgument(`${option} must be a URL that begins with http:// or https://.`)
     }
+    if (/%(?![\da-f]{2})/i.test(`${url.username}:${url.password}`)) {
+      throw invalidArgument(`Write "%" as %25 in the user and password of ${option}.`)
+    }
     await headersIn(headersFile)
     const ca = caFile === undefined ? undefined : decodePem(await bytesOf(caFile), caFile)
     if (ca !== undefined && certificateBlocks(ca).length === 0) {
@@ -76,7 +79,10 @@ export class SeriesStore implements Disposable {
     this.#clock = clock
   }
 
-  /** Returns an answer with any status, and follows no redirect. Else rejects with `unavailable`. */
+  /**
+   * Returns an answer with any status, and follows no redirect. Else rejects with `unavailable`,
+   * whose detail `tls` is `absent` or `untrusted` for these two mistakes.
+   */
   async post(call: StoreRequest): Promise<StoreAnswer> {
     using limited = new LinkedSignal(call.signal)
     const late = (): Error => new Error(`no answer within ${call.timeoutMs / 1_000} s`)
@@ -85,9 +91,10 @@ export class SeriesStore implements Disposable {
       const response = await this.#send(call, limited.signal)
       return { status: response.statusCode ?? 0, text: await bodyOf(response, call.maxBytes) }
     } catch (error) {
-      const reason = messageOf(limited.signal.aborted ? reasonOf(limited.signal) : error)
-      const code = error instanceof Error && 'code' in error ? String(error.code) : 'no reason'
-      throw new RegistryError('unavailable', `${this.shownUrl} failed (${reason || code}).`)
+      const { reason, tls } = failureOf(limited.signal.aborted ? reasonOf(limited.signal) : error)
+      const advice = tls === 'absent' ? ' It does not speak TLS: use http://.' : ''
+      const message = `${this.shownUrl} failed (${reason}).${advice}`
+      throw new RegistryError('unavailable', message, { details: tls ? { tls } : {} })
     }
   }
 
@@ -109,6 +116,15 @@ export class SeriesStore implements Disposable {
       send(url, options, resolve).on('error', reject).end(body)
     })
   }
+}
+
+/** The error for a host with several addresses has no message, and those of OpenSSL are long. */
+function failureOf(error: unknown): { reason: string; tls?: 'absent' | 'untrusted' } {
+  const code = fieldOf(error, 'code')
+  if (typeof code !== 'string') return { reason: messageOf(error) }
+  if (code === 'EPROTO') return { reason: code, tls: 'absent' }
+  const reason = messageOf(error) || code
+  return /CERT|UNABLE_TO_/.test(code) ? { reason, tls: 'untrusted' } : { reason }
 }
 
 async function bodyOf(response: IncomingMessage, maxBytes: number): Promise<string> {

@@ -36,9 +36,8 @@ interface Resource {
 /** The totals must fit into a checkpoint of 64 KiB. */
 const SAVED_MAX_BYTES = 60_000
 const SAVED_NUMBERS_BYTES = 100
-const HOUR_MS = 3_600_000
 /** A resource without calls for this long makes room. If it returns, its counters begin at 0. */
-const FORGET_AFTER_MS = 24 * HOUR_MS
+const FORGET_AFTER_MS = 86_400_000
 
 class Counter {
   total: number
@@ -49,6 +48,7 @@ class Counter {
   /** The times of the last samples. */
   #fineMs = 0
   #coarseMs = 0
+  #isDoubted = false
 
   constructor(count: Count, resource: string, total: number) {
     this.#count = count
@@ -60,6 +60,7 @@ class Counter {
   add(amount: number, atMs: number, out: Sample[]): void {
     this.#beforeGrowth(FINE, atMs, out)
     this.#beforeGrowth(COARSE, atMs, out)
+    this.#isDoubted = false
     this.total += amount
     this.#holdAt(atMs + 1_000)
   }
@@ -69,15 +70,15 @@ class Counter {
     if (this.#grewMs <= beforeMs) this.#sample(resolution, this.#grewMs, out)
   }
 
-  restate(atMs: number, out: Sample[]): void {
+  doubt(atMs: number): void {
     this.#holdAt(atMs)
-    this.flush(FINE, Infinity, out)
-    this.flush(COARSE, Infinity, out)
+    this.#isDoubted = true
   }
 
   #beforeGrowth(resolution: Resolution, atMs: number, out: Sample[]): void {
     this.flush(resolution, atMs - (atMs % resolution.stepMs), out)
-    if (atMs - this.#grewMs >= resolution.idleMs) this.#sample(resolution, atMs, out)
+    if (!this.#isDoubted && atMs - this.#grewMs < resolution.idleMs) return
+    this.#sample(resolution, Math.max(atMs, this.#grewMs), out)
   }
 
   /** A line may be late, and a store takes no second sample for a time. */
@@ -106,8 +107,8 @@ export class Counters {
   #savedBytes = 0
   #lostSeconds: number
   #lostMs = 0
-  /** Of the newest line. */
-  #hour = 0
+  /** The end of the coarse step of the newest line. */
+  #stepEndMs = 0
 
   /** `totals` may be anything that a checkpoint had. */
   constructor(totals: unknown) {
@@ -119,7 +120,7 @@ export class Counters {
       for (const [at, count] of COUNTS.entries()) {
         if (numbers[at]) counters[at] = new Counter(count, name, numbers[at])
       }
-      this.#hour = Math.max(this.#hour, Math.floor(calledMs / HOUR_MS))
+      this.#stepEndMs = Math.max(this.#stepEndMs, stepStartOf(calledMs) + COARSE.stepMs)
     }
   }
 
@@ -135,7 +136,7 @@ export class Counters {
   add(lines: readonly MetricLine[], completeMs: number): Sample[] {
     const out: Sample[] = []
     for (const line of lines) this.#addLine(line, out)
-    const stepStartMs = Math.floor(completeMs / COARSE.stepMs) * COARSE.stepMs
+    const stepStartMs = stepStartOf(completeMs)
     this.#forEach((counter) => {
       counter.flush(FINE, Infinity, out)
       counter.flush(COARSE, stepStartMs, out)
@@ -143,11 +144,12 @@ export class Counters {
     return out
   }
 
-  /** Returns a sample of each counter, for a store that may lack the last ones. */
-  restate(atMs: number): Sample[] {
-    const out: Sample[] = []
-    this.#forEach((counter) => counter.restate(atMs, out))
-    return out
+  /**
+   * For a store that may lack the totals of the time `atMs`: each counter gets a sample as if it had
+   * grown then, and one before it grows again.
+   */
+  doubt(atMs: number): void {
+    this.#forEach((counter) => counter.doubt(atMs))
   }
 
   lose(seconds: number, nowMs: number): Sample[] {
@@ -163,7 +165,7 @@ export class Counters {
 
   #addLine(line: MetricLine, out: Sample[]): void {
     const { atMs } = line
-    if (atMs >= (this.#hour + 1) * HOUR_MS) this.#forgetIdle(atMs, out)
+    if (atMs >= this.#stepEndMs) this.#beginStep(stepStartOf(atMs), out)
     const resource = this.#resources.get(line.resource) ?? this.#admit(line)
     resource.calledMs = Math.max(resource.calledMs, atMs)
     const { counters, name } = resource
@@ -188,14 +190,18 @@ export class Counters {
     return resource
   }
 
-  #forgetIdle(atMs: number, out: Sample[]): void {
-    this.#hour = Math.floor(atMs / HOUR_MS)
-    for (const { name, calledMs, counters } of this.#resources.values()) {
-      if (atMs - calledMs < FORGET_AFTER_MS) continue
-      for (const counter of counters) {
-        counter?.flush(FINE, Infinity, out)
-        counter?.flush(COARSE, Infinity, out)
-      }
+  /**
+   * Ends the former step of all counters at once. So a store that has a later sample of one counter has
+   * that step of all, and it does no harm if it refuses them together when they are sent again.
+   */
+  #beginStep(startMs: number, out: Sample[]): void {
+    this.#stepEndMs = startMs + COARSE.stepMs
+    this.#forEach((counter) => {
+      counter.flush(FINE, startMs, out)
+      counter.flush(COARSE, startMs, out)
+    })
+    for (const { name, calledMs } of this.#resources.values()) {
+      if (startMs - calledMs < FORGET_AFTER_MS) continue
       this.#resources.delete(name)
       this.#savedBytes -= savedBytesOf(name)
     }
@@ -206,6 +212,10 @@ export class Counters {
       for (const counter of counters) if (counter) visit(counter)
     }
   }
+}
+
+function stepStartOf(atMs: number): number {
+  return Math.floor(atMs / COARSE.stepMs) * COARSE.stepMs
 }
 
 function savedBytesOf(name: string): number {

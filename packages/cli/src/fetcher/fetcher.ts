@@ -98,7 +98,10 @@ export class Fetcher {
     const call: CallMachine = (command) =>
       this.#port.call(machine, command.name === 'metric' ? { ...METRIC_CALL, ...command } : command)
     const permit = (): Promise<void> => this.#permits.update(machine)
-    const fetch = new MachineFetch(start, { ...common, call, permit, delivery, everyMs, signal })
+    const doubt = (why: string): void =>
+      this.#quietLog.warn({ reason: `${machine.shard}: ${why}.` }, 'metrics may be wrong')
+    const options = { ...common, call, permit, doubt, delivery, everyMs, signal }
+    const fetch = new MachineFetch(start, options)
     const problem = await fetch.run().catch((error: unknown) => {
       if (error !== signal.reason) throw error
       return undefined

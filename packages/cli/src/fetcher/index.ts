@@ -79,7 +79,7 @@ async function openStore(settings: FetchSettings['store'], parts: OutboxParts): 
   return new RemoteStore(series, parts)
 }
 
-/** Returns the settings of the group, which an operator may have changed, or those for a new one. */
+/** Creates the group, or returns its settings, which an operator may have changed. */
 async function groupFor(
   { group, app = EVERY_APP }: FetchSettings,
   { client, signal }: FetchContext,
@@ -87,10 +87,13 @@ async function groupFor(
   // Without this right, each machine would fail by itself.
   if (app === EVERY_APP) await client.sentinel.list({ limit: 1, signal })
   else await client.sentinel.get(app, { signal })
-  const { settings } = await client.groups.get(group, { signal }).catch((error: unknown) => {
-    if (!hasCode(error, 'group_not_found')) throw error
-    return client.groups.put(group, { source: { sentinel: app }, elastic: ELASTIC }, { signal })
-  })
+  const wanted = { source: { sentinel: app }, elastic: ELASTIC }
+  const { settings } = await client.groups
+    .put(group, wanted, { ifRevision: 0, signal })
+    .catch((error: unknown) => {
+      if (!hasCode(error, 'revision_conflict')) throw error
+      return client.groups.get(group, { consistency: 'linearizable', signal })
+    })
   if ('sentinel' in settings.source && settings.source.sentinel === app) return settings
   throw invalidArgument(
     `The group "${group}" exists, and has other shards. Choose another --group, or run: rollcall group set ${shellWord(group)} --sentinel ${shellWord(app)}`,

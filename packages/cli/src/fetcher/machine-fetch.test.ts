@@ -20,6 +20,7 @@ function setUp({ resources = 1, startS = -10, backlog = new Backlog(), saveEvery
     skewS: 0,
     isDown: false,
     calls: 0,
+    doubts: [] as string[],
     storeReturns: Promise.resolve(),
     refused: [] as Loss[],
     batches: [] as Batch[],
@@ -65,7 +66,8 @@ function setUp({ resources = 1, startS = -10, backlog = new Backlog(), saveEvery
   const begin = (
     from: Progress = { position: { atMs, lines: 0 }, offsetMs: 0, readToMs: atMs },
   ) => {
-    const options = { call, permit: () => Promise.resolve(), delivery, backlog, clock }
+    const doubt = (reason: string) => site.doubts.push(reason)
+    const options = { call, doubt, permit: () => Promise.resolve(), delivery, backlog, clock }
     const fetch = new MachineFetch(from, { ...options, everyMs: 2_000, signal: stop.signal })
     return { fetch, ended: fetch.run() }
   }
@@ -101,7 +103,7 @@ test('stores each second once, and saves where it has stopped', async () => {
     offsetMs: 0,
     readToMs: NOW_MS + 6_000,
   })
-  expect([t.losses(), t.backlog.lines]).toEqual([[], 0])
+  expect([t.losses(), t.site.doubts, t.backlog.lines]).toEqual([[], [], 0])
 })
 
 test('catches up without a pause, in pages', async () => {
@@ -114,17 +116,34 @@ test('catches up without a pause, in pages', async () => {
   ])
 })
 
-test('corrects the clock of a machine, and keeps that correction after a hand-over', async () => {
+test.each([3_600, -1_200])(
+  'corrects a clock that differs by %i s, also after a hand-over',
+  async (skewS) => {
+    const t = setUp()
+    t.site.skewS = skewS
+    const { fetch } = t.begin()
+    await t.pass(0)
+    expect(t.stored()).toEqual(range(-10, 0))
+    const next = setUp()
+    next.site.skewS = skewS
+    next.begin(fetch.progress)
+    await next.pass(2)
+    expect([next.stored(), next.site.calls]).toEqual([[0, 1], 2])
+  },
+)
+
+test('says once that a log is shared, or its names are garbled', async () => {
   const t = setUp()
-  Object.assign(t.site, { skewS: 3_600, rows: t.site.rows.slice(597) })
-  const { fetch } = t.begin()
-  await t.pass(0)
-  expect(t.stored()).toEqual([-3, -2, -1])
-  const next = setUp()
-  next.site.skewS = 3_600
-  next.begin(fetch.progress)
-  await next.pass(2)
-  expect([next.stored(), next.site.calls]).toEqual([[0, 1], 2])
+  t.site.rows = [-5, -4, -5, 0, 1, 0].map((second) => ({
+    second,
+    resource: second < 0 ? 'r' : '??',
+  }))
+  t.begin()
+  await t.pass(6)
+  expect(t.site.doubts).toEqual([
+    expect.stringContaining('use.pid'),
+    expect.stringContaining('garbles'),
+  ])
 })
 
 test('saves no more often than it may, and not for an idle machine', async () => {

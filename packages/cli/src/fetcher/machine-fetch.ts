@@ -5,7 +5,7 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import { MetricLog, secondOf } from '@rollcall/sentinel'
+import { GARBLES, MetricLog, secondOf } from '@rollcall/sentinel'
 import type { CallMachine, LogPage, LogProblem } from '@rollcall/sentinel'
 import type { Backlog } from './backlog.ts'
 import type { Delivery } from './delivery.ts'
@@ -16,6 +16,8 @@ export interface MachineFetchOptions {
   /** Resolves when `call` knows whether the machine may be called. */
   readonly permit: () => Promise<void>
   readonly delivery: Pick<Delivery, 'add' | 'lose' | 'stored'>
+  /** Is called once with each reason for which the metrics of the machine may be wrong. */
+  readonly doubt: (reason: string) => void
   readonly backlog: Backlog
   readonly everyMs: number
   readonly signal: AbortSignal
@@ -27,10 +29,13 @@ const PAGE_LINES = { least: 2, small: 400, large: 5_000 }
 const TRIES = 3
 /** A machine writes its log a little late. A shorter gap than `everyMs` and this is no loss. */
 const SLACK_MS = 10_000
+const SHARES_LOG =
+  'it seems to share its log with another process; start both with -Dcsp.sentinel.log.use.pid=true'
 
 export class MachineFetch {
   readonly #options: MachineFetchOptions
   readonly #log: MetricLog
+  readonly #doubts = new Set<string>()
   #readToMs: number
 
   constructor({ position, offsetMs, readToMs }: Progress, options: MachineFetchOptions) {
@@ -88,6 +93,8 @@ export class MachineFetch {
     const page = await this.#log.read(call, count)
     if ('problem' in page) return page
     const { lines, isLast, hasGap, unreadable } = page
+    if (page.isUnordered) this.#doubt(SHARES_LOG)
+    if (page.isGarbled) this.#doubt(GARBLES)
     if (hasGap) this.#loseTo(lines[0]?.atMs ?? askedMs, 'its log does not reach back that far')
     if (unreadable > 0 && lines.length > 0) {
       const seconds = Math.min(unreadable, new Set(lines.map(({ atMs }) => atMs)).size)
@@ -131,6 +138,11 @@ export class MachineFetch {
     probe.resume({ atMs, lines: 0 }, this.#log.offsetMs)
     const page = await probe.read(this.#options.call, PAGE_LINES.least)
     return 'problem' in page ? page : undefined
+  }
+
+  #doubt(reason: string): void {
+    if (!this.#doubts.has(reason)) this.#options.doubt(reason)
+    this.#doubts.add(reason)
   }
 
   /** Counts the time since the log was read last. */

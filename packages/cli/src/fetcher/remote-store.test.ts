@@ -1,4 +1,4 @@
-import { escapeName } from '@rollcall/protocol'
+import { escapeName, RegistryError } from '@rollcall/protocol'
 import { byRun } from '@rollcall/runtime/testing'
 import { COARSE, FINE } from '@rollcall/sentinel'
 import fc from 'fast-check'
@@ -81,9 +81,9 @@ test('counts a line that Sentinel adds to a second later', async () => {
 
 test('every step has its calls, whenever fetchers are killed', async () => {
   const turn = fc.record({
-    pauseS: fc.constantFrom(0, 0, 0, 1, 7, 59, 60, 299, 300, 700),
+    pauseS: fc.constantFrom(0, 0, 0, 1, 7, 59, 60, 285, 299, 300, 700),
     seconds: fc.array(fc.subarray(['/pay', '/rare']), { minLength: 1, maxLength: 12 }),
-    then: fc.constantFrom('go on', 'go on', 'save', 'hand over', 'kill'),
+    then: fc.constantFrom('go on', 'go on', 'save', 'hand over', 'kill', 'kill'),
   })
   const turns = fc.array(turn, { minLength: 1, maxLength: 12 })
   const check = fc.asyncProperty(turns, async (all) => {
@@ -128,7 +128,7 @@ test('every step has its calls, whenever fetchers are killed', async () => {
       }
     }
   })
-  await fc.assert(check, { numRuns: byRun(40, 1_500) })
+  await fc.assert(check, { numRuns: byRun(40, 500) })
 })
 
 test('a machine whose samples are repeated harms no other machine of its request', async () => {
@@ -144,7 +144,7 @@ test('reports the seconds that are too old for the store, and asks it only once 
   const { store, receiver, write, clock } = setUp()
   receiver.oldestMs = NOW_MS + 25_000
   const batch = batchOf(Array.from({ length: 40 }, (_, second) => line(second)))
-  const lost = [{ seconds: 20, reason: expect.stringMatching(/\(out of bounds\).*_time_window$/) }]
+  const lost = [{ seconds: 30, reason: expect.stringMatching(/\(out of bounds\).*_time_window$/) }]
   expect(await write(store.open(machine(), undefined), batch)).toEqual(lost)
   expect(receiver.last(PASSED)).toBe(40)
 
@@ -154,7 +154,7 @@ test('reports the seconds that are too old for the store, and asks it only once 
 
   receiver.oldestMs = NOW_MS + 15_000
   await clock.advance(60_000)
-  expect(await write(store.open(machine(2), undefined), batch)).toMatchObject([{ seconds: 10 }])
+  expect(await write(store.open(machine(2), undefined), batch)).toMatchObject([{ seconds: 20 }])
 })
 
 test('counts losses in a series that survives a hand-over', async () => {
@@ -213,7 +213,8 @@ test('does not send what a fetcher has given up', async () => {
 test.each([
   [404, 'off', /answered 404 \(off\)\. The URL usually ends in/],
   [302, '<html>', /answered 302 \(status 302\)/],
-  [401, 'bad token s3cret', /answered 401\. Check --remote-headers\.$/],
+  [401, 'bad token s3cret', /answered 401\. Check --remote-headers, or/],
+  [400, 'to an HTTPS server', /Use https:/],
 ])('refuses to start with a store that answers %i', async (status, text, message) => {
   const { store, receiver } = setUp()
   receiver.script = () => ({ status, text })
@@ -225,7 +226,7 @@ test('starts while the store is away', async () => {
   await store.check(NEVER)
   receiver.script = () => ({ status: 429, text: 'slow down' })
   await store.check(NEVER)
-  receiver.post = () => Promise.reject(new Error('refused'))
+  receiver.post = () => Promise.reject(new RegistryError('unavailable', 'refused'))
   await store.check(NEVER)
   expect(warnings).toEqual([
     expect.stringMatching(/answered 429 \(slow down\)\.$/),

@@ -5,8 +5,7 @@
  * @module
  */
 
-import { invalidArgument, originalName, RegistryError } from '@rollcall/protocol'
-import { messageOf } from '@rollcall/runtime'
+import { hasCode, invalidArgument, originalName, RegistryError } from '@rollcall/protocol'
 import type { SeriesStore, StoreAnswer } from '@rollcall/sentinel'
 import { Counters, type Sample, type Totals } from './counters.ts'
 import { Outbox, type OutboxParts } from './outbox.ts'
@@ -29,6 +28,10 @@ const ANSWER_MAX_BYTES = 1_024 * 1_024
 const REASON_MAX_LENGTH = 200
 /** These judge the samples. All other failures are the store's own, and pass. */
 const REFUSING: ReadonlySet<number> = new Set([400, 409, 413, 422])
+/** A lower status at the start means that the command is set up wrongly. */
+const PASSING_FROM = 429
+const PATH_ADVICE =
+  ' The URL usually ends in /api/v1/write, and Prometheus needs --web.enable-remote-write-receiver.'
 const OLD = /out of bounds|too.old/i
 const REPEATED = /out.of.order|duplicate/i
 /** How long a store is believed that it refuses all samples before some time. */
@@ -53,12 +56,21 @@ export class RemoteStore implements Store {
   }
 
   async check(signal: AbortSignal): Promise<void> {
-    const answer = await this.#post([], signal).catch(messageOf)
-    if (typeof answer !== 'string' && answer.status < 300) return
-    const reason = typeof answer === 'string' ? answer : this.#failureOf(answer)
-    if (typeof answer !== 'string' && answer.status < 429) throw invalidArgument(reason)
-    if (!signal.aborted)
-      this.#parts.log.warn({ reason }, 'the store is away, starting all the same')
+    let reason: string
+    try {
+      const answer = await this.#post([], signal)
+      if (answer.status < 300) return
+      reason = this.#failureOf(answer)
+      if (answer.status < PASSING_FROM) throw invalidArgument(reason)
+    } catch (error) {
+      if (!hasCode(error, 'unavailable')) throw error
+      const { tls } = error.details
+      const advice = tls === 'untrusted' ? ' Give its authority with --remote-ca.' : ''
+      if (tls !== undefined) throw invalidArgument(error.message + advice)
+      reason = error.message
+    }
+    if (signal.aborted) return
+    this.#parts.log.warn({ reason }, 'the store is away, starting all the same')
   }
 
   open({ app, id }: Machine, saved: Checkpoint | undefined): MachineWriter {
@@ -112,10 +124,11 @@ export class RemoteStore implements Store {
   #failureOf(answer: StoreAnswer): string {
     const { status } = answer
     const start = `${this.name} answered ${status}`
-    if (status === 401 || status === 403) return `${start}. Check --remote-headers.`
-    const advice =
-      ' The URL usually ends in /api/v1/write, and Prometheus needs --web.enable-remote-write-receiver.'
-    return `${start} (${shortText(answer)}).${status < 429 ? advice : ''}`
+    if (status === 401 || status === 403) {
+      return `${start}. Check --remote-headers, or USER:PASSWORD@ in the URL.`
+    }
+    const advice = /HTTPS/.test(answer.text) ? ' Use https://.' : PATH_ADVICE
+    return `${start} (${shortText(answer)}).${status < PASSING_FROM ? advice : ''}`
   }
 }
 
@@ -130,14 +143,12 @@ class SeriesWriter implements MachineWriter {
   readonly start: Progress | undefined
   readonly #options: SeriesWriterOptions
   readonly #counters: Counters
-  /** Set while the store may lack the totals at this point. */
-  #doubted: Progress | undefined
 
   constructor(saved: Checkpoint | undefined, options: SeriesWriterOptions) {
     this.start = saved
     this.#options = options
     this.#counters = new Counters(saved?.totals)
-    this.#doubted = saved
+    if (saved) this.#counters.doubt(endOf(saved))
   }
 
   totals(): Totals {
@@ -149,12 +160,10 @@ class SeriesWriter implements MachineWriter {
     const counters = this.#counters
     const lostSeconds = losses.reduce((sum, { seconds }) => sum + seconds, 0)
     const samples = [
-      ...(this.#doubted ? counters.restate(endOf(this.#doubted)) : []),
       ...counters.add(lines, isLast ? Infinity : progress.readToMs - LOGGED_AFTER_MS),
       ...(lostSeconds > 0 ? counters.lose(lostSeconds, this.#options.clock.wallMs()) : []),
     ]
     const isRefused = samples.length > 0 && (await this.#options.send(samples, signal))
-    this.#doubted = undefined
     return isRefused ? this.#sendByTime(samples, batch, signal) : []
   }
 
@@ -169,18 +178,24 @@ class SeriesWriter implements MachineWriter {
   ): Promise<Loss[]> {
     const lost = new Map<Refusal['kind'], Loss>()
     let seconds = [...new Set(lines.map(({ atMs }) => atMs))]
+    let isIncomplete = false
+    let tooOld: Refusal | undefined
     for (const group of byTime(samples)) {
       const [{ atMs, isCoarse }] = group
       const refusal = await this.#options.sendAlone(group, signal)
-      if (refusal) this.#doubted = progress
+      isIncomplete ||= refusal !== undefined && refusal.kind !== 'repeated'
       if (isCoarse) continue
       const later = seconds.filter((startMs) => startMs >= atMs)
       const count = seconds.length - later.length
       seconds = later
-      if (!refusal || refusal.kind === 'repeated' || count === 0) continue
-      const { kind, reason } = refusal
+      // A query cannot place the growth up to the first sample behind a gap.
+      const cause = refusal ?? tooOld
+      tooOld = refusal?.kind === 'old' && count > 0 ? refusal : undefined
+      if (!cause || cause.kind === 'repeated' || count === 0) continue
+      const { kind, reason } = cause
       lost.set(kind, { seconds: (lost.get(kind)?.seconds ?? 0) + count, reason })
     }
+    if (isIncomplete) this.#counters.doubt(endOf(progress))
     return [...lost.values()]
   }
 }

@@ -40,8 +40,8 @@ const LATER: readonly RegExp[] = [
   /^kv rollback --(to|if-revision)$/,
   // `sentinel.test.ts` and `sentinel-input.test.ts`.
   /^sentinel (get|rules \w+) --(wait|encoding)$/,
-  // `sentinel-fetch.test.ts`. Its example would create a folder.
-  /^sentinel fetch --/,
+  // They concern the machines and the store: the two files `sentinel-fetch.test.ts`.
+  /^sentinel fetch --(store|keep|max-size|single|group|every|backfill|ttl)$/,
   // It needs a terminal: `backup.test.ts`.
   /^restore --yes$/,
   /^doctor --(ignore|data|config)$/,
@@ -179,7 +179,7 @@ async function roundOf(options: readonly string[]) {
 }
 
 function pathOf(word: string): string {
-  return word in FILES ? join(folder, word) : word
+  return word in FILES || word === 'sentinel-metrics' ? join(folder, word) : word
 }
 
 const commands = runnableCommands()

@@ -17,6 +17,7 @@ test.each([
   ['--store d --backfill 8d', '--backfill must be from 0s to'],
   ['--store d --app shop', 'Add --group to --app'],
   ['--remote-write user:s3cret@h:9090', '--remote-write must be a URL that begins with http://'],
+  ['--remote-write http://me:s3cret%@h', 'Write "%" as %25'],
   ['--remote-write http://h --remote-headers /missing', 'Cannot read /missing'],
 ])('refuses "%s"', async (options, message) => {
   const { code, err } = await run(['sentinel', 'fetch', ...options.split(' ').filter(Boolean)])
