@@ -128,9 +128,21 @@ test.each([3_600, -1_200])(
     next.site.skewS = skewS
     next.begin(fetch.progress)
     await next.pass(2)
-    expect([next.stored(), next.site.calls]).toEqual([[0, 1], 2])
+    expect([next.stored(), next.site.calls, t.losses()]).toEqual([[0, 1], 2, []])
   },
 )
+
+test.each([
+  [-2, []],
+  [-30, [{ seconds: 30, reason: expect.stringContaining('its clock was set back') }]],
+])('counts the loss if a clock is set by %i s', async (skewS, losses) => {
+  const t = setUp()
+  t.begin()
+  await t.pass(0)
+  t.site.skewS = skewS
+  await t.pass(130)
+  expect(t.losses()).toEqual(losses)
+})
 
 test('says once that a log is shared, or its names are garbled', async () => {
   const t = setUp()

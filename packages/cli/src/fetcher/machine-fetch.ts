@@ -29,6 +29,8 @@ const PAGE_LINES = { least: 2, small: 400, large: 5_000 }
 const TRIES = 3
 /** A machine writes its log a little late. A shorter gap than `everyMs` and this is no loss. */
 const SLACK_MS = 10_000
+/** A clock that is slow needs such a correction from time to time. */
+const CLOCK_DRIFT_MS = 2_000
 const SHARES_LOG =
   'it seems to share its log with another process; start both with -Dcsp.sentinel.log.use.pid=true'
 
@@ -72,10 +74,9 @@ export class MachineFetch {
   }
 
   async #readToEnd(): Promise<LogProblem | undefined> {
-    const { call, permit, backlog, delivery, signal } = this.#options
+    const { permit, backlog, delivery, signal } = this.#options
     await permit()
-    // Without its clock, the metrics of a machine are still worth having.
-    await this.#log.compareClocks(call)
+    await this.#compareClocks()
     let page = await this.#read(PAGE_LINES.small)
     while (!('problem' in page || page.isLast || signal.aborted)) {
       page = await backlog.withLargePage(signal, async () => {
@@ -85,6 +86,17 @@ export class MachineFetch {
       })
     }
     return 'problem' in page ? page : undefined
+  }
+
+  /** Without its clock, the metrics of a machine are still worth having, so a failure is ignored. */
+  async #compareClocks(): Promise<void> {
+    const { call, delivery } = this.#options
+    const { offsetMs, position } = this.#log
+    await this.#log.compareClocks(call)
+    const backMs = offsetMs - this.#log.offsetMs
+    if (position.lines === 0 || backMs <= CLOCK_DRIFT_MS) return
+    const reason = 'its clock was set back, and Sentinel logs no second twice'
+    delivery.lose({ seconds: backMs / 1_000, reason })
   }
 
   async #read(count: number): Promise<LogPage | LogProblem> {

@@ -124,7 +124,7 @@ test('every step has its calls, whenever fetchers are killed', async () => {
             )
             .reduce((sum, { passed }) => sum + passed, 0)
         const stored = (fromMs: number) => receiver.growth(key, [fromMs, fromMs + stepMs], idleMs)
-        expect(starts.map(stored), key).toEqual(starts.map(made))
+        expect({ [key]: starts.map(stored) }).toEqual({ [key]: starts.map(made) })
       }
     }
   })

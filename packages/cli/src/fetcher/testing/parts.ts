@@ -28,11 +28,11 @@ export function createParts() {
     log: { ...silentLog, warn },
     warnings,
     /** Moves the clock until `work` has settled. */
-    async during<T>(work: Promise<T>, stepMs = 250): Promise<T> {
+    during: async <T>(work: Promise<T>): Promise<T> => {
       const state = { hasSettled: false }
       void work.catch(() => {}).finally(() => (state.hasSettled = true))
       await clock.advance(0)
-      while (!state.hasSettled) await clock.advance(stepMs)
+      while (!state.hasSettled) await clock.advance(250)
       return work
     },
   }
