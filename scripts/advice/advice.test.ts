@@ -35,6 +35,8 @@ const FOREIGN = new Set([
   '--data-binary',
   '--password',
   '--replicas',
+  // Prometheus' `--web.enable-remote-write-receiver`.
+  '--web',
 ])
 
 /** The parts whose messages can reach a command. Other fronts answer only their own clients. */
