@@ -67,7 +67,7 @@ export const ONLY_LONG: readonly string[] = [
      consul-nodes dashboard-access dashboard-audit dashboard-consul dashboard-consumers
      dashboard-editing dashboard-fields doctor foreign groups late-token locks lodastack lodastack-nodes log
      mirror nacos-config-client persistent raftd-command register-program reload resource-journey sdk-examples
-     sentinel sentinel-fetchers sign-in sign-off terminal timeline tutorial warm-start zones`,
+     sentinel sign-in sign-off terminal timeline tutorial warm-start work-example zones`,
   ),
 ]
 
