@@ -2,13 +2,16 @@
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Child, until } from '@rollcall/runtime/testing'
+import { Child, freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { startServer } from '../../support/spawn-server.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
-import { classPathOf } from './jars.ts'
+import { startSecuredNode } from '../secured-node.ts'
+import { classPathOf, type Release } from './jars.ts'
 
 const TOKEN = 'the-token-of-root'
+/** The heartbeats name it, and nothing listens there. */
+const COMMAND_PORT = await freePort()
 
 const accessFor = (network: string) => `
 principals:
@@ -18,25 +21,50 @@ policies:
     - { area: services, prefix: '', env: infra.sentinel, may: write }
 `
 
+/** Returns what the client says about the answer. */
+async function sendHeartbeat(release: Release, server: string, logs: string) {
+  const settings = [
+    `csp.sentinel.dashboard.server=${server}`,
+    'csp.sentinel.heartbeat.client.ip=127.0.0.1',
+    `csp.sentinel.log.dir=${logs}`,
+    `csp.sentinel.api.port=${COMMAND_PORT}`,
+    'project.name=shop',
+  ]
+  const source = join(import.meta.dirname, 'Heartbeat.java')
+  const args = [...settings.map((one) => `-D${one}`), '-cp', await classPathOf(release), source]
+  await using java = new Child({ program: 'java', args })
+  await java.succeed()
+  return java.stdout.at(-1)
+}
+
+test('with TLS, a current client needs https:// and no trust store, and an old one plain HTTP', async () => {
+  await using one = await temporaryFolder()
+  await using other = await temporaryFolder()
+  await using strict = await startSecuredNode(one.path)
+  await using both = await startSecuredNode(other.path, { args: ['--tls-allow-plain'] })
+  for (const [release, server, isAccepted] of [
+    ['current', strict.address, false],
+    ['current', `https://${strict.address}`, true],
+    ['old', `https://${strict.address}`, false],
+    ['old', both.address, true],
+    ['netty', `https://${strict.address}`, false],
+    ['netty', both.address, true],
+  ] as const) {
+    const said = await sendHeartbeat(release, server, one.path)
+    expect([release, server, said]).toEqual([release, server, `accepted: ${isAccepted}`])
+  }
+  for (const node of [strict, both])
+    expect(await node.rollcall('sentinel', 'get', 'shop')).toMatchObject({
+      machines: [{ id: `127.0.0.1:${COMMAND_PORT}`, healthy: true }],
+    })
+})
+
 test('registers from an allowed network, and can do nothing else', async () => {
   await using folder = await temporaryFolder()
-  const classPath = await classPathOf('current')
   const file = join(folder.path, 'access.yaml')
   await writeFile(file, accessFor('127.0.0.2'))
   await using node = await startServer({ args: ['--access', file], env: { ROLLCALL_TOKEN: TOKEN } })
-  const beat = async () => {
-    const settings = [
-      `csp.sentinel.dashboard.server=${node.http}`,
-      'csp.sentinel.heartbeat.client.ip=127.0.0.1',
-      `csp.sentinel.log.dir=${folder.path}`,
-      'project.name=shop',
-    ]
-    const source = join(import.meta.dirname, 'Heartbeat.java')
-    const args = [...settings.map((one) => `-D${one}`), '-cp', classPath, source]
-    await using java = new Child({ program: 'java', args })
-    await java.succeed()
-    return java.stdout.at(-1)
-  }
+  const beat = () => sendHeartbeat('current', node.http, folder.path)
   const machines = async (): Promise<unknown> => {
     const headers = { authorization: `Bearer ${TOKEN}` }
     return (await fetch(`${node.url}/app/shop/machines.json`, { headers })).json()
@@ -50,7 +78,9 @@ test('registers from an allowed network, and can do nothing else', async () => {
     node.stderr.find((line) => line.includes('loaded a changed file')),
   )
   expect(await beat()).toBe('accepted: true')
-  expect(await machines()).toMatchObject({ data: [{ ip: '127.0.0.1', port: 8719, healthy: true }] })
+  expect(await machines()).toMatchObject({
+    data: [{ ip: '127.0.0.1', port: COMMAND_PORT, healthy: true }],
+  })
 
   for (const [method, path] of [
     ['GET', '/registry/v1/services/shop'],
