@@ -64,6 +64,14 @@ test('each deployment waits for the delay of a stop, and for the stop itself', (
   for (const limit of limits) expect(limit).toBeGreaterThan(delay + 10)
 })
 
+test('the Services and the disruption budget of the nodes select no pod of the fetchers', () => {
+  const names = (file: string) => new Set(deployed(file).match(/(?<=kubernetes.io\/name: )[\w-]+/g))
+  expect(names('kubernetes/rollcall.yaml')).toEqual(new Set(['rollcall']))
+  expect(names('kubernetes/sentinel-fetchers.yaml')).toEqual(
+    new Set(['sentinel-fetchers', 'sentinel-scaler']),
+  )
+})
+
 test('the quota of etcd is as large as the memory of a pod', () => {
   const gib = Number(/limits: { memory: (\d+)Gi/.exec(deployed('kubernetes/rollcall.yaml'))?.[1])
   expect(deployed('rollcall.yaml')).toContain(`\netcdQuotaBytes: ${gib * 1_024 ** 3}\n`)
@@ -97,6 +105,7 @@ test('the files and their manual name the version of the package', () => {
   const files = ['docker/Dockerfile', 'docker/compose.yaml', 'kubernetes/rollcall.yaml']
   for (const text of [
     ...files.map(deployed),
+    deployed('kubernetes/sentinel-fetchers.yaml'),
     ...GUIDES.map(read),
     read('docs/operate/upgrading.md'),
   ]) {

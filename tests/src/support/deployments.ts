@@ -47,6 +47,14 @@ interface StatefulSet {
   }
 }
 
+interface KubernetesObject {
+  readonly apiVersion: string
+  readonly kind: string
+  readonly metadata: { readonly name: string }
+  /** Only a Deployment has it. */
+  readonly spec?: Pick<StatefulSet['spec'], 'template'>
+}
+
 export const DEPLOY = join(ROOT, 'deploy')
 export const DEPLOYMENTS = { systemd: systemdNodes, compose: composeNodes, kubernetes: podNodes }
 export const GUIDES = ['docs/operate/production.md', 'docs/operate/containers.md']
@@ -70,6 +78,18 @@ export function manualCommands(heading: string): string {
 export function unitSetting(unit: string, name: string): readonly string[] {
   const line = new RegExp(`^${name}=(.*)$`, 'm').exec(deployed(`systemd/${unit}`))
   return line?.[1]?.split(' ') ?? []
+}
+
+export function fetcherManifest(): readonly KubernetesObject[] {
+  return objectsIn('kubernetes/sentinel-fetchers.yaml') as readonly KubernetesObject[]
+}
+
+/** Returns how a Deployment in the manifest of the fetchers starts its container. */
+export function fetcherPod(name: string): Pick<DeployedNode, 'args' | 'env'> {
+  const { spec } = fetcherManifest().find((one) => one.spec && one.metadata.name === name) ?? {}
+  if (!spec) throw new Error(`The manifest has no Deployment "${name}".`)
+  const [container] = spec.template.spec.containers
+  return { args: container.args, env: variablesOf(container) }
 }
 
 export function alertRules(): readonly { readonly alert: string; readonly expr: string }[] {
@@ -110,22 +130,29 @@ function composeNodes(): readonly DeployedNode[] {
   }))
 }
 
+function objectsIn(manifest: string): readonly unknown[] {
+  return parseAllDocuments(deployed(manifest)).map((document) => document.toJS() as unknown)
+}
+
+function variablesOf({ env }: Container): Env {
+  return Object.fromEntries(
+    env.map(({ name, value = NAMESPACE }) => [name, value.replaceAll('$(NAMESPACE)', NAMESPACE)]),
+  )
+}
+
 function podNodes(): readonly DeployedNode[] {
-  const set = parseAllDocuments(deployed('kubernetes/rollcall.yaml'))
-    .map((document) => document.toJS() as StatefulSet)
-    .find(({ kind }) => kind === 'StatefulSet')
+  const objects = objectsIn('kubernetes/rollcall.yaml') as readonly StatefulSet[]
+  const set = objects.find(({ kind }) => kind === 'StatefulSet')
   if (!set) throw new Error('The manifest has no StatefulSet.')
   const { replicas, serviceName, template, volumeClaimTemplates } = set.spec
-  const [{ args, env, volumeMounts }] = template.spec.containers
-  const values = env.map(
-    ({ name, value = NAMESPACE }) => [name, value.replaceAll('$(NAMESPACE)', NAMESPACE)] as const,
-  )
+  const [container] = template.spec.containers
+  const { args, volumeMounts } = container
   const claims = volumeClaimTemplates.map(({ metadata }) => metadata.name)
   return Array.from({ length: replicas }, (_, index) => ({
     hostname: `${set.metadata.name}-${index}`,
     dnsName: `${set.metadata.name}-${index}.${serviceName}.${NAMESPACE}.svc`,
     args,
-    env: Object.fromEntries(values),
+    env: variablesOf(container),
     volumes: volumeMounts.flatMap(({ name, mountPath }) =>
       claims.includes(name) ? mountPath : [],
     ),

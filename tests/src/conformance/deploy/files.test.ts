@@ -13,7 +13,7 @@ import { COMMAND } from '../../support/run-cli.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { debianPackage, run } from '../programs.ts'
 
-test.each(['rollcall.service', 'rollcall-agent.service'])(
+test.each(['rollcall.service', 'rollcall-agent.service', 'rollcall-sentinel-fetch.service'])(
   'systemd has no complaint about %s, and rates it as hardened',
   async (unit) => {
     await using folder = await temporaryFolder()
