@@ -5,8 +5,9 @@
  */
 
 import { execFile } from 'node:child_process'
+import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
-import { mkdir, symlink } from 'node:fs/promises'
+import { mkdir, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { RollcallClient } from '@rollcall/client'
@@ -117,6 +118,8 @@ function sumsIn(folder: string) {
 
 const fetchersOf = ({ pid }: Child) => descendantsOf(pid)
 
+const tokenOf = (name: string) => `${name}-0123456789abcdef0123456789abcdef`
+
 const elastic = (max: number) => ({
   source: { sentinel: '*' },
   debounceMs: 0,
@@ -185,5 +188,56 @@ inLongRun(test)(
     await site.untilLoads('0')
     await site.beat()
     await site.expectEachOnce()
+  },
+)
+
+inLongRun(test)(
+  'needs the rights of the manual, and calls only what the nodes may call',
+  async () => {
+    await using folder = await temporaryFolder()
+    const page = readFileSync(join(ROOT, 'docs/reference/sentinel-fetch.md'), 'utf8')
+    const rules = page.match(/^- \{ area: .*$/gm) ?? []
+    const withRules = (name: string, some: readonly string[]) => ({
+      principal: `  ${name}: { tokens: [sha256:${createHash('sha256').update(tokenOf(name)).digest('hex')}], policies: [${name}] }`,
+      policy: `  ${name}:\n${some.map((rule) => `    ${rule}`).join('\n')}`,
+    })
+    const beats = "- { area: services, prefix: '', env: infra.sentinel, may: write }"
+    const lacking = rules.map((_, at) => withRules(`lacks${at}`, rules.toSpliced(at, 1)))
+    const all = [withRules('fetcher', rules), withRules('apps', [beats]), ...lacking]
+    const access = join(folder.path, 'access.yaml')
+    const lines = [
+      'principals:',
+      ...all.map((one) => one.principal),
+      'policies:',
+      ...all.map((one) => one.policy),
+    ]
+    await writeFile(access, lines.join('\n'))
+    await using node = await startServer({ command, args: ['--access', access] })
+    const firstMs = Math.floor(systemClock.wallMs() / 1_000 - 5) * 1_000
+    await using direct = await busyMachine(1, firstMs)
+    await using proxied = await busyMachine(10, firstMs)
+    const headers = { authorization: `Bearer ${tokenOf('apps')}` }
+    await call(node.url + direct.heartbeat('shop'), { headers })
+    await call(node.url + proxied.heartbeat('shop'), { headers: { ...headers, via: 'proxy' } })
+    const fetchAs = (name: string) => {
+      const args = ['sentinel', 'fetch', '--store', folder.path, '--every', '200ms']
+      return startCli(
+        [...args, '--token', tokenOf(name)],
+        { ROLLCALL_SERVER: node.url },
+        { command },
+      )
+    }
+
+    expect(rules).toHaveLength(3)
+    for (const at of rules.keys()) {
+      await using refused = fetchAs(`lacks${at}`)
+      expect((await refused.waitForEnd()).code).not.toBe(0)
+      expect(refused.output).toContain(`lacks${at}`)
+    }
+    await using pool = fetchAs('fetcher')
+    await until('it says why', () => /the heartbeat came through a proxy/.exec(pool.output)?.[0])
+    expect(await until('it stores', () => sumsIn(folder.path).get(firstMs))).toBe(1)
+    expect(await pool.stop()).toEqual({ code: 0, signal: null })
+    expect(proxied.commands).toEqual([])
   },
 )

@@ -22,7 +22,7 @@ export interface MetricLine {
 
 export interface MetricPage {
   readonly lines: readonly MetricLine[]
-  /** Of all lines, as Sentinel counts them for `maxLines`. */
+  /** Of the lines from the log, as Sentinel counts them for `maxLines`. */
   readonly count: number
   readonly unreadable: number
 }
@@ -39,8 +39,10 @@ export const GARBLES =
 export const NOT_SENTINEL = "the answer is not in Sentinel's format"
 
 const RESOURCE_MAX_LENGTH = 1_024
+/** Sentinel appends these to each answer. They are not in its log. */
+const APPENDED = new Set(['__system_load__', '__cpu_usage__'])
 /** Sentinel reports these figures of the whole process as if they were resources. */
-const PSEUDO = new Set(['__total_inbound_traffic__', '__system_load__', '__cpu_usage__'])
+const PSEUDO = new Set(['__total_inbound_traffic__', ...APPENDED])
 /** Later versions append fields. The response time is negative after a clock has gone back. */
 const LINE =
   /^(\d{1,15})\|([^|]+)\|(\d{1,12})\|(\d{1,12})\|(\d{1,12})\|(\d{1,12})\|(-?\d{1,12})(?:\||\r?$)/
@@ -57,10 +59,11 @@ export function metricPageOf(text: string): MetricPage | undefined {
   // Early versions say so instead of answering with nothing.
   const rows = text.startsWith('No metrics') ? [] : text.split('\n', LINES_MAX).filter(Boolean)
   const lines: MetricLine[] = []
-  let unreadable = 0
+  let [unreadable, appended] = [0, 0]
   for (const row of rows) {
     const [, at, resource, passed, blocked, ended, failed, response] = LINE.exec(row) ?? []
     if (resource === undefined || resource.length > RESOURCE_MAX_LENGTH) unreadable += 1
+    else if (APPENDED.has(resource)) appended += 1
     else if (!PSEUDO.has(resource)) {
       lines.push({
         atMs: secondOf(Number(at)),
@@ -74,7 +77,7 @@ export function metricPageOf(text: string): MetricPage | undefined {
     }
   }
   const isGarbage = unreadable > 0 && unreadable === rows.length
-  return isGarbage ? undefined : { lines, count: rows.length, unreadable }
+  return isGarbage ? undefined : { lines, count: rows.length - appended, unreadable }
 }
 
 /** Returns undefined if the text is not an answer of `clusterNode`. */

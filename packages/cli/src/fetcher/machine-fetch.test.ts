@@ -42,7 +42,9 @@ function setUp({ resources = 1, startS = -10, backlog = new Backlog(), saveEvery
       return { outcome: 'rejected', reason: 'status 400', status: 400 }
     return {
       outcome: 'answered',
-      text: found.map(({ second, resource }) => `${atMs(second)}|${resource}|1|0|1|0|0\n`).join(''),
+      text:
+        found.map(({ second, resource }) => `${atMs(second)}|${resource}|1|0|1|0|0\n`).join('') +
+        `${timestamp}|__system_load__|1|0|0|0|0\n${timestamp}|__cpu_usage__|1|0|0|0|0\n`,
     }
   }
   const write = async (batch: Batch) => {
