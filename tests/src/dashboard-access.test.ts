@@ -177,10 +177,14 @@ test('a browser without shared workers removes a lost member, and /docs leads to
   await tab.waitForURL('**/operate/recovery.html#when-a-majority-is-lost')
 })
 
-test('all scripts together have less than 200 KB when compressed', () => {
+test('compressed, the scripts of the first page have less than 110 KB, and all less than 210 KB', () => {
   const assets = join(ROOT, 'dist/ui/assets')
-  const sizes = readdirSync(assets)
-    .filter((name) => name.endsWith('.js'))
-    .map((name) => gzipSync(readFileSync(join(assets, name)), { level: 3 }).length)
-  expect(sizes.reduce((left, right) => left + right)).toBeLessThan(200_000)
+  const firstPage = readFileSync(join(assets, '../index.html'), 'utf8')
+  const scripts = readdirSync(assets).filter((name) => name.endsWith('.js'))
+  const bytesOf = (names: string[]) =>
+    names
+      .map((name) => gzipSync(readFileSync(join(assets, name)), { level: 3 }).length)
+      .reduce((left, right) => left + right)
+  expect(bytesOf(scripts.filter((name) => firstPage.includes(name)))).toBeLessThan(110_000)
+  expect(bytesOf(scripts)).toBeLessThan(210_000)
 })

@@ -22,7 +22,6 @@ import { MachinePage } from '../pages/machines/machine.tsx'
 import { MachinesPage } from '../pages/machines/machines.tsx'
 import { NamespacesPage } from '../pages/resources/namespaces.tsx'
 import { ResourcePage } from '../pages/resources/resources.tsx'
-import { ApplicationPage, ApplicationsPage } from '../pages/sentinel/apps.tsx'
 import { ServicePage } from '../pages/services/service.tsx'
 import { ServicesPage } from '../pages/services/services.tsx'
 import { SessionPage } from '../pages/coordination/sessions.tsx'
@@ -35,16 +34,20 @@ import { count, number } from '../parts/text.tsx'
 import { openSearch } from './search.tsx'
 import { Account, SignIn, useSignIn } from './sign-in.tsx'
 
-/** Loaded on demand, with its parsers. After an upgrade of the node, the file has another name. */
-const LazyImport = lazy(() =>
-  import('../pages/transfer/with-inventory.ts').then(
-    (module) => ({ default: module.ImportPage }),
-    () => ({ default: UnloadedPage }),
-  ),
+type PageView = (params: Params) => ReactNode
+
+const ImportPage = onDemand(
+  async () => (await import('../pages/transfer/with-inventory.ts')).ImportPage,
+)
+const ApplicationsPage = onDemand(
+  async () => (await import('../pages/sentinel/apps.tsx')).ApplicationsPage,
+)
+const ApplicationPage = onDemand(
+  async () => (await import('../pages/sentinel/apps.tsx')).ApplicationPage,
 )
 
 /** Each page, and the entry of the navigation to which it belongs. */
-const PAGES: Readonly<Record<PageName, readonly [(params: Params) => ReactNode, PageName]>> = {
+const PAGES: Readonly<Record<PageName, readonly [PageView, PageName]>> = {
   services: [ServicesPage, 'services'],
   service: [ServicePage, 'services'],
   instance: [InstancePage, 'services'],
@@ -195,10 +198,12 @@ function Warning(): ReactNode {
   return message && <Failure error={{ message }} />
 }
 
-function ImportPage(params: Params): ReactNode {
-  return (
+/** Loads a page at its first visit. That fails after an upgrade of the node, which renames the file. */
+function onDemand(load: () => Promise<PageView>): PageView {
+  const Loaded = lazy(async () => ({ default: await load().catch(() => UnloadedPage) }))
+  return (params) => (
     <Suspense>
-      <LazyImport {...params} />
+      <Loaded {...params} />
     </Suspense>
   )
 }
