@@ -8,13 +8,18 @@
 import { RollcallClient } from '@rollcall/client'
 import { stopRequests } from '../../../scripts/child.mjs'
 import { startServer } from '../support/spawn-server.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
 import { consumeSample } from './consumers.ts'
 import { fillSample, workOnSample } from './sample.ts'
-import { runSentinelSample } from './sentinel.ts'
+import { keepSentinelSample, runSentinelSample } from './sentinel.ts'
 
 const done = new AbortController()
 stopRequests().addEventListener('abort', () => done.abort())
-await using east = await startServer({ args: ['--id', 'n1', '--zone', 'east'] })
+await using metrics = await temporaryFolder()
+const keeping = keepSentinelSample(metrics.path, done.signal)
+await using east = await startServer({
+  args: ['--id', 'n1', '--zone', 'east', '--sentinel-store', metrics.path],
+})
 await using west = await startServer({
   args: ['--id', 'n2', '--zone', 'west', '--peers', east.http],
 })
@@ -35,4 +40,4 @@ if (process.argv.includes('--screenshots')) {
   const { takeScreenshots } = await import('./screenshots.ts')
   await takeScreenshots(east.url).finally(() => done.abort())
 }
-await working
+await Promise.all([working, keeping])

@@ -9,7 +9,7 @@ const PICTURES = [
   { name: 'machine', page: 'machine?name=web-3', shows: 'text=shop/web' },
   { name: 'group', page: 'group?name=metric-fetchers', shows: 'td .leaving' },
   { name: 'namespaces', page: 'namespaces', shows: 'text=^web- >> visible=true' },
-  { name: 'sentinel', page: 'application?name=checkout', shows: '.chart' },
+  { name: 'sentinel', page: 'application?name=checkout&since=7d', shows: '.chart' },
   { name: 'cluster', page: 'cluster', shows: 'text=Risks', isDark: true },
 ]
 

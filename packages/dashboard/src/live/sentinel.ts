@@ -12,6 +12,7 @@ import {
   type SentinelAdoption,
   type SentinelApp,
   type SentinelAppList,
+  type SentinelHistory,
   type SentinelMetrics,
   type SentinelResources,
   type SentinelRule,
@@ -45,6 +46,10 @@ export function readResources(app: string, query: Query): Promise<SentinelResour
 
 export function readMetrics(app: string, query: Query): Promise<SentinelMetrics> {
   return send('GET', `${appPath(app)}/metrics${queryOf(query)}`)
+}
+
+export function readKeptMetrics(app: string, query: Query): Promise<SentinelHistory> {
+  return send('GET', `${appPath(app)}/metrics/history${queryOf(query)}`)
 }
 
 export function readRules(at: RulesAt): Promise<SentinelRules> {

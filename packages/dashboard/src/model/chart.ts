@@ -1,24 +1,61 @@
 /**
- * The numbers and lines of the charts of one resource.
+ * The numbers and lines of the charts of calls.
  *
  * @module
  */
 
-import type { SentinelMetrics, SentinelPoint } from '@rollcall/protocol'
+import type { SentinelHistory, SentinelPoint } from '@rollcall/protocol'
 
 export type Series = Exclude<keyof SentinelPoint, 'at'>
-export type Span = Pick<SentinelMetrics, 'from' | 'to'>
+export type Span = Pick<SentinelHistory, 'from' | 'to' | 'stepMs'>
 
-/** The height of a chart in its own units. One second is one unit wide. */
+/** The height of a chart in its own units. One step is one unit wide. */
 export const HEIGHT = 100
+/** The calls of a second reach the store within this time. */
+const STORED_WITHIN_MS = 10_000
+const PAUSE_MS = 10_000
+const INCOMPLETE_PAUSE_MS = 3_000
 
-/** One point for each second of the span. */
-export function everySecond(points: readonly SentinelPoint[], { from, to }: Span): SentinelPoint[] {
+/** The time until the next read: a step, but less after a failure or while calls are missing. */
+export function pauseAfter(
+  kept: Pick<SentinelHistory, 'incomplete' | 'points' | 'stepMs'> | undefined,
+): number {
+  if (kept?.incomplete) return INCOMPLETE_PAUSE_MS
+  return kept?.points.length ? Math.max(kept.stepMs, PAUSE_MS) : PAUSE_MS
+}
+
+/**
+ * Omits the last steps, whose calls are not all stored yet and would look like a dip. The node's
+ * time is within the last step, so a wrong clock of the browser costs at most one more step.
+ */
+export function finishedSpan({ from, to, stepMs }: Span, readAtMs: number): Span {
+  const storedMs = Math.min(Math.max(readAtMs, to - stepMs), to - 1) - STORED_WITHIN_MS
+  return { from, to: Math.floor(storedMs / stepMs) * stepMs, stepMs }
+}
+
+/** One point for each step of the span, with its calls per second. */
+export function ratesOf(
+  points: readonly SentinelPoint[],
+  { from, to, stepMs }: Span,
+): SentinelPoint[] {
   const byTime = new Map(points.map((point) => [point.at, point]))
-  return Array.from({ length: Math.ceil((to - from) / 1_000) }, (_, second) => {
-    const at = from + 1_000 * second
-    return byTime.get(at) ?? { at, passed: 0, blocked: 0, failed: 0, responseMs: 0 }
+  const seconds = stepMs / 1_000
+  return Array.from({ length: Math.ceil((to - from) / stepMs) }, (_, step) => {
+    const at = from + stepMs * step
+    const { passed = 0, blocked = 0, failed = 0, responseMs = 0 } = byTime.get(at) ?? {}
+    return {
+      at,
+      passed: passed / seconds,
+      blocked: blocked / seconds,
+      failed: failed / seconds,
+      responseMs,
+    }
   })
+}
+
+/** Whole from 10 on, and with two significant digits below, so that a rare call is not 0. */
+export function rounded(value: number): number {
+  return value < 10 ? Number(value.toPrecision(2)) : Math.round(value)
 }
 
 /** The sums of the calls, and the mean response time of those that passed. */
@@ -34,20 +71,25 @@ export function totalOf(points: readonly SentinelPoint[]): Record<Series, number
   }
 }
 
-/** The top of an axis: a round number that is at least `peak`, and whose half is whole. */
-export function axisTop(peak: number): number {
-  const unit = 10 ** Math.floor(Math.log10(Math.max(peak, 1)))
-  const tops = [1, 2, 4, 6, 8, 10].map((factor) => factor * unit)
-  return tops.find((top) => top >= Math.max(peak, 2)) ?? peak
+/** The top of an axis: a round number that is at least `peak` and `least`. */
+export function axisTop(peak: number, least: number): number {
+  const needed = Math.max(peak, least)
+  const unit = 10 ** Math.floor(Math.log10(needed))
+  const tops = [1, 2, 3, 4, 6, 8, 10].map((factor) => rounded(factor * unit))
+  return tops.find((top) => top >= needed) ?? needed
 }
 
-/** A path with one step for each second. Each run of values starts and ends on the axis. */
-export function stepPath(values: readonly number[], top: number): string {
-  const steps = values.map((value, second) => {
+/**
+ * A path with one step for each value. Each run of calls starts and ends on the axis. A run of
+ * response times does not, since a step without calls has none.
+ */
+export function stepPath(points: readonly SentinelPoint[], name: Series, top: number): string {
+  const isCount = name !== 'responseMs'
+  const steps = points.map(({ [name]: value }, step) => {
     if (value === 0) return ''
     const y = Number((HEIGHT * (1 - value / top)).toFixed(1))
-    const start = values[second - 1] ? '' : `M${second} ${HEIGHT}`
-    return `${start}V${y}h1${values[second + 1] ? '' : `V${HEIGHT}`}`
+    const start = points[step - 1]?.[name] ? '' : `M${step} ${isCount ? HEIGHT : y}`
+    return `${start}V${y}h1${isCount && !points[step + 1]?.[name] ? `V${HEIGHT}` : ''}`
   })
   return steps.join('')
 }

@@ -1,81 +1,138 @@
 /**
- * The calls and the response time of one resource, second by second.
+ * The calls or the response time of an application or a resource, step by step.
  *
  * @module
  */
 
 import type { SentinelPoint } from '@rollcall/protocol'
-import { useState, type ReactNode } from 'react'
-import { axisTop, HEIGHT, stepPath, totalOf, type Series } from '../model/chart.ts'
+import { useLayoutEffect, useMemo, useRef, useState, type ReactNode, type RefObject } from 'react'
+import { axisTop, HEIGHT, ratesOf, rounded, stepPath, totalOf } from '../model/chart.ts'
+import type { Series, Span } from '../model/chart.ts'
+import { marksOf, stepText, ticksOf, type Change, type Mark } from '../model/time-axis.ts'
 import { number } from './text.tsx'
 
 interface ChartProps {
   readonly title: string
   readonly series: readonly Series[]
-  /** One for each second. */
+  /** The calls in each step. The totals include those after the span. */
   readonly points: readonly SentinelPoint[]
+  readonly span: Span
+  /** Such as `1 hour`. */
+  readonly range: string
+  readonly changes: readonly Change[]
+  readonly showMarks?: (marks: readonly Mark[]) => ReactNode
 }
 
-/** The legend has the values of the whole time, or of the second under the pointer. */
-export function Chart({ title, series, points }: ChartProps): ReactNode {
+/** Half of the label of a tick. */
+const LABEL_PX = 16
+
+/** The legend has the totals, or the values of the step that the pointer or the keyboard chose. */
+export function Chart({ title, series, points, span, range, ...rules }: ChartProps): ReactNode {
   const [pointed, setPointed] = useState(-1)
-  const point = points[pointed]
+  const area = useRef<HTMLDivElement>(null)
+  const axis = { ...span, widthPx: useWidth(area) }
+  const rates = useMemo(() => ratesOf(points, span), [points, span])
+  const [point, steps] = [rates[pointed], rates.length]
   const shown = point ?? totalOf(points)
-  const peakOf = (name: Series): number => Math.max(0, ...points.map((one) => one[name]))
-  const top = axisTop(Math.max(...series.map(peakOf)))
+  const when = point ? stepText(point.at, span.stepMs) : `In ${range}`
+  const values = series.map((name) => amount(name, shown[name], point ? '/s' : ''))
+  const peakOf = (name: Series): number => Math.max(0, ...rates.map((one) => one[name]))
+  // Two calls in a step, or 2 ms.
+  const least = series.includes('responseMs') ? 2 : 2_000 / span.stepMs
+  const top = axisTop(Math.max(...series.map(peakOf)), least)
   const peaks = series.map((name) => amount(name, peakOf(name))).join(', ')
+  const ticks = ticksOf(axis).filter(({ place }) => (1 - place) * axis.widthPx > LABEL_PX)
+  const marks = marksOf(rules.changes, axis)
+  const upright = (places: readonly number[]): string =>
+    places.map((place) => `M${place * steps} 0V${HEIGHT}`).join('')
   return (
     <figure className="chart">
-      <figcaption>
-        <small>{title}</small>
-        <span className="soft">{point ? clockTime(point.at) : 'In 5 min'}:</span>
-        {series.map((name) => (
-          <span key={name} className={name}>
-            <svg viewBox="0 0 16 8" aria-hidden>
-              <path d={name === 'passed' ? 'M0 8V1H16V8' : 'M0 4H16'} />
-            </svg>
-            {amount(name, shown[name])}
-          </span>
-        ))}
-      </figcaption>
+      <Legend {...{ title, when, series, values }} />
       <div className="scale" aria-hidden>
         {[top, top / 2, 0].map((value) => (
-          <small key={value}>{number(value)}</small>
+          <small key={value}>{decimal(value)}</small>
         ))}
       </div>
-      <svg
-        className="plot"
-        role="img"
-        aria-label={`${title}. The highest values: ${peaks}.`}
-        viewBox={`0 0 ${points.length} ${HEIGHT}`}
-        preserveAspectRatio="none"
-        onPointerMove={({ clientX, currentTarget }) => {
-          const { left, width } = currentTarget.getBoundingClientRect()
-          setPointed(Math.floor(((clientX - left) / width) * points.length))
-        }}
-        onPointerLeave={() => setPointed(-1)}
-      >
-        <path d={[0, HEIGHT / 2, HEIGHT].map((y) => `M0 ${y}H${points.length}`).join('')} />
-        {series.map((name) => {
-          const values = points.map((one) => one[name])
-          return <path key={name} className={name} d={stepPath(values, top)} />
-        })}
-        {point && <path className="pointed" d={`M${pointed + 0.5} 0V${HEIGHT}`} />}
-      </svg>
-      <div className="times" aria-hidden>
-        {[points[0], points.at(-1)].map((one, at) => (
-          <small key={at}>{one && clockTime(one.at)}</small>
+      <div className="area" ref={area}>
+        <input
+          type="range"
+          aria-label={`${title}, by time`}
+          aria-valuetext={`${when}: ${values.join(', ')}`}
+          max={steps - 1}
+          value={point ? pointed : steps - 1}
+          onChange={({ target }) => setPointed(Number(target.value))}
+          onFocus={() => setPointed(steps - 1)}
+          onBlur={() => setPointed(-1)}
+        />
+        <svg
+          className="plot"
+          role="img"
+          aria-label={`${title}. The highest values: ${peaks}.`}
+          viewBox={`0 0 ${steps} ${HEIGHT}`}
+          preserveAspectRatio="none"
+          onPointerMove={({ clientX, currentTarget }) => {
+            const { left, width } = currentTarget.getBoundingClientRect()
+            setPointed(Math.floor(((clientX - left) / width) * steps))
+          }}
+          onPointerLeave={() => setPointed(-1)}
+        >
+          <path d={[0, HEIGHT / 2, HEIGHT].map((y) => `M0 ${y}H${steps}`).join('')} />
+          <path d={upright(ticks.map(({ place }) => place))} />
+          {series.map((name) => (
+            <path key={name} className={name} d={stepPath(rates, name, top)} />
+          ))}
+          <path className="changed" d={upright(marks.flatMap(({ place, end }) => [place, end]))} />
+          {point && <path className="pointed" d={upright([(pointed + 0.5) / steps])} />}
+        </svg>
+      </div>
+      <div className="times">
+        {ticks.map(({ place, text }) => (
+          <small key={place} style={{ left: `${100 * place}%` }} aria-hidden>
+            {text}
+          </small>
         ))}
+        {rules.showMarks?.(marks)}
       </div>
     </figure>
   )
 }
 
-function amount(name: Series, value: number): string {
-  if (name !== 'responseMs') return `${number(value)} ${name}`
-  return `${value < 10 ? Number(value.toFixed(1)) : number(Math.round(value))} ms`
+interface LegendProps extends Pick<ChartProps, 'title' | 'series'> {
+  readonly when: string
+  readonly values: readonly string[]
 }
 
-function clockTime(at: number): string {
-  return new Date(at).toTimeString().slice(0, 8)
+function Legend({ title, when, series, values }: LegendProps): ReactNode {
+  return (
+    <figcaption>
+      <small>{title}</small>
+      <span className="soft">{when}:</span>
+      {series.map((name, at) => (
+        <span key={name} className={name}>
+          <svg viewBox="0 0 16 8" aria-hidden>
+            <path d={name === 'passed' ? 'M0 8V1H16V8' : 'M0 4H16'} />
+          </svg>
+          {values[at]}
+        </span>
+      ))}
+    </figcaption>
+  )
+}
+
+function useWidth(element: RefObject<Element | null>): number {
+  const [widthPx, setWidth] = useState(0)
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([entry]) => setWidth(entry?.contentRect.width ?? 0))
+    if (element.current) observer.observe(element.current)
+    return () => observer.disconnect()
+  }, [])
+  return widthPx
+}
+
+function amount(name: Series, value: number, unit = ''): string {
+  return `${decimal(value)} ${name === 'responseMs' ? 'ms' : name + unit}`
+}
+
+function decimal(value: number): string {
+  return value < 10 ? String(rounded(value)) : number(rounded(value))
 }

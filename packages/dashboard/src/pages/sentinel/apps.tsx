@@ -4,8 +4,8 @@
  * @module
  */
 
-import { originalName, type SentinelApp } from '@rollcall/protocol'
-import type { ReactNode } from 'react'
+import { originalName, storedName, type SentinelApp } from '@rollcall/protocol'
+import { useRef, type ReactNode } from 'react'
 import { everyApp, readApp, readRules, type ListedApp } from '../../live/sentinel.ts'
 import { useEvery, useList, useRead } from '../../live/use-read.ts'
 import { KIND_NAMES } from '../../model/rule-sentence.ts'
@@ -14,7 +14,7 @@ import { Filter, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
-import { count, number, some } from '../../parts/text.tsx'
+import { count, number, quoted, some } from '../../parts/text.tsx'
 import { Calls, Resources } from './calls.tsx'
 import { Machines } from './machines.tsx'
 import { Rules } from './rules.tsx'
@@ -75,7 +75,14 @@ export function ApplicationsPage({ q = '' }: Params): ReactNode {
         keyOf={({ app }) => app}
         empty={
           q ? (
-            'No application or machine matches.'
+            <>
+              No application or machine matches. An application without machines and rules is not
+              listed, but may have{' '}
+              <a href={to('application', { name: storedName(q.trim()), since: '7d' })}>
+                earlier calls as {quoted(q.trim())}
+              </a>
+              .
+            </>
           ) : (
             <>
               No application has reported yet. The{' '}
@@ -96,6 +103,8 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
     async () => value && (await Promise.all(kinds.map(({ kind }) => readRules({ app, kind })))),
     [JSON.stringify(value?.rules), useEvery(RULES_MS)],
   )
+  const rulesVersion = useLaterVersion(value && JSON.stringify(value.rules))
+  const { resource = '', since = '' } = params
   const part = { app, q, stored: stored.value ?? [] }
   return (
     <Page
@@ -116,7 +125,7 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
           </a>
         ))}
       </div>
-      {tab === 'calls' && <Calls {...part} resource={params.resource ?? ''} />}
+      {tab === 'calls' && <Calls {...part} {...{ resource, since, rulesVersion }} />}
       {tab === 'resources' && <Resources {...part} />}
       {stored.value && tab === 'rules' && (
         <Rules {...part} hasGateway={value?.machines.some(({ gateway }) => gateway) ?? false} />
@@ -124,6 +133,13 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
       {value && tab === 'machines' && <Machines app={value} q={q} />}
     </Page>
   )
+}
+
+/** Is undefined until the first known version is replaced, so that its arrival repeats no read. */
+function useLaterVersion(version: string | undefined): string | undefined {
+  const first = useRef(version)
+  first.current ??= version
+  return version === first.current ? undefined : version
 }
 
 function leadOf({ machines, rules }: SentinelApp): string {

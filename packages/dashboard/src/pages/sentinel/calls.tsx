@@ -7,18 +7,15 @@
 import type { SentinelMetrics, SentinelResources, SentinelRules } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
-import { readMetrics, readResources } from '../../live/sentinel.ts'
+import { readKeptMetrics, readMetrics, readResources } from '../../live/sentinel.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
-import { everySecond } from '../../model/chart.ts'
-import { resourceOf } from '../../model/rule-form.ts'
-import { ruleSentence } from '../../model/rule-sentence.ts'
-import { Chart } from '../../parts/chart.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { to } from '../../parts/route.ts'
-import { useSteadyRows } from '../../parts/steady-rows.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number, some } from '../../parts/text.tsx'
+import { CHARTS, ResourceCards, rulesOn, type CallsProps } from './cards.tsx'
 import { AddRule } from './editor.tsx'
+import { KeptCalls } from './kept-calls.tsx'
 
 export interface TabProps {
   readonly app: string
@@ -29,63 +26,71 @@ export interface TabProps {
 
 const METRICS_MS = 2_000
 const RESOURCES_MS = 10_000
-const CHARTS = 6
-const CHARTS_MAX = 48
 const RESOURCES_MAX = 1_000
-const NONE: SentinelMetrics['resources'] = []
+/** The parameter `since` of each range, and its name. The first one is read from the machines. */
+const RANGES = new Map([
+  ['', '5 minutes'],
+  ['1h', '1 hour'],
+  ['24h', '1 day'],
+  ['7d', '1 week'],
+])
 
 /** A filter replaces the chosen `resource`. */
-export function Calls({ app, q, stored, ...chosen }: TabProps & { resource: string }): ReactNode {
-  const resource = q ? '' : chosen.resource
+export function Calls(asked: Omit<CallsProps, 'range'>): ReactNode {
+  const { app: name, q } = asked
+  const resource = q ? '' : asked.resource
+  const since = RANGES.has(asked.since) ? asked.since : ''
+  const View = since ? KeptCalls : LiveCalls
+  return (
+    <>
+      <div className="ranges">
+        <div className="tabs" role="group" aria-label="Time range">
+          {Array.from(RANGES, ([one, text]) => (
+            <a
+              key={one}
+              href={to('application', { name, resource, q, since: one })}
+              aria-current={one === since}
+            >
+              {text}
+            </a>
+          ))}
+        </div>
+        {resource && <a href={to('application', { name, since })}>Show all resources</a>}
+      </div>
+      <View key={since} {...asked} {...{ resource, since }} range={RANGES.get(since) ?? ''} />
+    </>
+  )
+}
+
+function LiveCalls(props: CallsProps): ReactNode {
+  const { app, q, resource, rulesVersion } = props
   const [limit, setLimit] = useState(CHARTS)
   const { value, error } = useRead(
     () => readMetrics(app, { search: q.trim(), resource, limit }),
     [q, limit, useEvery(METRICS_MS)],
   )
-  const { all, hold, release } = useSteadyRows(value?.resources ?? NONE, (one) => one.resource)
+  // If this read fails, the charts only lack their marks.
+  const kept = useRead(() => readKeptMetrics(app, { since: '5m', limit: 1 }), [rulesVersion])
   if (!value) return <Failure error={error} />
-  const summed = value.missing.length > 0 ? 'the machines' : count(value.machines, 'machine')
-  const hasMore = value.total > all.length
+  const { resources, total, missing } = value
+  const summed = missing.length > 0 ? 'the machines' : count(value.machines, 'machine')
   return (
-    <div onPointerMove={hold} onPointerLeave={release}>
-      <Missing missing={value.missing} from="the sums" />
+    <>
+      <Missing missing={missing} from="the sums" />
       <p className="soft">
-        {all.length === 0 && !resource
+        {resources.length === 0 && !resource
           ? `No ${q && 'matching '}resource has had calls in the last five minutes.`
           : `The last five minutes, summed over ${summed}. A limit applies to each machine.`}
-        {hasMore && ` These are the ${all.length} busiest of ${count(value.total, 'resource')}.`}
+        {total > resources.length &&
+          ` These are the ${resources.length} busiest of ${count(total, 'resource')}.`}
       </p>
-      {(resource && all.length === 0 ? [{ resource, points: [] }] : all).map((one) => {
-        const points = everySecond(one.points, value)
-        return (
-          <section key={one.resource} className="card">
-            <div className="titled">
-              <h2>
-                <bdi>{one.resource}</bdi>
-                <small>{rulesOn(one.resource, stored)}</small>
-              </h2>
-              <AddRule
-                {...{ app }}
-                kind="flow"
-                resource={one.resource}
-                label="Limit this resource"
-              />
-            </div>
-            <div className="charts">
-              <Chart
-                title="Calls a second"
-                series={['passed', 'blocked', 'failed']}
-                points={points}
-              />
-              <Chart title="Mean response time" series={['responseMs']} points={points} />
-            </div>
-          </section>
-        )
-      })}
-      {hasMore && limit < CHARTS_MAX && (
-        <button onClick={() => setLimit(2 * limit)}>Show more</button>
-      )}
-    </div>
+      <ResourceCards
+        {...props}
+        {...{ resources, total, limit, setLimit }}
+        span={{ from: value.from, to: value.to, stepMs: 1_000 }}
+        changes={kept.value?.changes ?? []}
+      />
+    </>
   )
 }
 
@@ -130,13 +135,6 @@ export function Resources({ app, q, stored }: TabProps): ReactNode {
       )}
     </>
   )
-}
-
-function rulesOn(resource: string, stored: readonly SentinelRules[]): string {
-  const sentences = stored.flatMap(({ kind, rules }) =>
-    rules.filter((rule) => resourceOf(rule) === resource).map((rule) => ruleSentence(kind, rule)),
-  )
-  return sentences.join('. ')
 }
 
 function Missing({

@@ -11,14 +11,18 @@ import { readHistory, readLatest, rollBackRules, type RulesAt } from '../../live
 import { useRead } from '../../live/use-read.ts'
 import { KIND_NAMES, rulesText } from '../../model/rule-sentence.ts'
 import { Form, LoadedAction } from '../../parts/action.tsx'
-import { closeDialog } from '../../parts/dialog.tsx'
+import { closeDialog, openDialog } from '../../parts/dialog.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { Ago, count } from '../../parts/text.tsx'
 import { ValueDifference } from '../keys/key-editor.tsx'
 
 type Stored = SentinelRulesHistory['versions'][number]
 
-export function RulesHistory(at: RulesAt): ReactNode {
+export function openHistory(at: RulesAt): void {
+  openDialog(`History of the ${KIND_NAMES[at.kind]}s`, <RulesHistory {...at} />)
+}
+
+function RulesHistory(at: RulesAt): ReactNode {
   const { value, error } = useRead(() => readHistory(at), [])
   return (
     <>

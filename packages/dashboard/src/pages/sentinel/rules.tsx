@@ -18,13 +18,12 @@ import { matcher } from '../../model/filter.ts'
 import { resourceOf } from '../../model/rule-form.ts'
 import { KIND_NAMES, ruleSentence } from '../../model/rule-sentence.ts'
 import { Action } from '../../parts/action.tsx'
-import { openDialog } from '../../parts/dialog.tsx'
 import { to } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, quoted } from '../../parts/text.tsx'
 import type { TabProps } from './calls.tsx'
 import { AddRule, editRule } from './editor.tsx'
-import { RulesHistory } from './history.tsx'
+import { openHistory } from './history.tsx'
 
 type Row = readonly [index: number, rule: SentinelRule]
 
@@ -81,11 +80,7 @@ function Kind({ base, q }: { readonly base: SentinelRules; readonly q: string })
     <section aria-label={title}>
       <div className="titled">
         <h2>{title}</h2>
-        <button
-          onClick={() => openDialog(`History of the ${name}s`, <RulesHistory {...{ app, kind }} />)}
-        >
-          History
-        </button>
+        <button onClick={() => openHistory({ app, kind })}>History</button>
         {revision > 0 && (
           <Action
             needs={writing('sentinel', app)}
