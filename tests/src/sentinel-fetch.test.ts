@@ -175,6 +175,9 @@ inLongRun(test)(
   'a machine that returns continues from its checkpoint, in another folder',
   async () => {
     await using site = await openSite()
+    // A node that has begun without instances removes no shard for 90 s.
+    await site.node.stop()
+    await using _ = await startServer({ command, data: site.node.data, http: site.node.http })
     const first = site.fetch('a', '--single')
     await site.expectEachOnce()
     for (const { ip, port } of site.machines) {
