@@ -50,7 +50,7 @@ export {
 } from './groups/group-records.ts'
 export { failingOf, reportOf, type GroupEntry, type WorkerEntry } from './groups/group-table.ts'
 export type { Groups } from './groups/groups.ts'
-export { AbsentCheckpoints, type AbsentRoom } from './groups/absent-checkpoints.ts'
+export { AbsentCheckpoints, keptByOthers, type AbsentRoom } from './groups/absent-checkpoints.ts'
 export { Demand } from './groups/desired-members.ts'
 export {
   plan,

@@ -15,6 +15,7 @@ import { hasCode, RegistryError } from '@rollcall/protocol'
 import { together, withoutRepeats, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import {
   fixedCount,
+  keptByOthers,
   unassignedUntil,
   type AbsentRoom,
   type Catalog,
@@ -140,13 +141,10 @@ export class GroupCoordinator implements Actor {
       }
       // A copy, since the view may change meanwhile.
       const groups = [...catalog.groups.from('')]
-      const kept = groups.map(([, group]) => this.#schedules.get(group)?.absentBytes ?? 0)
-      const keepers = kept.filter((bytes) => bytes > 0).length
-      const keptBytes = kept.reduce((sum, bytes) => sum + bytes, 0)
-      for (const [at, [name, group]] of groups.entries()) {
-        const own = kept[at] ?? 0
-        const others = { groups: keepers - Math.sign(own), bytes: keptBytes - own }
-        const planned = await this.#look(name, group, others)
+      const keptBy = (group: GroupEntry) => this.#schedules.get(group)?.absentBytes ?? 0
+      const othersThan = keptByOthers(groups.map(([, group]) => keptBy(group)))
+      for (const [name, group] of groups) {
+        const planned = await this.#look(name, group, othersThan(keptBy(group)))
         if (planned > LARGE_PLAN && !(await clock.sleep(0, signal))) return
       }
     }

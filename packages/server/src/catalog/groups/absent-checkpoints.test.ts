@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { AbsentCheckpoints, type AbsentRoom } from './absent-checkpoints.ts'
+import { AbsentCheckpoints, keptByOthers, type AbsentRoom } from './absent-checkpoints.ts'
 import { GroupEntry } from './group-table.ts'
 
 const WEEK_MS = 7 * 86_400_000
@@ -42,6 +42,20 @@ test('beyond 10,000, forgets the longest absent, and of those the first saved', 
   const { all, look } = setUp(10_002)
   look(['7'], 0)
   expect(look(all.toReversed(), 1)).toEqual(['7', '0'])
+})
+
+test('the bytes of a group still count after a plan that may delete nothing', () => {
+  const { absent, look } = setUp(1)
+  look(['0'], 0)
+  absent.note(['0'], new Map([['0', { token: 1, dataBase64: '', revision: 0 }]]), 1)
+  expect(absent.keptBytes).toBe(1_024)
+})
+
+test('only the other groups that keep something count against a group', () => {
+  expect([5, 0].map(keptByOthers([5, 0, 7, 0, 1]))).toEqual([
+    { groups: 2, bytes: 8 },
+    { groups: 3, bytes: 13 },
+  ])
 })
 
 test.each<[string, Partial<AbsentRoom>, number]>([

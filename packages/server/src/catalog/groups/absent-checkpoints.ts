@@ -25,6 +25,13 @@ export interface AbsentRoom {
   readonly spareBytes: number
 }
 
+/** From the kept bytes of each group, returns a function from those of one group to those of the others. */
+export function keptByOthers(all: readonly number[]): (ownBytes: number) => AbsentRoom['others'] {
+  const groups = all.filter((kept) => kept > 0).length
+  const bytes = all.reduce((sum, kept) => sum + kept, 0)
+  return (ownBytes) => ({ groups: groups - Math.sign(ownBytes), bytes: bytes - ownBytes })
+}
+
 export class AbsentCheckpoints {
   /** By shard, the longest absence first. */
   readonly #absences = new Map<string, Absence>()
