@@ -1,0 +1,17 @@
+import { FakeClock } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { Kept } from './kept.ts'
+
+test('stops the work that was used longest ago when the sizes exceed the limit', () => {
+  const clock = new FakeClock()
+  const kept = new Kept(clock, { countMax: 9, sizeMax: 6, forgetAfterMs: 1 })
+  const use = (key: string) => kept.use(key, () => ({ size: 2, stop: new AbortController() }))
+  const works = ['a', 'b', 'c'].map(use)
+  const stopped = () => works.map(({ stop }) => stop.signal.aborted)
+  use('a')
+  expect([stopped(), clock.pending]).toEqual([[false, false, false], 0])
+  use('d')
+  expect(stopped()).toEqual([false, true, false])
+  kept[Symbol.dispose]()
+  expect(stopped()).toEqual([true, true, true])
+})
