@@ -6,7 +6,7 @@
 
 import { readFileSync } from 'node:fs'
 import { pause, systemClock } from '@rollcall/runtime'
-import { Child, until } from '@rollcall/runtime/testing'
+import { Child } from '@rollcall/runtime/testing'
 import type { LogsInput } from '../drivers/sentinel-logs.ts'
 import { atMost, DRIVER_CORE, MEASURED_CORE } from '../suite/scenario.ts'
 import type { Bench, Row, Scenario } from '../suite/scenario.ts'
@@ -25,7 +25,8 @@ interface Run {
 
 const BEHIND_MAX_MS = 5_000
 const LOOK_EVERY_MS = 300
-const START_WITHIN_MS = 180_000
+/** The machines appear within 10 s, and the fetchers then read what these have logged so far. */
+const START_MS = { least: 30_000, most: 120_000 }
 /** The last third of a run may need this much more memory than the middle one. */
 const GROWTH_MAX = 1.05
 const SOAK_MINUTES = 30
@@ -35,7 +36,7 @@ async function run({ quick, command }: Bench, { into, open, minutes }: Run): Pro
   await using node = await startOurNode({ core: DRIVER_CORE })
   const given: LogsInput = { url: node.url, machines, apps: 20, resources: 20 }
   await using logs = new Driver('sentinel-logs', DRIVER_CORE, given)
-  const firstMs = await logs.report<number>('first second', START_WITHIN_MS)
+  const firstMs = await logs.report<number>('first second', START_MS.most)
   await using store = await open({ machines, firstMs })
   const args = [command, 'sentinel', 'fetch', '--server', node.url, ...store.args]
   await using pool = new Child({ args, core: MEASURED_CORE })
@@ -44,9 +45,12 @@ async function run({ quick, command }: Bench, { into, open, minutes }: Run): Pro
     const toMs = await store.completeToMs()
     return systemClock.wallMs() - toMs - 1_000
   }
-  const hasCaughtUp = async (): Promise<true | undefined> =>
-    (systemClock.wallMs() > firstMs + 30_000 && (await behindMs()) < BEHIND_MAX_MS) || undefined
-  await until('it has caught up', hasCaughtUp, { withinMs: START_WITHIN_MS, everyMs: 1_000 })
+  // A command that does not catch up is measured all the same.
+  do await pause(systemClock, 1_000)
+  while (
+    systemClock.wallMs() < firstMs + START_MS.least ||
+    (systemClock.wallMs() < firstMs + START_MS.most && (await behindMs()) > BEHIND_MAX_MS)
+  )
 
   const pids = [pool.pid, ...childrenOf(pool.pid)]
   const used = cpuUseOfAll(pids)
