@@ -55,6 +55,19 @@ test('the last save of a machine that has disappeared waits for its return', asy
   expect(t.groups.get('g').checkpoints.get('m')?.dataBase64).toBe(btoa('last'))
 })
 
+test('a checkpoint that replaces another causes no new plan', async () => {
+  await using t = await setUp({ count: 1 })
+  const group = t.groups.get('g')
+  const changes = [group.changes]
+  for (const dataBase64 of ['AA==', 'AQ==']) {
+    await t.store(['0'], { dataBase64 })
+    await t.pass(100)
+    changes.push(group.changes)
+  }
+  expect(group.checkpoints.get('0')?.dataBase64).toBe('AQ==')
+  expect(changes.map((count) => count - group.changes)).toEqual([-1, 0, 0])
+})
+
 test('an idle group deletes the checkpoint after a week', async () => {
   for (const source of [{ service: 'web' }, { machines: 'pool' }, { sentinel: '*' }]) {
     await using t = await setUp(source)

@@ -42,7 +42,7 @@ export class GroupEntry {
   readonly assignments = new Map<string, At<Assignment>>()
   readonly acks = new Map<string, At<Ack>>()
   readonly checkpoints = new Map<string, At<Checkpoint>>()
-  /** Grows with each change of a record. */
+  /** Grows with each change of a record that a plan depends on: not with the data of a checkpoint. */
   changes = 0
   /** Grows when the settings or the members change. */
   inputs = 0
@@ -53,7 +53,7 @@ export class GroupEntry {
 
   put({ part, id }: GroupKey, entry: KeyValue): void {
     const { value, modRevision: revision, createRevision: inc, lease } = entry
-    this.changes += 1
+    if (part !== GROUP_PART.checkpoint || !this.checkpoints.has(id)) this.changes += 1
     switch (part) {
       case GROUP_SPEC:
         this.spec = decodeJson(value) as GroupSpec
