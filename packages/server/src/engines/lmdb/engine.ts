@@ -13,6 +13,7 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
+import { networkDiskOf } from '@rollcall/runtime/network-disk'
 import { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
 import { decide } from '../../catalog/engine/decide.ts'
@@ -40,7 +41,6 @@ import type { WriteGroup } from './group.ts'
 import { Health } from './health.ts'
 import { isFreeing } from './is-freeing.ts'
 import { LmdbLeases } from './leases.ts'
-import { networkDiskOf } from './network-disk.ts'
 import { forgetFolder, openFolder, OWNER_BYTES, type Opened } from './open.ts'
 import { checkSpaceFor, restoreInto } from './restore.ts'
 import type { SpaceReserve } from './space-reserve.ts'

@@ -1,6 +1,6 @@
 /**
  * Detects network file systems. LMDB must not be used on them: their memory maps and locks do not
- * work between machines, so a catalog can get damaged.
+ * work between machines, so its data can get damaged.
  *
  * @module
  */
