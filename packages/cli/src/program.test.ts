@@ -22,7 +22,7 @@ test.each([
   [['instances', 'orders', '--status', 'well'], /--status <STATUS>' argument 'well' is invalid/],
   [['watch'], "Missing required argument 'service'."],
   [
-    ['register', 'orders', '--ttl', '1w'],
+    ['register', 'orders', '--ttl', '1y'],
     '--ttl must be a duration such as 10s, 5m or 1500ms, not "1w".',
   ],
   [

@@ -53,16 +53,18 @@ test('adds up the machines of an application, in the file of the day of the call
 })
 
 test('writes losses to a file of their own, and nothing for an idle machine', async () => {
-  const { store, write, text, names } = setUp()
+  const { store, write, text, names, passes } = setUp({ maxBytes: 1_500 })
   const writer = store.open(machine(), undefined)
   await write(writer, batchOf([]))
   expect(store.progressOf(machine().shard)).toBeUndefined()
   await write(writer, batchOf([line(0)]))
   const losses = [{ seconds: 3, reason: 'why' }]
-  for (const _ of [1, 2]) await write(writer, { ...batchOf([line(0)]), lines: [], losses })
+  for (const _ of [1, 2, 3]) await write(writer, { ...batchOf([line(0)]), lines: [], losses })
+  await write(writer, batchOf([line(1, { passed: 2 })]))
+  expect(passes()).toEqual([1, 2])
   expect(names()).toEqual(['2026-12-24.lost.jsonl', TODAY])
   expect(text('2026-12-24.lost.jsonl')).toMatch(
-    /^(\{"time":"2026-12-24T10:00:00.\d+Z","app":"shop","machine":"10.0.0.7:8719","seconds":3,"reason":"why"\}\n){2}$/,
+    /^(\{"time":"2026-12-24T10:00:00.\d+Z","app":"shop","machine":"10.0.0.7:8719","seconds":3,"reason":"why"\}\n){3}$/,
   )
 })
 

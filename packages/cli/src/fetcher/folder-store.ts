@@ -6,10 +6,11 @@
  * @module
  */
 
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { messageOf } from '@rollcall/runtime'
+import { networkDiskOf } from '@rollcall/runtime/network-disk'
 import type { LogPosition } from '@rollcall/sentinel'
 import { open, type Database, type RootDatabase } from 'lmdb'
 import { DayFolder, type FolderSettings } from './day-folder.ts'
@@ -28,6 +29,7 @@ const COLLECTING = { collectMs: 250, fullSize: 50_000, atOnce: 1 }
 const TIDY_EVERY_MS = 3_600_000
 /** No log of Sentinel reaches this far back, unless its machine is idle. */
 const FORGET_AFTER_MS = 30 * 86_400_000
+const FIRST_BYTES = 256 * 1_024
 
 export class FolderStore implements Store {
   readonly name: string
@@ -47,7 +49,7 @@ export class FolderStore implements Store {
     this.#parts = parts
     this.#folder = new DayFolder(settings, parts.log)
     try {
-      mkdirSync(path, { recursive: true })
+      prepare(path)
       const options = { noSubdir: true, encoding: 'json', overlappingSync: false } as const
       this.#root = open({ path: join(path, POSITIONS), ...options })
       this.#positions = this.#root.openDB({ name: 'positions' })
@@ -59,6 +61,13 @@ export class FolderStore implements Store {
     }
     this.#outbox = new Outbox({ ...parts, ...COLLECTING, send: (writes) => this.#commit(writes) })
     this.#tidy()
+  }
+
+  check(): void {
+    const disk = networkDiskOf(this.name)
+    if (disk === undefined) return
+    const reason = `${this.name} is on ${disk}, where fetchers of two machines would damage it. Use a local disk, or --remote-write.`
+    this.#parts.log.warn({ reason }, 'the folder is on a network file system')
   }
 
   progressOf(shard: string): Progress | undefined {
@@ -139,4 +148,12 @@ export class FolderStore implements Store {
       throw new RegistryError('unavailable', message)
     }
   }
+}
+
+/** On a full disk, LMDB ends the process with SIGBUS when it creates its files. */
+function prepare(path: string): void {
+  mkdirSync(path, { recursive: true })
+  const { bavail, bsize } = statfsSync(path)
+  const isFull = bavail * bsize < FIRST_BYTES
+  if (isFull && !existsSync(join(path, POSITIONS))) throw new Error('its disk is full')
 }

@@ -46,7 +46,7 @@ export async function runFetch(settings: FetchSettings, context: FetchContext): 
   const member = env[MEMBER_VARIABLE]
   own.writeInBackground()
   await using store = await openStore(settings.store, parts)
-  if (member === undefined) await store.check?.(signal)
+  if (member === undefined) await store.check(signal)
   const joined = await patiently(() => groupFor(settings, context), context)
   if (!joined) return
   const report = (facts: object, sentence: string): void => {

@@ -131,6 +131,29 @@ test('every step has its calls, whenever fetchers are killed', async () => {
   await fc.assert(check, { numRuns: byRun(40, 500) })
 })
 
+test('gives a counter a first sample when it grows just after a hand-over', async () => {
+  const { store, write, points } = setUp()
+  const first = store.open(machine(), undefined)
+  const batch = batchOf([line(0), line(1_000, { resource: 'other' })])
+  await write(first, batch)
+  await write(
+    store.open(machine(), checkpointOf(first, batch)),
+    batchOf([line(1_003), line(1_004)]),
+  )
+  expect(points(PASSED)?.slice(2)).toEqual([
+    [1_003, 1],
+    [1_005, 3],
+  ])
+})
+
+test('keeps the long step of an idle counter, if a fetcher is killed just after that step', async () => {
+  const { store, receiver, write } = setUp()
+  const lines = [line(0), line(0, { resource: 'busy' }), line(301, { resource: 'busy' })]
+  await write(store.open(machine(), undefined), batchOf(lines))
+  await write(store.open(machine(), undefined), batchOf(lines, { isLast: true }))
+  expect(receiver.last(PASSED_5M)).toBe(1)
+})
+
 test('a machine whose samples are repeated harms no other machine of its request', async () => {
   const { store, receiver, write, during } = setUp()
   await write(store.open(machine(), undefined), batchOf([line(0), line(1)]))

@@ -65,7 +65,7 @@ export interface Store extends AsyncDisposable {
   /** For messages. */
   readonly name: string
   /** Rejects if the store is set up wrongly, and only warns if it is away. */
-  check?(signal: AbortSignal): Promise<void>
+  check(signal: AbortSignal): Promise<void> | void
   /** Returns how far the store has a machine, if it keeps that itself. */
   progressOf?(shard: string): Progress | undefined
   open(machine: Machine, saved: Checkpoint | undefined): MachineWriter

@@ -22,7 +22,7 @@ const RULES = `A command that has no use for \`--env\` or \`--zone\` warns if yo
 
 - **Exit codes** are 0 for done, 1 for failed, 2 for wrong usage and 3 for not found. A command that runs a program returns the code of that program.
 - **Warnings** go to standard error, and do not change the exit code. A command warns about each option that has no effect, such as the first of two \`--tag\` in a filter.
-- **Durations** are a number with \`ms\`, \`s\`, \`m\`, \`h\` or \`d\`. A number without a unit means milliseconds, and causes a warning.
+- **Durations** are a number with \`ms\`, \`s\`, \`m\`, \`h\`, \`d\` or \`w\`. A number without a unit means milliseconds, and causes a warning.
 - **Arguments that start with \`-\`** need \`--\` before them: \`rollcall kv put flags -- -v\`.
 - **Tables** fit the terminal: they omit empty columns, shorten long texts with \`…\`, and then omit columns on the right. In a pipe or a file, each row is one line with all of its text. Control characters appear as escapes, such as \`\\u001b\`.
 - **\`--json\`** prints results as one line of JSON, or one for each event of a watch. Errors and warnings are then JSON too.`

@@ -8,12 +8,13 @@ test.each([
   ['5m', 300_000],
   ['2h', 7_200_000],
   ['7d', 604_800_000],
+  ['1w', 604_800_000],
   ['0', 0],
 ])('parses %s', (text, ms) => {
   expect(parseDuration(text, '--ttl')).toBe(ms)
 })
 
-test.each(['', 's', '1w', '-1s', '1.5s', '1 s', ' 1s', '1S', '0x10', '1e3', '9999999999999'])(
+test.each(['', 's', '1y', '-1s', '1.5s', '1 s', ' 1s', '1S', '0x10', '1e3', '9999999999999'])(
   'rejects %j and names the option',
   (text) => {
     expect(() => parseDuration(text, '--ttl')).toThrow(

@@ -1,5 +1,5 @@
 /**
- * Durations as people write them: `250`, `250ms`, `10s`, `5m`, `2h`, `7d`.
+ * Durations as people write them: `250`, `250ms`, `10s`, `5m`, `2h`, `7d`, `1w`.
  *
  * @module
  */

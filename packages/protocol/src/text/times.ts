@@ -4,7 +4,7 @@
  * @module
  */
 
-const DURATION = /^(\d{1,12})(ms|s|m|h|d)?$/
+const DURATION = /^(\d{1,12})(ms|s|m|h|d|w)?$/
 
 const MS_PER_UNIT: Readonly<Record<string, number>> = {
   ms: 1,
@@ -12,6 +12,7 @@ const MS_PER_UNIT: Readonly<Record<string, number>> = {
   m: 60_000,
   h: 3_600_000,
   d: 86_400_000,
+  w: 604_800_000,
 }
 
 /** A number without a unit is milliseconds. Returns undefined for a text that is no duration. */

@@ -54,7 +54,7 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
   const metrics = listing(sentinel, 'metrics')
     .description('show the calls of the last five minutes or of --since, summed over the machines')
     .option('--resource <NAME>', 'only this resource, second by second or step by step')
-    .addOption(durationOption('--since', 'what fetchers have stored for this time: 1h, 1d or 7d'))
+    .addOption(durationOption('--since', 'what fetchers have stored for this time: 1h, 1d or 1w'))
   withClientOptions(metrics).action(async (app: string, flags: Flags) => {
     if (flags.since !== undefined) return showHistory(app, flags, context)
     await using connection = await connect(flags, context)
