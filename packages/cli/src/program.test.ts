@@ -23,7 +23,7 @@ test.each([
   [['watch'], "Missing required argument 'service'."],
   [
     ['register', 'orders', '--ttl', '1y'],
-    '--ttl must be a duration such as 10s, 5m or 1500ms, not "1w".',
+    '--ttl must be a duration such as 10s, 5m or 1500ms, not "1y".',
   ],
   [
     ['register', 'orders', '--weight', 'much'],

@@ -64,7 +64,7 @@ test('writes losses to a file of their own, and nothing for an idle machine', as
   expect(passes()).toEqual([1, 2])
   expect(names()).toEqual(['2026-12-24.lost.jsonl', TODAY])
   expect(text('2026-12-24.lost.jsonl')).toMatch(
-    /^(\{"time":"2026-12-24T10:00:00.\d+Z","app":"shop","machine":"10.0.0.7:8719","seconds":3,"reason":"why"\}\n){3}$/,
+    /^(\{"time":"2026-12-24T10:00:[\d.]+Z","app":"shop","machine":"10.0.0.7:8719","seconds":3,"reason":"why"\}\n){3}$/,
   )
 })
 

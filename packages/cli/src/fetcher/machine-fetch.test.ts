@@ -255,6 +255,17 @@ test('loses only the damaged seconds of a log', async () => {
   ])
 })
 
+test('counts the damaged seconds that the last call was too early for', async () => {
+  const t = setUp()
+  t.site.rows = [-5, -2, -1, 0].map((second) => ({
+    second,
+    resource: [-2, -1].includes(second) ? DAMAGED : 'r',
+  }))
+  t.begin({ position: { atMs: NOW_MS - 5_000, lines: 1 }, offsetMs: 0, readToMs: NOW_MS })
+  await t.pass(8)
+  expect([t.stored(), t.losses()]).toMatchObject([[0], [{ seconds: 3 }]])
+})
+
 test('counts unreadable lines once, and what the store refuses', async () => {
   const t = setUp()
   t.site.rows = [-3, -2].flatMap((second) =>

@@ -9,7 +9,7 @@ import { GARBLES, MetricLog, secondOf } from '@rollcall/sentinel'
 import type { CallMachine, LogPage, LogProblem } from '@rollcall/sentinel'
 import type { Backlog } from './backlog.ts'
 import type { Delivery } from './delivery.ts'
-import type { Progress } from './store.ts'
+import { LOGGED_AFTER_MS, type Progress } from './store.ts'
 
 export interface MachineFetchOptions {
   readonly call: CallMachine
@@ -138,7 +138,8 @@ export class MachineFetch {
       if (failed) badMs = middleMs
       else goodMs = middleMs
     }
-    const unreadMs = goodMs - Math.max(position.atMs + 1_000, this.#readToMs + offsetMs)
+    const loggedMs = this.#readToMs - LOGGED_AFTER_MS + offsetMs
+    const unreadMs = goodMs - Math.max(position.atMs + 1_000, loggedMs)
     const seconds = Math.max(1, Math.ceil(unreadMs / 1_000))
     delivery.lose({ seconds, reason: `its log is damaged there (${problem})` })
     this.#log.position = { atMs: goodMs, lines: 0 }

@@ -9,6 +9,7 @@ import { hasCode, invalidArgument, originalName, RegistryError } from '@rollcall
 import type { SeriesStore, StoreAnswer } from '@rollcall/sentinel'
 import { Counters, type Sample, type Totals } from './counters.ts'
 import { Outbox, type OutboxParts } from './outbox.ts'
+import { LOGGED_AFTER_MS } from './store.ts'
 import type { Batch, Checkpoint, Loss, Machine, MachineWriter, Progress, Store } from './store.ts'
 import { labelOf, WRITE_HEADERS, writeRequestOf, type MachineSamples } from './write-request.ts'
 
@@ -36,9 +37,7 @@ const OLD = /out of bounds|too.old/i
 const REPEATED = /out.of.order|duplicate/i
 /** How long a store is believed that it refuses all samples before some time. */
 const OLD_HOLDS_MS = 60_000
-/** The log of a running machine has a second this long after its start. */
-const LOGGED_AFTER_MS = 3_000
-/** The same, for a machine that pauses. */
+/** Like `LOGGED_AFTER_MS`, for a machine that pauses. */
 const SURELY_LOGGED_AFTER_MS = 60_000
 
 export class RemoteStore implements Store {

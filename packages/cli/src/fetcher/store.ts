@@ -71,6 +71,9 @@ export interface Store extends AsyncDisposable {
   open(machine: Machine, saved: Checkpoint | undefined): MachineWriter
 }
 
+/** The log of a running machine has a second this long after its start. */
+export const LOGGED_AFTER_MS = 3_000
+
 /** Returns undefined for a shard that is no machine of Sentinel. */
 export function machineOf(shard: string): Machine | undefined {
   const [, app, ip, port] = /^(.+)\/([^/]+):(\d{1,5})$/.exec(shard) ?? []
