@@ -11,11 +11,11 @@ import { Backlog } from './backlog.ts'
 import { Delivery } from './delivery.ts'
 import { MachineFetch } from './machine-fetch.ts'
 import type { OutboxParts } from './outbox.ts'
-import { Permits } from './permits.ts'
+import { Permits, type PermitsOptions } from './permits.ts'
 import { checkpointIn, machineOf, type Machine, type Progress, type Store } from './store.ts'
 
 export interface FetcherOptions extends OutboxParts {
-  readonly client: Pick<RollcallClient, 'work' | 'sentinel'>
+  readonly client: Pick<RollcallClient, 'work'> & Pick<PermitsOptions, 'sentinel'>
   readonly group: string
   readonly work: Omit<WorkOptions, 'run' | 'signal'>
   readonly store: Store

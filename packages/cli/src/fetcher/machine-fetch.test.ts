@@ -19,6 +19,8 @@ function setUp({ resources = 1, startS = -10, backlog = new Backlog(), saveEvery
     ),
     skewS: 0,
     isDown: false,
+    refusesAll: false,
+    isRegistryAway: false,
     calls: 0,
     doubts: [] as string[],
     storeReturns: Promise.resolve(),
@@ -38,7 +40,7 @@ function setUp({ resources = 1, startS = -10, backlog = new Backlog(), saveEvery
     )
     const last = logged[Number(params['maxLines']) - 1]?.second ?? Infinity
     const found = logged.filter(({ second }) => second <= last)
-    if (found.some(({ resource }) => resource === DAMAGED))
+    if (site.refusesAll || found.some(({ resource }) => resource === DAMAGED))
       return { outcome: 'rejected', reason: 'status 400', status: 400 }
     return {
       outcome: 'answered',
@@ -56,7 +58,10 @@ function setUp({ resources = 1, startS = -10, backlog = new Backlog(), saveEvery
     ...parts,
     machine: machine(),
     writer: { start: undefined, write },
-    save: (text) => Promise.resolve(void site.saves.push(JSON.parse(text) as Progress)),
+    save: (text) =>
+      site.isRegistryAway
+        ? Promise.reject(new Error('away'))
+        : Promise.resolve(void site.saves.push(JSON.parse(text) as Progress)),
     saveEveryMs: () => saveEveryMs,
     signal: NEVER,
     backlog,
@@ -287,6 +292,47 @@ test('saves nothing behind a batch that has failed', async () => {
   await expect(t.during(ended)).rejects.toThrow('given up')
   await expect(t.delivery.end(fetch.progress)).rejects.toThrow('given up')
   expect([t.site.saves, t.backlog.lines]).toEqual([[], 0])
+})
+
+test('writes no batch that waits behind one that fails', async () => {
+  const t = setUp()
+  let fail = (_: Error) => {}
+  t.site.storeReturns = new Promise((_, reject) => (fail = reject))
+  t.begin()
+  await t.pass(2)
+  t.site.storeReturns = Promise.resolve()
+  fail(new Error('given up'))
+  await expect(t.delivery.stored()).rejects.toThrow('given up')
+  expect([t.site.batches, t.backlog.lines]).toEqual([[], 0])
+})
+
+test('saves again after a failure, also if the machine has become idle', async () => {
+  const t = setUp()
+  t.site.rows = [{ second: -1, resource: 'r' }]
+  t.site.isRegistryAway = true
+  t.begin()
+  await t.pass(0)
+  t.site.isRegistryAway = false
+  await t.pass(6)
+  expect([t.site.saves.length, t.warnings]).toEqual([1, ['could not save a checkpoint: away']])
+})
+
+test('counts no loss for a machine that was idle while nobody read it', async () => {
+  const t = setUp()
+  t.site.rows = [-500, -3].map((second) => ({ second, resource: 'r' }))
+  const atMs = NOW_MS - 500_000
+  t.begin({ position: { atMs, lines: 1 }, offsetMs: 0, readToMs: atMs })
+  await t.pass(2)
+  expect([t.stored(), t.losses()]).toEqual([[-3], []])
+})
+
+test('skips nothing if a machine refuses every request', async () => {
+  const t = setUp()
+  t.site.refusesAll = true
+  const { fetch, ended } = t.begin()
+  const start = fetch.progress
+  await t.pass(6)
+  expect([await ended, fetch.progress, t.warnings]).toEqual(['status 400', start, []])
 })
 
 test('reads 16 large pages at a time, and passes on the turn of a machine that has stopped', async () => {
