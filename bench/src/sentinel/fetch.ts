@@ -31,9 +31,12 @@ const START_MS = { least: 30_000, most: 120_000 }
 const GROWTH_MAX = 1.05
 const SOAK_MINUTES = 30
 
-async function run({ quick, command }: Bench, { into, open, minutes }: Run): Promise<Row[]> {
+async function run(
+  { quick, command, profile }: Bench,
+  { into, open, minutes }: Run,
+): Promise<Row[]> {
   const machines = quick ? 200 : 2_000
-  await using node = await startOurNode({ core: DRIVER_CORE })
+  await using node = await startOurNode({ core: DRIVER_CORE, profile })
   const given: LogsInput = { url: node.url, machines, apps: 20, resources: 20 }
   await using logs = new Driver('sentinel-logs', DRIVER_CORE, given)
   const firstMs = await logs.report<number>('first second', START_MS.most)
@@ -63,6 +66,7 @@ async function run({ quick, command }: Bench, { into, open, minutes }: Run): Pro
   }
   const { process: cpu, cores } = used()
   await pool.stop()
+  await node.stop()
   const warnings = pool.stderr.filter((line) => !/^(Fetches|Runs) /.test(line))
   delaysMs.sort((a, b) => a - b)
   const [, middleMiB = 0, lastMiB = 0] = meansOfThirds(memoryMiB)

@@ -8,7 +8,6 @@
 import { closeSync, openSync, readdirSync, readSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Child, freePort, until } from '@rollcall/runtime/testing'
-import { DRIVER_CORE } from '../suite/scenario.ts'
 import { findProgram } from '../tools/conda.ts'
 import { Leftovers } from '../tools/leftovers.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
@@ -58,7 +57,7 @@ function wholeLines(path: string, offset: number): string {
   return bytes.toString('latin1', 0, bytes.subarray(0, length).lastIndexOf('\n') + 1)
 }
 
-/** A real Prometheus, on the core of the load. */
+/** A real Prometheus. It may use both cores, since that of the load has no room for it. */
 export async function openPrometheus({ machines, firstMs }: Fleet): Promise<WatchedStore> {
   await using started = new Leftovers()
   const { path } = started.use(await temporaryFolder())
@@ -71,7 +70,7 @@ export async function openPrometheus({ machines, firstMs }: Fleet): Promise<Watc
     '--web.enable-remote-write-receiver',
   ]
   const { path: program } = await findProgram('prometheus')
-  started.use(new Child({ program, args, core: DRIVER_CORE }))
+  started.use(new Child({ program, args }))
   await until(
     'Prometheus is ready',
     async () => (await fetch(`http://${address}/-/ready`)).ok || undefined,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { createHash } from 'node:crypto'
 import type { OwnShard, RollcallClient, WorkOptions, WorkShard } from '@rollcall/client'
 import { LinkedSignal, untilAborted, withoutRepeats, type Logger } from '@rollcall/runtime'
 import { CommandPort, secondOf, type CallMachine } from '@rollcall/sentinel'
@@ -39,11 +40,13 @@ export class Fetcher {
   readonly #backlog = new Backlog()
   readonly #givingUp = new AbortController()
   readonly #quietLog: Logger
+  readonly #salt: number
   #machines = 0
 
   constructor(options: FetcherOptions) {
     const { client, hostname, clock, log } = options
     this.#options = options
+    this.#salt = options.random()
     this.#permits = new Permits({ sentinel: client.sentinel, hostname, clock })
     this.#port = new CommandPort({
       refusal: (machine) => this.#permits.refusal(machine),
@@ -101,13 +104,22 @@ export class Fetcher {
     const doubt = (why: string): void =>
       this.#quietLog.warn({ reason: `${machine.shard}: ${why}.` }, 'metrics may be wrong')
     const options = { ...common, call, permit, doubt, delivery, everyMs, signal }
-    const fetch = new MachineFetch(start, options)
+    const fetch = new MachineFetch(start, { ...options, phaseMs: this.#phaseOf(machine) })
     const problem = await fetch.run().catch((error: unknown) => {
       if (error !== signal.reason) throw error
       return undefined
     })
     await delivery.end(fetch.progress)
     return problem
+  }
+
+  /**
+   * Spreads the calls over time. The machines of an application are called together, so that a
+   * folder gets their sum in one line.
+   */
+  #phaseOf({ app }: Machine): number {
+    const hash = createHash('sha256').update(`${this.#salt} ${app}`).digest()
+    return hash.readUInt32BE() % this.#options.everyMs
   }
 
   /** Saves the start of a new machine first, so that every later owner counts from the same second. */

@@ -10,7 +10,13 @@ const DAMAGED = 'damaged'
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => from + at)
 
 /** A machine whose log has `rows`, as far as its clock has passed them, and a store in memory. */
-function setUp({ resources = 1, startS = -10, backlog = new Backlog(), saveEveryMs = 0 } = {}) {
+function setUp({
+  resources = 1,
+  startS = -10,
+  backlog = new Backlog(),
+  saveEveryMs = 0,
+  phaseMs = 0,
+} = {}) {
   const parts = createParts()
   const { clock, log } = parts
   const site = {
@@ -75,7 +81,12 @@ function setUp({ resources = 1, startS = -10, backlog = new Backlog(), saveEvery
   ) => {
     const doubt = (reason: string) => site.doubts.push(reason)
     const options = { call, doubt, permit: () => Promise.resolve(), delivery, backlog, clock }
-    const fetch = new MachineFetch(from, { ...options, everyMs: 2_000, signal: stop.signal })
+    const fetch = new MachineFetch(from, {
+      ...options,
+      everyMs: 2_000,
+      phaseMs,
+      signal: stop.signal,
+    })
     return { fetch, ended: fetch.run() }
   }
   const secondOf = ({ atMs: ms }: MetricLine) => (ms - NOW_MS) / 1_000
@@ -111,6 +122,15 @@ test('stores each second once, and saves where it has stopped', async () => {
     readToMs: NOW_MS + 6_000,
   })
   expect([t.losses(), t.site.doubts, t.backlog.lines]).toEqual([[], [], 0])
+})
+
+test('calls at its own phase', async () => {
+  const t = setUp({ phaseMs: 300 })
+  t.begin()
+  await t.pass(4)
+  expect(t.site.batches.map(({ progress }) => progress.readToMs - NOW_MS)).toEqual([
+    0, 1_700, 3_700,
+  ])
 })
 
 test('catches up without a pause, in pages', async () => {

@@ -20,6 +20,8 @@ export interface MachineFetchOptions {
   readonly doubt: (reason: string) => void
   readonly backlog: Backlog
   readonly everyMs: number
+  /** The calls are made this long before the multiples of `everyMs`. */
+  readonly phaseMs: number
   readonly signal: AbortSignal
   readonly clock: Clock
 }
@@ -54,7 +56,7 @@ export class MachineFetch {
 
   /** Resolves when the signal aborts. Returns the reason if the machine fails several times in a row. */
   async run(): Promise<string | undefined> {
-    const { backlog, everyMs, signal, clock } = this.#options
+    const { backlog, everyMs, phaseMs, signal, clock } = this.#options
     let failures = 0
     let pausedToMs = 0
     do {
@@ -69,7 +71,7 @@ export class MachineFetch {
       if (failed.isAtPosition && (await this.#passDamage(failed))) continue
       this.#loseTo(pausedToMs, 'it stopped answering while the store was away or slow')
       return failed.problem
-    } while (await clock.sleep(everyMs - (clock.wallMs() % everyMs), signal))
+    } while (await clock.sleep(everyMs - ((clock.wallMs() + phaseMs) % everyMs), signal))
     return undefined
   }
 

@@ -180,6 +180,36 @@ test('reports the seconds that are too old for the store, and asks it only once 
   expect(await write(store.open(machine(2), undefined), batch)).toMatchObject([{ seconds: 20 }])
 })
 
+test('loses only what is too old, if the counters of a batch end at different times', async () => {
+  const { store, receiver, write } = setUp()
+  receiver.oldestMs = NOW_MS + 3_000
+  const lines = [line(0, { resource: 'early' }), line(5), line(6), line(7, { resource: 'late' })]
+  expect(await write(store.open(machine(), undefined), batchOf(lines))).toMatchObject([
+    { seconds: 1 },
+  ])
+  expect(receiver.last(PASSED)).toBe(2)
+})
+
+test('states the totals of a machine with another clock at their own time', async () => {
+  const { store, write, points } = setUp()
+  const first = store.open(machine(), undefined)
+  await write(first, batchOf([line(0)]))
+  const progress = {
+    position: { atMs: NOW_MS + 100_000, lines: 1 },
+    offsetMs: 100_000,
+    readToMs: NOW_MS,
+  }
+  await write(
+    store.open(machine(), checkpointOf(first, batchOf([], { progress }))),
+    batchOf([line(1)]),
+  )
+  expect(points(PASSED)).toEqual([
+    [0, 0],
+    [1, 1],
+    [2, 2],
+  ])
+})
+
 test('counts losses in a series that survives a hand-over', async () => {
   const { store, write, points, clock } = setUp()
   const losses = [3, 4].map((seconds) => ({ seconds, reason: 'x' }))
@@ -241,6 +271,16 @@ test.each([
 ])('refuses to start with a store that answers %i', async (status, text, message) => {
   const { store, receiver } = setUp()
   receiver.script = () => ({ status, text })
+  await expect(store.check(NEVER)).rejects.toThrow(message)
+})
+
+test.each([
+  ['untrusted', /^No\. Give its authority with --remote-ca\.$/],
+  ['absent', /^No\.$/],
+])('refuses to start if TLS is %s', async (tls, message) => {
+  const { store, receiver } = setUp()
+  receiver.post = () =>
+    Promise.reject(new RegistryError('unavailable', 'No.', { details: { tls } }))
   await expect(store.check(NEVER)).rejects.toThrow(message)
 })
 
