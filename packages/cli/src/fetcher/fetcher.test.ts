@@ -68,15 +68,15 @@ async function setUp({ checkpoint = '', isCallable = true } = {}) {
 }
 
 test.each([
-  ['saves the start of a new machine first', '', 15, NOW_MS - 15_000],
-  ['continues at a checkpoint that is a number', String(NOW_MS - 7_000), 7, NOW_MS - 1_000],
-])('%s, and saves its totals at the stop', async (_, checkpoint, passed, firstSavedMs) => {
+  { what: 'saves the start of a new machine first', checkpoint: '', passed: 15, firstS: -15 },
+  { what: 'continues at a number', checkpoint: String(NOW_MS - 7_000), passed: 7, firstS: -1 },
+])('$what, and saves its totals at the stop', async ({ checkpoint, passed, firstS }) => {
   await using t = await setUp({ checkpoint })
   const ended = t.start()
   await t.untilWrite()
   t.stop()
   await t.during(ended)
-  expect([t.passed(), t.saves[0]?.position.atMs]).toEqual([passed, firstSavedMs])
+  expect([t.passed(), t.saves[0]?.position.atMs]).toEqual([passed, NOW_MS + firstS * 1_000])
   expect(t.saves.at(-1)?.totals).toMatchObject({
     resources: [['r', NOW_MS - 1_000, passed, 0, passed, 0, 0]],
   })

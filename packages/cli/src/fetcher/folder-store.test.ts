@@ -82,6 +82,16 @@ test('continues at the later of its own position and the checkpoint', async () =
   expect(starts).toEqual([own, own, idle, after])
 })
 
+test('is ahead of the start of a new machine, also if the clock of that machine is behind', async () => {
+  const { store, write } = setUp()
+  const start = batchOf([]).progress
+  const progress = { ...batchOf([line(-1_199)]).progress, offsetMs: -1_200_000 }
+  const stale = store.open(machine(), start)
+  await write(store.open(machine(), start), batchOf([line(1)], { progress }))
+  expect(store.open(machine(), start).start).toEqual(progress)
+  await expect(write(stale, batchOf([line(1)], { progress }))).rejects.toThrow('Another fetcher')
+})
+
 test.each([undefined, batchOf([line(0)]).progress])(
   'takes a second from one of two owners',
   async (saved) => {

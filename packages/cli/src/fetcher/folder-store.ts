@@ -11,7 +11,6 @@ import { join } from 'node:path'
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { messageOf } from '@rollcall/runtime'
 import { networkDiskOf } from '@rollcall/runtime/network-disk'
-import type { LogPosition } from '@rollcall/sentinel'
 import { open, type Database, type RootDatabase } from 'lmdb'
 import { DayFolder, type FolderSettings } from './day-folder.ts'
 import { additionsOf, type MachineBatch } from './day-rows.ts'
@@ -19,8 +18,8 @@ import { Outbox, type OutboxParts } from './outbox.ts'
 import { isAfter, type Machine, type MachineWriter, type Progress, type Store } from './store.ts'
 
 interface Write extends MachineBatch {
-  /** The position before the batch; undefined for the first batch of a new machine. */
-  readonly from: LogPosition | undefined
+  /** How far it was before the batch; undefined for the first batch of a new machine. */
+  readonly from: Progress | undefined
 }
 
 const POSITIONS = '.positions'
@@ -78,8 +77,8 @@ export class FolderStore implements Store {
   /** The checkpoint is ahead if the last owner had another folder, or the log has been idle. */
   open(machine: Machine, saved: Progress | undefined): MachineWriter {
     const own = this.progressOf(machine.shard)
-    const start = own && (!saved || isAfter(own.position, saved.position)) ? own : saved
-    let from = start?.position
+    const start = own && (!saved || isAfter(own, saved)) ? own : saved
+    let from = start
     return {
       start,
       write: async (batch, signal) => {
@@ -87,7 +86,7 @@ export class FolderStore implements Store {
         const write = { machine, batch, from }
         const overtaken = await this.#outbox.put(write, batch.lines.length, signal)
         if (overtaken.has(write)) throw new Error('Another fetcher has stored the same seconds.')
-        from = batch.progress.position
+        from = batch.progress
         return []
       },
     }
@@ -105,7 +104,7 @@ export class FolderStore implements Store {
       const overtaken = new Set<Write>()
       for (const write of writes) {
         const { machine, batch, from } = write
-        const stored = this.#positions.get(machine.shard)?.position
+        const stored = this.#positions.get(machine.shard)
         if (stored && (!from || isAfter(stored, from))) overtaken.add(write)
         else this.#positions.putSync(machine.shard, batch.progress)
       }

@@ -316,7 +316,7 @@ test('saves nothing behind a batch that has failed', async () => {
 
 test('writes no batch that waits behind one that fails', async () => {
   const t = setUp()
-  let fail = (_: Error) => {}
+  let fail = (_error: Error) => {}
   t.site.storeReturns = new Promise((_, reject) => (fail = reject))
   t.begin()
   await t.pass(2)

@@ -183,7 +183,7 @@ export class Pool {
     const saves = shards.map(async ({ id: shard, token }) => {
       const stored = store.progressOf?.(shard)
       const saved = stored && checkpointIn(await client.groups.checkpoint(group, shard))
-      if (!stored || (saved && !isAfter(stored.position, saved.position))) return
+      if (!stored || (saved && !isAfter(stored, saved))) return
       await client.groups.saveCheckpoint(joined, { shard, token, data: JSON.stringify(stored) })
     })
     await Promise.all(saves)

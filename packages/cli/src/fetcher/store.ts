@@ -95,6 +95,9 @@ export function checkpointIn(bytes: Uint8Array | undefined): Checkpoint | undefi
   return numbers.every(Number.isSafeInteger) ? (saved as Checkpoint) : undefined
 }
 
-export function isAfter(position: LogPosition, other: LogPosition): boolean {
-  return (position.atMs - other.atMs || position.lines - other.lines) > 0
+/** A position without lines may have been set before the clocks were compared. */
+export function isAfter({ position, offsetMs }: Progress, other: Progress): boolean {
+  const { atMs, lines } = other.position
+  const shiftMs = lines === 0 ? offsetMs - other.offsetMs : 0
+  return (position.atMs - atMs - shiftMs || position.lines - lines) > 0
 }
