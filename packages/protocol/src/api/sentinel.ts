@@ -9,6 +9,7 @@ import {
 import { SentinelResources, SentinelRollbackBody, SentinelRules } from '../sentinel/sentinel.ts'
 import { SentinelRulesBody, SentinelRulesHistory } from '../sentinel/sentinel.ts'
 import { Name } from '../services/instance.ts'
+import { DURATION_PATTERN } from '../text/times.ts'
 import { FRESHNESS, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
 
@@ -116,7 +117,7 @@ export const SENTINEL_ROUTES = {
     query: {
       since: Type.Optional(
         Type.String({
-          pattern: '^[0-9]{1,12}(ms|s|m|h|d)?$',
+          pattern: DURATION_PATTERN,
           description: 'A duration from `1m` to `31d`. Default: `1h`.',
         }),
       ),

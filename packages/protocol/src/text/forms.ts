@@ -14,6 +14,7 @@ import {
   NAMESPACE_NAME_PATTERN,
   WAIT_PATTERN,
 } from '../names.ts'
+import { DURATION_PATTERN } from './times.ts'
 
 /** The keywords of JSON Schema that have words. A test rejects routes with other keywords. */
 export interface Shape {
@@ -60,6 +61,7 @@ export const FORMS: Readonly<Record<string, Form>> = {
     example: 'web-shop',
   },
   [WAIT_PATTERN]: { words: 'a whole number with the unit ms, s or m', example: '30s' },
+  [DURATION_PATTERN]: { words: 'a whole number with the unit m, h, d or w', example: '1d' },
   [LEASE_ID_PATTERN]: { words: 'the id of a lease, which is a whole number from 1', example: '42' },
 }
 

@@ -4,7 +4,8 @@
  * @module
  */
 
-const DURATION = /^(\d{1,12})(ms|s|m|h|d|w)?$/
+export const DURATION_PATTERN = '^([0-9]{1,12})(ms|s|m|h|d|w)?$'
+const DURATION = new RegExp(DURATION_PATTERN)
 
 const MS_PER_UNIT: Readonly<Record<string, number>> = {
   ms: 1,

@@ -29,7 +29,7 @@ test('docs/reference/raftd.md has exactly the routes of this protocol', async ()
 test('it has the statuses of these routes', () => {
   const rows = [...text.matchAll(/^\| (\d{3}) \|/gm)].map(([, status]) => Number(status))
   // Statuses that no route returns, or that the text describes elsewhere.
-  const elsewhere = new Set([401, 403, 405, 408, 412, 414, 431])
+  const elsewhere = new Set([401, 403, 405, 408, 412, 414, 424, 431])
   const known = new Set(ERROR_CODES.map((code) => PLAIN_STATUS_OF[code]))
   expect(rows).toEqual([...known].filter((status) => !elsewhere.has(status)).sort((a, b) => a - b))
 })
