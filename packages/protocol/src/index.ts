@@ -315,6 +315,8 @@ export {
   withoutBrackets,
   type Whereabouts,
 } from './addresses.ts'
+export { sharesOf, TRAFFIC_STATES, trafficRankOf, trafficStateOf } from './services/traffic.ts'
+export type { TrafficFacts, TrafficState } from './services/traffic.ts'
 export { ServiceTimeline, TimelineEvent } from './services/timeline.ts'
 export { capitalized, closest, countText, unicodeEscape } from './text/words.ts'
 export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './text/forms.ts'

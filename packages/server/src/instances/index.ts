@@ -7,7 +7,7 @@
 
 export type { Changed, ServiceChanges } from './changes/change-feed.ts'
 export type { Silence } from './liveness/overdue.ts'
-export { instanceKeyOf, type ShownInstance } from './table/entry.ts'
+export { instanceKeyOf, trafficFactsOf, type ShownInstance } from './table/entry.ts'
 export { cancelledRevision } from './writes/persistent.ts'
 export { ConnectedRecords, type Tenancy } from './writes/connected.ts'
 export { inCapitals } from './names/service-names.ts'

@@ -102,6 +102,7 @@ export type {
 export {
   checksOf,
   effectiveStatus,
+  trafficFactsOf,
   foreignFact,
   foreignFields,
   checkComplete,

@@ -170,8 +170,10 @@ export function recount(plane: InstancePlane) {
     counted.held += entries.filter(({ heldSinceMs }) => heldSinceMs > 0).length
     const key = `${service.env} ${service.name}`
     const zones = [...service.shownByZone().values()].reduce((sum, count) => sum + count, 0)
-    byService[key] = [entries.length, shown.length, up.length, shown.length]
-    keptByService[key] = [service.records, service.shownCount, service.upCount, zones]
+    const held = up.filter(({ heldSinceMs }) => heldSinceMs > 0)
+    byService[key] = [entries.length, shown.length, up.length, held.length, shown.length]
+    const { records, shownCount, statusUpCount, states } = service
+    keptByService[key] = [records, shownCount, statusUpCount, states.held, zones]
   }
   const { services, live, shown } = plane.stats()
   const kept = { services, live, shown, tombstones: tombstones.size, held: protection.heldCount }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { TrafficState } from '@rollcall/protocol'
 import type { ServiceKey } from '../record/instance-key.ts'
 import type { ShownInstance, ServiceTable } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -31,7 +32,9 @@ export interface ServiceSnapshot extends ServiceKey {
 /** One line of a list of services. */
 export interface ServiceSummary extends ServiceKey {
   readonly instanceCount: number
+  /** Those in the state `up`. */
   readonly upCount: number
+  readonly states: Readonly<Record<TrafficState, number>>
   readonly zones: ReadonlyMap<string, number>
   readonly revision: number
   readonly protected: ProtectionState | null
@@ -109,7 +112,8 @@ function summarize(core: PlaneCore, service: ServiceTable, nowMs: number): Servi
     env: service.env,
     service: service.name,
     instanceCount: service.shownCount,
-    upCount: service.upCount,
+    upCount: service.states.up,
+    states: { ...service.states },
     zones: service.shownByZone(),
     revision: service.revision,
     protected: core.protection.stateOf(service, nowMs),

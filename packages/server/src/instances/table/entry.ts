@@ -5,7 +5,12 @@
  * @module
  */
 
-import type { InstanceStatus } from '@rollcall/protocol'
+import {
+  trafficStateOf,
+  type InstanceStatus,
+  type TrafficFacts,
+  type TrafficState,
+} from '@rollcall/protocol'
 import { UNKNOWN } from '../constants.ts'
 import type { LossSet } from '../protection/loss-set.ts'
 import { addressInId, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
@@ -162,7 +167,16 @@ export class ServiceTable {
   changedSeq = 0
   records = 0
   shownCount = 0
-  upCount = 0
+  /** The visible instances in each state. */
+  readonly states: Record<TrafficState, number> = {
+    up: 0,
+    zero_weight: 0,
+    held: 0,
+    unreachable: 0,
+    starting: 0,
+    out_of_service: 0,
+    down: 0,
+  }
   /** Visible instances that the nodes of this zone hold. */
   ownCount = 0
   /** The instances of other zones, by id. Only readers use them. Undefined while there are none. */
@@ -274,6 +288,12 @@ export class ServiceTable {
     return this.#shownByZone
   }
 
+  /** The visible instances with the status `up`, including the reserve. */
+  get statusUpCount(): number {
+    const { starting, out_of_service: drained, down } = this.states
+    return this.shownCount - starting - drained - down
+  }
+
   /** Records the revision and the time of a visible change. */
   changed(revision: number, wallMs: number): void {
     this.revision = revision
@@ -288,7 +308,7 @@ export class ServiceTable {
     if (!entry.isShown()) return
     this.shownCount += by
     if (!entry.homeZone) this.ownCount += by
-    if (effectiveStatus(entry.record) === 'up') this.upCount += by
+    this.states[trafficStateOf(trafficFactsOf(entry))] += by
     const inZone = (this.#shownByZone.get(entry.zone) ?? 0) + by
     if (inZone === 0) this.#shownByZone.delete(entry.zone)
     else this.#shownByZone.set(entry.zone, inZone)
@@ -298,6 +318,16 @@ export class ServiceTable {
 /** The status that clients see; undefined for an instance that they do not see. */
 export function shownStatus(entry: Entry): InstanceStatus | undefined {
   return entry.isShown() ? effectiveStatus(entry.record) : undefined
+}
+
+/** Returns the argument for `trafficStateOf`. */
+export function trafficFactsOf({ record, heldSinceMs, homeZone }: ShownInstance): TrafficFacts {
+  return {
+    status: effectiveStatus(record),
+    weight: record.content.weight,
+    heldSince: heldSinceMs,
+    unreachableSince: homeZone?.state === 'unreachable' ? homeZone.unreachableSinceMs : 0,
+  }
 }
 
 export function instanceKeyOf({ service, zone, id }: EntryPlace | ShownInstance): InstanceKey {

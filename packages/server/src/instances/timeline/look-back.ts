@@ -37,7 +37,7 @@ export async function lookBack(
   const { env, service, among } = query
   const span = spanOf(query, timeline.completeSinceMs, core.options.clock.wallMs())
   const table = core.table.service(query)
-  const now = { instanceCount: table?.shownCount ?? 0, upCount: table?.upCount ?? 0 }
+  const now = { instanceCount: table?.shownCount ?? 0, upCount: table?.statusUpCount ?? 0 }
   const recorded = await timeline.read(query, span, now)
   const { changes } = recorded
   const shortage = shortageOf(recorded, span)

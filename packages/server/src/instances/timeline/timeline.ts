@@ -169,7 +169,7 @@ const NOTHING: Counts = { instanceCount: 0, upCount: 0 }
 function startOf({ options, table }: PlaneCore, atMs: number): Pending {
   const { node: id, env, zone } = options
   const key = { env, service: DISCOVERY_SERVICE }
-  const { shownCount = 0, upCount = 0 } = table.service(key) ?? {}
+  const { shownCount = 0, statusUpCount: upCount = 0 } = table.service(key) ?? {}
   const counts = { instanceCount: shownCount, upCount }
   const change = { atMs, zone, id, event: 'loaded', detail: '', ...counts } as const
   return { key, change: { ...change, before: undefined, after: undefined } }
@@ -188,7 +188,7 @@ function changeOf(entry: Entry, { before, note, atMs }: Cause): Pending {
       before,
       after: shownStatus(entry),
       instanceCount: service.shownCount,
-      upCount: service.upCount,
+      upCount: service.statusUpCount,
     },
   }
 }
