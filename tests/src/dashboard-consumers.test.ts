@@ -112,7 +112,7 @@ test('with 10,000 consumers, the drawing and the table stay small and say what t
 })
 
 test('the page of a key names its watchers', async () => {
-  const tab = await open('key?name=config/orders')
+  const tab = await open('key?name=config/orders&tab=watchers')
   const watcher = tab.getByRole('list', { name: 'Watchers' }).getByRole('listitem')
   expect(await watcher.innerText()).toMatch(/watching.*orders.*start with.*config\//s)
   expect(await flawsOf(tab, 'key')).toEqual([])
@@ -152,10 +152,10 @@ policies:
   for (const key of ['kept', 'other']) await alice.kv.put(key, '1')
   const tab = await openTab(context, `${guarded.url}/ui/#service?service=web&tab=consumers`)
   await sees(tab, 'Only those who may write this service')
-  await tab.goto(`${guarded.url}/ui/#key?name=kept`)
+  await tab.goto(`${guarded.url}/ui/#key?name=kept&tab=watchers`)
   await sees(tab, 'Only those who may write this key')
   await sees(tab, /It last changed \d+ s ago, by alice/)
-  await tab.goto(`${guarded.url}/ui/#key?name=other`)
+  await tab.goto(`${guarded.url}/ui/#key?name=other&tab=history`)
   await sees(tab, 'An operator can turn it on')
   expect(await tab.getByRole('alert').count()).toBe(0)
 })

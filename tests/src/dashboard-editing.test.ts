@@ -165,7 +165,7 @@ test.each([
     const answer = await fetch(url)
     return [answer.headers.get('config-type'), await answer.text()]
   }
-  const tab = await open(`key?name=nacos/public/G/${dataId}`)
+  const tab = await open(`key?name=nacos/public/G/${dataId}&tab=history`)
   await sees(tab, 'keeps up to 20 earlier versions')
   await edit(tab, edited)
   await tab.locator('dialog ins').first().waitFor()

@@ -15,7 +15,6 @@ import { BackupPage } from '../pages/cluster/backup.tsx'
 import { ClusterPage } from '../pages/cluster/cluster.tsx'
 import { GroupPage, GroupsPage } from '../pages/coordination/groups.tsx'
 import { InstancePage } from '../pages/services/instance.tsx'
-import { KeyPage, KeysPage } from '../pages/keys/keys.tsx'
 import { LeadersPage } from '../pages/coordination/leaders.tsx'
 import { LeasePage, LeasesPage } from '../pages/coordination/leases.tsx'
 import { MachinePage } from '../pages/machines/machine.tsx'
@@ -39,6 +38,8 @@ type PageView = (params: Params) => ReactNode
 const ImportPage = onDemand(
   async () => (await import('../pages/transfer/with-inventory.ts')).ImportPage,
 )
+const KeysPage = onDemand(async () => (await import('../pages/keys/keys.tsx')).KeysPage)
+const KeyPage = onDemand(async () => (await import('../pages/keys/keys.tsx')).KeyPage)
 const ApplicationsPage = onDemand(
   async () => (await import('../pages/sentinel/apps.tsx')).ApplicationsPage,
 )

@@ -1,42 +1,45 @@
 /**
- * The difference between two values. Its libraries are large, so `key-editor.tsx` loads it on demand.
+ * The difference between two values.
  *
  * @module
  */
 
 import { useMemo, type ReactNode } from 'react'
 import { differenceOf } from '../../model/difference.ts'
-import { syntaxWarning } from '../../model/syntax.ts'
+import { editableText } from '../../model/key-text.ts'
+import { size } from '../../parts/text.tsx'
 
-export interface DifferenceProps {
-  readonly before: string
-  readonly after: string
-  /** The key that `after` is about to be saved to. Its syntax is then checked. */
-  readonly savedTo?: string
+interface Compared<Value> {
+  readonly before: Value
+  readonly after: Value
 }
 
 const ELEMENTS = { same: 'div', added: 'ins', removed: 'del', note: 'small' } as const
+const NOTHING = new Uint8Array()
 
-export function Difference({ before, after, savedTo: key }: DifferenceProps): ReactNode {
-  const lines = useMemo(() => differenceOf(before, after), [before, after])
-  const warning = useMemo(() => key && syntaxWarning({ key, before, after }), [key, before, after])
+/** Compares two values, as text if both are text. */
+export function ValueDifference({
+  before = NOTHING,
+  after = NOTHING,
+}: Compared<Uint8Array | undefined>): ReactNode {
+  const [from, to] = [editableText(before), editableText(after)]
+  if (from !== undefined && to !== undefined) return <Difference before={from} after={to} />
   return (
-    <>
-      {warning && (
-        <p className="notice" role="alert">
-          {warning}. You can save it all the same.
-        </p>
-      )}
-      {lines.length === 0 ? (
-        <p className="soft">The values are equal.</p>
-      ) : (
-        <div className="difference" role="group" aria-label="Difference" tabIndex={0}>
-          {lines.map(({ kind, text }, at) => {
-            const Element = ELEMENTS[kind]
-            return <Element key={at}>{text}</Element>
-          })}
-        </div>
-      )}
-    </>
+    <p className="soft">
+      A value is not text. Its size goes from {size(before.length)} to {size(after.length)}.
+    </p>
+  )
+}
+
+export function Difference({ before, after }: Compared<string>): ReactNode {
+  const lines = useMemo(() => differenceOf(before, after), [before, after])
+  if (lines.length === 0) return <p className="soft">The values are equal.</p>
+  return (
+    <div className="difference" role="group" aria-label="Difference" tabIndex={0}>
+      {lines.map(({ kind, text }, at) => {
+        const Element = ELEMENTS[kind]
+        return <Element key={at}>{text}</Element>
+      })}
+    </div>
   )
 }

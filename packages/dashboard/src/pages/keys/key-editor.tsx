@@ -14,10 +14,10 @@ import { outcome } from '../../parts/action.tsx'
 import { closeDialog, openDialog } from '../../parts/dialog.tsx'
 import { focus } from '../../parts/dom.ts'
 import { Failure } from '../../parts/page.tsx'
-import { quoted, size } from '../../parts/text.tsx'
+import { quoted } from '../../parts/text.tsx'
 import { heldSentence, useHolder } from '../coordination/sessions.tsx'
 import { UndoWarning } from './history-offer.tsx'
-import type { DifferenceProps } from './key-difference.tsx'
+import { ValueDifference } from './key-difference.tsx'
 
 export interface KeyDraft {
   readonly key: string
@@ -37,37 +37,6 @@ export function editKey(key: string, read?: KeyRead): void {
   openDialog(
     base ? 'Edit' : 'Add key',
     <Editor first={{ key, base, hasHistory, value: base?.value ?? NOTHING }} />,
-  )
-}
-
-/** A rollback writes without a lease, since no version has one. */
-export function rollBack(draft: KeyDraft): void {
-  outcome.set('')
-  openDialog('Roll back', <Review draft={draft} label="Roll back" />)
-}
-
-/** Compares two values, as text if both are text. */
-export function ValueDifference({
-  before = NOTHING,
-  after = NOTHING,
-  ...props
-}: Pick<DifferenceProps, 'savedTo'> & {
-  readonly before: Uint8Array | undefined
-  readonly after: Uint8Array | undefined
-}): ReactNode {
-  const { value: loaded, error } = useRead(() => import('./key-difference.tsx'), [])
-  const [from, to] = [editableText(before), editableText(after)]
-  if (from === undefined || to === undefined) {
-    return (
-      <p className="soft">
-        A value is not text. Its size goes from {size(before.length)} to {size(after.length)}.
-      </p>
-    )
-  }
-  return loaded ? (
-    <loaded.Difference before={from} after={to} {...props} />
-  ) : (
-    <Failure error={error} />
   )
 }
 
@@ -119,12 +88,16 @@ interface ReviewProps {
   readonly onBack?: () => void
 }
 
-function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
+export function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
   const { key, value } = draft
   const [{ base, hasHistory }, setBase] = useState<Omit<KeyDraft, 'key' | 'value'>>(draft)
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
   const holder = useHolder(base)
+  const { value: warning } = useRead(async () => {
+    const [before, after] = [editableText(base?.value ?? NOTHING) ?? '', editableText(value) ?? '']
+    return (await import('../../model/syntax.ts')).syntaxWarning({ key, before, after }) ?? ''
+  }, [base])
   const save = async (button: HTMLElement): Promise<void> => {
     const lease = keepsLease && base?.lease
     try {
@@ -155,7 +128,10 @@ function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
           }
         }
       />
-      <ValueDifference before={base?.value} after={value} savedTo={key} />
+      <Failure
+        error={warning ? { message: `${warning}. You can save it all the same.` } : undefined}
+      />
+      {warning !== undefined && <ValueDifference before={base?.value} after={value} />}
       {base && <UndoWarning entry={base} hasHistory={hasHistory} />}
       <Failure error={error} />
       <div className="actions">

@@ -1,26 +1,34 @@
 /**
- * The last versions of a key, each with what it changed.
+ * The last versions of a key, and the difference between any two of them.
  *
  * @module
  */
 
-import { useState, type ReactNode } from 'react'
-import type { KvEntry } from '@rollcall/client/browser'
+import type { ReactNode } from 'react'
 import { signerText, type KvHistory, type KvVersion } from '@rollcall/protocol'
 import type { KeyRead } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
-import { useMay, writing } from '../../live/identity.ts'
-import { useRead } from '../../live/use-read.ts'
+import { writing } from '../../live/identity.ts'
+import { now, useRead } from '../../live/use-read.ts'
+import { LoadedAction } from '../../parts/action.tsx'
 import { Failure } from '../../parts/page.tsx'
-import { Ago, count, size } from '../../parts/text.tsx'
+import { refine } from '../../parts/route.ts'
+import { Table, type Column } from '../../parts/table.tsx'
+import { Ago, count, size, span } from '../../parts/text.tsx'
 import { HistoryOffer } from './history-offer.tsx'
-import { rollBack, ValueDifference } from './key-editor.tsx'
+import { ValueDifference } from './key-difference.tsx'
+import { Review } from './key-editor.tsx'
 
 interface HistoryProps {
   readonly name: string
-  /** Undefined if the key does not exist. */
-  readonly entry: KvEntry | undefined
+  readonly read: KeyRead
+  /** The revisions that are compared. Default: the latest version, and the one before it. */
+  readonly since: string | undefined
+  readonly until: string | undefined
 }
+
+/** A version, counted from the oldest that is kept. */
+type Row = KvVersion & { readonly number: number; readonly isCurrent: boolean }
 
 export function LastChange({ history }: { readonly history: KvHistory }): ReactNode {
   if (!history.changed) return undefined
@@ -35,80 +43,149 @@ export function LastChange({ history }: { readonly history: KvHistory }): ReactN
   )
 }
 
-export function KeyHistory({
-  name,
-  entry,
-  history,
-}: HistoryProps & Pick<KeyRead, 'history'>): ReactNode {
-  const { keeps, modRevision, versions } = history
+export function KeyHistory({ name, read, since, until }: HistoryProps): ReactNode {
+  const { keeps, modRevision, versions } = read.history
+  if (keeps === 0)
+    return (
+      <>
+        <p className="soft">History is off: earlier versions of this key are not kept.</p>
+        <HistoryOffer name={name} />
+      </>
+    )
+  const rows = versions.map((version, at): Row => ({
+    ...version,
+    number: versions.length - at,
+    isCurrent: at === 0 && modRevision > 0,
+  }))
+  const named = (revision: string | undefined): Row | undefined =>
+    rows.find((row) => String(row.revision) === revision)
+  const to = named(until) ?? rows[0]
+  const from = named(since) ?? (to && rows[rows.indexOf(to) + 1])
   return (
     <>
-      <h2>History</h2>
-      {keeps === 0 ? (
-        <>
-          <p className="soft">History is off: earlier versions of this key are not kept.</p>
-          <HistoryOffer name={name} />
-        </>
-      ) : (
-        <p className="soft">The catalog keeps up to {count(keeps, 'earlier version')}.</p>
+      {from && to && (
+        <div className="pairs">
+          <VersionChoice label="From" param="since" rows={rows} chosen={from} />
+          <VersionChoice label="To" param="until" rows={rows} chosen={to} />
+        </div>
       )}
-      {versions.map((version, at) => (
-        <Version
-          key={version.revision}
-          {...{ name, entry, version }}
-          earlier={versions[at + 1]}
-          isCurrent={at === 0 && modRevision > 0}
-        />
-      ))}
+      {to && <Change key={`${from?.revision} ${to.revision}`} {...{ name, from, to }} />}
+      <h2>Versions</h2>
+      <p className="soft">The catalog keeps up to {count(keeps, 'earlier version')}.</p>
+      <Table
+        label="Versions"
+        rows={{ value: rows }}
+        columns={columnsOf(name, read)}
+        keyOf={({ revision }) => revision}
+        empty="This key has no versions."
+        isOrderFixed
+      />
     </>
   )
 }
 
-interface VersionProps extends HistoryProps {
-  readonly version: KvVersion
-  readonly earlier: KvVersion | undefined
-  readonly isCurrent: boolean
+interface ChoiceProps {
+  readonly label: string
+  readonly param: 'since' | 'until'
+  readonly rows: readonly Row[]
+  readonly chosen: Row
 }
 
-function Version(props: VersionProps): ReactNode {
-  const { revision, at, principal, deleted, bytes } = props.version
-  const [isOpen, setOpen] = useState(false)
+function VersionChoice({ label, param, rows, chosen }: ChoiceProps): ReactNode {
+  const textOf = (row: Row): string =>
+    [
+      `Version ${row.number}`,
+      row.isCurrent && 'current',
+      row.deleted && 'deleted',
+      row.at !== undefined && `${span(now.value - row.at)} ago`,
+      row.principal && `by ${signerText(row)}`,
+    ]
+      .filter(Boolean)
+      .join(', ')
   return (
-    <details className="version" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-      <summary>
-        <b>{at === undefined ? 'Time unknown' : <Ago at={at} />}</b>
-        {principal && <bdi> by {signerText(props.version)}</bdi>}
-        {props.isCurrent && ', current'}{' '}
-        <span className="soft">
-          {deleted ? 'deleted' : size(bytes)}, revision {revision}
-        </span>
-      </summary>
-      {isOpen && <Change {...props} />}
-    </details>
+    <label>
+      {label}
+      <select value={chosen.revision} onChange={({ target }) => refine({ [param]: target.value })}>
+        {rows.map((row) => (
+          <option key={row.revision} value={row.revision}>
+            {textOf(row)}
+          </option>
+        ))}
+      </select>
+    </label>
   )
 }
 
-function Change({ name, entry, version, earlier, isCurrent }: VersionProps): ReactNode {
-  const mayWrite = useMay()(writing('keys', name))
-  const valueOf = async (one: KvVersion | undefined): Promise<Uint8Array | undefined> =>
-    one?.hasValue ? (await api().kv.version(name, one.revision)).value : undefined
-  const { value: values, error } = useRead(
-    () => Promise.all([valueOf(earlier), valueOf(version)]),
-    [earlier?.revision],
+interface ChangeProps {
+  readonly name: string
+  /** Undefined before the oldest version. */
+  readonly from: Row | undefined
+  readonly to: Row
+}
+
+function Change({ name, from, to }: ChangeProps): ReactNode {
+  const valueOf = async (row: Row | undefined): Promise<Uint8Array | undefined> =>
+    row?.hasValue ? (await api().kv.version(name, row.revision)).value : undefined
+  const { value: values, error } = useRead(() => Promise.all([valueOf(from), valueOf(to)]), [])
+  const lost = [from, to].find((row) => row && !row.hasValue && !row.deleted)
+  if (lost) return <p className="soft">The value of version {lost.number} was not kept.</p>
+  return values ? (
+    <ValueDifference before={values[0]} after={values[1]} />
+  ) : (
+    <Failure error={error} />
   )
-  if (!values) return <Failure error={error} />
-  const [before, after] = values
-  if (!after && !version.deleted) return <p className="soft">This value was not kept.</p>
-  return (
-    <>
-      <ValueDifference before={before} after={after} />
-      {after && !isCurrent && mayWrite && (
-        <button
-          onClick={() => rollBack({ key: name, value: after, base: entry, hasHistory: true })}
-        >
-          Roll back to this version
+}
+
+function columnsOf(name: string, { entry }: KeyRead): readonly Column<Row>[] {
+  /** A rollback writes without a lease, since no version has one. */
+  const reviewOf = async ({ revision }: Row): Promise<ReactNode> => {
+    const { value } = await api().kv.version(name, revision)
+    if (!value) throw new Error('The value of this version is no longer kept.')
+    return <Review draft={{ key: name, value, base: entry, hasHistory: true }} label="Roll back" />
+  }
+  const show = ({ revision }: Row): void => {
+    refine({ since: '', until: String(revision) })
+    scrollTo(0, 0)
+  }
+  return [
+    {
+      title: 'Version',
+      width: '6.5rem',
+      cell: (row) => (
+        <button className="link" title={`Revision ${row.revision}`} onClick={() => show(row)}>
+          Version {row.number}
         </button>
-      )}
-    </>
-  )
+      ),
+    },
+    {
+      title: 'Changed',
+      cell: (row) => (
+        <>
+          {row.at === undefined ? <span className="soft">time unknown</span> : <Ago at={row.at} />}
+          {row.principal && <bdi> by {signerText(row)}</bdi>}
+        </>
+      ),
+    },
+    {
+      title: 'Size',
+      width: '7rem',
+      look: 'end wide',
+      cell: ({ deleted, bytes }) => (deleted ? 'deleted' : size(bytes)),
+    },
+    {
+      title: 'Action',
+      width: '7rem',
+      look: 'end',
+      cell: (row) =>
+        row.isCurrent
+          ? 'current'
+          : row.hasValue && (
+              <LoadedAction
+                needs={writing('keys', name)}
+                label="Roll back"
+                load={() => reviewOf(row)}
+              />
+            ),
+    },
+  ]
 }

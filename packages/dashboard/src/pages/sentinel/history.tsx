@@ -14,7 +14,7 @@ import { Form, LoadedAction } from '../../parts/action.tsx'
 import { closeDialog, openDialog } from '../../parts/dialog.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { Ago, count } from '../../parts/text.tsx'
-import { ValueDifference } from '../keys/key-editor.tsx'
+import { Difference } from '../keys/key-difference.tsx'
 
 type Stored = SentinelRulesHistory['versions'][number]
 
@@ -43,8 +43,8 @@ export function RulesDifference(props: {
   readonly before: readonly SentinelRule[]
   readonly after: readonly SentinelRule[]
 }): ReactNode {
-  const [before, after] = rulesText(props).map((text) => new TextEncoder().encode(text))
-  return <ValueDifference before={before} after={after} />
+  const [before, after] = rulesText(props)
+  return <Difference before={before} after={after} />
 }
 
 interface VersionProps {
