@@ -27,7 +27,10 @@ const OUT = join(ROOT, 'dist')
 /** The modules of the SDK, by their name in `dist/`. */
 const SDKS = { index: 'index', browser: 'browser/index' }
 /** The entries of threads. */
-const WORKERS = { 'access-worker': 'packages/server/src/node/access/access-worker.ts' }
+const WORKERS = {
+  'access-worker': 'packages/server/src/node/access/access-worker.ts',
+  'syntax-worker': 'packages/server/src/node/syntax/syntax-worker.ts',
+}
 /** Written last, so that the next run repeats an interrupted one. */
 const LICENSES = join(OUT, 'third-party-licenses.txt')
 

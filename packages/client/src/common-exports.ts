@@ -62,6 +62,7 @@ export type {
   KvPage,
   KvPutOptions,
   KvRetention,
+  KvSyntax,
   KvVersionValue,
   ListedKey,
 } from './kv/kv.ts'

@@ -161,6 +161,7 @@ export {
   KvPutAnswer,
   KvRetention,
   KvRetentionRule,
+  KvSyntax,
   KvVersion,
 } from './keys/kv.ts'
 export {
@@ -173,6 +174,7 @@ export {
   RenewedLease,
 } from './keys/lease.ts'
 export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './keys/txn.ts'
+export { KEY_FORMATS, keyFormatOf, type KeyFormat } from './keys/format.ts'
 export { NACOS_HISTORY, nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos/config.ts'
 export type { NacosConfigType } from './nacos/config.ts'
 export {

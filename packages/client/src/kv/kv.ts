@@ -7,7 +7,7 @@
 import { HEADERS, RegistryError } from '@rollcall/protocol'
 import type { KeySession, KeyWatchers, KvEntry as SentEntry, KvHistory } from '@rollcall/protocol'
 import type { KvPutAnswer, KvRetention as Retention, KvRetentionRule } from '@rollcall/protocol'
-import type { KvVersion } from '@rollcall/protocol'
+import type { KvSyntax as Syntax, KvVersion } from '@rollcall/protocol'
 import { deletion, numberIn, revisionOf, unlessAbsent } from '../catalog/catalog-calls.ts'
 import type { Deleted, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import { bytesOf, fromBase64, type Value } from '../catalog/values.ts'
@@ -32,7 +32,8 @@ export interface KvEntry {
 }
 
 /** An entry of a list; without a value if the query has `keysOnly`. */
-export type ListedKey = Omit<KvEntry, 'value'> & {
+export interface ListedKey
+  extends Omit<KvEntry, 'value'>, Readonly<Pick<SentEntry, 'bytes' | 'changed' | 'lines'>> {
   readonly value?: Uint8Array
   /** The flags of Consul's clients, in decimal, unless they are 0. */
   readonly flags?: string
@@ -61,6 +62,10 @@ export interface KvListQuery extends ReadOptions {
   readonly separator?: string
   /** Words that a key must all contain, in any letter case. A page may be empty before the last. */
   readonly contains?: string
+  /** A text that a value must contain, in any letter case. Entries then have its `lines`. */
+  readonly valueContains?: string
+  /** Entries also have the `bytes` of their value, and when they were `changed`. */
+  readonly details?: boolean
 }
 
 export interface KvPutOptions extends WriteOptions {
@@ -79,11 +84,14 @@ export interface KvDeleteOptions extends WriteOptions {
 export class Kv {
   /** The prefixes whose keys have a history. */
   readonly retention: KvRetention
+  /** The prefixes that refuse broken values. */
+  readonly syntax: KvSyntax
   readonly #calls: Calls
   readonly #watchOptions: WatchOptions
 
   constructor(calls: Calls, watchOptions: WatchOptions) {
     this.retention = new KvRetention(calls)
+    this.syntax = new KvSyntax(calls)
     this.#calls = calls
     this.#watchOptions = watchOptions
   }
@@ -121,9 +129,12 @@ export class Kv {
 
   /** Reads one page of keys, in byte order. */
   async list(query: KvListQuery = {}): Promise<KvPage> {
-    const { prefix, limit, cursor, separator, contains } = query
+    const { prefix, limit, cursor, separator, contains, valueContains } = query
     const keysOnly = query.keysOnly === true ? '1' : undefined
-    const request = { query: { prefix, limit, cursor, separator, contains, keysOnly } } as const
+    const details = query.details === true ? '1' : undefined
+    const request = {
+      query: { prefix, limit, cursor, separator, contains, valueContains, keysOnly, details },
+    } as const
     const answer = await this.#calls.read('GET /kv', request, query)
     const { entries, folders, next, revision } = answer.body
     return { entries: entries.map(listed), ...(folders && { folders }), next, revision }
@@ -222,6 +233,29 @@ export class KvRetention {
   /** Removes a rule, and the versions that no other rule keeps. */
   async delete(prefix: string): Promise<Deleted> {
     const answer = await this.#calls.send('DELETE /kv-retention', { query: { prefix } })
+    return { deleted: answer.body.deleted > 0, revision: revisionOf(answer) }
+  }
+}
+
+/** A change needs the right to write all keys below the prefix. */
+export class KvSyntax {
+  readonly #calls: Calls
+
+  constructor(calls: Calls) {
+    this.#calls = calls
+  }
+
+  async list(options: ReadOptions = {}): Promise<Syntax> {
+    return (await this.#calls.read('GET /kv-syntax', {}, options)).body
+  }
+
+  /** From now on, a value below the prefix that is not valid in its format is `invalid_argument`. */
+  async set(prefix: string): Promise<void> {
+    await this.#calls.send('PUT /kv-syntax', { query: { prefix } })
+  }
+
+  async delete(prefix: string): Promise<Deleted> {
+    const answer = await this.#calls.send('DELETE /kv-syntax', { query: { prefix } })
     return { deleted: answer.body.deleted > 0, revision: revisionOf(answer) }
   }
 }

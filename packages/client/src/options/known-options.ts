@@ -60,7 +60,7 @@ export const COMMON_CALLS: Table<CommonClient> = {
   overview: [SIGNAL],
 }
 
-const KEYS = [...BY_PREFIX.names, 'keysOnly', 'contains'] as const
+const KEYS = [...BY_PREFIX.names, 'keysOnly', 'contains', 'valueContains', 'details'] as const
 
 const KV: Table<Client['kv']> = {
   get: [_, READ],
@@ -189,6 +189,7 @@ const SENTINEL: Table<Client['sentinel']> = {
 export function checkGroupsOfCalls(client: Client, log: Logger | undefined): void {
   checkCalls(client.kv, KV, { path: 'kv.', log })
   checkCalls(client.kv.retention, { list: [READ] }, { path: 'kv.retention.', log })
+  checkCalls(client.kv.syntax, { list: [READ] }, { path: 'kv.syntax.', log })
   checkCalls(client.leases, LEASES, { path: 'leases.', log })
   checkCalls(client.holders, HOLDERS, { path: 'holders.', log })
   checkCalls(client.elections, ELECTIONS, { path: 'elections.', log })

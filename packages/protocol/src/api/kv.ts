@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { Key, KvDeleted, KvHistory, KvList, KvPutAnswer, KvRetention } from '../keys/kv.ts'
-import { KvRetentionBody, KvRetentionRule, LeaseId, Revision } from '../keys/kv.ts'
+import { KvRetentionBody, KvRetentionRule, KvSyntax, LeaseId, Revision } from '../keys/kv.ts'
 import { TxnAnswer, TxnBody } from '../keys/txn.ts'
 import { KeyWatchers } from '../services/consumers.ts'
 import { CallersLimit, FRESHNESS, PAGING, switchFor, waitFor } from './parameters.ts'
@@ -78,7 +78,7 @@ An unchanged key returns 304 with \`If-None-Match\`, and at the end of a [long p
     id: 'listKeys',
     summary: 'Keys below a prefix in byte order, at once or when one changes',
     description: `A page ends early if its values exceed 4 MiB. Each page shows the state at its own \`revision\`, and no key appears twice.
-A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whatever \`separator\` and \`contains\` select.`,
+A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whatever the other parameters select.`,
     needs: 'read keys',
     query: {
       prefix: Type.Optional(Type.String({ description: 'Default: every key.' })),
@@ -99,6 +99,15 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
             'Only keys that contain all these words, in any letter case. A page searches at most 5,000 keys, so it can be empty and still have a `next`.',
         }),
       ),
+      valueContains: Type.Optional(
+        Type.String({
+          minLength: 1,
+          maxLength: 200,
+          description:
+            'Only keys whose value contains this text, in any letter case. A page searches at most 5,000 keys or about 1 MiB.',
+        }),
+      ),
+      details: switchFor('add `bytes` and `changed` to each entry'),
       ...READING,
     },
     answers: { 200: KvList, 304: null },
@@ -175,6 +184,33 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
     summary: 'Remove the rule of a prefix, and the versions that no other rule keeps',
     description: '`deleted` is 1, or 0 if the prefix had no rule.',
     needs: 'write operator',
+    query: OF_RULE,
+    answers: { 200: KvDeleted },
+    example: { query: 'prefix=config/' },
+  },
+  'PUT /kv-syntax': {
+    id: 'putKeySyntax',
+    summary: 'Refuse values below a prefix that are not valid in their format',
+    description:
+      'From then on, a write of a [broken value](keys.md#rules-of-syntax) returns `invalid_argument` with `details: {key, format, line, column}`. At most 256 prefixes have a rule.',
+    needs: 'write keys',
+    query: OF_RULE,
+    answers: { 204: null },
+    example: { query: 'prefix=config/' },
+  },
+  'GET /kv-syntax': {
+    id: 'listKeySyntax',
+    summary: 'The prefixes that refuse broken values',
+    description: 'It omits those below which the caller may read nothing.',
+    needs: 'read keys',
+    query: FRESHNESS,
+    answers: { 200: KvSyntax },
+  },
+  'DELETE /kv-syntax': {
+    id: 'deleteKeySyntax',
+    summary: 'Remove the rule of syntax of a prefix',
+    description: '`deleted` is 1, or 0 if the prefix had no rule.',
+    needs: 'write keys',
     query: OF_RULE,
     answers: { 200: KvDeleted },
     example: { query: 'prefix=config/' },

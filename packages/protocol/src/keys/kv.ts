@@ -42,6 +42,20 @@ export const KeySession = Type.Object(
 )
 export type KeySession = Static<typeof KeySession>
 
+export const KvChange = Type.Object(
+  {
+    at: Type.Integer({ description: 'Epoch milliseconds; see `source`.' }),
+    source: Type.Enum(['history', 'node', 'unknown'], {
+      description:
+        '`history`: the time was recorded with the write. `node`: this node received the write then, within a second, or a minute for old writes. `unknown`: the write was before `at`, from when this node remembers.',
+    }),
+    principal: Type.Optional(Type.String({ description: 'Only if the history has recorded it.' })),
+    ...SUBJECT_FIELDS,
+  },
+  { description: 'The last change. Absent for a missing key without a recorded delete.' },
+)
+export type KvChange = Static<typeof KvChange>
+
 export const KvEntry = Type.Object({
   key: Type.String(),
   valueBase64: Type.Optional(Type.String({ description: 'Omitted with `keysOnly`.' })),
@@ -52,6 +66,14 @@ export const KvEntry = Type.Object({
   ),
   flags: Type.Optional(KeyFlags),
   session: Type.Optional(KeySession),
+  bytes: Type.Optional(Type.Integer({ description: 'With `details`: the length of the value.' })),
+  changed: Type.Optional(KvChange),
+  lines: Type.Optional(
+    Type.Array(Type.Object({ line: Type.Integer(), text: Type.String() }), {
+      description:
+        'With `valueContains`: the first 5 lines that match, counted from 1. A long line is cut around the match.',
+    }),
+  ),
 })
 export type KvEntry = Static<typeof KvEntry>
 
@@ -87,20 +109,6 @@ export const KvVersion = Type.Object({
   valueBase64: Type.Optional(Type.String({ description: 'Only with `revision`.' })),
 })
 export type KvVersion = Static<typeof KvVersion>
-
-export const KvChange = Type.Object(
-  {
-    at: Type.Integer({ description: 'Epoch milliseconds; see `source`.' }),
-    source: Type.Enum(['history', 'node', 'unknown'], {
-      description:
-        '`history`: the time was recorded with the write. `node`: this node received the write then, within a second, or a minute for old writes. `unknown`: the write was before `at`, from when this node remembers.',
-    }),
-    principal: Type.Optional(Type.String({ description: 'Only if the history has recorded it.' })),
-    ...SUBJECT_FIELDS,
-  },
-  { description: 'The last change. Absent for a missing key without a recorded delete.' },
-)
-export type KvChange = Static<typeof KvChange>
 
 export const KvHistory = Type.Object({
   key: Type.String(),
@@ -142,3 +150,8 @@ export const KvRetention = Type.Object({
   }),
 })
 export type KvRetention = Static<typeof KvRetention>
+
+export const KvSyntax = Type.Object({
+  prefixes: Type.Array(Type.String(), { description: 'Those that refuse broken values.' }),
+})
+export type KvSyntax = Static<typeof KvSyntax>

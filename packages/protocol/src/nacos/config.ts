@@ -8,7 +8,7 @@
 import { invalidArgument } from '../errors.ts'
 import { NACOS_PUBLIC } from './names.ts'
 
-const NACOS_PREFIX = 'nacos/'
+export const NACOS_PREFIX = 'nacos/'
 /** Configurations have a history, as in Nacos, unless a rule says otherwise. */
 export const NACOS_HISTORY = { prefix: NACOS_PREFIX, versions: 20 } as const
 

@@ -103,6 +103,12 @@ export const KeyWatchers = Type.Object({
     Type.Object({
       ...Consumer.properties,
       prefix: Type.Optional(Type.String({ description: 'Absent if it watches only this key.' })),
+      current: Type.Optional(
+        Type.Boolean({
+          description:
+            'Whether it has been sent the present version, or that the key is missing. Absent if a node cannot tell.',
+        }),
+      ),
     }),
     { description: 'Open watches first, then the latest.' },
   ),

@@ -12,6 +12,11 @@ const LITERAL = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
 /** The valid start of a string, without its closing quote. */
 const OPEN_STRING = /"[ !#-[\]-\uFFFF]*(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})[ !#-[\]-\uFFFF]*)*/y
 
+export interface TextFault {
+  readonly offset: number
+  readonly reason: string
+}
+
 /** `name` starts a sentence. Throws `invalid_argument` with the line and the column. */
 export function parseJsonText(text: string, name: string): unknown {
   try {
@@ -19,14 +24,30 @@ export function parseJsonText(text: string, name: string): unknown {
   } catch {
     const scanner = new Scanner(text)
     const expected = scanner.firstFault()
-    const lines = text.slice(0, scanner.at).split('\n')
-    const [line, column] = [lines.length, (lines.at(-1) ?? '').length + 1]
+    const { line, column } = placeOf(text, scanner.at)
     const end = scanner.at === text.length ? ', but the text ends' : ''
     throw invalidArgument(
       `${name} is not JSON: expected ${expected} in line ${line}, column ${column}${end}.`,
       { line, column },
     )
   }
+}
+
+export function jsonFaultOf(text: string): TextFault | undefined {
+  try {
+    JSON.parse(text)
+    return undefined
+  } catch {
+    const scanner = new Scanner(text)
+    const reason = `expected ${scanner.firstFault()}`
+    return { offset: scanner.at, reason }
+  }
+}
+
+/** Lines and columns count from 1. */
+export function placeOf(text: string, offset: number): { line: number; column: number } {
+  const lines = text.slice(0, offset).split('\n')
+  return { line: lines.length, column: (lines.at(-1) ?? '').length + 1 }
 }
 
 class Scanner {

@@ -6,6 +6,7 @@ import { ringLimitsFor } from './collections/change-ring.ts'
 import type { Commit, CommitResult, Engine } from './engine.ts'
 import type { RetentionRule } from './history/history-table.ts'
 import { KV_PREFIX } from './key-schema.ts'
+import type { CheckedValue } from './kv/syntax-table.ts'
 import { READ_WAIT_MS, WRITE_WAIT_MS } from './limits.ts'
 import { checkRevision, shuttingDown, unavailable } from './refusals.ts'
 import type { FoldName } from './machines/host-index.ts'
@@ -78,6 +79,8 @@ export interface CatalogOptions {
   readonly foldName?: FoldName
   /** The history of the keys that no stored rule covers. It must be the same on all nodes. Default: none. */
   readonly defaultHistory?: readonly RetentionRule[]
+  /** Rejects if one of the values is not valid in its format. Default: all are valid. */
+  readonly checkSyntax?: (values: readonly CheckedValue[]) => Promise<void>
   /** Throws for the properties of an `agent-rule` that an agent would refuse. */
   readonly checkAgentRule?: (properties: Readonly<Record<string, string>>) => void
   /** Returns Sentinel's rules as they are stored. Throws for one that a client would ignore. */

@@ -16,6 +16,7 @@ import { FAMILY } from './key-schema.ts'
 import { KeySizes } from './kv/key-sizes.ts'
 import { KeyTexts } from './kv/key-texts.ts'
 import { Kv } from './kv/kv.ts'
+import { KvSyntax } from './kv/kv-syntax.ts'
 import { KeyedLeases } from './leases/keyed-leases.ts'
 import { NativeLeases } from './leases/native-leases.ts'
 import { Machines } from './machines/machines.ts'
@@ -42,6 +43,7 @@ import { WriteQueue } from './concurrency/write-queue.ts'
 const PARTS = [
   [FAMILY.kv, 'keys'],
   [FAMILY.history, 'keys'],
+  [FAMILY.syntax, 'keys'],
   [FAMILY.lease, 'leases'],
   [FAMILY.session, 'leases'],
   [FAMILY.election, 'elections'],
@@ -82,6 +84,7 @@ export interface CatalogStatus {
 export class Catalog implements Actor {
   readonly kv: Kv
   readonly kvHistory: KvHistory
+  readonly kvSyntax: KvSyntax
   readonly keySizes: KeySizes
   readonly usage: Usage
   readonly marked: MarkedKeys
@@ -117,13 +120,14 @@ export class Catalog implements Actor {
     this.#core = core
     this.#idempotent = idempotent
     this.#history = new History(core, ({ kv }) => kv)
-    this.kv = new Kv(core, idempotent, this.#history)
     this.kvHistory = new KvHistory(core, this.#history)
+    this.kvSyntax = new KvSyntax(core, this.#history)
+    this.kv = new Kv({ core, idempotent, syntax: this.kvSyntax, history: this.kvHistory })
     this.keySizes = new KeySizes(core)
     this.usage = new Usage(core)
     const indexFloor = new IndexFloor(core)
     this.#sweeper = new Sweeper(core, this.#history)
-    this.marked = new MarkedKeys(core, this.#history, indexFloor)
+    this.marked = new MarkedKeys(core, this.kvSyntax, indexFloor)
     this.keyTexts = new KeyTexts(core, this.marked)
     this.sessions = new Sessions(core, this.#sweeper, indexFloor)
     this.groups = new Groups(core, idempotent)
@@ -151,7 +155,7 @@ export class Catalog implements Actor {
     this.sentinelRules = new SentinelRuleSets(core, idempotent, this.#ruleHistory)
     this.definitions = new Definitions(core)
     this.search = new ResourceSearch(core).search
-    this.#txns = new TxnRunner(core, idempotent, this.#history)
+    this.#txns = new TxnRunner(core, idempotent, this.kvSyntax)
   }
 
   /** Builds the view and updates it until `signal` aborts. Pending reads and writes then reject. */

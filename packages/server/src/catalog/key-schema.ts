@@ -34,6 +34,7 @@
  * p/<env>/<service>/<zone>/<id>/edits  what operators have changed of it
  * v/!keep/<prefix>            how many versions are kept of the stored keys with this prefix
  * v/<id>/<key>                a version of a stored key
+ * c/<prefix>                  the users' keys with this prefix refuse broken values
  * m/…, u/…                    marks of users' keys, and sessions; see `sessions/records.ts`
  * ```
  *
@@ -60,12 +61,14 @@ export const FAMILY = {
   sentinelRules: 's',
   definition: 'p',
   history: 'v',
+  syntax: 'c',
   /** Sorts after `kv`, so that a restore writes a key before its marks. */
   mark: 'm',
   session: 'u',
 } as const
 
 export const KV_PREFIX = `${FAMILY.kv}/`
+export const SYNTAX_PREFIX = `${FAMILY.syntax}/`
 export const LEASE_PREFIX = `${FAMILY.lease}/`
 
 const META = '!meta'

@@ -13,6 +13,10 @@ export const KV_LIMITS = {
   valueBytes: 1_024 * 1_024,
   /** Keys that one page of a search reads. */
   searchedKeys: 5_000,
+  /** A page of a search in values ends with the value that exceeds this. */
+  searchedBytes: 1_024 * 1_024,
+  /** Each put is compared with all of them. */
+  syntaxRules: 256,
 } as const
 
 export const HISTORY_LIMITS = {

@@ -71,7 +71,9 @@ export interface Conflict {
 }
 
 export function revisionConflict({ key, expected, actual }: Conflict): RegistryError {
-  const message = `"${key}" is at revision ${actual}, not at ${expected}; read it again.`
+  let message = `"${key}" is at revision ${actual}, not at ${expected}; read it again.`
+  if (actual === 0) message = `"${key}" does not exist; expect the revision 0 to create it.`
+  if (expected === 0) message = `"${key}" exists already, at revision ${actual}; read it first.`
   return new RegistryError('revision_conflict', message, { details: { key, expected, actual } })
 }
 

@@ -27,6 +27,7 @@ import type { EtcdAccess } from '../engines/etcd/index.ts'
 import type { MemberCatalog } from './members/index.ts'
 import { ownMemoryLimit } from './memory.ts'
 import type { Readiness } from '../http/readiness.ts'
+import { SyntaxChecks } from './syntax/syntax-checks.ts'
 
 export interface NodeCatalogOptions extends NodeParts {
   readonly readiness: Readiness
@@ -68,6 +69,7 @@ export class NodeCatalog implements AsyncDisposable {
       hasPrincipals: config.access !== undefined,
       foldName,
       defaultHistory: [NACOS_HISTORY],
+      checkSyntax: new SyntaxChecks(clock).check,
       checkAgentRule,
       readSentinelRules,
       selfRegistrationOf,

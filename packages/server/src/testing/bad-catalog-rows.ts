@@ -177,6 +177,7 @@ export const CATALOG_ROWS: Readonly<Record<string, readonly Row[]>> = {
       bad(`keysOnly "${value}"`, `GET ${BASE}/kv?keysOnly=${value}`),
     ),
     bad('an empty separator', `GET ${BASE}/kv?separator=`),
+    bad('an empty search in values', `GET ${BASE}/kv?valueContains=`),
     bad('a long search', `GET ${BASE}/kv?contains=${'a'.repeat(513)}`),
     ...badFreshness(`GET ${BASE}/kv`),
     ...badNumbers('after', `GET ${BASE}/kv?wait=1s&`),
@@ -200,6 +201,12 @@ export const CATALOG_ROWS: Readonly<Record<string, readonly Row[]>> = {
     ...badFreshness(`GET ${BASE}/kv-history/a`),
   ],
   [`DELETE ${BASE}/kv-retention`]: [bad('no prefix', `DELETE ${BASE}/kv-retention`)],
+  [`GET ${BASE}/kv-syntax`]: badFreshness(`GET ${BASE}/kv-syntax`),
+  [`PUT ${BASE}/kv-syntax`]: [
+    bad('no prefix', `PUT ${BASE}/kv-syntax`),
+    bad('a long prefix', `PUT ${BASE}/kv-syntax?prefix=${'a'.repeat(1_901)}`, 'limit_exceeded'),
+  ],
+  [`DELETE ${BASE}/kv-syntax`]: [bad('no prefix', `DELETE ${BASE}/kv-syntax`)],
   [`POST ${BASE}/txn`]: TXN_ROWS,
   [`POST ${BASE}/leases`]: [
     ...badKeeping(),

@@ -18,6 +18,7 @@ import { createMemoryEngine } from '../engines/memory/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { createHandles } from '../telemetry/metrics/handles.ts'
 import { BreakableEngine } from './breakable-engine.ts'
+import { SyntaxChecks } from '../node/syntax/syntax-checks.ts'
 
 export interface CatalogSetUp {
   readonly seed?: number
@@ -64,6 +65,7 @@ export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHar
       nodes: setUp.nodes,
       foldName,
       defaultHistory: [NACOS_HISTORY],
+      checkSyntax: new SyntaxChecks(clock).check,
       checkAgentRule,
       readSentinelRules,
       selfRegistrationOf,

@@ -6,12 +6,14 @@
 
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
+import type { LastChange } from '../history/kv-history.ts'
 import { kvKey, userKey } from '../key-schema.ts'
 import { textAfterPrefix, type KeySelection } from './key-selection.ts'
 import type { LeaseFilter } from '../leases/find-lease.ts'
 import { KV_LIMITS } from '../limits.ts'
 import type { KeySession } from '../sessions/sessions.ts'
 import { presentHeld, type HeldKey, type KvTable } from '../view/kv-table.ts'
+import { linesWith, type FoundLine } from './value-search.ts'
 
 export interface KvQuery {
   readonly prefix: string
@@ -27,14 +29,22 @@ export interface KvQuery {
   readonly separator?: string | undefined
   /** Words that a key must all contain, in any letter case. */
   readonly contains?: string | undefined
+  /** A text that a value must contain, in any letter case. */
+  readonly valueContains?: string | undefined
+  /** Whether entries say when they were changed. */
+  readonly details?: boolean | undefined
+}
+
+export interface ListedKey extends KeyValue {
+  /** Absent for 0. */
+  readonly flags?: string
+  readonly session?: KeySession
+  readonly changed?: LastChange | undefined
+  readonly lines?: readonly FoundLine[]
 }
 
 export interface KvPage {
-  /** `flags` is absent for 0. */
-  readonly entries: readonly (KeyValue & {
-    readonly flags?: string
-    readonly session?: KeySession
-  })[]
+  readonly entries: readonly ListedKey[]
   readonly folders: readonly string[]
   readonly more: boolean
   /** The last key or folder that was read. A search may have read further than its last match. */
@@ -43,12 +53,11 @@ export interface KvPage {
 
 export function listKeys(table: KvTable, query: KvQuery): KvPage {
   const { prefix, after, limit, among } = query
-  const words = [...new Set(query.contains?.toLowerCase().match(/\S+/g))]
-  const page = { entries: [] as KeyValue[], folders: [] as string[], last: after }
+  const page = { entries: [] as ListedKey[], folders: [] as string[], last: after }
   const afterFolder = after === undefined ? undefined : folderOf(after, query)
   let from = afterFolder === undefined ? (after ?? prefix) : textAfterPrefix(afterFolder)
   if (from !== undefined && compareKeys(from, prefix) < 0) from = prefix
-  let read = 0
+  const search = new Search(query)
   while (from !== undefined) {
     const range: Iterable<HeldKey> = table.from(kvKey(from))
     from = undefined
@@ -61,14 +70,12 @@ export function listKeys(table: KvTable, query: KvQuery): KvPage {
         break
       }
       const isFull = page.entries.length + page.folders.length === limit
-      if (isFull || (words.length > 0 && read === KV_LIMITS.searchedKeys)) {
-        return { ...page, more: true }
-      }
-      read += 1
+      if (isFull || search.isSpent) return { ...page, more: true }
       page.last = key
-      if (words.length > 0 && !containsAll(key.toLowerCase(), words)) continue
+      const entry = search.match(key, held)
+      if (!entry) continue
       const folder = folderOf(key, query)
-      if (folder === undefined) page.entries.push(presentHeld(held))
+      if (folder === undefined) page.entries.push(entry)
       else {
         page.folders.push(folder)
         page.last = folder
@@ -86,6 +93,30 @@ function folderOf(key: string, { prefix, separator }: KvQuery): string | undefin
   return at < 0 ? undefined : key.slice(0, at + separator.length)
 }
 
-function containsAll(text: string, words: readonly string[]): boolean {
-  return words.every((word) => text.includes(word))
+/** The conditions of a list on names and values, and the work that one page may spend on them. */
+class Search {
+  readonly #words: readonly string[]
+  readonly #inValue: string | undefined
+  #keys = 0
+  #bytes = 0
+
+  constructor({ contains = '', valueContains }: KvQuery) {
+    this.#words = [...new Set(contains.toLowerCase().match(/\S+/g))]
+    this.#inValue = valueContains
+  }
+
+  get isSpent(): boolean {
+    return this.#keys === KV_LIMITS.searchedKeys || this.#bytes > KV_LIMITS.searchedBytes
+  }
+
+  match(key: string, held: HeldKey): ListedKey | undefined {
+    if (this.#words.length === 0 && this.#inValue === undefined) return presentHeld(held)
+    this.#keys += 1
+    const name = key.toLowerCase()
+    if (!this.#words.every((word) => name.includes(word))) return undefined
+    if (this.#inValue === undefined) return presentHeld(held)
+    this.#bytes += held.value.length
+    const lines = linesWith(held.value, this.#inValue)
+    return lines.length > 0 ? { ...presentHeld(held), lines } : undefined
+  }
 }

@@ -11,7 +11,9 @@ import type {
 } from '../idempotency/idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import type { Commit, CommitResult, Compare, KeyValue, Operation } from '../engine.ts'
-import type { History, Signed } from '../history/history.ts'
+import type { Signed } from '../history/history.ts'
+import type { KvHistory } from '../history/kv-history.ts'
+import type { KvSyntax } from './kv-syntax.ts'
 import { kvKey } from '../key-schema.ts'
 import { listKeys, type KvPage, type KvQuery } from './kv-list.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
@@ -46,6 +48,13 @@ export interface KvPutAnswer extends Written {
   readonly created: boolean
 }
 
+interface KvParts {
+  readonly core: CatalogCore
+  readonly idempotent: IdempotentWrites
+  readonly syntax: KvSyntax
+  readonly history: KvHistory
+}
+
 /**
  * The users' keys: 1 to 1,900 bytes of UTF-8, with values of up to 1 MiB. Reads are synchronous and
  * come from the view. Each write is one commit.
@@ -53,10 +62,12 @@ export interface KvPutAnswer extends Written {
 export class Kv {
   readonly #core: CatalogCore
   readonly #idempotent: IdempotentWrites
-  readonly #history: History
+  readonly #syntax: KvSyntax
+  readonly #history: KvHistory
 
-  constructor(core: CatalogCore, idempotent: IdempotentWrites, history: History) {
+  constructor({ core, idempotent, syntax, history }: KvParts) {
     this.#history = history
+    this.#syntax = syntax
     this.#core = core
     this.#idempotent = idempotent
   }
@@ -81,7 +92,10 @@ export class Kv {
     const { kv, marks } = this.#core.tables
     const page = listKeys(kv, query)
     const sessionOf = keySessions(this.#core.tables, { among: query.sessions })
-    const entries = page.entries.map((entry) => {
+    const entries = page.entries.map((listed) => {
+      const entry = query.details
+        ? { ...listed, changed: this.#history.of(listed.key).changed }
+        : listed
       const flags = marks.flagsOf(entry.key, entry)
       const holder = marks.holderOf(entry.key, entry)
       const flagged = flags === undefined ? entry : { ...entry, flags }
@@ -106,7 +120,7 @@ export class Kv {
       if (!succeeded) throw conflict(key, ifRevision, entryOf(results[0]))
       return this.#putAnswer(key, revision)
     }
-    const send = (commit: Commit) => this.#history.commit(commit, options)
+    const send = (commit: Commit) => this.#syntax.commit(commit, options)
     if (lease === undefined && !check) {
       const commit = putCommit(stored, value, options)
       const forecast = idempotency && this.#forecast(stored, ifRevision)
@@ -137,7 +151,7 @@ export class Kv {
       const entry = entryOf(results[0])
       throw entry ? conflict(key, ifRevision, entry) : keyNotFound(key)
     }
-    const send = (commit: Commit) => this.#history.commit(commit, options)
+    const send = (commit: Commit) => this.#syntax.commit(commit, options)
     if (!check) {
       const commit = deleteCommit(stored, ifRevision)
       const forecast = { foreseen: {} }
@@ -172,7 +186,7 @@ export class Kv {
       const deleted = result?.kind === 'deleted' ? result.count : 0
       return { revision, isBehind: !(await this.#core.waitForView(revision)), deleted }
     }
-    const send = (whole: Commit) => this.#history.commit(whole, options)
+    const send = (whole: Commit) => this.#syntax.commit(whole, options)
     return this.#idempotent.commitOnce(options.idempotency, commit, { toAnswer, send })
   }
 

@@ -10,7 +10,8 @@ import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Compare, Operation, OperationResult, KeyValue } from '../engine.ts'
 import { firstBelow } from '../engine/key-order.ts'
-import type { History, Signed } from '../history/history.ts'
+import type { Signed } from '../history/history.ts'
+import type { KvSyntax } from './kv-syntax.ts'
 import { kvKey, userKey } from '../key-schema.ts'
 import { toUserEntry } from './kv-feed.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
@@ -70,10 +71,10 @@ export interface TxnAnswer extends Written {
 export class TxnRunner {
   readonly #core: CatalogCore
   readonly #idempotent: IdempotentWrites
-  readonly #history: History
+  readonly #syntax: KvSyntax
 
-  constructor(core: CatalogCore, idempotent: IdempotentWrites, history: History) {
-    this.#history = history
+  constructor(core: CatalogCore, idempotent: IdempotentWrites, syntax: KvSyntax) {
+    this.#syntax = syntax
     this.#core = core
     this.#idempotent = idempotent
   }
@@ -95,7 +96,7 @@ export class TxnRunner {
           ...receipt,
         ],
       }
-      const result = await this.#history.commit(commit, options)
+      const result = await this.#syntax.commit(commit, options)
       const { revision, succeeded } = result
       // The results of added operations come last.
       const asked = succeeded ? then : otherwise

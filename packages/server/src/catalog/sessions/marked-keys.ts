@@ -1,6 +1,7 @@
 import { limitExceeded } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
-import type { History, Signed } from '../history/history.ts'
+import type { Signed } from '../history/history.ts'
+import type { KvSyntax } from '../kv/kv-syntax.ts'
 import { kvKey } from '../key-schema.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
 import { KV_LIMITS, MARKED_LIMITS } from '../limits.ts'
@@ -38,13 +39,13 @@ type StepOptions = Signed & AmongLeases & Readable
 /** Reads and writes users' keys with their marks: the flags, and the session that holds the key. */
 export class MarkedKeys {
   readonly #core: CatalogCore
-  readonly #history: History
+  readonly #syntax: KvSyntax
   readonly #indexFloor: IndexFloor
   readonly #queue = new WriteQueue()
 
-  constructor(core: CatalogCore, history: History, indexFloor: IndexFloor) {
+  constructor(core: CatalogCore, syntax: KvSyntax, indexFloor: IndexFloor) {
     this.#core = core
-    this.#history = history
+    this.#syntax = syntax
     this.#indexFloor = indexFloor
   }
 
@@ -120,7 +121,7 @@ export class MarkedKeys {
     }
     const put = { kind: 'put', key: kvKey(key), value: content.value } as const
     const then = [put, writeFlags(key, content.flags)]
-    const { revision } = await this.#history.commit({ compares: [], then }, signed)
+    const { revision } = await this.#syntax.commit({ compares: [], then }, signed)
     await this.#core.waitForView(revision)
   }
 
@@ -152,7 +153,7 @@ export class MarkedKeys {
       if (!commit) return this.#answerWithoutCommit(draft)
     }
     const readAt = this.#core.view.revision
-    const { succeeded, revision } = await this.#history.commit(commit, options)
+    const { succeeded, revision } = await this.#syntax.commit(commit, options)
     if (!succeeded) return new Lost(revision)
     await this.#core.waitForView(revision)
     const results = draft.results.map((entries, at) => {

@@ -6,6 +6,7 @@ import { DrainTable } from '../groups/drains.ts'
 import { GroupTable } from '../groups/group-table.ts'
 import { HistoryTable, type RetentionRule } from '../history/history-table.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
+import { SyntaxTable } from '../kv/syntax-table.ts'
 import { OwnerTable } from '../leases/lease-owners.ts'
 import { LeaseTable } from '../leases/lease-table.ts'
 import { HostIndex, type FoldName } from '../machines/host-index.ts'
@@ -44,6 +45,7 @@ export class ViewTables {
   readonly sentinelRules = new RuleTable()
   readonly definitions = new DefinitionTable()
   readonly history: HistoryTable
+  readonly syntax = new SyntaxTable()
   readonly sessions = new SessionTable()
   readonly marks: MarkTable
   readonly usage: UsageTable = new UsageTable(this)
@@ -90,6 +92,7 @@ export class ViewTables {
       this.sentinelRules,
       this.definitions,
       this.history,
+      this.syntax,
       this.sessions,
       this.marks,
     ]

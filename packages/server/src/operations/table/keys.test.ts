@@ -11,10 +11,16 @@ const growing = (keyBytes: number, writes = 1) => ({ writes, keyBytes, memory: '
 const READ = { args: ['pay/a'], needs: 'read keys pay/a' } as const
 const WRITE = { needs: 'write keys pay/a', isSigned: true, audit: [{ name: 'pay/a' }] } as const
 const READ_BELOW = { needs: 'read keys any pay/', as: 'read keys pay/a' } as const
+const OF_PREFIX = {
+  args: ['pay/'],
+  needs: 'write keys all pay/',
+  audit: [{ name: 'pay/' }],
+} as const
 const NEW_BYTES = sizeOfKey('pay/n', OLD)
 
 async function scene({ planes: { catalog } }: TestNode): Promise<Cases> {
   const { id: lease } = await catalog.leases.grant({ ttlMs: 60_000, owner: 'other' })
+  await catalog.kvSyntax.set('shop/')
   const { revision } = await catalog.kv.put('pay/b', OLD)
   await catalog.txn(...txn({ then: [put('pay/a'), put('pay/c')] }))
   await catalog.kv.delete('pay/c')
@@ -77,6 +83,12 @@ async function scene({ planes: { catalog } }: TestNode): Promise<Cases> {
     'catalog.kvHistory.retention': { args: [], needs: 'read operator all' },
     'catalog.kvHistory.keep': { ...ofOperator, args: ['pay/', 3] },
     'catalog.kvHistory.forget': { ...ofOperator, args: ['pay/'] },
+    'catalog.kvSyntax.set': { ...OF_PREFIX, cost: { writes: 1, memory: 'data' } },
+    'catalog.kvSyntax.prefixes': [
+      { args: [], needs: 'read keys any', as: 'read keys shop/a', returns: ['shop/'] },
+      { args: [], as: 'read keys other/', returns: [] },
+    ],
+    'catalog.kvSyntax.delete': { ...OF_PREFIX, cost: 'removal' },
   }
 }
 

@@ -79,6 +79,13 @@ export const keysAndLeases = {
     keep: operator.writes(allNames, { audit: ([name]) => [{ name }] }),
     forget: operator.writes(allNames, { audit: ([name]) => [{ name }] }),
   },
+  kvSyntax: {
+    prefixes: keys.reads(someName, ({ planes, may }) =>
+      planes.catalog.kvSyntax.prefixes().filter((prefix) => may(someBelow(prefix))),
+    ),
+    set: keys.writes(allBelow),
+    delete: keys.removes(allBelow),
+  },
   leases,
   keyedLeases,
   marked,

@@ -52,7 +52,7 @@ function presentVersion({ revision, atMs, principal, bearer, bytes, value }: Ver
   }
 }
 
-function presentChange({ atMs, source, principal, bearer }: LastChange): KvChange {
+export function presentChange({ atMs, source, principal, bearer }: LastChange): KvChange {
   return { at: atMs, source, ...(principal !== undefined && { principal }), ...bearer }
 }
 

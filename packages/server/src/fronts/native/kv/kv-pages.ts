@@ -16,8 +16,12 @@ import { Piece, piecesOf } from '../../shared/answers/pieces.ts'
 import { foreignCursor, pageSizeOf } from '../cursors.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { viewerOf } from '../../shared/readers.ts'
+import { presentChange } from './kv-history-routes.ts'
 
-type KvPageQuery = Omit<QueryOf<'GET /kv'>, 'keysOnly'> & { readonly keysOnly?: boolean }
+type KvPageQuery = Omit<QueryOf<'GET /kv'>, 'keysOnly' | 'details'> & {
+  readonly keysOnly?: boolean
+  readonly details?: boolean
+}
 
 /** A page ends with the value that exceeds this size, even if `limit` allows more entries. */
 const PAGE_MAX_BYTES = 4 * 1_024 * 1_024
@@ -40,7 +44,16 @@ export function kvPageAnswer(
 ): Later<PlainAnswer> {
   const { operations } = request
   const { kv } = operations.catalog
-  const { prefix = '', limit, cursor, keysOnly, separator, contains } = query
+  const {
+    prefix = '',
+    limit,
+    cursor,
+    keysOnly,
+    separator,
+    contains,
+    valueContains,
+    details,
+  } = query
   const isSame = (before: Page): boolean =>
     !before.hasSessions &&
     revision - before.revision <= REVISIONS_MAX &&
@@ -57,7 +70,16 @@ export function kvPageAnswer(
     // A client that reads all keys must not displace the other answers.
     return atOnce(Object.assign(body, { revision, hasSessions, isBrief: cursor !== undefined }))
   }
-  const asked = JSON.stringify([prefix, limit, cursor, keysOnly, separator, contains])
+  const asked = JSON.stringify([
+    prefix,
+    limit,
+    cursor,
+    keysOnly,
+    separator,
+    contains,
+    valueContains,
+    details,
+  ])
   const id = `native keys ${viewerOf(operations)}${asked}`
   return answers.answer({ id, version: () => revision, make }, request)
 }
@@ -67,14 +89,17 @@ function kvPageOf(kv: Kv, query: KvPageQuery, pageMax: number): Omit<KvList, 're
   const { prefix = '', cursor } = query
   const limit = pageSizeOf(query, pageMax)
   const after = cursor === undefined ? undefined : parseCursor(cursor, prefix)
-  const { separator, contains } = query
-  const found = kv.list({ prefix, after, limit, separator, contains })
+  const { separator, contains, valueContains, details } = query
+  const found = kv.list({ prefix, after, limit, separator, contains, valueContains, details })
   const entries: KvEntry[] = []
   let bytes = 0
   for (const entry of found.entries) {
     const shown = presentEntry(entry, query.keysOnly)
     if (entry.flags !== undefined) shown.flags = entry.flags
     if (entry.session) shown.session = entry.session
+    if (entry.lines) shown.lines = [...entry.lines]
+    if (entry.changed) shown.changed = presentChange(entry.changed)
+    if (details) shown.bytes = entry.value.length
     entries.push(shown)
     if (query.keysOnly !== true) bytes += entry.value.length
     if (bytes > PAGE_MAX_BYTES) break

@@ -1,5 +1,5 @@
 /**
- * Keys and their values: single keys as bytes, and lists of keys by prefix as JSON.
+ * Keys and their values: single keys as bytes, lists of keys by prefix as JSON, and the rules of syntax.
  *
  * @module
  */
@@ -76,10 +76,10 @@ export const kvRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) 
   })
 
   route(app, 'GET /kv', async (request, reply) => {
-    const { prefix = '', keysOnly } = request.query
+    const { prefix = '', keysOnly, details } = request.query
     const { isNew, point } = await changed(options, { request, reply, prefix })
     if (!isNew) return NOT_MODIFIED
-    const query = { ...request.query, keysOnly: keysOnly === '1' }
+    const query = { ...request.query, keysOnly: keysOnly === '1', details: details === '1' }
     void sendPlain(reply, await kvPageAnswer(options, request, { query, revision: point.revision }))
     return SENT
   })
@@ -90,6 +90,22 @@ export const kvRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) 
     const written = await kv.deletePrefix(request.query.prefix, { idempotency })
     tellWritten(reply, written)
     return { deleted: written.deleted }
+  })
+
+  route(app, 'GET /kv-syntax', async (request, reply) => {
+    await readable(request, reply)
+    return { prefixes: request.operations.catalog.kvSyntax.prefixes() }
+  })
+
+  route(app, 'PUT /kv-syntax', async ({ operations, query }, reply) => {
+    tellWritten(reply, await operations.catalog.kvSyntax.set(query.prefix))
+    return NO_CONTENT
+  })
+
+  route(app, 'DELETE /kv-syntax', async ({ operations, query }, reply) => {
+    const written = await operations.catalog.kvSyntax.delete(query.prefix)
+    tellWritten(reply, written)
+    return { deleted: Number(written.deleted) }
   })
 }
 

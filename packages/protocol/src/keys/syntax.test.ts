@@ -1,0 +1,122 @@
+import { describe, expect, test } from 'vitest'
+import { keyFormatOf } from './format.ts'
+import { syntaxFaultOf, syntaxRefusal } from './syntax.ts'
+
+const latin1 = (text) => Buffer.from(text, 'latin1')
+const utf16 = (text) => Buffer.from(`\uFEFF${text}`, 'utf16le')
+
+test.each([
+  ['config/web.JSON', undefined, 'json'],
+  ['config/web.yml', undefined, 'yaml'],
+  ['config/web.toml', '42', 'toml'],
+  ['config/web', '3', undefined],
+  ['config/web.json', '3', 'json'],
+  ['config/web.html', undefined, undefined],
+  ['config/a.json/', undefined, undefined],
+  ['nacos/dev/G/orders', '3', 'yaml'],
+  ['nacos/dev/G/orders.json', '3', 'yaml'],
+  ['nacos/dev/G/orders.xml', '1', 'xml'],
+  ['nacos/dev/G/orders', '1', undefined],
+])('%s with the flags %s has the format %s', (key, flags, format) => {
+  expect(keyFormatOf(key, flags)).toBe(format)
+})
+
+const SPRING = `spring:
+  application:
+    name: @project.artifactId@
+  datasource:
+    url: \${DB_URL:jdbc:mysql://\${DB_HOST:db-7}:3306/orders}
+hosts: [\${FIRST}, "\${SECOND}", @third@]
+mail: ops@example.com, dev@example.com
+base: &base { size: 1 }
+pool:
+  <<: *base
+  <<: *base
+  tag: !custom 1
+---
+spring.config.activate.on-profile: prod
+base: 2
+`
+
+const VALID = {
+  json: '{\n  "city": "Köln",\n  "big": 123456789012345678901234567890\n}\n',
+  yaml: SPRING,
+  properties: '# C:\\users\n ! \\u\npath=C:\\\\users\ncity=K\\u00f6ln\nlong=a\\\n  b\nalone\n\\U=1',
+  xml: '<?xml version="1.0" encoding="UTF-8"?>\n<a b="${c}">\n  <!-- Köln -->\n</a>\n',
+  toml: '[db]\nid = 9223372036854775807\ntext = """\nKöln\n"""\n',
+} as const
+
+describe.each(Object.entries(VALID))('%s', (format: any, text) => {
+  test.each([
+    ['as it is', text],
+    ['with a byte-order mark', `\uFEFF${text}`],
+    ['with the line ends of Windows', text.replaceAll('\n', '\r\n')],
+    ['with the line ends of old Macs', text.replaceAll('\n', '\r')],
+  ])('is valid %s', (_, saved) => {
+    expect(syntaxFaultOf(format, saved)).toBeUndefined()
+    expect(syntaxFaultOf(format, Buffer.from(saved))).toBeUndefined()
+  })
+
+  test('is refused in UTF-16, which clients would read as UTF-8', () => {
+    expect(syntaxFaultOf(format, utf16(text))).toMatchObject({
+      line: 1,
+      reason: expect.stringContaining('UTF-8'),
+    })
+  })
+})
+
+test.each([
+  ['yaml', ''],
+  ['properties', ''],
+  ['toml', ''],
+  ['yaml', Buffer.from('a: \uFFFD')],
+  ['yaml', '? [a]\n: 1\n? [b]\n: 2'],
+  ['properties', latin1('city=Köln')],
+  ['xml', latin1('<?xml version="1.0" encoding=\'ISO-8859-1\'?><a>Köln</a>')],
+  ['xml', Buffer.from('<?xml version="1.0" encoding="utf-16"?><a>Köln</a>')],
+  ['xml', '<!DOCTYPE a [<!ENTITY b "c">]><a>&b;</a>'],
+] as const)('%s: %j is valid', (format, value) => {
+  expect(syntaxFaultOf(format, value)).toBeUndefined()
+})
+
+test.each([
+  ['json', '', '1:1 expected a value'],
+  ['json', '{\r\n  "a": 1,\r\n}', '3:1 expected a name in double quotes'],
+  ['json', '\uFEFF{"port": ${PORT}}', '1:10 expected a value'],
+  ['json', latin1('{\n"a": "Köln"}'), '2:8 the bytes are no text in UTF-8'],
+  ['yaml', 'a:\n\tb: 1', '2:1 tabs are not allowed as indentation'],
+  ['yaml', 'a: 1\n---\nb: c: d', '3:4 nested mappings are not allowed'],
+  ['yaml', 'a: ${B:c: d}', '1:4 nested mappings are not allowed'],
+  ['yaml', 'a: @b', '1:4 plain value cannot start with reserved character @'],
+  ['yaml', 'a:\n  b: 1\n  "b": 2\nc: *d', '3:3 the key "b" is repeated'],
+  ['yaml', 'include: *.xml', '1:10 a value that starts with * needs quotes'],
+  ['yaml', 'a: &b 1\n---\nc: *b', '3:4 a value that starts with * needs quotes'],
+  ['yaml', latin1('a: 1\n# Köln'), '2:4 the bytes are no text in UTF-8'],
+  ['properties', 'a=1\rpath=C:\\users', '2:8 \\u needs four hexadecimal digits'],
+  ['xml', '<a>\n  <b>\n</a>', '3:1 missing end tag for element b'],
+  ['xml', '<a>&nbsp;</a>', "1:4 named entity isn't defined"],
+  ['xml', '<a>'.repeat(100_000), '1:1 it is nested too deeply'],
+  ['toml', 'a = 1\na = 2', '2:1 trying to redefine an already defined table or value'],
+] as const)('%s: fault %#', (format, value, expected) => {
+  const { line, column, reason } = syntaxFaultOf(format, value) ?? {}
+  expect(`${line}:${column} ${reason}`.slice(0, expected.length)).toBe(expected)
+  expect(reason).toMatch(/^[^\n]+[^.]$/)
+})
+
+test.each([
+  ['json', '{"password": "hunter2" "hunter2"}'],
+  ['yaml', 'password: |hunter2\n  a'],
+  ['yaml', '"a"\nhunter2'],
+  ['xml', '<a>&hunter2;</a>'],
+  ['toml', 'password = hunter2'],
+] as const)('%s: the reason for %j quotes no value', (format, value) => {
+  expect(syntaxFaultOf(format, value)?.reason).toMatch(/^(?!.*hunter2)/s)
+})
+
+test('a refusal names the key and the place', () => {
+  expect(syntaxRefusal('a.yml', 'yaml', { line: 2, column: 3, reason: 'why' })).toMatchObject({
+    code: 'invalid_argument',
+    message: expect.stringContaining('"a.yml" is not valid YAML in line 2, column 3: why.'),
+    details: { key: 'a.yml', format: 'yaml', line: 2, column: 3 },
+  })
+})

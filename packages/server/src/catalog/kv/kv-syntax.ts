@@ -1,0 +1,105 @@
+/**
+ * The prefixes that refuse values which are not valid in their format. Every write of a user's key by
+ * a caller is committed through `KvSyntax`, whatever its protocol.
+ *
+ * @module
+ */
+
+import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { Commit, CommitResult, Operation } from '../engine.ts'
+import { compareKeys } from '../engine/key-order.ts'
+import type { History, Signed } from '../history/history.ts'
+import { KV_PREFIX, SYNTAX_PREFIX, userKey } from '../key-schema.ts'
+import { KV_LIMITS } from '../limits.ts'
+import { checkText } from '../refusals.ts'
+import { decode, markKey, MARKS, putRecord } from '../sessions/records.ts'
+
+export class KvSyntax {
+  readonly #core: CatalogCore
+  readonly #history: History
+
+  constructor(core: CatalogCore, history: History) {
+    this.#core = core
+    this.#history = history
+  }
+
+  /** Sorted. */
+  prefixes(): string[] {
+    return [...this.#core.tables.syntax.prefixes].sort(compareKeys)
+  }
+
+  /** Checks later writes below a prefix. Stored values stay as they are. */
+  async set(prefix: string): Promise<Written> {
+    const { prefixes } = await this.#rulesFor(prefix)
+    if (!prefixes.has(prefix) && prefixes.size >= KV_LIMITS.syntaxRules) {
+      throw limitExceeded('rules of syntax', KV_LIMITS.syntaxRules, prefixes.size + 1)
+    }
+    return await this.#write(putRecord(SYNTAX_PREFIX + prefix, {}))
+  }
+
+  /** `deleted` is false if the prefix had no rule. */
+  async delete(prefix: string): Promise<Written & { readonly deleted: boolean }> {
+    const deleted = (await this.#rulesFor(prefix)).prefixes.has(prefix)
+    return { ...(await this.#write({ kind: 'delete', key: SYNTAX_PREFIX + prefix })), deleted }
+  }
+
+  /** As `History.commit`. Rejects, and changes nothing, if the branch that would run has a broken value. */
+  commit(commit: Commit, signed: Signed): Promise<CommitResult> {
+    const { view } = this.#core
+    const hasRules = view.isBuilt && view.tables.syntax.prefixes.size > 0
+    return hasRules ? this.#commitChecked(commit, signed) : this.#history.commit(commit, signed)
+  }
+
+  async #commitChecked(commit: Commit, signed: Signed): Promise<CommitResult> {
+    const [ofThen, ofOtherwise] = await Promise.all([
+      this.#refusalOf(commit.then),
+      this.#refusalOf(commit.otherwise ?? []),
+    ])
+    if (ofThen && commit.compares.length === 0) throw ofThen
+    // Only the engine knows which branch runs, so a refused branch is sent without its operations.
+    const harmless = {
+      ...commit,
+      ...(ofThen && { then: [] }),
+      ...(ofOtherwise && { otherwise: [] }),
+    }
+    const result = await this.#history.commit(harmless, signed)
+    const refusal = result.succeeded ? ofThen : ofOtherwise
+    if (refusal) throw refusal
+    return result
+  }
+
+  async #refusalOf(branch: readonly Operation[]): Promise<RegistryError | undefined> {
+    const { kv, marks, syntax } = this.#core.tables
+    const written = new Map(branch.map((one) => ['key' in one ? one.key : '', one]))
+    const flagsOf = (stored: string): string | undefined => {
+      const mark = written.get(markKey('f', userKey(stored)))
+      if (mark?.kind === 'put') return decode(MARKS.f, mark.value)?.flags
+      const held = mark ? undefined : kv.get(stored)
+      return held && marks.flagsOf(userKey(stored), held)
+    }
+    const values = branch.flatMap((one) =>
+      one.kind === 'put' && one.key.startsWith(KV_PREFIX) && syntax.covers(userKey(one.key))
+        ? { key: userKey(one.key), flags: flagsOf(one.key), value: one.value }
+        : [],
+    )
+    try {
+      if (values.length > 0) await this.#core.options.checkSyntax?.(values)
+      return undefined
+    } catch (error) {
+      if (error instanceof RegistryError) return error
+      throw error
+    }
+  }
+
+  async #rulesFor(prefix: string): Promise<{ readonly prefixes: ReadonlySet<string> }> {
+    checkText('prefix', prefix, KV_LIMITS.keyBytes)
+    await this.#core.readable({ consistency: 'linearizable' })
+    return this.#core.tables.syntax
+  }
+
+  async #write(operation: Operation): Promise<Written> {
+    const { revision } = await this.#core.commit({ compares: [], then: [operation] })
+    return { revision, isBehind: !(await this.#core.waitForView(revision)) }
+  }
+}

@@ -1,0 +1,30 @@
+import type { KeyValue } from '../engine.ts'
+import { FAMILY, SYNTAX_PREFIX } from '../key-schema.ts'
+import type { Reducer } from '../view/reducer.ts'
+
+/** A value that a caller wants to write below a prefix with a rule of syntax. */
+export interface CheckedValue {
+  readonly key: string
+  /** Those that the key has after the write; undefined for 0. */
+  readonly flags: string | undefined
+  readonly value: Uint8Array
+}
+
+/** The prefixes of users' keys that have a rule of syntax. */
+export class SyntaxTable implements Reducer {
+  readonly family = FAMILY.syntax
+  readonly prefixes = new Set<string>()
+
+  covers(key: string): boolean {
+    for (const prefix of this.prefixes) if (key.startsWith(prefix)) return true
+    return false
+  }
+
+  put({ key }: KeyValue): void {
+    this.prefixes.add(key.slice(SYNTAX_PREFIX.length))
+  }
+
+  delete(key: string): void {
+    this.prefixes.delete(key.slice(SYNTAX_PREFIX.length))
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * Finds a text in the values of keys, in any letter case.
+ *
+ * @module
+ */
+
+import type { PackedValue } from '../view/packed-value.ts'
+
+export interface FoundLine {
+  /** Counted from 1. */
+  readonly line: number
+  readonly text: string
+}
+
+const LINES_MAX = 5
+/** The characters of a line that are kept on each side of the match. */
+const AROUND = 80
+
+/** Returns the first lines of a value that contain `wanted`. */
+export function linesWith(value: PackedValue, wanted: string): FoundLine[] {
+  const bytes =
+    typeof value === 'string'
+      ? Buffer.from(value, 'latin1')
+      : Buffer.from(value.buffer, value.byteOffset, value.length)
+  const text = bytes.toString()
+  const [folded, needle] = [fold(text), fold(wanted)]
+  const found: FoundLine[] = []
+  let at = folded.indexOf(needle)
+  if (at < 0) return found
+  const lineEnd = text.includes('\n') ? '\n' : '\r'
+  for (let [line, start] = [1, 0]; at >= 0 && found.length < LINES_MAX; line += 1) {
+    const next = text.indexOf(lineEnd, start)
+    const end = next < 0 ? text.length : next
+    if (at <= end) {
+      const [from, to] = [Math.max(start, at - AROUND), Math.min(end, at + needle.length + AROUND)]
+      const shown = text
+        .slice(from, to)
+        .trim()
+        .replaceAll(/\p{Surrogate}/gu, '')
+      found.push({ line, text: `${from > start ? '…' : ''}${shown}${to < end ? '…' : ''}` })
+      at = folded.indexOf(needle, end + 1)
+    }
+    start = end + 1
+  }
+  return found
+}
+
+/** Keeps all positions: only `İ` has a longer lower case. `ς` is `σ` at the end of a word. */
+function fold(text: string): string {
+  return text.replaceAll('İ', 'i').toLowerCase().replaceAll('ς', 'σ')
+}

@@ -1,0 +1,18 @@
+import { keyFormatOf, type RegistryError } from '@rollcall/protocol'
+import { syntaxFaultOf, syntaxRefusal } from '@rollcall/protocol/syntax'
+import type { CheckedValue } from '../../catalog/index.ts'
+
+/** A thread can send this, and no `RegistryError`. */
+export type Refusal = Pick<RegistryError, 'message' | 'details'>
+
+/** Returns why the first broken value is refused. A key without a known format passes. */
+export function firstRefusal(values: readonly CheckedValue[]): Refusal | undefined {
+  for (const { key, flags, value } of values) {
+    const format = keyFormatOf(key, flags)
+    const fault = format && syntaxFaultOf(format, value)
+    if (!fault) continue
+    const { message, details } = syntaxRefusal(key, format, fault)
+    return { message, details }
+  }
+  return undefined
+}
