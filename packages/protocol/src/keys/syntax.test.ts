@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { keyFormatOf } from './format.ts'
+import { keyFormatOf, type KeyFormat } from './format.ts'
 import { syntaxFaultOf, syntaxRefusal } from './syntax.ts'
 
-const latin1 = (text) => Buffer.from(text, 'latin1')
-const utf16 = (text) => Buffer.from(`\uFEFF${text}`, 'utf16le')
+const latin1 = (text: string) => Buffer.from(text, 'latin1')
+const utf16 = (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le')
 
 test.each([
   ['config/web.JSON', undefined, 'json'],
@@ -46,7 +46,9 @@ const VALID = {
   toml: '[db]\nid = 9223372036854775807\ntext = """\nKöln\n"""\n',
 } as const
 
-describe.each(Object.entries(VALID))('%s', (format: any, text) => {
+describe.each(Object.entries(VALID))('%s', (name, text) => {
+  const format = name as KeyFormat
+
   test.each([
     ['as it is', text],
     ['with a byte-order mark', `\uFEFF${text}`],
