@@ -819,3 +819,256 @@ tests:
     alert_rule_test:
       - eval_time: 30m
         alertname: RollcallDataLost
+
+  - name: RollcallServiceDown fires once for three nodes, of which one has the consumer, and ends
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '4x59 0x19 4x20'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n2", env="prod", service="web", state="up"}
+        values: '4x59 0x19 4x20'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n3", env="prod", service="web", state="up"}
+        values: '4x59 0x19 4x20'
+      - series: rollcall_service_idle_seconds{job="rollcall-services", instance="n2", env="prod", service="web"}
+        values: '0x100'
+    alert_rule_test:
+      - eval_time: 63m
+        alertname: RollcallServiceDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall-services, env: prod, service: web }
+            exp_annotations:
+              summary: web in prod is in use, and has no instance up.
+              description: '"rollcall explain SERVICE" says why, and "rollcall consumers SERVICE" who is affected.'
+      - eval_time: 75m
+        alertname: RollcallServiceHalved
+      - eval_time: 81m
+        alertname: RollcallServiceDown
+
+  - name: RollcallServiceDown fires through a restart that loses the consumers
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '2x9 0x9 stale _x2 0x60'
+      - series: rollcall_service_idle_seconds{job="rollcall-services", instance="n1", env="prod", service="web"}
+        values: '0x19 stale'
+    alert_rule_test:
+      - eval_time: 22m
+        alertname: RollcallServiceDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall-services, env: prod, service: web }
+            exp_annotations:
+              summary: web in prod is in use, and has no instance up.
+              description: '"rollcall explain SERVICE" says why, and "rollcall consumers SERVICE" who is affected.'
+      - eval_time: 40m
+        alertname: RollcallServiceDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall-services, env: prod, service: web }
+            exp_annotations:
+              summary: web in prod is in use, and has no instance up.
+              description: '"rollcall explain SERVICE" says why, and "rollcall consumers SERVICE" who is affected.'
+      - eval_time: 82m
+        alertname: RollcallServiceDown
+
+  - name: RollcallServiceDown fires although a stopped node has last counted instances
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '2x9 stale'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n2", env="prod", service="web", state="up"}
+        values: '2x9 0x20'
+      - series: rollcall_service_idle_seconds{job="rollcall-services", instance="n1", env="prod", service="web"}
+        values: '0x9 stale'
+    alert_rule_test:
+      - eval_time: 13m
+        alertname: RollcallServiceDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall-services, env: prod, service: web }
+            exp_annotations:
+              summary: web in prod is in use, and has no instance up.
+              description: '"rollcall explain SERVICE" says why, and "rollcall consumers SERVICE" who is affected.'
+
+  - name: RollcallServiceDown is quiet while the only instance is replaced
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '1x9 0 0 1x20'
+      - series: rollcall_service_idle_seconds{job="rollcall-services", instance="n1", env="prod", service="web"}
+        values: '0x150'
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: RollcallServiceDown
+      - eval_time: 12m
+        alertname: RollcallServiceDown
+
+  - name: RollcallServiceDown is quiet without a consumer
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '2x9 0x30'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n2", env="prod", service="web", state="up"}
+        values: '2x9 0x30'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n3", env="prod", service="web", state="up"}
+        values: '2x9 0x30'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallServiceDown
+
+  - name: RollcallServiceDown is quiet an hour after the last use
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '2x69 0x30'
+      - series: rollcall_service_idle_seconds{job="rollcall-services", instance="n1", env="prod", service="web"}
+        values: '0+60x100'
+    alert_rule_test:
+      - eval_time: 75m
+        alertname: RollcallServiceDown
+
+  - name: RollcallServiceDown is quiet while one node starts, and counts nothing or too little
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '2x9 stale _ 0x3 2x20'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n2", env="prod", service="web", state="up"}
+        values: '2x40'
+      - series: rollcall_service_idle_seconds{job="rollcall-services", instance="n1", env="prod", service="web"}
+        values: '0x150'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: RollcallServiceDown
+
+  - name: RollcallServiceHalved fires once for three nodes, until the number is usual
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '10x69 5x60'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n2", env="prod", service="web", state="up"}
+        values: '10x69 5x60'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n3", env="prod", service="web", state="up"}
+        values: '10x69 5x60'
+      - series: rollcall_service_idle_seconds{job="rollcall-services", instance="n1", env="prod", service="web"}
+        values: '0x150'
+    alert_rule_test:
+      - eval_time: 79m
+        alertname: RollcallServiceHalved
+      - eval_time: 81m
+        alertname: RollcallServiceHalved
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall-services, env: prod, service: web }
+            exp_annotations:
+              summary: web in prod is in use, and has lost at least half of its instances.
+              description: '"rollcall explain SERVICE --since 1h" says why. If the new number is intended, the alert ends within 30 minutes.'
+      - eval_time: 105m
+        alertname: RollcallServiceHalved
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall-services, env: prod, service: web }
+            exp_annotations:
+              summary: web in prod is in use, and has lost at least half of its instances.
+              description: '"rollcall explain SERVICE --since 1h" says why. If the new number is intended, the alert ends within 30 minutes.'
+      - eval_time: 81m
+        alertname: RollcallServiceDown
+      - eval_time: 112m
+        alertname: RollcallServiceHalved
+
+  - name: RollcallServiceHalved is quiet for less than half
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '10x69 6x60'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n2", env="prod", service="web", state="up"}
+        values: '10x69 6x60'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n3", env="prod", service="web", state="up"}
+        values: '10x69 6x60'
+      - series: rollcall_service_idle_seconds{job="rollcall-services", instance="n1", env="prod", service="web"}
+        values: '0x150'
+    alert_rule_test:
+      - eval_time: 85m
+        alertname: RollcallServiceHalved
+
+  - name: RollcallServiceHalved is quiet while two instances are replaced in turn
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '2x69 1x7 2x30'
+      - series: rollcall_service_idle_seconds{job="rollcall-services", instance="n1", env="prod", service="web"}
+        values: '0x150'
+    alert_rule_test:
+      - eval_time: 77m
+        alertname: RollcallServiceHalved
+      - eval_time: 81m
+        alertname: RollcallServiceHalved
+
+  - name: RollcallServiceHalved is quiet after a deployment that doubled the instances
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '4x69 8x19 4x60'
+      - series: rollcall_service_idle_seconds{job="rollcall-services", instance="n1", env="prod", service="web"}
+        values: '0x150'
+    alert_rule_test:
+      - eval_time: 102m
+        alertname: RollcallServiceHalved
+      - eval_time: 115m
+        alertname: RollcallServiceHalved
+
+  - name: RollcallServiceHalved is quiet without a consumer
+    interval: 1m
+    input_series:
+      - series: rollcall_service_instances{job="rollcall-services", instance="n1", env="prod", service="web", state="up"}
+        values: '10x69 5x60'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n2", env="prod", service="web", state="up"}
+        values: '10x69 5x60'
+      - series: rollcall_service_instances{job="rollcall-services", instance="n3", env="prod", service="web", state="up"}
+        values: '10x69 5x60'
+    alert_rule_test:
+      - eval_time: 85m
+        alertname: RollcallServiceHalved
+
+  - name: RollcallDown fires for the job of services if only its scrapes fail
+    interval: 1m
+    input_series:
+      - series: up{job="rollcall", instance="n1"}
+        values: '1x60'
+      - series: up{job="rollcall-services", instance="n1"}
+        values: '0x60'
+      - series: rollcall_minority{job="rollcall", instance="n1"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall-services }
+            exp_annotations:
+              summary: Prometheus reaches no node of Rollcall.
+              description: The page "Targets" of Prometheus shows the reason. Check the nodes, the certificate and the token.
+      - eval_time: 30m
+        alertname: RollcallNodeDown
+
+  - name: RollcallDown fires once if both jobs fail
+    interval: 1m
+    input_series:
+      - series: up{job="rollcall", instance="n1"}
+        values: '0x60'
+      - series: up{job="rollcall-services", instance="n1"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall }
+            exp_annotations:
+              summary: Prometheus reaches no node of Rollcall.
+              description: The page "Targets" of Prometheus shows the reason. Check the nodes, the certificate and the token.
+
+  - name: RollcallDown is quiet for an isolated node, which gives no counts
+    interval: 1m
+    input_series:
+      - series: up{job="rollcall", instance="n1"}
+        values: '1x60'
+      - series: up{job="rollcall-services", instance="n1"}
+        values: '0x60'
+      - series: rollcall_minority{job="rollcall", instance="n1"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDown

@@ -4,7 +4,11 @@ groups:
     interval: 15s
     rules:
       - alert: RollcallDown
-        expr: max by (job) (up{job=~"rollcall.*"}) == 0 or absent(up{job=~"rollcall.*"})
+        # A job for services counts only where the node is well, as when its token lacks a right.
+        expr: |
+          max by (job) (up{job=~"rollcall.*", job!~".*-services"}) == 0
+          or max by (job) (up{job=~"rollcall.*-services"} and on (instance) rollcall_minority == 0) == 0
+          or absent(up{job=~"rollcall.*"})
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -12,7 +16,7 @@ groups:
           description: The page "Targets" of Prometheus shows the reason. Check the nodes, the certificate and the token.
 
       - alert: RollcallNodeDown
-        expr: up{job=~"rollcall.*"} == 0
+        expr: up{job=~"rollcall.*", job!~".*-services"} == 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -258,3 +262,38 @@ groups:
         annotations:
           summary: The database of {{ $labels.job }} is full or damaged.
           description: Writes fail. "rollcall doctor" says what to do.
+
+  # For the job that scrapes /metrics/services.
+  - name: rollcall-services
+    interval: 30s
+    rules:
+      # All nodes list the same instances. A node that may lack some gives no counts.
+      - record: rollcall:service_instances_up:max
+        expr: max by (job, env, service) (rollcall_service_instances{state="up"})
+
+      # A node forgets its consumers when it restarts, so the alerts look back in this series.
+      - record: rollcall:service_last_use_timestamp_seconds:max
+        expr: time() - min by (job, env, service) (rollcall_service_idle_seconds)
+
+      - alert: RollcallServiceDown
+        # The last count holds for five minutes, so that the alert outlasts a restart of all nodes.
+        expr: |
+          last_over_time(rollcall:service_instances_up:max[5m]) == 0
+          and time() - max_over_time(rollcall:service_last_use_timestamp_seconds:max[1h]) < 3600
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.service }} in {{ $labels.env }} is in use, and has no instance up.'
+          description: '"rollcall explain SERVICE" says why, and "rollcall consumers SERVICE" who is affected.'
+
+      - alert: RollcallServiceHalved
+        # The usual number is a median, which the additional instances of a deployment do not raise.
+        expr: |
+          (last_over_time(rollcall:service_instances_up:max[5m]) > 0)
+            <= quantile_over_time(0.5, rollcall:service_instances_up:max[1h] offset 10m) / 2
+          and time() - max_over_time(rollcall:service_last_use_timestamp_seconds:max[1h]) < 3600
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.service }} in {{ $labels.env }} is in use, and has lost at least half of its instances.'
+          description: '"rollcall explain SERVICE --since 1h" says why. If the new number is intended, the alert ends within 30 minutes.'

@@ -79,7 +79,8 @@ test('the quota of etcd is as large as the memory of a pod', () => {
 
 test('a node has each metric that an alert or the dashboard queries', async () => {
   await using server = await startServer()
-  const page = await (await fetch(`${server.url}/metrics`)).text()
+  const read = async (path: string) => (await fetch(`${server.url}${path}`)).text()
+  const page = (await read('/metrics')) + (await read('/metrics/services'))
   const known = [...page.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name, type]) =>
     type === 'histogram' ? `${name}_bucket` : name,
   )
@@ -92,7 +93,7 @@ test('a node has each metric that an alert or the dashboard queries', async () =
 test('each alert has its tests and its row in the manual', () => {
   const tests = deployed('prometheus/alerts.test.yaml')
   const manual = readFileSync(join(ROOT, 'docs/operate/monitoring.md'), 'utf8')
-  const alerts = alertRules().map(({ alert }) => alert)
+  const alerts = alertRules().flatMap(({ alert }) => alert ?? [])
   const isTested = (alert: string) =>
     tests.includes(`${alert} fires`) && tests.includes(`${alert} is quiet`)
   expect(alerts.filter((alert) => !isTested(alert))).toEqual([])

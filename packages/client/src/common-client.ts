@@ -163,17 +163,18 @@ export class CommonClient implements AsyncDisposable {
     await this.#calls.send('DELETE /services/{service}/instances/{id}', { params: at, query })
   }
 
-  /** Reads one page of services. */
+  /** Reads one page of services. Filters select and count their instances, from 0.5.0 on. */
   async services(
-    query: { env?: string; prefix?: string; limit?: number; cursor?: string } = {},
+    query: Filters & { env?: string; prefix?: string; limit?: number; cursor?: string } = {},
   ): Promise<ServiceList> {
-    const env = query.env ?? this.#env
-    return (await this.#calls.send('GET /services', { query: { ...query, env } })).body
+    const { env = this.#env, prefix, limit, cursor } = query
+    const request = { query: { ...filterQuery(query), env, prefix, limit, cursor } }
+    return (await this.#calls.send('GET /services', request)).body
   }
 
   /** Iterates over all services and fetches pages on demand. */
   everyService(
-    query: { env?: string; prefix?: string } = {},
+    query: Filters & { env?: string; prefix?: string } = {},
   ): AsyncGenerator<ServiceSummary, void, undefined> {
     return everyItem('services', (page) => this.services({ ...query, ...page }))
   }

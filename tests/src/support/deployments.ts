@@ -92,8 +92,8 @@ export function fetcherPod(name: string): Pick<DeployedNode, 'args' | 'env'> {
   return { args: container.args, env: variablesOf(container) }
 }
 
-export function alertRules(): readonly { readonly alert: string; readonly expr: string }[] {
-  type Rules = { groups: { rules: { alert: string; expr: string }[] }[] }
+export function alertRules(): readonly { readonly alert?: string; readonly expr: string }[] {
+  type Rules = { groups: { rules: { alert?: string; expr: string }[] }[] }
   return (parse(deployed('prometheus/alerts.yaml')) as Rules).groups.flatMap(({ rules }) => rules)
 }
 

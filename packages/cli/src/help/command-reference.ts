@@ -21,7 +21,7 @@ const INTRODUCTION = `# Commands
 const RULES = `A command that has no use for \`--env\` or \`--zone\` warns if you give it. The variables cause no such warning, so you can set them for all commands. An option overrides its variable.
 
 - **Exit codes** are 0 for done, 1 for failed, 2 for wrong usage and 3 for not found. A command that runs a program returns the code of that program.
-- **Warnings** go to standard error, and do not change the exit code. A command warns about each option that has no effect, such as the first of two \`--tag\` in a filter.
+- **Warnings** go to standard error, and do not change the exit code. A command warns about each option that has no effect, such as the first of two \`--version\` in a filter.
 - **Durations** are a number with \`ms\`, \`s\`, \`m\`, \`h\`, \`d\` or \`w\`. A number without a unit means milliseconds, and causes a warning.
 - **Arguments that start with \`-\`** need \`--\` before them: \`rollcall kv put flags -- -v\`.
 - **Tables** fit the terminal: they omit empty columns, shorten long texts with \`…\`, and then omit columns on the right. In a pipe or a file, each row is one line with all of its text. Control characters appear as escapes, such as \`\\u001b\`.

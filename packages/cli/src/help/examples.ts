@@ -36,7 +36,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall register orders --port 8080 --check http:/health -- node app.js',
     'rollcall register db --address tcp://10.0.0.5:5432 --persistent --check tcp',
   ],
-  services: ['rollcall services', "rollcall services --env '*'"],
+  services: [
+    'rollcall services',
+    "rollcall services --env '*'",
+    'rollcall services --tag canary --meta team=shop',
+  ],
   instances: ['rollcall instances orders', 'rollcall instances orders --status up --tag blue'],
   watch: ['rollcall watch orders billing'],
   explain: [

@@ -1,5 +1,9 @@
+import { invalidArgument } from '@rollcall/protocol'
+import { Command } from 'commander'
 import { expect, test, vi } from 'vitest'
 import { openRegistry } from '../testing/registry.ts'
+import { withOptionName } from './explained-error.ts'
+import { withFilters } from './filters.ts'
 
 const REGISTER = 'register a b --address http://127.0.0.1:1'
 const LONG = 'x'.repeat(129)
@@ -49,4 +53,18 @@ test('names a variable, and keeps the details for programs', async () => {
     detail: expect.stringMatching(/^ROLLCALL_ENV must be /),
     details: { field: 'query.env' },
   })
+})
+
+// The details are those of a node of 0.4.0.
+test.for([
+  [{ field: 'query', unknown: 'tag' }, 'lacks --tag for this command'],
+  [{ field: 'query', unknown: 'metadata.a' }, 'lacks --meta for this command'],
+  [{ field: 'query.tag', reason: 'must appear only once, as a text' }, 'takes only one --tag'],
+] as const)('the refusal %j says that the node is older', ([details, lack]) => {
+  const command = withFilters(new Command()).parse(['--tag', 'a', '--meta', 'a=b'], {
+    from: 'user',
+  })
+  expect(withOptionName(invalidArgument('Refused.', details), command).message).toBe(
+    `This node runs an earlier release, which ${lack}. Upgrade it, or name a newer node in --server.`,
+  )
 })

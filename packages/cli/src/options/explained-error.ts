@@ -43,10 +43,25 @@ export function explained(error: unknown, line: Located): unknown {
 
 export function withOptionName(error: RegistryError, command: Command): RegistryError {
   const { code, details } = error
-  const sentence = (code === 'limit_exceeded' ? limitSentence : fieldSentence)(error, command)
+  const sentence =
+    code === 'limit_exceeded'
+      ? limitSentence(error, command)
+      : (releaseSentence(error, command) ?? fieldSentence(error, command))
   return sentence === undefined
     ? error
     : new RegistryError(code, sentence, { details, cause: error })
+}
+
+/** A command sends only parameters that its own release knows, and repeats only those that it may. */
+function releaseSentence({ details }: RegistryError, command: Command): string | undefined {
+  const { field, reason, unknown } = details
+  const isUnknown = field === 'query' && typeof unknown === 'string'
+  const isRepeated = typeof reason === 'string' && reason.startsWith('must appear only once')
+  if (typeof field !== 'string' || !(isUnknown || isRepeated)) return undefined
+  const name = sourceOf(isUnknown ? `query.${unknown}` : field, command)
+  const lack = isUnknown ? `lacks ${name} for this command` : `takes only one ${name}`
+  const advice = 'Upgrade it, or name a newer node in --server.'
+  return name && `This node runs an earlier release, which ${lack}. ${advice}`
 }
 
 function fieldSentence({ message, details }: RegistryError, command: Command): string | undefined {

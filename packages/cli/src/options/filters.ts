@@ -12,7 +12,7 @@ import { splitPair } from './properties.ts'
 /** The zone is missing here because all client commands have it. */
 export interface FilterFlags {
   readonly status?: InstanceStatus
-  readonly tag?: string
+  readonly tag?: readonly string[]
   readonly version?: string
   readonly meta?: Readonly<Record<string, string>>
 }
@@ -20,7 +20,7 @@ export interface FilterFlags {
 export function withFilters(command: Command): Command {
   return command
     .addOption(statusOption('only instances with this status'))
-    .option('--tag <TAG>', 'only instances with this tag')
+    .option('--tag <TAG>', 'only instances with this tag; may be repeated', collect)
     .option('--version <VERSION>', 'only instances of this version')
     .option(
       '--meta <KEY=VALUE>',

@@ -22,7 +22,10 @@ test('kv put warns about --env and writes the key, but is silent about ROLLCALL_
 })
 
 test.each([
-  ['instances a --tag x --tag y', '--tag is given more than once; only the last value counts.'],
+  [
+    'instances a --version x --version y',
+    '--version is given more than once; only the last value counts.',
+  ],
   [
     '--token s3cret services --token other',
     '--token is given more than once; only the last value counts.',

@@ -55,7 +55,7 @@ export function clusterFiles(plan: ClusterPlan): Files {
     'prometheus/token': `${tokens.prometheus.token}\n`,
     'prometheus/alerts.yaml': shipped('prometheus/alerts.yaml'),
     'prometheus/scrape.yaml': shipped('prometheus/scrape.yaml')
-      .replace(/targets: \[.*\]/, `targets: ${JSON.stringify(nodes.map(addressOf))}`)
+      .replaceAll(/targets: \[.*\]/g, `targets: ${JSON.stringify(nodes.map(addressOf))}`)
       .replaceAll(/\/etc\/prometheus\/rollcall\/(\S+)/g, (path, name: string) =>
         isTrial ? JSON.stringify(join(folder, 'prometheus', name)) : path,
       ),
@@ -124,6 +124,7 @@ principals:
 policies:
   scrape:
     - { area: metrics, may: read }
+    - { area: services, prefix: '', may: read }
   # payments:
   #   - { area: services, prefix: pay-, may: write }
   #   - { area: services, prefix: '', may: read }

@@ -22,7 +22,8 @@ export interface InstanceAt extends Where {
 export interface Filters {
   readonly zone?: string
   readonly status?: InstanceStatus
-  readonly tag?: string
+  /** The instance must have all these tags. Nodes before 0.5.0 take only one. */
+  readonly tag?: string | readonly string[]
   readonly version?: string
   /** The instance must have all these pairs. */
   readonly metadata?: Readonly<Record<string, string>>

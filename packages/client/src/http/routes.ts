@@ -17,7 +17,7 @@ type ParamValue = string | number | readonly string[]
 
 /** An optional field may also be undefined, which omits it, and a list may be read-only. */
 type Loose<T> = {
-  readonly [K in keyof T]: undefined extends T[K] ? T[K] | undefined : Readonly<T[K]>
+  readonly [K in keyof T]: Readonly<T[K]> | (undefined extends T[K] ? undefined : never)
 }
 
 /** The part `Name` of a request: forbidden without fields, and optional if all of them are. */

@@ -29,8 +29,8 @@ export const COMMON_CALLS: Table<CommonClient> = {
   renewMany: [_],
   patch: [_, _],
   cancel: [_, only('session')],
-  services: [only('env', 'prefix', ...PAGE)],
-  everyService: [only('env', 'prefix')],
+  services: [only(...FILTERS, 'prefix', ...PAGE)],
+  everyService: [only(...FILTERS, 'prefix')],
   service: [_, only(...FILTERS, 'near', 'after', 'waitMs', 'signal')],
   instance: [_],
   // Programs pass an instance, with all its fields.

@@ -29,12 +29,12 @@ test('warns once about each unknown option, and still makes the call', async () 
   expect(await s.client.kv.list(wrong)).toMatchObject({ revision: 1 })
   await s.client.kv.list('a' as never)
   await s.client.kv.list({ prefix: 'a', limit: 1 })
-  await s.client.services({ zone: 'a' } as never)
+  await s.client.services({ hostname: 'a' } as never)
   expect(new Registrar({ client: s.client, log: s.log, onlost: 1 } as never)).toBeDefined()
   expect(s.reasons).toEqual([
     'kv.every() has no option "prefx". Did you mean "prefix"?',
     expect.stringMatching(/^kv.list\(\) takes an object of options, not a string\. It has: /),
-    'services() has no option "zone". It has: env, prefix, limit, cursor.',
+    'services() has no option "hostname". It has: env, zone, status, tag, version, metadata, prefix, limit, cursor.',
     'new Registrar() has no option "onlost". Did you mean "onLost"?',
   ])
 })

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Filters } from '@rollcall/client/browser'
 import { originalName } from '@rollcall/protocol'
 
 export type Texts = readonly (string | number | undefined)[]
@@ -21,6 +22,30 @@ export function matcher<Row>(typed: string, textsOf: (row: Row) => Texts): (row:
 function inBothForms(text: Texts[number]): Texts[number] {
   const original = typeof text === 'string' ? originalName(text) : text
   return original === text ? text : `${text}\n${original}`
+}
+
+/** The texts of the fields that select instances. */
+export type TypedFilters = Readonly<Partial<Record<'tag' | 'version' | 'meta', string>>>
+
+/** Returns the filters for the node, or undefined without any. Metadata counts from its `=` on. */
+export function filtersOf({
+  tag = '',
+  version = '',
+  meta = '',
+}: TypedFilters): Filters | undefined {
+  const [tags, exact] = [wordsOf(tag), version.trim()]
+  const pairs = wordsOf(meta).flatMap((word) => {
+    const at = word.indexOf('=')
+    return at > 0 ? [[word.slice(0, at), word.slice(at + 1)] as const] : []
+  })
+  if (tags.length + pairs.length + exact.length === 0) return undefined
+  return { tag: tags, metadata: Object.fromEntries(pairs), ...(exact && { version: exact }) }
+}
+
+/** Splits at spaces. As in a shell, quotes keep spaces and the other kind of quotes. */
+export function wordsOf(typed: string): string[] {
+  const words = typed.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []
+  return words.map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2')).filter(Boolean)
 }
 
 export interface Sources<Row> {

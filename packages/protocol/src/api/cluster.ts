@@ -171,4 +171,13 @@ A starting node is ready when it knows the instances, and has read the catalog o
     query: Type.Object({}),
     answers: { 200: media<string>('text/plain', Type.String()) },
   },
+  'GET /metrics/services': {
+    id: 'getServiceMetrics',
+    summary: 'The instances and the last use of each service, in the text format of Prometheus',
+    description: 'The node returns `unavailable` rather than counts that may be incomplete.',
+    needs: 'read services',
+    query: Type.Object({}),
+    answers: { 200: media<string>('text/plain', Type.String()) },
+    errors: ['unavailable'],
+  },
 } satisfies Routes

@@ -9,7 +9,7 @@ import type { TArray, TObject, TOptional, TProperties, TSchema, TUnion } from 't
 import { LIMITS } from '../limits.ts'
 import { InstanceStatus, Name } from '../services/instance.ts'
 
-export const Tag = Type.String({ minLength: 1, maxLength: LIMITS.tagMaxLength })
+const Tag = Type.String({ minLength: 1, maxLength: LIMITS.tagMaxLength })
 
 export const FILTERS = {
   zone: Type.Optional(Name),
@@ -21,7 +21,7 @@ export const FILTERS = {
     }),
   ),
   status: Type.Optional(InstanceStatus),
-  tag: Type.Optional(Tag),
+  tag: several(Tag, 'Repeat it to require several.'),
   version: Type.Optional(Type.String({ maxLength: LIMITS.versionMaxLength })),
 }
 

@@ -6,7 +6,7 @@ import { InstanceStatus, Name } from '../services/instance.ts'
 import { OverdueList } from '../services/service.ts'
 import { ProtectionAnswer, ProtectionBody, ServiceList, ServiceView } from '../services/service.ts'
 import { ServiceTimeline } from '../services/timeline.ts'
-import { FILTERS, several, Tag, withMetadata } from './filters.ts'
+import { FILTERS, several, withMetadata } from './filters.ts'
 import { CallersLimit, PAGING, waitFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 
@@ -25,15 +25,19 @@ export const SERVICE_ROUTES = {
   'GET /services': {
     id: 'listServices',
     summary: 'Services that have instances, by env and name',
-    description:
-      '`prefix` selects by the start of the name. No service appears twice, but one that is added or removed between two pages may be missing.',
+    description: `\`prefix\` selects by the start of the name. No service appears twice, but one that is added or removed between two pages may be missing.
+With \`zone\`, \`status\`, \`tag\`, \`version\` or metadata, it lists the services with an instance that matches all of them, and counts only those instances.`,
     needs: 'read services',
-    query: {
+    query: withMetadata({
       env: Type.Optional(Type.String({ minLength: 1, description: '`*` for all envs.' })),
       prefix,
       limit: PAGING.limit,
       cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 1_024 })),
-    },
+      zone: FILTERS.zone,
+      status: FILTERS.status,
+      tag: FILTERS.tag,
+      version: FILTERS.version,
+    }),
     answers: { 200: ServiceList },
     example: { query: 'env=*&limit=50' },
   },
@@ -168,7 +172,7 @@ A client of any HTTP protocol names its own service with the header \`X-Rollcall
       ),
       zone: FILTERS.zone,
       status: several(InstanceStatus, 'Repeat it to accept several. Default: all.'),
-      tag: several(Tag, 'Repeat it to require several.'),
+      tag: FILTERS.tag,
       version: FILTERS.version,
       ns: Type.Optional(
         Type.String({ description: 'The path of the namespace; empty for the root.' }),

@@ -34,6 +34,7 @@ const LONGEST: readonly Read[] = [
   ...OPEN_ROUTES.filter((line) => line.startsWith('GET /v1/')),
   `${V1}/services?env=*&limit=1000`,
   `${V1}/services?env=*&prefix=none`,
+  `${V1}/services?env=*&tag=none`,
   `${V1}/services/web?tag=none`,
   `${V1}/services/web?wait=1s`,
   `${V1}/watch?service=web&tag=blue`,

@@ -348,6 +348,7 @@ test('the network of Sentinel clients reaches only their machines and the nodes'
     '/app/shop/machines.json',
     '/discovery/fetch/all',
     '/discovery/nodes',
+    '/metrics/services',
     '/nacos/prometheus',
     '/nacos/v1/ns/operator/metrics',
     '/nacos/v1/ns/operator/servers',

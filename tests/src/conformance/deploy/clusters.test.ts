@@ -200,7 +200,7 @@ test('the units start a cluster and an agent, and Prometheus answers each query 
       (await outputOf(workstation.launch({ command, mounts }))).trim() || undefined
     return until(`${query} has a result`, ask, SLOWLY)
   }
-  await untilResult('sum(up) == 3')
+  await untilResult('sum(up) == 6')
   await expect(site.rollcall(['kv', 'get', 'color', '--token', 'wrong'])).rejects.toThrow(/token/)
   for (const query of dashboardQueries()) {
     const filled = query.replaceAll('$job', 'rollcall').replaceAll('$instance', '.*')

@@ -10,22 +10,28 @@ import { connect, withClientOptions, type ClientFlags } from '../../client-optio
 import type { CommandContext } from '../../context.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
+import { filtersOf, withFilters, type FilterFlags } from '../../options/filters.ts'
 import { PROTECTION_REASONS } from './protection.ts'
 
-interface Flags extends ClientFlags {
+interface Flags extends ClientFlags, FilterFlags {
   readonly prefix?: string
 }
 
 const HEADINGS = ['SERVICE', 'ENV', 'INSTANCES', 'UP', 'ZONES', 'PROTECTED']
+
+const HELP = `
+With a filter for instances, it lists the services that have such an instance, and counts only those.`
 
 export function addServices(program: Command, context: CommandContext): void {
   const command = program
     .command('services')
     .description('list services')
     .option('--prefix <TEXT>', 'only services whose name starts with TEXT', storedName)
-  withClientOptions(command).action(async (flags: Flags) => {
+    .addHelpText('after', HELP)
+  withClientOptions(withFilters(command)).action(async (flags: Flags) => {
     await using connection = await connect(flags, context)
-    const services = await allOf(connection.client.everyService(present({ prefix: flags.prefix })))
+    const query = { ...filtersOf(flags), ...present({ prefix: flags.prefix }) }
+    const services = await allOf(connection.client.everyService(query))
     connection.print({ services }, () => tableLines(HEADINGS, services.map(serviceRow), context.io))
   })
 }

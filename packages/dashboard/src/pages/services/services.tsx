@@ -4,10 +4,12 @@
  * @module
  */
 
-import { originalName, type ServiceRoll } from '@rollcall/protocol'
+import { originalName, type ServiceRoll, type ServiceSummary } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
+import { api } from '../../live/connection.ts'
 import { roll } from '../../live/roll.ts'
-import { matcher } from '../../model/filter.ts'
+import { useEvery, useRead } from '../../live/use-read.ts'
+import { filtersOf, matcher, type TypedFilters } from '../../model/filter.ts'
 import {
   DOUBTS,
   isFailing,
@@ -28,19 +30,27 @@ import { to, type Params } from '../../parts/route.ts'
 import { Legend, Squares } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count, number } from '../../parts/text.tsx'
+import { InstanceFilters } from './instance-filters.tsx'
 import { GoneLately, Protection } from './losses.tsx'
 import { RegisterPersistent } from './persistent.tsx'
 
 const NOTICES_MAX = 3
 /** As the parameter `state`: services without an instance that is up. */
 const NONE_UP = 'none up'
+const MATCH_EVERY_MS = 2_000
 
-const COLUMNS: readonly Column<ServiceRoll>[] = [
+interface Row extends ServiceRoll {
+  readonly typed: TypedFilters
+  /** Counts the instances that the filters select. */
+  readonly match: ServiceSummary | undefined
+}
+
+const COLUMNS: readonly Column<Row>[] = [
   {
     title: 'Service',
     width: 'clamp(10rem, 18vw, 24rem)',
-    cell: ({ env, service, groups }) => (
-      <a href={to('service', { env, service })}>
+    cell: ({ env, service, groups, typed }) => (
+      <a href={to('service', { env, service, ...typed })}>
         <bdi>{originalName(service)}</bdi> <span className="soft">{number(listed(groups))}</span>
       </a>
     ),
@@ -50,6 +60,12 @@ const COLUMNS: readonly Column<ServiceRoll>[] = [
     cell: (service) => (
       <>
         <Squares roll={service} />
+        {service.match && (
+          <small>
+            {number(service.match.instanceCount)} matching, {number(service.match.upCount)} of them
+            up
+          </small>
+        )}
         {service.overdue && <small>{overdueText(service.overdue.count)}</small>}
         {service.lostAt !== undefined && (
           <small className="reason">
@@ -83,7 +99,9 @@ const COLUMNS: readonly Column<ServiceRoll>[] = [
   },
 ]
 
-export function ServicesPage({ env = '', zone = '', q = '', state }: Params): ReactNode {
+export function ServicesPage(params: Params): ReactNode {
+  const { env = '', zone = '', q = '', state, tag = '', version = '', meta = '' } = params
+  const typed = { tag, version, meta }
   const known = roll.use()
   if (!known) return <Page title="Services" />
   const all = [...known.values()]
@@ -94,7 +112,7 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
     .filter(matcher(q, textsOfService))
     .filter((service) => !state || hasState(service, state))
     .sort((left, right) => (originalName(left.service) < originalName(right.service) ? -1 : 1))
-  const href = (of: string): string => to('services', { env, zone, state: of })
+  const href = (of: string): string => to('services', { env, zone, ...typed, state: of })
   return (
     <Page
       title="Services"
@@ -128,6 +146,7 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
         .map((service) => (
           <Protection key={service.service} roll={service} />
         ))}
+      <InstanceFilters known={{ version: services.flatMap(({ versions }) => versions) }} />
       <Legend
         groups={groups}
         doubts={DOUBTS.filter((doubt) => services.some((one) => hasState(one, doubt)))}
@@ -139,14 +158,41 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
           <a href={href('')}>Show all</a>
         </p>
       )}
-      <Table
-        label="Services"
-        rows={{ value: byRank(rows, rankOfService) }}
-        columns={COLUMNS}
-        keyOf={({ service }) => service}
-        empty="No service matches."
-      />
+      <Rows {...{ env, zone, typed }} services={rows} />
     </Page>
+  )
+}
+
+/** The stream has neither tags nor metadata, so the node is asked which services match. */
+function Rows({
+  env,
+  zone,
+  typed,
+  services,
+}: Required<Pick<Params, 'env' | 'zone'>> & {
+  readonly typed: TypedFilters
+  readonly services: readonly ServiceRoll[]
+}): ReactNode {
+  const filters = filtersOf(typed)
+  const tick = useEvery(filters ? MATCH_EVERY_MS : Infinity)
+  const { value: matches, error } = useRead(async () => {
+    if (!filters) return undefined
+    const found = new Map<string, ServiceSummary>()
+    const query = { ...filters, env, ...(zone && { zone }) }
+    for await (const one of api().everyService(query)) found.set(one.service, one)
+    return found
+  }, [env, zone, JSON.stringify(filters), tick])
+  const rows = services
+    .map((one) => ({ ...one, typed, match: filters && matches?.get(one.service) }))
+    .filter(({ match }) => !filters || match)
+  return (
+    <Table
+      label="Services"
+      rows={filters && !matches ? { error } : { value: byRank(rows, rankOfService) }}
+      columns={COLUMNS}
+      keyOf={({ service }) => service}
+      empty="No service matches."
+    />
   )
 }
 

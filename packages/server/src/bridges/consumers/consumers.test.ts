@@ -1,4 +1,4 @@
-import { start } from '@rollcall/runtime'
+import { start, stepwise } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { CALLERS } from '../../security/index.ts'
 import { accessText, ChangingAccess, withLimits } from '../../testing/access.ts'
@@ -194,4 +194,33 @@ test('a node without a table says so', async () => {
   const { n1 } = setUp({ usesMax: 0 })
   n1.from('10.0.0.2').service(ORDERS)
   expect((await n1.of(ORDERS)).nodes[0]?.failure).toContain('"limits.consumersMax" is 0')
+})
+
+test('the usage of a service has its newest use at this node, under any of its names', async () => {
+  const { n1, nodeOf, clock, register } = setUp({ ids: ['n1', 'n2'] })
+  const idleTimes = async (node = n1) =>
+    (await stepwise(clock, node.usage())).map(({ service, idleS }) => [service, idleS])
+  register('watched', '10.0.0.3')
+  using _ = n1.from(ip(1)).watch({ services: [key('watched')] })
+  n1.from(ip(1)).service(ORDERS)
+  n1.from(ip(1), undefined, 'consul').service(key('ORDERS'))
+  await clock.advance(5_000)
+  n1.from(ip(2), undefined, 'consul').service(key('ORDERS'))
+  n1.from(ip(3), undefined, 'eureka').all()
+  await clock.advance(2_000)
+  expect(await idleTimes()).toEqual([
+    ['orders', 2],
+    ['shop', undefined],
+    ['watched', 0],
+  ])
+  expect(await idleTimes(nodeOf('n2'))).toEqual([
+    ['orders', undefined],
+    ['shop', undefined],
+  ])
+  await clock.advance(DAY_MS)
+  expect(await idleTimes()).toEqual([
+    ['orders', undefined],
+    ['shop', undefined],
+    ['watched', 0],
+  ])
 })

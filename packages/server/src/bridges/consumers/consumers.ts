@@ -35,6 +35,7 @@ import {
 import type { AccessList } from '../../security/index.ts'
 import { LookUps, type CallerMemory, type ReadingCaller } from './look-ups.ts'
 import { sourcesOf } from './meanings.ts'
+import { usageOf, type ServiceUsage } from './usage.ts'
 import { UseTable } from './use-table.ts'
 
 export interface ConsumersOptions {
@@ -150,6 +151,11 @@ export class Consumers implements Actor {
     // Each zone has its own keys.
     const coverage = this.#coverage(shares, { byAddress, plainReads: true, zones: false })
     return { key, watchers: callers, total, ...coverage }
+  }
+
+  /** Lists all services with their last use. Unlike the other answers, it covers only this node. */
+  usage({ among = () => true }: ConsumersQuery = {}): Steps<ServiceUsage[]> {
+    return usageOf(this.#memory, this.#options.instances, among)
   }
 
   /** Makes room in the table, until `signal` aborts. */

@@ -67,9 +67,9 @@ export interface DependenciesShare extends Share {
 /** Keeps a share far below the limit of a message. */
 const CALLERS_MAX = 20_000
 const DEPENDENCIES_MAX = 5_000
-const OF_SERVICES: readonly NameKind[] = ['exact', 'anyCase', 'anySpelling']
+export const OF_SERVICES: readonly NameKind[] = ['exact', 'anyCase', 'anySpelling']
 /** Resolving a name takes several look-ups. */
-const STEPS_PER_NAME = 8
+export const STEPS_PER_NAME = 8
 
 /** Reads the table for one question. */
 export class ShareReader {

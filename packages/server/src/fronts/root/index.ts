@@ -4,19 +4,27 @@
  * @module
  */
 
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
+import { sendPlain } from '../../http/frequent-calls.ts'
 import { URGENT } from '../../http/order/urgent-routes.ts'
 import type { NodeMetrics } from '../../telemetry/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
-import { route, WithStatus } from '../shared/declared-routes.ts'
+import { checkComplete } from '../../operations/index.ts'
+import type { AnswerCache, CacheRecipe } from '../shared/answers/answer-cache.ts'
+import { SharedBody } from '../shared/answers/shared-body.ts'
+import { route, SENT, WithStatus } from '../shared/declared-routes.ts'
+import { serviceMetricsOf } from './service-metrics.ts'
 
 export interface RootRoutesOptions {
   readonly readiness: Readiness
   readonly metrics: Pick<NodeMetrics, 'contentType'>
+  readonly answers: AnswerCache
+  readonly clock: Clock
 }
 
 export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, options) => {
-  const { readiness, metrics } = options
+  const { readiness, metrics, answers, clock } = options
 
   route(app, 'GET /healthz', { config: URGENT, handle: () => ({ status: 'ok' as const }) })
 
@@ -47,6 +55,23 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
   route(app, 'GET /metrics', ({ operations }, reply) => {
     void reply.type(metrics.contentType)
     return operations.metrics.text()
+  })
+
+  route(app, 'GET /metrics/services', async (request, reply): Promise<typeof SENT> => {
+    const { operations } = request
+    readiness.check()
+    checkComplete(operations.instances)
+    const head = { status: 200, headers: { 'content-type': metrics.contentType } }
+    const page: CacheRecipe<SharedBody> = {
+      id: `metrics ${operations.caller.rights.digest}`,
+      // The idle times change each second.
+      version: () => `${operations.instances.revision} ${Math.floor(clock.monotonicMs() / 1_000)}`,
+      *make(slot) {
+        return new SharedBody(slot, head, (yield* serviceMetricsOf(operations)).pieces())
+      },
+    }
+    void sendPlain(reply, await answers.answer(page, request))
+    return SENT
   })
 }
 

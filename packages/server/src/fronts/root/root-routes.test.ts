@@ -105,6 +105,7 @@ describe('openapi.json', () => {
     'GET /healthz': ['200', false],
     'GET /readyz': ['200 503', false],
     'GET /metrics': ['200', false],
+    'GET /metrics/services': ['200', false],
     'PUT /registry/v1/services/{service}/instances/{id}': ['200 201', true],
     'GET /registry/v1/services/{service}/instances/{id}': ['200', false],
     'PATCH /registry/v1/services/{service}/instances/{id}': ['200', true],

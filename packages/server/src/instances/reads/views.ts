@@ -69,6 +69,8 @@ export interface ListQuery {
   readonly prefix?: string | undefined
   /** True: omits services that only other zones have. */
   readonly isOwn?: boolean
+  /** True: also lists services without a visible instance. Their tombstones keep them for two hours. */
+  readonly withEmpty?: boolean
   /** Starts after this service. */
   readonly after?: ServiceKey | undefined
   /** Omits the services for which it returns false. */
@@ -84,7 +86,8 @@ export function* list(core: PlaneCore, query: ListQuery): Iterable<ServiceSummar
     if (env !== undefined && isPast(service, prefix)) break
     const isAfter = after === undefined || isLater(service, after)
     const count = query.isOwn ? service.ownCount : service.shownCount
-    if (!isAfter || !service.name.startsWith(prefix) || count === 0) continue
+    if (!isAfter || !service.name.startsWith(prefix)) continue
+    if (count === 0 && !query.withEmpty) continue
     if (query.among?.({ env: service.env, service: service.name }) === false) continue
     yield summarize(core, service, nowMs)
   }

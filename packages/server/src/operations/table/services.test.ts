@@ -308,6 +308,7 @@ const USES: Cases = {
   'consumers.of': { args: [WEB], needs: WRITE, returns: WEB },
   'consumers.dependenciesOf': { args: [WEB], needs: WRITE, returns: WEB },
   'consumers.watchersOf': { args: ['pay/a'], needs: 'write keys pay/a', returns: { key: 'pay/a' } },
+  'consumers.usage': { args: [], needs: READ_ANY },
   'consumers.askingFor': [{ args: [WEB], as: READ, returns: undefined }],
 }
 

@@ -233,6 +233,8 @@ export const consumers = {
   watchersOf: area('keys').readsAsWriter(oneName, (scope, key, query) =>
     scope.planes.consumers.watchersOf(key, { ...query, among: readableBy(scope) }),
   ),
+  // It names no caller, so the right to read is enough.
+  usage: reads(someName, (scope) => scope.planes.consumers.usage({ among: readableBy(scope) })),
   // A part of the answer to `explain`. A caller who may only read gets that answer without it.
   askingFor: readsAsWriter(checkedLater, async (scope, key) =>
     scope.may(service(key))

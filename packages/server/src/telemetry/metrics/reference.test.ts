@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { createMetrics } from './node-metrics.ts'
 import { renderMetricsReference } from './reference.ts'
+import { SERVICE_METRICS } from './services.ts'
 
 const committed = new URL('../../../../../docs/reference/metrics.md', import.meta.url)
 
@@ -15,5 +16,6 @@ test('the reference lists exactly the metrics that a node shows', async () => {
   const documented = [...renderMetricsReference().matchAll(/^\| `(\S+)`/gm)].map(
     (match) => match[1],
   )
-  expect(documented.sort()).toEqual(shown.sort())
+  const ofServices = Object.values(SERVICE_METRICS).map(({ name }) => name)
+  expect(documented.sort()).toEqual([...shown, ...ofServices].sort())
 })

@@ -6,6 +6,7 @@
 
 import { createHandles } from './handles.ts'
 import type { MetricDefinition } from './kinds.ts'
+import { SERVICE_METRICS } from './services.ts'
 
 const INTRODUCTION = `# Metrics
 
@@ -14,7 +15,7 @@ const INTRODUCTION = `# Metrics
 \`GET /metrics\` answers in the text format of Prometheus. On a node with a token it needs the token
 (\`authorization\` with \`credentials_file\` in a scrape configuration).
 
-No label contains the name of a service or an instance, so the number of series does not grow with the registry.
+No label of that page contains the name of a service or an instance, so the number of series does not grow with the registry.
 \`peer\` is the id of another node of the cluster, and \`group\` the name of a worker group, of which there are up to 1,000.
 Counters start at zero when the process starts.
 `
@@ -23,6 +24,11 @@ const PROCESS = `## The process
 
 Names that start with \`process_\` and \`nodejs_\` describe the process: CPU, resident memory, open file
 descriptors, heap, garbage collection, event loop. They are the default metrics of prom-client.
+`
+
+const SERVICES = `## Services
+
+\`GET /metrics/services\` has the services that the caller may read. [Their alerts](service-alerts.md) explain how to use it.
 `
 
 /** Renders the whole document. */
@@ -43,6 +49,8 @@ export function renderMetricsReference(): string {
       buckets ? [`Buckets of \`${name}\`: ${buckets.join(', ')}.\n`] : [],
     ),
     PROCESS,
+    SERVICES,
+    table(Object.values(SERVICE_METRICS)),
   ].join('\n')
 }
 

@@ -9,19 +9,30 @@ import {
   isName,
   formOfPattern,
   NAME_PATTERN,
+  trafficStateOf,
   type ServiceList,
 } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import type { Instances, ServiceKey, ServiceSummary } from '../../../operations/index.ts'
+import type { Steps } from '@rollcall/runtime'
+import { trafficFactsOf } from '../../../operations/index.ts'
+import type {
+  Instances,
+  ServiceKey,
+  ServiceSummary,
+  ShownInstance,
+} from '../../../operations/index.ts'
 import { presentProtection } from '../../shared/answers/present-instance.ts'
+import { instanceFilter, type InstanceFilter } from '../../shared/requests/instance-filter.ts'
 import { foreignCursor, pageSizeOf } from '../cursors.ts'
 
+type Counts = Pick<ServiceSummary, 'instanceCount' | 'upCount' | 'zones'>
+
 /** Returns one page; `next` is the cursor of the following one. Throws `invalid_argument`, `limit_exceeded`. */
-export function servicePageOf(
+export function* servicePageOf(
   instances: Instances,
   query: QueryOf<'GET /services'>,
   pageMax: number,
-): ServiceList {
+): Steps<ServiceList> {
   const { prefix, cursor } = query
   const limit = pageSizeOf(query, pageMax)
   const env = query.env === '*' ? undefined : (query.env ?? instances.place.env)
@@ -30,13 +41,30 @@ export function servicePageOf(
     throw invalidArgument(`The query parameter "env" ${reason}.`, { field: 'query.env', reason })
   }
   const after = cursor === undefined ? undefined : parseCursor(cursor, env)
+  const filter = instanceFilter(query)
   const services: ServiceList['services'] = []
   for (const summary of instances.list({ env, prefix, after })) {
+    const counts =
+      filter.key === '' ? summary : yield* countsOf(instances.snapshot(summary).instances, filter)
+    if (counts.instanceCount === 0) continue
     const last = services.at(-1)
     if (services.length === limit && last) return { services, next: formatCursor(last) }
-    services.push(presentService(summary))
+    services.push(presentService({ ...summary, ...counts }))
   }
   return { services, next: null }
+}
+
+function* countsOf(instances: Iterable<ShownInstance>, filter: InstanceFilter): Steps<Counts> {
+  const counts = { instanceCount: 0, upCount: 0, zones: new Map<string, number>() }
+  for (const shown of instances) {
+    if (filter.fits(shown)) {
+      counts.instanceCount += 1
+      if (trafficStateOf(trafficFactsOf(shown)) === 'up') counts.upCount += 1
+      counts.zones.set(shown.zone, (counts.zones.get(shown.zone) ?? 0) + 1)
+    }
+    yield 1
+  }
+  return counts
 }
 
 function presentService(summary: ServiceSummary): ServiceList['services'][number] {

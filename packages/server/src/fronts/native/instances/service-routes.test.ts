@@ -1,4 +1,5 @@
 import { gunzipSync } from 'node:zlib'
+import type { ServiceList, ServiceView } from '@rollcall/protocol'
 import { describe, expect, test } from 'vitest'
 import { setUpApp, type AppHarness } from '../../../testing/index.ts'
 
@@ -27,6 +28,47 @@ describe('the list of services', () => {
       ],
       next: null,
     })
+  })
+
+  test.for([
+    ['tag=blue', ['api 1/1', 'web 1/2']],
+    ['tag=blue&tag=canary', ['web 0/1']],
+    ['tag=Blue', []],
+    ['tag=blu', []],
+    ['version=2', ['web 1/2']],
+    ['version=', ['api 1/1', 'db 1/1']],
+    ['metadata.team=shop', ['web 2/2']],
+    ['metadata.team=shop&tag=blue', ['web 1/1']],
+    ['metadata.team=shop&tag=canary', []],
+    ['status=down', ['web 0/1']],
+    ['zone=z2&prefix=w', ['web 0/1']],
+  ] as const)('with %s counts only the instances that a read returns', async ([query, rows]) => {
+    await using t = await setUpApp()
+    t.register({ service: 'api' }, { tags: ['blue'] })
+    t.register({ service: 'db' })
+    t.register({ id: 'a' }, { tags: ['blue'], version: '1', metadata: { team: 'shop' } })
+    t.register({ id: 'b', zone: 'z2' }, { tags: ['canary', 'blue'], version: '2', status: 'down' })
+    t.register({ id: 'c' }, { version: '2', metadata: { team: 'shop' } })
+    const { services } = (await t.api(`GET /services?${query}`)).body as ServiceList
+    expect(services.map((one) => `${one.service} ${one.upCount}/${one.instanceCount}`)).toEqual(
+      rows,
+    )
+    for (const { service, zones } of services) {
+      const read = await t.api(`GET /services/${service}?${query.replace('&prefix=w', '')}`)
+      const expected = Object.entries(zones).flatMap(([zone, sum]) => Array<string>(sum).fill(zone))
+      expect((read.body as ServiceView).instances.map(({ zone }) => zone)).toEqual(expected)
+    }
+  })
+
+  test('fills each page with matches, and ends with the last one', async () => {
+    await using t = await setUpApp()
+    for (let at = 0; at < 9; at += 1) t.register({ service: `s${at}` }, { version: `${at % 3}` })
+    const first = await t.api('GET /services?version=0&limit=2')
+    const second = await t.api(
+      `GET /services?version=0&limit=1&cursor=${String(first.body['next'])}`,
+    )
+    expect([names(first), names(second)]).toEqual([['default s0', 'default s3'], ['default s6']])
+    expect(second.body['next']).toBeNull()
   })
 
   test('covers the env of the node by default, another one, or all', async () => {

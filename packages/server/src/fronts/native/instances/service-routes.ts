@@ -5,7 +5,7 @@
  */
 
 import { HEADERS, RegistryError, type ServiceView } from '@rollcall/protocol'
-import { andThen, type Later } from '@rollcall/runtime'
+import { andThen, stepwise, type Later } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
 import {
@@ -35,7 +35,7 @@ type Read = 'GET /services/{service}'
 type Answer = PlainAnswer<ServiceView>
 
 export const serviceRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
-  const { bodies, limits } = options
+  const { bodies, limits, clock } = options
 
   await app.register(async (reads) => {
     // Also marks 404 and 304, since an unknown service may not have arrived yet.
@@ -45,7 +45,7 @@ export const serviceRoutes: FastifyPluginAsync<NativeOptions> = async (app, opti
     })
 
     route(reads, 'GET /services', ({ operations, query }) =>
-      servicePageOf(operations.instances, query, limits.pageMax),
+      stepwise(clock, servicePageOf(operations.instances, query, limits.pageMax)),
     )
 
     frequentRoute(reads, 'GET /services/{service}', {

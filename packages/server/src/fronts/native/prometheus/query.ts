@@ -12,7 +12,7 @@ import {
   isAtOrBelow,
 } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import { METADATA_PREFIX } from '../../shared/requests/instance-filter.ts'
+import { factsFilter, listOf } from '../../shared/requests/instance-filter.ts'
 import type { Subject } from './groups.ts'
 
 export type TargetsQuery = QueryOf<'GET /prometheus/targets'>
@@ -40,21 +40,13 @@ export function checkQuery({ kind, port, service, prefix, ns, catalog }: Targets
 
 /** Returns the filter for all parameters that do not choose services. */
 export function filterOf(query: TargetsQuery): (subject: Subject) => boolean {
-  const { zone, version } = query
+  const { zone } = query
   const ns = query.ns?.normalize()
-  const [statuses, tags] = [listOf(query.status), listOf(query.tag)]
-  const pairs = Object.entries(query)
-    .filter(([name]) => name.startsWith(METADATA_PREFIX))
-    .map(([name, value]) => [name.slice(METADATA_PREFIX.length), value] as const)
+  const statuses = listOf(query.status)
+  const facts = factsFilter(query)
   return (subject) =>
     (zone === undefined || subject.zone === zone) &&
-    (version === undefined || subject.facts.version === version) &&
     (statuses.length === 0 || statuses.includes(subject.status)) &&
-    tags.every((tag) => subject.facts.tags.includes(tag)) &&
-    pairs.every(([name, value]) => subject.facts.metadata[name] === value) &&
+    facts.fits(subject.facts) &&
     (ns === undefined || subject.namespaces.some((path) => isAtOrBelow(path, ns)))
-}
-
-export function listOf<T extends string>(given: T | readonly T[] | undefined): readonly T[] {
-  return typeof given === 'string' ? [given] : (given ?? [])
 }

@@ -18,8 +18,9 @@ import {
   type ServiceKey,
   type ShownInstance,
 } from '../../../operations/index.ts'
+import { listOf } from '../../shared/requests/instance-filter.ts'
 import type { Subject } from './groups.ts'
-import { listOf, type TargetsQuery } from './query.ts'
+import type { TargetsQuery } from './query.ts'
 
 export interface TargetsRequest {
   readonly operations: Operations

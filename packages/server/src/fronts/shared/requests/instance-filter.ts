@@ -9,10 +9,16 @@ import { HEADERS } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
 import { effectiveStatus, type ShownInstance } from '../../../operations/index.ts'
 
-export const METADATA_PREFIX = 'metadata.'
+const METADATA_PREFIX = 'metadata.'
 
 type FilterQuery = Omit<QueryOf<'GET /services/{service}'>, 'env' | 'after' | 'wait'> & {
   readonly [metadata: string]: unknown
+}
+
+interface FactsFilter {
+  /** Empty for the filter that matches all facts. */
+  readonly key: string
+  fits(facts: Pick<ShownInstance['record']['content'], 'tags' | 'version' | 'metadata'>): boolean
 }
 
 export interface InstanceFilter {
@@ -41,25 +47,38 @@ export function instanceFilter(
 }
 
 function filterOf(query: FilterQuery, near: string | undefined): InstanceFilter {
-  const { zone, status, tag, version } = query
+  const { zone, status } = query
+  const facts = factsFilter(query)
+  if (facts.key === '' && (zone ?? status ?? near) === undefined) return EVERYTHING
+  return {
+    key: JSON.stringify([zone, status, near, facts.key]),
+    near,
+    fits: ({ zone: own, record }) =>
+      (zone === undefined || own === zone) &&
+      (status === undefined || effectiveStatus(record) === status) &&
+      facts.fits(record.content),
+  }
+}
+
+/** Reads the filter for tags, version and metadata. Each value must be equal, also in letter case. */
+export function factsFilter(query: Pick<FilterQuery, 'tag' | 'version'>): FactsFilter {
+  const { version } = query
+  const tags = [...new Set(listOf(query.tag))].sort()
   const pairs = Object.entries(query)
     .filter(([name]) => name.startsWith(METADATA_PREFIX))
-    .map(([name, value]): [string, string] => [name.slice(METADATA_PREFIX.length), String(value)])
+    .map(([name, value]) => [name.slice(METADATA_PREFIX.length), value] as const)
     .sort(([left], [right]) => (left < right ? -1 : 1))
-  const wanted = [zone, status, tag, version, near]
-  if (pairs.length === 0 && wanted.every((value) => value === undefined)) return EVERYTHING
+  const isEmpty = version === undefined && tags.length + pairs.length === 0
   return {
-    key: JSON.stringify([wanted.map((value) => value ?? null), pairs]),
-    near,
-    fits: ({ zone: own, record }) => {
-      const { content } = record
-      return (
-        (zone === undefined || own === zone) &&
-        (status === undefined || effectiveStatus(record) === status) &&
-        (tag === undefined || content.tags.includes(tag)) &&
-        (version === undefined || content.version === version) &&
-        pairs.every(([name, value]) => content.metadata[name] === value)
-      )
-    },
+    key: isEmpty ? '' : JSON.stringify([version, tags, pairs]),
+    fits: (facts) =>
+      (version === undefined || facts.version === version) &&
+      tags.every((tag) => facts.tags.includes(tag)) &&
+      pairs.every(([name, value]) => facts.metadata[name] === value),
   }
+}
+
+/** Returns the values of a parameter that may be repeated. */
+export function listOf<T extends string>(given: T | readonly T[] | undefined): readonly T[] {
+  return typeof given === 'string' ? [given] : (given ?? [])
 }

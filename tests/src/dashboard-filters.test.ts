@@ -1,0 +1,66 @@
+/**
+ * Filters by tag, version and metadata in the dashboard, in Chromium against a real node.
+ *
+ * @module
+ */
+
+import { RollcallClient } from '@rollcall/client'
+import type { RegisterBody } from '@rollcall/protocol'
+import type { Page } from 'playwright-core'
+import { afterAll, expect, test } from 'vitest'
+import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
+import { startServer } from './support/spawn-server.ts'
+import { flawsOf, openTab, sees } from './support/tab.ts'
+
+const [server, browser] = await Promise.all([startServer(), launchChromium()])
+const context = await browser.newContext()
+const client = new RollcallClient({ servers: [server.url], observer: true })
+afterAll(async () => {
+  for (const part of [client, browser, server]) await part[Symbol.asyncDispose]()
+})
+
+const register = (service: string, id: string, facts: Partial<RegisterBody>) =>
+  client.register(
+    { service, id },
+    { addresses: ['http://10.0.0.1:80'], ttlMs: 3_600_000, ...facts },
+  )
+const shop = { team: 'shop', owner: 'Ann Lee' }
+await register('orders', 'o1', { tags: ['blue'], version: '1.4', metadata: shop })
+await register('orders', 'o2', { tags: ['blue', 'canary'], version: '1.5', metadata: shop })
+await register('orders', 'o3', { tags: ['canary'], version: '1.5', status: 'down' })
+await register('billing', 'b1', { tags: ['blue'], version: '1.4', metadata: { team: 'pay' } })
+await register('mailer', 'm1', {})
+
+const open = (page: string) => openTab(context, `${server.url}/ui/#${page}`)
+const field = (tab: Page, name: string) => tab.getByRole('combobox', { name, exact: true })
+
+async function lists(tab: Page, table: string, names: readonly string[]): Promise<void> {
+  const links = tab.getByRole('table', { name: table }).getByRole('link')
+  const shown = async () => (await links.allInnerTexts()).map((text) => text.split(' ')[0]).sort()
+  await expect.poll(shown, { timeout: 60_000 }).toEqual(names)
+}
+
+test('the list has the services with a matching instance, also after a reload and a change', async () => {
+  const tab = await open('services')
+  await field(tab, 'Tags').fill('blue')
+  await lists(tab, 'Services', ['billing', 'orders'])
+  await field(tab, 'Metadata').fill('owner')
+  await sees(tab, 'Write metadata as KEY=VALUE')
+  await field(tab, 'Metadata').fill('owner="Ann Lee" team=shop')
+  await tab.reload()
+  await lists(tab, 'Services', ['orders'])
+  await sees(tab, '2 matching, 2 of them up')
+  expect(await flawsOf(tab, 'services')).toEqual([])
+  await register('cart', 'c1', { tags: ['blue'], metadata: shop })
+  await lists(tab, 'Services', ['cart', 'orders'])
+  await field(tab, 'Version').fill('1')
+  await sees(tab, 'No service matches.')
+  for (const name of ['Tags', 'Version', 'Metadata']) await field(tab, name).clear()
+  await lists(tab, 'Services', ['billing', 'cart', 'infra.discovery', 'mailer', 'orders'])
+})
+
+test('a filter that the node refuses shows its reason, and no list', async () => {
+  const tab = await open(`services?version=${'1'.repeat(2_000)}`)
+  await sees(tab, /"version" must be/)
+  await lists(tab, 'Services', [])
+})
