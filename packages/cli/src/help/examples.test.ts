@@ -14,6 +14,8 @@ const NOT_RUN =
 const BEFORE = [
   'kv retention set config/',
   'kv put config/web/limit 1',
+  'kv put config/host db-7',
+  'kv syntax set nacos/prod/',
   'ns create shop --kind inner',
   'ns create shop/db',
   'ns create shop/mail',

@@ -71,7 +71,7 @@ export function plainText(text: string): string {
 }
 
 /** Escapes line breaks too, so that a row stays on one line. */
-function plainCell(text: string): string {
+export function plainCell(text: string): string {
   return text.replaceAll(UNSAFE, unicodeEscape)
 }
 

@@ -164,6 +164,7 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
       resolve: setUp.resolve,
     }),
     consumers: new Consumers({
+      catalog: catalog.catalog,
       secondFamilyOf,
       instances: plane,
       shares,

@@ -4,9 +4,10 @@
  * @module
  */
 
-import type { Command } from 'commander'
+import { Option, type Command } from 'commander'
 import type { ListedKey } from '@rollcall/client'
-import { countText, invalidArgument, LIMITS, present, RegistryError } from '@rollcall/protocol'
+import { countText, invalidArgument, keyFormatOf, LIMITS, present } from '@rollcall/protocol'
+import { RegistryError, signerText } from '@rollcall/protocol'
 import {
   connect,
   withClientOptions,
@@ -15,7 +16,7 @@ import {
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered, isRegistryError } from '../../errors.ts'
-import { jsonLine, tableLines, withUsed } from '../../io/output.ts'
+import { byteText, jsonLine, tableLines, timeText, withUsed } from '../../io/output.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { ifRevisionOption, leaseId } from '../../options/numbers.ts'
 import { addKvWatchers } from '../services/consumers.ts'
@@ -23,6 +24,8 @@ import { heldKey, heldSentence, warnOfHeldKeys, type KeyWrite } from './held-key
 import { addKvExport } from './kv-export.ts'
 import { addKvHistory } from './kv-history.ts'
 import { addKvImport } from './kv-import.ts'
+import { addKvSearch } from './kv-search.ts'
+import { addKvSyntax } from './kv-syntax.ts'
 import { addKvWatch } from './kv-watch.ts'
 import { noteOfLostValues } from './lost-values.ts'
 import { printValue, withBase64 } from './value-text.ts'
@@ -45,9 +48,11 @@ interface DeleteFlags extends ClientFlags {
 interface ListFlags extends ClientFlags, FreshnessFlags {
   readonly prefix?: string
   readonly keysOnly?: true
+  readonly long?: true
 }
 
 const HEADINGS = ['KEY', 'BYTES', 'REVISION', 'CREATED', 'LEASE']
+const LONG_HEADINGS = ['KEY', 'FORMAT', 'SIZE', 'CHANGED', 'BY']
 
 export function addKv(program: Command, context: CommandContext): void {
   const kv = program.command('kv').description('read, write and watch keys')
@@ -55,9 +60,11 @@ export function addKv(program: Command, context: CommandContext): void {
   addPut(kv, context)
   addDelete(kv, context)
   addList(kv, context)
+  addKvSearch(kv, context)
   addKvWatch(kv, context)
   addKvWatchers(kv, context)
   addKvHistory(kv, context)
+  addKvSyntax(kv, context)
   addKvExport(kv, context)
   addKvImport(kv, context)
 }
@@ -185,22 +192,30 @@ function addList(kv: Command, context: CommandContext): void {
     .description('list keys in byte order')
     .option('--prefix <PREFIX>', 'only keys that start with PREFIX')
     .option('--keys-only', 'print only the keys, one per line')
+    .addOption(
+      new Option(
+        '--long',
+        'show format, size, last change and its author, in place of revisions',
+      ).conflicts('keysOnly'),
+    )
   withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
     await using connection = await connect(flags, context)
-    const { prefix, keysOnly } = flags
-    const query = { ...freshnessOf(flags), ...present({ prefix, keysOnly }) }
+    const { prefix, long, keysOnly = long } = flags
+    const query = { ...freshnessOf(flags), ...present({ prefix, keysOnly, details: long }) }
     const found = connection.client.kv.every(query)
     const { out } = context.io
     if (connection.json) {
       const entries: object[] = []
       for await (const entry of found) entries.push(withBase64(entry))
       out(jsonLine({ entries }))
-    } else if (keysOnly === true) for await (const { key } of found) out(key)
+    } else if (flags.keysOnly) for await (const { key } of found) out(key)
     else {
       const rows: string[][] = []
-      for await (const entry of found) rows.push(keyRow(entry))
-      for (const line of tableLines(...withUsed(HEADINGS, ['SESSION', 'HOLDER'], rows), context.io))
-        out(line)
+      for await (const entry of found) rows.push(long ? longRow(entry) : keyRow(entry))
+      const table = long
+        ? withUsed(LONG_HEADINGS, [], rows)
+        : withUsed(HEADINGS, ['SESSION', 'HOLDER'], rows)
+      for (const line of tableLines(...table, context.io)) out(line)
     }
   })
 }
@@ -215,6 +230,13 @@ function keyRow({ key, value, modRevision, createRevision, lease, session }: Lis
     session?.id ?? '-',
     session?.name || '-',
   ]
+}
+
+function longRow({ key, flags, bytes = 0, changed }: ListedKey): string[] {
+  const before = changed?.source === 'unknown' ? 'before ' : ''
+  const when = changed ? before + timeText(changed.at) : '-'
+  const by = changed && signerText(changed)
+  return [key, keyFormatOf(key, flags) ?? '-', byteText(bytes), when, by ?? '-']
 }
 
 function keyNotFound(key: string): RegistryError {

@@ -11,6 +11,7 @@ async function setUp() {
   const asBilling = { headers: { 'x-rollcall-consumer': 'billing' } }
   await t.api('GET /services/orders', asBilling)
   await t.api('GET /services/tax', asBilling)
+  await t.api('PUT /kv/config/db', { body: '1' })
   await t.api('GET /kv?prefix=config/&wait=0', asBilling)
   const words = async (line: string) =>
     (await registry.run(line.split(' '))).out.map((one) =>
@@ -37,7 +38,7 @@ test('lists consumers, dependencies and watchers, but not the commands of people
     'orders default 2 of 2 name 1 TIME',
   ])
   expect((await registry.words('kv watchers config/db'))[1]).toBe(
-    'billing@default name 127.0.0.1 anonymous native TIME prefix "config/"',
+    'billing@default name 127.0.0.1 anonymous native TIME prefix "config/" current',
   )
   expect((await registry.words('consumers orders --env lab'))[0]).toBe(
     'No caller of orders in env lab is known.',

@@ -51,7 +51,9 @@ export function addDependencies(program: Command, context: CommandContext): void
 export function addKvWatchers(kv: Command, context: CommandContext): void {
   const command = kv
     .command('watchers')
-    .description('list who watches a key, or has done so in the last day')
+    .description(
+      'list who watches a key, or has done so in the last day, and which version each was sent',
+    )
     .argument('<key>')
   withClientOptions(withLimit(command)).action(async (key: string, flags: Flags) => {
     await using connection = await connect(flags, context)
@@ -104,12 +106,17 @@ function* dependencyLines(answer: ServiceDependencies, io: Io): Iterable<string>
 
 function* watcherLines(answer: KeyWatchers, io: Io): Iterable<string> {
   const { watchers, total } = answer
-  const rows = watchers.map(({ prefix, ...one }) => [
+  const rows = watchers.map(({ prefix, current, ...one }) => [
     ...callerRow(one, undefined),
     prefix === undefined ? 'this key' : `prefix ${JSON.stringify(prefix)}`,
+    current === undefined ? '-' : current ? 'current' : 'EARLIER',
   ])
   if (total === 0) yield 'No watcher of this key is known.'
-  else yield* [...tableLines([...HEADINGS, 'WATCHES'], rows, io), ...omitted(total - rows.length)]
+  else
+    yield* [
+      ...tableLines([...HEADINGS, 'WATCHES', 'SENT'], rows, io),
+      ...omitted(total - rows.length),
+    ]
   yield* caveatLines(answer)
 }
 

@@ -17,11 +17,13 @@ export interface Naming {
   readonly among: (key: ServiceKey) => boolean
   readonly nowMs: number
   readonly limit: number
+  /** For the watchers of a key: the revision since which it has not changed. */
+  readonly changedAt?: number | undefined
 }
 
 export interface CallerList extends Omit<ConsumerSummary, keyof ServiceKey> {
   /** The first `limit`. */
-  readonly callers: (Consumer & { prefix?: string })[]
+  readonly callers: (Consumer & { prefix?: string; current?: boolean })[]
   readonly protocols: ReadonlySet<string>
 }
 
@@ -31,6 +33,7 @@ interface Row extends Pick<CallerGroup, 'prefix'> {
   readonly protocol: string
   readonly claimed: readonly ServiceKey[]
   readonly ageS: number
+  readonly sent: number | undefined
 }
 
 export const NEIGHBOURS_MAX = 1_000
@@ -44,7 +47,7 @@ export function* listCallers(groups: readonly CallerGroup[], naming: Naming): St
   const protocols = new Set<string>()
   let first: CallerList['callers'] = []
   let unnamed = 0
-  for (const { claimed, ageS, address, ...row } of rows.values()) {
+  for (const { claimed, ageS, sent, address, ...row } of rows.values()) {
     const by = claimed.length > 0 ? 'name' : 'address'
     const all = by === 'name' ? claimed : naming.servicesAt(address)
     const services = all.filter(naming.among)
@@ -58,6 +61,7 @@ export function* listCallers(groups: readonly CallerGroup[], naming: Naming): St
       services: services.slice(0, SERVICES_PER_CALLER_MAX),
       ...(services.length > 0 && { by }),
       ...activity,
+      ...(sent !== undefined && { current: sent >= (naming.changedAt ?? 0) }),
     })
     // One sort of all callers would be a long step.
     if (first.length === 2 * naming.limit) first = first.sort(byActivity).slice(0, naming.limit)
@@ -87,15 +91,19 @@ function* joined(groups: readonly CallerGroup[], defaultEnv: string): Steps<Map<
   for (const { claim, prefix, callers } of groups) {
     const claimed = servicesClaimed(claim, defaultEnv)
     const ofGroup = JSON.stringify([claimed, prefix])
-    for (const [address, principal, protocol, ageS] of callers) {
+    for (const [address, principal, protocol, ageS, sent] of callers) {
       const id = `${address} ${protocol} ${principal} ${ofGroup}`
-      if (ageS < (rows.get(id)?.ageS ?? Infinity)) {
+      const known = rows.get(id)
+      // Of two open watches, the one that is behind counts; of two that have ended, the other.
+      const lead = ((sent ?? 0) - (known?.sent ?? 0)) * (ageS === WATCHING ? -1 : 1)
+      if (!known || ageS < known.ageS || (ageS === known.ageS && lead > 0)) {
         rows.set(id, {
           address,
           principal,
           protocol,
           claimed,
           ageS,
+          sent,
           ...(prefix !== undefined && { prefix }),
         })
       }

@@ -40,6 +40,8 @@ import { UseTable } from './use-table.ts'
 
 export interface ConsumersOptions {
   readonly instances: CallerMemory['instances'] & IndexedInstances & Pick<InstancePlane, 'list'>
+  /** Without it, the watchers of a key do not say what they have been sent. */
+  readonly catalog?: CallerMemory['catalog']
   readonly shares: NodeShares
   readonly cluster: {
     members(): readonly Pick<MemberStatus, 'id' | 'state'>[]
@@ -83,6 +85,7 @@ export class Consumers implements Actor {
     this.#memory = {
       table: usesMax > 0 ? new UseTable(usesMax, isLimited) : undefined,
       instances,
+      catalog: options.catalog,
       secondFamilyOf,
       nowS: () => Math.floor((clock.monotonicMs() - startMs) / 1_000),
     }
@@ -146,7 +149,10 @@ export class Consumers implements Actor {
   async watchersOf(key: string, query: ConsumersQuery = {}): Promise<KeyWatchers> {
     const shares = await this.#askAll(this.#watchers, key)
     const groups = [...shares.answers.values()].flatMap((share) => share.named)
-    const { callers, total, services } = await this.#list(groups, query)
+    const { catalog } = this.#options
+    // The view of another node may lack the last change.
+    const changedAt = catalog?.readNow() && catalog.marked.changedAt(key)
+    const { callers, total, services } = await this.#list(groups, query, changedAt)
     const byAddress = services.some(({ by }) => by === 'address')
     // Each zone has its own keys.
     const coverage = this.#coverage(shares, { byAddress, plainReads: true, zones: false })
@@ -196,7 +202,11 @@ export class Consumers implements Actor {
     return { answers, failures: new Map([...lost, ...failures]) }
   }
 
-  async #list(groups: readonly CallerGroup[], query: ConsumersQuery): Promise<CallerList> {
+  async #list(
+    groups: readonly CallerGroup[],
+    query: ConsumersQuery,
+    changedAt?: number,
+  ): Promise<CallerList> {
     const { instances, clock } = this.#options
     const { limit = DEFAULT_LIMIT, among = () => true } = query
     // The index costs nothing before its first use.
@@ -206,6 +216,7 @@ export class Consumers implements Actor {
       servicesAt,
       among,
       limit,
+      changedAt,
       nowMs: clock.wallMs(),
     }
     return stepwise(clock, listCallers(groups, naming))

@@ -16,7 +16,16 @@ import type { SecondFamilyOf } from '../locations/address-index.ts'
 import type { ServiceKey } from '../../instances/index.ts'
 import type { Caller } from '../../security/index.ts'
 import { missingService, servicesMeant, type NamedInstances } from './meanings.ts'
-import type { NameKind, PoolName, NameUse, UseTable, AskedName, Who } from './use-table.ts'
+import type { Catalog } from '../../catalog/index.ts'
+import type {
+  IsCurrent,
+  NameKind,
+  PoolName,
+  NameUse,
+  UseTable,
+  AskedName,
+  Who,
+} from './use-table.ts'
 
 /** How each protocol compares the names of services. */
 const KIND_OF = {
@@ -36,6 +45,7 @@ export interface CallerMemory {
   /** Undefined if the node notes nothing. */
   readonly table: UseTable | undefined
   readonly instances: NamedInstances
+  readonly catalog: Pick<Catalog, 'readNow' | 'marked' | 'isShared'> | undefined
   readonly secondFamilyOf: SecondFamilyOf | undefined
   /** Whole seconds since the start of the node. */
   readonly nowS: () => number
@@ -45,6 +55,13 @@ export interface Watched {
   readonly services?: Iterable<ServiceKey>
   readonly keys?: readonly string[]
   readonly prefixes?: readonly string[]
+  /** Omit it for a long poll by revision, which only waits while its caller has the present state. */
+  readonly isCurrent?: IsCurrent
+}
+
+export interface OpenWatch extends Disposable {
+  /** A long poll without `isCurrent` calls this when it answers with the present state. */
+  answered(): void
 }
 
 export interface ReadingCaller {
@@ -85,19 +102,32 @@ export class LookUps implements Who {
   }
 
   /** The caller waits for changes until the result is disposed. */
-  watch({ services = [], keys = [], prefixes = [] }: Watched): Disposable {
+  watch({ services = [], keys = [], prefixes = [], isCurrent }: Watched): OpenWatch {
     const kind = KIND_OF[this.protocol]
-    const uses = [
-      ...Array.from(services, ({ env, service }) => this.#open({ kind, env, name: service })),
-      ...keys.map((name) => this.#open({ kind: 'key', env: '', name })),
-      ...prefixes.map((name) => this.#open({ kind: 'prefix', env: '', name })),
-    ].filter((use) => use !== undefined)
+    const uses = Array.from(services, ({ env, service }) =>
+      this.#open({ kind, env, name: service }),
+    )
+    const names = [...keys, ...prefixes]
+    const ofKeys = names.map((name, at) =>
+      this.#open({ kind: at < keys.length ? 'key' : 'prefix', env: '', name }),
+    )
+    if (isCurrent) for (const use of ofKeys) if (use) (use.probes ??= new Set()).add(isCurrent)
+    const noteSent = (isSent: IsCurrent): void => {
+      const revision = this.#memory.catalog?.readNow()?.revision ?? 0
+      for (const [at, use] of ofKeys.entries()) {
+        if (use && isSent(names[at] ?? '')) use.sentRevision = revision
+      }
+    }
     return {
+      answered: () => noteSent(() => true),
       [Symbol.dispose]: () => {
+        if (isCurrent) noteSent(isCurrent)
         const nowS = this.#memory.nowS()
-        for (const use of uses.splice(0)) {
+        for (const use of [...uses.splice(0), ...ofKeys.splice(0)]) {
+          if (!use) continue
           use.watches -= 1
           use.lastS = nowS
+          if (isCurrent) use.probes?.delete(isCurrent)
         }
       },
     }

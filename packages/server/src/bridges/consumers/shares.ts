@@ -36,8 +36,17 @@ export interface Share {
   readonly isFull: boolean
 }
 
-/** `ageS` is `WATCHING` for an open watch. */
-type SharedCaller = readonly [address: string, principal: string, protocol: string, ageS: number]
+/**
+ * `ageS` is `WATCHING` for an open watch. A watcher of a key has its state at `sentRevision`, or an
+ * earlier one if that is -1. Nodes of earlier releases omit it.
+ */
+type SharedCaller = readonly [
+  address: string,
+  principal: string,
+  protocol: string,
+  ageS: number,
+  sentRevision?: number,
+]
 export const WATCHING = -1
 
 export interface CallerGroup {
@@ -77,9 +86,13 @@ export class ShareReader {
   readonly #instances: CallerMemory['instances']
   readonly #secondFamilyOf: CallerMemory['secondFamilyOf']
   readonly #nowS: number
+  readonly #catalog: CallerMemory['catalog']
+  /** Set for a question about a key. */
+  #key: string | undefined
   #isFull = false
 
-  constructor(table: UseTable, { instances, secondFamilyOf, nowS }: CallerMemory) {
+  constructor(table: UseTable, { instances, catalog, secondFamilyOf, nowS }: CallerMemory) {
+    this.#catalog = catalog
     this.#secondFamilyOf = secondFamilyOf
     this.#table = table
     this.#instances = instances
@@ -98,6 +111,7 @@ export class ShareReader {
   }
 
   *watchersOf(key: string): Steps<CallersShare> {
+    this.#key = key
     const named = yield* this.#callers(['key', 'prefix'], ({ kind, name }) =>
       kind === 'key' ? name === key : key.startsWith(name),
     )
@@ -182,11 +196,24 @@ export class ShareReader {
         break
       }
       for (const use of this.#remembered(first)) {
-        callers.push([address, use.principal, use.protocol, this.#ageOf(use)])
+        callers.push([address, use.principal, use.protocol, this.#ageOf(use), ...this.#sentTo(use)])
       }
       yield 1
     }
     return callers
+  }
+
+  /** Several processes may be one caller, which is behind if one of them is. */
+  #sentTo({ watches, probes = new Set(), sentRevision }: NameUse): [] | [revision: number] {
+    const [key, catalog] = [this.#key, this.#catalog]
+    const revision = catalog?.readNow()?.revision
+    if (key === undefined || !catalog || revision === undefined) return []
+    const isCurrent =
+      watches > 0
+        ? [...probes].every((probe) => probe(key))
+        : sentRevision >= catalog.marked.changedAt(key)
+    // The revisions of separate catalogs cannot be compared.
+    return [isCurrent ? (catalog.isShared ? revision : Number.MAX_SAFE_INTEGER) : -1]
   }
 
   #remembered(first: NameUse): NameUse[] {

@@ -35,6 +35,9 @@ export interface Who {
   readonly claim: string
 }
 
+/** Says whether an open watch has sent the present state of a key. */
+export type IsCurrent = (key: string) => boolean
+
 /** One caller of one subject. Times are whole seconds, which take no memory of their own. */
 export interface NameUse extends Pick<Who, 'principal' | 'protocol'> {
   readonly pool: PoolName
@@ -44,6 +47,10 @@ export interface NameUse extends Pick<Who, 'principal' | 'protocol'> {
   hasWatched: boolean
   /** When the same caller began a watch with one more name. */
   renamedS: number
+  /** Of a watcher of keys: the revision up to which its ended watches have sent it all changes. */
+  sentRevision: number
+  /** Its open watches that can be behind. */
+  probes: Set<IsCurrent> | undefined
   /** Another principal or protocol at the same address. */
   next: NameUse | undefined
 }
@@ -141,6 +148,8 @@ export class UseTable {
       watches: 0,
       hasWatched: false,
       renamedS: NEVER_S,
+      sentRevision: 0,
+      probes: undefined,
       next,
     }
     byAddress.set(ownText(address), use)

@@ -22,14 +22,15 @@ export function linesWith(value: PackedValue, wanted: string): FoundLine[] {
     typeof value === 'string'
       ? Buffer.from(value, 'latin1')
       : Buffer.from(value.buffer, value.byteOffset, value.length)
-  const text = bytes.toString()
-  const [folded, needle] = [fold(text), fold(wanted)]
+  const needle = fold(wanted)
   const found: FoundLine[] = []
+  const whole = bytes.toString()
+  if (!fold(whole).includes(needle)) return found
+  const text = whole.replaceAll(/\r\n?/g, '\n')
+  const folded = fold(text)
   let at = folded.indexOf(needle)
-  if (at < 0) return found
-  const lineEnd = text.includes('\n') ? '\n' : '\r'
   for (let [line, start] = [1, 0]; at >= 0 && found.length < LINES_MAX; line += 1) {
-    const next = text.indexOf(lineEnd, start)
+    const next = text.indexOf('\n', start)
     const end = next < 0 ? text.length : next
     if (at <= end) {
       const [from, to] = [Math.max(start, at - AROUND), Math.min(end, at + needle.length + AROUND)]

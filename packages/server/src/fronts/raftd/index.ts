@@ -56,5 +56,6 @@ function fail(reply: FastifyReply, { failure = INTERNAL }: Failed): FastifyReply
   void reply.code(status).headers(retryHeader(failure))
   if (code === 'key_not_found') return reply.send()
   if (code === 'lease_not_found') return sendJson(reply, JSON.stringify(NO_LEASE))
-  return sendJson(reply, status === 400 ? 'null' : JSON.stringify(message))
+  const isOfParameter = status === 400 && failure.details?.['format'] === undefined
+  return sendJson(reply, isOfParameter ? 'null' : JSON.stringify(message))
 }

@@ -82,10 +82,10 @@ async function readChanged(
   waiting: Waiting,
 ): Promise<PlainAnswer> {
   const { catalog } = request.operations
-  using _ = read.watched && lookUpsOf(request, 'consul').watch(read.watched)
+  using noted = read.watched && lookUpsOf(request, 'consul').watch(read.watched)
   await fresh(catalog, query)
   const failures: unknown[] = []
-  return await answerBlocking(waiting, options, {
+  const answer = await answerBlocking(waiting, options, {
     query,
     read: () => {
       if (failures.length > 0) throw failures[0]
@@ -103,6 +103,8 @@ async function readChanged(
       }
     },
   })
+  noted?.answered()
+  return answer
 }
 
 function readingOf(catalog: Catalog, read: CatalogRead, known: number): BlockingResult {

@@ -30,12 +30,16 @@ export function configCalls(options: GrpcPartOptions): GrpcPart {
   const encode = (fields: ConfigFields): Message => encodeAnswer(QUERY_ANSWER, { ...fields })
   const form = { answers: options.answers, id: 'grpc', encode }
   const publisher = new Publisher(options.log)
+  const known = new WeakMap<Connection, Listeners>()
   return {
     calls: {
       ConfigQueryRequest: {
         answer: QUERY_ANSWER,
-        handle: ({ operations, body }) =>
-          andThen(readConfig(operations, body, form), (found) => found ?? MISSING),
+        handle: (request) =>
+          andThen(readConfig(request.operations, request.body, form), (found) => {
+            known.get(request.connection)?.noteSent(request)
+            return found ?? MISSING
+          }),
       },
       ConfigPublishRequest: {
         answer: 'ConfigPublishResponse',
@@ -59,18 +63,17 @@ export function configCalls(options: GrpcPartOptions): GrpcPart {
       },
       ConfigBatchListenRequest: {
         answer: 'ConfigChangeBatchListenResponse',
-        handle: batchListen(options),
+        handle: batchListen(options, known),
       },
     },
   }
 }
 
-function batchListen({
-  clock,
-  waiters,
-}: GrpcPartOptions): (request: GrpcRequest) => Later<MessageFields> {
+function batchListen(
+  { clock, waiters }: GrpcPartOptions,
+  known: WeakMap<Connection, Listeners>,
+): (request: GrpcRequest) => Later<MessageFields> {
   const noticesOf = oncePerRights(({ catalog }) => new Notices(catalog, clock))
-  const known = new WeakMap<Connection, Listeners>()
   const open = (connection: Connection): Listeners => {
     const listeners = new Listeners(waiters)
     known.set(connection, listeners)

@@ -7,11 +7,13 @@
 import { ConnectionWatchers, type Waiters } from '../../../http/waiters.ts'
 import { namedLookUps } from '../consumers.ts'
 import type { GrpcRequest } from '../grpc/calls.ts'
-import type { ConfigName } from './configs.ts'
+import { configNameIn, type ConfigName } from './configs.ts'
 import { checkListeners, type Copy } from './copies.ts'
 import { subjectOf, type Notices } from './notices.ts'
 
 interface Listener {
+  /** What the client has last named or been sent. */
+  copy: Pick<Copy, 'key' | 'state'>
   readonly leave: () => void
   readonly use: Disposable
 }
@@ -30,7 +32,9 @@ export class Listeners {
     const added = new Map<string, Copy>()
     for (const copy of copies) {
       const subject = subjectOf(copy.name)
-      if (!this.#bySubject.has(subject)) added.set(subject, copy)
+      const known = this.#bySubject.get(subject)
+      if (known) known.copy = copy
+      else added.set(subject, copy)
     }
     const count = this.#bySubject.size + added.size
     checkListeners(count)
@@ -41,9 +45,20 @@ export class Listeners {
       tenant,
     })
     for (const [subject, copy] of added) {
-      const use = lookUps.watch({ keys: [copy.key] })
-      this.#bySubject.set(subject, { leave: notices.add(connection, copy), use })
+      const isCurrent = (): boolean => listener.copy.state() === 'usable'
+      const use = lookUps.watch({ keys: [copy.key], isCurrent })
+      const listener: Listener = { copy, leave: notices.add(connection, copy), use }
+      this.#bySubject.set(subject, listener)
     }
+  }
+
+  /** The client is being sent the present content. Not every client names its MD5 soon after. */
+  noteSent({ operations, body }: GrpcRequest): void {
+    const listener = this.#bySubject.get(subjectOf(configNameIn(body)))
+    if (!listener) return
+    const { key } = listener.copy
+    const { keyTexts } = operations.catalog
+    listener.copy = { key, state: keyTexts.compare(key, keyTexts.get(key)?.md5 ?? '', true) }
   }
 
   remove(names: readonly ConfigName[]): void {

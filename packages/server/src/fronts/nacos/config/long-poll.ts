@@ -44,8 +44,12 @@ export async function pollConfigs(
   const sent = sentCopiesIn(new Parameters(reply.request).required(FIELD))
   const copies = await stepwise(clock, copiesOf(operations, sent))
   const consumer = { tenant: copies[0]?.name.tenant ?? '' }
-  const keys = copies.map(({ key }) => key)
-  using _ = namedLookUps(operations, headers, consumer).watch({ keys })
+  const byKey = new Map(copies.map((copy) => [copy.key, copy]))
+  const isCurrent = (key: string): boolean => byKey.get(key)?.state() === 'usable'
+  using _ = namedLookUps(operations, headers, consumer).watch({
+    keys: [...byKey.keys()],
+    isCurrent,
+  })
   const changed = copies.filter(({ state }) => state() !== 'usable')
   if (changed.some(({ state }) => state() === 'older')) return namesText(changed)
   const longestMs = changed.length > 0 ? UNKNOWN_WAIT_MS : limits.waitMaxMs

@@ -178,9 +178,10 @@ async function changed(
   const { after, wait } = request.query
   const waitMs = parseWait(wait, limits.waitMaxMs)
   const watched = key === undefined ? { prefixes: [prefix] } : { keys: [key] }
-  using _ = lookUpsOf(request, 'native').watch(watched)
+  using noted = lookUpsOf(request, 'native').watch(watched)
   const isNew = await pollKeys(waits, reply, { prefix, key, after, waitMs })
   const point = await request.operations.catalog.readable({})
+  noted.answered()
   tellRead(reply, point)
   return { isNew, point }
 }

@@ -185,6 +185,7 @@ function begin(options: WatchOptions, hub: WatchHub, watched: Watched & Exchange
     services: services.map(({ key }) => key),
     keys: [request.query.key ?? []].flat(),
     prefixes: [request.query.kv ?? []].flat(),
+    isCurrent: () => stream.hasSentAll(),
   })
   whenGone(request.raw, reply.raw, () => {
     noted[Symbol.dispose]()

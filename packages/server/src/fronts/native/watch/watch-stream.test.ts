@@ -37,7 +37,9 @@ test.each(['kv', 'ns'] as const)('a change during the last page of %s has an id'
   // The page is written but not read yet.
   await write('b')
   await clock.advance(0)
+  expect(stream.hasSentAll()).toBe(false)
   while (wire.take()) await clock.advance(0)
+  expect(stream.hasSentAll()).toBe(true)
   const ids = wire.text.split('\n').filter((line) => line.startsWith('id: '))
   expect(ids).toEqual(['id: 1', 'id: 2'])
 })

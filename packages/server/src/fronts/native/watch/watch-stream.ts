@@ -69,6 +69,11 @@ export class WatchStream {
     return this.#options.topics.some((topic) => topic.part === part)
   }
 
+  /** Whether no event waits for the client to read. */
+  hasSentAll(): boolean {
+    return !this.#isBehind && this.#plan.length === 0 && this.#queuedBytes === 0
+  }
+
   /** Subscribes to the topics. Changes before the call are not sent, so read the current state right after. */
   subscribe(): void {
     for (const topic of this.#options.topics) {

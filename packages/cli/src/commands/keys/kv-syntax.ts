@@ -1,0 +1,75 @@
+/**
+ * `rollcall kv syntax`: the prefixes that refuse broken values.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import { countText, KEY_FORMATS, keyFormatOf, RegistryError } from '@rollcall/protocol'
+import {
+  connect,
+  withClientOptions,
+  type ClientFlags,
+  type Connection,
+} from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { ifAnswered } from '../../errors.ts'
+
+interface BrokenKey {
+  readonly key: string
+  readonly problem: string
+}
+
+const BROKEN_SHOWN = 20
+
+export function addKvSyntax(kv: Command, context: CommandContext): void {
+  const syntax = kv.command('syntax').description('choose the prefixes that refuse broken values')
+
+  const set = syntax
+    .command('set')
+    .description('refuse JSON, YAML, properties, XML and TOML that is not valid, below a prefix')
+    .argument('<prefix>', "'' for all keys")
+  withClientOptions(set).action(async (prefix: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    await connection.client.kv.syntax.set(prefix)
+    const broken = await ifAnswered(brokenBelow(connection.client, prefix))
+    const done = `Each key that starts with "${prefix}" now refuses a value that is not valid in its format.`
+    connection.print({ prefix, broken }, done)
+    if (!broken?.length) return
+    const lines = broken.slice(0, BROKEN_SHOWN).map(({ key, problem }) => `${key}: ${problem}`)
+    context.warn([`Correct ${countText(broken.length, 'stored value')}:`, ...lines].join('\n'))
+  })
+
+  const list = syntax.command('list').description('list the prefixes that refuse broken values')
+  withClientOptions(list).action(async (flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const answer = await connection.client.kv.syntax.list()
+    connection.print(answer, () => answer.prefixes.map((prefix) => prefix || "''"))
+  })
+
+  const remove = syntax
+    .command('delete')
+    .description('remove the rule of a prefix')
+    .argument('<prefix>')
+  withClientOptions(remove).action(async (prefix: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const answer = await connection.client.kv.syntax.delete(prefix)
+    const missing = `"${prefix}" has no rule; see: rollcall kv syntax list`
+    if (!answer.deleted) throw new RegistryError('key_not_found', missing)
+    connection.print(answer, `Removed the rule of "${prefix}".`)
+  })
+}
+
+/** A new rule leaves the stored values as they are, so its author should know the broken ones. */
+async function brokenBelow(client: Connection['client'], prefix: string): Promise<BrokenKey[]> {
+  const { syntaxFaultOf } = await import('@rollcall/protocol/syntax')
+  const broken: BrokenKey[] = []
+  for await (const { key, flags, value = '' } of client.kv.every({ prefix })) {
+    const format = keyFormatOf(key, flags)
+    const fault = format && syntaxFaultOf(format, value)
+    if (!fault) continue
+    const place = `line ${fault.line}, column ${fault.column}`
+    broken.push({ key, problem: `not valid ${KEY_FORMATS[format]} in ${place}: ${fault.reason}` })
+  }
+  return broken
+}
