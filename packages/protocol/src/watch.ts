@@ -8,6 +8,7 @@ import { Type, type Static } from 'typebox'
 import { KvEntry, Revision } from './keys/kv.ts'
 import { Namespace } from './resources/namespace.ts'
 import { Resource } from './resources/resource.ts'
+import { Optional } from './schemas.ts'
 import { Instance } from './services/instance.ts'
 import { Protected } from './services/service.ts'
 
@@ -74,7 +75,7 @@ export const WatchedPut = Type.Object({
   key: Type.String(),
   valueBase64: Type.String(),
   modRevision: Revision,
-  lease: Type.Optional(Type.Integer()),
+  lease: Optional.Integer(),
 })
 export type WatchedPut = Static<typeof WatchedPut>
 
@@ -121,12 +122,10 @@ export const NsEvent = Type.Object({
   path: Type.String({ description: 'The path of the namespace; of a moved one, the old path.' }),
   kind: Type.Enum([...NAMESPACE_CHANGES]),
   namespace: Type.Optional(Namespace),
-  id: Type.Optional(Type.String({ description: 'The id of a deleted namespace.' })),
-  type: Type.Optional(Type.String({ description: 'The type of the resources or templates.' })),
-  upserted: Type.Optional(Type.Array(Resource, { description: 'New and changed resources.' })),
-  removed: Type.Optional(
-    Type.Array(Type.String(), { description: 'The ids of removed resources.' }),
-  ),
+  id: Optional.String({ description: 'The id of a deleted namespace.' }),
+  type: Optional.String({ description: 'The type of the resources or templates.' }),
+  upserted: Optional.Array(Resource, { description: 'New and changed resources.' }),
+  removed: Optional.Array(Type.String(), { description: 'The ids of removed resources.' }),
   more: Type.Optional(
     Type.Literal(true, { description: 'Another event of the same revision follows.' }),
   ),
@@ -140,10 +139,8 @@ export type NsEvent = { revision: number; path: string; more?: true } & (
 
 export const ResyncEvent = Type.Object({
   reason: Type.Enum([...RESYNC_REASONS]),
-  part: Type.Optional(
-    Type.Enum([...WATCH_PARTS], {
-      description: 'In a watch of several parts, the part that starts over. Absent: all of them.',
-    }),
-  ),
+  part: Optional.Enum([...WATCH_PARTS], {
+    description: 'In a watch of several parts, the part that starts over. Absent: all of them.',
+  }),
 })
 export type ResyncEvent = Static<typeof ResyncEvent>

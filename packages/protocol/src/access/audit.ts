@@ -5,11 +5,12 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { nullable, Optional } from '../schemas.ts'
 import { SUBJECT_FIELDS } from './subject.ts'
 
 export const AUDIT_LINES_MAX = 10_000
 
-const text = (description: string) => Type.Optional(Type.String({ description }))
+const text = (description: string) => Optional.String({ description })
 
 export const AuditLine = Type.Object({
   time: Type.String({ description: 'The time of the result, in ISO 8601 and UTC.' }),
@@ -30,9 +31,9 @@ export const AuditLine = Type.Object({
   origin: text('The site of a refused page.'),
   via: text('The zone and the node that forwarded the write.'),
   result: Type.String({ description: '`ok`, or the code of the error.' }),
-  repeated: Type.Optional(
-    Type.Integer({ description: 'The line stands for so many requests of the last minute.' }),
-  ),
+  repeated: Optional.Integer({
+    description: 'The line stands for so many requests of the last minute.',
+  }),
 })
 export type AuditLine = Static<typeof AuditLine>
 
@@ -76,7 +77,7 @@ export interface ClusterAuditQuery extends AuditFilter {
 
 export const AuditPage = Type.Object({
   lines: Type.Array(AuditLine, { description: 'Newest first.' }),
-  next: Type.Union([Type.String(), Type.Null()], { description: 'The cursor of the older lines.' }),
+  next: nullable(Type.String(), { description: 'The cursor of the older lines.' }),
   nodes: Type.Array(
     Type.Object({ id: Type.String(), failure: text('Why its lines are missing.') }),
     { description: 'Later pages omit the nodes that have no more lines.' },

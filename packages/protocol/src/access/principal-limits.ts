@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { Optional } from '../schemas.ts'
 
 export const LIMIT_NAMES = ['instances', 'keyBytes', 'writesPerSecond', 'watchers'] as const
 
@@ -32,17 +33,13 @@ export const LimitUse = Type.Object({
   principal: Type.String(),
   limit: Type.Enum([...new Set([...LIMIT_NAMES, ...SHARE_NAMES])]),
   max: Type.Integer(),
-  used: Type.Optional(
-    Type.Integer({
-      description:
-        'Writes of the last whole second and watchers are those of this node. Absent while the node counts.',
-    }),
-  ),
+  used: Optional.Integer({
+    description:
+      'Writes of the last whole second and watchers are those of this node. Absent while the node counts.',
+  }),
 })
 export type LimitUse = Static<typeof LimitUse>
 
-export const Shares = Type.Optional(
-  Type.Array(LimitUse, {
-    description: 'Of a principal with limits: the shares of limits of the node that it uses.',
-  }),
-)
+export const Shares = Optional.Array(LimitUse, {
+  description: 'Of a principal with limits: the shares of limits of the node that it uses.',
+})

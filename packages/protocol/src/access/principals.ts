@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { nullable, Optional } from '../schemas.ts'
 import { Identity } from './whoami.ts'
 
 const time = (description: string) =>
@@ -16,7 +17,7 @@ const sighting = (description: string) =>
       {
         at: time('By the clock of that node'),
         node: Type.String(),
-        address: Type.Optional(Type.String({ description: 'The IP address of the client.' })),
+        address: Optional.String({ description: 'The IP address of the client.' }),
       },
       { description },
     ),
@@ -24,7 +25,7 @@ const sighting = (description: string) =>
 
 export const TokenView = Type.Object({
   id: Type.String({ description: 'The first six digits of its hash.' }),
-  name: Type.Optional(Type.String()),
+  name: Optional.String(),
   expiresAt: Type.Optional(time('From when it is refused')),
   state: Type.Enum(['valid', 'expiring', 'expired'], {
     description: '`expiring`: within 14 days.',
@@ -57,7 +58,7 @@ export const PrincipalList = Type.Object({
   nodes: Type.Array(
     Type.Object({
       id: Type.String(),
-      failure: Type.Optional(Type.String({ description: 'Why it has not answered.' })),
+      failure: Optional.String({ description: 'Why it has not answered.' }),
     }),
   ),
   complete: Type.Boolean({ description: 'Whether `caveats` is empty.' }),
@@ -69,5 +70,5 @@ export type PrincipalList = Static<typeof PrincipalList>
 
 export const PrincipalPage = Type.Object({
   ...PrincipalList.properties,
-  next: Type.Union([Type.String(), Type.Null()], { description: 'The cursor of the next page.' }),
+  next: nullable(Type.String(), { description: 'The cursor of the next page.' }),
 })

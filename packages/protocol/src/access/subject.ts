@@ -4,17 +4,13 @@
  * @module
  */
 
-import { Type } from 'typebox'
+import { Optional } from '../schemas.ts'
 
 /** The fields that follow `principal` in an answer. */
 export const SUBJECT_FIELDS = {
-  subject: Type.Optional(
-    Type.String({ description: 'Only for the token of an issuer: `SUB@ISSUER`.' }),
-  ),
-  user: Type.Optional(
-    Type.String({
-      description:
-        'The `email` of that token unless it is unverified, or else its `preferred_username`.',
-    }),
-  ),
+  subject: Optional.String({ description: 'Only for the token of an issuer: `SUB@ISSUER`.' }),
+  user: Optional.String({
+    description:
+      'The `email` of that token unless it is unverified, or else its `preferred_username`.',
+  }),
 }

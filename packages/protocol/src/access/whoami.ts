@@ -5,40 +5,41 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { nullable, Optional } from '../schemas.ts'
 import { LimitUse, Shares } from './principal-limits.ts'
 import { AREAS, LEVELS } from './rights.ts'
 import { SUBJECT_FIELDS } from './subject.ts'
 
 const Rule = Type.Object({
-  principal: Type.Optional(
-    Type.String({ description: 'Only with several `principals`, each of which decides alone.' }),
-  ),
+  principal: Optional.String({
+    description: 'Only with several `principals`, each of which decides alone.',
+  }),
   policy: Type.String({ description: 'The name of the policy that has this rule.' }),
   area: Type.Enum([...AREAS]),
   prefix: Type.String(),
-  env: Type.Optional(Type.String({ description: 'Absent if the rule applies to every env.' })),
+  env: Optional.String({ description: 'Absent if the rule applies to every env.' }),
   may: Type.Enum([...LEVELS]),
 })
 
 export const Identity = Type.Object({
   principal: Type.String(),
-  principals: Type.Optional(
-    Type.Array(Type.String(), { description: 'All that the token of an issuer matches.' }),
-  ),
+  principals: Optional.Array(Type.String(), {
+    description: 'All that the token of an issuer matches.',
+  }),
   ...SUBJECT_FIELDS,
-  expiresAt: Type.Optional(
-    Type.Integer({ description: 'When the credentials expire, in epoch milliseconds.' }),
-  ),
+  expiresAt: Optional.Integer({
+    description: 'When the credentials expire, in epoch milliseconds.',
+  }),
   by: Type.Enum(['token', 'certificate', 'network', 'secret', 'nothing'], {
     description: 'What has identified the principal; `secret` is another node.',
   }),
-  address: Type.Union([Type.String(), Type.Null()], {
+  address: nullable(Type.String(), {
     description: 'The IP address of the client, as the node sees it.',
   }),
-  env: Type.Optional(Type.String({ description: 'The default env of requests to this node.' })),
+  env: Optional.String({ description: 'The default env of requests to this node.' }),
   allRights: Type.Boolean({ description: 'Whether every call is allowed.' }),
   rules: Type.Array(Rule),
-  limits: Type.Optional(Type.Array(LimitUse, { description: 'Absent without limits.' })),
+  limits: Optional.Array(LimitUse, { description: 'Absent without limits.' }),
   shares: Shares,
 })
 export type Identity = Static<typeof Identity>
@@ -48,18 +49,14 @@ const SignInIssuer = Type.Object({
   url: Type.String({ description: 'The base of OpenID Connect discovery.' }),
   client: Type.String({ description: 'The id of a client without a secret.' }),
   audiences: Type.Array(Type.String(), { description: '`aud` of a token must have one of them.' }),
-  scope: Type.Optional(
-    Type.String({ description: 'The scopes to request, if the file names them.' }),
-  ),
+  scope: Optional.String({ description: 'The scopes to request, if the file names them.' }),
 })
 export type SignInIssuer = Static<typeof SignInIssuer>
 
 export const SignInIssuers = Type.Object({
   issuers: Type.Array(SignInIssuer),
-  needsToken: Type.Optional(
-    Type.Boolean({
-      description: 'Present if the request has no token, and other routes would refuse it.',
-    }),
-  ),
+  needsToken: Optional.Boolean({
+    description: 'Present if the request has no token, and other routes would refuse it.',
+  }),
 })
 export type SignInIssuers = Static<typeof SignInIssuers>

@@ -1,6 +1,6 @@
-import { Type } from 'typebox'
 import { AUDIT_AREAS, AUDIT_LINES_MAX, AuditAnswer, AuditPage } from '../access/audit.ts'
 import { LIMITS, PAGE_MAX } from '../limits.ts'
+import { Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import type { Routes } from './route.ts'
 
@@ -8,19 +8,17 @@ import type { Routes } from './route.ts'
 const TIME_MAX_MS = 253_402_300_799_999
 
 const text = (maxLength: number, description: string) =>
-  Type.Optional(Type.String({ minLength: 1, maxLength, description }))
+  Optional.String({ minLength: 1, maxLength, description })
 const time = (description: string) =>
-  Type.Optional(Type.Integer({ minimum: 0, maximum: TIME_MAX_MS, description }))
+  Optional.Integer({ minimum: 0, maximum: TIME_MAX_MS, description })
 const limit = (maximum: number) =>
-  Type.Optional(Type.Integer({ minimum: 1, maximum, description: 'Default 100 lines.' }))
+  Optional.Integer({ minimum: 1, maximum, description: 'Default 100 lines.' })
 
 const principal = text(128, 'Only lines of this principal.')
-const name = Type.Optional(
-  Type.String({
-    maxLength: LIMITS.kvKeyMaxBytes,
-    description: 'Only lines whose `name` or `to` starts with this text.',
-  }),
-)
+const name = Optional.String({
+  maxLength: LIMITS.kvKeyMaxBytes,
+  description: 'Only lines whose `name` or `to` starts with this text.',
+})
 
 export const AUDIT_ROUTES = {
   'GET /cluster/audit': {
@@ -36,17 +34,15 @@ export const AUDIT_ROUTES = {
       ),
       principal,
       name,
-      area: Type.Optional(
-        Type.Enum([...AUDIT_AREAS], {
-          description: 'Only lines of this area. `name` is then a whole name.',
-        }),
-      ),
-      env: Type.Optional(Type.String({ ...Name, description: 'Only lines with this env.' })),
+      area: Optional.Enum([...AUDIT_AREAS], {
+        description: 'Only lines of this area. `name` is then a whole name.',
+      }),
+      env: Optional.String({ ...Name, description: 'Only lines with this env.' }),
       since: time('Only lines from this time on, in epoch milliseconds.'),
       until: time('Only lines up to this time, in epoch milliseconds.'),
-      refused: Type.Optional(
-        Type.Boolean({ description: 'true: only lines with `unauthenticated` or `forbidden`.' }),
-      ),
+      refused: Optional.Boolean({
+        description: 'true: only lines with `unauthenticated` or `forbidden`.',
+      }),
       limit: limit(PAGE_MAX),
       cursor: text(8_192, 'The `next` of the previous page, which had the same filters.'),
     },

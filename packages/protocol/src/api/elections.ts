@@ -1,7 +1,7 @@
-import { Type } from 'typebox'
 import { CampaignAnswer, CampaignBody, ElectionList } from '../coordination/election.ts'
 import { ElectionView, ProclaimAnswer, ProclaimBody, ResignBody } from '../coordination/election.ts'
 import { Revision } from '../keys/kv.ts'
+import { Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, QUEUE_LIST, waitFor } from './parameters.ts'
 import type { Routes } from './route.ts'
@@ -39,9 +39,10 @@ The id of an event is its \`revision\`. A client that reconnects with it in \`La
     needs: 'read coordination',
     params,
     query: {
-      after: Type.Optional(
-        Type.Integer({ ...Revision, description: 'The `revision` that the client already has.' }),
-      ),
+      after: Optional.Integer({
+        ...Revision,
+        description: 'The `revision` that the client already has.',
+      }),
       wait: waitFor('another leader or value'),
       ...FRESHNESS,
     },

@@ -4,6 +4,7 @@ import { GroupList, GroupSettings, GroupView, Incarnation } from '../coordinatio
 import { JoinedMember, MemberBody, MemberPatch, Received } from '../coordination/group.ts'
 import { ReportBody, ShardList } from '../coordination/group.ts'
 import { Revision } from '../keys/kv.ts'
+import { Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, NamePrefix, PAGING, waitFor } from './parameters.ts'
 import type { Routes } from './route.ts'
@@ -23,12 +24,10 @@ export const GROUP_ROUTES = {
     isKeyed: true,
     params: OF_GROUP,
     query: {
-      ifRevision: Type.Optional(
-        Type.Integer({
-          ...Revision,
-          description: 'Only if the settings have this revision; 0: if the group is new.',
-        }),
-      ),
+      ifRevision: Optional.Integer({
+        ...Revision,
+        description: 'Only if the settings have this revision; 0: if the group is new.',
+      }),
     },
     body: GroupSettings,
     answers: { 200: GroupView, 201: GroupView },
@@ -58,9 +57,7 @@ export const GROUP_ROUTES = {
     needs: 'read coordination',
     params: OF_GROUP,
     query: {
-      unassigned: Type.Optional(
-        Type.Enum(['true'], { description: 'Only the shards without an owner.' }),
-      ),
+      unassigned: Optional.Enum(['true'], { description: 'Only the shards without an owner.' }),
       ...PAGING,
       ...FRESHNESS,
     },
@@ -177,12 +174,10 @@ With a growing number in the header \`X-Rollcall-Sequence\`, a request that arri
     params: OF_MEMBER,
     query: {
       inc: Incarnation,
-      returns: Type.Optional(
-        Type.Enum(['true', 'false'], {
-          description:
-            '`true`: the shards of an active member wait for `graceMs`. `false`: the name is not used again, so its drain is forgotten.',
-        }),
-      ),
+      returns: Optional.Enum(['true', 'false'], {
+        description:
+          '`true`: the shards of an active member wait for `graceMs`. `false`: the name is not used again, so its drain is forgotten.',
+      }),
     },
     answers: { 204: null },
     errors: ['group_not_found'],
@@ -195,9 +190,9 @@ With a growing number in the header \`X-Rollcall-Sequence\`, a request that arri
     isKeyed: true,
     params: OF_GROUP,
     query: {
-      force: Type.Optional(
-        Type.Enum(['true'], { description: 'Also if it has members, which lose their shards.' }),
-      ),
+      force: Optional.Enum(['true'], {
+        description: 'Also if it has members, which lose their shards.',
+      }),
     },
     answers: { 204: null },
     errors: ['not_empty', 'group_not_found'],

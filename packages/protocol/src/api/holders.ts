@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { EndedHolders, HeldKeyList, HolderKind, HolderList, SessionView } from '../keys/holder.ts'
+import { Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, NamePrefix, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
@@ -45,10 +46,11 @@ export const HOLDER_ROUTES = {
     needs: 'read keys',
     orIn,
     query: {
-      prefix: Type.Optional(Type.String({ description: 'Default: every key.' })),
-      session: Type.Optional(
-        Type.String({ ...Name, description: 'Only the keys of the session with this id.' }),
-      ),
+      prefix: Optional.String({ description: 'Default: every key.' }),
+      session: Optional.String({
+        ...Name,
+        description: 'Only the keys of the session with this id.',
+      }),
       ...PAGING,
       ...FRESHNESS,
     },

@@ -1,6 +1,7 @@
 import { Type } from 'typebox'
 import { FoundInstances } from '../cluster/overview.ts'
 import { LIMITS } from '../limits.ts'
+import { Optional } from '../schemas.ts'
 import { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody } from '../services/batches.ts'
 import { RegistrationsAnswer, RegistrationsBody } from '../services/batches.ts'
 import { Instance, Name, PatchBody, RegisterBody, Session } from '../services/instance.ts'
@@ -12,16 +13,14 @@ const path = { service: 'web', id: 'web-1' }
 
 const PLACE = {
   env: Type.Optional(Name),
-  zone: Type.Optional(
-    Type.String({
-      ...Name,
-      description: 'Required only if the instance is registered in several zones.',
-    }),
-  ),
+  zone: Optional.String({
+    ...Name,
+    description: 'Required only if the instance is registered in several zones.',
+  }),
 }
 const session = Type.Optional(Session)
 const sought = (maxLength: number, description: string) =>
-  Type.Optional(Type.String({ minLength: 1, maxLength, description }))
+  Optional.String({ minLength: 1, maxLength, description })
 
 export const INSTANCE_ROUTES = {
   'PUT /services/{service}/instances/{id}': {

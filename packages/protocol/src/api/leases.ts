@@ -2,6 +2,7 @@ import { Type } from 'typebox'
 import { GrantAnswer, GrantBody, KeepAliveAnswer, KeepAliveBody, LeaseList } from '../keys/lease.ts'
 import { LeaseView, RenewedLease } from '../keys/lease.ts'
 import { LEASE_ID_PATTERN } from '../names.ts'
+import { Optional } from '../schemas.ts'
 import { FRESHNESS, NamePrefix, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
 
@@ -58,7 +59,7 @@ export const LEASE_ROUTES = {
     query: {
       name: NamePrefix,
       limit: PAGING.limit,
-      cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 1_024 })),
+      cursor: Optional.String({ minLength: 1, maxLength: 1_024 }),
       ...FRESHNESS,
     },
     answers: { 200: LeaseList },

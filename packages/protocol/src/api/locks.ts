@@ -1,6 +1,6 @@
-import { Type } from 'typebox'
 import { AcquireBody, CheckAnswer, CheckBody, HeldLock, LockList } from '../coordination/lock.ts'
 import { LockView, QueuedLock, ReleaseBody } from '../coordination/lock.ts'
+import { Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, QUEUE_LIST, waitFor } from './parameters.ts'
 import type { Routes } from './route.ts'
@@ -18,9 +18,9 @@ The same owner with the same lease keeps its place and its token, and gets \`alr
     params,
     query: {
       wait: waitFor('the lock'),
-      queue: Type.Optional(
-        Type.Enum(['keep'], { description: 'Stay in the queue if the lock is not free in time.' }),
-      ),
+      queue: Optional.Enum(['keep'], {
+        description: 'Stay in the queue if the lock is not free in time.',
+      }),
     },
     body: AcquireBody,
     answers: { 200: HeldLock, 202: QueuedLock },

@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { Namespace, NamespacePatch, NamespaceTree, NewNamespace } from '../resources/namespace.ts'
+import { Optional } from '../schemas.ts'
 import { FRESHNESS } from './parameters.ts'
 import type { Routes } from './route.ts'
 
@@ -22,12 +23,10 @@ const CREATE = {
 const READ = {
   needs: 'read namespaces',
   query: {
-    depth: Type.Optional(
-      Type.Integer({
-        minimum: 0,
-        description: 'How many levels of children to return; 0: none. Default 1.',
-      }),
-    ),
+    depth: Optional.Integer({
+      minimum: 0,
+      description: 'How many levels of children to return; 0: none. Default 1.',
+    }),
     ...FRESHNESS,
   },
   // The schema describes one level of children, and the type all of them.

@@ -4,33 +4,32 @@
  * @module
  */
 
-import { Type, type TEnum, type TOptional, type TString } from 'typebox'
+import type { TEnum, TOptional, TString } from 'typebox'
 import { WAIT_PATTERN } from '../names.ts'
+import { Optional } from '../schemas.ts'
 
 /** The parameter of all reads of the catalog. */
 export const FRESHNESS = {
-  consistency: Type.Optional(
-    Type.Enum(['view', 'linearizable'], {
-      description:
-        'linearizable: includes every write that any node has answered before. Default view: the state that this node has received.',
-    }),
-  ),
+  consistency: Optional.Enum(['view', 'linearizable'], {
+    description:
+      'linearizable: includes every write that any node has answered before. Default view: the state that this node has received.',
+  }),
 }
 
 /** The parameters of lists. A cursor may contain a long path or key. */
 export const PAGING = {
-  limit: Type.Optional(Type.Integer({ minimum: 1 })),
-  cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 8_192 })),
+  limit: Optional.Integer({ minimum: 1 }),
+  cursor: Optional.String({ minLength: 1, maxLength: 8_192 }),
 }
 
 /** The parameter `limit` of the lists of consumers and watchers. */
-export const CallersLimit = Type.Optional(
-  Type.Integer({ minimum: 1, maximum: 1_000, description: 'Callers in a list. Default 100.' }),
-)
+export const CallersLimit = Optional.Integer({
+  minimum: 1,
+  maximum: 1_000,
+  description: 'Callers in a list. Default 100.',
+})
 
-export const NamePrefix = Type.Optional(
-  Type.String({ description: 'Only names that start with this text.' }),
-)
+export const NamePrefix = Optional.String({ description: 'Only names that start with this text.' })
 
 /** The parameters of the lists of locks and elections. */
 export const QUEUE_LIST = {
@@ -42,10 +41,10 @@ export const QUEUE_LIST = {
 /** Returns the parameter `wait` of a long poll. */
 export function waitFor(what: string): TOptional<TString> {
   const description = `How long to wait for ${what}, such as \`30s\`; at most 5 minutes.`
-  return Type.Optional(Type.String({ pattern: WAIT_PATTERN, description }))
+  return Optional.String({ pattern: WAIT_PATTERN, description })
 }
 
 /** Returns a parameter that is off by default, and has this effect with the value 1. */
 export function switchFor(effect: string): TOptional<TEnum<['0', '1']>> {
-  return Type.Optional(Type.Enum(['0', '1'], { description: `1: ${effect}.` }))
+  return Optional.Enum(['0', '1'], { description: `1: ${effect}.` })
 }

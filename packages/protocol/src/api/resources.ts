@@ -6,6 +6,7 @@ import { ReplaceAnswer, ReplaceBody, Resource, ResourceList } from '../resources
 import { ResourcePatch, ResourceRows, SearchAnswer, TransferAnswer } from '../resources/resource.ts'
 import { TransferBody } from '../resources/resource.ts'
 import { SEARCH_MODES } from '../resources/search-conditions.ts'
+import { Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, PAGING, switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
@@ -224,19 +225,17 @@ An invalid expression or condition returns \`invalid_argument\`. More than 16 co
 An expression skips values that are too long for it: those with more characters than a million divided by its number of instructions.`,
     needs: 'read namespaces',
     query: {
-      type: Type.Optional(Type.String({ minLength: 1, description: 'Default: all types.' })),
+      type: Optional.String({ minLength: 1, description: 'Default: all types.' }),
       ns: SUBTREE,
       q: Type.Optional(text('The text to search for in every property and in the id.')),
-      key: Type.Optional(
-        Type.String({ minLength: 1, description: 'The property to search in; `_id` is the id.' }),
-      ),
+      key: Optional.String({
+        minLength: 1,
+        description: 'The property to search in; `_id` is the id.',
+      }),
       value: Type.Optional(text('The text to search for in the property `key`.')),
-      mode: Type.Optional(
-        Type.Enum([...SEARCH_MODES], {
-          description:
-            'Default exact. regex: an RE2 expression that matches anywhere in the value.',
-        }),
-      ),
+      mode: Optional.Enum([...SEARCH_MODES], {
+        description: 'Default exact. regex: an RE2 expression that matches anywhere in the value.',
+      }),
       where: Type.Optional(
         Type.Union([Type.String(), Type.Array(Type.String())], {
           description:
@@ -258,9 +257,7 @@ An expression skips values that are too long for it: those with more characters 
     orIn: ['services'],
     query: {
       hostname: Name,
-      after: Type.Optional(
-        Type.String({ maxLength: 64, description: 'The `token` of an earlier answer.' }),
-      ),
+      after: Optional.String({ maxLength: 64, description: 'The `token` of an earlier answer.' }),
       ...FRESHNESS,
     },
     answers: { 200: AgentRuleList, 304: null },

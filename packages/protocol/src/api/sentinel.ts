@@ -1,4 +1,5 @@
 import { Type, type TInteger, type TOptional } from 'typebox'
+import { Optional } from '../schemas.ts'
 import { SENTINEL_RULE_KINDS, SentinelAdoptBody, SentinelAdoption } from '../sentinel/sentinel.ts'
 import {
   SentinelApp,
@@ -16,23 +17,23 @@ import type { Routes } from './route.ts'
 const params = { app: Name }
 const withKind = { ...params, kind: Type.Enum([...SENTINEL_RULE_KINDS]) }
 
-const search = Type.Optional(
-  Type.String({
-    maxLength: 1_024,
-    description: 'Words, in any letter case. Each must be a part of the name of the resource.',
-  }),
-)
+const search = Optional.String({
+  maxLength: 1_024,
+  description: 'Words, in any letter case. Each must be a part of the name of the resource.',
+})
 
 function limitOf(usual: string, max: string): TOptional<TInteger> {
   const description = `How many resources: by default ${usual}, and at most ${max}.`
-  return Type.Optional(Type.Integer({ minimum: 1, description }))
+  return Optional.Integer({ minimum: 1, description })
 }
 
 const CHARTS = {
   search,
-  resource: Type.Optional(
-    Type.String({ minLength: 1, maxLength: 1_024, description: 'Only the resource of this name.' }),
-  ),
+  resource: Optional.String({
+    minLength: 1,
+    maxLength: 1_024,
+    description: 'Only the resource of this name.',
+  }),
   limit: limitOf('20', '200'),
 }
 
@@ -52,13 +53,11 @@ export const SENTINEL_ROUTES = {
     summary: "Sentinel's applications that have machines or rules, by name",
     needs: 'read sentinel',
     query: {
-      search: Type.Optional(
-        Type.String({
-          maxLength: 512,
-          description:
-            'Words, in any letter case. Each must be a part of the name of the application, or of `IP:PORT` or the host name of one machine.',
-        }),
-      ),
+      search: Optional.String({
+        maxLength: 512,
+        description:
+          'Words, in any letter case. Each must be a part of the name of the application, or of `IP:PORT` or the host name of one machine.',
+      }),
       ...PAGING,
     },
     answers: { 200: SentinelAppList },
@@ -115,12 +114,10 @@ export const SENTINEL_ROUTES = {
     needs: 'read sentinel',
     params,
     query: {
-      since: Type.Optional(
-        Type.String({
-          pattern: DURATION_PATTERN,
-          description: 'A duration from `1m` to `31d`. Default: `1h`.',
-        }),
-      ),
+      since: Optional.String({
+        pattern: DURATION_PATTERN,
+        description: 'A duration from `1m` to `31d`. Default: `1h`.',
+      }),
       ...CHARTS,
     },
     answers: { 200: SentinelHistory },

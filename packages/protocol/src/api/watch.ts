@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { Key, Revision } from '../keys/kv.ts'
+import { Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { FILTERS, several, withMetadata } from './filters.ts'
 import { media, type Routes } from './route.ts'
@@ -22,20 +23,16 @@ The stream lasts until one side closes the connection, and errors come only befo
         'The path of a namespace, including those below; repeat it for up to 16.',
       ),
       env: Type.Optional(Name),
-      after: Type.Optional(
-        Type.String({
-          minLength: 1,
-          maxLength: 256,
-          description: 'The last event id, to resume. The header `Last-Event-ID` overrides it.',
-        }),
-      ),
-      from: Type.Optional(
-        Type.Integer({
-          ...Revision,
-          description:
-            'A revision of the catalog, after which the stream starts, without a snapshot. An event id overrides it.',
-        }),
-      ),
+      after: Optional.String({
+        minLength: 1,
+        maxLength: 256,
+        description: 'The last event id, to resume. The header `Last-Event-ID` overrides it.',
+      }),
+      from: Optional.Integer({
+        ...Revision,
+        description:
+          'A revision of the catalog, after which the stream starts, without a snapshot. An event id overrides it.',
+      }),
     }),
     answers: { 200: media('text/event-stream', Type.String()) },
     errors: ['too_many_watchers', 'shutting_down', 'unavailable', 'namespace_not_found'],

@@ -6,16 +6,17 @@
  */
 
 import { Type, type Static, type TInteger } from 'typebox'
+import { nullable, Optional } from '../schemas.ts'
 import { DELETED_NOUNS, type DeletedKind } from './restore-text.ts'
 
 export const SubtreeChange = Type.Object({
   action: Type.Enum(['added', 'changed', 'removed', 'skipped']),
   kind: Type.Enum(['namespace', 'resource', 'template', 'type']),
-  ns: Type.Optional(Type.String({ description: 'Absent for a type.' })),
-  type: Type.Optional(Type.String()),
-  id: Type.Optional(Type.String()),
-  key: Type.Optional(Type.String({ description: 'The primary key, if the type has one.' })),
-  detail: Type.Optional(Type.String({ description: 'What differs, or why it is skipped.' })),
+  ns: Optional.String({ description: 'Absent for a type.' }),
+  type: Optional.String(),
+  id: Optional.String(),
+  key: Optional.String({ description: 'The primary key, if the type has one.' }),
+  detail: Optional.String({ description: 'What differs, or why it is skipped.' }),
 })
 export type SubtreeChange = Static<typeof SubtreeChange>
 
@@ -69,15 +70,11 @@ export const RestoreAnswer = Type.Object({
     description: 'Number of writes that arrived during the restore and were discarded.',
   }),
   tookMs: Type.Integer(),
-  isEmptyOverData: Type.Optional(
-    Type.Boolean({
-      description:
-        'True if the backup [has no data](../operate/recovery.md#after-a-loss-of-data), and the restore deletes some.',
-    }),
-  ),
-  isStale: Type.Optional(
-    Type.Boolean({ description: 'True if the backup was taken without a majority.' }),
-  ),
+  isEmptyOverData: Optional.Boolean({
+    description:
+      'True if the backup [has no data](../operate/recovery.md#after-a-loss-of-data), and the restore deletes some.',
+  }),
+  isStale: Optional.Boolean({ description: 'True if the backup was taken without a majority.' }),
   deleted: Type.Optional(Deleted),
   consulServices: Type.Optional(ConsulServices),
   subtree: Type.Optional(SubtreeReport),
@@ -92,7 +89,7 @@ export const RestoreStatus = Type.Object({
       '`verifying`: receives and checks the file. `writing`: writes the new content. `flipping`: activates it. `cleaning`: reads it, and deletes the old content.',
   }),
   generation: Generation,
-  progress: Type.Union([Type.Number(), Type.Null()], {
+  progress: nullable(Type.Number(), {
     description: 'Progress of this state, 0 to 1; null if unknown.',
   }),
   error: Type.Optional(

@@ -6,6 +6,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { nullable, Optional } from '../schemas.ts'
 
 /** Another zone, as the node that answers sees it. */
 export const ZoneView = Type.Object({
@@ -15,7 +16,7 @@ export const ZoneView = Type.Object({
       'waiting_for_upgrade: a node of the own zone cannot link zones. unreachable: its instances are marked. expired: they are hidden.',
   }),
   reachable: Type.Boolean(),
-  lagMs: Type.Union([Type.Integer(), Type.Null()], {
+  lagMs: nullable(Type.Integer(), {
     description:
       'This node has all changes of the zone that are older than this, which is up to 3,000 in normal operation; null before the first copy.',
   }),
@@ -25,7 +26,7 @@ export const ZoneView = Type.Object({
   services: Type.Array(Type.String(), {
     description: 'The services that this node copies; `*` matches any text.',
   }),
-  via: Type.Union([Type.String(), Type.Null()], {
+  via: nullable(Type.String(), {
     description: 'The node that sends the changes: a peer, or `ZONE/NODE` in the other zone.',
   }),
   nodes: Type.Array(Type.Object({ id: Type.String(), http: Type.String() })),
@@ -49,12 +50,10 @@ export const EtcdMemberView = Type.Object({
   role: Type.Enum([...ETCD_ROLES], {
     description: 'As the queried member sees it; a learner has no vote yet.',
   }),
-  state: Type.Optional(
-    Type.Enum([...ETCD_MEMBER_STATES], {
-      description:
-        'failed: it has not answered this node for a few seconds. unknown: it has never answered at the address that it advertises, which is not in `--etcd` and may belong to another network.',
-    }),
-  ),
+  state: Optional.Enum([...ETCD_MEMBER_STATES], {
+    description:
+      'failed: it has not answered this node for a few seconds. unknown: it has never answered at the address that it advertises, which is not in `--etcd` and may belong to another network.',
+  }),
 })
 export type EtcdMemberView = Static<typeof EtcdMemberView>
 
@@ -67,27 +66,21 @@ export const OwnMemberView = Type.Object({
     description:
       'empty: it has no data, and waits to join or found a cluster. starting: it does not answer yet, for example without a majority.',
   }),
-  reason: Type.Optional(Type.String({ description: 'Why it does not run, and what to do.' })),
+  reason: Optional.String({ description: 'Why it does not run, and what to do.' }),
   url: Type.String({ description: 'At which other members reach it.' }),
-  memberId: Type.Optional(Type.String({ description: 'Hexadecimal, as in etcdctl.' })),
-  revision: Type.Optional(
-    Type.Integer({
-      description: 'The revision up to which it has all writes. Also known without a majority.',
-    }),
-  ),
-  recoveredAt: Type.Optional(
-    Type.Integer({ description: 'Epoch milliseconds; the last recovery that its data includes.' }),
-  ),
-  founding: Type.Optional(
-    Type.Enum([...FOUNDING_STATES], {
-      description: 'Only while it is empty: whether its node may found a cluster, or is about to.',
-    }),
-  ),
-  hasOwnCatalog: Type.Optional(
-    Type.Boolean({
-      description: 'Only while it is empty: its node has a catalog from running alone.',
-    }),
-  ),
+  memberId: Optional.String({ description: 'Hexadecimal, as in etcdctl.' }),
+  revision: Optional.Integer({
+    description: 'The revision up to which it has all writes. Also known without a majority.',
+  }),
+  recoveredAt: Optional.Integer({
+    description: 'Epoch milliseconds; the last recovery that its data includes.',
+  }),
+  founding: Optional.Enum([...FOUNDING_STATES], {
+    description: 'Only while it is empty: whether its node may found a cluster, or is about to.',
+  }),
+  hasOwnCatalog: Optional.Boolean({
+    description: 'Only while it is empty: its node has a catalog from running alone.',
+  }),
 })
 export type OwnMemberView = Static<typeof OwnMemberView>
 
@@ -99,7 +92,7 @@ export const CatalogView = Type.Object({
   }),
   revision: Type.Integer({ description: 'The newest revision that this node knows of.' }),
   viewRevision: Type.Integer({ description: 'The revision up to which this node answers reads.' }),
-  leader: Type.Union([Type.String(), Type.Null()], {
+  leader: nullable(Type.String(), {
     description:
       'The node that leads the catalog; null if there is none, and for an external etcd, whose members are not nodes.',
   }),
@@ -109,30 +102,25 @@ export const CatalogView = Type.Object({
       'How many more voters may fail while the catalog stays available. Members of unknown state count as running.',
   }),
   dbBytes: Type.Integer(),
-  quotaBytes: Type.Union([Type.Integer(), Type.Null()], {
+  quotaBytes: nullable(Type.Integer(), {
     description:
       'The limit of `dbBytes`, the size on disk; null if only the disk limits it, or if etcd does not report it (before 3.6).',
   }),
-  clusterToken: Type.Optional(
-    Type.String({ description: 'Identifies the cluster of nodes that stores the catalog.' }),
-  ),
-  foundedAt: Type.Optional(
-    Type.Integer({ description: 'Epoch milliseconds; when that cluster was founded.' }),
-  ),
+  clusterToken: Optional.String({
+    description: 'Identifies the cluster of nodes that stores the catalog.',
+  }),
+  foundedAt: Optional.Integer({
+    description: 'Epoch milliseconds; when that cluster was founded.',
+  }),
   member: Type.Optional(
     Type.Object(OwnMemberView.properties, {
       description: 'Only with `--raft`: that of this node.',
     }),
   ),
-  etcdVersion: Type.Optional(
-    Type.String({ description: 'Only with etcd: that of the queried member.' }),
-  ),
-  etcdMembers: Type.Optional(
-    Type.Array(EtcdMemberView, {
-      description:
-        'Only with etcd. Absent, like `etcdVersion`, if its user may not read the status.',
-    }),
-  ),
+  etcdVersion: Optional.String({ description: 'Only with etcd: that of the queried member.' }),
+  etcdMembers: Optional.Array(EtcdMemberView, {
+    description: 'Only with etcd. Absent, like `etcdVersion`, if its user may not read the status.',
+  }),
 })
 export type CatalogView = Static<typeof CatalogView>
 
@@ -147,12 +135,11 @@ export const CatalogMember = Type.Object({
 })
 export type CatalogMember = Static<typeof CatalogMember>
 
-const unlessUnknown = (description: string) =>
-  Type.Union([Type.Integer(), Type.Null()], { description })
+const unlessUnknown = (description: string) => nullable(Type.Integer(), { description })
 
-const zones = Type.Optional(
-  Type.Array(ZoneView, { description: 'The other zones; absent if there are none.' }),
-)
+const zones = Optional.Array(ZoneView, {
+  description: 'The other zones; absent if there are none.',
+})
 
 export const Cluster = Type.Object({
   node: Type.String({ description: 'The node that answers.' }),
@@ -172,17 +159,13 @@ export const Cluster = Type.Object({
     alive: Type.Integer({
       description: 'Number of members that this node hears from, including itself.',
     }),
-    replaced: Type.Optional(
-      Type.Integer({
-        description:
-          'Number of lost members whose address now leads to another node. They do not count towards the majority.',
-      }),
-    ),
-    stopped: Type.Optional(
-      Type.Integer({
-        description: 'Number of nodes that were stopped, and still have a vote in the catalog.',
-      }),
-    ),
+    replaced: Optional.Integer({
+      description:
+        'Number of lost members whose address now leads to another node. They do not count towards the majority.',
+    }),
+    stopped: Optional.Integer({
+      description: 'Number of nodes that were stopped, and still have a vote in the catalog.',
+    }),
     minority: Type.Boolean({
       description:
         'Whether fewer than half of the members are reachable, not counting stopped ones. The node then removes no instances for two hours, and protects services with the reason `isolated`.',
@@ -195,7 +178,7 @@ export const Cluster = Type.Object({
       description: 'Hexadecimal digest of all records, equal on nodes with the same records.',
     }),
   }),
-  catalog: Type.Union([CatalogView, Type.Null()], {
+  catalog: nullable(CatalogView, {
     description: 'Null on a node without a catalog.',
   }),
   zones,
@@ -225,19 +208,17 @@ export const Member = Type.Object({
         description:
           'alive: heard within the last five seconds. lost: silent for longer. removed: no longer a member of the instance plane.',
       }),
-      replacedBy: Type.Optional(
-        Type.String({
-          description:
-            'Only for a lost member whose address now leads to another node: the id of that node. Such a member does not count towards the majority.',
-        }),
-      ),
+      replacedBy: Optional.String({
+        description:
+          'Only for a lost member whose address now leads to another node: the id of that node. Such a member does not count towards the majority.',
+      }),
       lastHeardMs: unlessUnknown('Milliseconds since its last heartbeat; null if there was none.'),
       outbox: Type.Integer({ description: 'Number of records that are still to be sent to it.' }),
       lag: Type.Integer({
         description:
           'Age of the oldest of these records in milliseconds; 0 if there are none. For a lost node: the time since its last heartbeat.',
       }),
-      digestEqual: Type.Union([Type.Boolean(), Type.Null()], {
+      digestEqual: nullable(Type.Boolean(), {
         description:
           'Whether its last digest equals that of this node; null if it has not sent one, or is not alive. Short differences are normal under load.',
       }),
@@ -245,7 +226,7 @@ export const Member = Type.Object({
         'Milliseconds by which its wall clock is ahead of that of this node; null if unknown.',
       ),
     }),
-    catalog: Type.Union([CatalogMember, Type.Null()], {
+    catalog: nullable(CatalogMember, {
       description: 'Null for a node without `--raft`.',
     }),
   }),
@@ -255,12 +236,10 @@ export type Member = Static<typeof Member>
 export const MemberList = Type.Object({
   members: Type.Array(Member),
   zones,
-  sharedCatalog: Type.Optional(
-    Type.Boolean({
-      description:
-        'False if each node has a catalog of its own. Start the nodes with `--raft` and `--join`, or with `--etcd`, to share one.',
-    }),
-  ),
+  sharedCatalog: Optional.Boolean({
+    description:
+      'False if each node has a catalog of its own. Start the nodes with `--raft` and `--join`, or with `--etcd`, to share one.',
+  }),
 })
 export type MemberList = Static<typeof MemberList>
 
@@ -272,14 +251,14 @@ export const MemberRemoval = Type.Object({
 export type MemberRemoval = Static<typeof MemberRemoval>
 
 export const ClusterLeader = Type.Object({
-  leader: Type.Union([Type.String(), Type.Null()], {
+  leader: nullable(Type.String(), {
     description: 'The node that leads the catalog; null for an external etcd.',
   }),
-  http: Type.Union([Type.String(), Type.Null()], {
+  http: nullable(Type.String(), {
     description:
       'The address of the leader, `http://host:port` or `https://host:port`; null for an external etcd.',
   }),
-  memberId: Type.Union([Type.String(), Type.Null()], {
+  memberId: nullable(Type.String(), {
     description:
       "The engine's id of the leader; null on a single node, and if the user of etcd may not read its status.",
   }),

@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { Optional } from '../schemas.ts'
 import { Instance, type InstanceStatus } from '../services/instance.ts'
 import type { OverdueList, Protected } from '../services/service.ts'
 import type { CatalogState } from './cluster.ts'
@@ -108,8 +109,6 @@ export interface CatalogEvent {
 
 export const FoundInstances = Type.Object({
   instances: Type.Array(Instance),
-  more: Type.Optional(
-    Type.Boolean({ description: 'With `hostname`: whether it has further instances.' }),
-  ),
+  more: Optional.Boolean({ description: 'With `hostname`: whether it has further instances.' }),
 })
 export type FoundInstances = Static<typeof FoundInstances>

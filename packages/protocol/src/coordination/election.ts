@@ -6,8 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { LeaseId, Revision } from '../keys/kv.ts'
-
-const closed = { additionalProperties: false } as const
+import { closedObject, nullable } from '../schemas.ts'
 
 const Candidate = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
 const Token = Type.Integer({
@@ -18,14 +17,11 @@ const Value = Type.String({
   description: 'What the leader publishes, such as its address. Up to 1 MiB, in base64.',
 })
 
-export const CampaignBody = Type.Object(
-  {
-    candidate: Candidate,
-    lease: Type.Integer({ ...LeaseId, description: 'The candidate leaves with this lease.' }),
-    valueBase64: Type.Optional(Value),
-  },
-  closed,
-)
+export const CampaignBody = closedObject({
+  candidate: Candidate,
+  lease: Type.Integer({ ...LeaseId, description: 'The candidate leaves with this lease.' }),
+  valueBase64: Type.Optional(Value),
+})
 export type CampaignBody = Static<typeof CampaignBody>
 
 const LEADER = {
@@ -44,14 +40,11 @@ export const CampaignAnswer = Type.Object({
   leading: Type.Boolean(),
   token: Token,
   position: Type.Integer({ description: 'How many candidates are ahead; 0 for the leader.' }),
-  leader: Type.Union([Leader, Type.Null()]),
+  leader: nullable(Leader),
 })
 export type CampaignAnswer = Static<typeof CampaignAnswer>
 
-export const ProclaimBody = Type.Object(
-  { candidate: Candidate, token: Token, valueBase64: Value },
-  closed,
-)
+export const ProclaimBody = closedObject({ candidate: Candidate, token: Token, valueBase64: Value })
 export type ProclaimBody = Static<typeof ProclaimBody>
 
 export const ProclaimAnswer = Type.Object({
@@ -60,12 +53,12 @@ export const ProclaimAnswer = Type.Object({
 })
 export type ProclaimAnswer = Static<typeof ProclaimAnswer>
 
-export const ResignBody = Type.Object({ candidate: Candidate, token: Token }, closed)
+export const ResignBody = closedObject({ candidate: Candidate, token: Token })
 export type ResignBody = Static<typeof ResignBody>
 
 export const ElectionView = Type.Object({
   name: Type.String(),
-  leader: Type.Union([Leader, Type.Null()], { description: 'Null if there is no candidate.' }),
+  leader: nullable(Leader, { description: 'Null if there is no candidate.' }),
   queue: Type.Array(Type.Object({ candidate: Type.String(), token: Token }), {
     description: 'All candidates in their order, the leader first.',
   }),
@@ -84,6 +77,6 @@ export type ElectionSummary = Static<typeof ElectionSummary>
 
 export const ElectionList = Type.Object({
   elections: Type.Array(ElectionSummary),
-  next: Type.Union([Type.String(), Type.Null()]),
+  next: nullable(Type.String()),
 })
 export type ElectionList = Static<typeof ElectionList>

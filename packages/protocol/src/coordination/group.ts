@@ -7,23 +7,23 @@
 import { Type, type Static } from 'typebox'
 import { LeaseId, Revision } from '../keys/kv.ts'
 import { FAILURE_LIMITS } from '../limits.ts'
+import { closedObject, nullable, Optional } from '../schemas.ts'
 
-const closed = { additionalProperties: false } as const
 const Text = Type.String({ minLength: 1 })
 const Count = Type.Integer({ minimum: 0 })
-const Payload = Type.Optional(
-  Type.String({ description: 'Given to the member that works on the shard. Up to 256 bytes.' }),
-)
+const Payload = Optional.String({
+  description: 'Given to the member that works on the shard. Up to 256 bytes.',
+})
 
-const Shard = Type.Object({ id: Text, payload: Payload, label: Type.Optional(Text) }, closed)
+const Shard = closedObject({ id: Text, payload: Payload, label: Type.Optional(Text) })
 
 export const ShardSource = Type.Union(
   [
-    Type.Object({ count: Count }, closed),
-    Type.Object({ shards: Type.Array(Shard) }, closed),
-    Type.Object({ service: Text, env: Type.Optional(Text) }, closed),
-    Type.Object({ machines: Type.String() }, closed),
-    Type.Object({ sentinel: Text }, closed),
+    closedObject({ count: Count }),
+    closedObject({ shards: Type.Array(Shard) }),
+    closedObject({ service: Text, env: Type.Optional(Text) }),
+    closedObject({ machines: Type.String() }),
+    closedObject({ sentinel: Text }),
   ],
   {
     title: 'source',
@@ -33,21 +33,18 @@ export const ShardSource = Type.Union(
 )
 export type ShardSource = Static<typeof ShardSource>
 
-const Elastic = Type.Object(
+const Elastic = closedObject(
   {
     shardsPerMember: Type.Integer({ minimum: 1 }),
     min: Type.Integer({ minimum: 0 }),
     max: Type.Integer({ minimum: 1 }),
-    cooldownMs: Type.Optional(
-      Type.Integer({
-        minimum: 0,
-        description:
-          'How long fewer members must have been enough before the desired number falls. Default 300,000, at most a day.',
-      }),
-    ),
+    cooldownMs: Optional.Integer({
+      minimum: 0,
+      description:
+        'How long fewer members must have been enough before the desired number falls. Default 300,000, at most a day.',
+    }),
   },
   {
-    ...closed,
     description:
       'The [rules](coordination.md#elastic-groups) for `desiredMembers`, which an autoscaler can follow. The number rises at once.',
   },
@@ -55,64 +52,52 @@ const Elastic = Type.Object(
 
 const SETTINGS = {
   source: ShardSource,
-  affinity: Type.Optional(
-    Type.String({
-      minLength: 1,
-      description:
-        'The name of a label. Shards with a label go only to members whose label of this name has the same value. The label of an instance is its metadata with this name, or its zone for `zone`; that of a machine is its property.',
-    }),
-  ),
-  debounceMs: Type.Optional(
-    Type.Integer({
-      minimum: 0,
-      description:
-        'How long changes are collected before shards move. Default 1,000, at most 60,000.',
-    }),
-  ),
-  graceMs: Type.Optional(
-    Type.Integer({
-      minimum: 0,
-      description:
-        'How long the shards of a lost or restarting member wait for its return. Default 0.',
-    }),
-  ),
+  affinity: Optional.String({
+    minLength: 1,
+    description:
+      'The name of a label. Shards with a label go only to members whose label of this name has the same value. The label of an instance is its metadata with this name, or its zone for `zone`; that of a machine is its property.',
+  }),
+  debounceMs: Optional.Integer({
+    minimum: 0,
+    description:
+      'How long changes are collected before shards move. Default 1,000, at most 60,000.',
+  }),
+  graceMs: Optional.Integer({
+    minimum: 0,
+    description:
+      'How long the shards of a lost or restarting member wait for its return. Default 0.',
+  }),
   elastic: Type.Optional(Elastic),
 }
 
-export const GroupSettings = Type.Object(SETTINGS, { ...closed, title: 'settings' })
+export const GroupSettings = closedObject(SETTINGS, { title: 'settings' })
 export type GroupSettings = Static<typeof GroupSettings>
 
 const MEMBER_STATES = ['active', 'draining', 'disabled'] as const
 
 const MEMBER_SETTINGS = {
-  weight: Type.Optional(
-    Type.Integer({ minimum: 1, description: 'Its part of the shards. Default 1, up to 1,000.' }),
-  ),
-  capacity: Type.Optional(
-    Type.Integer({
-      minimum: 0,
-      description: 'The most shards that it takes. Default and limit 1,000.',
-    }),
-  ),
+  weight: Optional.Integer({
+    minimum: 1,
+    description: 'Its part of the shards. Default 1, up to 1,000.',
+  }),
+  capacity: Optional.Integer({
+    minimum: 0,
+    description: 'The most shards that it takes. Default and limit 1,000.',
+  }),
   labels: Type.Optional(Type.Record(Type.String(), Type.String())),
-  state: Type.Optional(
-    Type.Enum([...MEMBER_STATES], {
-      description:
-        '`draining`: hands over its shards, and keeps those that no other member can take. `disabled`: gets no shards.',
-    }),
-  ),
+  state: Optional.Enum([...MEMBER_STATES], {
+    description:
+      '`draining`: hands over its shards, and keeps those that no other member can take. `disabled`: gets no shards.',
+  }),
 }
 
-export const MemberBody = Type.Object(
-  {
-    lease: Type.Integer({ ...LeaseId, description: 'The membership ends with this lease.' }),
-    ...MEMBER_SETTINGS,
-  },
-  closed,
-)
+export const MemberBody = closedObject({
+  lease: Type.Integer({ ...LeaseId, description: 'The membership ends with this lease.' }),
+  ...MEMBER_SETTINGS,
+})
 export type MemberBody = Static<typeof MemberBody>
 
-export const MemberPatch = Type.Object(MEMBER_SETTINGS, closed)
+export const MemberPatch = closedObject(MEMBER_SETTINGS)
 export type MemberPatch = Static<typeof MemberPatch>
 
 export const Incarnation = Type.Integer({
@@ -139,61 +124,48 @@ export type JoinedMember = Static<typeof JoinedMember>
 export const AssignmentView = Type.Object({
   inc: Incarnation,
   generation: Generation,
-  shards: Type.Array(
-    Type.Object({ id: Type.String(), token: Token, payload: Type.Optional(Type.String()) }),
-    { description: 'The shards to work on. Stop all others.' },
-  ),
+  shards: Type.Array(Type.Object({ id: Type.String(), token: Token, payload: Optional.String() }), {
+    description: 'The shards to work on. Stop all others.',
+  }),
   revoking: Type.Array(Type.String(), {
     description: 'Shards that others get when you have acknowledged this generation.',
   }),
 })
 export type AssignmentView = Static<typeof AssignmentView>
 
-export const AckBody = Type.Object({ inc: Incarnation, generation: Count }, closed)
+export const AckBody = closedObject({ inc: Incarnation, generation: Count })
 export type AckBody = Static<typeof AckBody>
 
-export const ReportBody = Type.Object(
-  {
-    inc: Incarnation,
-    sequence: Type.Integer({
-      ...Revision,
-      description: 'Grows with each report. One that arrives after a greater one is ignored.',
+export const ReportBody = closedObject({
+  inc: Incarnation,
+  sequence: Type.Integer({
+    ...Revision,
+    description: 'Grows with each report. One that arrives after a greater one is ignored.',
+  }),
+  generation: Received,
+  stopping: Type.Array(Type.String({ minLength: 1 }), {
+    description:
+      'Shards on which the work has not ended yet. All others that were revoked up to `generation` are released.',
+  }),
+  leaving: Optional.Boolean({
+    description:
+      'The member starts no more work, gets no more shards, and releases all shards that are not in `stopping`.',
+  }),
+  returns: Optional.Boolean({
+    description: 'With `leaving`: an active member keeps its shards if the group has a `graceMs`.',
+  }),
+  failing: Optional.Integer({ minimum: 0, description: 'How many of its shards fail. Default 0.' }),
+  failures: Optional.Array(
+    closedObject({
+      shard: Text,
+      error: Type.String({ maxLength: FAILURE_LIMITS.errorCharacters }),
     }),
-    generation: Received,
-    stopping: Type.Array(Type.String({ minLength: 1 }), {
-      description:
-        'Shards on which the work has not ended yet. All others that were revoked up to `generation` are released.',
-    }),
-    leaving: Type.Optional(
-      Type.Boolean({
-        description:
-          'The member starts no more work, gets no more shards, and releases all shards that are not in `stopping`.',
-      }),
-    ),
-    returns: Type.Optional(
-      Type.Boolean({
-        description:
-          'With `leaving`: an active member keeps its shards if the group has a `graceMs`.',
-      }),
-    ),
-    failing: Type.Optional(
-      Type.Integer({ minimum: 0, description: 'How many of its shards fail. Default 0.' }),
-    ),
-    failures: Type.Optional(
-      Type.Array(
-        Type.Object(
-          { shard: Text, error: Type.String({ maxLength: FAILURE_LIMITS.errorCharacters }) },
-          closed,
-        ),
-        {
-          maxItems: FAILURE_LIMITS.perMember,
-          description: 'Failing shards with their last error, of up to 300 characters.',
-        },
-      ),
-    ),
-  },
-  closed,
-)
+    {
+      maxItems: FAILURE_LIMITS.perMember,
+      description: 'Failing shards with their last error, of up to 300 characters.',
+    },
+  ),
+})
 export type ReportBody = Static<typeof ReportBody>
 
 export const ShardFailure = Type.Object({
@@ -204,10 +176,12 @@ export const ShardFailure = Type.Object({
 })
 export type ShardFailure = Static<typeof ShardFailure>
 
-export const CheckpointBody = Type.Object(
-  { member: Text, inc: Incarnation, token: Token, dataBase64: Type.String() },
-  closed,
-)
+export const CheckpointBody = closedObject({
+  member: Text,
+  inc: Incarnation,
+  token: Token,
+  dataBase64: Type.String(),
+})
 export type CheckpointBody = Static<typeof CheckpointBody>
 
 export const CheckpointView = Type.Object({
@@ -226,10 +200,8 @@ export const GroupMember = Type.Object({
   labels: Type.Record(Type.String(), Type.String()),
   shards: Type.Integer({ description: 'How many shards it has.' }),
   revoking: Type.Integer({ description: 'How many shards the member still has to stop.' }),
-  failing: Type.Optional(Type.Integer({ description: 'How many of its shards fail.' })),
-  leaving: Type.Optional(
-    Type.Boolean({ description: 'The member is stopping, and gets no more shards.' }),
-  ),
+  failing: Optional.Integer({ description: 'How many of its shards fail.' }),
+  leaving: Optional.Boolean({ description: 'The member is stopping, and gets no more shards.' }),
 })
 export type GroupMember = Static<typeof GroupMember>
 
@@ -248,8 +220,8 @@ const Summary = {
   members: Type.Integer(),
   shards: Type.Integer({ description: 'How many shards exist.' }),
   unassigned: Type.Integer({ description: 'The number of shards on which no member works.' }),
-  failing: Type.Optional(Type.Integer({ description: 'How many shards fail.' })),
-  desiredMembers: Type.Union([Type.Integer(), Type.Null()], {
+  failing: Optional.Integer({ description: 'How many shards fail.' }),
+  desiredMembers: nullable(Type.Integer(), {
     description:
       'How many members the group should have; null without `elastic`, and until the first number is known.',
   }),
@@ -260,7 +232,7 @@ export type GroupSummary = Static<typeof GroupSummary>
 
 export const GroupList = Type.Object({
   groups: Type.Array(GroupSummary),
-  next: Type.Union([Type.String(), Type.Null()]),
+  next: nullable(Type.String()),
 })
 export type GroupList = Static<typeof GroupList>
 
@@ -269,18 +241,16 @@ export const GroupView = Type.Object(
     ...Summary,
     settings: Type.Object(SETTINGS, { title: 'settings' }),
     revision: Type.Integer({ ...Revision, description: 'The revision of the settings.' }),
-    coordinator: Type.Union([Type.String(), Type.Null()], {
+    coordinator: nullable(Type.String(), {
       description: 'The node that assigns the shards.',
     }),
     members: Type.Array(GroupMember),
-    drained: Type.Optional(
-      Type.Array(Type.String(), {
-        description: 'Members that are absent, and stay drained or disabled when they return.',
-      }),
-    ),
-    failures: Type.Optional(
-      Type.Array(ShardFailure, { description: 'Up to 100 of the failing shards, oldest first.' }),
-    ),
+    drained: Optional.Array(Type.String(), {
+      description: 'Members that are absent, and stay drained or disabled when they return.',
+    }),
+    failures: Optional.Array(ShardFailure, {
+      description: 'Up to 100 of the failing shards, oldest first.',
+    }),
     idle: Type.Record(Type.String(), Type.Integer(), {
       description:
         'Unassigned shards by reason: `no_member`, `affinity` (no member has the label), `capacity` (all members are full), `awaiting_release` (the last owner has not stopped yet), `pending` (a node is about to assign them), `limit` (all groups together have too many shards).',
@@ -301,20 +271,18 @@ export type GroupView = Static<typeof GroupView>
 
 export const ShardView = Type.Object({
   id: Type.String(),
-  owner: Type.Union([Type.String(), Type.Null()]),
+  owner: nullable(Type.String()),
   token: Type.Optional(Token),
-  reason: Type.Optional(Type.Enum([...IDLE_REASONS], { description: 'Why `owner` is null.' })),
-  from: Type.Optional(
-    Type.String({ description: 'The member that still has to stop a moving shard.' }),
-  ),
-  to: Type.Optional(Type.String({ description: 'The member that waits for it.' })),
-  payload: Type.Optional(Type.String()),
-  error: Type.Optional(Type.String({ description: 'The last error of a failing shard.' })),
+  reason: Optional.Enum([...IDLE_REASONS], { description: 'Why `owner` is null.' }),
+  from: Optional.String({ description: 'The member that still has to stop a moving shard.' }),
+  to: Optional.String({ description: 'The member that waits for it.' }),
+  payload: Optional.String(),
+  error: Optional.String({ description: 'The last error of a failing shard.' }),
 })
 export type ShardView = Static<typeof ShardView>
 
 export const ShardList = Type.Object({
   shards: Type.Array(ShardView),
-  next: Type.Union([Type.String(), Type.Null()]),
+  next: nullable(Type.String()),
 })
 export type ShardList = Static<typeof ShardList>

@@ -6,6 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { LeaseId, Revision } from '../keys/kv.ts'
+import { closedObject, nullable } from '../schemas.ts'
 
 const Owner = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
 const Token = Type.Integer({
@@ -14,13 +15,10 @@ const Token = Type.Integer({
 })
 const Waiting = Type.Integer({ description: 'How many owners wait in the queue.' })
 
-export const AcquireBody = Type.Object(
-  {
-    owner: Owner,
-    lease: Type.Integer({ ...LeaseId, description: 'The owner loses the lock with this lease.' }),
-  },
-  { additionalProperties: false },
-)
+export const AcquireBody = closedObject({
+  owner: Owner,
+  lease: Type.Integer({ ...LeaseId, description: 'The owner loses the lock with this lease.' }),
+})
 export type AcquireBody = Static<typeof AcquireBody>
 
 export const HeldLock = Type.Object({
@@ -38,15 +36,12 @@ export const QueuedLock = Type.Object({
 })
 export type QueuedLock = Static<typeof QueuedLock>
 
-export const ReleaseBody = Type.Object(
-  { owner: Owner, token: Token },
-  { additionalProperties: false },
-)
+export const ReleaseBody = closedObject({ owner: Owner, token: Token })
 export type ReleaseBody = Static<typeof ReleaseBody>
 
 export const LockView = Type.Object({
   name: Type.String(),
-  owner: Type.Union([Type.String(), Type.Null()], { description: 'Null: the lock is free.' }),
+  owner: nullable(Type.String(), { description: 'Null: the lock is free.' }),
   token: Type.Optional(Token),
   waiting: Waiting,
 })
@@ -64,15 +59,15 @@ export type LockSummary = Static<typeof LockSummary>
 
 export const LockList = Type.Object({
   locks: Type.Array(LockSummary),
-  next: Type.Union([Type.String(), Type.Null()]),
+  next: nullable(Type.String()),
 })
 export type LockList = Static<typeof LockList>
 
-export const CheckBody = Type.Object({ token: Token }, { additionalProperties: false })
+export const CheckBody = closedObject({ token: Token })
 export type CheckBody = Static<typeof CheckBody>
 
 export const CheckAnswer = Type.Object({
   current: Type.Boolean({ description: 'Whether the owner with this token holds the lock.' }),
-  token: Type.Union([Token, Type.Null()], { description: 'That of the holder, null if free.' }),
+  token: nullable(Token, { description: 'That of the holder, null if free.' }),
 })
 export type CheckAnswer = Static<typeof CheckAnswer>

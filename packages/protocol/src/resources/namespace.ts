@@ -9,14 +9,13 @@
 import { Type, type Static } from 'typebox'
 import { Revision } from '../keys/kv.ts'
 import { NAMESPACE_NAME_PATTERN } from '../names.ts'
+import { closedObject, nullable, Optional } from '../schemas.ts'
 
 const NAMESPACE_KINDS = ['leaf', 'inner'] as const
 export type NamespaceKind = (typeof NAMESPACE_KINDS)[number]
 
 /** The kinds in words for people. */
 export const KIND_WORDS: Readonly<Record<NamespaceKind, string>> = { leaf: 'leaf', inner: 'branch' }
-
-const closed = { additionalProperties: false } as const
 
 const Name = Type.String({
   pattern: NAMESPACE_NAME_PATTERN,
@@ -42,7 +41,7 @@ export const Namespace = Type.Object(
       description: 'The last part of the path; that of the root is set with `--root-name`.',
     }),
     kind: Kind,
-    match: Type.Union([Type.String(), Type.Null()], MATCH),
+    match: nullable(Type.String(), MATCH),
     comment: Type.String(),
     revision: Type.Integer({
       description: 'Revision of its last change, not counting its resources.',
@@ -77,15 +76,12 @@ export interface NamespaceTree extends Namespace {
   resources: Record<string, number>
 }
 
-export const NewNamespace = Type.Object(
-  {
-    name: Name,
-    kind: Kind,
-    match: Type.Optional(Type.String(MATCH)),
-    comment: Type.Optional(Type.String()),
-  },
-  closed,
-)
+export const NewNamespace = closedObject({
+  name: Name,
+  kind: Kind,
+  match: Optional.String(MATCH),
+  comment: Optional.String(),
+})
 export interface NewNamespace {
   name: string
   kind: NamespaceKind
@@ -93,26 +89,20 @@ export interface NewNamespace {
   comment?: string
 }
 
-export const NamespacePatch = Type.Object(
-  {
-    name: Type.Optional(Name),
-    parent: Type.Optional(
-      Type.String({
-        description: 'The path of the new parent, empty for the root. All descendants move along.',
-      }),
-    ),
-    kind: Type.Optional(
-      Type.Enum([...NAMESPACE_KINDS], {
-        description:
-          'Only for an empty namespace. Its copies of the templates of its parent turn from resources into templates, or back.',
-      }),
-    ),
-    match: Type.Optional(Type.Union([Type.String(), Type.Null()], MATCH)),
-    comment: Type.Optional(Type.String()),
-    ifRevision: Type.Optional(
-      Type.Integer({ ...Revision, description: 'Change it only if this is its revision.' }),
-    ),
-  },
-  closed,
-)
+export const NamespacePatch = closedObject({
+  name: Type.Optional(Name),
+  parent: Optional.String({
+    description: 'The path of the new parent, empty for the root. All descendants move along.',
+  }),
+  kind: Optional.Enum([...NAMESPACE_KINDS], {
+    description:
+      'Only for an empty namespace. Its copies of the templates of its parent turn from resources into templates, or back.',
+  }),
+  match: Type.Optional(nullable(Type.String(), MATCH)),
+  comment: Optional.String(),
+  ifRevision: Optional.Integer({
+    ...Revision,
+    description: 'Change it only if this is its revision.',
+  }),
+})
 export type NamespacePatch = Static<typeof NamespacePatch>

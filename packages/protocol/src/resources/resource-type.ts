@@ -5,25 +5,20 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { closedObject, nullable, Optional } from '../schemas.ts'
 
-export const TypeBody = Type.Object(
-  {
-    primaryKey: Type.Optional(
-      Type.String({
-        minLength: 1,
-        description:
-          'A property that every resource must have, unique in its namespace. Absent: none.',
-      }),
-    ),
-    schema: Type.Optional(
-      Type.Record(Type.String(), Type.Unknown(), {
-        description:
-          'A JSON Schema (draft 2020-12) for the properties. Patterns are RE2 expressions, `format` is not checked, and references must stay within the schema. Keywords that are unknown or have no effect are rejected. Absent: all properties are valid.',
-      }),
-    ),
-  },
-  { additionalProperties: false },
-)
+export const TypeBody = closedObject({
+  primaryKey: Optional.String({
+    minLength: 1,
+    description: 'A property that every resource must have, unique in its namespace. Absent: none.',
+  }),
+  schema: Type.Optional(
+    Type.Record(Type.String(), Type.Unknown(), {
+      description:
+        'A JSON Schema (draft 2020-12) for the properties. Patterns are RE2 expressions, `format` is not checked, and references must stay within the schema. Keywords that are unknown or have no effect are rejected. Absent: all properties are valid.',
+    }),
+  ),
+})
 export type TypeBody = Static<typeof TypeBody>
 
 const condition = (effect: string) =>
@@ -37,22 +32,20 @@ const condition = (effect: string) =>
 export const ResourceField = Type.Object({
   name: Type.String(),
   description: Type.String(),
-  example: Type.Optional(Type.String({ description: 'A valid value.' })),
-  default: Type.Optional(
-    Type.String({ description: "What lodastack's services receive if the property is absent." }),
-  ),
-  required: Type.Optional(Type.Boolean({ description: 'True if every resource needs it.' })),
+  example: Optional.String({ description: 'A valid value.' }),
+  default: Optional.String({
+    description: "What lodastack's services receive if the property is absent.",
+  }),
+  required: Optional.Boolean({ description: 'True if every resource needs it.' }),
   requiredIf: condition('The property is required if'),
   requiredUnless: condition('The property is required unless'),
-  choices: Type.Optional(Type.Array(Type.String(), { description: 'The valid values.' })),
-  formats: Type.Optional(
-    Type.Array(
-      Type.Object({
-        when: condition('The format applies only if'),
-        pattern: Type.String({ description: 'A regular expression that the value must match.' }),
-        reason: Type.String({ description: 'The fault of a value that does not match.' }),
-      }),
-    ),
+  choices: Optional.Array(Type.String(), { description: 'The valid values.' }),
+  formats: Optional.Array(
+    Type.Object({
+      when: condition('The format applies only if'),
+      pattern: Type.String({ description: 'A regular expression that the value must match.' }),
+      reason: Type.String({ description: 'The fault of a value that does not match.' }),
+    }),
   ),
 })
 export type ResourceField = Static<typeof ResourceField>
@@ -60,17 +53,15 @@ export type ResourceField = Static<typeof ResourceField>
 export const ResourceType = Type.Object(
   {
     type: Type.String(),
-    primaryKey: Type.Union([Type.String(), Type.Null()]),
-    schema: Type.Union([Type.Record(Type.String(), Type.Unknown()), Type.Null()]),
+    primaryKey: nullable(Type.String()),
+    schema: nullable(Type.Record(Type.String(), Type.Unknown())),
     revision: Type.Integer({
       description: 'Revision of the description; 0 for a built-in type without one.',
     }),
-    fields: Type.Optional(
-      Type.Array(ResourceField, {
-        description:
-          'Only for `alarm` and `collect`; no description changes them. A resource that does not fit them is stored, and marked as incomplete.',
-      }),
-    ),
+    fields: Optional.Array(ResourceField, {
+      description:
+        'Only for `alarm` and `collect`; no description changes them. A resource that does not fit them is stored, and marked as incomplete.',
+    }),
   },
   { title: 'type' },
 )
@@ -78,6 +69,6 @@ export type ResourceType = Static<typeof ResourceType>
 
 export const ResourceTypeList = Type.Object({
   types: Type.Array(ResourceType),
-  next: Type.Union([Type.String(), Type.Null()]),
+  next: nullable(Type.String()),
 })
 export type ResourceTypeList = Static<typeof ResourceTypeList>

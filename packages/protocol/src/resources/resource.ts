@@ -6,13 +6,12 @@
 
 import { Type, type Static } from 'typebox'
 import { Revision } from '../keys/kv.ts'
-
-const closed = { additionalProperties: false } as const
+import { closedObject, nullable, Optional } from '../schemas.ts'
 
 const Properties = Type.Record(Type.String(), Type.String(), {
   description: 'Names and values, both strings.',
 })
-const PropertiesPatch = Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()]), {
+const PropertiesPatch = Type.Record(Type.String(), nullable(Type.String()), {
   description: 'A merge patch (RFC 7396): null removes a property, absent properties stay.',
 })
 const Id = Type.String({ minLength: 1, description: 'Default: a generated id.' })
@@ -31,12 +30,10 @@ export const Resource = Type.Object(
     type: Type.String(),
     properties: Properties,
     revision: Type.Integer({ description: 'Revision of its last change.' }),
-    incomplete: Type.Optional(
-      Type.Array(FieldFault, {
-        description:
-          "Where it does not fit the fields of its type. lodastack's services do not receive it. Absent: it is complete.",
-      }),
-    ),
+    incomplete: Optional.Array(FieldFault, {
+      description:
+        "Where it does not fit the fields of its type. lodastack's services do not receive it. Absent: it is complete.",
+    }),
   },
   { title: 'resource' },
 )
@@ -44,7 +41,7 @@ export type Resource = Static<typeof Resource>
 
 export const ResourceList = Type.Object({
   resources: Type.Array(Resource),
-  next: Type.Union([Type.String(), Type.Null()]),
+  next: nullable(Type.String()),
 })
 export type ResourceList = Static<typeof ResourceList>
 
@@ -52,21 +49,16 @@ export type ResourceList = Static<typeof ResourceList>
 export const ResourceRows = Type.Object({ resources: Type.Array(Resource) })
 export type ResourceRows = Static<typeof ResourceRows>
 
-export const NewResource = Type.Object({ id: Type.Optional(Id), properties: Properties }, closed)
+export const NewResource = closedObject({ id: Type.Optional(Id), properties: Properties })
 export type NewResource = Static<typeof NewResource>
 
-export const ReplaceBody = Type.Object(
-  {
-    resources: Type.Array(NewResource, { description: 'Up to 4,000; may be empty.' }),
-    ifRevision: Type.Optional(
-      Type.Integer({
-        ...Revision,
-        description: 'Replace them only if none of this type has changed here since this revision.',
-      }),
-    ),
-  },
-  closed,
-)
+export const ReplaceBody = closedObject({
+  resources: Type.Array(NewResource, { description: 'Up to 4,000; may be empty.' }),
+  ifRevision: Optional.Integer({
+    ...Revision,
+    description: 'Replace them only if none of this type has changed here since this revision.',
+  }),
+})
 export type ReplaceBody = Static<typeof ReplaceBody>
 
 export const ReplaceAnswer = Type.Object({
@@ -75,43 +67,35 @@ export const ReplaceAnswer = Type.Object({
 })
 export type ReplaceAnswer = Static<typeof ReplaceAnswer>
 
-export const ResourcePatch = Type.Object(
-  {
-    properties: PropertiesPatch,
-    ifRevision: Type.Optional(
-      Type.Integer({ ...Revision, description: 'Change it only if this is its revision.' }),
-    ),
-  },
-  closed,
-)
+export const ResourcePatch = closedObject({
+  properties: PropertiesPatch,
+  ifRevision: Optional.Integer({
+    ...Revision,
+    description: 'Change it only if this is its revision.',
+  }),
+})
 export type ResourcePatch = Static<typeof ResourcePatch>
 
 const RowId = Type.String({ minLength: 1 })
-const ifRevision = Type.Optional(
-  Type.Integer({ ...Revision, description: 'Only if this was its revision before the batch.' }),
-)
+const ifRevision = Optional.Integer({
+  ...Revision,
+  description: 'Only if this was its revision before the batch.',
+})
 
 export const ResourceOperation = Type.Union([
-  Type.Object(
-    {
-      add: Type.Object({ ns: Path, id: Type.Optional(Id), properties: Properties }, closed),
-    },
-    closed,
-  ),
-  Type.Object(
-    {
-      update: Type.Object({ ns: Path, id: RowId, properties: PropertiesPatch, ifRevision }, closed),
-    },
-    closed,
-  ),
-  Type.Object({ delete: Type.Object({ ns: Path, id: RowId, ifRevision }, closed) }, closed),
+  closedObject({
+    add: closedObject({ ns: Path, id: Type.Optional(Id), properties: Properties }),
+  }),
+  closedObject({
+    update: closedObject({ ns: Path, id: RowId, properties: PropertiesPatch, ifRevision }),
+  }),
+  closedObject({ delete: closedObject({ ns: Path, id: RowId, ifRevision }) }),
 ])
 export type ResourceOperation = Static<typeof ResourceOperation>
 
-export const BatchBody = Type.Object(
-  { ops: Type.Array(ResourceOperation, { description: 'Up to 4,000, applied in order.' }) },
-  closed,
-)
+export const BatchBody = closedObject({
+  ops: Type.Array(ResourceOperation, { description: 'Up to 4,000, applied in order.' }),
+})
 export type BatchBody = Static<typeof BatchBody>
 
 export const BatchAnswer = Type.Object({
@@ -135,10 +119,9 @@ export const BatchCheck = Type.Object({
 })
 export type BatchCheck = Static<typeof BatchCheck>
 
-export const PlacementBody = Type.Object(
-  { hostnames: Type.Array(Type.String(), { description: 'Up to 4,000.' }) },
-  closed,
-)
+export const PlacementBody = closedObject({
+  hostnames: Type.Array(Type.String(), { description: 'Up to 4,000.' }),
+})
 export type PlacementBody = Static<typeof PlacementBody>
 
 export const PlacementAnswer = Type.Object({
@@ -149,16 +132,13 @@ export const PlacementAnswer = Type.Object({
 })
 export type PlacementAnswer = Static<typeof PlacementAnswer>
 
-export const TransferBody = Type.Object(
-  {
-    from: Path,
-    to: Path,
-    ids: Type.Array(RowId, {
-      description: 'Distinct ids: up to 2,000 for a move, and 4,000 for a copy.',
-    }),
-  },
-  closed,
-)
+export const TransferBody = closedObject({
+  from: Path,
+  to: Path,
+  ids: Type.Array(RowId, {
+    description: 'Distinct ids: up to 2,000 for a move, and 4,000 for a copy.',
+  }),
+})
 export type TransferBody = Static<typeof TransferBody>
 
 export const TransferAnswer = Type.Object({
@@ -172,11 +152,9 @@ export const AgentRuleList = Type.Object({
   namespaces: Type.Array(Type.String(), {
     description: 'The leaves that contain the machine, or in which it would be placed.',
   }),
-  guests: Type.Optional(
-    Type.Array(Type.String(), {
-      description: 'Those of the leaves whose rules come after all others, whatever their `order`.',
-    }),
-  ),
+  guests: Optional.Array(Type.String(), {
+    description: 'Those of the leaves whose rules come after all others, whatever their `order`.',
+  }),
   rules: Type.Array(Resource),
   token: Type.String({ description: 'Send it as `after` to get 304 while nothing has changed.' }),
 })
@@ -190,7 +168,7 @@ export type SearchHit = Static<typeof SearchHit>
 
 export const SearchAnswer = Type.Object({
   hits: Type.Array(SearchHit),
-  next: Type.Union([Type.String(), Type.Null()]),
+  next: nullable(Type.String()),
   tookMs: Type.Number(),
   scanned: Type.Integer({
     description: 'Number of values that were scanned because no index could answer the query.',

@@ -6,6 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { SUBJECT_FIELDS } from '../access/subject.ts'
+import { closedObject, nullable, Optional } from '../schemas.ts'
 
 export const SENTINEL_RULE_KINDS = [
   'flow',
@@ -29,7 +30,6 @@ export type SentinelRule = Readonly<Record<string, unknown>>
 const DELIVERY_STATES = ['current', 'pending', 'failed', 'not_called', 'unhealthy'] as const
 export type DeliveryState = (typeof DELIVERY_STATES)[number]
 
-const closed = { additionalProperties: false } as const
 const Kind = Type.Enum([...SENTINEL_RULE_KINDS])
 const Rule = Type.Record(Type.String(), Type.Unknown(), {
   examples: [{ resource: 'checkout', count: 5 }],
@@ -37,13 +37,11 @@ const Rule = Type.Record(Type.String(), Type.Unknown(), {
 const Rules = Type.Array(Rule, {
   description: "In Sentinel's own format.",
 })
-const IfRevision = Type.Optional(
-  Type.Integer({
-    minimum: 0,
-    maximum: Number.MAX_SAFE_INTEGER,
-    description: 'Write only if the rules have this revision; 0: only if none are stored.',
-  }),
-)
+const IfRevision = Optional.Integer({
+  minimum: 0,
+  maximum: Number.MAX_SAFE_INTEGER,
+  description: 'Write only if the rules have this revision; 0: only if none are stored.',
+})
 const MachineId = Type.String({ description: '`IP:PORT`.' })
 
 export const SentinelRules = Type.Object({
@@ -54,17 +52,18 @@ export const SentinelRules = Type.Object({
 })
 export type SentinelRules = Static<typeof SentinelRules>
 
-export const SentinelRulesBody = Type.Object({ rules: Rules, ifRevision: IfRevision }, closed)
+export const SentinelRulesBody = closedObject({ rules: Rules, ifRevision: IfRevision })
 export type SentinelRulesBody = Static<typeof SentinelRulesBody>
 
-export const SentinelRollbackBody = Type.Object(
+export const SentinelRollbackBody = closedObject(
   {
-    revision: Type.Optional(
-      Type.Integer({ minimum: 1, description: 'Default: the version before the current one.' }),
-    ),
+    revision: Optional.Integer({
+      minimum: 1,
+      description: 'Default: the version before the current one.',
+    }),
     ifRevision: IfRevision,
   },
-  { ...closed, examples: [{}] },
+  { examples: [{}] },
 )
 export type SentinelRollbackBody = Static<typeof SentinelRollbackBody>
 
@@ -75,7 +74,7 @@ export const SentinelRulesHistory = Type.Object({
     Type.Object({
       revision: Type.Integer(),
       at: Type.Integer({ description: 'Epoch milliseconds; 0 if the time was not kept.' }),
-      principal: Type.Optional(Type.String()),
+      principal: Optional.String(),
       ...SUBJECT_FIELDS,
       rules: Type.Optional(Rules),
     }),
@@ -84,15 +83,13 @@ export const SentinelRulesHistory = Type.Object({
 })
 export type SentinelRulesHistory = Static<typeof SentinelRulesHistory>
 
-export const SentinelAdoptBody = Type.Object(
+export const SentinelAdoptBody = closedObject(
   {
-    machine: Type.Optional(Type.String({ description: '`IP:PORT`. Default: a healthy machine.' })),
-    kinds: Type.Optional(
-      Type.Array(Kind, { description: 'Default: those of which the machine has rules.' }),
-    ),
-    replace: Type.Optional(Type.Boolean({ description: 'Also kinds that are already stored.' })),
+    machine: Optional.String({ description: '`IP:PORT`. Default: a healthy machine.' }),
+    kinds: Optional.Array(Kind, { description: 'Default: those of which the machine has rules.' }),
+    replace: Optional.Boolean({ description: 'Also kinds that are already stored.' }),
   },
-  { ...closed, examples: [{}] },
+  { examples: [{}] },
 )
 export type SentinelAdoptBody = Static<typeof SentinelAdoptBody>
 
@@ -118,14 +115,12 @@ export const SentinelAppList = Type.Object({
       machines: Type.Integer(),
       healthy: Type.Integer(),
       kinds: Type.Array(Kind, { description: 'The kinds of rules that are stored.' }),
-      matches: Type.Optional(
-        Type.Array(Type.Object({ id: MachineId, hostname: Type.String() }), {
-          description: 'Up to five machines that match `search`, unless the name has all words.',
-        }),
-      ),
+      matches: Optional.Array(Type.Object({ id: MachineId, hostname: Type.String() }), {
+        description: 'Up to five machines that match `search`, unless the name has all words.',
+      }),
     }),
   ),
-  next: Type.Union([Type.String(), Type.Null()]),
+  next: nullable(Type.String()),
 })
 export type SentinelAppList = Static<typeof SentinelAppList>
 
@@ -133,20 +128,18 @@ export const SentinelMachine = Type.Object({
   id: MachineId,
   hostname: Type.String(),
   version: Type.String({ description: 'Of Sentinel.' }),
-  gateway: Type.Optional(Type.Boolean({ description: 'True if it reports that it is a gateway.' })),
+  gateway: Optional.Boolean({ description: 'True if it reports that it is a gateway.' }),
   healthy: Type.Boolean(),
   lastHeartbeatAt: Type.Integer({ description: 'Epoch milliseconds.' }),
-  node: Type.Optional(Type.String({ description: 'The node that calls it.' })),
-  callableFrom: Type.Optional(
-    Type.String({
-      description:
-        'Where a fetcher may call it: `*` for anywhere, or for a loopback address the host name of its machine. Absent unless its node may call it.',
-    }),
-  ),
+  node: Optional.String({ description: 'The node that calls it.' }),
+  callableFrom: Optional.String({
+    description:
+      'Where a fetcher may call it: `*` for anywhere, or for a loopback address the host name of its machine. Absent unless its node may call it.',
+  }),
   delivery: Type.Enum([...DELIVERY_STATES], { description: 'Whether it has the stored rules.' }),
-  reason: Type.Optional(
-    Type.String({ description: 'Why it is not `current`, or why some rules do not apply to it.' }),
-  ),
+  reason: Optional.String({
+    description: 'Why it is not `current`, or why some rules do not apply to it.',
+  }),
 })
 export type SentinelMachine = Static<typeof SentinelMachine>
 
@@ -226,7 +219,7 @@ export const SentinelHistory = Type.Object({
       at: Type.Integer({ description: 'Epoch milliseconds.' }),
       kind: Kind,
       revision: Type.Integer(),
-      principal: Type.Optional(Type.String()),
+      principal: Optional.String(),
       resources: Type.Array(Type.String(), {
         description: 'Those whose rules differ. Empty if the change concerns the application.',
       }),
@@ -234,6 +227,6 @@ export const SentinelHistory = Type.Object({
     { description: 'The changes of rules in the range, oldest first.' },
   ),
   lostSeconds: Type.Integer({ description: 'Seconds of machines that fetchers could not get.' }),
-  incomplete: Type.Optional(Type.String({ description: 'Why the sums are not whole yet.' })),
+  incomplete: Optional.String({ description: 'Why the sums are not whole yet.' }),
 })
 export type SentinelHistory = Static<typeof SentinelHistory>

@@ -6,31 +6,26 @@
 
 import { Type, type Static } from 'typebox'
 import { Problem } from '../problem.ts'
+import { closedObject, Optional } from '../schemas.ts'
 import { Instance, Name, RegisterBody, Session } from './instance.ts'
 
-export const HeartbeatItem = Type.Object(
-  {
-    service: Name,
-    id: Name,
-    env: Type.Optional(Name),
-    zone: Type.Optional(Name),
-    session: Type.Optional(Session),
-    content: Type.Optional(
-      Type.Integer({
-        minimum: 0,
-        description:
-          'The last `contentVersion` that the client received. If the node has older content, or other content of the same session, the client must register again.',
-      }),
-    ),
-  },
-  { additionalProperties: false },
-)
+export const HeartbeatItem = closedObject({
+  service: Name,
+  id: Name,
+  env: Type.Optional(Name),
+  zone: Type.Optional(Name),
+  session: Type.Optional(Session),
+  content: Optional.Integer({
+    minimum: 0,
+    description:
+      'The last `contentVersion` that the client received. If the node has older content, or other content of the same session, the client must register again.',
+  }),
+})
 export type HeartbeatItem = Static<typeof HeartbeatItem>
 
-export const HeartbeatsBody = Type.Object(
-  { instances: Type.Array(HeartbeatItem, { description: 'Up to 10,000.' }) },
-  { additionalProperties: false },
-)
+export const HeartbeatsBody = closedObject({
+  instances: Type.Array(HeartbeatItem, { description: 'Up to 10,000.' }),
+})
 export type HeartbeatsBody = Static<typeof HeartbeatsBody>
 
 export const InstanceRef = Type.Object({
@@ -55,27 +50,23 @@ export const HeartbeatsAnswer = Type.Object({
 })
 export type HeartbeatsAnswer = Static<typeof HeartbeatsAnswer>
 
-export const RegistrationItem = Type.Object(
-  {
-    service: Name,
-    id: Name,
-    env: Type.Optional(Name),
-    zone: Type.Optional(Name),
-    ...RegisterBody.properties,
-  },
-  { additionalProperties: false },
-)
+export const RegistrationItem = closedObject({
+  service: Name,
+  id: Name,
+  env: Type.Optional(Name),
+  zone: Type.Optional(Name),
+  ...RegisterBody.properties,
+})
 export type RegistrationItem = Static<typeof RegistrationItem>
 
-export const RegistrationsBody = Type.Object(
-  { instances: Type.Array(RegistrationItem, { description: 'Up to 1,000.' }) },
-  { additionalProperties: false },
-)
+export const RegistrationsBody = closedObject({
+  instances: Type.Array(RegistrationItem, { description: 'Up to 1,000.' }),
+})
 export type RegistrationsBody = Static<typeof RegistrationsBody>
 
 export const RegistrationResult = Type.Object({
   status: Type.Integer({ description: 'The status of the same registration as a single request.' }),
-  contentVersion: Type.Optional(Type.Integer({ description: 'Only with status 200 or 201.' })),
+  contentVersion: Optional.Integer({ description: 'Only with status 200 or 201.' }),
   instance: Type.Optional(Instance),
   problem: Type.Optional(Problem),
 })

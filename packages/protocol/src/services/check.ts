@@ -9,6 +9,7 @@ import { withoutBrackets } from '../addresses.ts'
 import { invalidArgument } from '../errors.ts'
 import { LIMITS } from '../limits.ts'
 import { HOST_NAME_PATTERN } from '../names.ts'
+import { closedObject, Optional } from '../schemas.ts'
 
 export const CHECK_DEFAULTS = {
   intervalMs: 10_000,
@@ -21,32 +22,27 @@ const TARGET_FORMS =
   '"tcp", "http:/PATH", "https:/PATH", "grpc", "grpc:/SERVICE", "grpcs", or a URL with one of these schemes'
 
 const duration = (minimum: number, maximum: number, description: string) =>
-  Type.Optional(Type.Integer({ minimum, maximum, description }))
+  Optional.Integer({ minimum, maximum, description })
 const threshold = (description: string) =>
-  Type.Optional(Type.Integer({ minimum: 1, maximum: LIMITS.checkThresholdMax, description }))
+  Optional.Integer({ minimum: 1, maximum: LIMITS.checkThresholdMax, description })
 
-export const Check = Type.Object(
-  {
-    target: Type.String({
-      minLength: 1,
-      maxLength: LIMITS.checkTargetMaxLength,
-      description: `${TARGET_FORMS}. Without a host, it is the first address of the instance.`,
-    }),
-    intervalMs: duration(LIMITS.checkIntervalMinMs, LIMITS.checkIntervalMaxMs, 'Default 10 s.'),
-    timeoutMs: duration(LIMITS.checkTimeoutMinMs, LIMITS.checkTimeoutMaxMs, 'Default 3 s.'),
-    failures: threshold('Failures in a row that set `down`; default 2.'),
-    successes: threshold('Successes in a row that set `up` again; default 1.'),
-    host: Type.Optional(
-      Type.String({
-        maxLength: LIMITS.hostnameMaxLength,
-        pattern: HOST_NAME_PATTERN,
-        description: 'The name for the `Host` header and for the certificate.',
-      }),
-    ),
-    skipVerify: Type.Optional(Type.Boolean({ description: 'Accept any certificate.' })),
-  },
-  { additionalProperties: false },
-)
+export const Check = closedObject({
+  target: Type.String({
+    minLength: 1,
+    maxLength: LIMITS.checkTargetMaxLength,
+    description: `${TARGET_FORMS}. Without a host, it is the first address of the instance.`,
+  }),
+  intervalMs: duration(LIMITS.checkIntervalMinMs, LIMITS.checkIntervalMaxMs, 'Default 10 s.'),
+  timeoutMs: duration(LIMITS.checkTimeoutMinMs, LIMITS.checkTimeoutMaxMs, 'Default 3 s.'),
+  failures: threshold('Failures in a row that set `down`; default 2.'),
+  successes: threshold('Successes in a row that set `up` again; default 1.'),
+  host: Optional.String({
+    maxLength: LIMITS.hostnameMaxLength,
+    pattern: HOST_NAME_PATTERN,
+    description: 'The name for the `Host` header and for the certificate.',
+  }),
+  skipVerify: Optional.Boolean({ description: 'Accept any certificate.' }),
+})
 export type Check = Static<typeof Check>
 
 /** What a check connects to. */

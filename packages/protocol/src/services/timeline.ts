@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { Optional } from '../schemas.ts'
 import { HISTORY_EVENTS } from './explain.ts'
 import { InstanceStatus } from './instance.ts'
 
@@ -19,12 +20,10 @@ export const TimelineEvent = Type.Object({
   zone: Type.String(),
   id: Type.String(),
   event: Type.Enum([...HISTORY_EVENTS]),
-  detail: Type.Optional(Type.String()),
-  status: Type.Optional(
-    Type.Enum(InstanceStatus.enum, {
-      description: 'The status after the event. Absent if clients no longer saw the instance.',
-    }),
-  ),
+  detail: Optional.String(),
+  status: Optional.Enum(InstanceStatus.enum, {
+    description: 'The status after the event. Absent if clients no longer saw the instance.',
+  }),
   ...COUNTS,
 })
 export type TimelineEvent = Static<typeof TimelineEvent>
