@@ -37,9 +37,9 @@ export interface LimitNotes extends CommonNotes, Pick<OptionNotes, 'placeholder'
   readonly lowering: string
 }
 
-interface LimitRange {
-  readonly minimum?: number
-  readonly maximum?: number
+/** The keywords of JSON Schema that restrict a value. */
+type Bounds = { readonly pattern?: string } & {
+  readonly [Key in 'minimum' | 'maximum' | `${'min' | 'max'}${'Length' | 'Items'}`]?: number
 }
 
 /** The maximum of a duration that has no other limit. */
@@ -50,19 +50,37 @@ export function notes(about: OptionNotes): OptionNotes {
   return about
 }
 
-/** A whole number of at least 1 with a default. */
-export function limit(defaultValue: number, notes: LimitNotes, range: LimitRange = {}) {
-  const { minimum = 1, maximum = Number.MAX_SAFE_INTEGER } = range
-  return Type.Integer({ default: defaultValue, minimum, maximum, ...notes })
+/** A whole number with a default; at least 1, unless it has another `minimum`. */
+export function limit(defaultValue: number, about: LimitNotes & Bounds) {
+  const range = { minimum: 1, maximum: Number.MAX_SAFE_INTEGER }
+  return Type.Integer({ default: defaultValue, ...range, ...about })
+}
+
+export function text(about: OptionNotes & Bounds & { readonly default?: string }) {
+  return Type.String({ ...about })
+}
+
+/** A text that has no value unless it is set. */
+export function optionalText(about: OptionNotes & Bounds) {
+  return Type.Optional(text({ defaultText: 'none', ...about }))
+}
+
+/** A list of texts; empty, unless it has another `default`. */
+export function list(about: OptionNotes & Bounds & { readonly default?: readonly string[] }) {
+  return Type.Array(Type.String(), { default: [], defaultText: 'none', ...about })
+}
+
+export function toggle(about: OptionNotes & { readonly default: boolean }) {
+  return Type.Boolean({ ...about })
 }
 
 /** The path of a file or directory. No control characters: it ends up in log lines and on terminals. */
-export function path(about: OptionNotes, defaultValue?: string) {
-  return Type.String({
-    ...(defaultValue !== undefined && { default: defaultValue }),
-    maxLength: 4_096,
-    pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]+$',
-    form: 'a path of at most 4096 characters, none of them a control character',
-    ...about,
-  })
+export const PATH = {
+  maxLength: 4_096,
+  pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]+$',
+  form: 'a path of at most 4096 characters, none of them a control character',
+}
+
+export function optionalPath(about: OptionNotes) {
+  return optionalText({ ...PATH, ...about })
 }

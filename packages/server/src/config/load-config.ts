@@ -128,21 +128,9 @@ function configOf(
   const advertise = settings.advertise
     ? parsePeerAddress(settings.advertise)
     : ownAddress({ ...settings, http, machineAddresses })
-  return Object.freeze({
-    ...settings,
-    ...(advertise !== undefined && { advertise }),
-    http: Object.freeze(http),
-    peers: Object.freeze(settings.peers),
-    join: Object.freeze(settings.join),
-    etcd: Object.freeze(settings.etcd),
-    origins: Object.freeze(settings.origins),
-    trustedProxies: Object.freeze(settings.trustedProxies),
-    callNetworks: Object.freeze(settings.callNetworks),
-    zoneServices: Object.freeze(settings.zoneServices),
-    dnsDomain: Object.freeze(settings.dnsDomain),
-    dnsResolver: Object.freeze(settings.dnsResolver),
-    limits: Object.freeze(settings.limits),
-  })
+  const config = { ...settings, ...(advertise !== undefined && { advertise }), http }
+  for (const value of Object.values(config)) Object.freeze(value)
+  return Object.freeze(config)
 }
 
 function put(tree: Record<string, unknown>, path: readonly string[], value: ConfigValue): void {

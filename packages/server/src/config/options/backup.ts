@@ -5,40 +5,31 @@
  */
 
 import { durationMsOf } from '@rollcall/protocol'
-import { Type } from 'typebox'
-import { limit, notes, path } from '../field-notes.ts'
+import { limit, optionalPath, text } from '../field-notes.ts'
 
 export const BACKUP_FIELDS = {
-  backupDir: Type.Optional(
-    path({
-      description:
-        'Directory to which the node writes backups of the catalog, best on another disk than `data`. Nodes may share it.',
-      placeholder: 'DIR',
-      defaultText: 'none',
-      changing: 'The backups in the old directory stay, and are no longer deleted.',
-    }),
-  ),
-  backupEvery: Type.String({
+  backupDir: optionalPath({
+    description:
+      'Directory to which the node writes backups of the catalog, best on another disk than `data`. Nodes may share it.',
+    placeholder: 'DIR',
+    changing: 'The backups in the old directory stay, and are no longer deleted.',
+  }),
+  backupEvery: text({
     default: '6h',
     pattern: '^[1-9][0-9]{0,5}[smhd]$',
-    ...notes({
-      description: 'Time between two backups in `backupDir`.',
-      placeholder: 'INTERVAL',
-      form: 'a whole number with one of the units s, m, h or d, such as 6h',
-      changing: 'A restore loses the changes of up to this time.',
-    }),
+    description: 'Time between two backups in `backupDir`.',
+    placeholder: 'INTERVAL',
+    form: 'a whole number with one of the units s, m, h or d, such as 6h',
+    changing: 'A restore loses the changes of up to this time.',
   }),
-  backupKeep: limit(
-    28,
-    {
-      description: 'Backups of this node that stay in `backupDir`. The node deletes older ones.',
-      placeholder: 'COUNT',
-      unit: 'files',
-      raising: 'The backups use more disk space.',
-      lowering: 'A mistake has to be noticed sooner, while a backup from before it exists.',
-    },
-    { maximum: 10_000 },
-  ),
+  backupKeep: limit(28, {
+    maximum: 10_000,
+    description: 'Backups of this node that stay in `backupDir`. The node deletes older ones.',
+    placeholder: 'COUNT',
+    unit: 'files',
+    raising: 'The backups use more disk space.',
+    lowering: 'A mistake has to be noticed sooner, while a backup from before it exists.',
+  }),
 }
 
 /** `backupEvery` must have passed the schema. */

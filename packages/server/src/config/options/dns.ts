@@ -6,7 +6,7 @@
 
 import { isIP } from 'node:net'
 import { Type } from 'typebox'
-import { limit, notes, type LimitNotes } from '../field-notes.ts'
+import { limit, list, optionalText, text, type LimitNotes } from '../field-notes.ts'
 import { formatListenAddress, LISTEN_ADDRESS_FORM, parseListenAddress } from '../listen-address.ts'
 
 /** The value of `dnsResolver` with which a node asks no other server. */
@@ -29,67 +29,52 @@ const RATE: LimitNotes & { readonly defaultText: string } = {
 }
 
 export const DNS_FIELDS = {
-  dns: Type.Optional(
-    Type.String({
-      ...notes({
-        description:
-          'Address at which this node answers DNS queries for services and machines, over UDP and TCP. Queries carry no token, so any address other than loopback needs `access` or `insecure`.',
-        placeholder: 'HOST:PORT',
-        form: LISTEN_ADDRESS_FORM,
-        defaultText: 'none',
-        changing: 'Resolvers have to use the new address.',
-      }),
-    }),
-  ),
-  dnsDomain: Type.Array(Type.String(), {
+  dns: optionalText({
+    description:
+      'Address at which this node answers DNS queries for services and machines, over UDP and TCP. Queries carry no token, so any address other than loopback needs `access` or `insecure`.',
+    placeholder: 'HOST:PORT',
+    form: LISTEN_ADDRESS_FORM,
+    changing: 'Resolvers have to use the new address.',
+  }),
+  dnsDomain: list({
     default: ['rollcall'],
     minItems: 1,
     maxItems: DOMAINS_MAX,
-    ...notes({
-      description: 'Domains of the names in DNS, such as `rollcall,consul`.',
-      placeholder: 'DOMAIN,…',
-      form: `a list, or a text separated by commas, of 1 to ${DOMAINS_MAX} domains, each at most 128 of a-z 0-9 - .`,
-      defaultText: 'rollcall',
-      changing: 'Queries for a removed domain are refused.',
-    }),
+    description: 'Domains of the names in DNS, such as `rollcall,consul`.',
+    placeholder: 'DOMAIN,…',
+    form: `a list, or a text separated by commas, of 1 to ${DOMAINS_MAX} domains, each at most 128 of a-z 0-9 - .`,
+    defaultText: 'rollcall',
+    changing: 'Queries for a removed domain are refused.',
   }),
-  dnsTtl: limit(
-    0,
-    {
-      description: 'Seconds for which resolvers may keep a DNS answer, also a negative one.',
-      placeholder: 'SECONDS',
-      unit: 'seconds',
-      raising: 'Clients use an instance for that long after it has failed.',
-      lowering: 'Resolvers send more queries.',
-    },
-    { minimum: 0, maximum: 86_400 },
-  ),
+  dnsTtl: limit(0, {
+    minimum: 0,
+    maximum: 86_400,
+    description: 'Seconds for which resolvers may keep a DNS answer, also a negative one.',
+    placeholder: 'SECONDS',
+    unit: 'seconds',
+    raising: 'Clients use an instance for that long after it has failed.',
+    lowering: 'Resolvers send more queries.',
+  }),
   dnsRate: Type.Optional(Type.Integer({ minimum: 1, maximum: 10_000_000, ...RATE })),
-  dnsAnswers: limit(
-    100,
-    {
-      description:
-        'Records in one DNS answer. A name with more gets a new random choice for each query.',
-      placeholder: 'COUNT',
-      unit: 'records',
-      raising:
-        'BIND rejects an answer with more than 100 records, unless its `max-records-per-type` is raised too.',
-      lowering:
-        'A load balancer sees only some instances of a larger service, and others at each query.',
-    },
-    { maximum: 4_096 },
-  ),
-  dnsResolver: Type.Array(Type.String(), {
-    default: [],
+  dnsAnswers: limit(100, {
+    maximum: 4_096,
+    description:
+      'Records in one DNS answer. A name with more gets a new random choice for each query.',
+    placeholder: 'COUNT',
+    unit: 'records',
+    raising:
+      'BIND rejects an answer with more than 100 records, unless its `max-records-per-type` is raised too.',
+    lowering:
+      'A load balancer sees only some instances of a larger service, and others at each query.',
+  }),
+  dnsResolver: list({
     maxItems: RESOLVERS_MAX,
-    ...notes({
-      description:
-        'DNS servers that the node asks for the addresses of instances that have a host name. With `none`, it asks no server, and answers the host name as a CNAME.',
-      placeholder: 'IP[:PORT],…',
-      form: `none, or a list or a text separated by commas of at most ${RESOLVERS_MAX} IP addresses with an optional port, such as 10.0.0.2 or [fd00::2]:5353`,
-      defaultText: 'the name servers of the machine',
-      changing: 'Clients get the addresses that the new servers know.',
-    }),
+    description:
+      'DNS servers that the node asks for the addresses of instances that have a host name. With `none`, it asks no server, and answers the host name as a CNAME.',
+    placeholder: 'IP[:PORT],…',
+    form: `none, or a list or a text separated by commas of at most ${RESOLVERS_MAX} IP addresses with an optional port, such as 10.0.0.2 or [fd00::2]:5353`,
+    defaultText: 'the name servers of the machine',
+    changing: 'Clients get the addresses that the new servers know.',
   }),
 }
 

@@ -4,8 +4,7 @@
  * @module
  */
 
-import { Type } from 'typebox'
-import { notes, type OptionNotes } from '../field-notes.ts'
+import { list, optionalPath, optionalText, text } from '../field-notes.ts'
 
 /** One endpoint is enough; the node uses the others when it fails. */
 const ENDPOINTS_MAX = 16
@@ -13,75 +12,54 @@ const ENDPOINTS_MAX = 16
 const ETCD_URL_FORM =
   'http://HOST:PORT, https://HOST:PORT or unix:/PATH, such as http://10.0.0.5:2379'
 
-const PATH = { minLength: 1, maxLength: 4_096, pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]+$' }
-const PATH_FORM = 'a path of at most 4096 characters, none of them a control character'
-
 export const ETCD_FIELDS = {
-  etcd: Type.Array(Type.String(), {
-    default: [],
+  etcd: list({
     maxItems: ENDPOINTS_MAX,
-    ...notes({
-      description:
-        'Endpoints of the etcd cluster that stores the catalog. Replaces `engine`; several nodes can share one etcd. The node uses one endpoint, and the next one when it fails. If etcd has authentication enabled, set `etcdUser`.',
-      placeholder: 'URL,…',
-      form: `a list, or a text separated by commas, of at most ${ENDPOINTS_MAX} addresses, each ${ETCD_URL_FORM}`,
-      defaultText: 'none',
-      changing: 'The node uses the catalog that this etcd contains. The old catalog is not copied.',
-    }),
+    description:
+      'Endpoints of the etcd cluster that stores the catalog. Replaces `engine`; several nodes can share one etcd. The node uses one endpoint, and the next one when it fails. If etcd has authentication enabled, set `etcdUser`.',
+    placeholder: 'URL,…',
+    form: `a list, or a text separated by commas, of at most ${ENDPOINTS_MAX} addresses, each ${ETCD_URL_FORM}`,
+    changing: 'The node uses the catalog that this etcd contains. The old catalog is not copied.',
   }),
-  etcdPrefix: Type.String({
+  etcdPrefix: text({
     default: '/rollcall',
     minLength: 2,
     maxLength: 200,
     pattern: '^(/[A-Za-z0-9._-]+)+$',
-    ...notes({
-      description: 'Prefix of every key in etcd, so that other applications can share the cluster.',
-      placeholder: 'PREFIX',
-      form: 'one or more parts of A-Z a-z 0-9 . _ -, each after a slash, at most 200 characters in all',
-      changing: 'The node uses the catalog under the new prefix. The old catalog stays in etcd.',
-    }),
+    description: 'Prefix of every key in etcd, so that other applications can share the cluster.',
+    placeholder: 'PREFIX',
+    form: 'one or more parts of A-Z a-z 0-9 . _ -, each after a slash, at most 200 characters in all',
+    changing: 'The node uses the catalog under the new prefix. The old catalog stays in etcd.',
   }),
-  etcdUser: Type.Optional(
-    Type.String({
-      minLength: 3,
-      maxLength: 1_024,
-      pattern: '^[!-9;-~]+:[!-~]+$',
-      ...notes({
-        description:
-          'User name and password for etcd, separated by a colon. The user needs a role that can read and write the prefix. Prefer the file or the environment: a command line is visible to every user of the machine.',
-        placeholder: 'NAME:PASSWORD',
-        form: 'NAME:PASSWORD of at most 1024 visible ASCII characters without spaces, and not the mask ****',
-        defaultText: 'none',
-        changing: 'The node uses the new user from its next start on.',
-        secret: true,
-      }),
-    }),
-  ),
-  etcdCa: file({
+  etcdUser: optionalText({
+    minLength: 3,
+    maxLength: 1_024,
+    pattern: '^[!-9;-~]+:[!-~]+$',
+    description:
+      'User name and password for etcd, separated by a colon. The user needs a role that can read and write the prefix. Prefer the file or the environment: a command line is visible to every user of the machine.',
+    placeholder: 'NAME:PASSWORD',
+    form: 'NAME:PASSWORD of at most 1024 visible ASCII characters without spaces, and not the mask ****',
+    changing: 'The node uses the new user from its next start on.',
+    secret: true,
+  }),
+  etcdCa: optionalPath({
+    placeholder: 'FILE',
     description:
       'PEM file with the certificate authorities that the node trusts for etcd under `https:`.',
     defaultText: 'the authorities that Node.js trusts',
     changing: 'The node refuses to connect to an etcd with a certificate of any other authority.',
   }),
-  etcdCert: file({
+  etcdCert: optionalPath({
+    placeholder: 'FILE',
     description:
       'PEM file with the client certificate that this node presents to etcd; needs `etcdKey`.',
-    defaultText: 'none',
     changing: 'The node presents the new certificate from its next start on.',
   }),
-  etcdKey: file({
+  etcdKey: optionalPath({
+    placeholder: 'FILE',
     description: 'PEM file with the private key of `etcdCert`.',
-    defaultText: 'none',
     changing: 'The key has to match the certificate.',
   }),
-}
-
-function file(
-  about: Pick<OptionNotes, 'description' | 'changing'> & { readonly defaultText: string },
-) {
-  return Type.Optional(
-    Type.String({ ...PATH, ...notes({ ...about, placeholder: 'FILE', form: PATH_FORM }) }),
-  )
 }
 
 /** Normalizes the address of an etcd endpoint; undefined when the text is not one. */

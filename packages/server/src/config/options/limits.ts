@@ -23,66 +23,51 @@ const TIMER_MAX_MS = 2_147_483_647
 
 export const LimitsSchema = Type.Object(
   {
-    bodyMaxBytes: limit(
-      1 * MIB,
-      {
-        description: 'Largest body of a request, except for bulk heartbeats and for keys.',
-        unit: 'bytes',
-        raising:
-          'One request can use that much memory, and blocks the event loop while it is parsed.',
-        lowering: 'Larger requests are rejected with 413 `limit_exceeded`.',
-      },
-      { maximum: STRING_MAX },
-    ),
-    heartbeatsBodyMaxBytes: limit(
-      4 * MIB,
-      {
-        description: 'Largest body of `POST /heartbeats`.',
-        unit: 'bytes',
-        raising:
-          'One request can use that much memory, and blocks the event loop while it is parsed.',
-        lowering: 'Clients must send their 10,000 renewals in more requests.',
-      },
-      { maximum: STRING_MAX },
-    ),
-    catalogBodyMaxBytes: limit(
-      LIMITS.catalogBodyMaxBytes,
-      {
-        description:
-          'Largest body of a request to `/kv` or `/txn`. A value is at most 1 MiB regardless of this limit.',
-        unit: 'bytes',
-        raising:
-          'One request can use that much memory, and blocks the event loop while it is parsed.',
-        lowering: 'Values and transactions beyond it are rejected with 413 `limit_exceeded`.',
-      },
-      { maximum: STRING_MAX },
-    ),
+    bodyMaxBytes: limit(1 * MIB, {
+      maximum: STRING_MAX,
+      description: 'Largest body of a request, except for bulk heartbeats and for keys.',
+      unit: 'bytes',
+      raising:
+        'One request can use that much memory, and blocks the event loop while it is parsed.',
+      lowering: 'Larger requests are rejected with 413 `limit_exceeded`.',
+    }),
+    heartbeatsBodyMaxBytes: limit(4 * MIB, {
+      maximum: STRING_MAX,
+      description: 'Largest body of `POST /heartbeats`.',
+      unit: 'bytes',
+      raising:
+        'One request can use that much memory, and blocks the event loop while it is parsed.',
+      lowering: 'Clients must send their 10,000 renewals in more requests.',
+    }),
+    catalogBodyMaxBytes: limit(LIMITS.catalogBodyMaxBytes, {
+      maximum: STRING_MAX,
+      description:
+        'Largest body of a request to `/kv` or `/txn`. A value is at most 1 MiB regardless of this limit.',
+      unit: 'bytes',
+      raising:
+        'One request can use that much memory, and blocks the event loop while it is parsed.',
+      lowering: 'Values and transactions beyond it are rejected with 413 `limit_exceeded`.',
+    }),
     restoreBodyMaxBytes: limit(LIMITS.restoreBodyMaxBytes, {
       description: 'Largest backup that `POST /restore` accepts, compressed or not.',
       unit: 'bytes',
       raising: 'An upload can use that much disk space in the data directory while it is checked.',
       lowering: 'Larger backups are rejected with 413 `limit_exceeded`.',
     }),
-    instancesMax: limit(
-      2_000_000,
-      {
-        description: 'Live instances on this node, of all services and zones together.',
-        unit: 'instances',
-        raising: 'Memory grows with every instance and its metadata.',
-        lowering: 'New registrations beyond it are rejected with 413 `limit_exceeded`.',
-      },
-      { maximum: HALF_MAP_MAX },
-    ),
-    persistentMax: limit(
-      100_000,
-      {
-        description: 'Persistent instances in the catalog.',
-        unit: 'instances',
-        raising: 'Each node holds all definitions in memory, and runs its share of their checks.',
-        lowering: 'New persistent instances beyond it are rejected with 413 `limit_exceeded`.',
-      },
-      { maximum: HALF_MAP_MAX },
-    ),
+    instancesMax: limit(2_000_000, {
+      maximum: HALF_MAP_MAX,
+      description: 'Live instances on this node, of all services and zones together.',
+      unit: 'instances',
+      raising: 'Memory grows with every instance and its metadata.',
+      lowering: 'New registrations beyond it are rejected with 413 `limit_exceeded`.',
+    }),
+    persistentMax: limit(100_000, {
+      maximum: HALF_MAP_MAX,
+      description: 'Persistent instances in the catalog.',
+      unit: 'instances',
+      raising: 'Each node holds all definitions in memory, and runs its share of their checks.',
+      lowering: 'New persistent instances beyond it are rejected with 413 `limit_exceeded`.',
+    }),
     checkSocketsMax: limit(8_192, {
       description:
         'Checks of this node that wait for an answer. The node lowers it to a quarter of the files that it may open.',
@@ -90,29 +75,24 @@ export const LimitsSchema = Type.Object(
       raising: 'Targets that hang use that many file descriptors.',
       lowering: 'Checks are skipped while many targets hang, those that have failed before first.',
     }),
-    consumersMax: limit(
-      100_000,
-      {
-        description:
-          'Pairs of a caller and a service that a node remembers for `rollcall consumers`; 0: none. A tenth more are for missing services, and a quarter more for watches of keys.',
-        unit: 'pairs',
-        raising: 'Each takes about 200 bytes of memory.',
-        lowering: 'New callers beyond it are not listed, and the answers say so.',
-      },
-      { minimum: 0, maximum: 500_000 },
-    ),
-    tombstonesMax: limit(
-      1_000_000,
-      {
-        description: 'Tombstones of cancelled and evicted instances that this node keeps.',
-        unit: 'tombstones',
-        raising:
-          'Memory grows with every tombstone. A node keeps at most one for each 10 kB of its memory limit.',
-        lowering:
-          'Tombstones may be dropped sooner, and a late message may then bring back a cancelled instance.',
-      },
-      { maximum: HALF_MAP_MAX },
-    ),
+    consumersMax: limit(100_000, {
+      minimum: 0,
+      maximum: 500_000,
+      description:
+        'Pairs of a caller and a service that a node remembers for `rollcall consumers`; 0: none. A tenth more are for missing services, and a quarter more for watches of keys.',
+      unit: 'pairs',
+      raising: 'Each takes about 200 bytes of memory.',
+      lowering: 'New callers beyond it are not listed, and the answers say so.',
+    }),
+    tombstonesMax: limit(1_000_000, {
+      maximum: HALF_MAP_MAX,
+      description: 'Tombstones of cancelled and evicted instances that this node keeps.',
+      unit: 'tombstones',
+      raising:
+        'Memory grows with every tombstone. A node keeps at most one for each 10 kB of its memory limit.',
+      lowering:
+        'Tombstones may be dropped sooner, and a late message may then bring back a cancelled instance.',
+    }),
     watchersMax: limit(50_000, {
       description:
         'Watch streams and waiting long polls at one time. While one address has more than half of them, the others get a tenth more.',
@@ -136,18 +116,15 @@ export const LimitsSchema = Type.Object(
       raising: 'Slow watchers can use more memory, up to this value times `limits.watchersMax`.',
       lowering: 'Slow watchers start over more often, and a snapshot costs more than changes.',
     }),
-    changeRingSize: limit(
-      100_000,
-      {
-        description:
-          'Changes that the node keeps for watchers that resume. A watcher with an older resume token gets a snapshot.',
-        unit: 'changes',
-        raising:
-          'Memory grows, since each change keeps its record. A node keeps at most one for each 10 kB of its memory limit.',
-        lowering: 'Watchers have to start over after a shorter interruption.',
-      },
-      { maximum: HALF_MAP_MAX },
-    ),
+    changeRingSize: limit(100_000, {
+      maximum: HALF_MAP_MAX,
+      description:
+        'Changes that the node keeps for watchers that resume. A watcher with an older resume token gets a snapshot.',
+      unit: 'changes',
+      raising:
+        'Memory grows, since each change keeps its record. A node keeps at most one for each 10 kB of its memory limit.',
+      lowering: 'Watchers have to start over after a shorter interruption.',
+    }),
     timelineKeepMs: limit(24 * HOUR_MS, {
       description:
         'How long the node keeps the timeline, from which `rollcall explain --at` answers. The oldest part is dropped earlier at `limits.timelineMaxBytes`.',
@@ -162,27 +139,21 @@ export const LimitsSchema = Type.Object(
       raising: 'The timeline uses more space in the data directory, and answers take longer.',
       lowering: 'Busy nodes drop events before `limits.timelineKeepMs`.',
     }),
-    auditMaxBytes: limit(
-      256 * MIB,
-      {
-        description:
-          'Largest size of all files of the audit log. Refusals never displace changes. A line needs about 200 bytes.',
-        unit: 'bytes',
-        raising: 'The audit log uses more disk space.',
-        lowering: 'The node deletes old lines sooner.',
-      },
-      { minimum: 1 * MIB },
-    ),
-    waitMaxMs: limit(
-      LIMITS.waitMaxMs,
-      {
-        description: 'Longest wait of a long poll. A request that asks for more waits this long.',
-        unit: 'ms',
-        raising: 'Idle requests last longer. A proxy with a shorter timeout ends them.',
-        lowering: 'Clients repeat their requests more often.',
-      },
-      { maximum: TIMER_MAX_MS },
-    ),
+    auditMaxBytes: limit(256 * MIB, {
+      minimum: 1 * MIB,
+      description:
+        'Largest size of all files of the audit log. Refusals never displace changes. A line needs about 200 bytes.',
+      unit: 'bytes',
+      raising: 'The audit log uses more disk space.',
+      lowering: 'The node deletes old lines sooner.',
+    }),
+    waitMaxMs: limit(LIMITS.waitMaxMs, {
+      maximum: TIMER_MAX_MS,
+      description: 'Longest wait of a long poll. A request that asks for more waits this long.',
+      unit: 'ms',
+      raising: 'Idle requests last longer. A proxy with a shorter timeout ends them.',
+      lowering: 'Clients repeat their requests more often.',
+    }),
     pageMax: limit(LIMITS.pageMax, {
       description: 'Most entries on one page of a list.',
       unit: 'entries',
@@ -204,18 +175,15 @@ export const LimitsSchema = Type.Object(
       raising: 'Clients that stop reading can use more memory.',
       lowering: 'Fewer clients can read different long answers at the same time.',
     }),
-    defaultTtlMs: limit(
-      LIMITS.ttlDefaultMs,
-      {
-        description:
-          'Time to live of instances that register without one. Clients renew at a third of it.',
-        unit: 'ms',
-        raising: 'An instance that crashed stays visible for longer.',
-        lowering:
-          'Clients send more heartbeats, and a shorter pause of a client ends its instance.',
-      },
-      { minimum: LIMITS.ttlMinMs, maximum: LIMITS.ttlMaxMs },
-    ),
+    defaultTtlMs: limit(LIMITS.ttlDefaultMs, {
+      minimum: LIMITS.ttlMinMs,
+      maximum: LIMITS.ttlMaxMs,
+      description:
+        'Time to live of instances that register without one. Clients renew at a third of it.',
+      unit: 'ms',
+      raising: 'An instance that crashed stays visible for longer.',
+      lowering: 'Clients send more heartbeats, and a shorter pause of a client ends its instance.',
+    }),
   },
   { additionalProperties: false },
 )

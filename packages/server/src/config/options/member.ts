@@ -4,65 +4,45 @@
  * @module
  */
 
-import { Type } from 'typebox'
-import { limit, notes } from '../field-notes.ts'
+import { limit, list, optionalPath, optionalText } from '../field-notes.ts'
 import { PEER_ADDRESS_FORM } from '../listen-address.ts'
 
 const JOIN_MAX = 64
 const GIB = 1_024 ** 3
 
 export const MEMBER_FIELDS = {
-  raft: Type.Optional(
-    Type.String({
-      ...notes({
-        description:
-          'Address at which an etcd member of this node talks to those of other nodes. With it, the node runs a member and stores the catalog there, so that several nodes share one catalog. Three or five nodes need it; further nodes only need `join`.',
-        placeholder: 'HOST:PORT',
-        form: PEER_ADDRESS_FORM,
-        defaultText: 'none',
-        changing:
-          'The node tells the other members its new address when it starts. A node that has stored its catalog in a member does not start without this option.',
-      }),
-    }),
-  ),
-  join: Type.Array(Type.String(), {
-    default: [],
-    maxItems: JOIN_MAX,
-    ...notes({
-      description:
-        'Addresses (`http`) of the nodes of the cluster. The node shares their instances and their catalog, and remembers the other nodes for its next start. If the list names the node itself, the nodes found a catalog when all have reported that they have none. Without `raft`, it uses the catalog through them.',
-      placeholder: 'HOST:PORT,…',
-      form: `a list, or a text separated by commas, of at most ${JOIN_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
-      defaultText: 'none',
-      changing: 'Matters until the node has joined, and when all nodes have new addresses.',
-    }),
+  raft: optionalText({
+    description:
+      'Address at which an etcd member of this node talks to those of other nodes. With it, the node runs a member and stores the catalog there, so that several nodes share one catalog. Three or five nodes need it; further nodes only need `join`.',
+    placeholder: 'HOST:PORT',
+    form: PEER_ADDRESS_FORM,
+    changing:
+      'The node tells the other members its new address when it starts. A node that has stored its catalog in a member does not start without this option.',
   }),
-  etcdBin: Type.Optional(
-    Type.String({
-      minLength: 1,
-      maxLength: 4_096,
-      pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]+$',
-      ...notes({
-        description: 'The program `etcd` that a node with `raft` runs, of version 3.4 or later.',
-        placeholder: 'FILE',
-        form: 'a path of at most 4096 characters, none of them a control character',
-        defaultText: '`etcd` in the `PATH`',
-        changing: 'Upgrade one node at a time, and by one minor version.',
-      }),
-    }),
-  ),
-  etcdQuotaBytes: limit(
-    8 * GIB,
-    {
-      description:
-        'Maximum size of the database of the etcd that a node with `raft` runs, the same on all nodes. When one member exceeds it, the catalog rejects writes, except deletes.',
-      placeholder: 'BYTES',
-      unit: 'bytes',
-      raising:
-        'etcd needs more disk and memory, and its start and its defragmentation take longer. More content fits only if the nodes have the memory for it.',
-      lowering:
-        'Less content fits, and a burst of writes can fill the rest before the node has compacted it.',
-    },
-    { minimum: GIB / 4, maximum: 64 * GIB },
-  ),
+  join: list({
+    maxItems: JOIN_MAX,
+    description:
+      'Addresses (`http`) of the nodes of the cluster. The node shares their instances and their catalog, and remembers the other nodes for its next start. If the list names the node itself, the nodes found a catalog when all have reported that they have none. Without `raft`, it uses the catalog through them.',
+    placeholder: 'HOST:PORT,…',
+    form: `a list, or a text separated by commas, of at most ${JOIN_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
+    changing: 'Matters until the node has joined, and when all nodes have new addresses.',
+  }),
+  etcdBin: optionalPath({
+    description: 'The program `etcd` that a node with `raft` runs, of version 3.4 or later.',
+    placeholder: 'FILE',
+    defaultText: '`etcd` in the `PATH`',
+    changing: 'Upgrade one node at a time, and by one minor version.',
+  }),
+  etcdQuotaBytes: limit(8 * GIB, {
+    minimum: GIB / 4,
+    maximum: 64 * GIB,
+    description:
+      'Maximum size of the database of the etcd that a node with `raft` runs, the same on all nodes. When one member exceeds it, the catalog rejects writes, except deletes.',
+    placeholder: 'BYTES',
+    unit: 'bytes',
+    raising:
+      'etcd needs more disk and memory, and its start and its defragmentation take longer. More content fits only if the nodes have the memory for it.',
+    lowering:
+      'Less content fits, and a burst of writes can fill the rest before the node has compacted it.',
+  }),
 }

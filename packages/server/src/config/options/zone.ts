@@ -5,36 +5,29 @@
  */
 
 import { isName } from '@rollcall/protocol'
-import { Type } from 'typebox'
-import { limit, notes } from '../field-notes.ts'
+import { limit, list } from '../field-notes.ts'
 
 const RULES_MAX = 1_024
 
 export const ZONE_FIELDS = {
-  zoneServices: Type.Array(Type.String(), {
-    default: [],
+  zoneServices: list({
     maxItems: RULES_MAX,
-    ...notes({
-      description:
-        'The services that this node copies from other zones: `west=orders,west=pay-*` selects some of zone `west`, and `lab=` none of zone `lab`. The zone `*` stands for all zones that the list does not name. Use the same list on all nodes of a zone.',
-      placeholder: 'ZONE=SERVICE,…',
-      form: `a list, or a text separated by commas, of at most ${RULES_MAX} rules, each ZONE=SERVICE, ZONE=PREFIX* or ZONE=`,
-      defaultText: 'all services of all zones',
-      changing:
-        'Clients of this zone no longer find the instances of an omitted service in the other zone.',
-    }),
+    description:
+      'The services that this node copies from other zones: `west=orders,west=pay-*` selects some of zone `west`, and `lab=` none of zone `lab`. The zone `*` stands for all zones that the list does not name. Use the same list on all nodes of a zone.',
+    placeholder: 'ZONE=SERVICE,…',
+    form: `a list, or a text separated by commas, of at most ${RULES_MAX} rules, each ZONE=SERVICE, ZONE=PREFIX* or ZONE=`,
+    defaultText: 'all services of all zones',
+    changing:
+      'Clients of this zone no longer find the instances of an omitted service in the other zone.',
   }),
-  zoneHideAfterMs: limit(
-    7_200_000,
-    {
-      description: 'Time for which the instances of an unreachable zone stay listed.',
-      placeholder: 'MS',
-      unit: 'milliseconds',
-      raising: 'Instances that have ended stay listed for longer.',
-      lowering: 'Clients lose instances that they may still reach.',
-    },
-    { minimum: 10_000 },
-  ),
+  zoneHideAfterMs: limit(7_200_000, {
+    minimum: 10_000,
+    description: 'Time for which the instances of an unreachable zone stay listed.',
+    placeholder: 'MS',
+    unit: 'milliseconds',
+    raising: 'Instances that have ended stay listed for longer.',
+    lowering: 'Clients lose instances that they may still reach.',
+  }),
 }
 
 /** Returns undefined unless the text is a rule of `zoneServices`. */
