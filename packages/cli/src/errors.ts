@@ -5,7 +5,7 @@
  */
 
 import { CommanderError } from 'commander'
-import { capitalized, withShownNames, type RegistryError } from '@rollcall/protocol'
+import { capitalized, unlessCode, withShownNames, type RegistryError } from '@rollcall/protocol'
 import { inCommandTerms } from './command-terms.ts'
 import { jsonLine } from './io/output.ts'
 
@@ -98,10 +98,5 @@ export async function unlessInterrupted<Result>(
  * itself reports every other fault better.
  */
 export async function ifAnswered<T>(read: Promise<T>): Promise<T | undefined> {
-  try {
-    return await read
-  } catch (error) {
-    if (!isRegistryError(error)) throw error
-    return undefined
-  }
+  return await unlessCode('any', () => read)
 }

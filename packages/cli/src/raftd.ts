@@ -9,6 +9,7 @@
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { invalidArgument } from '@rollcall/protocol'
+import { tryOr } from '@rollcall/runtime'
 import type { ServerOption } from './server-module.ts'
 
 const USAGE =
@@ -79,19 +80,12 @@ function wrong(problem: string): Error {
 
 /** Throws if the folder contains a database of Bolt, which only the original uses. */
 function refuseOriginal(folder: string): void {
-  const file = filesIn(folder).find((name) => name.endsWith('.db') && isBolt(join(folder, name)))
+  const names = tryOr([], () => readdirSync(folder))
+  const file = names.find((name) => name.endsWith('.db') && isBolt(join(folder, name)))
   if (file === undefined) return
   throw invalidArgument(
     `The folder "${folder}" contains data of the original raftd (${file}), which Rollcall cannot read. Choose an empty folder, and copy the keys from the running original over HTTP.`,
   )
-}
-
-function filesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder)
-  } catch {
-    return []
-  }
 }
 
 /** Its first page has this number after a header of 16 bytes. */

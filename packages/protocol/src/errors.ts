@@ -104,6 +104,24 @@ export function hasCode(error: unknown, code: ErrorCode): error is RegistryError
   return error instanceof RegistryError && error.code === code
 }
 
+/** Returns the result of `act`, or undefined if it throws or rejects with the code. */
+export function unlessCode<T>(code: Expected, act: () => Promise<T>): Promise<T | undefined>
+export function unlessCode<T>(code: Expected, act: () => T): T | undefined
+export function unlessCode(code: Expected, act: () => unknown): unknown {
+  const pass = (error: unknown): undefined => {
+    if (!(error instanceof RegistryError) || (code !== 'any' && error.code !== code)) throw error
+  }
+  try {
+    const result = act()
+    return result instanceof Promise ? result.catch(pass) : result
+  } catch (error) {
+    return pass(error)
+  }
+}
+
+/** `any` stands for all codes, but never for a bug. */
+type Expected = ErrorCode | 'any'
+
 /** The error for a value of the wrong form. */
 export function invalidArgument(message: string, details: ErrorDetails = {}): RegistryError {
   return new RegistryError('invalid_argument', message, { details })

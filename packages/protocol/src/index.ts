@@ -13,6 +13,7 @@ export {
   REFUSAL_CODES,
   RegistryError,
   settingExceeded,
+  unlessCode,
   type ErrorCode,
   type ErrorDetails,
 } from './errors.ts'

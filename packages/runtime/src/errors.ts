@@ -38,6 +38,15 @@ export function unlessMissing<T>(acting: Promise<T>): Promise<T | undefined> {
   return unlessRefused(acting, ['ENOENT'])
 }
 
+/** Returns `fallback` if `act` throws anything. Only for the reading of foreign data and systems. */
+export function tryOr<T>(fallback: T, act: () => T): T {
+  try {
+    return act()
+  } catch {
+    return fallback
+  }
+}
+
 /** Throws if the condition is false, which means a bug and never an expected failure. */
 export function invariant(condition: boolean, message: string): asserts condition {
   if (!condition) throw new Error(`Broken invariant: ${message}`)

@@ -13,6 +13,7 @@ export {
   isError,
   isSystemError,
   messageOf,
+  tryOr,
   unlessMissing,
   unlessRefused,
 } from './errors.ts'
@@ -20,6 +21,7 @@ export { fieldOf, itemsOf, tryJson } from './json.ts'
 export { LinkedSignal, reasonOf } from './linked-signal.ts'
 export { Listeners } from './listeners.ts'
 export { batchesOf, chunksOf, compareText, countOfFirst, type BatchLimits } from './lists.ts'
+export { appendTo, getOrAdd, removeFrom } from './maps.ts'
 export { ownText, withOwnTexts } from './own-text.ts'
 export { Pauses, Reloads } from './reloads.ts'
 export { Serial } from './serial.ts'

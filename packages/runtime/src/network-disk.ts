@@ -6,6 +6,7 @@
  */
 
 import { statfsSync } from 'node:fs'
+import { tryOr } from './errors.ts'
 
 /** By the type that Linux reports. */
 const NAMES: ReadonlyMap<number, string> = new Map([
@@ -27,9 +28,5 @@ export function networkDiskOf(folder: string, typeOf = typeOfDisk): string | und
 }
 
 function typeOfDisk(folder: string): number {
-  try {
-    return process.platform === 'linux' ? statfsSync(folder).type : 0
-  } catch {
-    return 0
-  }
+  return tryOr(0, () => (process.platform === 'linux' ? statfsSync(folder).type : 0))
 }

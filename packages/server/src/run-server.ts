@@ -6,10 +6,11 @@
  */
 
 import { statSync } from 'node:fs'
-import { hostname, networkInterfaces } from 'node:os'
+import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol'
 import { isSystemError, start, systemClock, systemRandom, type Reloads } from '@rollcall/runtime'
+import { networkAddresses } from '@rollcall/runtime/system'
 import {
   CONFIG_FILE_OPTION,
   configEntries,
@@ -163,12 +164,7 @@ function load({ flags, env, warn }: CommandSources, readFile = readConfigFile): 
   return loaded
 }
 
+/** Without any, as in a sandbox, the node needs `advertise`, and says so. */
 function machineAddresses(): readonly string[] {
-  try {
-    const all = Object.values(networkInterfaces()).flatMap((ofOne) => ofOne ?? [])
-    return all.filter(({ internal }) => !internal).map(({ address }) => address)
-  } catch {
-    // A sandbox may forbid the call. The node then needs `advertise`, and says so.
-    return []
-  }
+  return networkAddresses().flatMap(({ internal, address }) => (internal ? [] : address))
 }

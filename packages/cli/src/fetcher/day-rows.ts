@@ -4,6 +4,7 @@
  * @module
  */
 
+import { getOrAdd } from '@rollcall/runtime'
 import { dayOf, type LossRow, type MetricLine, type SumRow } from '@rollcall/sentinel'
 import type { Addition } from './day-folder.ts'
 import type { Batch, Machine } from './store.ts'
@@ -42,33 +43,24 @@ export function additionsOf(batches: readonly MachineBatch[], nowMs: number): Ad
 function sumsOf(batches: readonly MachineBatch[]): Map<string, Map<number, Map<string, Sum>>> {
   const apps = new Map<string, Map<number, Map<string, Sum>>>()
   for (const { machine, batch } of batches) {
-    const seconds = inner(apps, machine.app)
-    for (const line of batch.lines) add(inner(seconds, line.atMs), line)
+    const seconds = getOrAdd(apps, machine.app, () => new Map())
+    for (const line of batch.lines) {
+      const resources = getOrAdd(seconds, line.atMs, () => new Map())
+      add(resources, line)
+    }
   }
   return apps
 }
 
 function add(resources: Map<string, Sum>, line: MetricLine): void {
-  let sum = resources.get(line.resource)
-  if (!sum) {
-    sum = { machines: 0, pass: 0, block: 0, success: 0, exception: 0, totalMs: 0 }
-    resources.set(line.resource, sum)
-  }
+  const none = (): Sum => ({ machines: 0, pass: 0, block: 0, success: 0, exception: 0, totalMs: 0 })
+  const sum = getOrAdd(resources, line.resource, none)
   sum.machines += 1
   sum.pass += line.passed
   sum.block += line.blocked
   sum.success += line.ended
   sum.exception += line.failed
   sum.totalMs += line.responseMs * line.ended
-}
-
-function inner<Key, InnerKey, Value>(
-  outer: Map<Key, Map<InnerKey, Value>>,
-  key: Key,
-): Map<InnerKey, Value> {
-  let map = outer.get(key)
-  if (!map) outer.set(key, (map = new Map<InnerKey, Value>()))
-  return map
 }
 
 function textOf(rows: readonly object[]): string {

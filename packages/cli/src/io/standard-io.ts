@@ -9,6 +9,7 @@ import { once } from 'node:events'
 import { closeSync, constants, openSync, write } from 'node:fs'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
+import { tryOr } from '@rollcall/runtime'
 import type { Io } from '../context.ts'
 import { plainText } from './output.ts'
 
@@ -109,10 +110,8 @@ export async function confirm(
 
 /** Whether programs can prompt on `/dev/tty` now, even if the standard streams are redirected. */
 export function hasTerminal(): boolean {
-  try {
+  return tryOr(false, () => {
     closeSync(openSync('/dev/tty', constants.O_RDONLY | constants.O_NONBLOCK))
     return true
-  } catch {
-    return false
-  }
+  })
 }

@@ -9,7 +9,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { certificateBlocks, decodePem, invalidArgument } from '@rollcall/protocol'
-import { isSystemError } from '@rollcall/runtime'
+import { isSystemError, tryOr } from '@rollcall/runtime'
 import { WholeFile } from '../io/whole-file.ts'
 import type { Authority } from '../server-module.ts'
 import type { Files } from './cluster-files.ts'
@@ -147,10 +147,6 @@ export function shipped(path: string): string {
 }
 
 function parsed<T>(parse: (text: string) => T, text: string): T | undefined {
-  try {
-    return parse(text)
-  } catch {
-    // OpenSSL's reason would not help more than the name of the file.
-    return undefined
-  }
+  // OpenSSL's reason would not help more than the name of the file.
+  return tryOr(undefined, () => parse(text))
 }

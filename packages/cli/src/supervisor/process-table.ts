@@ -5,10 +5,11 @@
  */
 
 import { execFile } from 'node:child_process'
-import { readFileSync, readdirSync, readlinkSync } from 'node:fs'
+import { readdirSync, readlinkSync } from 'node:fs'
 import process from 'node:process'
 import { promisify } from 'node:util'
-import { systemClock } from '@rollcall/runtime'
+import { systemClock, tryOr } from '@rollcall/runtime'
+import { readProc } from '@rollcall/runtime/system'
 
 /** The tags of the commands from which a process descends, separated by spaces. */
 export const TAGS_VARIABLE = '_ROLLCALL_RUNS'
@@ -71,7 +72,7 @@ export class ProcessTable {
       if (pids.length === 0) break
       for (const pid of pids) {
         seen.add(pid)
-        const row = rowOfStat(readOrEmpty(`/proc/${pid}/stat`))
+        const row = rowOfStat(readProc(`${pid}/stat`) ?? '')
         if (!row) continue
         const found = this.#tags.get(row.key) ?? tagsOf(pid)
         if (found) tags.set(row.key, found)
@@ -85,11 +86,10 @@ export class ProcessTable {
 
 /** The `/proc` of another pid namespace would name other processes. */
 function hasProc(): boolean {
-  try {
-    return process.platform === 'linux' && readlinkSync('/proc/self') === String(process.pid)
-  } catch {
-    return false
-  }
+  return tryOr(
+    false,
+    () => process.platform === 'linux' && readlinkSync('/proc/self') === String(process.pid),
+  )
 }
 
 /** Returns undefined for a process that has ended, even if its parent has not noticed yet. */
@@ -111,19 +111,10 @@ export function rowOfStat(text: string): Omit<ProcessRow, 'tags'> | undefined {
 
 /** Returns undefined without an environment, as while a process loads another program. */
 function tagsOf(pid: string): readonly string[] | undefined {
-  const text = readOrEmpty(`/proc/${pid}/environ`)
-  if (text === '') return undefined
+  const text = readProc(`${pid}/environ`)
+  if (!text) return undefined
   const found = text.split('\0').find((variable) => variable.startsWith(`${TAGS_VARIABLE}=`))
   return found?.slice(TAGS_VARIABLE.length + 1).split(' ') ?? []
-}
-
-/** The process may have ended, or belong to another user. */
-function readOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return ''
-  }
 }
 
 async function fromPs(): Promise<readonly ProcessRow[]> {

@@ -45,11 +45,6 @@ type Bounds = { readonly pattern?: string } & {
 /** The maximum of a duration that has no other limit. */
 export const CENTURY_MS = 3_155_760_000_000
 
-/** Checks the type of literal notes. */
-export function notes(about: OptionNotes): OptionNotes {
-  return about
-}
-
 /** A whole number with a default; at least 1, unless it has another `minimum`. */
 export function limit(defaultValue: number, about: LimitNotes & Bounds) {
   const range = { minimum: 1, maximum: Number.MAX_SAFE_INTEGER }
@@ -68,6 +63,13 @@ export function optionalText(about: OptionNotes & Bounds) {
 /** A list of texts; empty, unless it has another `default`. */
 export function list(about: OptionNotes & Bounds & { readonly default?: readonly string[] }) {
   return Type.Array(Type.String(), { default: [], defaultText: 'none', ...about })
+}
+
+export function choice<Values extends string[]>(
+  values: readonly [...Values],
+  about: OptionNotes & { readonly default: Values[number] },
+) {
+  return Type.Enum(values, { ...about })
 }
 
 export function toggle(about: OptionNotes & { readonly default: boolean }) {

@@ -7,7 +7,7 @@
 
 import { LIMITS, NAME_PATTERN, durationMsOf } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
-import { list, notes, optionalText, PATH, text, toggle } from './field-notes.ts'
+import { choice, list, optionalText, PATH, text, toggle } from './field-notes.ts'
 import {
   LISTEN_ADDRESS_FORM,
   PEER_ADDRESS_FORM,
@@ -102,14 +102,12 @@ export const ConfigSchema = Type.Object(
       defaultText: 'that entry of `join`, or else the address at which it listens',
       changing: 'Other nodes use the new address once the node has started.',
     }),
-    engine: Type.Enum([...ENGINES], {
+    engine: choice(ENGINES, {
       default: 'lmdb',
-      ...notes({
-        description:
-          'Storage of the catalog (keys, leases, namespaces): `lmdb` writes to the data directory, and acknowledged writes survive a crash of the machine; `memory` loses the catalog when the process ends.',
-        placeholder: 'ENGINE',
-        changing: 'The node uses the catalog of the new engine. The old catalog is not copied.',
-      }),
+      description:
+        'Storage of the catalog (keys, leases, namespaces): `lmdb` writes to the data directory, and acknowledged writes survive a crash of the machine; `memory` loses the catalog when the process ends.',
+      placeholder: 'ENGINE',
+      changing: 'The node uses the catalog of the new engine. The old catalog is not copied.',
     }),
     ...MEMBER_FIELDS,
     ...ETCD_FIELDS,
@@ -168,14 +166,12 @@ export const ConfigSchema = Type.Object(
       changing:
         'When true and neither `token` nor `access` is set, every client that reaches the address can change the registry. Every node can join, unless `clusterSecret` is set.',
     }),
-    logLevel: Type.Enum([...LOG_LEVELS], {
+    logLevel: choice(LOG_LEVELS, {
       default: 'info',
-      ...notes({
-        description: 'Lowest level that is logged: `error`, `warn`, `info` or `debug`.',
-        placeholder: 'LEVEL',
-        changing:
-          '`debug` slows down busy nodes; `error` hides problems that the node worked around.',
-      }),
+      description: 'Lowest level that is logged: `error`, `warn`, `info` or `debug`.',
+      placeholder: 'LEVEL',
+      changing:
+        '`debug` slows down busy nodes; `error` hides problems that the node worked around.',
     }),
     stopDelay: text({
       default: '0s',

@@ -5,11 +5,12 @@
  */
 
 import { RegistryError, type NotReady } from '@rollcall/protocol'
+import { Listeners } from '@rollcall/runtime'
 
 /** Collects the parts of the node that are not ready, each with a readable reason. */
 export class Readiness {
   readonly #reasons = new Map<string, string>()
-  readonly #waiting = new Set<() => void>()
+  readonly #waiting = new Listeners()
   #isLeaving = false
 
   /** Marks a part as not ready. */
@@ -20,7 +21,7 @@ export class Readiness {
   /** Marks a part as ready. */
   allow(part: string): void {
     this.#reasons.delete(part)
-    if (this.isReady) for (const then of this.#waiting) then()
+    if (this.isReady) this.#waiting.notify()
   }
 
   /** Fails the probes of load balancers from now on. The node still serves all requests. */
@@ -30,10 +31,7 @@ export class Readiness {
 
   /** Calls back whenever all parts are ready, until the returned function is called. */
   whenReady(then: () => void): () => void {
-    this.#waiting.add(then)
-    return () => {
-      this.#waiting.delete(then)
-    }
+    return this.#waiting.add(then)
   }
 
   get isReady(): boolean {

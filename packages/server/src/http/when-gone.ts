@@ -9,6 +9,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
+import { getOrAdd } from '@rollcall/runtime'
 
 /** The callbacks of each connection, which share one listener. */
 const waiting = new WeakMap<Socket, Set<() => void>>()
@@ -34,14 +35,11 @@ export function whenGone(
 }
 
 function waitersOf(socket: Socket): Set<() => void> {
-  let waiters = waiting.get(socket)
-  if (!waiters) {
+  return getOrAdd(waiting, socket, () => {
     const all = new Set<() => void>()
     socket.once('close', () => {
       for (const gone of all) gone()
     })
-    waiting.set(socket, all)
-    waiters = all
-  }
-  return waiters
+    return all
+  })
 }

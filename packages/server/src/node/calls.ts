@@ -5,10 +5,10 @@
  * @module
  */
 
-import { networkInterfaces } from 'node:os'
 import { Resolver } from 'node:dns/promises'
 import { isLoopback } from '@rollcall/protocol'
 import { isSystemError, untilAborted, type Clock, type Actor } from '@rollcall/runtime'
+import { networkAddresses } from '@rollcall/runtime/system'
 import type { Catalog } from '../catalog/index.ts'
 import { NO_RESOLVER, type Config } from '../config/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
@@ -41,7 +41,8 @@ function ruleOf(parts: CallParts): CallRule {
     trustedProxies: config.trustedProxies,
     listensOnlyOnLoopback: isLoopback(config.http.host),
     machine,
-    ownAddresses: ownAddresses(),
+    // If a sandbox hides them, only loopback counts as this machine.
+    ownAddresses: networkAddresses().map(({ address }) => address),
     registry: listenersOf(parts),
   })
 }
@@ -60,15 +61,6 @@ function listenersOf({ config, catalog, cluster }: CallParts): CallSettings['reg
     port: Number(/:(\d+)$/.exec(text)?.[1]),
   }))
   return [config.http, ...listeners]
-}
-
-/** Some sandboxes forbid the question. Then only loopback counts as this machine. */
-function ownAddresses(): readonly string[] {
-  try {
-    return Object.values(networkInterfaces()).flatMap((list = []) => list.map((one) => one.address))
-  } catch {
-    return []
-  }
 }
 
 /** Each round over all servers doubles the timeout. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { readFileSync } from 'node:fs'
+import { readProc } from '@rollcall/runtime/system'
 import type { Config } from '../config/index.ts'
 
 /** Fewer files limit a small cluster already. Usual limits are 1,024, 4,096 and far above. */
@@ -18,12 +18,7 @@ const WATCHERS_SHARE = 0.75
 
 /** Returns how many files this process may open. Node.js has raised the limit as far as allowed. */
 export function openFilesMax(): number {
-  try {
-    const limits = readFileSync('/proc/self/limits', 'utf8')
-    return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity)
-  } catch {
-    return Infinity
-  }
+  return Number(/^Max open files +(\d+)/m.exec(readProc('self/limits') ?? '')?.[1] ?? Infinity)
 }
 
 /** Returns the same limits if `filesMax` suffices for them. */

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { hasCode } from '@rollcall/protocol'
-import { inLine, Slices, type Clock } from '@rollcall/runtime'
+import { unlessCode } from '@rollcall/protocol'
+import { appendTo, inLine, Slices, type Clock } from '@rollcall/runtime'
 import { instanceKeyText } from '../../instances/index.ts'
 import type { ConnectedRecords, InstancePlane, Tenancy } from '../../instances/index.ts'
 
@@ -90,9 +90,7 @@ export class HoldKeeper {
   /** Keeps a hold that was just written, in place of an `earlier` one of its connection. */
   add(hold: Hold, earlier: Hold | undefined): void {
     if (earlier) this.#drop(earlier)
-    const holds = this.#byName.get(hold.name)
-    if (holds) holds.push(hold)
-    else this.#byName.set(hold.name, [hold])
+    appendTo(this.#byName, hold.name, hold)
     this.#size += 1
     if (!this.#rest && !this.#isStopped) this.#wake()
   }
@@ -225,12 +223,8 @@ export class HoldKeeper {
 
   #restore(hold: Hold): void {
     if (this.#isStopped || hold.endsAtMs !== undefined || !this.#has(hold)) return
-    try {
-      this.#options.records.write(hold)
-    } catch (error) {
-      // The node is full. The next sweep tries again.
-      if (!hasCode(error, 'limit_exceeded')) throw error
-    }
+    // The node is full. The next sweep tries again.
+    unlessCode('limit_exceeded', () => this.#options.records.write(hold))
   }
 
   #has(hold: Hold): boolean {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { hasCode, RegistryError } from '@rollcall/protocol'
+import { RegistryError, unlessCode } from '@rollcall/protocol'
 import { withoutRepeats, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 
@@ -97,10 +97,6 @@ export class Seat implements Actor {
     const place = this.#place
     this.#place = undefined
     if (!place) return
-    try {
-      await this.#options.catalog.leases.revoke(place.lease)
-    } catch (error) {
-      if (!hasCode(error, 'lease_not_found')) throw error
-    }
+    await unlessCode('lease_not_found', () => this.#options.catalog.leases.revoke(place.lease))
   }
 }

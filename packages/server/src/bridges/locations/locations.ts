@@ -5,14 +5,14 @@
  * @module
  */
 
-import { hostname, networkInterfaces } from 'node:os'
+import { hostname } from 'node:os'
 import {
   isLoopback,
   isLoopbackAddress,
   MACHINE_SERVICE,
   reachableAddresses,
-  RegistryError,
   statedMachine,
+  unlessCode,
   type Whereabouts,
 } from '@rollcall/protocol'
 import {
@@ -23,6 +23,7 @@ import {
   type Logger,
   type Steps,
 } from '@rollcall/runtime'
+import { networkAddresses } from '@rollcall/runtime/system'
 import type { InstancePlane, ServiceKey, ShownInstance } from '../../instances/index.ts'
 import { AddressIndex, ipsOf, type IndexedInstances, type SecondFamilyOf } from './address-index.ts'
 import { placesOf, type HostAndPort, type ListenPlace } from './host-and-port.ts'
@@ -120,12 +121,9 @@ export class Locations {
     let found: string[] | undefined
     for (const { env, zones } of instances.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })) {
       for (const zone of zones) {
-        try {
-          const { instance } = instances.instance({ env, zone, service: MACHINE_SERVICE, id })
-          found = [...(found ?? []), ...hostsOfMachine(instance.record.content.metadata)]
-        } catch (error) {
-          if (!(error instanceof RegistryError)) throw error
-        }
+        const key = { env, zone, service: MACHINE_SERVICE, id }
+        const facts = unlessCode('any', () => instances.instance(key).instance.record.content)
+        if (facts) found = [...(found ?? []), ...hostsOfMachine(facts.metadata)]
       }
     }
     this.#machines.set(id, found)
@@ -156,11 +154,5 @@ function* withPlace(
 }
 
 function thisMachine(): Machine {
-  try {
-    const cards = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
-    return { hostname: hostname(), addresses: cards.map(({ address }) => address) }
-  } catch {
-    // A sandbox may forbid the list of network cards.
-    return { hostname: hostname(), addresses: [] }
-  }
+  return { hostname: hostname(), addresses: networkAddresses().map(({ address }) => address) }
 }

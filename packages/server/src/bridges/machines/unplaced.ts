@@ -6,7 +6,7 @@
  * @module
  */
 
-import { hasCode } from '@rollcall/protocol'
+import { unlessCode } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import { instanceKeyOf, type InstancePlane, type ShownInstance } from '../../instances/index.ts'
 
@@ -92,10 +92,5 @@ export class Unplaced {
 
 /** Returns undefined if the call finds no instance, for example since its end is not reported yet. */
 export function unlessGone<T>(call: () => T): T | undefined {
-  try {
-    return call()
-  } catch (error) {
-    if (hasCode(error, 'instance_not_found')) return undefined
-    throw error
-  }
+  return unlessCode('instance_not_found', call)
 }

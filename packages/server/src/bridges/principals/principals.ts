@@ -7,7 +7,7 @@
  */
 
 import type { PrincipalList, PrincipalView, TokenView } from '@rollcall/protocol'
-import { compareText, type Actor, type Clock } from '@rollcall/runtime'
+import { compareText, getOrAdd, type Actor, type Clock } from '@rollcall/runtime'
 import type { MemberStatus } from '../../instances/index.ts'
 import { idOfToken, stateOfToken } from '../../security/index.ts'
 import type { AccessList, Principal, StaticToken } from '../../security/index.ts'
@@ -113,11 +113,9 @@ export class Principals implements Actor {
   #byName(): readonly Principal[] {
     const list = this.#options.file?.current
     if (!list) return []
-    const sorted =
-      this.#sorted.get(list) ??
-      [...list.principals.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
-    this.#sorted.set(list, sorted)
-    return sorted
+    return getOrAdd(this.#sorted, list, () =>
+      [...list.principals.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
+    )
   }
 
   #others(): string[] {

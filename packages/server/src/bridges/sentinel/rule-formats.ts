@@ -10,6 +10,7 @@ import {
   type SentinelRule,
   type SentinelRuleKind,
 } from '@rollcall/protocol'
+import { tryOr } from '@rollcall/runtime'
 import type { Command } from '@rollcall/sentinel'
 
 export type RuleList = readonly SentinelRule[]
@@ -55,14 +56,12 @@ export function isAccepted(text: string): boolean {
 
 /** Returns undefined unless the text is a list of objects. */
 export function rulesIn(text: string): RuleList | undefined {
-  try {
+  return tryOr(undefined, () => {
     // A long of Java has more digits than a number.
     const parsed: unknown = JSON.parse(text.replaceAll(/(\w":)(\d{16,19})(?=[,}])/g, '$1"$2"'))
     const isList = Array.isArray(parsed) && parsed.every(isObject)
     return isList && isShallow(parsed, DEPTH_MAX) ? parsed : undefined
-  } catch {
-    return undefined
-  }
+  })
 }
 
 function isShallow(value: unknown, depthMax: number): boolean {

@@ -1,4 +1,4 @@
-import { deferred } from '@rollcall/runtime'
+import { deferred, getOrAdd } from '@rollcall/runtime'
 
 /** The objects that a write needs exclusively, and those that it shares with other writes. */
 export interface Claims {
@@ -61,11 +61,7 @@ export class WriteQueue {
   }
 
   #lane(name: string): Lane {
-    const known = this.#lanes.get(name)
-    if (known) return known
-    const lane: Lane = { exclusive: undefined, shared: new Set() }
-    this.#lanes.set(name, lane)
-    return lane
+    return getOrAdd(this.#lanes, name, () => ({ exclusive: undefined, shared: new Set() }))
   }
 
   #leave(name: string, done: Promise<void>): void {

@@ -5,6 +5,7 @@
  */
 
 import { Check as NativeCheck, isName, PatchBody, RegisterBody } from '@rollcall/protocol'
+import { tryOr } from '@rollcall/runtime'
 import { Type, type Static } from 'typebox'
 import { Check } from 'typebox/value'
 import { decodeJson } from '../engine/json-value.ts'
@@ -86,11 +87,9 @@ export function isPlace({ env, service, zone, id }: DefinedPlace): boolean {
 
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
 export function isDefinitionRecord(part: DefinitionPart, value: Uint8Array): boolean {
-  try {
-    return Check(part === 'definition' ? Definition : PatchBody, decodeJson(value))
-  } catch {
-    return false
-  }
+  return tryOr(false, () =>
+    Check(part === 'definition' ? Definition : PatchBody, decodeJson(value)),
+  )
 }
 
 /** Omits the edits of values that a new definition changes, since it is the later decision. */

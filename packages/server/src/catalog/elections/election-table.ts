@@ -1,3 +1,4 @@
+import { removeFrom } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { LINE_FEED } from '../engine/json-value.ts'
 import { compareKeys } from '../engine/key-order.ts'
@@ -54,10 +55,8 @@ export class ElectionTable implements Reducer {
   delete(stored: string): void {
     const key = parseCandidacyKey(stored)
     if (!key) return
-    const queue = this.#queues.get(key.name)
-    this.#unlist(stored, queue?.get(key.candidate))
-    queue?.delete(key.candidate)
-    if (queue?.size === 0) this.#queues.delete(key.name)
+    this.#unlist(stored, this.#queues.get(key.name)?.get(key.candidate))
+    removeFrom(this.#queues, key.name, key.candidate)
   }
 
   candidacy(name: string, candidate: string): Candidacy | undefined {
@@ -81,10 +80,7 @@ export class ElectionTable implements Reducer {
   }
 
   #unlist(stored: string, candidacy: Candidacy | undefined): void {
-    if (!candidacy) return
-    const keys = this.#byLease.get(candidacy.lease)
-    keys?.delete(stored)
-    if (keys?.size === 0) this.#byLease.delete(candidacy.lease)
+    if (candidacy) removeFrom(this.#byLease, candidacy.lease, stored)
   }
 }
 

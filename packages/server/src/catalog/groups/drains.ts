@@ -7,6 +7,7 @@
  * @module
  */
 
+import { getOrAdd, removeFrom, tryOr } from '@rollcall/runtime'
 import type { KeyValue, Operation } from '../engine.ts'
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { drainKey, FAMILY, parseDrainKey } from '../key-schema.ts'
@@ -30,17 +31,13 @@ export class DrainTable implements Reducer {
   put({ key, value, modRevision: revision }: KeyValue): void {
     const at = parseDrainKey(key)
     if (!at) return
-    const drains = this.#groups.get(at.group) ?? new Map<string, At<DrainRecord>>()
+    const drains = getOrAdd(this.#groups, at.group, () => new Map())
     drains.set(at.member, { ...(decodeJson(value) as DrainRecord), revision })
-    this.#groups.set(at.group, drains)
   }
 
   delete(key: string): void {
     const at = parseDrainKey(key)
-    if (!at) return
-    const drains = this.#groups.get(at.group)
-    drains?.delete(at.member)
-    if (drains?.size === 0) this.#groups.delete(at.group)
+    if (at) removeFrom(this.#groups, at.group, at.member)
   }
 
   /** Returns the drained members of a group, by name. */
@@ -74,10 +71,8 @@ export function remember({ group, member, state, drains, present }: DrainChange)
 
 /** Whether bytes can be read as the state of a drained member. */
 export function isDrainRecord(value: Uint8Array): boolean {
-  try {
+  return tryOr(false, () => {
     const { state } = decodeJson(value) as DrainRecord
     return state === 'draining' || state === 'disabled'
-  } catch {
-    return false
-  }
+  })
 }

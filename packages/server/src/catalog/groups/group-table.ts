@@ -1,3 +1,4 @@
+import { removeFrom } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
 import { compareKeys } from '../engine/key-order.ts'
@@ -165,10 +166,7 @@ export class GroupTable implements Reducer {
 
   #unlist(stored: string, { part, id }: GroupKey, { members }: GroupEntry): void {
     const lease = part === GROUP_PART.member ? members.get(id)?.lease : undefined
-    if (lease === undefined) return
-    const keys = this.#byLease.get(lease)
-    keys?.delete(stored)
-    if (keys?.size === 0) this.#byLease.delete(lease)
+    if (lease !== undefined) removeFrom(this.#byLease, lease, stored)
   }
 }
 

@@ -1,4 +1,4 @@
-import { hasCode } from '@rollcall/protocol/errors'
+import { unlessCode } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import { compareKeys } from '../engine/key-order.ts'
@@ -213,11 +213,6 @@ async function end(
   if (holder.kind === 'session') {
     return (await sessions.destroy(holder.id, { among })) ? holder : undefined
   }
-  try {
-    await leases.revoke(Number(holder.id), { among })
-    return holder
-  } catch (error) {
-    if (!hasCode(error, 'lease_not_found')) throw error
-    return undefined
-  }
+  const revoke = () => leases.revoke(Number(holder.id), { among }).then(() => holder)
+  return await unlessCode('lease_not_found', revoke)
 }

@@ -5,6 +5,7 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol/errors'
+import { tryOr } from '@rollcall/runtime'
 import type { KeyValue, Operation } from '../engine.ts'
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { leaseMetaKey } from '../key-schema.ts'
@@ -68,7 +69,7 @@ export function summarize({ id, name, kind, ttlMs, state }: LeaseSummary): Lease
 
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
 export function isMeta(value: Uint8Array): boolean {
-  try {
+  return tryOr(false, () => {
     const stored = decodeJson(value) as Partial<Stored> | null
     const { name, ttlMs, state, kind, created } = stored ?? {}
     return (
@@ -78,9 +79,7 @@ export function isMeta(value: Uint8Array): boolean {
       (state === 'CREATE' || state === 'ALIVE') &&
       (kind === 'native' || kind === 'raftd')
     )
-  } catch {
-    return false
-  }
+  })
 }
 
 /** Throws `invalid_argument`. */

@@ -1,4 +1,4 @@
-import { Listeners } from '@rollcall/runtime'
+import { getOrAdd, Listeners, removeFrom } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, parseLeaseKey } from '../key-schema.ts'
@@ -32,9 +32,7 @@ export class LeaseTable implements Reducer {
     if (key?.kind === 'meta') this.#putMeta(readMeta(key.id, entry))
     else if (key) {
       this.#resize(key, entry)
-      const keys = this.#inner.get(key.id)
-      if (keys) keys.set(key.key, entry)
-      else this.#inner.set(key.id, new Map([[key.key, entry]]))
+      getOrAdd(this.#inner, key.id, () => new Map()).set(key.key, entry)
     }
   }
 
@@ -44,9 +42,7 @@ export class LeaseTable implements Reducer {
       this.#deleteMeta(key.id)
     } else if (key) {
       this.#resize(key)
-      const keys = this.#inner.get(key.id)
-      keys?.delete(key.key)
-      if (keys?.size === 0) this.#inner.delete(key.id)
+      removeFrom(this.#inner, key.id, key.key)
     }
   }
 

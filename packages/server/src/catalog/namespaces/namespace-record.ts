@@ -6,6 +6,7 @@ export type NamespaceKind = 'leaf' | 'inner'
  * @module
  */
 
+import { tryOr } from '@rollcall/runtime'
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
 
 /** The value of `i/<id>`. */
@@ -52,7 +53,7 @@ export function decodeNamespace(value: Uint8Array): NamespaceRecord {
 
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
 export function isNamespace(value: Uint8Array): boolean {
-  try {
+  return tryOr(false, () => {
     const stored = decodeNamespace(value) as Partial<NamespaceRecord>
     const { parent, name, kind, match, comment } = stored
     return (
@@ -60,7 +61,5 @@ export function isNamespace(value: Uint8Array): boolean {
       (kind === 'leaf' || kind === 'inner') &&
       (match === undefined || typeof match === 'string')
     )
-  } catch {
-    return false
-  }
+  })
 }

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { FAMILY, parseNamespaceKey } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
@@ -118,11 +119,7 @@ export class NamespaceTable implements Reducer {
 
   /** Throws if the namespace is not in the tree, which is a bug. */
   place(node: NamespaceNode): NamespacePlace {
-    const known = this.#places.get(node.id)
-    if (known) return known
-    const place = this.#placeOf(node)
-    this.#places.set(node.id, place)
-    return place
+    return getOrAdd(this.#places, node.id, () => this.#placeOf(node))
   }
 
   path(node: NamespaceNode): string {
@@ -158,9 +155,7 @@ export class NamespaceTable implements Reducer {
     this.#nodes.set(node.id, node)
     if (node.kind === 'leaf' && node.match !== undefined) this.#matching.add(node.id)
     if (node.id === ROOT_ID) return
-    const siblings = this.#children.get(node.parent) ?? new OrderedMap<string, string>()
-    siblings.set(node.name, node.id)
-    this.#children.set(node.parent, siblings)
+    getOrAdd(this.#children, node.parent, () => new OrderedMap()).set(node.name, node.id)
   }
 
   #remove(id: string): void {

@@ -1,4 +1,5 @@
 import { RegistryError } from '@rollcall/protocol/errors'
+import { getOrAdd } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import type { ResourceTable } from '../resources/resource-table.ts'
@@ -21,11 +22,7 @@ export class SchemaChecks {
     properties: Properties,
   ): SchemaViolation | undefined {
     if (typeof schema !== 'object' || schema === null) return undefined
-    const known = this.#compiled.get(schema)
-    if (known) return known(properties)
-    const compiled = compileSchema(schema)
-    this.#compiled.set(schema, compiled)
-    return compiled(properties)
+    return getOrAdd(this.#compiled, schema, () => compileSchema(schema))(properties)
   }
 
   /** Throws `schema_violation`. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { tryOr } from '@rollcall/runtime'
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
 
 export interface TypeRecord {
@@ -26,10 +27,8 @@ export function decodeType(value: Uint8Array): TypeRecord {
 
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
 export function isType(value: Uint8Array): boolean {
-  try {
+  return tryOr(false, () => {
     const { primaryKey } = decodeType(value) as { primaryKey: unknown }
     return primaryKey === undefined || typeof primaryKey === 'string'
-  } catch {
-    return false
-  }
+  })
 }

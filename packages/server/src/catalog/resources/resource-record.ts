@@ -1,3 +1,4 @@
+import { tryOr } from '@rollcall/runtime'
 import { decodeJson, encodeJson, isObject } from '../engine/json-value.ts'
 
 export type Properties = Readonly<Record<string, string>>
@@ -37,7 +38,7 @@ function inOrder(properties: Properties): Properties {
 
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
 export function isResource(value: Uint8Array): boolean {
-  try {
+  return tryOr(false, () => {
     const { id, properties } = decodeResource(value) as { id: unknown; properties: unknown }
     return (
       typeof id === 'string' &&
@@ -45,7 +46,5 @@ export function isResource(value: Uint8Array): boolean {
       isObject(properties) &&
       Object.values(properties).every((text) => typeof text === 'string')
     )
-  } catch {
-    return false
-  }
+  })
 }

@@ -1,4 +1,4 @@
-import { compareText, ownText } from '@rollcall/runtime'
+import { compareText, getOrAdd, ownText, removeFrom } from '@rollcall/runtime'
 import type { Change, KeyValue } from '../engine.ts'
 import { parseListKey, type ListFamily } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
@@ -171,22 +171,19 @@ export class ResourceTable implements Reducer {
   }
 
   #listOf(nsId: string, type: string): List {
-    const ofType = this.#types.get(type) ?? new Map<string, List>()
-    this.#types.set(type, ofType)
+    const ofType = getOrAdd(this.#types, type, () => new Map())
     const known = ofType.get(nsId)
     if (known) return known
     const rows = new OrderedMap<string, ResourceRow>(undefined, compareText)
     const list = { nsId: ownText(nsId), type: ownText(type), rows, revision: 0, isVersioned: false }
     ofType.set(list.nsId, list)
-    const ofNamespace = this.#namespaces.get(nsId) ?? new Map<string, List>()
-    ofNamespace.set(list.type, list)
-    this.#namespaces.set(list.nsId, ofNamespace)
+    getOrAdd(this.#namespaces, list.nsId, () => new Map()).set(list.type, list)
     return list
   }
 
   #dropList({ nsId, type }: List): void {
-    drop(this.#types, type, nsId)
-    drop(this.#namespaces, nsId, type)
+    removeFrom(this.#types, type, nsId)
+    removeFrom(this.#namespaces, nsId, type)
   }
 
   #learnId(row: ResourceRow): void {
@@ -210,12 +207,6 @@ export class ResourceTable implements Reducer {
 
 function isOne(found: ResourceRow | readonly ResourceRow[]): found is ResourceRow {
   return 'id' in found
-}
-
-function drop(lists: Map<string, Map<string, List>>, outer: string, inner: string): void {
-  const found = lists.get(outer)
-  found?.delete(inner)
-  if (found?.size === 0) lists.delete(outer)
 }
 
 /** The key is nearly always the value of a property, so reuse that string. */

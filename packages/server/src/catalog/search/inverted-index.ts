@@ -1,3 +1,4 @@
+import { getOrAdd } from '@rollcall/runtime'
 import type { Properties } from '../resources/resource-record.ts'
 import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
 import { RowOrder } from './row-order.ts'
@@ -88,11 +89,7 @@ export class InvertedIndex implements ResourceIndex {
   }
 
   #tableOf(key: string): ValueTable {
-    const known = this.#tables.get(key)
-    if (known) return known
-    const table = new ValueTable()
-    this.#tables.set(key, table)
-    return table
+    return getOrAdd(this.#tables, key, () => new ValueTable())
   }
 
   #removeValue(key: string, text: string, place: number): void {

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { getOrAdd, removeFrom, tryOr } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { FAMILY, parseSentinelKey } from '../key-schema.ts'
@@ -35,7 +36,7 @@ function decodeSentinelRecord(value: Uint8Array): SentinelRecord {
 
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
 export function isSentinelRecord(value: Uint8Array): boolean {
-  try {
+  return tryOr(false, () => {
     const record = decodeSentinelRecord(value) as Partial<SentinelRecord> | null
     const { hostname, appType, version, seenAtMs } = record ?? {}
     return (
@@ -44,9 +45,7 @@ export function isSentinelRecord(value: Uint8Array): boolean {
       Number.isSafeInteger(appType) &&
       (seenAtMs === undefined || Number.isSafeInteger(seenAtMs))
     )
-  } catch {
-    return false
-  }
+  })
 }
 
 export interface StoredMachine extends SentinelRecord {
@@ -63,17 +62,12 @@ export class SentinelTable implements Reducer {
     const place = parseSentinelKey(key)
     if (!place) return
     const machine = { ...decodeSentinelRecord(value), revision: modRevision }
-    const machines = this.#apps.get(place.app)
-    if (machines) machines.set(place.id, machine)
-    else this.#apps.set(place.app, new Map([[place.id, machine]]))
+    getOrAdd(this.#apps, place.app, () => new Map()).set(place.id, machine)
   }
 
   delete(stored: string): void {
     const place = parseSentinelKey(stored)
-    const machines = place && this.#apps.get(place.app)
-    if (!machines) return
-    machines.delete(place.id)
-    if (machines.size === 0) this.#apps.delete(place.app)
+    if (place) removeFrom(this.#apps, place.app, place.id)
   }
 
   get apps(): ReadonlyMap<string, ReadonlyMap<string, StoredMachine>> {

@@ -5,7 +5,7 @@
  */
 
 import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
-import { Slices } from '@rollcall/runtime'
+import { appendTo, Slices } from '@rollcall/runtime'
 import { BackupReader, type BackupSummary } from '../backup/backup-reader.ts'
 import type { BackupEntry } from '../backup/parse-line.ts'
 import {
@@ -120,9 +120,7 @@ class Collector {
     this.#keep(key, node ? value.length : 0)
     if (!node) this.#outside.add(key)
     else if (key.startsWith(familyOf(node))) {
-      const rows = node.lists.get(place.type) ?? []
-      rows.push(decodeResource(value))
-      node.lists.set(place.type, rows)
+      appendTo(node.lists, place.type, decodeResource(value))
     }
   }
 
@@ -137,9 +135,7 @@ class Collector {
   #resolve(): ReadonlyMap<string, SavedNode> {
     const children = new Map<string, (NamespaceRecord & { readonly id: string })[]>()
     for (const [id, record] of this.#records) {
-      const siblings = children.get(record.parent) ?? []
-      siblings.push({ ...record, id })
-      children.set(record.parent, siblings)
+      appendTo(children, record.parent, { ...record, id })
     }
     const below = ({ id, path }: Pick<SavedNode, 'id' | 'path'>): SavedNode[] =>
       (children.get(id) ?? []).map((child) => ({

@@ -6,7 +6,7 @@
 
 import { isIP } from 'node:net'
 import { Type } from 'typebox'
-import { limit, list, optionalText, text, type LimitNotes } from '../field-notes.ts'
+import { limit, list, optionalText, type LimitNotes } from '../field-notes.ts'
 import { formatListenAddress, LISTEN_ADDRESS_FORM, parseListenAddress } from '../listen-address.ts'
 
 /** The value of `dnsResolver` with which a node asks no other server. */

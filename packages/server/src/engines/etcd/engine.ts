@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hasCode, limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import { hasCode, limitExceeded, unlessCode } from '@rollcall/protocol/errors'
 import {
   LinkedSignal,
   together,
@@ -257,7 +257,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
       return await this.#restore(source, signal)
     } finally {
       // The sweeper removes the remains of a failed restore later.
-      await allowRefusal(() => this.#sweeper.sweep(this.#closing.signal))
+      await unlessCode('any', () => this.#sweeper.sweep(this.#closing.signal))
       this.#isRestoring = false
     }
   }
@@ -349,7 +349,8 @@ export class EtcdEngine implements Engine, AsyncDisposable {
 
   async #sweep(stop: AbortSignal): Promise<void> {
     if (this.#isRestoring || !this.#local.isOpen) return
-    await allowRefusal(() => this.#sweeper.sweep(stop))
+    // After an expected failure, the next sweep tries again.
+    await unlessCode('any', () => this.#sweeper.sweep(stop))
   }
 
   /**
@@ -383,15 +384,6 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     if (keys > COMMIT_LIMITS.prefixKeys) {
       throw limitExceeded('keys by prefix in one commit', COMMIT_LIMITS.prefixKeys, keys)
     }
-  }
-}
-
-/** Ignores expected failures of a cleanup, which runs again later. */
-async function allowRefusal(act: () => Promise<void>): Promise<void> {
-  try {
-    await act()
-  } catch (error) {
-    if (!(error instanceof RegistryError)) throw error
   }
 }
 

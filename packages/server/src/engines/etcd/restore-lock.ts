@@ -5,7 +5,7 @@
  * @module
  */
 
-import { hasCode } from '@rollcall/protocol/errors'
+import { unlessCode } from '@rollcall/protocol/errors'
 import { invariant, pause, type Clock, type Random } from '@rollcall/runtime'
 import { drawLeaseId } from '../../catalog/engine/lease-terms.ts'
 import { restoring } from '../../catalog/engine/refusals.ts'
@@ -141,18 +141,10 @@ function ownerOf(held: Buffer): Owner {
 
 /** Revokes a lease, which may have ended already. Rejects with a `RegistryError`. */
 export async function endLease(client: EtcdClient, ID: Int64): Promise<void> {
-  try {
-    await client.read(METHODS.revoke, { ID })
-  } catch (error) {
-    if (!hasCode(error, 'lease_not_found')) throw error
-  }
+  await unlessCode('lease_not_found', () => client.read(METHODS.revoke, { ID }))
 }
 
 /** The id is random, so an existing lease comes from an attempt whose answer was lost. */
 async function grantOnce(client: EtcdClient, ID: number): Promise<void> {
-  try {
-    await client.read(METHODS.grant, { ID, TTL: TTL_S })
-  } catch (error) {
-    if (!hasCode(error, 'already_exists')) throw error
-  }
+  await unlessCode('already_exists', () => client.read(METHODS.grant, { ID, TTL: TTL_S }))
 }

@@ -18,7 +18,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { Clock } from '@rollcall/runtime'
+import { tryOr, type Clock } from '@rollcall/runtime'
 import { isWhole } from './page-walk.ts'
 
 /** Offsets in a meta page of LMDB's second data format, on a little-endian machine. */
@@ -130,12 +130,10 @@ function rootsOf(meta: Buffer): bigint[] {
 
 /** The first digits of the id, as LMDB uses them. */
 function bootId(): bigint | undefined {
-  try {
+  return tryOr(undefined, () => {
     const [digits] = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').split('-')
     return BigInt(`0x${digits}`)
-  } catch {
-    return undefined
-  }
+  })
 }
 
 function readMeta(fd: number, at: number): Buffer {

@@ -8,7 +8,7 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { RegistryError } from '@rollcall/protocol/errors'
-import { messageOf, Listeners, type Clock, type Logger } from '@rollcall/runtime'
+import { messageOf, Listeners, tryOr, type Clock, type Logger } from '@rollcall/runtime'
 import { diskSpace } from '../../catalog/engine/disk-space.ts'
 import { unavailable } from '../../catalog/engine/refusals.ts'
 
@@ -104,11 +104,7 @@ export class Health {
   }
 
   sizeBytes(): number {
-    try {
-      return statSync(this.#file).size
-    } catch {
-      return 0
-    }
+    return tryOr(0, () => statSync(this.#file).size)
   }
 }
 
@@ -118,10 +114,8 @@ function gone(file: string): Broken {
 }
 
 function identityOf(file: string): string | undefined {
-  try {
+  return tryOr(undefined, () => {
     const { dev, ino } = statSync(file)
     return `${dev}:${ino}`
-  } catch {
-    return undefined
-  }
+  })
 }

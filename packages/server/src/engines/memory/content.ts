@@ -4,6 +4,7 @@
  * @module
  */
 
+import { getOrAdd, removeFrom } from '@rollcall/runtime'
 import sortedBtree from 'sorted-btree'
 import { compareKeys } from '../../catalog/engine/key-order.ts'
 import type { Content, KeyHead, Write } from '../../catalog/engine/decide.ts'
@@ -69,7 +70,7 @@ export class MemoryContent implements Content {
   /** Applies the changes of a commit. `revision` is the one it was decided for. */
   apply(writes: readonly Write[], revision: number): void {
     for (const { before, change } of writes) {
-      if (before && before.lease !== 0) this.#detach(before.lease, before.key)
+      if (before && before.lease !== 0) removeFrom(this.#leased, before.lease, before.key)
       if (change.kind === 'put') this.set(change.entry)
       else this.#entries.delete(change.key)
     }
@@ -79,21 +80,12 @@ export class MemoryContent implements Content {
   /** Adds an entry whose key does not exist. */
   set(entry: KeyValue): void {
     this.#entries.set(entry.key, entry)
-    if (entry.lease === 0) return
-    const keys = this.#leased.get(entry.lease)
-    if (keys) keys.add(entry.key)
-    else this.#leased.set(entry.lease, new Set([entry.key]))
+    if (entry.lease !== 0) getOrAdd(this.#leased, entry.lease, () => new Set()).add(entry.key)
   }
 
   /** Returns a function that iterates over the current entries, unaffected by later changes. */
   freeze(): () => Iterable<KeyValue> {
     const entries = this.#entries.clone()
     return () => entries.values()
-  }
-
-  #detach(lease: number, key: string): void {
-    const keys = this.#leased.get(lease)
-    keys?.delete(key)
-    if (keys?.size === 0) this.#leased.delete(lease)
   }
 }

@@ -7,7 +7,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
-import { tryJson } from '@rollcall/runtime'
+import { appendTo, tryJson } from '@rollcall/runtime'
 import { Memo } from '../../http/memo.ts'
 import { refusal } from '../../http/problem.ts'
 import { nameIn } from '../shared/requests/foreign-names.ts'
@@ -134,9 +134,7 @@ export class Parameters {
 
   #add(name: string, text: string): void {
     const key = plain(name)
-    const known = this.#values.get(key)
-    if (known) known.push(text)
-    else this.#values.set(key, [text])
+    appendTo(this.#values, key, text)
   }
 }
 

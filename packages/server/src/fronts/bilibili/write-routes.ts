@@ -7,7 +7,7 @@
  * @module
  */
 
-import { hasCode, invalidArgument } from '@rollcall/protocol'
+import { hasCode, invalidArgument, unlessCode } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
 import {
@@ -200,12 +200,7 @@ function newerThan(
 }
 
 function lookUp(instances: Instances, key: InstanceKey): RenewedInstance | undefined {
-  try {
-    return instances.instance(key)
-  } catch (error) {
-    if (hasCode(error, 'instance_not_found')) return undefined
-    throw error
-  }
+  return unlessCode('instance_not_found', () => instances.instance(key))
 }
 
 function keyIn(parameters: Parameters): InstanceKey {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Later } from '@rollcall/runtime'
+import { tryOr, type Later } from '@rollcall/runtime'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import type { Waiting } from '../../http/waiting.ts'
 import type { ConsulOptions } from './options.ts'
@@ -61,9 +61,5 @@ export async function answerBlocking(
 
 /** An error must not reach the feed of changes. The next read throws it to the request. */
 function isStill(watched: BlockingRead, since: BlockingResult['since']): boolean {
-  try {
-    return watched.read().since === since
-  } catch {
-    return false
-  }
+  return tryOr(false, () => watched.read().since === since)
 }

@@ -6,7 +6,7 @@
  */
 
 import { decode, type DecodedPacket } from 'dns-packet'
-import type { Random } from '@rollcall/runtime'
+import { tryOr, type Random } from '@rollcall/runtime'
 import { draw, SRV_TARGET_AT, type EncodedRecord, type Tiers } from './records.ts'
 
 const RCODES = {
@@ -99,11 +99,7 @@ export function readQuery(message: Buffer): Query | undefined {
 function decoded(message: Buffer): DecodedPacket | undefined {
   const entries = [4, 6, 8, 10].reduce((sum, at) => sum + message.readUInt16BE(at), 0)
   if (entries > ENTRIES_MAX) return undefined
-  try {
-    return decode(message)
-  } catch {
-    return undefined
-  }
+  return tryOr(undefined, () => decode(message))
 }
 
 /** `dns-packet` joins the labels, which loses the difference between a dot in and after a label. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { invalidArgument, RegistryError, unlessCode } from '@rollcall/protocol'
 import { foreignFields } from '../../operations/index.ts'
 
 export type Sent = Readonly<Record<string, unknown>>
@@ -84,12 +84,7 @@ export function readFields(sent: Sent): EurekaFields {
 /** Returns undefined for an instance of another protocol, and for a fact that this release cannot read. */
 export function storedFields(fact: string): EurekaFields | undefined {
   const stored = foreignFields('eureka', fact)
-  try {
-    return stored?.['ipAddr'] ? readFields(stored) : undefined
-  } catch (error) {
-    if (error instanceof RegistryError) return undefined
-    throw error
-  }
+  return unlessCode('any', () => (stored?.['ipAddr'] ? readFields(stored) : undefined))
 }
 
 /** Each heartbeat needs this field, so it is usually read without parsing the fact. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { tryOr } from '@rollcall/runtime'
 import { OWN_TYPES, type Operations, type Resource } from '../../operations/index.ts'
 import { Body } from './bodies.ts'
 import { OwnRecords, repeatOnConflict } from './own-records.ts'
@@ -87,9 +88,7 @@ function listOf(records: OwnRecords): Dashboard[] {
 
 /** Another protocol may have written any text. */
 function panelsIn(json: string): Panel[] {
-  try {
-    return new Body({ panels: JSON.parse(json) as unknown }).bodies('panels').map(readPanel)
-  } catch {
-    return []
-  }
+  return tryOr([], () =>
+    new Body({ panels: JSON.parse(json) as unknown }).bodies('panels').map(readPanel),
+  )
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { hasCode, WAIT_PATTERN } from '@rollcall/protocol'
+import { unlessCode, WAIT_PATTERN } from '@rollcall/protocol'
 import { andThen } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { waitingOf, type Waiting } from '../../http/waiting.ts'
@@ -187,12 +187,8 @@ export async function pollPosition(
 }
 
 async function leave(queues: Queues, place: QueuePlace): Promise<void> {
-  try {
-    await queues.leave(place)
-  } catch (error) {
-    // It has left already.
-    if (!hasCode(error, 'not_holder')) throw error
-  }
+  // It has left already.
+  await unlessCode('not_holder', () => queues.leave(place))
 }
 
 /** Returns the duration of a long poll in milliseconds, at most `maxMs`; 0 if the parameter is absent. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
+import { unlessCode } from '@rollcall/protocol'
 import type { Authorize, Caller, Credentials, TokenUses } from '../../security/index.ts'
 import { Expiries, type ExpiryClock } from './expiries.ts'
 
@@ -56,7 +56,7 @@ export class OpenCallers {
 
   #review(): void {
     for (const open of this.#open.keys()) {
-      const now = this.#callerOf(open.credentials)
+      const now = unlessCode('any', () => this.#options.authorize(open.credentials))
       const { principal, rights } = open.caller
       const isUnchanged = now?.principal === principal && now.rights.digest === rights.digest
       // The token may have another date.
@@ -68,14 +68,5 @@ export class OpenCallers {
   #endAt(open: OpenCaller, atMs: number | undefined): void {
     this.#open.get(open)?.()
     this.#open.set(open, atMs === undefined ? undefined : this.#expiries.add(atMs, open.onExpiry))
-  }
-
-  #callerOf(credentials: Credentials): Caller | undefined {
-    try {
-      return this.#options.authorize(credentials)
-    } catch (error) {
-      if (error instanceof RegistryError) return undefined
-      throw error
-    }
   }
 }

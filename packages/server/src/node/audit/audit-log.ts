@@ -6,6 +6,7 @@
  */
 
 import {
+  getOrAdd,
   isSystemError,
   pause,
   Serial,
@@ -282,8 +283,7 @@ class Repeats {
   /** Returns false if the event is only counted. */
   isNew(event: AuditEvent): boolean {
     const { principal, by, result } = event
-    const known = this.#byPrincipal.get(principal) ?? new Map<string, Counted>()
-    this.#byPrincipal.set(principal, known)
+    const known = getOrAdd(this.#byPrincipal, principal, () => new Map())
     const text = fieldsOf(event)
     if (!known.has(text) && known.size < LINES_MAX) {
       known.set(text, { event, repeated: 0 })

@@ -6,6 +6,7 @@
  */
 
 import { isLoopback, RegistryError } from '@rollcall/protocol'
+import { appendTo, getOrAdd } from '@rollcall/runtime'
 import { parseListenAddress, type Config } from '../../config/index.ts'
 import {
   reachableHostOf,
@@ -82,10 +83,7 @@ export function differentAccessRisks(
   const all = [...files.values()]
   if (new Set(all.map((file) => file?.digest)).size < 2) return []
   const nodesOf = new Map<string, string[]>()
-  for (const [node, file] of files) {
-    const name = file ? nameOf(file, all) : 'none'
-    nodesOf.set(name, [...(nodesOf.get(name) ?? []), node])
-  }
+  for (const [node, file] of files) appendTo(nodesOf, file ? nameOf(file, all) : 'none', node)
   const groups = [...nodesOf].map(([name, nodes]) => `${name} on ${nodes.sort().join(', ')}`)
   return [
     `The nodes have different access files (${groups.sort().join('; ')}), so the rights of a client depend on the node; compare the files with sha256sum, and give all nodes the same one.`,
@@ -140,13 +138,11 @@ const known = new WeakMap<AccessList, readonly DatedToken[]>()
 
 /** Returns the tokens that have a date, the earliest first. */
 export function datedTokens(list: AccessList): readonly DatedToken[] {
-  const dated =
-    known.get(list) ??
+  return getOrAdd(known, list, () =>
     [...list.tokens.values()]
       .filter((token): token is DatedToken => token.endsAtMs !== undefined)
-      .sort((a, b) => a.endsAtMs - b.endsAtMs)
-  known.set(list, dated)
-  return dated
+      .sort((a, b) => a.endsAtMs - b.endsAtMs),
+  )
 }
 
 function tokenRisks(list: AccessList, nowMs: number): string[] {

@@ -19,7 +19,8 @@ import { randomUUID } from 'node:crypto'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
-import { isSystemError, unlessRefused, type Logger } from '@rollcall/runtime'
+import { isSystemError, unlessMissing, unlessRefused, type Logger } from '@rollcall/runtime'
+import { isRunning, ownIdentity, type ProcessIdentity } from '@rollcall/runtime/system'
 import { claimName, HAS_EXCLUSIVE_FILES, openExclusively } from './claim-name.ts'
 import { FolderSocket } from './folder-socket.ts'
 
@@ -27,12 +28,6 @@ const LOCK = 'lock'
 const OPEN_LOCK = 'lock.open'
 /** The disk is full, or the quota of the user. */
 const FULL_CODES = ['ENOSPC', 'EDQUOT']
-
-interface Holder {
-  readonly pid: number
-  /** In ticks since the machine booted; null when the system does not report it. */
-  readonly startedAt: string | null
-}
 
 /** A lock that the system releases when the process ends. */
 type SystemLock = Pick<FolderSocket, 'close'>
@@ -81,7 +76,8 @@ export class DataFolder implements AsyncDisposable {
   async close(): Promise<void> {
     const systemLock = this.#systemLock
     this.#systemLock = undefined
-    if ((await readIfPresent(this.#lock)) === this.#text) await rm(this.#lock, { force: true })
+    const text = await unlessMissing(readFile(this.#lock, 'utf8'))
+    if (text === this.#text) await rm(this.#lock, { force: true })
     await systemLock?.close()
   }
 
@@ -114,9 +110,7 @@ async function claimSocket(folder: string, log: Logger): Promise<FolderSocket | 
 
 /** Returns the content of the lock file. */
 async function lock(folder: string): Promise<string> {
-  const { pid } = process
-  const holder: Holder = { pid, startedAt: (await look(pid))?.startedAt ?? null }
-  const text = `${JSON.stringify(holder)}\n`
+  const text = `${JSON.stringify(ownIdentity())}\n`
   const name = join(folder, LOCK)
   // Processes in different containers may have the same id.
   const ours = `${name}.${randomUUID()}`
@@ -141,53 +135,14 @@ async function inUse(folder: string): Promise<RegistryError> {
 }
 
 /** Returns undefined if the holder has ended, or runs in another container. */
-async function runningHolder(path: string): Promise<Holder | undefined> {
-  const holder = holderOf((await readIfPresent(path)) ?? '')
-  return holder && (await lives(holder)) ? holder : undefined
+async function runningHolder(path: string): Promise<ProcessIdentity | undefined> {
+  const holder = holderOf((await unlessMissing(readFile(path, 'utf8'))) ?? '')
+  return holder && isRunning(holder) ? holder : undefined
 }
 
 /** Returns undefined for an empty or torn lock, which a power failure can leave behind. */
-function holderOf(text: string): Holder | undefined {
+function holderOf(text: string): ProcessIdentity | undefined {
   const [, pid, startedAt] =
     /^\{"pid":(\d{1,10}),"startedAt":(?:"(\d+)"|null)\}\n$/.exec(text) ?? []
   return pid === undefined ? undefined : { pid: Number(pid), startedAt: startedAt ?? null }
-}
-
-async function lives({ pid, startedAt }: Holder): Promise<boolean> {
-  if (!isTaken(pid)) return false
-  const seen = await look(pid)
-  // Some systems hide the processes of other users. Then an existing process counts as the holder.
-  if (!seen || startedAt === null) return true
-  return seen.startedAt === startedAt && !seen.ended
-}
-
-function isTaken(pid: number): boolean {
-  try {
-    process.kill(pid, 0)
-    return true
-  } catch (error) {
-    return isSystemError(error) && error.code === 'EPERM'
-  }
-}
-
-interface Seen {
-  readonly startedAt: string
-  /** True for a zombie, which was killed but not yet reaped. */
-  readonly ended: boolean
-}
-
-/** Reads the state of a process; undefined when the system does not report it. */
-async function look(pid: number): Promise<Seen | undefined> {
-  const text = await readIfPresent(`/proc/${pid}/stat`)
-  // The second field is the name of the program in brackets, which may contain any character.
-  const fields = text?.slice(text.lastIndexOf(')') + 2).split(' ')
-  const state = fields?.[0]
-  const startedAt = fields?.[19]
-  if (state === undefined || startedAt === undefined) return undefined
-  return { startedAt, ended: state === 'Z' || state === 'X' }
-}
-
-/** Returns undefined for a missing file. ESRCH: the process ended while its file was read. */
-async function readIfPresent(path: string): Promise<string | undefined> {
-  return await unlessRefused(readFile(path, 'utf8'), ['ENOENT', 'ESRCH'])
 }

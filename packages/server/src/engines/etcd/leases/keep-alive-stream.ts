@@ -7,7 +7,7 @@
  */
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
-import type { Clock } from '@rollcall/runtime'
+import { appendTo, type Clock } from '@rollcall/runtime'
 import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
 import { EtcdFailure, failureOf } from '../client/etcd-failure.ts'
@@ -62,9 +62,7 @@ export class KeepAliveStream {
     if (this.#pending.size === 0) this.#onRenewedMs = nowMs
     return new Promise((resolve, reject) => {
       const renewal = { id, giveUpMs: nowMs + GIVE_UP_AFTER_MS, resolve, reject }
-      const waiting = this.#pending.get(id)
-      if (waiting) waiting.push(renewal)
-      else this.#pending.set(id, [renewal])
+      appendTo(this.#pending, id, renewal)
       if (this.#open) this.#open.stream.write({ ID: id })
       else this.#reopen()
       this.#look()

@@ -8,6 +8,7 @@ import { once } from 'node:events'
 import { get as getPlain, type Agent, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { text } from 'node:stream/consumers'
+import { tryOr } from '@rollcall/runtime'
 import type { EtcdMember } from '../client/messages.ts'
 
 const ANSWER_WITHIN_MS = 2_000
@@ -36,15 +37,13 @@ type Listed = Pick<EtcdMember, 'ID'> & Partial<EtcdMember>
 /** Returns the members that the etcd at a raft port knows; undefined if it does not answer. */
 export async function membersAt(request: RaftRequest): Promise<EtcdMember[] | undefined> {
   const body = await bodyOf(request, '/members')
-  try {
+  return tryOr(undefined, () => {
     // The ids have 64 bits.
     const listed = JSON.parse((body ?? '').replaceAll(/"id":(\d+)/g, '"ID":"$1"')) as Listed[]
     return listed.map(({ ID, name = '', peerURLs = [], isLearner = false }) => {
       return { ID, name, peerURLs, clientURLs: [], isLearner }
     })
-  } catch {
-    return undefined
-  }
+  })
 }
 
 /** Whether the cluster of this member answers at its raft port. Another etcd may have the port. */

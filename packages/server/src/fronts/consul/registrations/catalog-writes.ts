@@ -5,6 +5,7 @@
  */
 
 import { invalidArgument, LIMITS } from '@rollcall/protocol'
+import { appendTo } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainRequest } from '../../../http/frequent-calls.ts'
 import { NODE_ID, nodeFieldsOf } from '../../../bridges/consul/index.ts'
@@ -86,9 +87,7 @@ function checksIn(fields: BodyFields): CatalogEntry['checks'] {
   const checks = new Map<string, WantedCheck[]>()
   for (const check of given) {
     const id = textIn(check, 'ServiceID') ?? NODE_ID
-    const own = checks.get(id) ?? []
-    own.push(catalogCheckIn(check))
-    checks.set(id, own)
+    appendTo(checks, id, catalogCheckIn(check))
   }
   return checks
 }

@@ -5,7 +5,7 @@
  */
 
 import { hasCode, incompleteOf, invalidArgument } from '@rollcall/protocol'
-import { Slices, type Clock } from '@rollcall/runtime'
+import { appendTo, Slices, type Clock } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import {
   type Catalog,
@@ -175,9 +175,7 @@ async function collect(
       if (!isSent(resource)) continue
       const ns = nsOf(resource.ns, namespaces)
       const row = presentCompleted({}, resource, namespaces)
-      const rows = byNs.get(ns)
-      if (rows) rows.push(row)
-      else byNs.set(ns, [row])
+      appendTo(byNs, ns, row)
     }
     after = page.next
     if (slices.isOver(page.hits.length)) await slices.pause()

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { invalidArgument, unlessCode } from '@rollcall/protocol'
 import {
   HOSTNAME,
   type NewResource,
@@ -50,13 +50,8 @@ export function storedAt(
   resources: Resources,
   { type, id, ns, template }: ResourcePlace & { readonly id: string },
 ): Resource | undefined {
-  try {
-    return resources.byId(type, id, { ns, template })[0]
-  } catch (error) {
-    // The write fails too, and names the right that it needs.
-    if (error instanceof RegistryError) return undefined
-    throw error
-  }
+  // The write fails too, and names the right that it needs.
+  return unlessCode('any', () => resources.byId(type, id, { ns, template })[0])
 }
 
 /** Sets the default status of a machine. */

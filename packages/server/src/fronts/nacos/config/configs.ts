@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hasCode, invalidArgument, RegistryError } from '@rollcall/protocol'
+import { invalidArgument, RegistryError, unlessCode } from '@rollcall/protocol'
 import { nacosFlagsOf, nacosKey, nacosTypeOf, type NacosConfigType } from '@rollcall/protocol'
 import { andThen, type Later, type Logger } from '@rollcall/runtime'
 import type { Operations } from '../../../operations/index.ts'
@@ -116,11 +116,7 @@ export class Publisher {
 
 /** Removing a missing configuration succeeds. */
 export async function removeConfig(operations: Operations, sent: Sent): Promise<void> {
-  try {
-    await operations.catalog.kv.delete(keyIn(operations, sent))
-  } catch (error) {
-    if (!hasCode(error, 'key_not_found')) throw error
-  }
+  await unlessCode('key_not_found', () => operations.catalog.kv.delete(keyIn(operations, sent)))
 }
 
 /** Refuses a request for a gray release, which would otherwise reach all clients. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { invalidArgument, limitExceeded, unlessCode } from '@rollcall/protocol'
 import { awaited, type Steps } from '@rollcall/runtime'
 import type { CopyState, Operations } from '../../../operations/index.ts'
 import { configKeyOf, type ConfigName } from './configs.ts'
@@ -41,7 +41,7 @@ export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): St
   const isConfirmed = yield* awaited(keyTexts.confirm())
   const copies: Copy[] = []
   for (const { name, md5 } of sent) {
-    const key = validKeyOf(operations, name)
+    const key = unlessCode('invalid_argument', () => configKeyOf(operations, name))
     if (key !== undefined && rights.allows({ area: 'keys', may: 'read', name: key })) {
       copies.push({ name, md5, key, state: keyTexts.compare(key, md5, isConfirmed) })
     }
@@ -51,13 +51,4 @@ export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): St
   // This throws the reason why the first one was omitted.
   if (sent[0]) keyTexts.get(configKeyOf(operations, sent[0].name))
   throw invalidArgument('The request names no configuration to listen to.')
-}
-
-function validKeyOf(operations: Operations, name: ConfigName): string | undefined {
-  try {
-    return configKeyOf(operations, name)
-  } catch (error) {
-    if (hasCode(error, 'invalid_argument')) return undefined
-    throw error
-  }
 }

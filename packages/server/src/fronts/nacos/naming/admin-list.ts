@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { appendTo, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { checkComplete, type Operations, type ServiceKey } from '../../../operations/index.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
@@ -44,9 +44,7 @@ function* piecesOf(operations: Operations, services: Iterable<ServiceKey>): Iter
       yield ''
       const host = hostOf(service, instance, offer)
       if (!host) continue
-      const hosts = clusters.get(host.clusterName) ?? []
-      hosts.push(JSON.stringify({ ...host, rollcallId: instance.id }))
-      clusters.set(host.clusterName, hosts)
+      appendTo(clusters, host.clusterName, JSON.stringify({ ...host, rollcallId: instance.id }))
     }
     const names = JSON.stringify({ groupName: service.group, serviceName: service.name })
     yield `${count > 0 ? ',' : ''}${names.slice(0, -1)},"clusterMap":{`

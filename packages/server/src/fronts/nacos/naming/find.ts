@@ -4,15 +4,10 @@
  * @module
  */
 
-import { hasCode, withNacosGroup } from '@rollcall/protocol'
+import { unlessCode, withNacosGroup } from '@rollcall/protocol'
 import { andThen, type Later } from '@rollcall/runtime'
 import { refusal } from '../../../http/problem.ts'
-import type {
-  InstanceRef,
-  Instances,
-  Operations,
-  ShownInstance,
-} from '../../../operations/index.ts'
+import type { InstanceRef, Operations, ShownInstance } from '../../../operations/index.ts'
 import { type NacosService } from '../names.ts'
 import { hostOf, type NacosHost } from './host.ts'
 import { bare, refOf, type Spot } from './instance.ts'
@@ -47,7 +42,8 @@ export function findHost(
   { service, spot }: Sought,
 ): Later<InstanceWithHost> {
   const { instances, locations } = operations
-  const own = instanceAt(instances, refAt(operations, { service, spot }))
+  const ref = refAt(operations, { service, spot })
+  const own = unlessCode('instance_not_found', () => instances.instance(ref).instance)
   const place = { host: bare(spot.ip), port: spot.port }
   return andThen(own ? [own] : locations.instancesAt(service.key, place), (candidates) => {
     const found = candidates.flatMap((instance) => {
@@ -59,13 +55,4 @@ export function findHost(
     const message = `Service "${withNacosGroup(service)}" has no instance ${spot.ip}:${spot.port}; register it first.`
     throw refusal('instance_not_found', message)
   })
-}
-
-function instanceAt(instances: Instances, ref: InstanceRef): ShownInstance | undefined {
-  try {
-    return instances.instance(ref).instance
-  } catch (error) {
-    if (hasCode(error, 'instance_not_found')) return undefined
-    throw error
-  }
 }

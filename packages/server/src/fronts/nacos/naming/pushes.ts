@@ -5,7 +5,7 @@
  * @module
  */
 
-import { Slices, type Clock } from '@rollcall/runtime'
+import { getOrAdd, Slices, type Clock } from '@rollcall/runtime'
 import { hasStarted, type Operations } from '../../../operations/index.ts'
 import type { Connection } from '../grpc/calls.ts'
 import { encodePush, type Push } from '../grpc/messages.ts'
@@ -156,11 +156,9 @@ export class Pushes {
     const isNews = subscriber.sent?.equals(list.content) !== true
     subscriber.sent = list.content
     if (!isNews) return
-    let push = this.#encoded.get(list)
-    if (!push) {
-      push = encodePush('NotifySubscriberRequest', [PUSH_START, list.content, list.end])
-      this.#encoded.set(list, push)
-    }
+    const push = getOrAdd(this.#encoded, list, () =>
+      encodePush('NotifySubscriberRequest', [PUSH_START, list.content, list.end]),
+    )
     subscriber.connection.push(subscriber.topic.id, push)
   }
 }

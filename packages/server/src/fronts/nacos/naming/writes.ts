@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hasCode, invalidArgument, type InstanceStatus } from '@rollcall/protocol'
+import { invalidArgument, unlessCode, type InstanceStatus } from '@rollcall/protocol'
 import {
   instanceKeyOf,
   statusOverride,
@@ -73,11 +73,9 @@ export async function deregister(
   spot: Spot,
 ): Promise<void> {
   const ref = refAt(operations, { service, spot })
-  try {
-    await operations.instances.cancelAnywhere(ref, undefined, { protocol: 'nacos' })
-  } catch (error) {
-    if (!hasCode(error, 'instance_not_found')) throw error
-  }
+  await unlessCode('instance_not_found', () =>
+    operations.instances.cancelAnywhere(ref, undefined, { protocol: 'nacos' }),
+  )
 }
 
 /** An update is the patch of an operator, so it reaches every node, whichever has the client. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { tryOr } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
 import { waitingOf } from '../../../http/waiting.ts'
@@ -101,9 +102,5 @@ async function nextAssignment(
 
 /** Whether there is something to answer: an assignment, or the error that `look` throws. */
 function isOver(look: () => Assignment | undefined): boolean {
-  try {
-    return look() !== undefined
-  } catch {
-    return true
-  }
+  return tryOr(true, () => look() !== undefined)
 }

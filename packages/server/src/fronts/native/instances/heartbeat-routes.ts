@@ -5,6 +5,7 @@
  */
 
 import { LIMITS, limitExceeded, type HeartbeatItem, type InstanceRef } from '@rollcall/protocol'
+import { appendTo } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { URGENT } from '../../../http/order/urgent-routes.ts'
 import { frequentRoute } from '../../shared/declared-routes.ts'
@@ -56,10 +57,6 @@ export const heartbeatRoutes: FastifyPluginAsync<NativeOptions> = async (app, op
 
 function byHome(homes: ReadonlyMap<number, string>): Record<string, number[]> {
   const indexes = new Map<string, number[]>()
-  for (const [at, home] of homes) {
-    const ofHome = indexes.get(home)
-    if (ofHome) ofHome.push(at)
-    else indexes.set(home, [at])
-  }
+  for (const [at, home] of homes) appendTo(indexes, home, at)
   return Object.fromEntries(indexes)
 }

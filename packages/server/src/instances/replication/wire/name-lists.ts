@@ -5,6 +5,7 @@
  * @module
  */
 
+import { getOrAdd } from '@rollcall/runtime'
 import type { InstanceKey } from '../../record/instance-key.ts'
 import type { OriginWriter } from '../../record/origins.ts'
 import type { PartReader } from '../../record/part-reader.ts'
@@ -53,12 +54,7 @@ export class NameWriter implements OriginWriter {
 }
 
 function indexIn(known: Map<string, number>, text: string, append: () => number): number {
-  let at = known.get(text)
-  if (at === undefined) {
-    at = append() - 1
-    known.set(text, at)
-  }
-  return at
+  return getOrAdd(known, text, () => append() - 1)
 }
 
 export function readPlaces(part: unknown, reader: PartReader): ServicePlace[] {

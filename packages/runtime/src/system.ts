@@ -1,0 +1,56 @@
+/**
+ * Asks the operating system about processes and network cards. Any system may refuse to tell.
+ *
+ * @module
+ */
+
+import { readFileSync } from 'node:fs'
+import { networkInterfaces, type NetworkInterfaceInfo } from 'node:os'
+import { isSystemError, tryOr } from './errors.ts'
+
+/** A process, as a lock or a record names it. */
+export interface ProcessIdentity {
+  readonly pid: number
+  /** In ticks since the boot, because process ids are reused. Null if the system does not tell. */
+  readonly startedAt: string | null
+}
+
+export function ownIdentity(): ProcessIdentity {
+  return { pid: process.pid, startedAt: look(process.pid)?.startedAt ?? null }
+}
+
+/** Whether the process still runs. A zombie, which was killed but not yet reaped, does not. */
+export function isRunning({ pid, startedAt }: ProcessIdentity): boolean {
+  if (!isTaken(pid)) return false
+  const seen = look(pid)
+  // Some systems hide the processes of other users. Then any process with the id counts.
+  if (!seen || startedAt === null) return true
+  return seen.startedAt === startedAt && !seen.isEnded
+}
+
+/** Returns the addresses of all network cards; none in a sandbox that forbids the question. */
+export function networkAddresses(): NetworkInterfaceInfo[] {
+  return tryOr([], () => Object.values(networkInterfaces()).flatMap((ofCard) => ofCard ?? []))
+}
+
+/** Returns the text of a file in `/proc`, whose process may have ended or be another user's. */
+export function readProc(path: string): string | undefined {
+  return tryOr(undefined, () => readFileSync(`/proc/${path}`, 'utf8'))
+}
+
+function isTaken(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch (error) {
+    return isSystemError(error) && error.code === 'EPERM'
+  }
+}
+
+function look(pid: number): { readonly startedAt: string; readonly isEnded: boolean } | undefined {
+  const text = readProc(`${pid}/stat`)
+  // The second field is the name of the program in brackets, and may contain any character.
+  const fields = text?.slice(text.lastIndexOf(')') + 2).split(' ') ?? []
+  const [state, startedAt] = [fields[0], fields[19]]
+  if (startedAt === undefined) return undefined
+  return { startedAt, isEnded: state === 'Z' || state === 'X' }
+}
