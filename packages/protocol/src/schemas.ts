@@ -27,13 +27,12 @@ export function nullable<Schema extends TSchema>(
 /** Properties that may be absent. Each takes the arguments of its namesake in `Type`. */
 export const Optional = {
   Array: <Item extends TSchema>(item: Item, options?: TArrayOptions): TOptional<TArray<Item>> =>
-    Type.Optional(Type.Array(item, options)) as TOptional<TArray<Item>>,
+    Type.Optional(Type.Array(item, options)),
   Boolean: (options?: TSchemaOptions): TOptional<TBoolean> => Type.Optional(Type.Boolean(options)),
   Enum: <Values extends (string | number)[]>(
     values: readonly [...Values],
     options?: TSchemaOptions,
-  ): TOptional<TEnum<Values>> =>
-    Type.Optional(Type.Enum(values, options)) as TOptional<TEnum<Values>>,
+  ): TOptional<TEnum<Values>> => Type.Optional(Type.Enum(values, options)),
   Integer: (options?: TNumberOptions): TOptional<TInteger> => Type.Optional(Type.Integer(options)),
   String: (options?: TStringOptions): TOptional<TString> => Type.Optional(Type.String(options)),
 }

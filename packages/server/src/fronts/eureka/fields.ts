@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invalidArgument, RegistryError, unlessCode } from '@rollcall/protocol'
+import { invalidArgument, type RegistryError, unlessCode } from '@rollcall/protocol'
 import { foreignFields } from '../../operations/index.ts'
 
 export type Sent = Readonly<Record<string, unknown>>
