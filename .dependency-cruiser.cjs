@@ -98,7 +98,7 @@ const rows = [
     pkg('protocol'),
   ]),
   mayImport('client', pkg('client'), [pkg('protocol'), pkg('runtime')]),
-  mayImport('inventory', pkg('inventory'), [browserClient, pkg('protocol')]),
+  mayImport('inventory', pkg('inventory'), [browserClient, pkg('protocol'), pkg('runtime')]),
   mayImport('dashboard', pkg('dashboard'), [
     browserClient,
     signIn,
