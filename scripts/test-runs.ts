@@ -38,7 +38,7 @@ export const ONLY_LONG: readonly string[] = [
   'tests/src/crossing/neighbours.test.ts',
   // Faults and operations in real time.
   ...filesIn('packages/cli/src/commands/coordination', 'group-scale leader work'),
-  'packages/cli/src/commands/keys/lease-run.test.ts',
+  ...filesIn('packages/cli/src/commands/keys', 'kv-copy-races lease-run'),
   'packages/agent/src/run-agent.test.ts',
   'packages/client/src/http/lost-answers.test.ts',
   ...filesIn('packages/server/src/engines/lmdb', 'disk-full folder restore-crash'),
@@ -65,7 +65,7 @@ export const ONLY_LONG: readonly string[] = [
     'tests/src',
     `access agent-rules catalog-cli catalog-limits catalog-raftd catalog-watch cluster-admission
      consul-nodes dashboard-access dashboard-audit dashboard-charts dashboard-consul dashboard-consumers
-     dashboard-editing dashboard-fields dashboard-filters doctor foreign groups late-token locks lodastack lodastack-nodes log
+     dashboard-editing dashboard-fields dashboard-transfer dashboard-filters doctor foreign groups late-token locks lodastack lodastack-nodes log
      mirror nacos-config-client persistent raftd-command register-program reload resource-journey sdk-examples
      sentinel sign-in sign-off terminal timeline tutorial warm-start work-example zones`,
   ),

@@ -80,7 +80,8 @@ export {
   type ShareName,
 } from './access/principal-limits.ts'
 export { PrincipalList, PrincipalView, TokenView } from './access/principals.ts'
-export { AREAS, LEVELS, Policy, Rights } from './access/rights.ts'
+export { base64Of, bytesOf, fromBase64, type Value } from './keys/values.ts'
+export { AREAS, LEVELS, Policy, Rights, rightsOf } from './access/rights.ts'
 export type { AccessRule, Area, Decision, Level, Need } from './access/rights.ts'
 export { Identity, type SignInIssuer, type SignInIssuers } from './access/whoami.ts'
 export { signatureOf, signerOf, signerText } from './access/signer.ts'
@@ -176,7 +177,8 @@ export {
 } from './keys/lease.ts'
 export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './keys/txn.ts'
 export { KEY_FORMATS, keyFormatOf, type KeyFormat } from './keys/format.ts'
-export { NACOS_HISTORY, nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos/config.ts'
+export { NACOS_HISTORY, NACOS_PREFIX, NACOS_TYPES } from './nacos/config.ts'
+export { nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos/config.ts'
 export type { NacosConfigType } from './nacos/config.ts'
 export {
   isNacosPublic,

@@ -98,10 +98,22 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'kv syntax set': ['rollcall kv syntax set nacos/prod/'],
   'kv syntax list': ['rollcall kv syntax list'],
   'kv syntax delete': ['rollcall kv syntax delete nacos/prod/'],
+  'kv diff': [
+    'rollcall kv diff config/web/limit config/api/limit',
+    'rollcall kv diff --prefix nacos/prod/ nacos/dev/',
+  ],
+  'kv copy': [
+    'rollcall kv copy config/web/limit config/api/limit',
+    'rollcall kv copy --prefix nacos/dev/ nacos/prod/ --overwrite --dry-run',
+  ],
+  'kv move': [
+    'rollcall kv move config/web/limit config/web/rate',
+    'rollcall kv move --prefix config/web/ config/shop/',
+  ],
   'kv export': ['rollcall kv export config/ --file keys.json'],
   'kv import': [
     'rollcall kv import --file keys.json',
-    'rollcall kv import --file keys.json --prefix staging --dry-run',
+    'rollcall kv import --file keys.json --strip-prefix config --prefix staging --dry-run',
     'rollcall kv import --file nacos_config_export.zip --namespace dev',
   ],
   txn: ['rollcall txn --file txn.json'],

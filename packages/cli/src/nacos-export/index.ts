@@ -4,10 +4,10 @@
  * @module
  */
 
+import { demandNoProblems, type FileKey } from '@rollcall/inventory/keys'
 import { isUtf8 } from 'node:buffer'
 import { decodeText, invalidArgument, LIMITS, nacosFlagsOf, nacosKey } from '@rollcall/protocol'
 import { decodeYaml, YamlReader } from '@rollcall/protocol/yaml'
-import { demandNoProblems, type FileKey } from '../commands/keys/key-file.ts'
 import { isRegistryError } from '../errors.ts'
 import { isOfTheSystem, layoutOf, METADATA_FILE, rootOf } from './layout.ts'
 import type { Configuration, Skipped } from './layout.ts'

@@ -26,6 +26,9 @@ const LATER: readonly RegExp[] = [
   /^agent --(publish-arguments|config|program-names|dry-run)$/,
   // `export.test.ts` checks what they write.
   /^(kv|resource) export --(file|format)$/,
+  // They read the keys first: `kv-copy.test.ts`.
+  /^kv (copy|move) --(overwrite|skip-existing|dry-run)$/,
+  /^kv diff --brief$/,
   /^group get --shards$/,
   // It reads the group first: `group-scale.test.ts`.
   /^group scale --(ttl|grace|run-timeout)$/,

@@ -222,3 +222,11 @@ function stronger(one: AccessRule | undefined, other: AccessRule): AccessRule {
 function grants(rule: AccessRule | undefined, { may }: Need): boolean {
   return rule !== undefined && (rule.may === 'write' || rule.may === may)
 }
+
+/** Returns the rights of a caller, from the rules that `whoami` lists. */
+export function rightsOf(rules: readonly (AccessRule & { readonly principal?: string })[]): Rights {
+  const each = [...new Set(rules.map(({ principal }) => principal))].map(
+    (name) => new Rights([new Policy(rules.filter(({ principal }) => principal === name))]),
+  )
+  return new Rights([], each)
+}

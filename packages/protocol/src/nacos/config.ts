@@ -19,11 +19,11 @@ export interface NacosConfigName {
 }
 
 /** The flags of a key are the position of its type, counted from 1. Only append to this list. */
-const TYPES = ['text', 'properties', 'yaml', 'json', 'xml', 'html', 'toml'] as const
-export type NacosConfigType = (typeof TYPES)[number]
+export const NACOS_TYPES = ['text', 'properties', 'yaml', 'json', 'xml', 'html', 'toml'] as const
+export type NacosConfigType = (typeof NACOS_TYPES)[number]
 
 const SPELLINGS: ReadonlyMap<string, NacosConfigType> = new Map([
-  ...TYPES.map((type) => [type, type] as const),
+  ...NACOS_TYPES.map((type) => [type, type] as const),
   ['yml', 'yaml'],
   ['htm', 'html'],
 ])
@@ -49,7 +49,7 @@ export function nacosKey(name: NacosConfigName, env: string): string {
 /** Returns the type that the flags of a key name, or else its extension. The default is `text`. */
 export function nacosTypeOf(key: string, flags = '0'): NacosConfigType {
   const extension = /\.(\w+)$/.exec(key)?.[1] ?? ''
-  return TYPES[Number(flags) - 1] ?? SPELLINGS.get(extension.toLowerCase()) ?? 'text'
+  return NACOS_TYPES[Number(flags) - 1] ?? SPELLINGS.get(extension.toLowerCase()) ?? 'text'
 }
 
 /**
@@ -59,7 +59,7 @@ export function nacosTypeOf(key: string, flags = '0'): NacosConfigType {
 export function nacosFlagsOf(key: string, type: string | undefined): string | undefined {
   const known = SPELLINGS.get(type?.toLowerCase() ?? '')
   if (known === undefined) return undefined
-  return known === nacosTypeOf(key) ? '0' : String(TYPES.indexOf(known) + 1)
+  return known === nacosTypeOf(key) ? '0' : String(NACOS_TYPES.indexOf(known) + 1)
 }
 
 function checkPart(field: keyof NacosConfigName, text: string): void {

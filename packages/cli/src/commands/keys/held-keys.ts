@@ -5,10 +5,10 @@
  */
 
 import type { RollcallClient } from '@rollcall/client'
+import { commonFolder } from '@rollcall/inventory/keys'
 import type { KeySession, HeldKey } from '@rollcall/protocol'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered } from '../../errors.ts'
-import { commonFolder } from './key-file.ts'
 
 /** A write that a command is about to make. With `deletePrefix`, `key` is a prefix. */
 export interface KeyWrite {

@@ -5,14 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import type { ListedKey } from '@rollcall/client'
+import { exportKeys } from '@rollcall/inventory/keys'
 import { countText, present } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { readSettled, writeExport } from '../../io/export-output.ts'
+import { writeExport } from '../../io/export-output.ts'
 import { filePath } from '../../io/input-file.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
-import { keyFileParts } from './key-file.ts'
 
 interface Flags extends ClientFlags, FreshnessFlags {
   readonly file?: string
@@ -40,28 +39,9 @@ async function runExport(
 ): Promise<void> {
   await using connection = await connect(flags, context)
   const query = { ...freshnessOf(flags), ...present({ prefix }) }
-  const leased = new Set<string>()
-  const found = await readSettled<ListedKey>(
-    {
-      read: async (page) => {
-        const { entries, next } = await connection.client.kv.list({ ...query, ...page })
-        for (const { key, lease } of entries) if (lease !== undefined) leased.add(key)
-        return { items: entries.filter(({ lease }) => lease === undefined), next }
-      },
-      versionOf: ({ key, modRevision }) => `${modRevision} ${key}`,
-    },
-    context.warn,
-  )
-  const [example] = leased
-  if (example !== undefined) {
-    context.warn(
-      `Omitted ${countText(leased.size, 'key')} with a lease, such as ${JSON.stringify(example)}.`,
-    )
-  }
+  const { parts, count } = await exportKeys(connection.client, query, context.warn)
   const file = filePath(flags.file)
-  const keys = found.map((entry) => ({ value: new Uint8Array(), ...entry }))
-  await writeExport(keyFileParts(keys), file, context)
+  await writeExport(parts, file, context)
   if (file === undefined) return
-  const count = keys.length
   connection.print({ file, count }, `Saved ${countText(count, 'key')} to ${file}.`)
 }

@@ -6,6 +6,7 @@
 
 import type { Command } from 'commander'
 import {
+  base64Of,
   countText,
   present,
   RegistryError,
@@ -23,7 +24,7 @@ import { ifRevisionOption, numberOption } from '../../options/numbers.ts'
 import { localTime } from '../../options/times.ts'
 import { heldKey, warningOf } from './held-keys.ts'
 import { historyAdvice } from './lost-values.ts'
-import { base64Of, printValue } from './value-text.ts'
+import { printValue } from './value-text.ts'
 
 interface HistoryFlags extends ClientFlags, FreshnessFlags {
   readonly revision?: number

@@ -8,6 +8,7 @@ import { Option, type Command } from 'commander'
 import type { ListedKey } from '@rollcall/client'
 import { countText, invalidArgument, keyFormatOf, LIMITS, present } from '@rollcall/protocol'
 import { RegistryError, signerText } from '@rollcall/protocol'
+import { planKeys, writeKeys } from '@rollcall/inventory/keys'
 import {
   connect,
   withClientOptions,
@@ -21,6 +22,8 @@ import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/f
 import { ifRevisionOption, leaseId } from '../../options/numbers.ts'
 import { addKvWatchers } from '../services/consumers.ts'
 import { heldKey, heldSentence, warnOfHeldKeys, type KeyWrite } from './held-keys.ts'
+import { addKvCopy } from './kv-copy.ts'
+import { addKvDiff } from './kv-diff.ts'
 import { addKvExport } from './kv-export.ts'
 import { addKvHistory } from './kv-history.ts'
 import { addKvImport } from './kv-import.ts'
@@ -31,8 +34,6 @@ import { noteOfLostValues } from './lost-values.ts'
 import { printValue, withBase64 } from './value-text.ts'
 
 const PREFIX_LIMIT = 'keys by prefix in one commit'
-/** The keys in one write of `--in-parts`. So many fit into a transaction at any length. */
-const PART_MAX_KEYS = 200
 
 interface PutFlags extends ClientFlags {
   readonly ifRevision?: number
@@ -65,6 +66,8 @@ export function addKv(program: Command, context: CommandContext): void {
   addKvWatchers(kv, context)
   addKvHistory(kv, context)
   addKvSyntax(kv, context)
+  addKvDiff(kv, context)
+  addKvCopy(kv, context)
   addKvExport(kv, context)
   addKvImport(kv, context)
 }
@@ -157,23 +160,13 @@ async function deletePrefix(
   note()
 }
 
-/** Makes one pass in byte order, so keys that are added meanwhile may remain. */
+/** Lists the keys once, so keys that are added meanwhile remain. */
 async function deleteInParts(
   client: Connection['client'],
   prefix: string,
-): Promise<{ readonly deleted: number; readonly revision: number }> {
-  let [deleted, revision] = [0, 0]
-  const keys: string[] = []
-  const deletePart = async (): Promise<void> => {
-    const then = keys.splice(0).map((key) => ({ delete: { key } }))
-    revision = (await client.txn({ then })).revision
-    deleted += then.length
-  }
-  for await (const { key } of client.kv.every({ prefix, keysOnly: true })) {
-    if (keys.push(key) === PART_MAX_KEYS) await deletePart()
-  }
-  if (keys.length > 0) await deletePart()
-  return { deleted, revision }
+): Promise<{ readonly deleted: number; readonly revision: number | undefined }> {
+  const plan = await planKeys(client, { kind: 'delete', prefix, isUnguarded: true })
+  return { deleted: plan.writes.length, revision: (await writeKeys(client, plan)).revision }
 }
 
 /** Warns of keys that sessions hold. Call the result after the write: it warns of lost values. */

@@ -6,14 +6,21 @@
 
 import type { Command } from 'commander'
 import type { Txn, TxnAnswer, TxnCompare, TxnOperation, TxnResult } from '@rollcall/client'
-import { decodeText, invalidArgument, isObject, LIMITS, parseJsonText } from '@rollcall/protocol'
+import {
+  base64Of,
+  decodeText,
+  invalidArgument,
+  isObject,
+  LIMITS,
+  parseJsonText,
+} from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import { readInput } from '../../io/input-file.ts'
 import { warnOfHeldKeys, type KeyWrite } from './held-keys.ts'
 import { noteOfLostValues } from './lost-values.ts'
-import { base64Of, valueText } from './value-text.ts'
+import { valueText } from './value-text.ts'
 
 interface Flags extends ClientFlags {
   readonly file?: string

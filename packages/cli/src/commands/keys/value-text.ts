@@ -4,7 +4,7 @@
  * @module
  */
 
-import { countText } from '@rollcall/protocol'
+import { base64Of, countText } from '@rollcall/protocol'
 import type { Io } from '../../context.ts'
 
 const LINE_END = 0x0a
@@ -27,10 +27,6 @@ export async function printValue(value: Uint8Array, io: Io): Promise<void> {
   await io.bytes(value)
   const isOpen = value.length > 0 && value.at(-1) !== LINE_END
   if (io.isTerminal && isOpen) await io.bytes(Uint8Array.of(LINE_END))
-}
-
-export function base64Of({ buffer, byteOffset, byteLength }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, byteLength).toString('base64')
 }
 
 /** Returns an entry or an event with its value as the HTTP API has it. */

@@ -10,7 +10,7 @@ import type { ExportFormat } from '@rollcall/inventory'
 import { countText, invalidArgument, type Resource } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { readSettled, writeExport } from '../../io/export-output.ts'
+import { writeExport } from '../../io/export-output.ts'
 import { filePath } from '../../io/input-file.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { pathOf } from '../../options/namespace-path.ts'
@@ -45,7 +45,7 @@ export function addResourceExport(resource: Command, context: CommandContext): v
 }
 
 async function runExport(type: string, flags: Flags, context: CommandContext): Promise<void> {
-  const { formatOfName, writeResources } = await import('@rollcall/inventory')
+  const { formatOfName, readSettled, writeResources } = await import('@rollcall/inventory')
   const file = filePath(flags.file)
   const format = flags.format ?? (extname(file ?? '') === '' ? 'json' : formatOfName(file))
   if (format === undefined) {

@@ -1,0 +1,123 @@
+/**
+ * `rollcall kv copy` and `kv move`, and what `kv import` shares with them.
+ *
+ * @module
+ */
+
+import { Option, type Command } from 'commander'
+import { checkKeys, planKeys, writeKeys } from '@rollcall/inventory/keys'
+import type { KeyPair, KeyPlan, KeysWritten } from '@rollcall/inventory/keys'
+import { countText, RegistryError } from '@rollcall/protocol'
+import { connect, withClientOptions } from '../../client-options.ts'
+import type { ClientFlags, Connection } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { warnOfHeldKeys } from './held-keys.ts'
+import { noteOfLostValues } from './lost-values.ts'
+
+interface Flags extends ClientFlags {
+  readonly prefix?: true
+  readonly overwrite?: true
+  readonly skipExisting?: true
+  readonly dryRun?: true
+}
+
+interface Run {
+  readonly connection: Connection
+  readonly context: CommandContext
+  readonly dryRun: boolean | undefined
+}
+
+const KEYS_SHOWN = 20
+const HELP = `
+The keys keep their type and their flags. Keys with a lease or a session are omitted. The command
+fails if another client changes the source or the target meanwhile. Up to 500 keys are usually one
+transaction. If it stops between several, it says where, and you can repeat it.`
+
+export function addKvCopy(kv: Command, context: CommandContext): void {
+  addOne(kv.command('copy').description('copy a key, or the keys of a folder'), 'copy', context)
+  addOne(kv.command('move').description('rename a key, or the keys of a folder'), 'move', context)
+}
+
+function addOne(command: Command, kind: 'copy' | 'move', context: CommandContext): void {
+  const skip = new Option('--skip-existing', 'omit the keys that differ in the target')
+  command
+    .argument('<source>')
+    .argument('<target>', 'a single key keeps its name in a target that ends with "/"')
+    .option('--prefix', 'the source and the target are folders')
+    .option('--overwrite', 'replace the keys that differ in the target')
+    .addOption(skip.conflicts('overwrite'))
+    .option('--dry-run', 'list the keys that would be written, and write nothing')
+    .addHelpText('after', HELP)
+  withClientOptions(command).action(async (from: string, to: string, flags: Flags) => {
+    const { prefix: isPrefix = false, skipExisting: skipsChanged = false, dryRun } = flags
+    await using connection = await connect(flags, context)
+    const plan = await planKeys(connection.client, { kind, from, to, isPrefix, skipsChanged })
+    const outcome = outcomeOf(plan)
+    const { created, changed, unchanged } = outcome
+    const refusal = changed.length > 0 && !flags.overwrite ? existing(changed) : undefined
+    // A dry run first shows all that it has found.
+    if (refusal && !dryRun) throw refusal
+    const skipped = skipsChanged ? keysIn(plan.pairs, 'changed') : []
+    await carryOut(plan, { connection, context, dryRun }, (written) => {
+      const verb = dryRun ? `Would ${kind}` : { copy: 'Copied', move: 'Moved' }[kind]
+      const parts = written.transactions > 1 ? ` in ${written.transactions} transactions` : ''
+      const rest = `${unchanged} equal${skipsChanged ? `, ${skipped.length} skipped` : ''}`
+      return [
+        { ...outcome, skipped, ...written },
+        `${verb} ${countText(plan.writes.length, 'key')} to ${plan.target.name || "''"}${parts}: ${created.length} new, ${changed.length} overwritten, ${rest}.`,
+      ]
+    })
+    if (refusal) throw refusal
+  })
+}
+
+/** Writes a plan, or in a dry run checks it and lists its keys. Then prints the `summary`. */
+export async function carryOut(
+  plan: KeyPlan,
+  { connection, context, dryRun }: Run,
+  summary: (written: KeysWritten) => [json: object, text: string],
+): Promise<void> {
+  const { client } = connection
+  for (const note of plan.notes) context.warn(note)
+  const puts = keysIn(plan.writes, 'changed').map((key) => ({ key, does: 'put' as const }))
+  if (plan.request.isUnguarded) await warnOfHeldKeys(client, puts, context)
+  const note = await noteOfLostValues(connection, dryRun ? [] : puts, context)
+  let written: KeysWritten = { transactions: 0, revision: undefined }
+  if (dryRun) await checkKeys(client, plan)
+  else {
+    using lifetime = context.openLifetime()
+    written = await writeKeys(client, plan, { signal: lifetime.signal })
+  }
+  const [json, text] = summary(written)
+  connection.print(json, () => [...(dryRun ? plan.writes.flatMap(linesOf(plan)) : []), text])
+  note()
+}
+
+export function outcomeOf({ writes, pairs }: KeyPlan): {
+  readonly created: string[]
+  readonly changed: string[]
+  readonly unchanged: number
+} {
+  const unchanged = keysIn(pairs, 'equal').length
+  return { created: keysIn(writes, 'new'), changed: keysIn(writes, 'changed'), unchanged }
+}
+
+function keysIn(pairs: readonly KeyPair[], state: KeyPair['state']): string[] {
+  return pairs.filter((pair) => pair.state === state).map(({ key }) => key)
+}
+
+function linesOf({ request }: KeyPlan): (pair: KeyPair) => string[] {
+  return ({ state, key, source }) => [
+    ...(state === 'equal'
+      ? []
+      : [`${state === 'new' ? 'create' : 'change'} ${JSON.stringify(key)}`]),
+    ...(request.kind === 'move' ? [`delete ${JSON.stringify(source?.key)}`] : []),
+  ]
+}
+
+function existing(keys: readonly string[]): RegistryError {
+  const shown = keys.slice(0, KEYS_SHOWN)
+  const first = `The target has ${countText(keys.length, 'key')} with other content, so nothing was written. Compare with "rollcall kv diff", and add --overwrite or --skip-existing.`
+  const message = [first, ...shown.map((key) => JSON.stringify(key))].join('\n')
+  return new RegistryError('already_exists', message, { details: { keys: shown } })
+}

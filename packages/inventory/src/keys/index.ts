@@ -1,0 +1,12 @@
+/**
+ * Compares, copies, moves, imports, exports and deletes keys, for the commands and the dashboard. It
+ * uses no modules of Node.js, and none of the parsers for resources.
+ *
+ * @module
+ */
+
+export { commonFolder, demandNoProblems, exportKeys, parseKeyFile } from './key-file.ts'
+export type { FileKey } from './key-file.ts'
+export { typeChange, type KeyPair } from './key-pairs.ts'
+export { planKeys, type KeyPlan, type KeyRequest } from './plan-keys.ts'
+export { checkKeys, writeKeys, type KeysWritten } from './write-keys.ts'

@@ -1,0 +1,180 @@
+/**
+ * The file of `kv export` and `kv import`, which is that of `consul kv export`.
+ *
+ * @module
+ */
+
+import type { KvListQuery, ListedKey, RollcallClient } from '@rollcall/client/browser'
+import { base64Of, bytesOf, countText, decodeText, fromBase64 } from '@rollcall/protocol'
+import { invalidArgument, LIMITS, parseJsonText, withFlagsAsText } from '@rollcall/protocol'
+import { readSettled } from '../read-settled.ts'
+
+export interface FileKey {
+  readonly key: string
+  readonly value: Uint8Array
+  /** An unsigned number of 64 bits, in decimal. */
+  readonly flags?: string | undefined
+}
+
+const PROBLEMS_SHOWN = 20
+const FIELDS: readonly string[] = ['key', 'flags', 'value', 'namespace', 'partition']
+
+/** Omits keys with a lease, since an import would make them permanent. */
+export async function exportKeys(
+  { kv }: Pick<RollcallClient, 'kv'>,
+  query: KvListQuery,
+  warn: (sentence: string) => void,
+): Promise<{ readonly parts: string[]; readonly count: number }> {
+  const leased = new Set<string>()
+  const keys = await readSettled<ListedKey>(
+    {
+      read: async (page) => {
+        const { entries, next } = await kv.list({ ...query, ...page })
+        for (const { key, lease } of entries) if (lease !== undefined) leased.add(key)
+        return { items: entries.filter(({ lease }) => lease === undefined), next }
+      },
+      versionOf: ({ key, modRevision }) => `${modRevision} ${key}`,
+    },
+    warn,
+  )
+  for (const note of omitted([...leased], 'with a lease')) warn(note)
+  return { parts: keyFileParts(keys), count: keys.length }
+}
+
+/** Returns a sentence about keys that were omitted; none if there are none. */
+export function omitted(keys: readonly string[], which: string): string[] {
+  if (keys.length === 0) return []
+  return [`Omitted ${countText(keys.length, 'key')} ${which}, such as ${JSON.stringify(keys[0])}.`]
+}
+
+/** Returns the text in parts, since all values together may exceed the limit of a string. */
+function keyFileParts(keys: readonly ListedKey[]): string[] {
+  if (keys.length === 0) return ['[]\n']
+  const parts: string[] = []
+  let part = '['
+  keys.forEach(({ key, value = '', flags = '0' }, at) => {
+    const entry = `\t\t"key": ${JSON.stringify(key)},\n\t\t"flags": ${flags},\n\t\t"value": "${base64Of(value)}"`
+    part += `${at === 0 ? '' : ','}\n\t{\n${entry}\n\t}`
+    if (part.length < LIMITS.kvValueMaxBytes) return
+    parts.push(part)
+    part = ''
+  })
+  return [...parts, `${part}\n]\n`]
+}
+
+/**
+ * Reads the keys in the folder `from`, and renames them into the folder `to`. Throws
+ * `invalid_argument` with the entries that have problems.
+ */
+export function parseKeyFile(
+  bytes: Uint8Array,
+  name: string,
+  folders: { readonly from: string; readonly to: string },
+): { readonly keys: readonly FileKey[]; readonly warnings: readonly string[] } {
+  const [from, to] = [asFolder(folders.from), asFolder(folders.to)]
+  const list = parseJsonText(withFlagsAsText(decodeText(bytes, { name })), name)
+  if (!Array.isArray(list)) {
+    throw invalidArgument(
+      `${name} must hold a list such as [{"key": "a", "value": "MTAw"}], as "kv export" writes it.`,
+    )
+  }
+  const keys: FileKey[] = []
+  const problems: string[] = []
+  const outside: string[] = []
+  const numbers = new Map<string, number>()
+  for (const [at, item] of (list as unknown[]).entries()) {
+    const entry = entryOf(item)
+    if (typeof entry === 'string') problems.push(`Entry ${at + 1}: ${entry}.`)
+    else if (!entry.key.startsWith(from)) outside.push(entry.key)
+    if (typeof entry === 'string' || !entry.key.startsWith(from)) continue
+    const rest = entry.key.slice(from.length)
+    const key = to + (to === '' ? rest : rest.replace(/^\//, ''))
+    // The marker of the folder `from` has no counterpart at the top.
+    if (key === '' && entry.value.length === 0) continue
+    const fault = keyFault(key)
+    if (fault) problems.push(`Entry ${at + 1}: ${fault}.`)
+    const first = numbers.get(key)
+    if (first === undefined) numbers.set(key, at + 1)
+    else
+      problems.push(`Entries ${first} and ${at + 1}: the key ${JSON.stringify(key)} is repeated.`)
+    keys.push({ ...entry, key })
+  }
+  demandNoProblems(name, problems)
+  if (keys.length === 0 && outside.length > 0) {
+    const [folder, first] = [JSON.stringify(from), JSON.stringify(outside[0])]
+    throw invalidArgument(`${name} has no key that starts with ${folder}. Its first is ${first}.`)
+  }
+  return { keys, warnings: omitted(outside, `outside ${JSON.stringify(from)}`) }
+}
+
+/** Adds a missing slash, so that `prod` does not match `production/`. */
+export function asFolder(prefix: string): string {
+  return prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`
+}
+
+/** Says why a node would refuse a key. */
+export function keyFault(key: string): string | undefined {
+  if (key === '') return 'the key would be empty'
+  const { length } = bytesOf(key)
+  if (length > LIMITS.kvKeyMaxBytes) {
+    return `the key has ${length} bytes, and the limit is ${LIMITS.kvKeyMaxBytes}`
+  }
+  return /\p{Surrogate}/u.test(key) ? 'the key is not well-formed Unicode' : undefined
+}
+
+export function demandNoProblems(name: string, all: readonly string[]): void {
+  if (all.length === 0) return
+  const problems = all.slice(0, PROBLEMS_SHOWN)
+  const count = all.length === 1 ? 'a problem' : `${all.length} problems`
+  const lines = [`${name} has ${count}, so nothing was written.`, ...problems]
+  throw invalidArgument(lines.join('\n'), { problems })
+}
+
+/** Returns the problem of an invalid entry. It never quotes a value, which may be a secret. */
+function entryOf(item: unknown): FileKey | string {
+  if (typeof item !== 'object' || item === null) return 'it must be an object'
+  // The HTTP API of Consul writes "Key" and "Value", and Consul imports that too.
+  const fields = new Map(
+    Object.entries(item).map(([field, value]) => [field.toLowerCase(), value as unknown]),
+  )
+  const key = fields.get('key')
+  if (typeof key !== 'string' || key === '') return 'it needs a "key" that is not empty'
+  const what = `the value of ${JSON.stringify(key)}`
+  // A misspelled "value" must not empty a key.
+  const other = [...fields.keys()].find((field) => !FIELDS.includes(field))
+  if (!fields.has('value') && other !== undefined) return `${what} must be in "value"`
+  const value = valueOf(fields.get('value') ?? '')
+  if (value === undefined) return `${what} is not base64; 100 is written as "MTAw"`
+  if (value.length > LIMITS.kvValueMaxBytes) {
+    return `${what} has ${value.length} bytes, and the limit is ${LIMITS.kvValueMaxBytes}`
+  }
+  if (!fields.has('flags')) return { key, value }
+  const flags = flagsOf(fields.get('flags') ?? 0)
+  if (flags !== undefined) return { key, value, flags }
+  return `the flags of ${JSON.stringify(key)} must be an integer from 0 to 2^64 - 1`
+}
+
+function flagsOf(given: unknown): string | undefined {
+  const text = Number.isSafeInteger(given) ? String(given) : given
+  const isValid = typeof text === 'string' && /^\d{1,20}$/.test(text) && BigInt(text) < 2n ** 64n
+  return isValid ? String(BigInt(text)) : undefined
+}
+
+/** Node.js skips what is not base64, so the result is encoded again and compared. */
+function valueOf(text: unknown): Uint8Array | undefined {
+  if (typeof text !== 'string') return undefined
+  const joined = text.replaceAll(/[\r\n]/g, '')
+  // A browser would throw.
+  if (joined.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(joined)) return undefined
+  const bytes = fromBase64(joined)
+  return base64Of(bytes) === joined ? bytes : undefined
+}
+
+/** Returns the deepest folder that contains all the keys. */
+export function commonFolder(keys: readonly Pick<FileKey, 'key'>[]): string {
+  let folder = keys[0]?.key ?? ''
+  for (const { key } of keys) {
+    while (!key.startsWith(folder)) folder = folder.replace(/[^/]*\/?$/, '')
+  }
+  return folder
+}

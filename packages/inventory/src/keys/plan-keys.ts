@@ -1,0 +1,213 @@
+/**
+ * Finds out what a copy, a move, an import or a delete of keys would do. It writes nothing.
+ *
+ * @module
+ */
+
+import type { ListedKey } from '@rollcall/client/browser'
+import { hasCode, invalidArgument, keyFormatOf, RegistryError, rightsOf } from '@rollcall/protocol'
+import { asFolder, commonFolder, keyFault, omitted, type FileKey } from './key-file.ts'
+import { pairOf, renamed, type KeyPair } from './key-pairs.ts'
+import { readKeys, type KeyClient, type Place } from './read-keys.ts'
+
+interface Between {
+  readonly kind: 'compare' | 'copy' | 'move'
+  readonly from: string
+  readonly to: string
+  /** Whether `from` and `to` are folders. */
+  readonly isPrefix: boolean
+}
+
+export type KeyRequest = {
+  /** Whether keys that the target has with other content stay as they are. */
+  readonly skipsChanged?: boolean
+  /** Whether to write whatever other clients do meanwhile, and over keys that sessions hold. */
+  readonly isUnguarded?: boolean
+} & (
+  | Between
+  | { readonly kind: 'import'; readonly keys: readonly FileKey[] }
+  | { readonly kind: 'delete'; readonly prefix: string }
+)
+
+interface Sides {
+  readonly source?: Place
+  readonly target: Place
+  readonly pairs: readonly KeyPair[]
+  readonly notes: readonly string[]
+}
+
+export interface KeyPlan extends Sides {
+  readonly request: KeyRequest
+  /** The pairs that need a write. */
+  readonly writes: readonly KeyPair[]
+  /** Each of them prevents all writes. */
+  readonly problems: readonly string[]
+  /** Whether the caller is known to be allowed to read every key of both places. */
+  readonly readsAll: boolean
+}
+
+type Read = (place: Place) => Promise<ReadonlyMap<string, ListedKey>>
+
+const quoted = JSON.stringify
+
+/** Throws `key_not_found` if there is nothing to work on, and `invalid_argument`. */
+export async function planKeys(
+  client: KeyClient,
+  request: KeyRequest,
+  signal?: AbortSignal,
+): Promise<KeyPlan> {
+  const keysOnly = request.kind === 'delete'
+  const read: Read = async (place) => (await readKeys(client, place, { keysOnly, signal })).keys
+  const sides = await sidesOf(request, read)
+  const hidden = request.isUnguarded ? undefined : await hiddenPlaces(client, sides)
+  const writes = sides.pairs.filter((pair) => isWritten(pair, request))
+  const problems = [
+    ...sides.pairs.flatMap((pair) => problemOf(pair, request, sides) ?? []),
+    ...(await syntaxProblems(client, writes)),
+  ]
+  // An import names its keys, and the node refuses those that the caller may not read.
+  const notes = (request.kind === 'import' ? [] : (hidden ?? [])).map(
+    (name) =>
+      `Your rights do not cover all of ${quoted(name)}. Keys that you may not read are omitted.`,
+  )
+  const readsAll = hidden?.length === 0
+  return { ...sides, request, writes, problems, readsAll, notes: [...sides.notes, ...notes] }
+}
+
+async function sidesOf(request: KeyRequest, read: Read): Promise<Sides> {
+  if (request.kind === 'import') {
+    const { keys } = request
+    const target = only(keys, { name: commonFolder(keys), isPrefix: keys.length > 1 })
+    const stored = keys.length === 0 ? undefined : await read(target)
+    return { target, pairs: keys.map((one) => pairOf(one, stored?.get(one.key))), notes: [] }
+  }
+  if (request.kind !== 'delete') return await sidesBetween(request, read)
+  const target = { name: request.prefix, isPrefix: true, has: () => true }
+  if (target.name === '') throw invalidArgument('Name the folder to delete.')
+  const stored = [...(await read(target)).values()]
+  if (stored.length === 0) throw notFound(target)
+  const notes = stored.some(isOwned)
+    ? ['Some keys have a lease or a session. A delete frees a lock before its client has stopped.']
+    : []
+  return { target, pairs: stored.map(extra), notes }
+}
+
+async function sidesBetween(request: Between, read: Read): Promise<Sides> {
+  const isCompare = request.kind === 'compare'
+  const [from, to] = placesOf(request)
+  const nameOf = ({ key }: ListedKey): string => to.name + key.slice(from.name.length)
+  // The marker of the folder has no counterpart at the top.
+  const isNamed = (one: ListedKey): boolean => nameOf(one) !== '' || Boolean(one.value?.length)
+  const all = [...(await read(from)).values()]
+  const owned = isCompare ? [] : all.filter(isOwned).map(({ key }) => key)
+  if (all.length === 0 && !isCompare) throw notFound(from)
+  if (owned.length > 0 && !from.isPrefix) throw invalidArgument(ownedText(all[0] as ListedKey))
+  const sources = all.filter((one) => (isCompare || !isOwned(one)) && isNamed(one))
+  const wanted = sources.map((one) => ({ ...renamed(one, nameOf(one)), source: one }))
+  const target = isCompare ? to : only(wanted, to)
+  const stored = await read(target)
+  if (all.length + stored.size === 0) throw notFound(from)
+  const names = new Set(wanted.map(({ key }) => key))
+  const pairs = [
+    ...wanted.map(({ source, ...one }) => pairOf(one, stored.get(one.key), source)),
+    ...[...stored.values()].filter(({ key }) => !names.has(key)).map(extra),
+  ]
+  const has = (one: ListedKey): boolean => from.has(one) && !isOwned(one) && nameOf(one) !== ''
+  const notes = omitted(owned, 'with a lease or a session')
+  return { source: { ...from, has }, target, pairs, notes }
+}
+
+/** If one folder is inside the other, its keys do not count for the outer one. */
+function placesOf({ from, to, isPrefix }: Between): [Place, Place] {
+  if (!isPrefix && (from === '' || to === '' || from.endsWith('/'))) {
+    throw invalidArgument('Name two keys, or two folders with --prefix.')
+  }
+  const inFolder = to.endsWith('/') ? to + from.slice(from.lastIndexOf('/') + 1) : to
+  const [source, target] = isPrefix ? [asFolder(from), asFolder(to)] : [from, inFolder]
+  if (source === target) {
+    throw invalidArgument(`The source and the target are both ${quoted(source)}. Change one.`)
+  }
+  const placeOf = (name: string, other: string): Place => ({
+    name,
+    isPrefix,
+    has: ({ key }) => !(other.startsWith(name) && key.startsWith(other)),
+  })
+  return [placeOf(source, target), placeOf(target, source)]
+}
+
+function only(keys: readonly FileKey[], { name, isPrefix }: Omit<Place, 'has'>): Place {
+  const names = new Set(keys.map(({ key }) => key))
+  return { name, isPrefix, has: ({ key }) => names.has(key) }
+}
+
+function extra(stored: ListedKey): KeyPair {
+  return { state: 'extra', key: stored.key, stored }
+}
+
+/** A move also writes an equal key, so that it never deletes a value without storing it. */
+function isWritten({ state }: KeyPair, { kind, skipsChanged }: KeyRequest): boolean {
+  if (kind === 'compare' || (state === 'changed' && skipsChanged)) return false
+  return state !== 'equal' || kind === 'move'
+}
+
+function problemOf(pair: KeyPair, request: KeyRequest, sides: Sides): string | undefined {
+  const { key, stored, source, wanted } = pair
+  const isLeasedImport = request.kind === 'import' && !request.skipsChanged && stored?.lease
+  if (!wanted || !(isWritten(pair, request) || isLeasedImport)) return undefined
+  // A put would take the key from the process that holds it.
+  if (stored && (stored.lease || (stored.session && !request.isUnguarded))) return ownedText(stored)
+  if (!source || !sides.source) return undefined
+  // A repeated run would take such a key for a source.
+  const { name, isPrefix } = sides.source
+  const isInside = isPrefix && !sides.target.name.startsWith(name) && key.startsWith(name)
+  const fault = isInside
+    ? `${quoted(key)} is inside the source; go by way of another folder`
+    : keyFault(key)
+  return fault && `${quoted(source.key)} cannot get its new name: ${fault}.`
+}
+
+function isOwned({ lease, session }: ListedKey): boolean {
+  return lease !== undefined || session !== undefined
+}
+
+function ownedText({ key, lease, session }: ListedKey): string {
+  const owner = lease === undefined ? `session ${session?.id}` : `lease ${lease}`
+  return `The key ${quoted(key)} belongs to the ${owner}. Omit the key, or wait until that has ended.`
+}
+
+function notFound({ name, isPrefix }: Place): RegistryError {
+  const message = `There is no key ${isPrefix ? 'that starts with ' : ''}${quoted(name)}.`
+  return new RegistryError('key_not_found', message, { details: { key: name } })
+}
+
+/** A list omits the keys that the caller may not read, and does not say so. */
+async function hiddenPlaces(client: KeyClient, { source, target }: Sides): Promise<string[]> {
+  const rights = rightsOf((await client.whoami()).rules)
+  const isHidden = ({ name, isPrefix }: Place): boolean =>
+    !rights.allows({ area: 'keys', may: 'read', name, below: isPrefix ? 'all' : undefined })
+  return [source ?? [], target]
+    .flat()
+    .filter(isHidden)
+    .map(({ name }) => name)
+}
+
+/** A node names only the first broken value of a transaction, and none in a dry run. */
+async function syntaxProblems({ kv }: KeyClient, writes: readonly KeyPair[]): Promise<string[]> {
+  const files = writes.flatMap(({ key, wanted, stored }) => {
+    const format = wanted && keyFormatOf(key, wanted.flags ?? stored?.flags)
+    return format ? { key, format, value: wanted.value } : []
+  })
+  if (files.length === 0) return []
+  const { prefixes } = await kv.syntax.list().catch((error: unknown) => {
+    // Earlier releases have no such rules.
+    if (hasCode(error, 'route_not_found')) return { prefixes: [] }
+    throw error
+  })
+  const checked = files.filter(({ key }) => prefixes.some((prefix) => key.startsWith(prefix)))
+  if (checked.length === 0) return []
+  const { syntaxFaultOf, syntaxRefusal } = await import('@rollcall/protocol/syntax')
+  return checked.flatMap(({ key, format, value }) => {
+    const fault = syntaxFaultOf(format, value)
+    return fault ? syntaxRefusal(key, format, fault).message : []
+  })
+}

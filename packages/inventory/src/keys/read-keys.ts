@@ -1,0 +1,65 @@
+/**
+ * Reads one key, or the keys of a folder.
+ *
+ * @module
+ */
+
+import type { ListedKey, RollcallClient } from '@rollcall/client/browser'
+import { present, RegistryError } from '@rollcall/protocol'
+
+export type KeyClient = Pick<RollcallClient, 'kv' | 'txn' | 'whoami'>
+
+export interface Place {
+  /** A key, or a prefix. */
+  readonly name: string
+  readonly isPrefix: boolean
+  /** Selects among the keys there. */
+  readonly has: (key: ListedKey) => boolean
+}
+
+export interface Listing {
+  readonly keys: ReadonlyMap<string, ListedKey>
+  /** Counts the keys that the place does not select, too. */
+  readonly scanned: number
+  /** Of the first page. The listing has every change up to it. */
+  readonly revision: number
+}
+
+/** A node encodes a page without a pause, so a heartbeat may have to wait for it. */
+const PAGE = { firstKeys: 50, keysMax: 500, bytes: 256 * 1_024 }
+/** All values of a plan are in memory. */
+const VALUES_MAX_MIB = 256
+
+/** A single key is read as a list too, since only a list has the flags. */
+export async function readKeys(
+  { kv }: KeyClient,
+  { name, isPrefix, has }: Place,
+  options: { readonly keysOnly?: boolean; readonly signal?: AbortSignal | undefined },
+): Promise<Listing> {
+  const limit = isPrefix ? PAGE.firstKeys : 1
+  const query = { prefix: name, limit, consistency: 'linearizable', ...present(options) } as const
+  const keys = new Map<string, ListedKey>()
+  let [scanned, bytes] = [0, 0]
+  let page = await kv.list(query)
+  const { revision } = page
+  for (;;) {
+    scanned += page.entries.length
+    for (const entry of page.entries) {
+      if (!(isPrefix || entry.key === name) || !has(entry)) continue
+      keys.set(entry.key, entry)
+      bytes += entry.value?.length ?? 0
+    }
+    if (bytes > VALUES_MAX_MIB * 2 ** 20) {
+      const message = `The values below ${JSON.stringify(name)} have more than ${VALUES_MAX_MIB} MiB. Take one folder at a time.`
+      throw new RegistryError('limit_exceeded', message)
+    }
+    if (!isPrefix || page.next === null) return { keys, scanned, revision }
+    page = await kv.list({ ...query, limit: limitAfter(page.entries), cursor: page.next })
+  }
+}
+
+/** Expects the next keys to be as large as the last ones. */
+function limitAfter(entries: readonly ListedKey[]): number {
+  const bytes = entries.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 1)
+  return Math.min(PAGE.keysMax, Math.ceil((PAGE.bytes * entries.length) / bytes) || PAGE.firstKeys)
+}
