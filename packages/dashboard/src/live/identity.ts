@@ -5,7 +5,7 @@
  * @module
  */
 
-import { Policy, Rights, type Area, type Identity, type Need } from '@rollcall/protocol'
+import { rightsOf, type Area, type Identity, type Need, type Rights } from '@rollcall/protocol'
 import { api } from './connection.ts'
 import { Store } from './store.ts'
 
@@ -17,14 +17,7 @@ export async function readIdentity(): Promise<void> {
   const read = await api()
     .whoami()
     .catch(() => undefined)
-  if (read) identity.set({ ...read, rights: rightsOf(read) })
-}
-
-function rightsOf({ rules }: Identity): Rights {
-  const each = [...new Set(rules.map(({ principal }) => principal))].map(
-    (name) => new Rights([new Policy(rules.filter(({ principal }) => principal === name))]),
-  )
-  return new Rights([], each)
+  if (read) identity.set({ ...read, rights: rightsOf(read.rules) })
 }
 
 /** Without an identity, everything is offered. */

@@ -18,6 +18,7 @@ export type PageName =
   | 'import'
   | 'keys'
   | 'key'
+  | 'transfer'
   | 'leases'
   | 'lease'
   | 'session'

@@ -40,6 +40,9 @@ const ImportPage = onDemand(
 )
 const KeysPage = onDemand(async () => (await import('../pages/keys/keys.tsx')).KeysPage)
 const KeyPage = onDemand(async () => (await import('../pages/keys/keys.tsx')).KeyPage)
+const TransferPage = onDemand(
+  async () => (await import('../pages/keys/key-transfer.tsx')).TransferPage,
+)
 const ApplicationsPage = onDemand(
   async () => (await import('../pages/sentinel/apps.tsx')).ApplicationsPage,
 )
@@ -59,6 +62,7 @@ const PAGES: Readonly<Record<PageName, readonly [PageView, PageName]>> = {
   import: [ImportPage, 'namespaces'],
   keys: [KeysPage, 'keys'],
   key: [KeyPage, 'keys'],
+  transfer: [TransferPage, 'keys'],
   leases: [LeasesPage, 'leases'],
   lease: [LeasePage, 'leases'],
   session: [SessionPage, 'leases'],

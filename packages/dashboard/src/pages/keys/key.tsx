@@ -24,6 +24,7 @@ import { rulesSet, UndoWarning } from './history-offer.tsx'
 import { editKey } from './key-editor.tsx'
 import { KeyHistory, LastChange } from './key-history.tsx'
 import { Above, Changes } from './key-parts.tsx'
+import { KeyTasks } from './key-tasks.tsx'
 
 const HEX_BYTES = 1_024
 
@@ -47,6 +48,7 @@ export function KeyPage({ name = '', tab: asked, since, until }: Params): ReactN
       actions={
         <>
           {read && <Actions {...read} holder={holder} isText={text !== undefined} />}
+          {entry && <KeyTasks name={name} />}
           <AuditLink area="keys" name={name} />
         </>
       }

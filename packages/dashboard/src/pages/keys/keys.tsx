@@ -20,6 +20,7 @@ import { LeaseLink } from '../coordination/leases.tsx'
 import { SessionLink } from '../coordination/sessions.tsx'
 import { editKey } from './key-editor.tsx'
 import { Above, Changes } from './key-parts.tsx'
+import { KeyTasks } from './key-tasks.tsx'
 
 // One entry makes one script for both pages, which compresses better than two.
 export { KeyPage } from './key.tsx'
@@ -105,6 +106,9 @@ export function KeysPage({ name: prefix = '', q = '' }: Params): ReactNode {
       }
       aside={<Changes matches={(key) => key.startsWith(prefix) && matches(key)} />}
     >
+      <div className="tabs tasks">
+        <KeyTasks name={prefix} />
+      </div>
       <Table
         label="Keys"
         rows={rows}

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react'
+import { useEffect, useMemo, useRef, type ReactNode } from 'react'
 import {
   applyImport,
   type ImportOptions,
@@ -19,11 +19,9 @@ import {
   type ChangeKind,
   type PlanLine,
 } from '../../model/import-choices.ts'
-import { outcome } from '../../parts/action.tsx'
-import { useDraft } from '../../parts/drafts.ts'
-import { Failure } from '../../parts/page.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number, some } from '../../parts/text.tsx'
+import { Preview, RESUME, useKinds, type Work } from './preview.tsx'
 
 const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
   reading: 'Reading the resources that exist',
@@ -31,7 +29,6 @@ const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
   checking: 'Checking the changes',
   writing: 'Writing the changes',
 }
-const RESUME = 'The changes that were written stay. A new preview shows the rest.'
 const ROWS_SHOWN = 100
 const STRESSED: ReadonlySet<ChangeKind> = new Set(['problem', 'incomplete', 'remove'])
 
@@ -69,69 +66,35 @@ const COLUMNS: readonly Column<PlanLine>[] = [
 ]
 
 /** Give it another `key` when the request changes, so that no outdated plan can be applied. */
-export function Preview({
+export function ImportPreview({
   makePlan,
   doneHref,
 }: {
   readonly makePlan: (work: ImportOptions) => Promise<ImportPlan>
   readonly doneHref: string
 }): ReactNode {
-  const [plan, setPlan] = useState<ImportPlan>()
-  const [progress, setProgress] = useState<ImportProgress>()
-  const [error, setError] = useState<Error>()
-  const running = useRef<AbortController>(undefined)
-  useEffect(() => () => running.current?.abort(), [])
-  const isDone = useRef(false)
-  useDraft(() => !isDone.current)
-  const begin = (
-    phase: 'reading' | 'writing',
-    work: (by: ImportOptions) => Promise<void>,
-  ): void => {
-    const { signal } = (running.current = new AbortController())
-    setPlan(undefined)
-    setError(undefined)
-    setProgress({ phase, done: 0, total: undefined })
-    void work({ signal, onProgress: setProgress })
-      .catch(({ message }: Error) => {
-        const rest = phase === 'writing' ? ` ${RESUME}` : ''
-        if (!signal.aborted) setError(new Error(inWordsOfPage(message) + rest))
-        else if (rest) outcome.set(`The import was stopped.${rest}`)
-      })
-      .finally(() => setProgress(undefined))
-  }
-  const apply = (checked: ImportPlan): void =>
-    begin('writing', async (work) => {
-      await applyImport(api(), checked, work)
-      isDone.current = true
-      location.assign(doneHref)
-      outcome.set(`Imported: ${sumsOf(checked, ['added', 'changed', 'moved', 'removed'])}.`)
+  const apply = async (plan: ImportPlan, work: Work): Promise<string> => {
+    await applyImport(api(), plan, optionsOf(work)).catch(({ message }: Error) => {
+      throw new Error(`${message} ${RESUME}`)
     })
+    return `Imported: ${sumsOf(plan, ['added', 'changed', 'moved', 'removed'])}.`
+  }
   return (
-    <>
-      <div className="actions">
-        <button
-          className={plan || progress ? undefined : 'primary'}
-          onClick={() =>
-            progress
-              ? running.current?.abort()
-              : begin('reading', async (work) => setPlan(await makePlan(work)))
-          }
-        >
-          {progress ? 'Stop' : 'Preview'}
-        </button>
-      </div>
-      {progress && (
-        <label className="progress">
-          {PHASES[progress.phase]}
-          {progress.done > 0 && `: ${number(progress.done)}`}
-          {progress.total !== undefined && ` of ${number(progress.total)}`}
-          <progress max={progress.total} value={progress.total && progress.done} />
-        </label>
-      )}
-      <Failure error={error} />
-      {plan && <Changes plan={plan} onImport={() => apply(plan)} />}
-    </>
+    <Preview
+      noun="import"
+      isDraft
+      makePlan={(work) => makePlan(optionsOf(work))}
+      apply={apply}
+      doneHref={() => doneHref}
+      inWords={inWordsOfPage}
+    >
+      {(plan, onImport) => <Changes plan={plan} onImport={onImport} />}
+    </Preview>
   )
+}
+
+function optionsOf({ signal, onProgress }: Work): ImportOptions {
+  return { signal, onProgress: (state) => onProgress({ ...state, text: PHASES[state.phase] }) }
 }
 
 function sumsOf({ adds, updates, moves, removals }: ImportPlan, words: readonly string[]): string {
@@ -148,14 +111,12 @@ function Changes({
   readonly onImport: () => void
 }): ReactNode {
   const { problems, removals, unchanged, notes } = plan
-  const [only, setOnly] = useState<ChangeKind>()
   const all = useMemo(() => planLines(plan), [plan])
+  const [rows, tabs] = useKinds(all, KINDS, ({ kind }) => kind)
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
     heading.current?.scrollIntoView()
   }, [])
-  const ofKind = (kind: ChangeKind | undefined): PlanLine[] =>
-    all.filter((one) => !kind || one.kind === kind)
   const sums = sumsOf(plan, ['to add', 'to change', 'to move', 'to remove'])
   return (
     <>
@@ -181,18 +142,10 @@ function Changes({
       ))}
       {all.length > 0 && (
         <>
-          <div className="tabs">
-            {[undefined, ...KINDS]
-              .filter((kind) => ofKind(kind).length > 0)
-              .map((kind) => (
-                <button key={kind ?? ''} aria-current={kind === only} onClick={() => setOnly(kind)}>
-                  {kind ?? 'all'} <b>{number(ofKind(kind).length)}</b>
-                </button>
-              ))}
-          </div>
+          {tabs}
           <Table
             label="Changes"
-            rows={{ value: ofKind(only) }}
+            rows={{ value: rows }}
             columns={COLUMNS}
             keyOf={({ index }) => index}
             empty=""

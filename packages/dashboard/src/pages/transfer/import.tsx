@@ -16,22 +16,13 @@ import type { Described } from '../../model/resource-fields.ts'
 import { MACHINE } from '../../model/tree.ts'
 import { Failure, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
-import { count, quoted, size } from '../../parts/text.tsx'
+import { count, quoted } from '../../parts/text.tsx'
 import { TypeChoice } from '../../parts/type-choice.tsx'
 import { Columns, Options, FileOptions } from './import-fields.tsx'
-import { Preview } from './import-preview.tsx'
-
-interface Chosen {
-  readonly name: string
-  readonly bytes: Uint8Array
-  /** Counts the chosen files. */
-  readonly serial: number
-}
+import { ImportPreview } from './import-preview.tsx'
+import { useFile } from './preview.tsx'
 
 type ReadFile = (columns?: Readonly<Record<string, string>>) => Rows
-
-/** The browser keeps the file, its rows and the plan in memory. */
-const FILE_MAX_BYTES = 64 * 2 ** 20
 
 export function ImportPage({ ns = '', type = MACHINE }: Params): ReactNode {
   const mayImport = useMay()(writing('namespaces', ns, { below: 'some' }))
@@ -75,7 +66,7 @@ function Source({
   readonly first: string
 }): ReactNode {
   const [type, setType] = useState(first)
-  const [{ value: file, error }, choose] = useFile()
+  const [{ value: file, error }, fileField] = useFile('rollcall resource import')
   const [how, setHow] = useState({ encoding: '', format: '', delimiter: '', omitted: '' })
   const described = types.find((one) => one.type === type)
   const known = useKnown(described?.type)
@@ -99,15 +90,7 @@ function Source({
   return (
     <div className="import">
       <div className="pairs">
-        <label>
-          File
-          <input
-            type="file"
-            // The same file may be chosen again after a correction.
-            onClick={({ currentTarget }) => (currentTarget.value = '')}
-            onChange={({ target }) => choose(target.files?.[0])}
-          />
-        </label>
+        {fileField}
         <TypeChoice types={types} value={type} onChange={setType} />
         {file && <FileOptions how={how} rows={rows} onChange={setHow} />}
       </div>
@@ -123,27 +106,6 @@ function Source({
       )}
     </div>
   )
-}
-
-function useFile(): readonly [Read<Chosen>, (file: File | undefined) => void] {
-  const [chosen, setChosen] = useState<Read<Chosen>>({})
-  const load = async (file: File): Promise<Chosen> => {
-    if (file.size > FILE_MAX_BYTES)
-      throw new Error(
-        `The file has ${size(file.size)}, and this page reads up to ${size(FILE_MAX_BYTES)}. Use rollcall resource import.`,
-      )
-    const bytes = new Uint8Array(await file.arrayBuffer())
-    return { name: file.name, bytes, serial: (chosen.value?.serial ?? 0) + 1 }
-  }
-  const choose = (file: File | undefined): void => {
-    if (!file) setChosen({})
-    else
-      load(file).then(
-        (value) => setChosen({ value }),
-        (error: Error) => setChosen({ error }),
-      )
-  }
-  return [chosen, choose]
 }
 
 /** The names of the properties that a type has. They stay the same object while they are equal. */
@@ -203,7 +165,7 @@ function Steps(props: StepsProps): ReactNode {
       <Columns {...{ rows, known, primaryKey, mapping }} onChange={setMapping} />
       <h2>Options</h2>
       <Options {...{ choices, properties, mayPlace }} ns={tree.path} onChange={setChoices} />
-      <Preview
+      <ImportPreview
         key={JSON.stringify([source, columns, options])}
         doneHref={to('namespaces', { ns: options.ns ?? '', type })}
         makePlan={async (work) =>

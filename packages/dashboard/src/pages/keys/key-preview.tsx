@@ -1,0 +1,153 @@
+/**
+ * Shows which keys a task would write, with their differences, and then runs it.
+ *
+ * @module
+ */
+
+import { useState, type ReactNode } from 'react'
+import { checkKeys, planKeys, typeChange, writeKeys } from '@rollcall/inventory/keys'
+import type { KeyPair, KeyPlan, KeyRequest } from '@rollcall/inventory/keys'
+import { api } from '../../live/connection.ts'
+import { foldersAbove } from '../../model/key-text.ts'
+import { Failure } from '../../parts/page.tsx'
+import { to } from '../../parts/route.ts'
+import { Table, type Column } from '../../parts/table.tsx'
+import { count, number, size } from '../../parts/text.tsx'
+import { Preview, useKinds, type Work } from '../transfer/preview.tsx'
+import { ValueDifference } from './key-difference.tsx'
+
+type Kind = KeyRequest['kind']
+type States = Readonly<Partial<Record<KeyPair['state'], string>>>
+
+const WRITTEN: States = { new: 'new', changed: 'changed', equal: 'equal' }
+/** The label of the button, the verb of the result, and the words for the states of keys. */
+const WORDS: Readonly<Record<Kind, readonly [string, string, States]>> = {
+  copy: ['Copy', 'Copied', WRITTEN],
+  move: ['Move', 'Moved', WRITTEN],
+  import: ['Import', 'Imported', WRITTEN],
+  delete: ['Delete', 'Deleted', { extra: 'to delete' }],
+  compare: ['', '', { ...WRITTEN, new: 'only here', extra: 'only in the target' }],
+}
+const PROBLEMS_SHOWN = 100
+
+/** `read` returns the request, and the warnings about its file. */
+export function KeyPreview({
+  kind,
+  version,
+  read,
+}: {
+  readonly kind: Kind
+  /** Changes with the request. */
+  readonly version?: string
+  readonly read: () => readonly [KeyRequest, warnings?: readonly string[]]
+}): ReactNode {
+  const [overwrites, setOverwrites] = useState(false)
+  const makePlan = async ({ signal }: Work): Promise<KeyPlan> => {
+    const [request, warnings = []] = read()
+    const plan = await planKeys(api(), { ...request, skipsChanged: !overwrites }, signal)
+    const problems = [...plan.problems]
+    if (problems.length === 0)
+      await checkKeys(api(), plan).catch(({ message }: Error) => problems.push(message))
+    return { ...plan, problems, notes: [...warnings, ...plan.notes] }
+  }
+  const apply = async (plan: KeyPlan, { signal, onProgress }: Work): Promise<string> => {
+    const total = plan.writes.length
+    const progress = (done: number): void => onProgress({ text: 'Writing', done, total })
+    await writeKeys(api(), plan, { signal, onProgress: progress })
+    return `${WORDS[kind][1]} ${count(total, 'key')}.`
+  }
+  return (
+    <>
+      {kind !== 'compare' && kind !== 'delete' && (
+        <label className="box">
+          <input type="checkbox" onChange={({ target }) => setOverwrites(target.checked)} />
+          <span>
+            <b>Overwrite</b> keys that differ in the target
+          </span>
+        </label>
+      )}
+      <Preview
+        key={`${overwrites} ${version}`}
+        {...{ noun: kind, isDraft: false, makePlan, apply, doneHref }}
+        inWords={(message) => message.replace(/^Name two keys.*/, 'Name the target key.')}
+      >
+        {(plan, onApply) => <Changes plan={plan} onApply={onApply} />}
+      </Preview>
+    </>
+  )
+}
+
+function doneHref({ request, target: { name, isPrefix } }: KeyPlan): string {
+  if (!isPrefix) return to('key', { name })
+  const isFolder = request.kind !== 'delete' && name.endsWith('/')
+  return to('keys', { name: isFolder ? name : (foldersAbove(name).at(-1)?.path ?? '') })
+}
+
+function Changes({
+  plan: { request, pairs, writes, problems, notes },
+  onApply,
+}: {
+  readonly plan: KeyPlan
+  readonly onApply: () => void
+}): ReactNode {
+  const [label, , states] = WORDS[request.kind]
+  const wordOf = ({ state }: KeyPair): string => states[state] ?? state
+  const [rows, tabs] = useKinds(pairs, Object.values(states), wordOf)
+  const changed = pairs.filter(({ state }) => state === 'changed').length
+  const more = problems.length - PROBLEMS_SHOWN
+  const columns: readonly Column<KeyPair>[] = [
+    { title: 'What', width: 'clamp(5rem, 12vw, 11rem)', cell: (pair) => <b>{wordOf(pair)}</b> },
+    { title: 'Key', cell: (pair) => <Details {...pair} /> },
+  ]
+  return (
+    <>
+      <h2>Preview</h2>
+      <div className="actions">
+        <p role="status">
+          {label && writes.length === 0 && `There is nothing to ${request.kind}. `}
+          {changed > 0 && `The target has ${count(changed, 'key')} with other content (−). `}
+          {changed > 0 && label && request.skipsChanged && 'Choose Overwrite to replace it.'}
+          {!label && pairs.every(({ state }) => state === 'equal') && 'Both sides are equal.'}
+          {request.kind === 'delete' && 'Only a key with a history can be brought back.'}
+        </p>
+        {problems.length === 0 && writes.length > 0 && (
+          <button className="primary" onClick={onApply}>
+            {label} {count(writes.length, 'key')}
+            {changed > 0 && !request.skipsChanged && ` and overwrite ${number(changed)}`}
+          </button>
+        )}
+      </div>
+      {problems.slice(0, PROBLEMS_SHOWN).map((message) => (
+        <Failure key={message} error={{ message }} />
+      ))}
+      {more > 0 && <p className="reason">And {count(more, 'further problem')}.</p>}
+      {notes.map((note) => (
+        <p key={note} className="caution">
+          {note}
+        </p>
+      ))}
+      {tabs}
+      <Table
+        label="Keys"
+        rows={{ value: rows }}
+        columns={columns}
+        keyOf={({ key }) => key}
+        empty=""
+        isOrderFixed
+      />
+    </>
+  )
+}
+
+function Details(pair: KeyPair): ReactNode {
+  const { state, key, wanted, stored } = pair
+  const change = typeChange(pair)
+  return (
+    <>
+      <bdi>{key}</bdi>
+      {state === 'new' && <small>{size(wanted?.value.length ?? 0)}</small>}
+      {change && <small>{`${change.stored} → ${change.wanted}`}</small>}
+      {state === 'changed' && <ValueDifference before={stored?.value} after={wanted?.value} />}
+    </>
+  )
+}

@@ -1,0 +1,147 @@
+/**
+ * The page that copies, moves or compares a key or a folder, and imports, exports or deletes a folder.
+ *
+ * @module
+ */
+
+import { useState, type ReactNode } from 'react'
+import { exportKeys, parseKeyFile, type KeyRequest } from '@rollcall/inventory/keys'
+import { api } from '../../live/connection.ts'
+import { outcome } from '../../parts/action.tsx'
+import { saveFile } from '../../parts/dom.ts'
+import { Failure, Page } from '../../parts/page.tsx'
+import { to, type Params } from '../../parts/route.ts'
+import { count, size } from '../../parts/text.tsx'
+import { useFile } from '../transfer/preview.tsx'
+import { Above } from './key-parts.tsx'
+import { KeyPreview } from './key-preview.tsx'
+import { isFolder, KeyTasks, useTasks, type Task } from './key-tasks.tsx'
+
+type Named = { readonly name: string }
+
+const LEADS: Readonly<Record<Task, string>> = {
+  copy: 'A copy keeps types and flags. Nothing changes before you have seen the preview.',
+  move: 'A move keeps types and flags. The history stays with the old name.',
+  compare: 'The preview shows how the target differs, and writes nothing.',
+  import: 'Reads a file of an export, also one of Consul. The preview shows what would change.',
+  export: 'Downloads the keys that you may read, in the format of Consul.',
+  delete: 'The preview counts and lists the keys. Nothing is deleted before you confirm it.',
+}
+
+export function TransferPage({ name = '', mode }: Params): ReactNode {
+  const task = useTasks(name).find((one) => one === mode) ?? 'compare'
+  const back = <a href={to(isFolder(name) ? 'keys' : 'key', { name })}>Back</a>
+  return (
+    <Page
+      title={name || 'Keys'}
+      above={name && <Above name={name} />}
+      lead={LEADS[task]}
+      actions={back}
+    >
+      <div className="tabs">
+        <KeyTasks name={name} current={task} />
+      </div>
+      <div className="import">
+        {task === 'export' ? (
+          <Export name={name} />
+        ) : task === 'import' ? (
+          <Import name={name} />
+        ) : task === 'delete' ? (
+          <KeyPreview kind={task} read={() => [{ kind: task, prefix: name }]} />
+        ) : (
+          <Between name={name} kind={task} />
+        )}
+      </div>
+    </Page>
+  )
+}
+
+function useText(label: string, first: string): readonly [string, ReactNode] {
+  const [text, setText] = useState(first)
+  const field = (
+    <label>
+      {label}
+      <input
+        spellCheck={false}
+        autoCapitalize="none"
+        value={text}
+        onChange={({ target }) => setText(target.value)}
+      />
+    </label>
+  )
+  return [text.trim(), field]
+}
+
+function Between({
+  name,
+  kind,
+}: Named & { readonly kind: 'copy' | 'move' | 'compare' }): ReactNode {
+  const isPrefix = isFolder(name)
+  const [target, field] = useText(isPrefix ? 'Target folder' : 'Target key', name)
+  return (
+    <>
+      <div className="pairs">{field}</div>
+      <KeyPreview
+        kind={kind}
+        version={target}
+        read={() => [{ kind, from: name, to: target, isPrefix }]}
+      />
+    </>
+  )
+}
+
+function Import({ name }: Named): ReactNode {
+  const [{ value: file, error }, fileField] = useFile('rollcall kv import')
+  const [from, fromField] = useText('Replace this folder of the file', name)
+  const [target, targetField] = useText('With the folder', name)
+  const read = (): [KeyRequest, readonly string[]] => {
+    if (!file) throw new Error('Choose a file first.')
+    if (/\.zip$/i.test(file.name)) throw new Error('Use rollcall kv import for an export of Nacos.')
+    const folders = { from, to: target }
+    const { keys, warnings } = parseKeyFile(file.bytes, `The file "${file.name}"`, folders)
+    return [{ kind: 'import', keys }, warnings]
+  }
+  return (
+    <>
+      <div className="pairs">
+        {fileField}
+        {fromField}
+        {targetField}
+      </div>
+      <Failure error={error} />
+      <KeyPreview
+        kind="import"
+        version={JSON.stringify([file?.serial, from, target])}
+        read={read}
+      />
+    </>
+  )
+}
+
+function Export({ name }: Named): ReactNode {
+  const [isRunning, setRunning] = useState(false)
+  const [error, setError] = useState<Error>()
+  const download = async (): Promise<void> => {
+    setRunning(true)
+    setError(undefined)
+    const notes: string[] = []
+    const keys = await exportKeys(api(), { prefix: name }, (note) => notes.push(note))
+    const file = new Blob(keys.parts)
+    saveFile(file, `${['keys', ...name.split('/')].filter(Boolean).join('-')}.json`)
+    outcome.set([`Exported ${count(keys.count, 'key')} (${size(file.size)}).`, ...notes].join(' '))
+  }
+  const start = (): void => {
+    if (!isRunning)
+      void download()
+        .catch(setError)
+        .finally(() => setRunning(false))
+  }
+  return (
+    <>
+      <button className="primary" aria-disabled={isRunning} onClick={start}>
+        Download
+      </button>
+      <Failure error={error} />
+    </>
+  )
+}

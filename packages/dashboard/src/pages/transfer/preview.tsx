@@ -1,0 +1,160 @@
+/**
+ * What the import of resources and the tasks of keys share: the choice of a file, and a plan that
+ * the user sees before it runs.
+ *
+ * @module
+ */
+
+import { useEffect, useRef, useState, type ReactNode } from 'react'
+import type { Read } from '../../live/use-read.ts'
+import { outcome } from '../../parts/action.tsx'
+import { useDraft } from '../../parts/drafts.ts'
+import { Failure } from '../../parts/page.tsx'
+import { number, size } from '../../parts/text.tsx'
+
+interface Chosen {
+  readonly name: string
+  readonly bytes: Uint8Array
+  /** Counts the chosen files. */
+  readonly serial: number
+}
+
+interface Progress {
+  readonly text: string
+  readonly done?: number
+  readonly total?: number | undefined
+}
+
+export interface Work {
+  readonly signal: AbortSignal
+  readonly onProgress: (progress: Progress) => void
+}
+
+interface PreviewProps<Plan> {
+  /** Such as `import`. */
+  readonly noun: string
+  /** Whether leaving the page would lose input. */
+  readonly isDraft: boolean
+  readonly makePlan: (work: Work) => Promise<Plan>
+  /** Resolves with what has happened. */
+  readonly apply: (plan: Plan, work: Work) => Promise<string>
+  readonly doneHref: (plan: Plan) => string
+  readonly inWords: (message: string) => string
+  readonly children: (plan: Plan, onApply: () => void) => ReactNode
+}
+
+/** The browser keeps the file, its content and the plan in memory. */
+const FILE_MAX_BYTES = 64 * 2 ** 20
+export const RESUME = 'The changes that were written stay. A new preview shows the rest.'
+
+/** Returns the chosen file and its field. `command` reads larger files. */
+export function useFile(command: string): readonly [Read<Chosen>, ReactNode] {
+  const [chosen, setChosen] = useState<Read<Chosen>>({})
+  const load = async (file: File): Promise<Chosen> => {
+    if (file.size > FILE_MAX_BYTES)
+      throw new Error(
+        `The file has ${size(file.size)}, and this page reads up to ${size(FILE_MAX_BYTES)}. Use ${command}.`,
+      )
+    const bytes = new Uint8Array(await file.arrayBuffer())
+    return { name: file.name, bytes, serial: (chosen.value?.serial ?? 0) + 1 }
+  }
+  const choose = (file: File | undefined): void => {
+    if (!file) setChosen({})
+    else
+      load(file).then(
+        (value) => setChosen({ value }),
+        (error: Error) => setChosen({ error }),
+      )
+  }
+  const field = (
+    <label>
+      File
+      <input
+        type="file"
+        // The same file may be chosen again after a correction.
+        onClick={({ currentTarget }) => (currentTarget.value = '')}
+        onChange={({ target }) => choose(target.files?.[0])}
+      />
+    </label>
+  )
+  return [chosen, field]
+}
+
+/** Give it another `key` when the request changes, so that no outdated plan can be applied. */
+export function Preview<Plan>(props: PreviewProps<Plan>): ReactNode {
+  const [plan, setPlan] = useState<Plan>()
+  const [progress, setProgress] = useState<Progress>()
+  const [error, setError] = useState<Error>()
+  const running = useRef<AbortController>(undefined)
+  useEffect(() => () => running.current?.abort(), [])
+  const isDone = useRef(false)
+  useDraft(() => props.isDraft && !isDone.current)
+  const begin = (text: 'Reading' | 'Writing', work: (by: Work) => Promise<void>): void => {
+    const { signal } = (running.current = new AbortController())
+    setPlan(undefined)
+    setError(undefined)
+    setProgress({ text })
+    void work({ signal, onProgress: setProgress })
+      .catch(({ message }: Error) => {
+        if (!signal.aborted) setError(new Error(props.inWords(message)))
+        else if (text === 'Writing') outcome.set(`The ${props.noun} was stopped. ${RESUME}`)
+      })
+      .finally(() => setProgress(undefined))
+  }
+  const apply = (checked: Plan): void =>
+    begin('Writing', async (work) => {
+      const done = await props.apply(checked, work)
+      isDone.current = true
+      location.assign(props.doneHref(checked))
+      outcome.set(done)
+    })
+  return (
+    <>
+      <div className="actions">
+        <button
+          className={plan || progress ? undefined : 'primary'}
+          onClick={() =>
+            progress
+              ? running.current?.abort()
+              : begin('Reading', async (work) => setPlan(await props.makePlan(work)))
+          }
+        >
+          {progress ? 'Stop' : 'Preview'}
+        </button>
+      </div>
+      {progress && (
+        <label className="progress">
+          {progress.text}
+          {progress.done ? `: ${number(progress.done)}` : ''}
+          {progress.total !== undefined && ` of ${number(progress.total)}`}
+          <progress max={progress.total} value={progress.total && progress.done} />
+        </label>
+      )}
+      <Failure error={error} />
+      {plan && props.children(plan, () => apply(plan))}
+    </>
+  )
+}
+
+/** Returns the rows of the chosen kind, and the tabs that choose one. */
+export function useKinds<Row>(
+  all: readonly Row[],
+  kinds: readonly string[],
+  kindOf: (row: Row) => string,
+): readonly [rows: Row[], tabs: ReactNode] {
+  const [only, setOnly] = useState<string>()
+  const ofKind = (kind: string | undefined): Row[] =>
+    all.filter((one) => !kind || kindOf(one) === kind)
+  const tabs = (
+    <div className="tabs">
+      {[undefined, ...kinds]
+        .filter((kind) => ofKind(kind).length > 0)
+        .map((kind) => (
+          <button key={kind ?? ''} aria-current={kind === only} onClick={() => setOnly(kind)}>
+            {kind ?? 'all'} <b>{number(ofKind(kind).length)}</b>
+          </button>
+        ))}
+    </div>
+  )
+  return [ofKind(only), tabs]
+}
