@@ -67,7 +67,7 @@ export const ONLY_LONG: readonly string[] = [
      consul-nodes dashboard-access dashboard-audit dashboard-charts dashboard-consul dashboard-consumers
      dashboard-editing dashboard-fields dashboard-transfer dashboard-filters doctor foreign groups late-token locks lodastack lodastack-nodes log
      mirror nacos-config-client persistent raftd-command register-program reload resource-journey sdk-examples
-     sentinel sign-in sign-off terminal timeline tutorial warm-start work-example zones`,
+     sentinel settings sign-in sign-off terminal timeline tutorial warm-start work-example zones`,
   ),
 ]
 

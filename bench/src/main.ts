@@ -29,6 +29,7 @@ import { resourceScenarios } from './resources/index.ts'
 import { fetchScenarios, fetchSoakScenarios } from './sentinel/fetch.ts'
 import { sentinelScenarios } from './sentinel/index.ts'
 import { millionStallScenarios, stallScenarios } from './stalls/index.ts'
+import { settingScenarios } from './stalls/settings.ts'
 import { stormScenarios } from './storm/index.ts'
 import { exitClean } from './tools/clean-exit.ts'
 import { debianTools } from './tools/debian-packages.ts'
@@ -40,6 +41,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   clients: clientScenarios,
   storm: [...stormScenarios, failoverScenario],
   guard: guardScenarios,
+  settings: settingScenarios,
   stalls: stallScenarios,
   'stalls-million': millionStallScenarios,
   instances: instanceScenarios,

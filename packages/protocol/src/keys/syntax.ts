@@ -6,8 +6,8 @@
  */
 
 import { parseXml, XmlError } from '@rgrove/parse-xml'
+import { DEFAULT_SCHEMA, loadAll, Type, YAMLException } from 'js-yaml'
 import { parse as parseToml, TomlError } from 'smol-toml'
-import { isAlias, isMap, isNode, isScalar, parseAllDocuments, visit, type Document } from 'yaml'
 import { invalidArgument, type RegistryError } from '../errors.ts'
 import { jsonFaultOf, placeOf, type TextFault } from '../text/json-text.ts'
 import { KEY_FORMATS, type KeyFormat } from './format.ts'
@@ -16,7 +16,7 @@ import { KEY_FORMATS, type KeyFormat } from './format.ts'
 export interface SyntaxFault {
   readonly line: number
   readonly column: number
-  /** Starts in lower case, and has no full stop. It may name a key or a tag, but quotes no value. */
+  /** Starts in lower case, and has no full stop. It may name an element or a tag, but quotes no value. */
   readonly reason: string
 }
 
@@ -33,6 +33,14 @@ const REASON_MAX_LENGTH = 200
 const DECLARED_ENCODING = /^<\?xml[^>]*\sencoding\s*=\s*["']([\w-]+)/
 /** Maven and Spring replace `@name@` and `${name}`, which YAML would take for its own signs. */
 const PLACEHOLDER = /@[\w.-]+@|\$\{(?:[^{}\n]|\{[^{}\n]*\})*\}/g
+const WITH_ANY_TAG = DEFAULT_SCHEMA.extend(
+  (['scalar', 'sequence', 'mapping'] as const).map((kind) => new Type('!', { kind, multi: true })),
+)
+const YAML_REASONS: readonly (readonly [RegExp, string])[] = [
+  [/\balias\b/, 'a value that starts with * needs quotes, or an anchor'],
+  [/^bad indentation/, 'the indentation is wrong, or the value needs quotes'],
+  [/^duplicated/, 'the key is repeated'],
+]
 /** A comment, an escape that Java refuses, or another escape. */
 const PROPERTIES_TOKEN = /^[ \t\f]*[#!].*|(\\u(?![\da-fA-F]{4}))|\\[^]/gm
 
@@ -52,7 +60,7 @@ export function syntaxFaultOf(
   if (!found) return undefined
   const { line, column } = 'offset' in found ? placeOf(text, found.offset) : found
   const reason = found.reason.replace(/^[A-Z](?![A-Z])/, (first) => first.toLowerCase())
-  return { line, column, reason: reason.slice(0, REASON_MAX_LENGTH) }
+  return { line, column, reason: reason.slice(0, REASON_MAX_LENGTH).replace(/\.$/, '') }
 }
 
 /** Returns the error with which a write of a broken value is refused. */
@@ -87,42 +95,18 @@ function parse(format: KeyFormat, text: string): TextFault | SyntaxFault | undef
   }
 }
 
-function yamlFaultOf(text: string): TextFault | undefined {
+/** `js-yaml` accepts what Spring's parser accepts; the package `yaml` refuses some of those files. */
+function yamlFaultOf(text: string): SyntaxFault | undefined {
   const plain = text.replaceAll(PLACEHOLDER, (found) => found.replaceAll(/[@{}]/g, '_'))
-  // The library's search for repeated keys takes quadratic time.
-  const options = { schema: 'failsafe', uniqueKeys: false, prettyErrors: false } as const
-  for (const document of parseAllDocuments(plain, options)) {
-    const [error] = document.errors
-    // After a colon, a message quotes the text.
-    const fault = error
-      ? { offset: error.pos[0], reason: error.message.replace(/: .*/s, '') }
-      : nameFaultOf(document)
-    if (fault) return fault
+  try {
+    loadAll(plain, () => {}, { schema: WITH_ANY_TAG })
+    return undefined
+  } catch (error) {
+    if (!(error instanceof YAMLException)) throw error
+    const { mark, reason } = error
+    const [, plainer = reason] = YAML_REASONS.find(([pattern]) => pattern.test(reason)) ?? []
+    return { line: mark.line + 1, column: mark.column + 1, reason: plainer }
   }
-  return undefined
-}
-
-/** Finds a repeated key, or an alias without an anchor. */
-function nameFaultOf(document: Document.Parsed): TextFault | undefined {
-  const anchors = new Set<string | undefined>()
-  const faults: TextFault[] = []
-  const note = (node: unknown, reason: string): void => {
-    if (isNode(node)) faults.push({ offset: node.range?.[0] ?? 0, reason })
-  }
-  visit(document, {
-    Node: (_, node) => {
-      if (!isAlias(node)) anchors.add(node.anchor)
-      else if (!anchors.has(node.source)) note(node, 'a value that starts with * needs quotes')
-      const names = new Set<unknown>()
-      for (const { key } of isMap(node) ? node.items : []) {
-        const name = isScalar(key) && key.value !== '<<' ? key.value : key
-        if (names.has(name)) note(key, `the key ${JSON.stringify(name)} is repeated`)
-        names.add(name)
-      }
-      return faults.length > 0 ? visit.BREAK : undefined
-    },
-  })
-  return faults[0]
 }
 
 /** Java takes any other line for a property. */
