@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { dirname, join, relative } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
 import { build, defaultClientConditions } from 'vite'
 import { writeManual } from './manual/write-manual.mjs'
 import { ROOT } from './run-step.mjs'
@@ -25,7 +25,8 @@ const workerAsChunk = {
   enforce: 'pre',
   transform(code, id) {
     if (!code.includes(WORKER)) return undefined
-    const chunk = this.emitFile({ type: 'chunk', id: join(dirname(id), 'worker.ts') })
+    const name = `${basename(dirname(id))}-worker`
+    const chunk = this.emitFile({ type: 'chunk', id: join(dirname(id), 'worker.ts'), name })
     return code.replace(WORKER, `import.meta.ROLLUP_FILE_URL_${chunk}`)
   },
 }

@@ -177,14 +177,23 @@ test('a browser without shared workers removes a lost member, and /docs leads to
   await tab.waitForURL('**/operate/recovery.html#when-a-majority-is-lost')
 })
 
-test('compressed, the scripts of the first page have less than 110 KB, and all less than 210 KB', () => {
+test('compressed, the scripts of the first page, of the editor and all the rest keep their bounds', () => {
   const assets = join(ROOT, 'dist/ui/assets')
   const firstPage = readFileSync(join(assets, '../index.html'), 'utf8')
   const scripts = readdirSync(assets).filter((name) => name.endsWith('.js'))
-  const bytesOf = (names: string[]) =>
-    names
+  const bytesOf = (isCounted: (name: string) => boolean) =>
+    scripts
+      .filter(isCounted)
       .map((name) => gzipSync(readFileSync(join(assets, name)), { level: 3 }).length)
       .reduce((left, right) => left + right)
-  expect(bytesOf(scripts.filter((name) => firstPage.includes(name)))).toBeLessThan(110_000)
-  expect(bytesOf(scripts)).toBeLessThan(210_000)
+  // CodeMirror, and the worker with the parsers that it imports. A set also visits what is added.
+  const editor = new Set(scripts.filter((name) => /^code-(?:view|worker)-/.test(name)))
+  for (const name of editor) {
+    const text = readFileSync(join(assets, name), 'utf8')
+    for (const one of scripts) if (text.includes(one) && !firstPage.includes(one)) editor.add(one)
+  }
+  const isEditor = (name: string) => editor.has(name)
+  expect(bytesOf((name) => firstPage.includes(name))).toBeLessThan(103_800)
+  expect(bytesOf(isEditor)).toBeLessThan(182_000)
+  expect(bytesOf((name) => !isEditor(name))).toBeLessThan(210_000)
 })

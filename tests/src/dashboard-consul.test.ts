@@ -47,6 +47,7 @@ test("a lock of Consul's client appears, writes of its key warn, and an operator
   await press(tab, 'Cancel')
   await edit(tab, 'db-2')
   expect(await warning.innerText()).toContain('It keeps the lock')
+  await press(tab, 'Back')
   await press(tab, 'Cancel')
   await tab.getByRole('link', { name: 'patroni' }).click()
   await tab.getByRole('link', { name: 'pg/leader' }).waitFor()

@@ -113,8 +113,8 @@ test('with 10,000 consumers, the drawing and the table stay small and say what t
 
 test('the page of a key names its watchers', async () => {
   const tab = await open('key?name=config/orders&tab=watchers')
-  const watcher = tab.getByRole('list', { name: 'Watchers' }).getByRole('listitem')
-  expect(await watcher.innerText()).toMatch(/watching.*orders.*start with.*config\//s)
+  const watcher = tab.getByRole('table', { name: 'Watchers' }).locator('tr[data-index]')
+  expect(await watcher.innerText()).toMatch(/orders.*start with.*config\/.*watching/s)
   expect(await flawsOf(tab, 'key')).toEqual([])
 })
 

@@ -9,7 +9,7 @@ import type { Page } from 'playwright-core'
 import { afterAll, expect, test } from 'vitest'
 import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
 import { startServer } from './support/spawn-server.ts'
-import { act, edit, flawsOf, openTab, press, sees } from './support/tab.ts'
+import { act, edit, editorOf, flawsOf, openTab, press, sees, typeValue } from './support/tab.ts'
 
 const [server, browser] = await Promise.all([startServer(), launchChromium()])
 const context = await browser.newContext()
@@ -47,8 +47,13 @@ async function openSecondKey(): Promise<Page> {
 test('Back and Escape close a dialog without input, and ask nothing', async () => {
   const tab = await openSecondKey()
   await press(tab, 'Edit')
-  await tab.getByLabel('Value').fill('other')
-  await tab.getByLabel('Value').fill('value of b')
+  await typeValue(tab, 'other')
+  await typeValue(tab, 'value of b')
+  await tab.goBack()
+  await heading(tab, 'a')
+  await tab.goForward()
+  await heading(tab, 'b')
+  await press(tab, 'Delete')
   await tab.keyboard.press('Escape')
   await closed(tab)
   await press(tab, 'Delete')
@@ -79,21 +84,23 @@ test('a dialog that loads slowly does not open over the next page', async () => 
   expect(await tab.locator('dialog').count()).toBe(0)
 })
 
-test('Escape, Back and a reload ask before they discard a draft, each time', async () => {
+test('Back, a link and a reload ask before they discard the draft of a key, each time', async () => {
   const tab = await openSecondKey()
-  const escape = () => tab.keyboard.press('Escape')
+  const link = () => tab.getByRole('link', { name: 'Machines' }).click()
   const back = run(tab, 'history.back()')
   await press(tab, 'Edit')
-  await tab.getByLabel('Value').fill('my draft')
-  for (const step of [escape, escape, escape, back, back]) {
+  await typeValue(tab, 'my draft')
+  for (const step of [link, back, back]) {
     expect(await answer(tab, 'dismiss', step)).toBe('confirm')
     await expect.poll(() => tab.evaluate('location.hash'), POLL).toBe('#key?name=b')
   }
   expect(await answer(tab, 'dismiss', run(tab, 'location.reload()'))).toBe('beforeunload')
-  expect(await tab.getByLabel('Value').inputValue()).toBe('my draft')
   await press(tab, 'Review')
-  await answer(tab, 'dismiss', escape)
   await tab.locator('dialog ins', { hasText: 'my draft' }).waitFor()
+  await tab.keyboard.press('Escape')
+  await closed(tab)
+  expect(await editorOf(tab).innerText()).toBe('my draft')
+  await press(tab, 'Review')
   await answer(tab, 'accept', back)
   await heading(tab, 'a')
   await closed(tab)
@@ -111,7 +118,8 @@ test.each([
   const input = tab.getByRole('dialog').getByLabel(field).first()
   await press(tab, label)
   await input.fill('draft')
-  await answer(tab, 'dismiss', () => tab.keyboard.press('Escape'))
+  for (let time = 0; time < 3; time += 1)
+    await answer(tab, 'dismiss', () => tab.keyboard.press('Escape'))
   expect(await input.inputValue()).toBe('draft')
   await answer(tab, 'accept', () => tab.keyboard.press('Escape'))
   await closed(tab)
@@ -143,14 +151,14 @@ test('the dialogs of a key say that history is off, and the first edit after the
   await dialog.getByText('History is off').waitFor()
   await press(tab, 'Cancel')
   await edit(tab, 'wrong')
-  await dialog.getByRole('button', { name: 'Turn history on' }).waitFor()
+  await dialog.getByRole('button', { name: 'Save' }).waitFor()
   expect(await flawsOf(tab, 'offer')).toEqual([])
   await dialog.getByRole('button', { name: 'Turn history on' }).click()
   await dialog.getByText('this change can be undone').waitFor()
   await press(tab, 'Save')
   await sees(tab, 'Saved')
   await client.kv.rollback('config/billing')
-  await tab.locator('pre', { hasText: 'good' }).waitFor()
+  await editorOf(tab).getByText('good').waitFor()
   expect((await client.kv.retention.list()).rules).toEqual([{ prefix: 'config/', versions: 10 }])
 })
 

@@ -18,7 +18,7 @@ import { runSentinelSample } from './demo/sentinel.ts'
 import { registration } from './support/http.ts'
 import { startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'
-import { act, edit, flawsOf, openTab, press, sees } from './support/tab.ts'
+import { act, edit, editorOf, flawsOf, openTab, press, sees } from './support/tab.ts'
 
 const [server, browser] = await Promise.all([startServer(), launchChromium()])
 const context = await browser.newContext()
@@ -284,6 +284,8 @@ test('a key is found in its folder, saved despite a warning, and rolled back', a
   await edit(tab, '{"limit": 2')
   await sees(tab, 'This is not valid JSON')
   await press(tab, 'Save')
+  await sees(tab, 'Saved')
+  await tab.getByRole('link', { name: 'History' }).click()
   await tab.getByRole('row', { name: /Version 2.*ago.*current/ }).waitFor()
   await press(tab, 'Roll back')
   expect(await tab.locator('dialog del').innerText()).toBe('{"limit": 2')
@@ -296,21 +298,20 @@ test('an edit of a key keeps its lease and its line ends, and never overwrites a
   const tab = await open('key?name=motd')
   await press(tab, 'Edit')
   await client.kv.put('motd', 'of\r\nothers', { lease })
-  await tab.locator('pre', { hasText: 'others' }).waitFor()
+  await sees(tab, 'since you began to edit it')
   await press(tab, 'Review')
   await press(tab, 'Save')
-  await sees(tab, 'Another client has changed this key')
+  await sees(tab, 'so nothing was saved')
   await tab.locator('dialog del', { hasText: 'others' }).waitFor()
   expect(await valueOf('motd')).toBe('of\r\nothers')
+  await press(tab, 'Back')
   await press(tab, 'Cancel')
   await edit(tab, 'my\nown')
   await press(tab, 'Save')
   await sees(tab, 'Saved')
-  expect([await valueOf('motd'), (await client.kv.get('motd'))?.lease]).toEqual([
-    'my\r\nown',
-    lease,
-  ])
-  await tab.locator('pre', { hasText: 'own' }).waitFor()
+  expect(await valueOf('motd')).toBe('my\r\nown')
+  expect((await client.kv.get('motd'))?.lease).toBe(lease)
+  await editorOf(tab).getByText('own').waitFor()
   await act(tab, 'Delete')
   await sees(tab, 'This key does not exist')
   expect(await tab.locator('.events :is(code, small)').allInnerTexts()).toEqual([

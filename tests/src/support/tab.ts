@@ -5,7 +5,7 @@
  */
 
 import axe from 'axe-core'
-import type { BrowserContext, Page } from 'playwright-core'
+import type { BrowserContext, Locator, Page } from 'playwright-core'
 import { expect, onTestFinished } from 'vitest'
 
 /** Opens a tab for one test, which fails for an exception, a violated policy, or a request to an origin other than its own and that of `issuer`. */
@@ -54,10 +54,21 @@ export async function act(
   return `${before} → ${await tab.locator('.outcome, dialog .notice').innerText()}`
 }
 
+/** The editor of a key. It has only the lines near the screen. */
+export function editorOf(tab: Page): Locator {
+  return tab.getByRole('textbox', { name: 'Value', exact: true })
+}
+
+/** Replaces the text of the editor, as soon as it can be edited. */
+export async function typeValue(tab: Page, value: string): Promise<void> {
+  await editorOf(tab).and(tab.locator(':not([aria-readonly])')).press('Control+a')
+  await tab.keyboard.insertText(value)
+}
+
 /** Edits the key of the page, up to the review. */
 export async function edit(tab: Page, value: string): Promise<void> {
   await press(tab, 'Edit')
-  await tab.getByRole('dialog').getByLabel('Value').fill(value)
+  await typeValue(tab, value)
   await press(tab, 'Review')
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { hasCode, type KvEntry, type ReadOptions } from '@rollcall/client/browser'
-import type { KvHistory, NamespaceTree } from '@rollcall/protocol'
+import { NACOS_PREFIX, type KvHistory, type NamespaceTree } from '@rollcall/protocol'
 import type { Described } from '../model/resource-fields.ts'
 import { everyBelow, sortedTypes } from '../model/tree.ts'
 import { api } from './connection.ts'
@@ -47,9 +47,19 @@ export interface KeyRead {
   /** Undefined if the key does not exist. */
   readonly entry: KvEntry | undefined
   readonly history: KvHistory
+  /** Only of a configuration of Nacos, whose type they are. */
+  readonly flags: string | undefined
 }
 
 export async function readKey(key: string, options?: ReadOptions): Promise<KeyRead> {
-  const [entry, history] = await Promise.all([api().kv.get(key, options), api().kv.history(key)])
-  return { entry, history }
+  const { kv } = api()
+  const [entry, history, list] = await Promise.all([
+    kv.get(key, options),
+    kv.history(key),
+    // Only a list has flags.
+    key.startsWith(NACOS_PREFIX)
+      ? kv.list({ ...options, prefix: key, limit: 1, keysOnly: true })
+      : undefined,
+  ])
+  return { entry, history, flags: list?.entries.find((one) => one.key === key)?.flags }
 }

@@ -26,11 +26,6 @@ export function editableText(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Gives an edited text the line ends of its original, since a text field has only line feeds. */
-export function withLineEndsOf(original: string, edited: string): string {
-  return original.includes('\r\n') ? edited.replaceAll(/\r?\n/g, '\r\n') : edited
-}
-
 /**
  * The prefix for a rule that gives a key a history: its folder, or else the key itself. A rule that
  * excludes the key may protect secrets beside it, so it is overridden only for this key.

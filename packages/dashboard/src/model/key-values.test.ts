@@ -1,7 +1,8 @@
+import { keyFormatOf } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { differenceOf } from './difference.ts'
-import { foldersAbove, historyPrefixOf, withLineEndsOf } from './key-text.ts'
-import { syntaxWarning } from './syntax.ts'
+import { foldersAbove, historyPrefixOf } from './key-text.ts'
+import { checked } from './syntax.ts'
 
 const shown = (before: string, after: string) =>
   differenceOf(before, after).map(({ kind, text }) => `${kind} ${text}`)
@@ -29,32 +30,24 @@ test('a difference of any size is limited, and shows both values', () => {
 })
 
 test.each([
-  ['app.json', '', '{"a":1,}', 'JSON'],
-  ['app.JSON', '', '', 'JSON'],
-  ['app', '[1]', '[1', 'JSON'],
-  ['app', '', '{"a":', 'JSON'],
-  ['app.yml', '', 'a: 1\na: 2', 'YAML'],
-  ['app.yaml', '', 'a: 1\n---\nb:\n\tc: 1', 'YAML'],
-  ['app', 'a: 1\nb: 2', 'a: [1\nb: 2', 'YAML'],
-  ['app.json', '{', '{"a":1}', undefined],
-  ['app.yaml', '', 'a: 1\n---\nb: !Ref c', undefined],
+  ['app.json', '', '{"a":1,}', 'json'],
+  ['app.yml', '{"a":1}', 'a: 1\na: 2', 'yaml'],
+  ['app', ' [1]', '[1', 'json'],
+  ['app', '', '{"a":', 'json'],
+  ['app', '', ' [ { "a":', 'json'],
+  ['app', 'a: 1\nb: 2', 'a: [1\nb: 2', 'yaml'],
+  ['app', '\n # note\r---\ra:\r  b: 2', 'a: [', 'yaml'],
+  ['app.properties', 'a: 1\nb: 2', 'a: 1\nb: 2\nc=3', undefined],
   ['app.ini', '[main]\na=1', '[main]\na=2', undefined],
-  ['motd', 'Note: hello', 'Note: hello: all', undefined],
-  ['page', '', '{{ name }}', undefined],
-])('the warning for %s from %j to %j is about %s', (...[key, before, after, format]) => {
-  expect(syntaxWarning({ key, before, after })?.match(/JSON|YAML/)?.[0]).toBe(format)
-})
-
-test('properties with colons are not taken for YAML', () => {
-  const edited = { before: 'a: 1\nb: 2', after: 'a: 1\nb: 2\nc=3' }
-  expect(syntaxWarning({ key: 'app', ...edited })).toContain('YAML')
-  expect(syntaxWarning({ key: 'app.properties', ...edited })).toBeUndefined()
-})
-
-test('a warning about YAML names the line', () => {
-  expect(syntaxWarning({ key: 'a.yml', before: '', after: 'a: 1\na: 2' })).toMatch(
-    /line 2, column 1$/,
-  )
+  ['motd', 'Note: hello\n \n', 'Note: hello: all', undefined],
+  ['motd', 'Note: a: b\nc: d', 'a: [', undefined],
+  ['list', '- a: 1\n- b: 2', '[', undefined],
+  ['hosts', 'db:5432\nweb:80', '[', undefined],
+  ['limit', '100', '1 0', undefined],
+  ['page', '', '{{ name }} {"', undefined],
+])('the fault of %s from %j to %j is one of %s', (...[key, before, after, expected]) => {
+  const { format, fault } = checked({ format: keyFormatOf(key), before, after })
+  expect(fault && format).toBe(expected)
 })
 
 test('the folders above a name do not include itself', () => {
@@ -67,11 +60,6 @@ test('the folders above a name do not include itself', () => {
     ['a/'],
     ['/', '/a/', '/a//'],
   ])
-})
-
-test('an edit keeps the line ends of Windows', () => {
-  expect(withLineEndsOf('a\r\nb', 'a\nb\r\n')).toBe('a\r\nb\r\n')
-  expect(withLineEndsOf('a\nb', 'a\n')).toBe('a\n')
 })
 
 test('history is turned on for the folder of a key, but never for its excluded neighbours', () => {

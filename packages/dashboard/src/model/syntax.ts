@@ -1,49 +1,35 @@
 /**
- * Whether the value of a key is broken JSON or YAML.
+ * The format of an edited value, and its first fault.
  *
  * @module
  */
 
-import { isMap, parseAllDocuments } from 'yaml'
+import type { KeyFormat } from '@rollcall/protocol'
+import { syntaxFaultOf, type SyntaxFault } from '@rollcall/protocol/syntax'
 
 export interface Edited {
-  readonly key: string
+  /** That of the key. Without one, the values give the format. */
+  readonly format: KeyFormat | undefined
   readonly before: string
   readonly after: string
 }
 
-/** Returns a sentence about the first error. The name of the key gives the format, or else its values. */
-export function syntaxWarning(edited: Edited): string | undefined {
-  const format = formatOf(edited)
-  if (format === undefined) return undefined
-  const error = format === 'JSON' ? jsonError(edited.after) : yamlError(edited.after)
-  return error && `This is not valid ${format}: ${error}`
+export interface Checked {
+  readonly format?: KeyFormat
+  readonly fault?: SyntaxFault | undefined
 }
 
-function formatOf({ key, before, after }: Edited): 'JSON' | 'YAML' | undefined {
-  if (/\.json$/i.test(key)) return 'JSON'
-  if (/\.ya?ml$/i.test(key)) return 'YAML'
-  // Properties with colons look like YAML.
-  if (/\.properties$/i.test(key)) return undefined
-  if (/^\s*[[{]/.test(before) && jsonError(before) === undefined) return 'JSON'
-  if (/^\s*(\[\s*)?\{\s*"/.test(after)) return 'JSON'
+export function checked(edited: Edited): Checked {
+  const format = edited.format ?? guessedFormat(edited)
+  return format ? { format, fault: syntaxFaultOf(format, edited.after) } : {}
+}
+
+function guessedFormat({ before, after }: Edited): KeyFormat | undefined {
+  if (/^\s*[[{]/.test(before) && !syntaxFaultOf('json', before)) return 'json'
+  if (/^\s*(\[\s*)?\{\s*"/.test(after)) return 'json'
   // One line with a colon may be a sentence.
-  const [first] = parseAllDocuments(before)
-  const isYaml = first?.errors.length === 0 && isMap(first.contents) && /\n\s*\S/.test(before)
-  return isYaml ? 'YAML' : undefined
-}
-
-function jsonError(text: string): string | undefined {
-  try {
-    JSON.parse(text)
-    return undefined
-  } catch (error) {
-    return (error as Error).message
-  }
-}
-
-function yamlError(text: string): string | undefined {
-  const [error] = parseAllDocuments(text).flatMap(({ errors }) => errors)
-  // The other lines quote the text.
-  return error?.message.replace(/:?\n.*/s, '')
+  const lines = before.split(/[\r\n]/).filter((line) => line.trim() !== '')
+  const first = lines.find((line) => !/^(\s*#|---)/.test(line)) ?? ''
+  const isMap = lines.length > 1 && /^(?!\s*- ).*:(\s|$)/.test(first)
+  return isMap && !syntaxFaultOf('yaml', before) ? 'yaml' : undefined
 }

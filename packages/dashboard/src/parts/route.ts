@@ -49,6 +49,7 @@ export type Params = Readonly<
       | 'version'
       | 'meta'
       | 'tab'
+      | 'line'
       | 'resource'
       | 'mode'
       | 'state'

@@ -30,7 +30,7 @@ function handle({ key, target }: KeyboardEvent): boolean {
   const element = target as Element
   const dialog = document.querySelector('dialog[open]')
   if (key === 'Escape') outcome.set('')
-  if (element.matches('select, textarea, [list], [type=datetime-local]')) return false
+  if (element.matches('select, textarea, .code, [list], [type=datetime-local]')) return false
   if (key === 'ArrowDown' || key === 'ArrowUp')
     return move(dialog ?? document, element, key === 'ArrowDown' ? 1 : -1)
   if (dialog || element.matches('input')) return false

@@ -1,157 +1,170 @@
 /**
- * The dialog that writes a key. It shows the difference first, and writes only over the value shown.
+ * The value of a key in the editor, for reading or editing, and the page for a new key.
  *
  * @module
  */
 
-import { useState, type ReactNode } from 'react'
-import { hasCode, type KvEntry } from '@rollcall/client/browser'
-import { readKey, type KeyRead } from '../../live/catalog.ts'
-import { api } from '../../live/connection.ts'
-import { useRead } from '../../live/use-read.ts'
-import { editableText, withLineEndsOf } from '../../model/key-text.ts'
-import { outcome } from '../../parts/action.tsx'
-import { closeDialog, openDialog } from '../../parts/dialog.tsx'
-import { focus } from '../../parts/dom.ts'
-import { Failure } from '../../parts/page.tsx'
-import { quoted } from '../../parts/text.tsx'
-import { heldSentence, useHolder } from '../coordination/sessions.tsx'
-import { UndoWarning } from './history-offer.tsx'
-import { ValueDifference } from './key-difference.tsx'
+import { useEffect, useRef, useState, type ReactNode } from 'react'
+import {
+  KEY_FORMATS,
+  keyFormatOf,
+  NACOS_PREFIX,
+  NACOS_TYPES,
+  nacosFlagsOf,
+  nacosTypeOf,
+} from '@rollcall/protocol'
+import type { KeyRead } from '../../live/catalog.ts'
+import { foldersAbove } from '../../model/key-text.ts'
+import { openDialog } from '../../parts/dialog.tsx'
+import { useDraft } from '../../parts/drafts.ts'
+import { Failure, Page } from '../../parts/page.tsx'
+import { refine, to } from '../../parts/route.ts'
+import { useCode, type Code } from './code/use-code.ts'
+import { Above } from './key-parts.tsx'
+import { faultSentence, Review } from './key-review.tsx'
 
-export interface KeyDraft {
-  readonly key: string
-  readonly value: Uint8Array
-  /** What the write replaces; undefined if the key does not exist. */
-  readonly base: KvEntry | undefined
-  readonly hasHistory: boolean
+interface EditorProps {
+  readonly name: string
+  /** While it is edited, as it was when the edit began. Undefined for a new key. */
+  readonly read?: KeyRead
+  readonly text: string
+  readonly isEditing: boolean
+  /** Where the cursor starts. */
+  readonly line?: string | undefined
+  readonly onEnd: (how: 'saved' | 'cancelled') => void
+  /** Further fields of the form. */
+  readonly children?: ReactNode
 }
 
-const NOTHING = new Uint8Array()
-const REFUSED = 'so nothing was saved. The difference now starts from its present value.'
-
-/** Without `read`, the dialog also asks for the name, which starts as `key`. */
-export function editKey(key: string, read?: KeyRead): void {
-  const [base, hasHistory] = [read?.entry, Boolean(read?.history.keeps)]
-  outcome.set('')
-  openDialog(
-    base ? 'Edit' : 'Add key',
-    <Editor first={{ key, base, hasHistory, value: base?.value ?? NOTHING }} />,
-  )
-}
-
-function Editor({ first }: { readonly first: KeyDraft }): ReactNode {
-  const [draft, setDraft] = useState(first)
-  const [isReviewed, setReviewed] = useState(false)
-  if (isReviewed)
-    return <Review draft={draft} label="Save" keepsLease onBack={() => setReviewed(false)} />
-  const review = (form: HTMLFormElement): void => {
-    const key = form.querySelector('input')?.value ?? first.key
-    const edited = form.querySelector('textarea')?.value ?? ''
-    const text = withLineEndsOf(editableText(first.value) ?? '', edited)
-    setDraft({ ...draft, key, value: new TextEncoder().encode(text) })
-    setReviewed(true)
+export function KeyEditor(props: EditorProps): ReactNode {
+  const { name, read, text, isEditing, line, onEnd, children } = props
+  const [type, setType] = useState<string>()
+  const isConfig = name.startsWith(NACOS_PREFIX)
+  const newFlags = isConfig ? nacosFlagsOf(name, type) : undefined
+  const flags = newFlags ?? read?.flags
+  const code = useCode({ text, isEditing }, keyFormatOf(name, flags))
+  const { view } = code
+  const hasEnded = useRef(false)
+  const isChanged = (): boolean => type !== undefined || (view?.text ?? text) !== text
+  useDraft(() => isEditing && !hasEnded.current && isChanged())
+  useEffect(() => {
+    if (line) view?.focus({ line: Number.parseInt(line, 10) || 1 })
+  }, [view])
+  // The button that began or ended the edit is gone, and has taken the focus with it.
+  useEffect(() => {
+    if (read && (isEditing || hasEnded.current)) view?.focus()
+    hasEnded.current = false
+  }, [view, isEditing])
+  const end = (how: 'saved' | 'cancelled'): void => {
+    hasEnded.current = true
+    setType(undefined)
+    onEnd(how)
+  }
+  const review = (): void => {
+    if (!view || !isEditing) return
+    const draft = { key: name, value: new TextEncoder().encode(view.text), read, newFlags }
+    const edit = { onBack: view.focus.bind(view), onSaved: () => end('saved') }
+    openDialog('Review', <Review {...{ draft, edit }} />)
   }
   return (
     <form
-      className="key-form"
+      className={isEditing ? 'key-editor editing' : 'key-editor'}
       onSubmit={(event) => {
         event.preventDefault()
-        review(event.currentTarget)
+        review()
+      }}
+      onKeyDown={(event) => {
+        if (event.key !== 's' || !(event.ctrlKey || event.metaKey) || event.altKey) return
+        event.preventDefault()
+        event.currentTarget.requestSubmit()
       }}
     >
-      <p>The next step shows the difference, before anything is saved.</p>
-      {!first.base && (
-        <label>
-          Key
-          <input spellCheck={false} autoCapitalize="none" required defaultValue={draft.key} />
-        </label>
+      {isEditing && (
+        <div className="fields">
+          {children}
+          {isConfig && (
+            <label>
+              Type
+              <select
+                value={nacosTypeOf(name, flags)}
+                onChange={({ target }) => setType(target.value)}
+              >
+                {NACOS_TYPES.map((one) => (
+                  <option key={one}>{one}</option>
+                ))}
+              </select>
+            </label>
+          )}
+        </div>
       )}
-      <label>
-        Value
-        <textarea rows={14} spellCheck={false} defaultValue={editableText(draft.value)} />
-      </label>
-      <div className="actions">
-        <button type="button" onClick={closeDialog}>
-          Cancel
-        </button>
-        <button className="primary">Review</button>
-      </div>
+      <Failure error={code.error} />
+      <div className="code" ref={code.host} />
+      <Bar {...code} onCancel={isEditing ? () => end('cancelled') : undefined} />
     </form>
   )
 }
 
-interface ReviewProps {
-  readonly draft: KeyDraft
-  readonly label: string
-  readonly keepsLease?: true
-  readonly onBack?: () => void
+/** `onCancel` is undefined unless the value is edited. */
+function Bar({
+  view,
+  format,
+  fault,
+  onCancel,
+}: Code & { readonly onCancel: (() => void) | undefined }): ReactNode {
+  return (
+    <div className="actions">
+      <p role="status" className={fault ? 'fault' : 'soft'}>
+        {format && (fault ? faultSentence(format, fault) : `Valid ${KEY_FORMATS[format]}`)}
+      </p>
+      {fault && (
+        <button type="button" onClick={() => view?.focus(fault)}>
+          Go to line {fault.line}
+        </button>
+      )}
+      <button type="button" onClick={() => view?.find()}>
+        Find
+      </button>
+      {onCancel && (
+        <>
+          <button type="button" onClick={onCancel}>
+            Cancel
+          </button>
+          <button className="primary">Review</button>
+        </>
+      )}
+    </div>
+  )
 }
 
-export function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
-  const { key, value } = draft
-  const [{ base, hasHistory }, setBase] = useState<Omit<KeyDraft, 'key' | 'value'>>(draft)
-  const [isRunning, setRunning] = useState(false)
-  const [error, setError] = useState<Error>()
-  const holder = useHolder(base)
-  const { value: warning } = useRead(async () => {
-    const [before, after] = [editableText(base?.value ?? NOTHING) ?? '', editableText(value) ?? '']
-    return (await import('../../model/syntax.ts')).syntaxWarning({ key, before, after }) ?? ''
-  }, [base])
-  const save = async (button: HTMLElement): Promise<void> => {
-    const lease = keepsLease && base?.lease
-    try {
-      const how = { ifRevision: base?.modRevision ?? 0, ...(lease && { lease }) }
-      const { modRevision } = await api().kv.put(key, value, how)
-      outcome.set(`Saved ${quoted(key)} at revision ${modRevision}.`)
-      if (button.isConnected) closeDialog()
-    } catch (thrown) {
-      if (!button.isConnected) outcome.set(`${label} failed: ${(thrown as Error).message}`)
-      if (!hasCode(thrown, 'revision_conflict')) throw thrown
-      const { entry, history } = await readKey(key, { consistency: 'linearizable' })
-      setBase({ base: entry, hasHistory: history.keeps > 0 })
-      const reason = base ? 'Another client has changed this key' : 'This key exists already'
-      throw new Error(`${reason}, ${REFUSED}`, { cause: thrown })
-    }
+/** The name of the key starts as `start`. */
+export function NewKeyPage({ start }: { readonly start: string }): ReactNode {
+  const [name, setName] = useState(start)
+  const onEnd: EditorProps['onEnd'] = (how) => {
+    if (how === 'saved') refine({ name, mode: '' })
+    else location.hash = to('keys', { name: foldersAbove(`${start}_`).at(-1)?.path ?? '' })
   }
   return (
-    <div className="key-form">
-      <p tabIndex={-1} ref={focus}>
-        {base
-          ? `This replaces the value of ${quoted(key)}, unless another client changes it first.`
-          : `This creates ${quoted(key)}, if it does not exist.`}
-      </p>
-      <Failure
-        error={
-          holder && {
-            message: `${heldSentence(holder)} It keeps the lock, but its client may rely on the value.`,
-          }
-        }
-      />
-      <Failure
-        error={warning ? { message: `${warning}. You can save it all the same.` } : undefined}
-      />
-      {warning !== undefined && <ValueDifference before={base?.value} after={value} />}
-      {base && <UndoWarning entry={base} hasHistory={hasHistory} />}
-      <Failure error={error} />
-      <div className="actions">
-        <button onClick={closeDialog}>Cancel</button>
-        {onBack && <button onClick={onBack}>Back</button>}
-        <button
-          className="primary"
-          aria-disabled={isRunning}
-          onClick={({ currentTarget, detail: clicks }) => {
-            // The second click of a double click was meant for the step before.
-            if (isRunning || clicks > 1) return
-            setRunning(true)
-            void save(currentTarget)
-              .catch(setError)
-              .finally(() => setRunning(false))
-          }}
-        >
-          {label}
-        </button>
-      </div>
-    </div>
+    <Page
+      title="Add key"
+      above={<Above name={`${start}_`} />}
+      lead={
+        name.startsWith(NACOS_PREFIX)
+          ? 'The name of a configuration is nacos/NAMESPACE/GROUP/DATA_ID.'
+          : 'The next step shows the value again, before anything is saved.'
+      }
+    >
+      <KeyEditor name={name} text="" isEditing onEnd={onEnd}>
+        <label>
+          Key
+          <input
+            spellCheck={false}
+            autoCapitalize="none"
+            required
+            value={name}
+            onChange={({ target }) => setName(target.value)}
+          />
+        </label>
+      </KeyEditor>
+    </Page>
   )
 }

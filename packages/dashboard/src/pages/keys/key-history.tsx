@@ -5,7 +5,7 @@
  */
 
 import type { ReactNode } from 'react'
-import { signerText, type KvHistory, type KvVersion } from '@rollcall/protocol'
+import { signerText, type KvVersion } from '@rollcall/protocol'
 import type { KeyRead } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
 import { writing } from '../../live/identity.ts'
@@ -17,7 +17,7 @@ import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, count, size, span } from '../../parts/text.tsx'
 import { HistoryOffer } from './history-offer.tsx'
 import { ValueDifference } from './key-difference.tsx'
-import { Review } from './key-editor.tsx'
+import { Review } from './key-review.tsx'
 
 interface HistoryProps {
   readonly name: string
@@ -29,19 +29,6 @@ interface HistoryProps {
 
 /** A version, counted from the oldest that is kept. */
 type Row = KvVersion & { readonly number: number; readonly isCurrent: boolean }
-
-export function LastChange({ history }: { readonly history: KvHistory }): ReactNode {
-  if (!history.changed) return undefined
-  const { at, source, principal } = history.changed
-  return (
-    <>
-      {history.modRevision === 0 ? 'It was deleted' : 'It last changed'}{' '}
-      {source === 'unknown' && 'more than '}
-      <Ago at={at} />
-      {principal && <bdi>, by {signerText(history.changed)}</bdi>}.{' '}
-    </>
-  )
-}
 
 export function KeyHistory({ name, read, since, until }: HistoryProps): ReactNode {
   const { keeps, modRevision, versions } = read.history
@@ -136,12 +123,11 @@ function Change({ name, from, to }: ChangeProps): ReactNode {
   )
 }
 
-function columnsOf(name: string, { entry }: KeyRead): readonly Column<Row>[] {
-  /** A rollback writes without a lease, since no version has one. */
+function columnsOf(name: string, read: KeyRead): readonly Column<Row>[] {
   const reviewOf = async ({ revision }: Row): Promise<ReactNode> => {
     const { value } = await api().kv.version(name, revision)
     if (!value) throw new Error('The value of this version is no longer kept.')
-    return <Review draft={{ key: name, value, base: entry, hasHistory: true }} label="Roll back" />
+    return <Review draft={{ key: name, value, read }} />
   }
   const show = ({ revision }: Row): void => {
     refine({ since: '', until: String(revision) })

@@ -5,6 +5,7 @@
  */
 
 import { Fragment, type ReactNode } from 'react'
+import { signerText, type KvChange } from '@rollcall/protocol'
 import { keyChanges } from '../../live/roll.ts'
 import { foldersAbove } from '../../model/key-text.ts'
 import { Card } from '../../parts/page.tsx'
@@ -25,6 +26,17 @@ export function Above({ name }: { readonly name: string }): ReactNode {
           </a>
         </Fragment>
       ))}
+    </>
+  )
+}
+
+/** `3 min ago, by alice` */
+export function Changed(change: KvChange): ReactNode {
+  return (
+    <>
+      {change.source === 'unknown' && 'more than '}
+      <Ago at={change.at} />
+      {change.principal && <bdi>, by {signerText(change)}</bdi>}
     </>
   )
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ReactNode } from 'react'
+import { useMemo, useState, type ReactNode } from 'react'
 import type { KeySession } from '@rollcall/protocol'
 import { readKey, type KeyRead } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
@@ -12,71 +12,105 @@ import { useMay, writing } from '../../live/identity.ts'
 import { useVersion } from '../../live/roll.ts'
 import { useRead } from '../../live/use-read.ts'
 import { editableText } from '../../model/key-text.ts'
-import { Action } from '../../parts/action.tsx'
+import { Action, outcome } from '../../parts/action.tsx'
 import { AuditLink } from '../../parts/audit-link.tsx'
-import { Card, Page } from '../../parts/page.tsx'
-import { to, type Params } from '../../parts/route.ts'
+import { Card, Failure, Page } from '../../parts/page.tsx'
+import { refine, to, type Params } from '../../parts/route.ts'
 import { Command, quoted, size } from '../../parts/text.tsx'
-import { Watchers } from '../consumers/watchers.tsx'
+import { arrivalOf, useWatchers, Watchers } from '../consumers/watchers.tsx'
 import { LeaseLink } from '../coordination/leases.tsx'
 import { heldSentence, SessionLink, useHolder } from '../coordination/sessions.tsx'
 import { rulesSet, UndoWarning } from './history-offer.tsx'
-import { editKey } from './key-editor.tsx'
-import { KeyHistory, LastChange } from './key-history.tsx'
-import { Above, Changes } from './key-parts.tsx'
+import { KeyEditor, NewKeyPage } from './key-editor.tsx'
+import { KeyHistory } from './key-history.tsx'
+import { Above, Changed, Changes } from './key-parts.tsx'
 import { KeyTasks } from './key-tasks.tsx'
 
 const HEX_BYTES = 1_024
+const CHANGED = 'Another client has changed this key since you began to edit it.'
 
-export function KeyPage({ name = '', tab: asked, since, until }: Params): ReactNode {
-  const { value: read, error } = useRead(() => readKey(name), [useVersion('keys'), rulesSet.use()])
+export function KeyPage({ mode, ...params }: Params): ReactNode {
+  return mode === 'new' ? <NewKeyPage start={params.name ?? ''} /> : <StoredKey {...params} />
+}
+
+function StoredKey({ name = '', tab: asked, line, since, until }: Params): ReactNode {
+  const { value: latest, error } = useRead(
+    () => readKey(name),
+    [useVersion('keys'), rulesSet.use()],
+  )
+  // An edit keeps the state in which it began, whatever happens to the key or the node.
+  const [edited, setEdited] = useState<KeyRead>()
+  const read = edited ?? latest
   const entry = read?.entry
   const holder = useHolder(entry)
-  const text = entry && editableText(entry.value)
-  const tab = asked === 'history' || asked === 'watchers' ? asked : ''
-  const link = (one: typeof tab, label: string): ReactNode => (
+  const text = useMemo(() => entry && editableText(entry.value), [entry])
+  const watchers = useWatchers(name, latest?.history.modRevision)
+  const tab = !edited && (asked === 'history' || asked === 'watchers') ? asked : ''
+  const facts = read && { ...read, holder, isText: text !== undefined }
+  const edit = (): void => {
+    outcome.set('')
+    refine({ tab: '' })
+    setEdited(read)
+  }
+  const link = (one: typeof tab, label: string, note?: string): ReactNode => (
     <a href={to('key', { name, tab: one })} aria-current={one === tab}>
-      {label}
+      {label} {note && <b>{note}</b>}
     </a>
   )
   return (
     <Page
       title={name}
       above={<Above name={name} />}
-      lead={read && <Lead {...read} holder={holder} isText={text !== undefined} />}
+      lead={facts && <Lead {...facts} />}
       error={error}
       actions={
-        <>
-          {read && <Actions {...read} holder={holder} isText={text !== undefined} />}
-          {entry && <KeyTasks name={name} />}
-          <AuditLink area="keys" name={name} />
-        </>
+        !edited && (
+          <>
+            {facts && <Actions {...facts} onEdit={edit} />}
+            {entry && <KeyTasks name={name} />}
+            <AuditLink area="keys" name={name} />
+          </>
+        )
       }
-      aside={
-        <>
-          <Changes matches={(key) => key === name} />
-          <Card title="On the command line">
-            <Command verb="kv get" args={[name]} />
-          </Card>
-        </>
-      }
+      aside={!edited && <Aside name={name} />}
     >
-      <div className="tabs">
-        {link('', 'Value')}
-        {link('history', 'History')}
-        {link('watchers', 'Watchers')}
-      </div>
-      {tab === '' && entry && (
-        <pre>
-          {text ??
-            Array.from(entry.value.subarray(0, HEX_BYTES), (byte) =>
-              byte.toString(16).padStart(2, '0'),
-            ).join(' ')}
-        </pre>
+      {!edited && (
+        <div className="tabs">
+          {link('', 'Value')}
+          {link('history', 'History')}
+          {link('watchers', 'Watchers', arrivalOf(watchers.value))}
+        </div>
       )}
+      {latest && latest.entry?.modRevision !== entry?.modRevision && (
+        <Failure error={{ message: CHANGED }} />
+      )}
+      {tab === '' && read && text !== undefined && (
+        <KeyEditor
+          {...{ name, read, text, line }}
+          isEditing={Boolean(edited)}
+          onEnd={() => setEdited(undefined)}
+        />
+      )}
+      {tab === '' && entry && text === undefined && <pre>{hexOf(entry.value)}</pre>}
       {tab === 'history' && read && <KeyHistory {...{ name, read, since, until }} />}
-      {tab === 'watchers' && <Watchers name={name} />}
+      {tab === 'watchers' && <Watchers name={name} {...watchers} />}
     </Page>
+  )
+}
+
+function hexOf(bytes: Uint8Array): string {
+  const start = bytes.subarray(0, HEX_BYTES)
+  return Array.from(start, (byte) => byte.toString(16).padStart(2, '0')).join(' ')
+}
+
+function Aside({ name }: { readonly name: string }): ReactNode {
+  return (
+    <>
+      <Changes matches={(key) => key === name} />
+      <Card title="On the command line">
+        <Command verb="kv get" args={[name]} />
+      </Card>
+    </>
   )
 }
 
@@ -88,10 +122,13 @@ interface KeyProps extends KeyRead {
 function Lead({ entry, history, holder, isText }: KeyProps): ReactNode {
   return (
     <>
-      {entry
-        ? `${size(entry.value.length)} at revision ${entry.modRevision}. `
-        : 'This key does not exist. '}
-      <LastChange history={history} />
+      {entry ? `It has ${size(entry.value.length)}. ` : 'This key does not exist. '}
+      {history.changed && (
+        <>
+          {history.modRevision === 0 ? 'It was deleted' : 'It last changed'}{' '}
+          <Changed {...history.changed} />.{' '}
+        </>
+      )}
       {entry?.lease && (
         <>
           It ends with lease <LeaseLink id={entry.lease} />.{' '}
@@ -102,20 +139,26 @@ function Lead({ entry, history, holder, isText }: KeyProps): ReactNode {
           The session <SessionLink {...holder} /> holds it as a lock.{' '}
         </>
       )}
-      {entry && !isText && 'The value is not text, so its start is shown in hexadecimal.'}
+      {entry &&
+        !isText &&
+        'The value is not text in UTF-8, so it cannot be edited here. Its start is shown in hexadecimal.'}
     </>
   )
 }
 
-function Actions({ entry, history, holder, isText }: KeyProps): ReactNode {
+function Actions({
+  entry,
+  history,
+  holder,
+  isText,
+  onEdit,
+}: KeyProps & { readonly onEdit: () => void }): ReactNode {
   const may = useMay()
   if (!entry) return undefined
   const { key, modRevision: ifRevision } = entry
   return (
     <>
-      {may(writing('keys', key)) && isText && (
-        <button onClick={() => editKey(key, { entry, history })}>Edit</button>
-      )}
+      {may(writing('keys', key)) && isText && <button onClick={onEdit}>Edit</button>}
       <Action
         needs={writing('keys', key)}
         label="Delete"

@@ -1,11 +1,12 @@
 /**
- * The keys of a folder.
+ * The keys of a folder, and the search in their names or values.
  *
  * @module
  */
 
 import { useMemo, type ReactNode } from 'react'
 import type { KvPage, ListedKey } from '@rollcall/client/browser'
+import { KEY_FORMATS, keyFormatOf } from '@rollcall/protocol'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { useTotal, useVersion } from '../../live/roll.ts'
@@ -13,19 +14,20 @@ import { useList } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
 import { SEPARATOR } from '../../model/key-text.ts'
 import { Filter, Page } from '../../parts/page.tsx'
-import { to, type Params } from '../../parts/route.ts'
+import { refine, to, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
-import { count } from '../../parts/text.tsx'
+import { count, size } from '../../parts/text.tsx'
 import { LeaseLink } from '../coordination/leases.tsx'
 import { SessionLink } from '../coordination/sessions.tsx'
-import { editKey } from './key-editor.tsx'
-import { Above, Changes } from './key-parts.tsx'
+import { Above, Changed, Changes } from './key-parts.tsx'
 import { KeyTasks } from './key-tasks.tsx'
+import { ValueSearch } from './value-search.tsx'
 
 // One entry makes one script for both pages, which compresses better than two.
 export { KeyPage } from './key.tsx'
 
 const PAGE = 1_000
+const LISTED = { keysOnly: true, details: true } as const
 
 /** A folder has only its path, as `key`. */
 type Row = Partial<ListedKey> & Pick<ListedKey, 'key'>
@@ -34,43 +36,51 @@ function columnsIn(folder: string): readonly Column<Row>[] {
   return [
     {
       title: 'Key',
-      cell: ({ key, modRevision }) => (
-        <a href={to(modRevision === undefined ? 'keys' : 'key', { name: key })}>
-          {key.slice(folder.length) || key}
-        </a>
-      ),
-    },
-    {
-      title: 'Lock or lease',
-      width: '14rem',
-      look: 'end wide',
-      cell: ({ lease, session }) => (
+      cell: ({ key, modRevision, lease, session }) => (
         <>
+          <a href={to(modRevision === undefined ? 'keys' : 'key', { name: key })}>
+            {key.slice(folder.length) || key}
+          </a>
           {session && (
-            <>
-              locked by session <SessionLink {...session} />{' '}
-            </>
+            <small>
+              locked by session <SessionLink {...session} />
+            </small>
           )}
           {lease && (
-            <>
+            <small>
               ends with lease <LeaseLink id={lease} />
-            </>
+            </small>
           )}
         </>
       ),
     },
     {
-      title: 'Revision',
-      width: '11rem',
+      title: 'Format',
+      width: '6.5rem',
       look: 'end wide',
-      cell: ({ modRevision }) => modRevision ?? 'folder',
+      cell: ({ key, flags, modRevision }) => {
+        const format = keyFormatOf(key, flags)
+        return modRevision === undefined ? 'folder' : format && KEY_FORMATS[format]
+      },
+    },
+    {
+      title: 'Size',
+      width: '7rem',
+      look: 'end wide',
+      cell: ({ bytes }) => bytes !== undefined && size(bytes),
+    },
+    {
+      title: 'Changed',
+      width: '32%',
+      look: 'end',
+      cell: ({ changed }) => changed && <Changed {...changed} />,
     },
   ]
 }
 
 /** In each page of the node, the folders come first. */
 async function* rowsIn(prefix: string): AsyncIterable<Row> {
-  const query = { prefix, separator: SEPARATOR, keysOnly: true, limit: PAGE }
+  const query = { prefix, ...LISTED, separator: SEPARATOR, limit: PAGE }
   let cursor: string | null = null
   do {
     const page: KvPage = await api().kv.list({ ...query, ...(cursor && { cursor }) })
@@ -80,19 +90,18 @@ async function* rowsIn(prefix: string): AsyncIterable<Row> {
   } while (cursor)
 }
 
-/** Shows a folder, or the keys in and below it that the filter finds. */
-export function KeysPage({ name: prefix = '', q = '' }: Params): ReactNode {
+/** Shows a folder, or what the filter finds in and below it. */
+export function KeysPage({ name: prefix = '', q = '', mode }: Params): ReactNode {
   const total = useTotal('keys')
-  const contains = q.trim()
-  const rows = useList<Row>(
-    () => (contains ? api().kv.every({ prefix, contains, keysOnly: true }) : rowsIn(prefix)),
-    [contains, useVersion('keys')],
-  )
-  const columns = useMemo(() => columnsIn(prefix), [prefix])
+  const isInValues = mode === 'values'
+  const [contains, text] = isInValues ? ['', q.trim()] : [q.trim(), '']
   const mayAdd = useMay()(writing('keys', prefix, { below: 'some' }))
-  const matches = matcher<string>(q, (key) => [key])
+  const matches = matcher<string>(contains, (key) => [key])
   const lead =
     total === undefined ? 'The keys that you may read.' : `The catalog has ${count(total, 'key')}.`
+  const add = (): void => {
+    location.hash = to('key', { name: prefix + contains, mode: 'new' })
+  }
   return (
     <Page
       title={prefix || 'Keys'}
@@ -100,8 +109,16 @@ export function KeysPage({ name: prefix = '', q = '' }: Params): ReactNode {
       lead={prefix ? 'The filter also searches the folders below.' : lead}
       actions={
         <>
-          <Filter label="Filter keys" />
-          {mayAdd && <button onClick={() => editKey(prefix + contains)}>Add key</button>}
+          <Filter label={isInValues ? 'Search in values' : 'Filter keys'} />
+          <select
+            aria-label="Where to search"
+            value={isInValues ? mode : ''}
+            onChange={({ target }) => refine({ mode: target.value })}
+          >
+            <option value="">in names</option>
+            <option value="values">in values</option>
+          </select>
+          {mayAdd && <button onClick={add}>Add key</button>}
         </>
       }
       aside={<Changes matches={(key) => key.startsWith(prefix) && matches(key)} />}
@@ -109,13 +126,30 @@ export function KeysPage({ name: prefix = '', q = '' }: Params): ReactNode {
       <div className="tabs tasks">
         <KeyTasks name={prefix} />
       </div>
-      <Table
-        label="Keys"
-        rows={rows}
-        columns={columns}
-        keyOf={({ key }) => key}
-        empty={contains ? 'No key matches.' : 'There are no keys here.'}
-      />
+      {text ? <ValueSearch key={text} {...{ prefix, text }} /> : <Keys {...{ prefix, contains }} />}
     </Page>
+  )
+}
+
+function Keys({
+  prefix,
+  contains,
+}: {
+  readonly prefix: string
+  readonly contains: string
+}): ReactNode {
+  const rows = useList<Row>(
+    () => (contains ? api().kv.every({ prefix, contains, ...LISTED }) : rowsIn(prefix)),
+    [contains, useVersion('keys')],
+  )
+  const columns = useMemo(() => columnsIn(prefix), [prefix])
+  return (
+    <Table
+      label="Keys"
+      rows={rows}
+      columns={columns}
+      keyOf={({ key }) => key}
+      empty={contains ? 'No key matches.' : 'There are no keys here.'}
+    />
   )
 }

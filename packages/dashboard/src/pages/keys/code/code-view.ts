@@ -1,0 +1,160 @@
+/**
+ * CodeMirror, set up for the value of a key. It is large, so load this file with `import()`.
+ *
+ * @module
+ */
+
+import { defaultKeymap, history, historyKeymap } from '@codemirror/commands'
+import { json } from '@codemirror/lang-json'
+import { yaml } from '@codemirror/lang-yaml'
+import { bracketMatching, indentUnit, StreamLanguage } from '@codemirror/language'
+import { properties } from '@codemirror/legacy-modes/mode/properties'
+import { toml } from '@codemirror/legacy-modes/mode/toml'
+import { xml } from '@codemirror/legacy-modes/mode/xml'
+import { openSearchPanel, search, searchKeymap } from '@codemirror/search'
+import { Compartment, EditorState, StateEffect, StateField } from '@codemirror/state'
+import type { Extension } from '@codemirror/state'
+import { Decoration, EditorView, keymap, lineNumbers, type DecorationSet } from '@codemirror/view'
+import { highlightActiveLine, highlightSpecialChars } from '@codemirror/view'
+import type { KeyFormat } from '@rollcall/protocol'
+import { stateOf, textOf } from '../../../model/exact-text.ts'
+import type { SyntaxFault } from '@rollcall/protocol/syntax'
+import { theme } from './theme.ts'
+
+export interface Shown {
+  readonly text: string
+  readonly isEditing: boolean
+}
+
+/** Counted from 1. */
+export interface Place {
+  readonly line: number
+  readonly column?: number
+}
+
+const LANGUAGES: Readonly<Record<KeyFormat, Extension>> = {
+  json: json(),
+  yaml: yaml(),
+  properties: StreamLanguage.define(properties),
+  xml: StreamLanguage.define(xml),
+  toml: StreamLanguage.define(toml),
+}
+const language = new Compartment()
+
+const setFault = StateEffect.define<DecorationSet>()
+const fault = StateField.define<DecorationSet>({
+  create: () => Decoration.none,
+  update: (marks, { changes, effects }) =>
+    effects.find((effect) => effect.is(setFault))?.value ?? marks.map(changes),
+  provide: (field) => [
+    EditorView.decorations.from(field),
+    EditorView.contentAttributes.from(field, ({ size }) => ({ 'aria-invalid': String(size > 0) })),
+  ],
+})
+
+/** Chromium would copy the colour of the replaced text into an attribute, which the policy forbids. */
+const typeOverSelection = EditorView.domEventHandlers({
+  beforeinput({ inputType, data }, view) {
+    const { selection, readOnly } = view.state
+    if (inputType !== 'insertText' || data === null || selection.main.empty || readOnly)
+      return false
+    view.dispatch(view.state.replaceSelection(data), {
+      userEvent: 'input.type',
+      scrollIntoView: true,
+    })
+    return true
+  },
+})
+
+/** Tab has no binding, so it moves the focus as everywhere else. */
+const BASICS: Extension = [
+  lineNumbers(),
+  highlightActiveLine(),
+  // CodeMirror would read U+FFFF from the page as a line end.
+  highlightSpecialChars({ addSpecialChars: /[\uFFFF]/ }),
+  history(),
+  bracketMatching(),
+  search({ top: true }),
+  keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]),
+  EditorView.lineWrapping,
+  typeOverSelection,
+  fault,
+  theme,
+]
+
+export class CodeView {
+  readonly #view: EditorView
+  readonly #onChange: () => void
+  #format: KeyFormat | undefined
+
+  constructor(host: HTMLElement, onChange: () => void) {
+    // Outside a shadow root, CodeMirror adds a <style>, which the content security policy forbids.
+    const root = host.attachShadow({ mode: 'open' })
+    this.#view = new EditorView({ root, parent: root })
+    this.#onChange = onChange
+  }
+
+  get text(): string {
+    return textOf(this.#view.state)
+  }
+
+  /** Replaces the text and forgets the edits. The cursor and the scroll position stay. */
+  show({ text, isEditing }: Shown): void {
+    const view = this.#view
+    const [effects, { head }] = [view.scrollSnapshot(), view.state.selection.main]
+    const attributes = {
+      'aria-label': 'Value',
+      tabindex: '0',
+      inputmode: isEditing ? 'text' : 'none',
+    }
+    const state = stateOf(text, [
+      BASICS,
+      language.of(this.#format ? LANGUAGES[this.#format] : []),
+      indentUnit.of(/^(?:\t| {2,8})(?=\S)/m.exec(text)?.[0] ?? '  '),
+      EditorState.readOnly.of(!isEditing),
+      EditorView.contentAttributes.of(attributes),
+      EditorView.updateListener.of(({ docChanged }) => docChanged && this.#onChange()),
+    ])
+    view.setState(state)
+    view.dispatch({ selection: { anchor: Math.min(head, state.doc.length) }, effects })
+  }
+
+  highlight(format: KeyFormat | undefined): void {
+    this.#format = format
+    this.#view.dispatch({ effects: language.reconfigure(format ? LANGUAGES[format] : []) })
+  }
+
+  /** Shows the reason below its line. */
+  mark(found: SyntaxFault | undefined): void {
+    const marks = found
+      ? Decoration.line({
+          attributes: { 'data-fault': `Column ${found.column}: ${found.reason}` },
+        }).range(this.#positionOf({ line: found.line }))
+      : []
+    this.#view.dispatch({ effects: setFault.of(Decoration.set(marks)) })
+  }
+
+  /** Takes the focus. Without a place, the cursor stays. */
+  focus(place?: Place): void {
+    this.#view.focus()
+    if (!place) return
+    const anchor = this.#positionOf(place)
+    const effects = EditorView.scrollIntoView(anchor, { y: 'center' })
+    this.#view.dispatch({ selection: { anchor }, effects })
+  }
+
+  find(): void {
+    openSearchPanel(this.#view)
+  }
+
+  destroy(): void {
+    this.#view.destroy()
+  }
+
+  /** The text may have changed since the place was found. */
+  #positionOf({ line, column = 1 }: Place): number {
+    const { doc } = this.#view.state
+    const { from, to } = doc.line(Math.max(1, Math.min(line, doc.lines)))
+    return Math.min(from + column - 1, to)
+  }
+}

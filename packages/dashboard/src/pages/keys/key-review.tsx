@@ -1,0 +1,200 @@
+/**
+ * The dialog that writes a key. It shows the difference first, and writes only over the value shown.
+ *
+ * @module
+ */
+
+import { useState, type ReactNode } from 'react'
+import { hasCode, type KvEntry } from '@rollcall/client/browser'
+import {
+  KEY_FORMATS,
+  keyFormatOf,
+  nacosTypeOf,
+  unlessCode,
+  type KeyFormat,
+} from '@rollcall/protocol'
+import type { SyntaxFault } from '@rollcall/protocol/syntax'
+import { readKey, type KeyRead } from '../../live/catalog.ts'
+import { api } from '../../live/connection.ts'
+import { useRead } from '../../live/use-read.ts'
+import { editableText } from '../../model/key-text.ts'
+import { outcome } from '../../parts/action.tsx'
+import { closeDialog } from '../../parts/dialog.tsx'
+import { focus } from '../../parts/dom.ts'
+import { Failure } from '../../parts/page.tsx'
+import { quoted } from '../../parts/text.tsx'
+import { heldSentence, useHolder } from '../coordination/sessions.tsx'
+import { checkSyntax } from './code/check-syntax.ts'
+import type { Place } from './code/code-view.ts'
+import { UndoWarning } from './history-offer.tsx'
+import { ValueDifference } from './key-difference.tsx'
+
+interface KeyDraft {
+  readonly key: string
+  readonly value: Uint8Array
+  /** What the write replaces. Undefined for a new key. */
+  readonly read: KeyRead | undefined
+  /** Those of another type of Nacos. Default: the key keeps its flags. */
+  readonly newFlags?: string | undefined
+}
+
+interface ReviewProps {
+  readonly draft: KeyDraft
+  /** Absent for a rollback, which writes without a lease, since no version has one. */
+  readonly edit?: { readonly onBack: (place?: Place) => void; readonly onSaved: () => void }
+}
+
+/** What is wrong with the syntax of a value. */
+interface Verdict {
+  readonly message?: string
+  readonly place?: Place
+  readonly isRefused?: boolean
+}
+
+const REFUSED = 'so nothing was saved. The difference now starts from its present value.'
+
+export function faultSentence(format: KeyFormat, { line, column, reason }: SyntaxFault): string {
+  return `This is not valid ${KEY_FORMATS[format]} in line ${line}, column ${column}: ${reason}.`
+}
+
+export function Review({ draft: first, edit }: ReviewProps): ReactNode {
+  const [draft, setDraft] = useState(first)
+  const { key, value, read, newFlags } = draft
+  const [isRunning, setRunning] = useState(false)
+  const [error, setError] = useState<Error>()
+  const [refusal, setRefusal] = useState<Verdict>()
+  const { value: foreseen } = useRead(() => verdictOf(draft), [draft])
+  const { message, place, isRefused } = refusal ?? foreseen ?? {}
+  const label = edit ? 'Save' : 'Roll back'
+  const save = async (button: HTMLElement): Promise<void> => {
+    try {
+      if (!(await write(draft, edit && read?.entry?.lease))) {
+        setDraft({ ...draft, read: await readKey(key, { consistency: 'linearizable' }) })
+        const reason = read?.entry
+          ? 'Another client has changed this key'
+          : 'This key exists already'
+        throw new Error(`${reason}, ${REFUSED}`)
+      }
+      outcome.set(`Saved ${quoted(key)}.`)
+      if (!button.isConnected) return
+      closeDialog()
+      edit?.onSaved()
+    } catch (thrown) {
+      if (!button.isConnected) outcome.set(`${label} failed: ${(thrown as Error).message}`)
+      const refused = refusalIn(thrown)
+      setRefusal(refused)
+      setError(refused ? undefined : (thrown as Error))
+    }
+  }
+  const back = (): void => {
+    closeDialog()
+    edit?.onBack(place)
+  }
+  return (
+    <div className="key-form">
+      <Effect entry={read?.entry} name={key} type={newFlags && nacosTypeOf(key, newFlags)} />
+      <Failure error={message ? { message } : undefined} />
+      {foreseen ? (
+        <ValueDifference before={read?.entry?.value} after={value} />
+      ) : (
+        <label className="progress">
+          Checking the syntax
+          <progress />
+        </label>
+      )}
+      {read?.entry && !isRefused && (
+        <UndoWarning entry={read.entry} hasHistory={read.history.keeps > 0} />
+      )}
+      <Failure error={error} />
+      <div className="actions">
+        <button onClick={back} ref={refusal && focus}>
+          {edit ? (place ? `Back to line ${place.line}` : 'Back') : 'Cancel'}
+        </button>
+        {foreseen && !isRefused && (
+          <button
+            className="primary"
+            aria-disabled={isRunning}
+            onClick={({ currentTarget, detail: clicks }) => {
+              // The second click of a double click was meant for the step before.
+              if (isRunning || clicks > 1) return
+              setRunning(true)
+              void save(currentTarget).finally(() => setRunning(false))
+            }}
+          >
+            {label}
+          </button>
+        )}
+      </div>
+    </div>
+  )
+}
+
+interface EffectProps {
+  readonly name: string
+  readonly entry: KvEntry | undefined
+  readonly type: string | undefined
+}
+
+function Effect({ name, entry, type }: EffectProps): ReactNode {
+  const holder = useHolder(entry)
+  const message =
+    holder && `${heldSentence(holder)} It keeps the lock, but its client may rely on the value.`
+  return (
+    <>
+      <p tabIndex={-1} ref={focus}>
+        {entry
+          ? `This replaces the value of ${quoted(name)}, unless another client changes it first.`
+          : `This creates ${quoted(name)}, if it does not exist.`}
+        {type && ` It gets the type ${type}.`}
+      </p>
+      <Failure error={message ? { message } : undefined} />
+    </>
+  )
+}
+
+/** Never rejects: without a verdict of the page, the node still has its own. */
+async function verdictOf({ key, value, read, newFlags }: KeyDraft): Promise<Verdict> {
+  const known = keyFormatOf(key, newFlags ?? read?.flags)
+  const [before = '', after] = [read?.entry && editableText(read.entry.value), editableText(value)]
+  if (after === undefined) return {}
+  try {
+    const { format, fault } = await checkSyntax({ format: known, before, after })
+    if (!format || !fault) return {}
+    // The node does not guess a format.
+    const rule = known && (await api().kv.syntax.list()).prefixes.find((one) => key.startsWith(one))
+    const advice =
+      rule === undefined
+        ? 'You can save it all the same.'
+        : `The node refuses broken values${rule && ` below ${quoted(rule)}`}.`
+    return {
+      message: `${faultSentence(format, fault)} ${advice}`,
+      place: fault,
+      isRefused: rule !== undefined,
+    }
+  } catch (error) {
+    return { message: (error as Error).message }
+  }
+}
+
+function refusalIn(error: unknown): Verdict | undefined {
+  if (!hasCode(error, 'invalid_argument') || typeof error.details?.['line'] !== 'number')
+    return undefined
+  const place = { line: error.details['line'], column: Number(error.details['column']) }
+  return { message: error.message, place, isRefused: true }
+}
+
+/** Returns false if the key is no longer as it was read. */
+async function write(
+  { key, value, read, newFlags }: KeyDraft,
+  lease: number | undefined,
+): Promise<boolean> {
+  const [modRevision, leased] = [read?.entry?.modRevision ?? 0, lease ? { lease } : {}]
+  // Only a transaction can set flags.
+  if (newFlags !== undefined) {
+    const put = { key, value, flags: newFlags, ...leased }
+    return (await api().txn({ compares: [{ key, modRevision }], then: [{ put }] })).succeeded
+  }
+  const send = (): Promise<unknown> =>
+    api().kv.put(key, value, { ifRevision: modRevision, ...leased })
+  return (await unlessCode('revision_conflict', send)) !== undefined
+}
