@@ -12,14 +12,7 @@ import {
   type Resource,
 } from '@rollcall/protocol'
 import { parseRuleResource, type AgentRule } from '@rollcall/protocol/agent-rules'
-import {
-  Pauses,
-  type Actor,
-  type Clock,
-  type Logger,
-  type Random,
-  type Reloads,
-} from '@rollcall/runtime'
+import { Pauses, type Actor, type Reloads, type Surroundings } from '@rollcall/runtime'
 import { oneLine } from './plain-text.ts'
 
 const ASK_EVERY_MS = 10_000
@@ -37,16 +30,13 @@ const WAIT: AgentRule = { place: 'waiting', isRemote: true, match: {}, ignore: t
 
 type OrderedRule = ReturnType<typeof parseRuleResource>
 
-export interface NamespaceRulesOptions {
+export interface NamespaceRulesOptions extends Surroundings {
   readonly resources: Pick<RollcallClient['resources'], 'agentRules'>
   /** Returns the id of this machine. */
   readonly hostname: () => string
   /** True if the caller neither waits for the rules nor wants failures in the log. */
   readonly isDry?: boolean | undefined
   readonly reloads?: Reloads | undefined
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 export class NamespaceRules implements Actor {

@@ -15,9 +15,8 @@ import {
   Reloads,
   withoutRepeats,
   type Actor,
-  type Clock,
   type Logger,
-  type Random,
+  type Surroundings,
 } from '@rollcall/runtime'
 import { CheckedOffers } from './checked-offers.ts'
 import { withInherited } from './predecessor.ts'
@@ -45,15 +44,12 @@ export interface Changes {
   readonly turned: readonly Registration[]
 }
 
-export interface SelfRegistrationOptions {
+export interface SelfRegistrationOptions extends Surroundings {
   readonly registrar: Pick<Registrar, 'put' | 'remove'>
   readonly survey: () => Promise<Survey>
   /** Returns the rules that apply now. */
   readonly naming: () => Naming
   readonly prober: Pick<Prober, 'probe'>
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
   /** Cancels an instance of the earlier agent that this one has not registered. */
   readonly cancelInherited?: (registration: Registration) => void
   /** Called after each survey with changes, when the registrar has received them. */

@@ -133,6 +133,11 @@ export function limitExceeded(what: string, limit: number, actual: number): Regi
   return new RegistryError('limit_exceeded', message, { details: { what, limit, actual } })
 }
 
+/** Throws `limitExceeded` if `actual` is above the limit. */
+export function checkLimit(what: string, limit: number, actual: number): void {
+  if (actual > limit) throw limitExceeded(what, limit, actual)
+}
+
 /** Like `limitExceeded`, where a smaller request does not help. `setting` raises the limit. */
 export function settingExceeded(
   setting: string,

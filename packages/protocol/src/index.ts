@@ -5,6 +5,7 @@
  */
 
 export {
+  checkLimit,
   ERROR_CODES,
   hasCode,
   invalidArgument,

@@ -4,12 +4,25 @@
  * @module
  */
 
+import type { Clock } from './clock.ts'
 import { LinkedSignal } from './linked-signal.ts'
+import type { Logger } from './logger.ts'
+import type { Random } from './random.ts'
 
 /** A background task such as a sweep, a watch or a listener. */
 export interface Actor {
   /** Resolves once `signal` has aborted and nothing is left running. Rejects on failure. */
   run(signal: AbortSignal): Promise<void>
+}
+
+/** What most parts get from outside, so that a test can control and observe them. */
+export interface ClockAndLog {
+  readonly clock: Clock
+  readonly log: Logger
+}
+
+export interface Surroundings extends ClockAndLog {
+  readonly random: Random
 }
 
 /** Combines actors into one. When one of them ends, the others are stopped. */

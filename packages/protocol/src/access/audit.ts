@@ -40,7 +40,6 @@ export type AuditLine = Static<typeof AuditLine>
 export const AuditAnswer = Type.Object({
   lines: Type.Array(AuditLine, { description: 'The newest matching lines, oldest first.' }),
 })
-export type AuditAnswer = Static<typeof AuditAnswer>
 
 export interface AuditQuery {
   readonly principal?: string | undefined

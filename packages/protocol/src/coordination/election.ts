@@ -22,7 +22,6 @@ export const CampaignBody = closedObject({
   lease: Type.Integer({ ...LeaseId, description: 'The candidate leaves with this lease.' }),
   valueBase64: Type.Optional(Value),
 })
-export type CampaignBody = Static<typeof CampaignBody>
 
 const LEADER = {
   candidate: Type.String(),
@@ -45,16 +44,13 @@ export const CampaignAnswer = Type.Object({
 export type CampaignAnswer = Static<typeof CampaignAnswer>
 
 export const ProclaimBody = closedObject({ candidate: Candidate, token: Token, valueBase64: Value })
-export type ProclaimBody = Static<typeof ProclaimBody>
 
 export const ProclaimAnswer = Type.Object({
   token: Token,
   modRevision: Type.Integer({ description: 'The new `revision` of the election.' }),
 })
-export type ProclaimAnswer = Static<typeof ProclaimAnswer>
 
 export const ResignBody = closedObject({ candidate: Candidate, token: Token })
-export type ResignBody = Static<typeof ResignBody>
 
 export const ElectionView = Type.Object({
   name: Type.String(),

@@ -182,13 +182,11 @@ export const CheckpointBody = closedObject({
   token: Token,
   dataBase64: Type.String(),
 })
-export type CheckpointBody = Static<typeof CheckpointBody>
 
 export const CheckpointView = Type.Object({
   token: Type.Integer({ description: 'The token of the owner that stored it.' }),
   dataBase64: Type.String(),
 })
-export type CheckpointView = Static<typeof CheckpointView>
 
 export const GroupMember = Type.Object({
   id: Type.String(),

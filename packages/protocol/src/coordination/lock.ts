@@ -64,7 +64,6 @@ export const LockList = Type.Object({
 export type LockList = Static<typeof LockList>
 
 export const CheckBody = closedObject({ token: Token })
-export type CheckBody = Static<typeof CheckBody>
 
 export const CheckAnswer = Type.Object({
   current: Type.Boolean({ description: 'Whether the owner with this token holds the lock.' }),

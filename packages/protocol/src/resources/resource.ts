@@ -59,7 +59,6 @@ export const ReplaceBody = closedObject({
     description: 'Replace them only if none of this type has changed here since this revision.',
   }),
 })
-export type ReplaceBody = Static<typeof ReplaceBody>
 
 export const ReplaceAnswer = Type.Object({
   revision: Type.Integer(),
@@ -74,7 +73,6 @@ export const ResourcePatch = closedObject({
     description: 'Change it only if this is its revision.',
   }),
 })
-export type ResourcePatch = Static<typeof ResourcePatch>
 
 const RowId = Type.String({ minLength: 1 })
 const ifRevision = Optional.Integer({
@@ -96,7 +94,6 @@ export type ResourceOperation = Static<typeof ResourceOperation>
 export const BatchBody = closedObject({
   ops: Type.Array(ResourceOperation, { description: 'Up to 4,000, applied in order.' }),
 })
-export type BatchBody = Static<typeof BatchBody>
 
 export const BatchAnswer = Type.Object({
   revision: Type.Integer(),
@@ -122,7 +119,6 @@ export type BatchCheck = Static<typeof BatchCheck>
 export const PlacementBody = closedObject({
   hostnames: Type.Array(Type.String(), { description: 'Up to 4,000.' }),
 })
-export type PlacementBody = Static<typeof PlacementBody>
 
 export const PlacementAnswer = Type.Object({
   namespaces: Type.Array(Type.Array(Path), {

@@ -53,7 +53,6 @@ export const SentinelRules = Type.Object({
 export type SentinelRules = Static<typeof SentinelRules>
 
 export const SentinelRulesBody = closedObject({ rules: Rules, ifRevision: IfRevision })
-export type SentinelRulesBody = Static<typeof SentinelRulesBody>
 
 export const SentinelRollbackBody = closedObject(
   {
@@ -65,7 +64,6 @@ export const SentinelRollbackBody = closedObject(
   },
   { examples: [{}] },
 )
-export type SentinelRollbackBody = Static<typeof SentinelRollbackBody>
 
 export const SentinelRulesHistory = Type.Object({
   app: Type.String(),

@@ -1,5 +1,5 @@
 import { RegistryError } from '@rollcall/protocol/errors'
-import { withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { withoutRepeats, type Logger, type Surroundings } from '@rollcall/runtime'
 import type { SelfRegistrationOf } from './definitions/definition-record.ts'
 import type { Counter, Metrics } from '../telemetry/index.ts'
 import { ringLimitsFor } from './collections/change-ring.ts'
@@ -57,13 +57,10 @@ export interface CatalogNodes {
   hasEarlierRelease(): boolean
 }
 
-export interface CatalogOptions {
+export interface CatalogOptions extends Surroundings {
   /** The id of this node. Records of idempotent requests are stored under it. */
   readonly node: string
   readonly engine: Engine
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
   readonly metrics: Metrics
   /** A node with little memory keeps fewer changes for watchers that resume. */
   readonly memoryLimitBytes?: number | undefined

@@ -7,7 +7,7 @@
 
 import accepts from '@fastify/accepts'
 import { HEADERS } from '@rollcall/protocol'
-import { TIMER_MAX_MS, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { TIMER_MAX_MS, withoutRepeats, type ClockAndLog } from '@rollcall/runtime'
 import fastify, {
   type FastifyInstance,
   type FastifyPluginAsync,
@@ -102,7 +102,7 @@ const ROUTES_OF = {
 export type ForeignFront = keyof typeof ROUTES_OF
 const FOREIGN_FRONTS = Object.keys(ROUTES_OF) as ForeignFront[]
 
-export interface AppOptions {
+export interface AppOptions extends ClockAndLog {
   /** The protocols besides the native one. Default: all. */
   readonly fronts?: readonly ForeignFront[] | undefined
   readonly node: string
@@ -135,8 +135,6 @@ export interface AppOptions {
   readonly trafficPlans?: TrafficPlans | undefined
   readonly metrics: NodeMetrics
   readonly limits: HttpLimits
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 /** A path parameter contains a percent-encoded name, with up to three characters for one. */

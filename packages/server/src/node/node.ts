@@ -33,15 +33,7 @@
 import { channel } from 'node:diagnostics_channel'
 import { join } from 'node:path'
 import { getHeapStatistics } from 'node:v8'
-import {
-  start,
-  together,
-  type Actor,
-  type Clock,
-  type Logger,
-  type Random,
-  type Reloads,
-} from '@rollcall/runtime'
+import { start, together, type Actor, type Reloads, type Surroundings } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import type { NodeParts } from './parts.ts'
 import { SentinelHistories } from '../bridges/index.ts'
@@ -78,11 +70,8 @@ import { createMetrics } from '../telemetry/index.ts'
 import { createOperations, healthOf, type Planes } from '../operations/index.ts'
 import { serverVersion } from '../version.ts'
 
-export interface NodeOptions {
+export interface NodeOptions extends Surroundings {
   readonly config: Config
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
   readonly reloads?: Reloads | undefined
   readonly configReload?: NodeFiles['config']
   /** Called once, with the address of the node, when it is ready. */

@@ -53,7 +53,7 @@ export interface OwnInstance {
   readonly checks: readonly AnyCheck[]
 }
 
-export interface Surroundings extends Pick<Connection, 'client' | 'log' | 'json'> {
+export interface KeeperParts extends Pick<Connection, 'client' | 'log' | 'json'> {
   readonly io: Pick<Io, 'out' | 'err'>
   readonly messageOf: CommandContext['messageOf']
   readonly host: Host
@@ -64,7 +64,7 @@ export interface Surroundings extends Pick<Connection, 'client' | 'log' | 'json'
 /** Runs until `signal` aborts. Throws if the registry rejects the instance, or it gets a successor. */
 export async function keepRegistered(
   wanted: OwnInstance,
-  around: Surroundings,
+  around: KeeperParts,
   signal: AbortSignal,
 ): Promise<void> {
   using ending = new LinkedSignal(signal)
@@ -101,7 +101,7 @@ export async function keepRegistered(
  */
 export async function prepareProgram(
   wanted: OwnInstance,
-  around: Surroundings,
+  around: KeeperParts,
 ): Promise<(signal: AbortSignal) => Promise<void>> {
   const { service, body } = wanted
   const { io, host } = around
@@ -129,7 +129,7 @@ export async function prepareProgram(
 /** Returns undefined without checks. */
 function checkedProgram(
   { service, body, checks }: OwnInstance,
-  { clock, io, log }: Surroundings,
+  { clock, io, log }: KeeperParts,
   { claim, port }: Opened,
 ): ListedProgram | undefined {
   const [timing] = checks
@@ -149,7 +149,7 @@ interface Opened {
 
 function open(
   { service, id, body, port: number }: OwnInstance,
-  around: Surroundings,
+  around: KeeperParts,
   { onLost, spareId }: { readonly onLost: IdClaimOptions['onLost']; readonly spareId?: string },
 ): Opened {
   const { io, host, json } = around

@@ -6,6 +6,7 @@
 
 import { isIP } from 'node:net'
 import {
+  checkLimit,
   endpointOf,
   invalidArgument,
   limitExceeded,
@@ -103,9 +104,7 @@ function checkFields(body: PersistentBody): void {
       'The nodes check and remove only persistent instances. Set "persistent", or omit "checks" and "removeAfterDownMs".'
     throw invalidArgument(message, { field: 'persistent' })
   }
-  if (checks.length > LIMITS.checksMax) {
-    throw limitExceeded('checks', LIMITS.checksMax, checks.length)
-  }
+  checkLimit('checks', LIMITS.checksMax, checks.length)
   if (keys.length > 0 && new Set(keys).size < checks.length) {
     throw invalidArgument('Give each check of an instance its own id.', { field: 'checks' })
   }

@@ -7,7 +7,7 @@
 
 import { UNCHECKED } from '@rollcall/checks'
 import { RegistryError } from '@rollcall/protocol'
-import type { Clock, Logger } from '@rollcall/runtime'
+import type { ClockAndLog, Logger } from '@rollcall/runtime'
 import type { Catalog, StoredDefinition } from '../../catalog/index.ts'
 import {
   cancelledRevision,
@@ -30,10 +30,8 @@ import { OwnChecks, type OwnChecksParts } from './own-checks.ts'
 import { publish, type PublishParts } from './publish.ts'
 import { asConfirmedDown, verdictOfSecond } from './verdict.ts'
 
-export interface DutyParts extends OwnChecksParts, FirstNodeParts, PublishParts {
+export interface DutyParts extends OwnChecksParts, FirstNodeParts, PublishParts, ClockAndLog {
   readonly catalog: Pick<Catalog, 'readNow'>
-  readonly clock: Clock
-  readonly log: Logger
   /** For failures that many instances may have at once. */
   readonly failureLog: Logger
 }

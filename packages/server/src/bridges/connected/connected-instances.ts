@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS, limitExceeded } from '@rollcall/protocol'
+import { checkLimit, LIMITS } from '@rollcall/protocol'
 import { untilAborted, type Actor, type Clock, type Later } from '@rollcall/runtime'
 import {
   ConnectedRecords,
@@ -111,8 +111,7 @@ export class ConnectedInstances implements Actor {
 
   #prepare(request: ConnectedRequest): Map<string, Tenancy> {
     const { env, service, instances, protocol, principal, address } = request
-    if (instances.length > LIMITS.registrationsMax)
-      throw limitExceeded('registrations in one request', LIMITS.registrationsMax, instances.length)
+    checkLimit('registrations in one request', LIMITS.registrationsMax, instances.length)
     const wanted = new Map<string, Tenancy>()
     for (const { id, facts: given } of instances) {
       const facts = { ...given, ttlMs: CONNECTED_TTL_MS }

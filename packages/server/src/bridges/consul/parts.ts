@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@rollcall/runtime'
+import type { Clock, ClockAndLog } from '@rollcall/runtime'
 import type { Catalog, WriteQueue } from '../../catalog/index.ts'
 import type { InstancePlane } from '../../instances/index.ts'
 import type { CallingNodes } from '../calls/calling-nodes.ts'
@@ -6,7 +6,7 @@ import type { PersistentInstances } from '../checks/persistent-instances.ts'
 import type { Sightings } from '../machines/sightings.ts'
 import type { RegistrationIndex } from './registration-index.ts'
 
-export interface ConsulBridgeOptions {
+export interface ConsulBridgeOptions extends ClockAndLog {
   readonly instances: InstancePlane
   readonly catalog: Pick<Catalog, 'sessions' | 'definitions' | 'readNow'>
   readonly persistent: PersistentInstances
@@ -14,8 +14,6 @@ export interface ConsulBridgeOptions {
   readonly nodes: Pick<CallingNodes, 'live'>
   /** Whether this node would receive the heartbeats of Rollcall's agents. */
   readonly isHearing: () => boolean
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 /** The state that all requests share. It has no plane, so a request writes only as its caller. */

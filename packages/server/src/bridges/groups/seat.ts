@@ -6,17 +6,15 @@
  */
 
 import { RegistryError, unlessCode } from '@rollcall/protocol'
-import { withoutRepeats, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { withoutRepeats, type Actor, type ClockAndLog, type Logger } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 
-export interface SeatOptions {
+export interface SeatOptions extends ClockAndLog {
   readonly node: string
   readonly catalog: Pick<Catalog, 'elections' | 'leases'>
   readonly hasWork: () => boolean
   /** An isolated node may lack instances, so it leaves the work to others. */
   readonly isIsolated: () => boolean
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 const ELECTION = 'node/groups'

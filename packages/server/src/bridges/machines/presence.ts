@@ -15,7 +15,7 @@
  * @module
  */
 
-import { chunksOf, together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { chunksOf, together, type Actor, type ClockAndLog } from '@rollcall/runtime'
 import { Absences } from './absences.ts'
 import type { PresenceSettings } from './judgement.ts'
 import { reviewAll, reviewSeen, type MachineCatalog, type Task } from './review.ts'
@@ -35,7 +35,7 @@ export interface MachinePresenceSettings extends PresenceSettings {
   readonly graceMs: number
 }
 
-export interface MachinePresenceOptions {
+export interface MachinePresenceOptions extends ClockAndLog {
   readonly instances: SeenPlane & UnplacedOptions['instances']
   readonly catalog: MachineCatalog &
     UnplacedOptions['catalog'] & {
@@ -47,8 +47,6 @@ export interface MachinePresenceOptions {
    */
   readonly isHearing: () => boolean
   readonly settings: MachinePresenceSettings
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 /** Interval of the checks for new machines. A new machine is registered at the second check. */

@@ -7,7 +7,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { Listeners, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { Listeners, type Actor, type ClockAndLog } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import type { InstancePlane, MemberStatus } from '../../instances/index.ts'
 import { LiveMemory, type Heap } from './live-memory.ts'
@@ -15,15 +15,13 @@ import { GROWTHS, MARKS, reaches, RESTORE_MARK, type GrowthKind, type Level } fr
 
 type Member = Pick<MemberStatus, 'id' | 'state'> & { readonly isStopped?: boolean | undefined }
 
-export interface MemoryRoomOptions {
+export interface MemoryRoomOptions extends ClockAndLog {
   readonly heap: Heap
   readonly limitBytes: number
   readonly instances: Pick<InstancePlane, 'place' | 'metadataOfNode'>
   readonly catalog: Pick<Catalog, 'isShared'>
   readonly cluster: { members(): readonly Member[] }
   readonly onRefusal: (growth: GrowthKind) => void
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 export interface NodeMemory {

@@ -6,13 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import {
-  untilAborted,
-  withoutRepeats,
-  type Actor,
-  type Clock,
-  type Logger,
-} from '@rollcall/runtime'
+import { untilAborted, withoutRepeats, type Actor, type ClockAndLog } from '@rollcall/runtime'
 import type { Catalog, StoredRules } from '../../catalog/index.ts'
 import type { InstancePlane } from '../../instances/index.ts'
 import type { CallingNodes } from '../calls/calling-nodes.ts'
@@ -23,7 +17,7 @@ import { SENTINEL_ENV } from './machine.ts'
 import { Recipient, SENDING, type DeliveryState, type RecipientParts } from './recipient.ts'
 import { Shipment, type CalledPort } from './shipment.ts'
 
-export interface DeliveryOptions {
+export interface DeliveryOptions extends ClockAndLog {
   /** The id of this node. */
   readonly node: string
   readonly instances: Pick<InstancePlane, 'revisionOf'>
@@ -35,8 +29,6 @@ export interface DeliveryOptions {
   readonly port: CalledPort
   /** A machine had lost or changed its rules, and has them again. */
   readonly onRestored: () => void
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 interface App {

@@ -13,7 +13,7 @@
  * @module
  */
 
-import { Listeners, together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { Listeners, together, type Actor, type ClockAndLog } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import type {
   InstancePlane,
@@ -54,7 +54,7 @@ export interface SentinelSettings {
   readonly removeAppAfterMs: number
 }
 
-export interface SentinelDirectoryOptions {
+export interface SentinelDirectoryOptions extends ClockAndLog {
   readonly instances: InstancePlane
   readonly catalog: Pick<Catalog, 'sentinel' | 'sentinelRules' | 'status'>
   /**
@@ -63,8 +63,6 @@ export interface SentinelDirectoryOptions {
   readonly isHearing: () => boolean
   readonly origins: Pick<Origins, 'write'>
   readonly settings: SentinelSettings
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 /** An application with its machines. */

@@ -6,7 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { chunksOf, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { chunksOf, withoutRepeats, type ClockAndLog, type Logger } from '@rollcall/runtime'
 import type { SentinelRecord, StoredMachine, SentinelMachines } from '../../catalog/index.ts'
 import type { ShownInstance, InstancePlane } from '../../instances/index.ts'
 import {
@@ -92,11 +92,9 @@ function isSame(left: SentinelRecord, right: SentinelRecord): boolean {
   )
 }
 
-export interface MachineKeeperOptions {
+export interface MachineKeeperOptions extends ClockAndLog {
   readonly instances: Pick<InstancePlane, 'snapshot'>
   readonly stored: Pick<SentinelMachines, 'apps' | 'put'>
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 /** Commits that are sent together share a write to the disk. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import type { Commit, Compare, Operation } from '../engine.ts'
 import { checkStoredKey, checkPrefix } from './check-key.ts'
 import { firstBelow } from './key-order.ts'
@@ -19,17 +19,13 @@ const BYTES_EACH = 64
  */
 export function checkCommit({ compares, then, otherwise = [] }: Commit): number {
   const operations = then.length + otherwise.length
-  if (compares.length > COMMIT_LIMITS.compares) {
-    throw limitExceeded('compares in one commit', COMMIT_LIMITS.compares, compares.length)
-  }
-  if (operations > COMMIT_LIMITS.operations) {
-    throw limitExceeded('operations in one commit', COMMIT_LIMITS.operations, operations)
-  }
+  checkLimit('compares in one commit', COMMIT_LIMITS.compares, compares.length)
+  checkLimit('operations in one commit', COMMIT_LIMITS.operations, operations)
   let bytes = (compares.length + operations) * BYTES_EACH
   for (const compare of compares) bytes += checkCompare(compare)
   for (const operation of then) bytes += checkOperation(operation)
   for (const operation of otherwise) bytes += checkOperation(operation)
-  if (bytes > COMMIT_LIMITS.bytes) throw limitExceeded('commit bytes', COMMIT_LIMITS.bytes, bytes)
+  checkLimit('commit bytes', COMMIT_LIMITS.bytes, bytes)
   checkDoubleWrites(then)
   checkDoubleWrites(otherwise)
   return bytes

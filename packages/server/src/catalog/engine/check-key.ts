@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import { COMMIT_LIMITS } from './limits.ts'
 
 /** Has no UTF-8 encoding, so the key would change when stored. */
@@ -21,8 +21,7 @@ export function checkStoredKey(key: string): number {
 /** As `checkStoredKey`, but the prefix may be empty, which stands for all keys. */
 export function checkPrefix(prefix: string): number {
   const bytes = byteLength(prefix)
-  if (bytes > COMMIT_LIMITS.keyBytes)
-    throw limitExceeded('key bytes', COMMIT_LIMITS.keyBytes, bytes)
+  checkLimit('key bytes', COMMIT_LIMITS.keyBytes, bytes)
   if (LONE_SURROGATE.test(prefix)) {
     throw invalidArgument('A key contains half of a surrogate pair; send well-formed Unicode.')
   }

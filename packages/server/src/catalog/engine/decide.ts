@@ -5,7 +5,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit } from '@rollcall/protocol/errors'
 import type { Change, Commit, Compare, KeyValue, Operation, OperationResult } from '../engine.ts'
 import { leaseNotFound } from './lease-terms.ts'
 import { COMMIT_LIMITS, LEASE_KEYS_LIMIT } from './limits.ts'
@@ -96,9 +96,7 @@ function isEmpty(items: Iterable<unknown>): boolean {
 /** Keys below a prefix are read without a pause, so their number has a limit. */
 function count(scanned: Scanned): void {
   scanned.keys += 1
-  if (scanned.keys > COMMIT_LIMITS.prefixKeys) {
-    throw limitExceeded('keys by prefix in one commit', COMMIT_LIMITS.prefixKeys, scanned.keys)
-  }
+  checkLimit('keys by prefix in one commit', COMMIT_LIMITS.prefixKeys, scanned.keys)
 }
 
 /** Applies a branch without changing the content. */
@@ -147,7 +145,7 @@ class Branch {
     for (const [lease, by] of added) {
       if (by <= 0) continue
       const keys = this.#content.leaseKeys(lease) + by
-      if (keys > LEASE_KEYS_LIMIT) throw limitExceeded('keys on one lease', LEASE_KEYS_LIMIT, keys)
+      checkLimit('keys on one lease', LEASE_KEYS_LIMIT, keys)
     }
   }
 

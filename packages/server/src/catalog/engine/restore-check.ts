@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { Lease, Restorable } from '../engine.ts'
 import { compareKeys } from './key-order.ts'
 import { checkStoredKey } from './check-key.ts'
@@ -48,9 +48,7 @@ export class RestoreCheck {
 
   entry({ key, value, lease }: { key: string; value: Uint8Array; lease: number }): void {
     const bytes = checkStoredKey(key) + value.byteLength
-    if (bytes > COMMIT_LIMITS.bytes) {
-      throw limitExceeded('commit bytes', COMMIT_LIMITS.bytes, bytes)
-    }
+    checkLimit('commit bytes', COMMIT_LIMITS.bytes, bytes)
     if (this.#last !== undefined && compareKeys(this.#last, key) >= 0) {
       throw invalidArgument('The keys of the source are not sorted.', { key })
     }

@@ -7,7 +7,7 @@
  * @module
  */
 
-import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import { checkLimit, RegistryError } from '@rollcall/protocol/errors'
 import type { Written } from '../catalog-core.ts'
 import type { Compare } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
@@ -37,9 +37,7 @@ export async function saveCheckpoint(
   const { core } = parts
   const { group, shard, token, data, sequence } = request
   const { checkpointBytes } = GROUP_LIMITS
-  if (data.length > checkpointBytes) {
-    throw limitExceeded('checkpoint bytes', checkpointBytes, data.length)
-  }
+  checkLimit('checkpoint bytes', checkpointBytes, data.length)
   // The member may have its grant from a node with a later view.
   if (token > core.view.revision) await core.readable({ consistency: 'linearizable' })
   const key = groupPartKey(group, 'checkpoint', shard)

@@ -14,7 +14,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import type { Commit, CommitResult, Compare, KeyValue, Operation } from '../engine.ts'
 import { entryOf } from '../engine/commit-parts.ts'
@@ -228,9 +228,7 @@ function withReceipt(commit: Commit, receipt: AnsweredRecord, assumed?: Compare)
 function checkIdempotencyKey(key: string): void {
   const { keyCharacters } = IDEMPOTENCY_LIMITS
   if (key === '') throw invalidArgument('An Idempotency-Key must have at least one character.')
-  if (key.length > keyCharacters) {
-    throw limitExceeded('idempotency key characters', keyCharacters, key.length)
-  }
+  checkLimit('idempotency key characters', keyCharacters, key.length)
   checkText('idempotency key', key, keyCharacters * 4)
 }
 

@@ -1,4 +1,4 @@
-import { hasCode, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, hasCode } from '@rollcall/protocol/errors'
 import { leaseNotFound } from '../engine/lease-terms.ts'
 import { putMeta, summarize, checkTtl, type LeaseSummary, type LeaseMeta } from './lease-meta.ts'
 import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
@@ -103,9 +103,7 @@ export class NativeLeases {
   /** Renews up to 10,000 leases of either kind. */
   async keepAlive(ids: readonly number[], how: AmongLeases = {}): Promise<KeepAliveAnswer> {
     const { idsPerKeepAlive } = LEASE_LIMITS
-    if (ids.length > idsPerKeepAlive) {
-      throw limitExceeded('leases in one keep-alive', idsPerKeepAlive, ids.length)
-    }
+    checkLimit('leases in one keep-alive', idsPerKeepAlive, ids.length)
     let metas = this.#known(ids, how)
     if (metas.length < ids.length) {
       // Another node may have granted them just now.

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import { NAMESPACE_LIMITS } from '../limits.ts'
 import { compilePattern } from '../patterns/patterns.ts'
@@ -26,9 +26,7 @@ export function checkNamespaceName(core: Releases, given: string): string {
   const { nameCharacters } = NAMESPACE_LIMITS
   const name = given.normalize()
   const { length } = Array.from(name)
-  if (length > nameCharacters) {
-    throw limitExceeded('namespace name characters', nameCharacters, length)
-  }
+  checkLimit('namespace name characters', nameCharacters, length)
   if (!NAME.test(name) || INVISIBLE.test(name)) {
     const message = `The name "${name}" must have 1 to ${nameCharacters} lowercase letters of any script, digits and dashes.`
     throw invalidArgument(message, { field: 'name' })
@@ -69,5 +67,5 @@ export function checkComment(comment: string): void {
 
 export function checkDepth(depth: number): void {
   const { depth: limit } = NAMESPACE_LIMITS
-  if (depth > limit) throw limitExceeded('namespace levels', limit, depth)
+  checkLimit('namespace levels', limit, depth)
 }

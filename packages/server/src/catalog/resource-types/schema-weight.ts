@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import { unescapePointer } from './schema-words.ts'
 
@@ -30,9 +30,7 @@ export function checkSchemaShape(schema: object): void {
   const visit = (value: unknown, open: readonly string[], isNamed: boolean): void => {
     if (typeof value !== 'object' || value === null) return
     weight += 1
-    if (weight > SCHEMA_LIMITS.parts) {
-      throw limitExceeded('schema parts', SCHEMA_LIMITS.parts, weight)
-    }
+    checkLimit('schema parts', SCHEMA_LIMITS.parts, weight)
     for (const [name, inner] of Object.entries(value)) {
       if (!isNamed && name === '$ref') follow(inner, open)
       else if (!isNamed && REFUSED.has(name)) throw refused(`"${name}" is not supported`)
@@ -48,7 +46,7 @@ export function checkSchemaShape(schema: object): void {
   }
   visit(schema, [], false)
   const bytes = Buffer.byteLength(JSON.stringify(schema))
-  if (bytes > SCHEMA_LIMITS.bytes) throw limitExceeded('schema bytes', SCHEMA_LIMITS.bytes, bytes)
+  checkLimit('schema bytes', SCHEMA_LIMITS.bytes, bytes)
 }
 
 /** The fields below these keywords have names of users. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import { keyOfId, keyOfPrimary } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 import { checkText } from '../refusals.ts'
@@ -17,9 +17,7 @@ const RESERVED: ReadonlySet<string> = new Set(['', '_id', '__proto__'])
 
 export function checkType(type: string): void {
   const { typeCharacters } = RESOURCE_LIMITS
-  if (type.length > typeCharacters) {
-    throw limitExceeded('resource type characters', typeCharacters, type.length)
-  }
+  checkLimit('resource type characters', typeCharacters, type.length)
   if (TYPE.test(type)) return
   const message = `"${type}" is not a valid type: use 1 to ${typeCharacters} letters, digits, dots, underscores and dashes, with a letter or digit first.`
   throw invalidArgument(message, { field: 'type' })
@@ -27,9 +25,7 @@ export function checkType(type: string): void {
 
 export function checkId(id: string): void {
   const { idCharacters } = RESOURCE_LIMITS
-  if (id.length > idCharacters) {
-    throw limitExceeded('resource id characters', idCharacters, id.length)
-  }
+  checkLimit('resource id characters', idCharacters, id.length)
   if (ID.test(id)) return
   const message = `"${id}" is not a valid id: use 1 to ${idCharacters} letters, digits, dots, underscores, colons and dashes.`
   throw invalidArgument(message, { field: 'id' })
@@ -41,7 +37,7 @@ export function checkProperties(properties: Properties): void {
     throw invalidArgument('A resource must have at least one property.', { field: 'properties' })
   }
   const { properties: limit } = RESOURCE_LIMITS
-  if (names.length > limit) throw limitExceeded('resource properties', limit, names.length)
+  checkLimit('resource properties', limit, names.length)
   for (const name of names) {
     checkPropertyName(name)
     checkText('property value', properties[name] as string, RESOURCE_LIMITS.valueBytes)

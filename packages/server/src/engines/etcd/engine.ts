@@ -4,16 +4,15 @@
  * @module
  */
 
-import { hasCode, limitExceeded, unlessCode } from '@rollcall/protocol/errors'
+import { checkLimit, hasCode, unlessCode } from '@rollcall/protocol/errors'
 import {
   LinkedSignal,
   together,
   untilAborted,
   withoutRepeats,
   type Actor,
-  type Clock,
-  type Logger,
   type Random,
+  type Surroundings,
 } from '@rollcall/runtime'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
 import { COMMIT_LIMITS } from '../../catalog/engine/limits.ts'
@@ -57,7 +56,7 @@ const SWEEP_EVERY_MS = 60_000
 /** How long a read waits for a majority. */
 const FENCE_MS = 3_000
 
-export interface EtcdEngineOptions {
+export interface EtcdEngineOptions extends Surroundings {
   readonly access: EtcdAccess
   /** Set if the nodes run the members; see `member/`. */
   readonly own?: {
@@ -75,9 +74,6 @@ export interface EtcdEngineOptions {
   readonly prefix: string
   /** The id of this node, unique among the running nodes. */
   readonly node: string
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
   /** The revision of a new, empty catalog; 0 by default. See `firstRevision`. */
   readonly startRevision?: number
   readonly metrics?: Metrics
@@ -381,9 +377,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
       }))
       keys += Number(response.count)
     }
-    if (keys > COMMIT_LIMITS.prefixKeys) {
-      throw limitExceeded('keys by prefix in one commit', COMMIT_LIMITS.prefixKeys, keys)
-    }
+    checkLimit('keys by prefix in one commit', COMMIT_LIMITS.prefixKeys, keys)
   }
 }
 

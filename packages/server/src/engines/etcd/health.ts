@@ -5,7 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { Listeners, type Clock, type Logger } from '@rollcall/runtime'
+import { Listeners, type ClockAndLog } from '@rollcall/runtime'
 import type { EngineCluster } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { asRefusal, engineFull, EtcdFailure } from './client/etcd-failure.ts'
@@ -23,15 +23,13 @@ const LOOK_MS = 1_000
 /** One failed check can be an election. After two, etcd counts as unavailable. */
 const FAILS = 2
 
-export interface HealthOptions {
+export interface HealthOptions extends ClockAndLog {
   readonly client: EtcdClient
   readonly local: LocalState
   /** Returns why the catalog must not change, although etcd is writable. */
   readonly refusal?: () => string | undefined
   /** Returns why etcd cannot be reached, if the reason is known. */
   readonly obstacle?: () => string | undefined
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 /** The state that the current member reports. */

@@ -9,7 +9,7 @@
  */
 
 import type { RegistryError } from '@rollcall/protocol/errors'
-import { invariant, Listeners, type Clock, type Logger } from '@rollcall/runtime'
+import { invariant, Listeners, type ClockAndLog } from '@rollcall/runtime'
 import { unavailable } from '../../catalog/engine/refusals.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { asRefusal, EtcdFailure, outcomeUnknown } from './client/etcd-failure.ts'
@@ -29,14 +29,12 @@ const TRIES = 10
 /** How long a failure is returned to all callers before the next attempt. */
 const FAILED_FOR_MS = 1_000
 
-export interface LocalStateOptions {
+export interface LocalStateOptions extends ClockAndLog {
   readonly client: EtcdClient
   readonly keyspace: Keyspace
   readonly node: string
   /** Unique for each start of the process. */
   readonly incarnation: string
-  readonly clock: Clock
-  readonly log: Logger
   /** Added to the revisions of etcd in a new catalog. */
   readonly startRevision: number
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { inSlices, invariant, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { inSlices, invariant, type Clock, type Surroundings } from '@rollcall/runtime'
 import type {
   Restorable,
   Batch,
@@ -45,10 +45,7 @@ const STATUS = {
   isCleaning: false,
 } as const
 
-export interface MemoryEngineOptions {
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
+export interface MemoryEngineOptions extends Surroundings {
   /** The revision of a new, empty catalog; 0 by default. See `firstRevision`. */
   readonly startRevision?: number
   readonly metrics?: Metrics

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol'
+import { checkLimit } from '@rollcall/protocol'
 import type { Later, Steps } from '@rollcall/runtime'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import type { AnswerCache, CacheRecipe } from '../shared/answers/answer-cache.ts'
@@ -73,8 +73,7 @@ function* bodyOf(
 ): Steps<SharedBody> {
   const hash = list.hash?.() ?? ''
   const rows = yield* list.rows()
-  if (rows.length > ROWS_MAX)
-    throw limitExceeded('instances in a list of Eureka', ROWS_MAX, rows.length)
+  checkLimit('instances in a list of Eureka', ROWS_MAX, rows.length)
   const runs = yield* runsOf(rows, format, before?.pieces ?? [])
   const [start, end] = list.frame(format, { rows, hash, crc: crcOf(runs) })
   const tail = (runs.length > 0 ? format.endOfApp : '') + end

@@ -15,7 +15,7 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
-import type { Clock, Logger } from '@rollcall/runtime'
+import type { ClockAndLog } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
 import { toOperate } from '../../operations/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
@@ -34,14 +34,12 @@ import { addResourceForms, addResourceWrites } from './resources/resource-writes
 import { addSignInRoutes, type SignInOptions } from './people/sign-in-routes.ts'
 import { addUserRoutes } from './people/user-routes.ts'
 
-export interface LodastackOptions extends SignInOptions {
+export interface LodastackOptions extends SignInOptions, ClockAndLog {
   readonly readiness: Readiness
   readonly limits: {
     readonly catalogBodyMaxBytes: number
     readonly restoreBodyMaxBytes: number
   }
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 const PREFIX = '/api/v1'

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@rollcall/runtime'
+import type { ClockAndLog } from '@rollcall/runtime'
 import type { Readiness } from '../../http/readiness.ts'
 import type { Waiters } from '../../http/waiters.ts'
 import type { Authorize, SignIn } from '../../security/index.ts'
@@ -7,7 +7,7 @@ import type { ServiceBodies } from '../shared/answers/service-bodies.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 
 /** The parts of the node that the routes of the native API use besides the operations of a caller. */
-export interface NativeOptions {
+export interface NativeOptions extends ClockAndLog {
   readonly node: string
   readonly version: string
   readonly answers: AnswerCache
@@ -17,8 +17,6 @@ export interface NativeOptions {
   readonly waits: PollWaits
   readonly authorize: Authorize
   readonly issuers?: { readonly signIns: readonly SignIn[] } | undefined
-  readonly clock: Clock
-  readonly log: Logger
   readonly limits: {
     readonly heartbeatsBodyMaxBytes: number
     readonly catalogBodyMaxBytes: number

@@ -8,16 +8,14 @@
  */
 
 import type { Socket } from 'node:net'
-import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { withoutRepeats, type ClockAndLog } from '@rollcall/runtime'
 import type { Metrics } from '../../telemetry/index.ts'
 
 /** `idle`: no request is under way. `peer`: another node has the connection, which is never closed here. */
 export type Use = 'idle' | 'busy' | 'peer'
 
-export interface ConnectionRoomOptions {
+export interface ConnectionRoomOptions extends ClockAndLog {
   readonly max: number
-  readonly clock: Clock
-  readonly log: Logger
   readonly metrics: Pick<Metrics, 'closedConnections'>
 }
 

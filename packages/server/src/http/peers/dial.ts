@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Backoff, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { Backoff, type Actor, type Surroundings } from '@rollcall/runtime'
 import { WebSocket, type ClientOptions } from 'ws'
 import {
   peerName,
@@ -42,11 +42,8 @@ export interface DialRule extends SecretRule {
   readonly onOlder?: ((address: string, hasGreeted: boolean) => void) | undefined
 }
 
-export interface DialOptions extends DialRule {
+export interface DialOptions extends DialRule, Surroundings {
   readonly listener: DialListener
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
   readonly metrics: Metrics
 }
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { untilAborted, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { untilAborted, type Actor, type Surroundings } from '@rollcall/runtime'
 import {
   peerName,
   MessageDecoder,
@@ -22,11 +22,8 @@ import { ChannelAcceptor } from './channel-acceptor.ts'
 import type { Channel } from './channel.ts'
 import { PEER_PATH } from './constants.ts'
 
-export interface PeerTransportOptions extends DialRule {
+export interface PeerTransportOptions extends DialRule, Surroundings {
   readonly listener: PeerListener
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
   readonly metrics: Metrics
 }
 

@@ -12,24 +12,16 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import {
-  isSystemError,
-  unlessRefused,
-  type Actor,
-  type Clock,
-  type Logger,
-} from '@rollcall/runtime'
+import { isSystemError, unlessRefused, type Actor, type ClockAndLog } from '@rollcall/runtime'
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { encodeChange, encodeJournalHeader, encodeMemory, type FileHeader } from './codec.ts'
 import { journalFile, removeOthers, syncFolder, syncPath, type WarmStartFiles } from './files.ts'
 import { storedOf } from './table-lines.ts'
 
-export interface JournalOptions {
+export interface JournalOptions extends ClockAndLog {
   readonly files: WarmStartFiles
   readonly core: PlaneCore
-  readonly clock: Clock
-  readonly log: Logger
   /** Called once for each journal that is so long that a new snapshot should replace it. */
   readonly onLong: () => void
   readonly limits?: JournalLimits

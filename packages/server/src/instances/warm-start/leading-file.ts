@@ -13,8 +13,9 @@ import {
   tryJson,
   unlessMissing,
   untilAborted,
+  type ClockAndLog,
 } from '@rollcall/runtime'
-import type { Actor, Clock, Logger } from '@rollcall/runtime'
+import type { Actor } from '@rollcall/runtime'
 import { withFile, type DiskFile } from './disk.ts'
 import { FOLLOW_MS } from '../constants.ts'
 import type { LeadingClock } from '../leading-clock.ts'
@@ -22,11 +23,9 @@ import { PartReader } from '../record/part-reader.ts'
 import { LAST_WALL_MS } from '../record/record-check.ts'
 import { syncFolder, type WarmStartFiles } from './files.ts'
 
-export interface LeadingFileOptions {
+export interface LeadingFileOptions extends ClockAndLog {
   readonly files: WarmStartFiles
   readonly leading: LeadingClock
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 const FILE = 'leading-clock.json'

@@ -11,9 +11,7 @@ import {
   start,
   together,
   type Actor,
-  type Clock,
-  type Logger,
-  type Random,
+  type Surroundings,
 } from '@rollcall/runtime'
 import type { LoadTally } from '../loading/load.ts'
 import type { StoredInstance } from '../record/record.ts'
@@ -29,15 +27,12 @@ import { readWarmStart, type StoredState } from './read-warm-start.ts'
 import type { WrittenLines } from './table-lines.ts'
 import { writeTable } from './writer.ts'
 
-export interface WarmStartOptions {
+export interface WarmStartOptions extends Surroundings {
   /** The data folder; must exist. */
   readonly folder: string
   /** Replaces the file system. The node then records no timeline. */
   readonly disk?: Disk
   readonly plane: InstancePlane
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
   /** Called after every write. `bytes` is 0 if it failed. */
   readonly onWrite: (outcome: 'written' | 'failed', bytes: number) => void
   /** Time limit of the last write when the node stops. After it, the old file is kept. */

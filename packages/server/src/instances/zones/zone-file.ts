@@ -15,7 +15,7 @@ import {
   isSystemError,
   withoutRepeats,
   type Actor,
-  type Clock,
+  type ClockAndLog,
   type Logger,
 } from '@rollcall/runtime'
 import { encodeMessage, MessageDecoder } from '../replication/wire/message-codec.ts'
@@ -25,11 +25,9 @@ import { Stream } from './stream.ts'
 import { noSums } from './sums.ts'
 import type { Zones } from './zones.ts'
 
-export interface ZoneFileOptions {
+export interface ZoneFileOptions extends ClockAndLog {
   readonly folder: string
   readonly zones: Zones
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 const PAUSE_MS = 1_000

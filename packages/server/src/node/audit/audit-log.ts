@@ -11,8 +11,7 @@ import {
   pause,
   Serial,
   type Actor,
-  type Clock,
-  type Logger,
+  type ClockAndLog,
 } from '@rollcall/runtime'
 import {
   CALLERS,
@@ -36,12 +35,10 @@ export interface AuditSink {
   search(search: AuditSearch): Promise<FoundLine[]>
 }
 
-export interface AuditLogOptions {
+export interface AuditLogOptions extends ClockAndLog {
   readonly node: string
   readonly sink: AuditSink
   readonly backlog: BacklogFile
-  readonly clock: Clock
-  readonly log: Logger
   readonly dropped: Counter
   /** The size of the buffer in characters. Lines other than changes may fill an eighth of it. */
   readonly waitingMaxLength?: number

@@ -6,8 +6,8 @@
 
 import { join, resolve } from 'node:path'
 import { write } from 'node:fs'
-import type { Clock, Logger } from '@rollcall/runtime'
 import { RegistryError } from '@rollcall/protocol'
+import type { ClockAndLog } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import type { ZoneWrite } from '../../instances/index.ts'
 import type { AuditEvent } from '../../security/index.ts'
@@ -18,12 +18,10 @@ import { BacklogFile } from './backlog-file.ts'
 
 export type { AuditLog } from './audit-log.ts'
 
-export interface AuditParts {
+export interface AuditParts extends ClockAndLog {
   readonly config: Pick<Config, 'id' | 'access' | 'auditLog' | 'limits'>
   /** The data folder. */
   readonly folder: string
-  readonly clock: Clock
-  readonly log: Logger
   readonly metrics: Metrics
 }
 

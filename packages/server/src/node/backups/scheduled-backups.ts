@@ -11,21 +11,18 @@ import {
   unlessRefused,
   untilAborted,
   type Actor,
-  type Clock,
-  type Logger,
+  type ClockAndLog,
 } from '@rollcall/runtime'
 import type { BackupContent, Catalog } from '../../catalog/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { BackupFolder, SavedBackup } from './backup-folder.ts'
 import { LostData, type LostBackup } from './lost-data.ts'
 
-export interface ScheduledBackupsOptions {
+export interface ScheduledBackupsOptions extends ClockAndLog {
   readonly folder: BackupFolder
   readonly everyMs: number
   readonly keep: number
   readonly catalog: Pick<Catalog, 'status' | 'backups'>
-  readonly clock: Clock
-  readonly log: Logger
   readonly metrics: Metrics
 }
 

@@ -6,22 +6,20 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { Pauses, together, tryJson } from '@rollcall/runtime'
-import type { Actor, Clock, Logger, Reloads } from '@rollcall/runtime'
+import { Pauses, together, tryJson, type ClockAndLog } from '@rollcall/runtime'
+import type { Actor, Reloads } from '@rollcall/runtime'
 import { FollowedFiles } from '@rollcall/runtime/files'
 import type { Issuer } from '../../security/index.ts'
 import { discover, fetchKeys } from './discovery.ts'
 import { KeptKeys, keySetOf, type KeySet, type PublishedKeys } from './published-keys.ts'
 
-export interface IssuerKeysOptions {
+export interface IssuerKeysOptions extends ClockAndLog {
   /** The path in `keys` is absolute. */
   readonly issuer: Issuer
   /** The data folder. Without it, nothing is kept on disk. */
   readonly folder: string | undefined
   readonly onChange: (earlier: PublishedKeys) => void
   readonly reloads?: Reloads | undefined
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 /** Also the longest time for which a node accepts a key that a reachable issuer has withdrawn. */

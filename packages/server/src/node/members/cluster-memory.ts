@@ -12,8 +12,7 @@ import {
   withoutRepeats,
   isSystemError,
   type Actor,
-  type Clock,
-  type Logger,
+  type ClockAndLog,
 } from '@rollcall/runtime'
 import {
   AnyMember,
@@ -30,7 +29,7 @@ import type { NodeReport } from './reports.ts'
 const READ_EVERY_MS = 1_000
 const RETRY_AFTER_MS = 250
 
-export interface ClusterMemoryOptions {
+export interface ClusterMemoryOptions extends ClockAndLog {
   readonly cluster: RecordFile<ClusterRecord>
   readonly neighbours: OtherNodes
   /** The prefix of the catalog. */
@@ -40,8 +39,6 @@ export interface ClusterMemoryOptions {
   readonly hasOwnCatalog: () => boolean
   /** Called whenever a majority has answered. */
   readonly onReached: () => void
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 export class ClusterMemory implements Actor {

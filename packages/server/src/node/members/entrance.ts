@@ -8,7 +8,7 @@
 
 import { randomUUID } from 'node:crypto'
 import { RegistryError, type OwnMemberView } from '@rollcall/protocol'
-import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { withoutRepeats, type ClockAndLog, type Logger } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
   assertMayJoin,
@@ -24,7 +24,7 @@ import type { ClusterRecord, RecordFile } from './records.ts'
 
 const RETRY_AFTER_MS = 500
 
-export interface EntranceOptions {
+export interface EntranceOptions extends ClockAndLog {
   readonly config: Pick<Config, 'id' | 'join' | 'peers'>
   readonly candidate: Candidate
   readonly cluster: RecordFile<ClusterRecord>
@@ -34,8 +34,6 @@ export interface EntranceOptions {
   readonly hasOwnCatalog: () => boolean
   readonly member: Pick<OwnMember, 'check'>
   readonly certificate: NodeCertificate | undefined
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 export class Entrance {

@@ -6,7 +6,7 @@
  */
 
 import { hasCode, invalidArgument, type OwnMemberView } from '@rollcall/protocol'
-import { together, withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { together, withoutRepeats, type Logger, type Surroundings } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
   hasStableName,
@@ -33,7 +33,7 @@ const LOOK_EVERY_MS = 1_000
 /** While a member that answers has no leader or no vote, its node waits for it. */
 const HURRY_EVERY_MS = 200
 
-export interface LocalMemberOptions {
+export interface LocalMemberOptions extends Surroundings {
   readonly config: Pick<Config, 'id' | 'join' | 'peers' | 'etcdPrefix'>
   /** The data folder of the node. */
   readonly folder: string
@@ -48,9 +48,6 @@ export interface LocalMemberOptions {
   readonly certificate: NodeCertificate | undefined
   /** Called when the engine need not wait any longer for this member. */
   readonly onEntered: () => void
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 export class LocalMember {

@@ -11,15 +11,7 @@
  * @module
  */
 
-import {
-  deferred,
-  together,
-  untilAborted,
-  type Actor,
-  type Clock,
-  type Logger,
-  type Random,
-} from '@rollcall/runtime'
+import { deferred, together, untilAborted, type Actor, type Surroundings } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import { AnyMember, isRunningAt, Membership, formatMemberId } from '../../engines/etcd/index.ts'
 import { readHistory, OwnMember, unlessFailed } from '../../engines/etcd/index.ts'
@@ -42,7 +34,7 @@ import { assertMayRecover } from './recovery.ts'
 import { RivalWatch } from './rival-watch.ts'
 import { SocketFolder } from './socket-folder.ts'
 
-export interface MemberCatalogOptions {
+export interface MemberCatalogOptions extends Surroundings {
   readonly config: MemberSettingsOptions['config'] &
     Pick<Config, 'zone' | 'join' | 'peers' | 'etcdPrefix' | 'token' | 'clusterSecret' | 'tlsCert'>
   /** The data folder of the node. */
@@ -50,9 +42,6 @@ export interface MemberCatalogOptions {
   /** What the node remembers of its cluster. Has no value before the node has joined one. */
   readonly cluster: RecordFile<ClusterRecord>
   readonly certificate: NodeCertificate | undefined
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 /** The instance plane, from which the catalog learns the other nodes. */

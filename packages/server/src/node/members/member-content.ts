@@ -9,21 +9,18 @@ import { existsSync } from 'node:fs'
 import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { invalidArgument, type RegistryError } from '@rollcall/protocol'
-import type { Clock, Logger, Random } from '@rollcall/runtime'
+import type { Surroundings } from '@rollcall/runtime'
 import { lastingContent, writeBackup } from '../../catalog/index.ts'
 import type { Config } from '../../config/index.ts'
 import { moveCatalog, openEtcdEngine, recoverCatalog } from '../../engines/etcd/index.ts'
 import { openLmdbEngine } from '../../engines/lmdb/index.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 
-export interface MemberContentOptions {
+export interface MemberContentOptions extends Surroundings {
   readonly config: Pick<Config, 'id' | 'etcdPrefix'>
   /** The data folder of the node. */
   readonly folder: string
   readonly cluster: RecordFile<ClusterRecord>
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 /** Each `url` is the private endpoint of the member. See `Prepare`. */

@@ -16,7 +16,7 @@
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { OwnMemberView } from '@rollcall/protocol'
-import { Backoff, withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { Backoff, withoutRepeats, type Logger, type Surroundings } from '@rollcall/runtime'
 import { type MemberHistory, type MemberStart, type OwnMember } from '../../engines/etcd/index.ts'
 import { expectedFailure, type ClusterMemory } from './cluster-memory.ts'
 import type { Entrance } from './entrance.ts'
@@ -25,7 +25,7 @@ import { MEMBER_FOLDER, type ClusterRecord, type MemberRecord, type RecordFile }
 
 const RESTART = { firstMs: 200, maxMs: 5_000 }
 
-export interface MemberKeeperOptions {
+export interface MemberKeeperOptions extends Surroundings {
   /** The data folder of the node. */
   readonly folder: string
   readonly member: OwnMember
@@ -40,9 +40,6 @@ export interface MemberKeeperOptions {
   readonly history: () => Promise<MemberHistory>
   /** Called after each start, also a failed one. */
   readonly onTried: () => void
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 export class MemberKeeper {

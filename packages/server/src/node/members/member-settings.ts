@@ -9,7 +9,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { invalidArgument } from '@rollcall/protocol'
-import { unlessRefused, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { unlessRefused, withoutRepeats, type ClockAndLog } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
   assertMayLaunch,
@@ -21,13 +21,11 @@ import {
 import type { NodeCertificate } from '../../security/index.ts'
 import { MEMBER_FOLDER } from './records.ts'
 
-export interface MemberSettingsOptions {
+export interface MemberSettingsOptions extends ClockAndLog {
   readonly config: Pick<Config, 'id' | 'raft' | 'advertise' | 'etcdBin' | 'etcdQuotaBytes'>
   /** The data folder of the node. */
   readonly folder: string
   readonly certificate: NodeCertificate | undefined
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '[::]'])

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Actor, Clock, Logger } from '@rollcall/runtime'
+import type { Actor, ClockAndLog } from '@rollcall/runtime'
 import type { ClusterMemory } from './cluster-memory.ts'
 import type { LocalMember } from './local-member.ts'
 import type { OtherNodes } from './other-nodes.ts'
@@ -15,15 +15,13 @@ import { isRival, judgeRivals, type Ruling } from './rivals.ts'
 
 const LOOK_EVERY_MS = 1_000
 
-export interface RivalWatchOptions {
+export interface RivalWatchOptions extends ClockAndLog {
   readonly config: { readonly id: string }
   readonly cluster: RecordFile<ClusterRecord>
   readonly memory: ClusterMemory
   readonly neighbours: OtherNodes
   /** Undefined on a node without `--raft`. */
   readonly local: LocalMember | undefined
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 export class RivalWatch implements Actor {

@@ -6,7 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { Backoff, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { Backoff, type Surroundings } from '@rollcall/runtime'
 import { Gathering } from '../../../catalog/engine/gathering.ts'
 import { leaseNotFound } from '../../../catalog/engine/lease-terms.ts'
 import type { Commit, CommitResult } from '../../../catalog/engine.ts'
@@ -34,12 +34,9 @@ const NOTHING: Footprint = {
   writes: { keys: new Set(), prefixes: [] },
 }
 
-export interface CommitterOptions {
+export interface CommitterOptions extends Surroundings {
   readonly client: EtcdClient
   readonly local: LocalState
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
   readonly metrics: Metrics | undefined
 }
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit } from '@rollcall/protocol/errors'
 import { LEASE_KEYS_LIMIT } from '../../../catalog/engine/limits.ts'
 import type { Commit } from '../../../catalog/engine.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
@@ -63,9 +63,7 @@ export class LeaseKeyLimit {
     if (Number(state.TTL) < 0) return
     const held = this.#heldBy(place, state.keys)
     const added = [...keys].filter((key) => !held.has(key)).length
-    if (held.size + added > LEASE_KEYS_LIMIT) {
-      throw limitExceeded('keys on one lease', LEASE_KEYS_LIMIT, held.size + added)
-    }
+    checkLimit('keys on one lease', LEASE_KEYS_LIMIT, held.size + added)
     this.#remember(lease, LEASE_KEYS_LIMIT - held.size - added)
   }
 

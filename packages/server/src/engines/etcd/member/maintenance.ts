@@ -4,7 +4,7 @@
  * @module
  */
 
-import { untilAborted, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { untilAborted, type Actor, type ClockAndLog } from '@rollcall/runtime'
 import { Endpoint } from '../client/endpoint.ts'
 import { EtcdFailure } from '../client/etcd-failure.ts'
 import {
@@ -33,7 +33,7 @@ const UNUSED = { normal: 0.5, full: 0.05 }
 /** The part of the quota above which a file is defragmented soon, and an alarm remains. */
 const WRITABLE_SHARE = 0.9
 
-export interface MaintenanceOptions {
+export interface MaintenanceOptions extends ClockAndLog {
   /** The endpoint of the own member. */
   readonly url: string
   readonly quotaBytes: number
@@ -41,8 +41,6 @@ export interface MaintenanceOptions {
   readonly isRunning: () => boolean
   /** The file size from which the database is defragmented; 100 MiB by default. */
   readonly worthBytes?: number
-  readonly clock: Clock
-  readonly log: Logger
 }
 
 export interface DatabaseStatus {

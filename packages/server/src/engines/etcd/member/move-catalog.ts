@@ -9,7 +9,7 @@
  * @module
  */
 
-import type { Clock, Logger, Random } from '@rollcall/runtime'
+import type { Surroundings } from '@rollcall/runtime'
 import { firstRevision } from '../../../catalog/engine/first-revision.ts'
 import type { Engine, Restorable, Snapshot } from '../../../catalog/engine.ts'
 import { asRefusal } from '../client/etcd-failure.ts'
@@ -22,7 +22,7 @@ const FIRST_GENERATION = 1
 
 export type MovableCatalog = Pick<Engine, 'snapshot'> & AsyncDisposable
 
-export interface MoveCatalogOptions {
+export interface MoveCatalogOptions extends Surroundings {
   /** The private endpoint of a new member. See `Prepare`. */
   readonly url: string
   /** The prefix of the catalog in etcd. */
@@ -32,9 +32,6 @@ export interface MoveCatalogOptions {
   readonly openOld: () => Promise<MovableCatalog>
   /** Selects the content that stays valid when all keys get new revisions. */
   readonly select: (snapshot: Snapshot) => Restorable
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 /**

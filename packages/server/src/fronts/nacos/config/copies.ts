@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded, unlessCode } from '@rollcall/protocol'
+import { checkLimit, invalidArgument, unlessCode } from '@rollcall/protocol'
 import { awaited, type Steps } from '@rollcall/runtime'
 import type { CopyState, Operations } from '../../../operations/index.ts'
 import { configKeyOf, type ConfigName } from './configs.ts'
@@ -27,8 +27,7 @@ const STEPS_PER_COPY = 32
 
 /** Throws `limit_exceeded`. */
 export function checkListeners(count: number): void {
-  if (count > LISTENERS_MAX)
-    throw limitExceeded('listeners of one connection or long poll', LISTENERS_MAX, count)
+  checkLimit('listeners of one connection or long poll', LISTENERS_MAX, count)
 }
 
 /**

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Clock, Later, Logger, Random } from '@rollcall/runtime'
+import type { Later, Surroundings } from '@rollcall/runtime'
 import type { Waiters } from '../../../http/waiters.ts'
 import type { Operations } from '../../../operations/index.ts'
 import type { Caller } from '../../../security/index.ts'
@@ -38,15 +38,12 @@ export interface GrpcPart {
   close?(): void
 }
 
-export interface GrpcPartOptions {
+export interface GrpcPartOptions extends Surroundings {
   readonly answers: AnswerCache
   readonly operationsOf: (caller: Caller) => Operations
   readonly limits: { readonly catalogBodyMaxBytes: number; readonly connectionsMax: number }
   readonly waiters: Waiters
   readonly metrics: Metrics
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 /**

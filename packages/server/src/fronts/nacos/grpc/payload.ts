@@ -8,7 +8,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { checkLimit, invalidArgument } from '@rollcall/protocol'
 
 export interface Payload {
   readonly type: string
@@ -75,8 +75,7 @@ class FieldReader {
   next(): boolean {
     while (this.#at < this.#end) {
       this.#count += 1
-      if (this.#count > FIELDS_MAX)
-        throw limitExceeded('headers of a gRPC request', FIELDS_MAX, this.#count)
+      checkLimit('headers of a gRPC request', FIELDS_MAX, this.#count)
       const tag = this.#varint()
       const length = this.#lengthOf(tag % 8)
       this.number = Math.floor(tag / 8)

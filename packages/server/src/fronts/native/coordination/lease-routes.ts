@@ -5,9 +5,9 @@
  */
 
 import {
+  checkLimit,
   invalidArgument,
   LEASE_ID_PATTERN,
-  limitExceeded,
   LIMITS,
   type LeaseList,
 } from '@rollcall/protocol'
@@ -72,9 +72,7 @@ export const leaseRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limi
   frequentRoute(app, 'POST /leases/keepalive', {
     config: URGENT,
     handle: async ({ operations, body: { ids } }) => {
-      if (ids.length > LIMITS.keepAliveMax) {
-        throw limitExceeded('leases in one request', LIMITS.keepAliveMax, ids.length)
-      }
+      checkLimit('leases in one request', LIMITS.keepAliveMax, ids.length)
       return catalogAnswer(operations, await operations.catalog.leases.keepAlive(ids))
     },
   })

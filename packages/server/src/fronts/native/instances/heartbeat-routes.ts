@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS, limitExceeded, type HeartbeatItem, type InstanceRef } from '@rollcall/protocol'
+import { checkLimit, LIMITS, type HeartbeatItem, type InstanceRef } from '@rollcall/protocol'
 import { appendTo } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { URGENT } from '../../../http/order/urgent-routes.ts'
@@ -23,9 +23,7 @@ export const heartbeatRoutes: FastifyPluginAsync<NativeOptions> = async (app, op
     handle: (request) => {
       const { instances } = request.operations
       const sent = request.body.instances
-      if (sent.length > LIMITS.heartbeatsMax) {
-        throw limitExceeded('heartbeats in one request', LIMITS.heartbeatsMax, sent.length)
-      }
+      checkLimit('heartbeats in one request', LIMITS.heartbeatsMax, sent.length)
       const { env } = instances.place
       const items = sent as (HeartbeatItem & { env: string })[]
       // Changes the body in place to avoid up to ten thousand copies.

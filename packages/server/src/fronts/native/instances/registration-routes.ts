@@ -5,9 +5,9 @@
  */
 
 import {
+  checkLimit,
   LIMITS,
   RegistryError,
-  limitExceeded,
   type RegistrationItem,
   type RegistrationResult,
 } from '@rollcall/protocol'
@@ -33,9 +33,7 @@ export const registrationRoutes: FastifyPluginAsync<{ readonly log: Logger }> = 
 ) => {
   route(app, 'PUT /instances', async (request) => {
     const items = request.body.instances
-    if (items.length > LIMITS.registrationsMax) {
-      throw limitExceeded('registrations in one request', LIMITS.registrationsMax, items.length)
-    }
+    checkLimit('registrations in one request', LIMITS.registrationsMax, items.length)
     const { operations } = request
     const { place } = operations.instances
     const needs = items.map(({ service, env = place.env }) => toWrite({ service, env }))

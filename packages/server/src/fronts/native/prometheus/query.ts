@@ -5,8 +5,8 @@
  */
 
 import {
+  checkLimit,
   invalidArgument,
-  limitExceeded,
   LIMITS,
   MACHINE_SERVICE,
   isAtOrBelow,
@@ -23,9 +23,7 @@ export function checkQuery({ kind, port, service, prefix, ns, catalog }: Targets
     throw invalidArgument(message, { field: `query.${name}` })
   }
   const names = listOf(service)
-  if (names.length > LIMITS.watchServicesMax) {
-    throw limitExceeded('services in one list', LIMITS.watchServicesMax, names.length)
-  }
+  checkLimit('services in one list', LIMITS.watchServicesMax, names.length)
   if (kind === 'machines' && port === undefined) {
     refuse('port', 'Machines have no port; add one, such as port=9100 for the node exporter.')
   }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { LIMITS, invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { checkLimit, LIMITS, invalidArgument } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
@@ -200,9 +200,7 @@ function begin(options: WatchOptions, hub: WatchHub, watched: Watched & Exchange
 /** Returns the services without duplicates. Throws `limit_exceeded`. */
 function keysOf({ service = [], env }: WatchQuery, nodeEnv: string): ServiceKey[] {
   const names = [...new Set([service].flat())]
-  if (names.length > LIMITS.watchServicesMax) {
-    throw limitExceeded('services in one watch', LIMITS.watchServicesMax, names.length)
-  }
+  checkLimit('services in one watch', LIMITS.watchServicesMax, names.length)
   return names.map((name) => ({ env: env ?? nodeEnv, service: name }))
 }
 
@@ -210,18 +208,14 @@ function keysOf({ service = [], env }: WatchQuery, nodeEnv: string): ServiceKey[
 function prefixesOf({ kv = [], key = [] }: WatchQuery): PrefixSet | undefined {
   const [prefixes, keys] = [[kv].flat(), [key].flat()]
   const count = prefixes.length + keys.length
-  if (count > LIMITS.watchPrefixesMax) {
-    throw limitExceeded('prefixes in one watch', LIMITS.watchPrefixesMax, count)
-  }
+  checkLimit('prefixes in one watch', LIMITS.watchPrefixesMax, count)
   return count > 0 ? new PrefixSet(prefixes, keys) : undefined
 }
 
 /** Returns the paths; undefined if the watch has no namespaces. Throws `limit_exceeded`. */
 function pathsOf({ ns }: WatchQuery): PathSet | undefined {
   const paths = ns === undefined ? [] : [ns].flat().map((path) => path.normalize())
-  if (paths.length > LIMITS.watchPathsMax) {
-    throw limitExceeded('namespaces in one watch', LIMITS.watchPathsMax, paths.length)
-  }
+  checkLimit('namespaces in one watch', LIMITS.watchPathsMax, paths.length)
   return paths.length > 0 ? new PathSet(paths) : undefined
 }
 
