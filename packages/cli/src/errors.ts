@@ -4,6 +4,7 @@
  * @module
  */
 
+import { systemClock } from '@rollcall/runtime'
 import { CommanderError } from 'commander'
 import { capitalized, unlessCode, withShownNames, type RegistryError } from '@rollcall/protocol'
 import { inCommandTerms } from './command-terms.ts'
@@ -99,4 +100,23 @@ export async function unlessInterrupted<Result>(
  */
 export async function ifAnswered<T>(read: Promise<T>): Promise<T | undefined> {
   return await unlessCode('any', () => read)
+}
+
+/** Calls `ask` each second while it fails in a way that may pass. Undefined: `signal` has aborted. */
+export async function patiently<Result>(
+  ask: () => Promise<Result>,
+  signal: AbortSignal,
+  note: (error: unknown) => void,
+): Promise<Result | undefined> {
+  const { mayPass } = await import('@rollcall/client')
+  do {
+    try {
+      return await ask()
+    } catch (error) {
+      if (signal.aborted) break
+      if (!mayPass(error)) throw error
+      note(error)
+    }
+  } while (await systemClock.sleep(1_000, signal))
+  return undefined
 }

@@ -98,14 +98,7 @@ export const NsSnapshotEvent = Type.Object({
   templates: Type.Array(Resource, { description: 'The templates of branches.' }),
   more: Type.Boolean({ description: 'Whether another page of the path follows.' }),
 })
-export interface NsSnapshotEvent {
-  revision: number
-  path: string
-  namespaces: Namespace[]
-  resources: Resource[]
-  templates: Resource[]
-  more: boolean
-}
+export type NsSnapshotEvent = Static<typeof NsSnapshotEvent>
 
 const NAMESPACE_CHANGES = [
   'created',

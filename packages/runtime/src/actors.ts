@@ -45,6 +45,15 @@ export function together(...actors: readonly Actor[]): Actor {
   }
 }
 
+/** Returns an actor that calls `act` at once, and again `ms` after each end. */
+export function repeating(clock: Clock, ms: number, act: Actor['run']): Actor {
+  const run = async (signal: AbortSignal): Promise<void> => {
+    do await act(signal)
+    while (await clock.sleep(ms, signal))
+  }
+  return { run }
+}
+
 /** A running actor. Disposing stops it and waits for its end; it is safe to repeat. */
 export interface Running extends AsyncDisposable {
   /** Settles like the actor's `run`. */

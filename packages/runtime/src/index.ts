@@ -5,7 +5,7 @@
  * @module
  */
 
-export { start, together, type Actor, type Running } from './actors.ts'
+export { repeating, start, together, type Actor, type Running } from './actors.ts'
 export type { ClockAndLog, Surroundings } from './actors.ts'
 export { Backoff } from './backoff.ts'
 export { sleepOn, systemClock, TIMER_MAX_MS, type Clock } from './clock.ts'
@@ -28,6 +28,7 @@ export { Pauses, Reloads } from './reloads.ts'
 export { Serial } from './serial.ts'
 export { inLine, inSlices, SLICE_MS, Slices } from './slices.ts'
 export { andThen, awaited, stepwise, type Later, type Steps } from './steps.ts'
+export { readUpTo } from './streams.ts'
 export { silentLog, type LogFields, type Logger } from './logger.ts'
 export { Bell, deferred, pause, untilAborted, within } from './waiting.ts'
 export { withoutRepeats } from './without-repeats.ts'

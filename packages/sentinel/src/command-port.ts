@@ -62,7 +62,7 @@ const SMALL_BYTES = 64 * 1_024
 const SUSPECT_SHARE = 0.5
 const SUSPECTS_MAX = 100_000
 const WAITING_MAX = 100_000
-const STOPPED: CallFailure = { outcome: 'failed', reason: 'the node is stopping' }
+const STOPPED: CallFailure = { outcome: 'failed', reason: 'the caller is stopping' }
 
 export class CommandPort<Callee extends MachineAddress> {
   readonly #options: CommandPortOptions<Callee>
@@ -102,7 +102,7 @@ export class CommandPort<Callee extends MachineAddress> {
     const host = authorityOf({ host: machine.ip, port: machine.port })
     const lane = this.#suspects.has(host) ? this.#suspect : this.#usual
     if (lane.waiting.size >= WAITING_MAX) {
-      return { outcome: 'failed', reason: `${WAITING_MAX} calls of this node are waiting` }
+      return { outcome: 'failed', reason: `${WAITING_MAX} calls are waiting` }
     }
     await new Promise<void>((resolve) => {
       lane.waiting.add(resolve)

@@ -9,7 +9,7 @@ import { Agent, request, type IncomingMessage } from 'node:http'
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https'
 import { certificateBlocks, decodePem, decodeText } from '@rollcall/protocol'
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
-import { fieldOf, LinkedSignal, messageOf, reasonOf, type Clock } from '@rollcall/runtime'
+import { fieldOf, LinkedSignal, messageOf, readUpTo, reasonOf, type Clock } from '@rollcall/runtime'
 
 export interface StoreSettings {
   /** May contain `USER:PASSWORD@`. */
@@ -128,14 +128,8 @@ function failureOf(error: unknown): { reason: string; tls?: 'absent' | 'untruste
 }
 
 async function bodyOf(response: IncomingMessage, maxBytes: number): Promise<string> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length
-    if (bytes > maxBytes) throw new Error(`the answer is larger than ${maxBytes} bytes`)
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks).toString()
+  const tooLarge = () => new Error(`the answer is larger than ${maxBytes} bytes`)
+  return (await readUpTo(response, maxBytes, tooLarge)).toString()
 }
 
 async function headersIn(file: string | undefined): Promise<Record<string, string>> {

@@ -5,13 +5,13 @@
  * @module
  */
 
-import { mayPass } from '@rollcall/client'
 import { hasCode, invalidArgument, present, shellWord, shownName } from '@rollcall/protocol'
 import type { GroupSettings } from '@rollcall/protocol'
 import { messageOf, systemClock, systemRandom, withoutRepeats } from '@rollcall/runtime'
 import { SeriesStore, type StoreSettings } from '@rollcall/sentinel'
 import type { Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
+import { patiently } from '../errors.ts'
 import { jsonLine } from '../io/output.ts'
 import type { FolderSettings } from './day-folder.ts'
 import { Fetcher } from './fetcher.ts'
@@ -36,7 +36,6 @@ interface FetchContext extends CommandContext, Pick<Connection, 'client' | 'json
 
 const ELASTIC = { shardsPerMember: MACHINES_PER_FETCHER, min: 1, max: 32 }
 const EVERY_APP = '*'
-const RETRY_MS = 1_000
 
 /** Resolves when the signal has aborted. Waits for a registry that is away, also at the start. */
 export async function runFetch(settings: FetchSettings, context: FetchContext): Promise<void> {
@@ -47,7 +46,10 @@ export async function runFetch(settings: FetchSettings, context: FetchContext): 
   own.writeInBackground()
   await using store = await openStore(settings.store, parts)
   if (member === undefined) await store.check(signal)
-  const joined = await patiently(() => groupFor(settings, context), context)
+  const quietLog = withoutRepeats(log, systemClock)
+  const note = (error: unknown): void =>
+    quietLog.warn({ reason: messageOf(error) }, 'could not reach the registry, waiting')
+  const joined = await patiently(() => groupFor(settings, context), signal, note)
   if (!joined) return
   const report = (facts: object, sentence: string): void => {
     io.err(json ? jsonLine(facts) : sentence)
@@ -98,22 +100,4 @@ async function groupFor(
   throw invalidArgument(
     `The group "${group}" exists, and has other shards. Choose another --group, or run: rollcall group set ${shellWord(group)} --sentinel ${shellWord(app)}`,
   )
-}
-
-/** Repeats `ask` while the registry is away. Returns undefined when the signal aborts. */
-async function patiently<Result>(
-  ask: () => Promise<Result>,
-  { log, signal }: FetchContext,
-): Promise<Result | undefined> {
-  const quietLog = withoutRepeats(log, systemClock)
-  do {
-    try {
-      return await ask()
-    } catch (error) {
-      if (signal.aborted) break
-      if (!mayPass(error)) throw error
-      quietLog.warn({ reason: messageOf(error) }, 'could not reach the registry, waiting')
-    }
-  } while (await systemClock.sleep(RETRY_MS, signal))
-  return undefined
 }

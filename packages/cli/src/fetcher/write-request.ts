@@ -4,6 +4,7 @@
  * @module
  */
 
+import { getOrAdd } from '@rollcall/runtime'
 import protobuf from 'protobufjs/minimal.js'
 import snappy from 'snappyjs'
 import type { Sample } from './counters.ts'
@@ -58,7 +59,5 @@ export function writeRequestOf(machines: readonly MachineSamples[]): Uint8Array 
 }
 
 function cached(labels: Map<string, Uint8Array>, name: string, text: string): Uint8Array {
-  let label = labels.get(text)
-  if (!label) labels.set(text, (label = labelOf(name, text)))
-  return label
+  return getOrAdd(labels, text, () => labelOf(name, text))
 }

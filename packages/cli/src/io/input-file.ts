@@ -7,7 +7,7 @@
 import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
-import { isSystemError } from '@rollcall/runtime'
+import { isSystemError, readUpTo } from '@rollcall/runtime'
 import type { Context } from '../context.ts'
 
 /** Reads a whole file. Throws `limit_exceeded`, or `invalid_argument` if it cannot be read. */
@@ -51,14 +51,7 @@ export async function orUnreadable<Result>(
 
 /** Throws `limit_exceeded` as soon as the stream exceeds `maxBytes`. */
 export async function readAll(stream: Readable, maxBytes: number): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = []
-  let length = 0
-  for await (const chunk of stream as AsyncIterable<Uint8Array>) {
-    length += chunk.length
-    if (length > maxBytes) throw limitExceeded('bytes of input', maxBytes, length)
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks)
+  return await readUpTo(stream, maxBytes, (n) => limitExceeded('bytes of input', maxBytes, n))
 }
 
 /** Reads all items of a list with pages. */

@@ -49,15 +49,7 @@ export const Namespace = Type.Object(
   },
   { title: 'namespace' },
 )
-export interface Namespace {
-  id: string
-  path: string
-  name: string
-  kind: NamespaceKind
-  match: string | null
-  comment: string
-  revision: number
-}
+export type Namespace = Static<typeof Namespace>
 
 const counts = {
   description: 'Number of its own resources by type; of templates for a branch.',
@@ -82,12 +74,7 @@ export const NewNamespace = closedObject({
   match: Optional.String(MATCH),
   comment: Optional.String(),
 })
-export interface NewNamespace {
-  name: string
-  kind: NamespaceKind
-  match?: string
-  comment?: string
-}
+export type NewNamespace = Static<typeof NewNamespace>
 
 export const NamespacePatch = closedObject({
   name: Type.Optional(Name),

@@ -28,6 +28,7 @@ import { UrgentRoutes } from '../http/order/urgent-routes.ts'
 import { auditRefusal } from '../http/callers/audit-refusal.ts'
 import { articleRoutes } from './article/index.ts'
 import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
+import type { NativeOptions } from './native/options.ts'
 import { parseJsonBodies } from './shared/requests/body-parsers.ts'
 import { consulRoutes, isConsulUrl, sendConsulFailure } from './consul/index.ts'
 import { eurekaRoutes, isEurekaUrl, sendEurekaError } from './eureka/index.ts'
@@ -63,7 +64,7 @@ import { sentinelRoutes } from './sentinel/index.ts'
 import { answerWireErrors } from '../http/connections/wire-errors.ts'
 import { overviewRoutes } from './native/overview/index.ts'
 import { uiRoutes } from './ui/index.ts'
-import { watchRoutes } from './native/watch/index.ts'
+import { watchRoutes, type WatchOptions } from './native/watch/index.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -76,18 +77,12 @@ declare module 'fastify' {
   }
 }
 
-export interface HttpLimits {
-  readonly bodyMaxBytes: number
-  readonly heartbeatsBodyMaxBytes: number
-  readonly catalogBodyMaxBytes: number
-  readonly restoreBodyMaxBytes: number
-  readonly watcherQueueMaxChanges: number
-  readonly watcherQueueMaxBytes: number
-  readonly waitMaxMs: number
-  readonly pageMax: number
-  readonly connectionsMax: number
-  readonly unreadMaxBytes: number
-}
+export type HttpLimits = NativeOptions['limits'] &
+  WatchOptions['limits'] & {
+    readonly bodyMaxBytes: number
+    readonly connectionsMax: number
+    readonly unreadMaxBytes: number
+  }
 
 const ROUTES_OF = {
   bilibili: bilibiliRoutes,

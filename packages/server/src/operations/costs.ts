@@ -5,7 +5,7 @@
  * @module
  */
 
-import { hasCode, MACHINE_SERVICE } from '@rollcall/protocol'
+import { MACHINE_SERVICE, unlessCode } from '@rollcall/protocol'
 import { SENTINEL_ENV, sentinelIdOf } from '../bridges/index.ts'
 import type {
   ConnectedRequest,
@@ -88,12 +88,8 @@ export function costOfSentinelBeat(planes: Planes, heartbeat: Heartbeat): Cost {
 export function costOfReport(planes: Planes, { oldHostname, newHostname }: AgentReport): Cost {
   const { env } = planes.instances.place
   const isKnown = (id: string): boolean => {
-    try {
-      return planes.limits.instances.has({ env, service: MACHINE_SERVICE, id })
-    } catch (error) {
-      if (hasCode(error, 'ambiguous_zone')) return true
-      throw error
-    }
+    const key = { env, service: MACHINE_SERVICE, id }
+    return unlessCode('ambiguous_zone', () => planes.limits.instances.has(key)) ?? true
   }
   if (isKnown(newHostname)) return FREE
   return isKnown(oldHostname) ? ONE_WRITE : NEW_INSTANCE

@@ -13,6 +13,7 @@ import {
   present,
   settingTexts,
   shellWord,
+  unlessCode,
   type GroupSettings,
   type GroupView,
 } from '@rollcall/protocol'
@@ -58,7 +59,7 @@ export function addPut(group: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const { groups } = connection.client
     const view = await untilWon(async () => {
-      const before = await current(groups, name).catch(unlessMissing)
+      const before = await unlessCode('group_not_found', () => current(groups, name))
       const written = await groups.put(name, settings, { ifRevision: before?.revision ?? 0 })
       const dropped = before ? droppedSettings(before.settings, settings) : []
       if (dropped.length > 0) {
@@ -140,9 +141,4 @@ async function untilWon(change: () => Promise<GroupView>): Promise<GroupView> {
       if (!hasCode(error, 'revision_conflict') || attempt === ATTEMPTS) throw error
     }
   }
-}
-
-function unlessMissing(error: unknown): undefined {
-  if (!hasCode(error, 'group_not_found')) throw error
-  return undefined
 }

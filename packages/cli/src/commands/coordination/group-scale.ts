@@ -22,6 +22,7 @@ import {
   type Connection,
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
+import { patiently } from '../../errors.ts'
 import { electionOf } from '../../group-election.ts'
 import { jsonLine } from '../../io/output.ts'
 import { checkDuration, durationOption, formatDuration } from '../../options/durations.ts'
@@ -118,16 +119,7 @@ class Scaler {
 
   /** Waits for the registry. Throws if the group cannot be scaled. */
   async #checkGroup(signal: AbortSignal): Promise<void> {
-    const { mayPass } = await import('@rollcall/client')
-    do {
-      try {
-        await this.#read(signal)
-        return
-      } catch (error) {
-        if (signal.aborted || !mayPass(error)) throw error
-        this.#noteUnread(error)
-      }
-    } while (await systemClock.sleep(READ_EVERY_MS, signal))
+    await patiently(() => this.#read(signal), signal, this.#noteUnread.bind(this))
   }
 
   /** Applies each number until the lead ends or the command fails. Returns a code to exit with. */

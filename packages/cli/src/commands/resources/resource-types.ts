@@ -31,12 +31,7 @@ const HEADINGS = ['TYPE', 'PRIMARY KEY', 'SCHEMA', 'REVISION']
 const FIELD_HEADINGS = ['FIELD', 'REQUIRED', 'VALUE', 'DESCRIPTION']
 const SCHEMA_MAX_BYTES = 1_024 * 1_024
 
-export function addResourceTypes(resource: Command, context: CommandContext): void {
-  addTypes(resource, context)
-  addDescribe(resource, context)
-}
-
-function addTypes(resource: Command, context: CommandContext): void {
+export function addTypes(resource: Command, context: CommandContext): void {
   const command = resource
     .command('types')
     .description('list the types that have a description, including the built-in ones')
@@ -56,7 +51,7 @@ function addTypes(resource: Command, context: CommandContext): void {
   })
 }
 
-function addDescribe(resource: Command, context: CommandContext): void {
+export function addDescribe(resource: Command, context: CommandContext): void {
   const command = resource
     .command('describe')
     .description(

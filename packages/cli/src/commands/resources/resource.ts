@@ -29,7 +29,7 @@ import { ifRevisionOption } from '../../options/numbers.ts'
 import { contentText, propertiesOf } from '../../options/properties.ts'
 import { addResourceExport } from './resource-export.ts'
 import { addResourceImport } from './resource-import.ts'
-import { addResourceTypes } from './resource-types.ts'
+import { addDescribe, addTypes } from './resource-types.ts'
 
 interface PlaceFlags extends ClientFlags {
   readonly ns?: string
@@ -59,10 +59,12 @@ export function addResource(program: Command, context: CommandContext): void {
   addAdd(resource, context)
   addSet(resource, context)
   addDelete(resource, context)
-  addResourceTransfers(resource, context)
+  addTransfer(resource, 'move', context)
+  addTransfer(resource, 'copy', context)
   addResourceImport(resource, context)
   addResourceExport(resource, context)
-  addResourceTypes(resource, context)
+  addTypes(resource, context)
+  addDescribe(resource, context)
 }
 
 function addList(resource: Command, context: CommandContext): void {
@@ -212,10 +214,6 @@ const TRANSFERS = {
   move: { description: 'move resources to another namespace; they keep their ids', done: 'Moved' },
   copy: { description: 'copy resources to another namespace, under new ids', done: 'Copied' },
 } as const
-
-function addResourceTransfers(resource: Command, context: CommandContext): void {
-  for (const kind of ['move', 'copy'] as const) addTransfer(resource, kind, context)
-}
 
 function addTransfer(
   resource: Command,

@@ -8,6 +8,7 @@ import { originalName, type AuditArea } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { localTime, universalTime, type AuditParams } from '../../model/audit.ts'
 import { refine } from '../../parts/route.ts'
+import { optionsOf } from '../../parts/text.tsx'
 
 interface AuditFormProps {
   readonly params: AuditParams
@@ -57,11 +58,7 @@ export function AuditForm({ params, onSearch }: AuditFormProps): ReactNode {
       <label>
         Match
         <select name="area" defaultValue={area}>
-          {Object.entries(KINDS).map(([value, text]) => (
-            <option key={value} value={value}>
-              {text}
-            </option>
-          ))}
+          {optionsOf(KINDS)}
         </select>
       </label>
       <Time label="From" name="since" time={since} />

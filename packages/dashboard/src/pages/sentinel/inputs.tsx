@@ -7,6 +7,7 @@
 import { SENTINEL_RULE_FIELDS } from '@rollcall/protocol'
 import { useId, type ReactNode } from 'react'
 import { NO_LIMIT, type FormField, type ParamItem, type PathItem } from '../../model/rule-form.ts'
+import { optionsOf } from '../../parts/text.tsx'
 
 const STRING = 'java.lang.String'
 const JAVA_TYPES = [STRING, 'int', 'long', 'double', 'float', 'boolean', 'char', 'byte', 'short']
@@ -172,12 +173,4 @@ export function Paths({
       </button>
     </fieldset>
   )
-}
-
-function optionsOf(choices: Readonly<Record<string, string>> = {}): ReactNode {
-  return Object.entries(choices).map(([value, words]) => (
-    <option key={value} value={value}>
-      {words}
-    </option>
-  ))
 }

@@ -7,6 +7,7 @@
 import type { ReactNode } from 'react'
 import { FORMATS, type Rows } from '@rollcall/inventory'
 import type { Choices } from '../../model/import-choices.ts'
+import { optionsOf } from '../../parts/text.tsx'
 
 /** The rows in which an example for a column is sought. */
 const EXAMPLE_ROWS = 50
@@ -77,11 +78,7 @@ function Menu({
     <label>
       {label}
       <select value={value} onChange={({ target }) => onChange(target.value)}>
-        {Object.entries(texts).map(([option, text]) => (
-          <option key={option} value={option}>
-            {text}
-          </option>
-        ))}
+        {optionsOf(texts)}
       </select>
     </label>
   )

@@ -72,3 +72,15 @@ function writtenTwice(key: string) {
   const message = 'A branch of the commit writes a key twice; remove one of the writes.'
   return invalidArgument(message, { key })
 }
+
+/** Returns the prefixes below which a commit must look at every key. */
+export function prefixesOf({ compares, then, otherwise = [] }: Commit): string[] {
+  const prefixes: string[] = []
+  for (const compare of compares) {
+    if (compare.kind === 'unchanged_since') prefixes.push(compare.prefix)
+  }
+  for (const operation of [...then, ...otherwise]) {
+    if (operation.kind === 'delete_prefix') prefixes.push(operation.prefix)
+  }
+  return prefixes
+}

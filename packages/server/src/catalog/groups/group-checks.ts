@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { GROUP_PUBLICATION, GROUP_SPEC } from '../key-schema.ts'
 import { GROUP_LIMITS, KV_LIMITS } from '../limits.ts'
@@ -20,14 +20,14 @@ import type {
 /** Returns the stored form. Throws `invalid_argument` or `limit_exceeded`. */
 export function encodeSpec(spec: GroupSpec): Uint8Array {
   const { source, affinity, debounceMs, graceMs, elastic } = spec
-  if ('count' in source) checkCount('shards in a group', source.count, GROUP_LIMITS.shards)
+  if ('count' in source) checkLimit('shards in a group', GROUP_LIMITS.shards, source.count)
   if ('shards' in source) checkShards(source.shards)
   if (affinity !== undefined) checkGroupName('affinity', affinity)
-  checkCount('ms of debounceMs', debounceMs, GROUP_LIMITS.debounceMs)
-  checkCount('ms of graceMs', graceMs, GROUP_LIMITS.waitMs)
+  checkLimit('ms of debounceMs', GROUP_LIMITS.debounceMs, debounceMs)
+  checkLimit('ms of graceMs', GROUP_LIMITS.waitMs, graceMs)
   if (elastic) {
-    checkCount('ms of cooldownMs', elastic.cooldownMs, GROUP_LIMITS.waitMs)
-    checkCount('members in a group', elastic.max, GROUP_LIMITS.members)
+    checkLimit('ms of cooldownMs', GROUP_LIMITS.waitMs, elastic.cooldownMs)
+    checkLimit('members in a group', GROUP_LIMITS.members, elastic.max)
     if (elastic.min > elastic.max || elastic.shardsPerMember < 1) {
       const message = 'elastic needs min <= max, and at least one shard per member.'
       throw invalidArgument(message, { field: 'elastic' })
@@ -40,21 +40,21 @@ export function encodeSpec(spec: GroupSpec): Uint8Array {
 
 export function checkMember({ weight, capacity, labels }: Omit<WorkerRecord, 'state'>): void {
   if (weight < 1) throw invalidArgument('The weight must be at least 1.', { field: 'weight' })
-  checkCount('weight', weight, GROUP_LIMITS.weight)
-  checkCount('shards of a member', capacity, GROUP_LIMITS.shardsPerMember)
+  checkLimit('weight', GROUP_LIMITS.weight, weight)
+  checkLimit('shards of a member', GROUP_LIMITS.shardsPerMember, capacity)
   const pairs = Object.entries(labels)
-  checkCount('labels', pairs.length, GROUP_LIMITS.labels)
+  checkLimit('labels', GROUP_LIMITS.labels, pairs.length)
   for (const text of pairs.flat()) checkText('label', text, GROUP_LIMITS.nameBytes)
 }
 
 /** Checks that one more member may join. The limit is not exact, since others may join meanwhile. */
 export function checkMemberLimit(members: number): void {
-  checkCount('members in a group', members + 1, GROUP_LIMITS.members)
+  checkLimit('members in a group', GROUP_LIMITS.members, members + 1)
 }
 
 export function checkShardIds(ids: readonly string[]): void {
-  checkCount('shards of a member', ids.length, GROUP_LIMITS.shardsPerMember)
-  for (const id of ids) checkCount('shard id bytes', jsonBytes(id), GROUP_LIMITS.shardIdBytes)
+  checkLimit('shards of a member', GROUP_LIMITS.shardsPerMember, ids.length)
+  for (const id of ids) checkLimit('shard id bytes', GROUP_LIMITS.shardIdBytes, jsonBytes(id))
 }
 
 /** Whether bytes can be read as a part of a group. Check this before reading foreign data. */
@@ -78,14 +78,14 @@ export function isPayload(text: string): boolean {
 
 function checkShards(shards: readonly Shard[]): void {
   const { shards: shardsMax, shardIdBytes, payloadBytes, nameBytes } = GROUP_LIMITS
-  checkCount('shards in a group', shards.length, shardsMax)
+  checkLimit('shards in a group', shardsMax, shards.length)
   const ids = new Set<string>()
   for (const { id, payload, label = '' } of shards) {
     if (id === '') throw invalidArgument('The id of a shard must not be empty.', { field: 'id' })
     checkText('shard id', id, shardIdBytes)
     checkText('label', label, nameBytes)
-    checkCount('shard id bytes', jsonBytes(id), shardIdBytes)
-    checkCount('payload bytes', jsonBytes(payload), payloadBytes)
+    checkLimit('shard id bytes', shardIdBytes, jsonBytes(id))
+    checkLimit('payload bytes', payloadBytes, jsonBytes(payload))
     if (ids.has(id)) {
       throw invalidArgument(`The shard "${id}" is listed twice.`, { field: 'source.shards' })
     }
@@ -96,10 +96,6 @@ function checkShards(shards: readonly Shard[]): void {
 export function checkGroupName(what: string, name: string): void {
   if (name === '') throw invalidArgument(`The ${what} must not be empty.`, { field: what })
   checkText(what, name, GROUP_LIMITS.nameBytes)
-}
-
-function checkCount(what: string, count: number, max: number): void {
-  if (count > max) throw limitExceeded(what, max, count)
 }
 
 function jsonBytes(text: string | undefined): number {

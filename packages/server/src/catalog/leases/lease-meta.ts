@@ -37,11 +37,7 @@ export interface LeaseMeta extends LeaseSummary {
 }
 
 /** The stored format. */
-interface Stored {
-  readonly name: string
-  readonly ttlMs: number
-  readonly state: LeaseUse
-  readonly kind: LeaseKind
+interface Stored extends Omit<LeaseSummary, 'id'> {
   readonly created: number
 }
 

@@ -1,4 +1,4 @@
-import { checkLimit, hasCode } from '@rollcall/protocol/errors'
+import { checkLimit, hasCode, unlessCode } from '@rollcall/protocol/errors'
 import { leaseNotFound } from '../engine/lease-terms.ts'
 import { putMeta, summarize, checkTtl, type LeaseSummary, type LeaseMeta } from './lease-meta.ts'
 import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
@@ -129,10 +129,8 @@ export class NativeLeases {
     const known = isSettled ? knownLease(this.#core, id, how) : undefined
     const meta = known ?? (await leaseFromElsewhere(this.#core, id, how))
     const { leases } = this.#core.options.engine
-    await this.#beforeRevoke(meta).catch((error: unknown) => {
-      // A revoke is one of the ways to make room.
-      if (!hasCode(error, 'engine_full')) throw error
-    })
+    // A revoke is one of the ways to make room.
+    await unlessCode('engine_full', () => this.#beforeRevoke(meta))
     const { revision } =
       meta.kind === 'raftd' ? await endKeyedLease(this.#core, id) : await leases.revoke(id)
     this.#core.learn(revision)

@@ -1,11 +1,10 @@
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
-import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
-import type { Written, CatalogCore } from '../catalog-core.ts'
+import type { WriteOptions } from '../idempotency/idempotency.ts'
+import type { Written } from '../catalog-core.ts'
 import { FAMILY } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 import { POOL_ID } from '../namespaces/namespace-record.ts'
-import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import {
   alreadyExists,
   checkRevision,
@@ -15,7 +14,8 @@ import {
 } from '../refusals.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import type { Resource } from '../resources/present-row.ts'
-import type { ResourceWritten, RowWriter } from '../resources/row-writer.ts'
+import type { ResourcesOptions } from '../resources/resources.ts'
+import type { ResourceWritten } from '../resources/row-writer.ts'
 import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
 import { mergeProperties } from '../resources/resource-checks.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
@@ -33,18 +33,11 @@ interface SomeRows {
   readonly ifRevision?: number | undefined
 }
 
-export interface MachinesOptions {
-  readonly core: CatalogCore
-  readonly idempotent: IdempotentWrites
-  readonly reads: NamespaceReads
-  readonly writer: RowWriter
-}
-
 /** Machines by hostname. A machine has a row in each namespace that contains it. */
 export class Machines extends MachineReads {
-  readonly #options: MachinesOptions
+  readonly #options: ResourcesOptions
 
-  constructor(options: MachinesOptions) {
+  constructor(options: ResourcesOptions) {
     super(options.core, options.reads)
     this.#options = options
   }

@@ -43,24 +43,18 @@ export interface NamespacesOptions {
 export class Namespaces {
   /** Paths do not contain it, but some foreign protocols do. */
   readonly rootName: string
-  readonly #core: CatalogCore
-  readonly #idempotent: IdempotentWrites
+  readonly #options: NamespacesOptions
   readonly #reads: NamespaceReads
-  readonly #parts: Pick<NamespaceWrite, 'core' | 'reads' | 'holds'>
-  readonly #templates: TemplateCopies
 
-  constructor({ core, idempotent, reads, holds, templates }: NamespacesOptions) {
-    this.#core = core
-    this.#idempotent = idempotent
-    this.#reads = reads
-    this.#parts = { core, reads, holds }
-    this.#templates = templates
-    this.rootName = reads.rootName
+  constructor(options: NamespacesOptions) {
+    this.#options = options
+    this.#reads = options.reads
+    this.rootName = options.reads.rootName
   }
 
   /** Returns a number that grows when the tree or its content changes, for caches on this node. */
   version(): number {
-    return this.#core.view.namespaceFeed.version
+    return this.#options.core.view.namespaceFeed.version
   }
 
   get(path: string): Namespace {
@@ -74,7 +68,7 @@ export class Namespaces {
   }
 
   byId(id: string): Namespace | undefined {
-    const node = this.#core.tables.namespaces.get(id)
+    const node = this.#options.core.tables.namespaces.get(id)
     return node && this.#reads.present(node)
   }
 
@@ -103,12 +97,8 @@ export class Namespaces {
     namespace: NewNamespace,
     { idempotency, hosts, mayBranch }: WriteOptions & Claiming & Branching = {},
   ): Promise<NamespaceWritten> {
-    return this.#idempotent.once(idempotency, (receipt) =>
-      createNamespace(
-        { ...this.#parts, templates: this.#templates, receipt, hosts, mayBranch },
-        parent,
-        namespace,
-      ),
+    return this.#options.idempotent.once(idempotency, (receipt) =>
+      createNamespace({ ...this.#options, receipt, hosts, mayBranch }, parent, namespace),
     )
   }
 
@@ -121,15 +111,15 @@ export class Namespaces {
     patch: NamespacePatch,
     { idempotency, hosts, mayBranch }: WriteOptions & Claiming & Branching = {},
   ): Promise<NamespaceWritten> {
-    return this.#idempotent.once(idempotency, (receipt) =>
-      changeNamespace({ ...this.#parts, receipt, hosts, mayBranch }, path, patch),
+    return this.#options.idempotent.once(idempotency, (receipt) =>
+      changeNamespace({ ...this.#options, receipt, hosts, mayBranch }, path, patch),
     )
   }
 
   /** Rejects with `not_empty` (there are namespaces or machines below) or `forbidden` (the root). */
   delete(path: string, { idempotency }: WriteOptions = {}): Promise<Written> {
-    return this.#idempotent.once(idempotency, (receipt) =>
-      deleteNamespace({ ...this.#parts, receipt }, path),
+    return this.#options.idempotent.once(idempotency, (receipt) =>
+      deleteNamespace({ ...this.#options, receipt }, path),
     )
   }
 
@@ -138,7 +128,7 @@ export class Namespaces {
    * reported to listeners at the old place, at the new place, above them, and below the namespace.
    */
   subscribe(path: string, listener: (changes: NamespaceChanges) => void): () => void {
-    return this.#core.view.namespaceFeed.subscribe(this.#reads.get(path).id, listener)
+    return this.#options.core.view.namespaceFeed.subscribe(this.#reads.get(path).id, listener)
   }
 
   /**
@@ -146,13 +136,13 @@ export class Namespaces {
    * longer known, or if `revision` is newer than this catalog.
    */
   changesSince(path: string, revision: number): readonly NamespaceChanges[] | undefined {
-    const { line } = this.#core.tables.namespaces.place(this.#reads.get(path))
-    return this.#core.view.namespaceFeed.since(line, revision)
+    const { line } = this.#options.core.tables.namespaces.place(this.#reads.get(path))
+    return this.#options.core.view.namespaceFeed.since(line, revision)
   }
 
   /** Calls `listener` when changes are lost, so that subscribers have to read everything again. */
   onRestart(listener: (reason: RestartReason) => void): () => void {
-    return this.#core.view.onRestart(listener)
+    return this.#options.core.view.onRestart(listener)
   }
 }
 

@@ -1,29 +1,24 @@
 import { limitExceeded } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { Written } from '../catalog-core.ts'
 import { COMMIT_LIMITS, type Compare } from '../engine.ts'
 import { checkCommit } from '../engine/check-commit.ts'
 import type { Hold, Holds } from '../concurrency/holds.ts'
 import { FAMILY } from '../key-schema.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { guardHosts } from '../machines/host-guards.ts'
-import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import { presentRow, type Resource } from './present-row.ts'
-import type { SchemaChecks } from '../resource-types/schema-checks.ts'
 import type { WriteQueue } from '../concurrency/write-queue.ts'
 import { checkType } from './resource-checks.ts'
-import { RowAttempt, type RowWrite } from './row-attempt.ts'
+import { RowAttempt, type RowAttemptOptions, type RowWrite } from './row-attempt.ts'
 
 export interface ResourceWritten extends Written {
   readonly resources: readonly Resource[]
 }
 
-export interface RowWriterOptions {
-  readonly core: CatalogCore
-  readonly reads: NamespaceReads
+export interface RowWriterOptions extends RowAttemptOptions {
   readonly queue: WriteQueue
   readonly holds: Holds
-  readonly schemas: SchemaChecks
 }
 
 /**

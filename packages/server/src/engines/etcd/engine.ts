@@ -7,6 +7,7 @@
 import { checkLimit, hasCode, unlessCode } from '@rollcall/protocol/errors'
 import {
   LinkedSignal,
+  repeating,
   together,
   untilAborted,
   withoutRepeats,
@@ -14,7 +15,7 @@ import {
   type Random,
   type Surroundings,
 } from '@rollcall/runtime'
-import { checkCommit } from '../../catalog/engine/check-commit.ts'
+import { checkCommit, prefixesOf } from '../../catalog/engine/check-commit.ts'
 import { COMMIT_LIMITS } from '../../catalog/engine/limits.ts'
 import type {
   Batch,
@@ -180,12 +181,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
 
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
-    const sweep: Actor = {
-      run: async (stop) => {
-        do await this.#sweep(stop)
-        while (await clock.sleep(SWEEP_EVERY_MS, stop))
-      },
-    }
+    const sweep = repeating(clock, SWEEP_EVERY_MS, (stop) => this.#sweep(stop))
     const guard: Actor = { run: (stop) => this.#untilTaken(stop) }
     try {
       await together(this.#health, this.#probes, sweep, guard).run(signal)
@@ -361,16 +357,9 @@ export class EtcdEngine implements Engine, AsyncDisposable {
    * Limits the keys below the prefixes of a commit. etcd has no such limit, and would send all
    * changes to watchers at once.
    */
-  async #checkPrefixes({ compares, then, otherwise = [] }: Commit): Promise<void> {
-    const prefixes = new Set<string>()
-    for (const compare of compares) {
-      if (compare.kind === 'unchanged_since') prefixes.add(compare.prefix)
-    }
-    for (const operation of [...then, ...otherwise]) {
-      if (operation.kind === 'delete_prefix') prefixes.add(operation.prefix)
-    }
+  async #checkPrefixes(commit: Commit): Promise<void> {
     let keys = 0
-    for (const prefix of prefixes) {
+    for (const prefix of new Set(prefixesOf(commit))) {
       const { response } = await this.#reader.now(({ keyspace, generation }) => ({
         ...keyspace.below(generation.number, prefix),
         count_only: true,

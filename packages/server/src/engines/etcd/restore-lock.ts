@@ -6,14 +6,14 @@
  */
 
 import { unlessCode } from '@rollcall/protocol/errors'
-import { invariant, pause, type Clock, type Random } from '@rollcall/runtime'
+import { invariant, pause, type Random } from '@rollcall/runtime'
 import { drawLeaseId } from '../../catalog/engine/lease-terms.ts'
 import { restoring } from '../../catalog/engine/refusals.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { EtcdFailure } from './client/etcd-failure.ts'
-import type { Keyspace } from './keyspace.ts'
 import { RESULT, TARGET, type CompareRequest, type Int64 } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
+import type { LocalStateOptions } from './local-state.ts'
 
 const TTL_S = 30
 const RENEW_EVERY_MS = 5_000
@@ -32,13 +32,7 @@ interface Owner {
   readonly lease: number
 }
 
-export interface RestoreLockOptions {
-  readonly client: EtcdClient
-  readonly keyspace: Keyspace
-  readonly node: string
-  /** Unique for each start of the process. */
-  readonly incarnation: string
-  readonly clock: Clock
+export interface RestoreLockOptions extends Omit<LocalStateOptions, 'log' | 'startRevision'> {
   readonly random: Random
 }
 

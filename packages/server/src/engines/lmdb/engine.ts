@@ -7,6 +7,7 @@
 import { hasCode, RegistryError } from '@rollcall/protocol/errors'
 import {
   inSlices,
+  repeating,
   together,
   type Actor,
   type Clock,
@@ -15,7 +16,7 @@ import {
 } from '@rollcall/runtime'
 import { networkDiskOf } from '@rollcall/runtime/network-disk'
 import { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
-import { checkCommit } from '../../catalog/engine/check-commit.ts'
+import { checkCommit, prefixesOf } from '../../catalog/engine/check-commit.ts'
 import { decide } from '../../catalog/engine/decide.ts'
 import { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { expireLeases } from '../../catalog/engine/lease-expiry.ts'
@@ -151,18 +152,8 @@ export class LmdbEngine implements Engine, AsyncDisposable {
     const expiry: Actor = {
       run: (stop) => expireLeases({ clock, book: this.#book, end }, stop),
     }
-    const look: Actor = {
-      run: async (stop) => {
-        do await this.#look(stop)
-        while (await io.sleep(LOOK_EVERY_MS, stop))
-      },
-    }
-    const tidy: Actor = {
-      run: async (stop) => {
-        do await this.#tidy(stop)
-        while (await clock.sleep(TIDY_EVERY_MS, stop))
-      },
-    }
+    const look = repeating(io, LOOK_EVERY_MS, (stop) => this.#look(stop))
+    const tidy = repeating(clock, TIDY_EVERY_MS, (stop) => this.#tidy(stop))
     // The start of the node may have taken long, and clients could not renew their leases
     // meanwhile.
     this.#book.renewAll()
@@ -338,16 +329,4 @@ async function allowRefusal(act: () => Promise<void>): Promise<void> {
   } catch (error) {
     if (!hasCode(error, 'unavailable') && !hasCode(error, 'shutting_down')) throw error
   }
-}
-
-/** The prefixes below which a commit reads all keys. */
-function prefixesOf({ compares, then, otherwise = [] }: Commit): string[] {
-  const prefixes: string[] = []
-  for (const compare of compares) {
-    if (compare.kind === 'unchanged_since') prefixes.push(compare.prefix)
-  }
-  for (const operation of [...then, ...otherwise]) {
-    if (operation.kind === 'delete_prefix') prefixes.push(operation.prefix)
-  }
-  return prefixes
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hasCode, invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, unlessCode } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { queryOf } from '../../http/form-field.ts'
 import { keyNotFound, type ReadQuery } from '../../operations/index.ts'
@@ -44,9 +44,7 @@ export function addKeyRoutes(api: FastifyInstance, bodyLimit: number): void {
   api.delete<KeyRoute>(PATH, async (request, reply) => {
     const { catalog } = request.operations
     // Deleting a missing key succeeds, since the original's clients send each delete twice.
-    await catalog.kv.delete(keyInPath(request)).catch((error: unknown) => {
-      if (!hasCode(error, 'key_not_found')) throw error
-    })
+    await unlessCode('key_not_found', () => catalog.kv.delete(keyInPath(request)))
     return reply.send()
   })
 

@@ -7,6 +7,7 @@
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { RegistryError } from '@rollcall/protocol'
+import { readUpTo } from '@rollcall/runtime'
 import { openRequest, requestFailureOf, type OtherNode } from './open-request.ts'
 
 export interface NodeRequest {
@@ -61,16 +62,10 @@ async function send(
 }
 
 async function readJson(answer: IncomingMessage): Promise<unknown> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of answer as AsyncIterable<Buffer>) {
-    bytes += chunk.length
-    if (bytes > ANSWER_MAX_BYTES) throw new Error('its answer is too large')
-    chunks.push(chunk)
-  }
-  if (bytes === 0) return undefined
+  const body = await readUpTo(answer, ANSWER_MAX_BYTES, () => new Error('its answer is too large'))
+  if (body.length === 0) return undefined
   try {
-    return JSON.parse(Buffer.concat(chunks).toString())
+    return JSON.parse(body.toString())
   } catch {
     throw new Error('its answer is not JSON; check the address')
   }

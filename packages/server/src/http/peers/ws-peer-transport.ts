@@ -16,7 +16,6 @@ import {
 } from '../../instances/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { Dial, type DialRule } from './dial.ts'
-import type { PeerAcceptor } from '../connections/upgrades.ts'
 import type { Requester } from '../callers/requester.ts'
 import { ChannelAcceptor } from './channel-acceptor.ts'
 import type { Channel } from './channel.ts'
@@ -30,7 +29,8 @@ export interface PeerTransportOptions extends DialRule, Surroundings {
 /** Runs until stopped. Then it closes every channel, and `connect` has no effect. */
 export class WsPeerTransport implements PeerTransport, Actor {
   readonly #options: PeerTransportOptions
-  readonly #acceptor: ChannelAcceptor
+  /** Accepts other nodes; the HTTP server needs it. */
+  readonly acceptor: ChannelAcceptor
   readonly #dials = new Map<string, { readonly dial: Dial; readonly stopping: AbortController }>()
   /** Includes dials that are stopping. */
   readonly #ends = new Set<Promise<void>>()
@@ -40,7 +40,7 @@ export class WsPeerTransport implements PeerTransport, Actor {
 
   constructor(options: PeerTransportOptions) {
     this.#options = options
-    this.#acceptor = new ChannelAcceptor({
+    this.acceptor = new ChannelAcceptor({
       ...options,
       path: PEER_PATH,
       open: (...opened) => this.#receiver(...opened),
@@ -50,11 +50,6 @@ export class WsPeerTransport implements PeerTransport, Actor {
     })
     // `run` reports the failure; this avoids an unhandled rejection before it is called.
     this.#failure.catch(() => {})
-  }
-
-  /** Accepts other nodes; the HTTP server needs it. */
-  get acceptor(): PeerAcceptor {
-    return this.#acceptor
   }
 
   connect(address: string): void {
@@ -91,9 +86,9 @@ export class WsPeerTransport implements PeerTransport, Actor {
       await Promise.race([untilAborted(signal), this.#failure])
     } finally {
       this.#isStopped = true
-      this.#acceptor.close()
+      this.acceptor.close()
       for (const address of this.#dials.keys()) this.disconnect(address)
-      await Promise.all([...this.#ends, this.#acceptor.empty()])
+      await Promise.all([...this.#ends, this.acceptor.empty()])
     }
   }
 

@@ -5,10 +5,8 @@
  */
 
 import { reincarnateAfter } from '../liveness/lapse.ts'
-import type { PlaneCore } from '../plane-core.ts'
-import type { Batches } from './batches.ts'
+import type { Batches, BatchesOptions } from './batches.ts'
 import type { Forwarding } from './forwarding.ts'
-import type { Members } from './members/members.ts'
 import type {
   BatchMessage,
   Beat,
@@ -18,17 +16,11 @@ import type {
 } from './wire/messages.ts'
 import type { PeerLink } from './peer-link.ts'
 import { receive, type Reception } from './receive.ts'
-import type { RejoinLog } from './members/rejoin-log.ts'
 import type { Syncs } from './syncs.ts'
-import type { Routes } from './routes.ts'
 
-export interface InboxOptions {
-  readonly core: PlaneCore
-  readonly members: Members
-  readonly routes: Routes
+export interface InboxOptions extends BatchesOptions {
   readonly batches: Batches
   readonly forwarding: Forwarding
-  readonly rejoinLog: RejoinLog
   readonly isBooting: () => boolean
 }
 

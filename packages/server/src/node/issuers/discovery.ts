@@ -8,7 +8,7 @@ import { once } from 'node:events'
 import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { invalidArgument, isLoopback, RegistryError } from '@rollcall/protocol'
-import { isError, LinkedSignal, reasonOf, tryJson, type Clock } from '@rollcall/runtime'
+import { isError, LinkedSignal, readUpTo, reasonOf, tryJson, type Clock } from '@rollcall/runtime'
 import { isProtectedUrl } from '../../security/index.ts'
 import { keySetOf, type DiscoveryDocument, type KeySet } from './published-keys.ts'
 
@@ -75,14 +75,8 @@ async function getText(url: URL, signal: AbortSignal): Promise<string> {
   try {
     const [response] = (await once(request, 'response')) as [IncomingMessage]
     if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}`)
-    const chunks: Buffer[] = []
-    let bytes = 0
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      bytes += chunk.length
-      if (bytes > ANSWER_MAX_BYTES) throw new Error(`more than ${ANSWER_MAX_BYTES} bytes`)
-      chunks.push(chunk)
-    }
-    return Buffer.concat(chunks).toString()
+    const tooLarge = () => new Error(`more than ${ANSWER_MAX_BYTES} bytes`)
+    return (await readUpTo(response, ANSWER_MAX_BYTES, tooLarge)).toString()
   } finally {
     request.destroy()
   }

@@ -6,6 +6,24 @@
 
 import { counter, gauge, labelledGauge, splitCounter } from './kinds.ts'
 
+const MESSAGE_KINDS = [
+  'batch',
+  'ack',
+  'forward',
+  'forward-ack',
+  'digest',
+  'digest-answer',
+  'buckets',
+  'buckets-answer',
+  'relay',
+  'zone-follow',
+  'zone-page',
+  'zone-next',
+  'zone-end',
+  'zone-notes',
+  'zone-write',
+] as const
+
 export const CLUSTER_METRICS = {
   members: gauge({
     name: 'rollcall_members',
@@ -45,46 +63,14 @@ export const CLUSTER_METRICS = {
     unit: 'messages',
     help: 'Messages to peers. relay: on behalf of a node that cannot reach the peer.',
     label: 'kind',
-    values: [
-      'batch',
-      'ack',
-      'forward',
-      'forward-ack',
-      'digest',
-      'digest-answer',
-      'buckets',
-      'buckets-answer',
-      'relay',
-      'zone-follow',
-      'zone-page',
-      'zone-next',
-      'zone-end',
-      'zone-notes',
-      'zone-write',
-    ],
+    values: MESSAGE_KINDS,
   }),
   peerMessagesReceived: splitCounter({
     name: 'rollcall_peer_messages_received_total',
     unit: 'messages',
     help: 'Messages from peers.',
     label: 'kind',
-    values: [
-      'batch',
-      'ack',
-      'forward',
-      'forward-ack',
-      'digest',
-      'digest-answer',
-      'buckets',
-      'buckets-answer',
-      'relay',
-      'zone-follow',
-      'zone-page',
-      'zone-next',
-      'zone-end',
-      'zone-notes',
-      'zone-write',
-    ],
+    values: MESSAGE_KINDS,
   }),
   peerRefusals: splitCounter({
     name: 'rollcall_peer_refusals_total',

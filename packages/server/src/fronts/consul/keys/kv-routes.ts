@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hasCode, invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, unlessCode } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
@@ -174,9 +174,7 @@ async function remove(request: PlainRequest<Named>): Promise<PlainAnswer> {
   }
   if (key === '') throw missingKey()
   if (how === 'cas') return tried(catalog, { kind: 'delete', key, ifRevision: casOf(query) })
-  await catalog.kv.delete(key).catch((error: unknown) => {
-    if (!hasCode(error, 'key_not_found')) throw error
-  })
+  await unlessCode('key_not_found', () => catalog.kv.delete(key))
   return YES
 }
 

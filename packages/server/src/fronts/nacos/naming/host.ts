@@ -23,20 +23,12 @@ import {
 } from '../../../operations/index.ts'
 import { isSecureScheme } from '../../shared/answers/present-instance.ts'
 import { groupAndNameOf, isShortened, storedAs, type NacosService } from '../names.ts'
-import { DEFAULT_CLUSTER, usualId, type Kept } from './instance.ts'
+import { DEFAULT_CLUSTER, usualId, type Kept, type NacosInstance } from './instance.ts'
 import { beatsOf, exactWeight, WEIGHT_KEY, type Metadata } from './metadata.ts'
 
-export interface NacosHost {
-  readonly instanceId: string
-  readonly ip: string
-  readonly port: number
-  readonly weight: number
-  readonly healthy: boolean
-  readonly enabled: boolean
-  readonly ephemeral: boolean
+export interface NacosHost extends Omit<NacosInstance, 'cluster' | 'copyId'> {
   readonly clusterName: string
   readonly serviceName: string
-  readonly metadata: Metadata
   readonly instanceHeartBeatInterval: number
   readonly instanceHeartBeatTimeOut: number
   readonly ipDeleteTimeout: number

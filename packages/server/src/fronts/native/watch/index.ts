@@ -28,14 +28,12 @@ import type { ServiceBodies } from '../../shared/answers/service-bodies.ts'
 import type { UnreadAnswers } from '../../../http/connections/unread-answers.ts'
 import type { Waiters } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
-import type { CatalogTopic } from './catalog-topic.ts'
 import { isEventSource, watchWhenReady, openStream } from './event-source.ts'
 import { PathSet } from './path-set.ts'
 import { PrefixSet } from './prefix-set.ts'
-import type { ServiceTopic } from './service-topic.ts'
-import { formatWatchId, parseWatchId, type WatchPoint } from './watch-id.ts'
+import { formatWatchId, parseWatchId } from './watch-id.ts'
 import { WatchHub } from './watch-hub.ts'
-import { planOf } from './watch-plan.ts'
+import { planOf, type Begun } from './watch-plan.ts'
 import { WatchStream } from './watch-stream.ts'
 
 type WatchQuery = QueryOf<'GET /watch'>
@@ -106,13 +104,6 @@ interface Exchange {
   readonly reply: FastifyReply
 }
 
-/** The topics of a watch, and the point from which it resumes. */
-interface Watched {
-  readonly services: readonly ServiceTopic[]
-  readonly ofCatalog: readonly CatalogTopic[]
-  readonly point: WatchPoint
-}
-
 async function watch(options: WatchOptions, hub: WatchHub, exchange: Exchange): Promise<void> {
   const { instances, catalog } = exchange.request.operations
   const { query, headers } = exchange.request
@@ -155,7 +146,7 @@ function mustBeThere({ namespaces }: Catalog, { paths }: PathSet): void {
   for (const path of paths) namespaces.get(path)
 }
 
-function begin(options: WatchOptions, hub: WatchHub, watched: Watched & Exchange): void {
+function begin(options: WatchOptions, hub: WatchHub, watched: Begun & Exchange): void {
   const { limits, metrics, waiters, unread } = options
   const { instances } = watched.request.operations
   const { request, reply, services, ofCatalog, point } = watched

@@ -9,11 +9,9 @@
  * @module
  */
 
-import type { Logger } from '@rollcall/runtime'
 import { HORIZON_MS } from '../../constants.ts'
 import type { Reach } from '../../neighbours.ts'
-import type { PlaneCore } from '../../plane-core.ts'
-import type { Members } from './members.ts'
+import type { MembershipLogOptions } from './membership-log.ts'
 import { members as membersOf } from './membership.ts'
 import type { Replacements } from './replacements.ts'
 import { BEAT_MS } from '../constants.ts'
@@ -21,11 +19,8 @@ import { BEAT_MS } from '../constants.ts'
 /** `alone`: cut off for longer than two hours. */
 type State = 'connected' | 'isolated' | 'alone'
 
-export interface IsolationOptions {
-  readonly core: PlaneCore
-  readonly members: Members
+export interface IsolationOptions extends MembershipLogOptions {
   readonly replacements: Pick<Replacements, 'successorOf'>
-  readonly log: Logger
 }
 
 export class Isolation implements Reach {

@@ -5,19 +5,14 @@
  * @module
  */
 
-import type { Logger } from '@rollcall/runtime'
-import type { PlaneCore } from '../../plane-core.ts'
-import type { Members } from './members.ts'
+import type { MembershipLogOptions } from './membership-log.ts'
 import { members as membersOf, type KnownMember } from './membership.ts'
 import type { Routes } from '../routes.ts'
 
-export interface ReplacementsOptions {
-  readonly core: PlaneCore
-  readonly members: Members
+export interface ReplacementsOptions extends MembershipLogOptions {
   readonly routes: Pick<Routes, 'nodeAt'>
   /** The address of this node. */
   readonly address: () => string
-  readonly log: Logger
 }
 
 export class Replacements {
