@@ -6,10 +6,11 @@
 
 import { Type, type Static } from 'typebox'
 import { ERROR_CODES } from './errors.ts'
+import { Field } from './schemas.ts'
 
 /** The body of every error response: a problem document of RFC 9457. */
 export const Problem = Type.Object({
-  type: Type.String({ description: '`urn:rollcall:error:<code>`' }),
+  type: Field.String('`urn:rollcall:error:<code>`'),
   code: Type.Enum([...ERROR_CODES]),
   title: Type.String(),
   status: Type.Integer(),

@@ -24,15 +24,29 @@ export function nullable<Schema extends TSchema>(
   return Type.Union([schema, Type.Null()], options)
 }
 
-/** Properties that may be absent. Each takes the arguments of its namesake in `Type`. */
+/** Values that have a description and no other option. */
+export const Field = {
+  Boolean: (description: string): TBoolean => Type.Boolean({ description }),
+  Integer: (description: string): TInteger => Type.Integer({ description }),
+  String: (description: string): TString => Type.String({ description }),
+}
+
+/** Properties that may be absent. Each takes the arguments of its namesake in `Type` or `Field`. */
 export const Optional = {
   Array: <Item extends TSchema>(item: Item, options?: TArrayOptions): TOptional<TArray<Item>> =>
     Type.Optional(Type.Array(item, options)),
-  Boolean: (options?: TSchemaOptions): TOptional<TBoolean> => Type.Optional(Type.Boolean(options)),
+  Boolean: (about?: TSchemaOptions | string): TOptional<TBoolean> =>
+    Type.Optional(Type.Boolean(optionsOf(about))),
   Enum: <Values extends (string | number)[]>(
     values: readonly [...Values],
     options?: TSchemaOptions,
   ): TOptional<TEnum<Values>> => Type.Optional(Type.Enum(values, options)),
-  Integer: (options?: TNumberOptions): TOptional<TInteger> => Type.Optional(Type.Integer(options)),
-  String: (options?: TStringOptions): TOptional<TString> => Type.Optional(Type.String(options)),
+  Integer: (about?: TNumberOptions | string): TOptional<TInteger> =>
+    Type.Optional(Type.Integer(optionsOf(about))),
+  String: (about?: TStringOptions | string): TOptional<TString> =>
+    Type.Optional(Type.String(optionsOf(about))),
+}
+
+function optionsOf(about: TSchemaOptions | string | undefined): TSchemaOptions | undefined {
+  return typeof about === 'string' ? { description: about } : about
 }

@@ -8,7 +8,7 @@ import { Type, type Static } from 'typebox'
 import { KvEntry, Revision } from './keys/kv.ts'
 import { Namespace } from './resources/namespace.ts'
 import { Resource } from './resources/resource.ts'
-import { Optional } from './schemas.ts'
+import { Field, Optional } from './schemas.ts'
 import { Instance } from './services/instance.ts'
 import { Protected } from './services/service.ts'
 
@@ -37,7 +37,7 @@ export type WatchPart = (typeof WATCH_PARTS)[number]
 export const SnapshotEvent = Type.Object({
   service: Type.String(),
   env: Type.String(),
-  known: Type.Boolean({ description: 'False when the node holds no record of the service.' }),
+  known: Field.Boolean('False when the node holds no record of the service.'),
   revision: Type.Integer(),
   token: Type.String(),
   protected: Protected,
@@ -65,9 +65,9 @@ export type ChangeEvent = Static<typeof ChangeEvent>
 /** A page of the keys with a prefix. The first page replaces everything known about the prefix. */
 export const KvSnapshotEvent = Type.Object({
   revision: Revision,
-  prefix: Type.String({ description: 'The watched prefix or key.' }),
+  prefix: Field.String('The watched prefix or key.'),
   entries: Type.Array(KvEntry),
-  more: Type.Boolean({ description: 'Whether another page of the prefix follows.' }),
+  more: Field.Boolean('Whether another page of the prefix follows.'),
 })
 export type KvSnapshotEvent = Static<typeof KvSnapshotEvent>
 
@@ -96,7 +96,7 @@ export const NsSnapshotEvent = Type.Object({
   }),
   resources: Type.Array(Resource),
   templates: Type.Array(Resource, { description: 'The templates of branches.' }),
-  more: Type.Boolean({ description: 'Whether another page of the path follows.' }),
+  more: Field.Boolean('Whether another page of the path follows.'),
 })
 export type NsSnapshotEvent = Static<typeof NsSnapshotEvent>
 
@@ -112,11 +112,11 @@ const NAMESPACE_CHANGES = [
 /** The changes of one revision to one namespace. A revision may cause several of these events. */
 export const NsEvent = Type.Object({
   revision: Revision,
-  path: Type.String({ description: 'The path of the namespace; of a moved one, the old path.' }),
+  path: Field.String('The path of the namespace; of a moved one, the old path.'),
   kind: Type.Enum([...NAMESPACE_CHANGES]),
   namespace: Type.Optional(Namespace),
-  id: Optional.String({ description: 'The id of a deleted namespace.' }),
-  type: Optional.String({ description: 'The type of the resources or templates.' }),
+  id: Optional.String('The id of a deleted namespace.'),
+  type: Optional.String('The type of the resources or templates.'),
   upserted: Optional.Array(Resource, { description: 'New and changed resources.' }),
   removed: Optional.Array(Type.String(), { description: 'The ids of removed resources.' }),
   more: Type.Optional(

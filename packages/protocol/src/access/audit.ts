@@ -5,35 +5,31 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { nullable, Optional } from '../schemas.ts'
+import { Field, nullable, Optional } from '../schemas.ts'
 import { SUBJECT_FIELDS } from './subject.ts'
 
 export const AUDIT_LINES_MAX = 10_000
 
-const text = (description: string) => Optional.String({ description })
-
 export const AuditLine = Type.Object({
-  time: Type.String({ description: 'The time of the result, in ISO 8601 and UTC.' }),
-  node: Type.String({ description: 'The node that wrote the line.' }),
+  time: Field.String('The time of the result, in ISO 8601 and UTC.'),
+  node: Field.String('The node that wrote the line.'),
   principal: Type.String(),
-  by: Type.String({ description: 'What identified the principal, such as `token`.' }),
+  by: Field.String('What identified the principal, such as `token`.'),
   ...SUBJECT_FIELDS,
-  token: text('The name of the token in the access file.'),
-  address: text('The IP address of the client.'),
-  operation: Type.String({ description: 'Such as `catalog.kv.put`, or a method and a route.' }),
-  name: text('The service, key, namespace, lock, group or node.'),
-  env: text('The env of a service.'),
-  type: text('The type of a resource, or the check of a report.'),
-  id: text('The instance, resource, lease, candidate or worker.'),
-  to: text('The target of a move, a copy or a rename.'),
-  action: text('What an operation with several effects did.'),
-  needs: text('The missing right, such as `keys:write`.'),
-  origin: text('The site of a refused page.'),
-  via: text('The zone and the node that forwarded the write.'),
-  result: Type.String({ description: '`ok`, or the code of the error.' }),
-  repeated: Optional.Integer({
-    description: 'The line stands for so many requests of the last minute.',
-  }),
+  token: Optional.String('The name of the token in the access file.'),
+  address: Optional.String('The IP address of the client.'),
+  operation: Field.String('Such as `catalog.kv.put`, or a method and a route.'),
+  name: Optional.String('The service, key, namespace, lock, group or node.'),
+  env: Optional.String('The env of a service.'),
+  type: Optional.String('The type of a resource, or the check of a report.'),
+  id: Optional.String('The instance, resource, lease, candidate or worker.'),
+  to: Optional.String('The target of a move, a copy or a rename.'),
+  action: Optional.String('What an operation with several effects did.'),
+  needs: Optional.String('The missing right, such as `keys:write`.'),
+  origin: Optional.String('The site of a refused page.'),
+  via: Optional.String('The zone and the node that forwarded the write.'),
+  result: Field.String('`ok`, or the code of the error.'),
+  repeated: Optional.Integer('The line stands for so many requests of the last minute.'),
 })
 export type AuditLine = Static<typeof AuditLine>
 
@@ -78,9 +74,9 @@ export const AuditPage = Type.Object({
   lines: Type.Array(AuditLine, { description: 'Newest first.' }),
   next: nullable(Type.String(), { description: 'The cursor of the older lines.' }),
   nodes: Type.Array(
-    Type.Object({ id: Type.String(), failure: text('Why its lines are missing.') }),
+    Type.Object({ id: Type.String(), failure: Optional.String('Why its lines are missing.') }),
     { description: 'Later pages omit the nodes that have no more lines.' },
   ),
-  complete: Type.Boolean({ description: 'Whether no node has a `failure`.' }),
+  complete: Field.Boolean('Whether no node has a `failure`.'),
 })
 export type AuditPage = Static<typeof AuditPage>

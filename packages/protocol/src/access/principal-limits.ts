@@ -33,10 +33,9 @@ export const LimitUse = Type.Object({
   principal: Type.String(),
   limit: Type.Enum([...new Set([...LIMIT_NAMES, ...SHARE_NAMES])]),
   max: Type.Integer(),
-  used: Optional.Integer({
-    description:
-      'Writes of the last whole second and watchers are those of this node. Absent while the node counts.',
-  }),
+  used: Optional.Integer(
+    'Writes of the last whole second and watchers are those of this node. Absent while the node counts.',
+  ),
 })
 export type LimitUse = Static<typeof LimitUse>
 

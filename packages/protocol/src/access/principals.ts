@@ -5,11 +5,10 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { nullable, Optional } from '../schemas.ts'
+import { Field, nullable, Optional } from '../schemas.ts'
 import { Identity } from './whoami.ts'
 
-const time = (description: string) =>
-  Type.Integer({ description: `${description}, in epoch milliseconds.` })
+const time = (description: string) => Field.Integer(`${description}, in epoch milliseconds.`)
 
 const sighting = (description: string) =>
   Type.Optional(
@@ -17,14 +16,14 @@ const sighting = (description: string) =>
       {
         at: time('By the clock of that node'),
         node: Type.String(),
-        address: Optional.String({ description: 'The IP address of the client.' }),
+        address: Optional.String('The IP address of the client.'),
       },
       { description },
     ),
   )
 
 export const TokenView = Type.Object({
-  id: Type.String({ description: 'The first six digits of its hash.' }),
+  id: Field.String('The first six digits of its hash.'),
   name: Optional.String(),
   expiresAt: Type.Optional(time('From when it is refused')),
   state: Type.Enum(['valid', 'expiring', 'expired'], {
@@ -58,10 +57,10 @@ export const PrincipalList = Type.Object({
   nodes: Type.Array(
     Type.Object({
       id: Type.String(),
-      failure: Optional.String({ description: 'Why it has not answered.' }),
+      failure: Optional.String('Why it has not answered.'),
     }),
   ),
-  complete: Type.Boolean({ description: 'Whether `caveats` is empty.' }),
+  complete: Field.Boolean('Whether `caveats` is empty.'),
   caveats: Type.Array(Type.String(), {
     description: 'Sentences that say which tokens or uses may be missing.',
   }),

@@ -8,9 +8,8 @@ import { Optional } from '../schemas.ts'
 
 /** The fields that follow `principal` in an answer. */
 export const SUBJECT_FIELDS = {
-  subject: Optional.String({ description: 'Only for the token of an issuer: `SUB@ISSUER`.' }),
-  user: Optional.String({
-    description:
-      'The `email` of that token unless it is unverified, or else its `preferred_username`.',
-  }),
+  subject: Optional.String('Only for the token of an issuer: `SUB@ISSUER`.'),
+  user: Optional.String(
+    'The `email` of that token unless it is unverified, or else its `preferred_username`.',
+  ),
 }

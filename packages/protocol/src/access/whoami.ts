@@ -5,19 +5,17 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { nullable, Optional } from '../schemas.ts'
+import { Field, nullable, Optional } from '../schemas.ts'
 import { LimitUse, Shares } from './principal-limits.ts'
 import { AREAS, LEVELS } from './rights.ts'
 import { SUBJECT_FIELDS } from './subject.ts'
 
 const Rule = Type.Object({
-  principal: Optional.String({
-    description: 'Only with several `principals`, each of which decides alone.',
-  }),
-  policy: Type.String({ description: 'The name of the policy that has this rule.' }),
+  principal: Optional.String('Only with several `principals`, each of which decides alone.'),
+  policy: Field.String('The name of the policy that has this rule.'),
   area: Type.Enum([...AREAS]),
   prefix: Type.String(),
-  env: Optional.String({ description: 'Absent if the rule applies to every env.' }),
+  env: Optional.String('Absent if the rule applies to every env.'),
   may: Type.Enum([...LEVELS]),
 })
 
@@ -27,17 +25,15 @@ export const Identity = Type.Object({
     description: 'All that the token of an issuer matches.',
   }),
   ...SUBJECT_FIELDS,
-  expiresAt: Optional.Integer({
-    description: 'When the credentials expire, in epoch milliseconds.',
-  }),
+  expiresAt: Optional.Integer('When the credentials expire, in epoch milliseconds.'),
   by: Type.Enum(['token', 'certificate', 'network', 'secret', 'nothing'], {
     description: 'What has identified the principal; `secret` is another node.',
   }),
   address: nullable(Type.String(), {
     description: 'The IP address of the client, as the node sees it.',
   }),
-  env: Optional.String({ description: 'The default env of requests to this node.' }),
-  allRights: Type.Boolean({ description: 'Whether every call is allowed.' }),
+  env: Optional.String('The default env of requests to this node.'),
+  allRights: Field.Boolean('Whether every call is allowed.'),
   rules: Type.Array(Rule),
   limits: Optional.Array(LimitUse, { description: 'Absent without limits.' }),
   shares: Shares,
@@ -45,18 +41,18 @@ export const Identity = Type.Object({
 export type Identity = Static<typeof Identity>
 
 const SignInIssuer = Type.Object({
-  name: Type.String({ description: 'The name of the issuer in the access file.' }),
-  url: Type.String({ description: 'The base of OpenID Connect discovery.' }),
-  client: Type.String({ description: 'The id of a client without a secret.' }),
+  name: Field.String('The name of the issuer in the access file.'),
+  url: Field.String('The base of OpenID Connect discovery.'),
+  client: Field.String('The id of a client without a secret.'),
   audiences: Type.Array(Type.String(), { description: '`aud` of a token must have one of them.' }),
-  scope: Optional.String({ description: 'The scopes to request, if the file names them.' }),
+  scope: Optional.String('The scopes to request, if the file names them.'),
 })
 export type SignInIssuer = Static<typeof SignInIssuer>
 
 export const SignInIssuers = Type.Object({
   issuers: Type.Array(SignInIssuer),
-  needsToken: Optional.Boolean({
-    description: 'Present if the request has no token, and other routes would refuse it.',
-  }),
+  needsToken: Optional.Boolean(
+    'Present if the request has no token, and other routes would refuse it.',
+  ),
 })
 export type SignInIssuers = Static<typeof SignInIssuers>

@@ -40,9 +40,7 @@ export const AUDIT_ROUTES = {
       env: Optional.String({ ...Name, description: 'Only lines with this env.' }),
       since: time('Only lines from this time on, in epoch milliseconds.'),
       until: time('Only lines up to this time, in epoch milliseconds.'),
-      refused: Optional.Boolean({
-        description: 'true: only lines with `unauthenticated` or `forbidden`.',
-      }),
+      refused: Optional.Boolean('true: only lines with `unauthenticated` or `forbidden`.'),
       limit: limit(PAGE_MAX),
       cursor: text(8_192, 'The `next` of the previous page, which had the same filters.'),
     },

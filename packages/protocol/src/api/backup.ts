@@ -45,7 +45,7 @@ The node answers when it shows the new content, or after one minute with \`X-Rol
 A [subtree](../operate/backup.md#restore-one-subtree) is restored with ordinary writes, which \`GET /registry/v1/restore\` does not show. It can also return \`namespace_not_found\` if the backup lacks the path, \`invalid_parent\`, \`schema_violation\` and \`revision_conflict\`.`,
     needs: 'write operator',
     query: {
-      ns: Optional.String({ description: 'Restore only this namespace and those below.' }),
+      ns: Optional.String('Restore only this namespace and those below.'),
       dryRun: switchFor(
         'only check the file and the free space, and return the current `generation` and `revision`',
       ),

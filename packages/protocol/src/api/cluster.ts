@@ -5,12 +5,12 @@ import { CatalogAdmission, Cluster, ClusterLeader, MemberList } from '../cluster
 import { MemberRemoval, NewLeader } from '../cluster/cluster.ts'
 import { Diagnosis } from '../cluster/diagnosis.ts'
 import { Health, NotReady } from '../problem.ts'
+import { closedObject, Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { AUDIT_ROUTES } from './audit.ts'
 import { PAGING } from './parameters.ts'
 import { media, type Routes } from './route.ts'
 
-const closed = { additionalProperties: false } as const
 const Address = Type.String({ minLength: 1, maxLength: 512, description: '`host:port`.' })
 const Successor = Type.String({
   ...Name,
@@ -97,7 +97,7 @@ If it has a member of the catalog, that is removed too. Then it can only join ag
     id: 'transferCatalogLeader',
     summary: 'Transfer the leadership of the catalog, for example before maintenance',
     needs: 'write operator',
-    body: Type.Object({ to: Type.Optional(Successor) }, closed),
+    body: closedObject({ to: Type.Optional(Successor) }),
     answers: { 200: NewLeader },
     errors: ['member_not_found', 'last_voter', 'not_a_cluster'],
     example: { body: { to: 'n2' } },
@@ -108,7 +108,7 @@ If it has a member of the catalog, that is removed too. Then it can only join ag
     description: `The member replaces an earlier one of that node, and has no vote yet. An etcd can be started with the answer. More than five members cause \`limit_exceeded\`.
 Nodes with \`--raft\` and \`--join\` join by themselves, so this route is only for other tools. If the cluster has a token or a secret, only a node can use it.`,
     needs: 'write operator',
-    body: Type.Object({ id: Name, raft: Address, http: Address }, closed),
+    body: closedObject({ id: Name, raft: Address, http: Address }),
     answers: { 201: CatalogAdmission },
     errors: ['join_in_progress', 'not_a_cluster'],
     example: { body: { id: 'n2', raft: '10.0.0.6:7071', http: '10.0.0.6:7070' } },
@@ -128,15 +128,14 @@ Nodes with \`--raft\` and \`--join\` join by themselves, so this route is only f
     description: `The node accepts writes when it has copied its catalog, and \`catalog.member.state\` in \`GET /cluster\` is then \`running\`.
 It returns \`precondition_failed\` while a majority runs, if another running node has newer writes, or if it has no member with a vote. It needs \`--join\` besides \`--raft\`.`,
     needs: 'write operator',
-    body: Type.Object({ force: Type.Literal(true, { description: 'Must be `true`.' }) }, closed),
+    body: closedObject({ force: Type.Literal(true, { description: 'Must be `true`.' }) }),
     answers: { 202: Type.Object({}) },
     errors: ['precondition_failed', 'not_a_cluster'],
     example: { body: { force: true } },
   },
 } satisfies Routes
 
-const flag = (description: string) =>
-  Type.Optional(Type.Enum(['1', 'true', '0', 'false'], { description }))
+const flag = (description: string) => Optional.Enum(['1', 'true', '0', 'false'], { description })
 
 /** These routes ignore unknown parameters, since some load balancers add their own. */
 export const NODE_ROUTES = {

@@ -7,29 +7,28 @@
 import { Type } from 'typebox'
 import type { TArray, TObject, TOptional, TProperties, TSchema, TUnion } from 'typebox'
 import { LIMITS } from '../limits.ts'
+import { closedObject, Field, Optional } from '../schemas.ts'
 import { InstanceStatus, Name } from '../services/instance.ts'
 
 const Tag = Type.String({ minLength: 1, maxLength: LIMITS.tagMaxLength })
 
 export const FILTERS = {
   zone: Type.Optional(Name),
-  near: Type.Optional(
-    Type.String({
-      ...Name,
-      description:
-        'Lists the instances of this zone first. Default: the header `X-Rollcall-Zone`, or else the site of the node.',
-    }),
-  ),
+  near: Optional.String({
+    ...Name,
+    description:
+      'Lists the instances of this zone first. Default: the header `X-Rollcall-Zone`, or else the site of the node.',
+  }),
   status: Type.Optional(InstanceStatus),
   tag: several(Tag, 'Repeat it to require several.'),
-  version: Type.Optional(Type.String({ maxLength: LIMITS.versionMaxLength })),
+  version: Optional.String({ maxLength: LIMITS.versionMaxLength }),
 }
 
 /** Returns a query with these parameters, and with any number of `metadata.KEY`. */
 export function withMetadata<P extends TProperties>(properties: P): TObject<P> {
-  const pair = Type.String({ description: 'Only instances with this value in their metadata.' })
+  const pair = Field.String('Only instances with this value in their metadata.')
   const patternProperties = { '^metadata\\..+$': pair }
-  return Type.Object(properties, { additionalProperties: false, patternProperties })
+  return closedObject(properties, { patternProperties })
 }
 
 /** Returns a parameter that may be repeated. */

@@ -46,7 +46,7 @@ export const HOLDER_ROUTES = {
     needs: 'read keys',
     orIn,
     query: {
-      prefix: Optional.String({ description: 'Default: every key.' }),
+      prefix: Optional.String('Default: every key.'),
       session: Optional.String({
         ...Name,
         description: 'Only the keys of the session with this id.',

@@ -2,6 +2,7 @@ import { Type } from 'typebox'
 import { Key, KvDeleted, KvHistory, KvList, KvPutAnswer, KvRetention } from '../keys/kv.ts'
 import { KvRetentionBody, KvRetentionRule, KvSyntax, LeaseId, Revision } from '../keys/kv.ts'
 import { TxnAnswer, TxnBody } from '../keys/txn.ts'
+import { Field, Optional } from '../schemas.ts'
 import { KeyWatchers } from '../services/consumers.ts'
 import { CallersLimit, FRESHNESS, PAGING, switchFor, waitFor } from './parameters.ts'
 import { media, type Routes } from './route.ts'
@@ -17,34 +18,28 @@ const Bytes = media<Uint8Array | undefined>(
 
 const READING = {
   ...FRESHNESS,
-  after: Type.Optional(
-    Type.Integer({ ...Revision, description: 'The revision that the client already has.' }),
-  ),
+  after: Optional.Integer({
+    ...Revision,
+    description: 'The revision that the client already has.',
+  }),
   wait: waitFor('a change'),
 }
 
-const ifRevision = Type.Optional(
-  Type.Integer({
-    ...Revision,
-    description: 'Write only if the key has this `modRevision`; 0: only if it does not exist.',
-  }),
-)
+const ifRevision = Optional.Integer({
+  ...Revision,
+  description: 'Write only if the key has this `modRevision`; 0: only if it does not exist.',
+})
 
 const CONDITIONS = Type.Object({
-  'if-match': Type.Optional(
-    Type.String({
-      description: 'Write only if one of these ETags is current; *: only if the target exists.',
-    }),
+  'if-match': Optional.String(
+    'Write only if one of these ETags is current; *: only if the target exists.',
   ),
-  'if-none-match': Type.Optional(
-    Type.String({
-      description:
-        'Write only if none of these ETags is current; *: only if the target does not exist.',
-    }),
+  'if-none-match': Optional.String(
+    'Write only if none of these ETags is current; *: only if the target does not exist.',
   ),
 })
 
-const OF_RULE = { prefix: Type.String({ description: 'That of the rule; empty for all keys.' }) }
+const OF_RULE = { prefix: Field.String('That of the rule; empty for all keys.') }
 
 export const KV_ROUTES = {
   'PUT /kv/{key}': {
@@ -81,32 +76,26 @@ An unchanged key returns 304 with \`If-None-Match\`, and at the end of a [long p
 A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whatever the other parameters select.`,
     needs: 'read keys',
     query: {
-      prefix: Type.Optional(Type.String({ description: 'Default: every key.' })),
+      prefix: Optional.String('Default: every key.'),
       ...PAGING,
       keysOnly: switchFor('omit the values'),
-      separator: Type.Optional(
-        Type.String({
-          minLength: 1,
-          maxLength: 16,
-          description:
-            'Such as `/`. Keys that contain it after the prefix are omitted, and their `folders` count for `limit`.',
-        }),
-      ),
-      contains: Type.Optional(
-        Type.String({
-          maxLength: 512,
-          description:
-            'Only keys that contain all these words, in any letter case. A page searches at most 5,000 keys, so it can be empty and still have a `next`.',
-        }),
-      ),
-      valueContains: Type.Optional(
-        Type.String({
-          minLength: 1,
-          maxLength: 200,
-          description:
-            'Only keys whose value contains this text, in any letter case. A page searches at most 5,000 keys or about 1 MiB.',
-        }),
-      ),
+      separator: Optional.String({
+        minLength: 1,
+        maxLength: 16,
+        description:
+          'Such as `/`. Keys that contain it after the prefix are omitted, and their `folders` count for `limit`.',
+      }),
+      contains: Optional.String({
+        maxLength: 512,
+        description:
+          'Only keys that contain all these words, in any letter case. A page searches at most 5,000 keys, so it can be empty and still have a `next`.',
+      }),
+      valueContains: Optional.String({
+        minLength: 1,
+        maxLength: 200,
+        description:
+          'Only keys whose value contains this text, in any letter case. A page searches at most 5,000 keys or about 1 MiB.',
+      }),
       details: switchFor('add `bytes` and `changed` to each entry'),
       ...READING,
     },
@@ -143,9 +132,10 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
     needs: 'read keys',
     ...OF_KEY,
     query: {
-      revision: Type.Optional(
-        Type.Integer({ ...Revision, description: 'Return only this version, with its value.' }),
-      ),
+      revision: Optional.Integer({
+        ...Revision,
+        description: 'Return only this version, with its value.',
+      }),
       ...FRESHNESS,
     },
     answers: { 200: KvHistory },

@@ -1,14 +1,12 @@
 import { Type } from 'typebox'
 import { Namespace, NamespacePatch, NamespaceTree, NewNamespace } from '../resources/namespace.ts'
-import { Optional } from '../schemas.ts'
+import { Field, Optional } from '../schemas.ts'
 import { FRESHNESS } from './parameters.ts'
 import type { Routes } from './route.ts'
 
 const AT_PATH = {
   params: {
-    path: Type.String({
-      description: 'Names from the root down, separated by slashes: `product/server`.',
-    }),
+    path: Field.String('Names from the root down, separated by slashes: `product/server`.'),
   },
   rest: 'path',
 }

@@ -29,7 +29,7 @@ export const CallersLimit = Optional.Integer({
   description: 'Callers in a list. Default 100.',
 })
 
-export const NamePrefix = Optional.String({ description: 'Only names that start with this text.' })
+export const NamePrefix = Optional.String('Only names that start with this text.')
 
 /** The parameters of the lists of locks and elections. */
 export const QUEUE_LIST = {

@@ -6,12 +6,12 @@ import { ReplaceAnswer, ReplaceBody, Resource, ResourceList } from '../resources
 import { ResourcePatch, ResourceRows, SearchAnswer, TransferAnswer } from '../resources/resource.ts'
 import { TransferBody } from '../resources/resource.ts'
 import { SEARCH_MODES } from '../resources/search-conditions.ts'
-import { Optional } from '../schemas.ts'
+import { Field, Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, PAGING, switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 
-const text = (description: string): TString => Type.String({ description })
+const text = (description: string): TString => Field.String(description)
 
 const params = {
   type: Type.String({

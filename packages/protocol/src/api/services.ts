@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { LIMITS, PORT_MAX } from '../limits.ts'
+import { Optional } from '../schemas.ts'
 import { ServiceConsumers, ServiceDependencies } from '../services/consumers.ts'
 import { Explanation } from '../services/explain.ts'
 import { InstanceStatus, Name } from '../services/instance.ts'
@@ -13,8 +14,8 @@ import type { Routes } from './route.ts'
 const params = { service: Name }
 const path = { service: 'web' }
 const env = Type.Optional(Name)
-const prefix = Type.Optional(Type.String({ maxLength: LIMITS.nameMaxLength }))
-const time = (description: string) => Type.Optional(Type.Integer({ minimum: 0, description }))
+const prefix = Optional.String({ maxLength: LIMITS.nameMaxLength })
+const time = (description: string) => Optional.Integer({ minimum: 0, description })
 
 const TargetGroup = Type.Object({
   targets: Type.Array(Type.String(), { description: 'One `host:port`.' }),
@@ -29,10 +30,10 @@ export const SERVICE_ROUTES = {
 With \`zone\`, \`status\`, \`tag\`, \`version\` or metadata, it lists the services with an instance that matches all of them, and counts only those instances.`,
     needs: 'read services',
     query: withMetadata({
-      env: Type.Optional(Type.String({ minLength: 1, description: '`*` for all envs.' })),
+      env: Optional.String({ minLength: 1, description: '`*` for all envs.' }),
       prefix,
       limit: PAGING.limit,
-      cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 1_024 })),
+      cursor: Optional.String({ minLength: 1, maxLength: 1_024 }),
       zone: FILTERS.zone,
       status: FILTERS.status,
       tag: FILTERS.tag,
@@ -53,13 +54,11 @@ A service returns an empty list for two hours after its last instance has ended.
     query: withMetadata({
       ...FILTERS,
       env,
-      after: Type.Optional(
-        Type.String({
-          minLength: 1,
-          maxLength: 256,
-          description: 'The token of the state that the client already has.',
-        }),
-      ),
+      after: Optional.String({
+        minLength: 1,
+        maxLength: 256,
+        description: 'The token of the state that the client already has.',
+      }),
       wait: waitFor('a change'),
     }),
     answers: { 200: ServiceView, 304: null },
@@ -155,16 +154,12 @@ A client of any HTTP protocol names its own service with the header \`X-Rollcall
     description: 'The node returns `unavailable` rather than a list that may be incomplete.',
     needs: 'read services',
     query: withMetadata({
-      kind: Type.Optional(
-        Type.Enum(['services', 'machines'], { description: 'Default services.' }),
-      ),
-      port: Type.Optional(
-        Type.Integer({
-          minimum: 1,
-          maximum: PORT_MAX,
-          description: 'The port to scrape. Required for machines; replaces that of an instance.',
-        }),
-      ),
+      kind: Optional.Enum(['services', 'machines'], { description: 'Default services.' }),
+      port: Optional.Integer({
+        minimum: 1,
+        maximum: PORT_MAX,
+        description: 'The port to scrape. Required for machines; replaces that of an instance.',
+      }),
       service: several(Name, 'Repeat it for up to 256 services.'),
       prefix,
       env: Type.Optional(
@@ -174,12 +169,8 @@ A client of any HTTP protocol names its own service with the header \`X-Rollcall
       status: several(InstanceStatus, 'Repeat it to accept several. Default: all.'),
       tag: FILTERS.tag,
       version: FILTERS.version,
-      ns: Type.Optional(
-        Type.String({ description: 'The path of the namespace; empty for the root.' }),
-      ),
-      catalog: Type.Optional(
-        Type.Boolean({ description: 'false: omits all that comes from namespaces.' }),
-      ),
+      ns: Optional.String('The path of the namespace; empty for the root.'),
+      catalog: Optional.Boolean('false: omits all that comes from namespaces.'),
     }),
     answers: { 200: Type.Array(TargetGroup) },
     errors: ['namespace_not_found', 'unavailable'],

@@ -6,17 +6,17 @@
  */
 
 import { Type, type Static, type TInteger } from 'typebox'
-import { nullable, Optional } from '../schemas.ts'
+import { Field, nullable, Optional } from '../schemas.ts'
 import { DELETED_NOUNS, type DeletedKind } from './restore-text.ts'
 
 export const SubtreeChange = Type.Object({
   action: Type.Enum(['added', 'changed', 'removed', 'skipped']),
   kind: Type.Enum(['namespace', 'resource', 'template', 'type']),
-  ns: Optional.String({ description: 'Absent for a type.' }),
+  ns: Optional.String('Absent for a type.'),
   type: Optional.String(),
   id: Optional.String(),
-  key: Optional.String({ description: 'The primary key, if the type has one.' }),
-  detail: Optional.String({ description: 'What differs, or why it is skipped.' }),
+  key: Optional.String('The primary key, if the type has one.'),
+  detail: Optional.String('What differs, or why it is skipped.'),
 })
 export type SubtreeChange = Static<typeof SubtreeChange>
 
@@ -47,34 +47,31 @@ const Deleted = Type.Object(
 
 const ConsulServices = Type.Object(
   {
-    kept: Type.Integer({ description: 'Those of the registry, which stay as they are.' }),
-    restored: Type.Integer({ description: 'Those that only the backup has, and that are added.' }),
-    skipped: Type.Integer({
-      description: 'Those that only the backup has, and that are left out.',
-    }),
+    kept: Field.Integer('Those of the registry, which stay as they are.'),
+    restored: Field.Integer('Those that only the backup has, and that are added.'),
+    skipped: Field.Integer('Those that only the backup has, and that are left out.'),
   },
   { description: "Registrations of Consul's agent API. Absent for a subtree." },
 )
 
-const Generation = Type.Integer({
-  description: 'The number of the active content, which increases with every restore.',
-})
+const Generation = Field.Integer(
+  'The number of the active content, which increases with every restore.',
+)
 
 export const RestoreAnswer = Type.Object({
   generation: Generation,
-  revision: Type.Integer({
-    description: 'Greater than every earlier revision, of this registry and of the backup.',
-  }),
-  count: Type.Integer({ description: 'Number of keys in the backup.' }),
-  replacedWrites: Type.Integer({
-    description: 'Number of writes that arrived during the restore and were discarded.',
-  }),
+  revision: Field.Integer(
+    'Greater than every earlier revision, of this registry and of the backup.',
+  ),
+  count: Field.Integer('Number of keys in the backup.'),
+  replacedWrites: Field.Integer(
+    'Number of writes that arrived during the restore and were discarded.',
+  ),
   tookMs: Type.Integer(),
-  isEmptyOverData: Optional.Boolean({
-    description:
-      'True if the backup [has no data](../operate/recovery.md#after-a-loss-of-data), and the restore deletes some.',
-  }),
-  isStale: Optional.Boolean({ description: 'True if the backup was taken without a majority.' }),
+  isEmptyOverData: Optional.Boolean(
+    'True if the backup [has no data](../operate/recovery.md#after-a-loss-of-data), and the restore deletes some.',
+  ),
+  isStale: Optional.Boolean('True if the backup was taken without a majority.'),
   deleted: Type.Optional(Deleted),
   consulServices: Type.Optional(ConsulServices),
   subtree: Type.Optional(SubtreeReport),

@@ -6,7 +6,7 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { nullable, Optional } from '../schemas.ts'
+import { Field, nullable, Optional } from '../schemas.ts'
 
 /** Another zone, as the node that answers sees it. */
 export const ZoneView = Type.Object({
@@ -20,9 +20,7 @@ export const ZoneView = Type.Object({
     description:
       'This node has all changes of the zone that are older than this, which is up to 3,000 in normal operation; null before the first copy.',
   }),
-  instances: Type.Integer({
-    description: 'Its instances that this node shows, without its nodes.',
-  }),
+  instances: Field.Integer('Its instances that this node shows, without its nodes.'),
   services: Type.Array(Type.String(), {
     description: 'The services that this node copies; `*` matches any text.',
   }),
@@ -45,8 +43,8 @@ const ETCD_MEMBER_STATES = ['running', 'failed', 'unknown'] as const
 
 /** A member of the etcd that stores the catalog. */
 export const EtcdMemberView = Type.Object({
-  memberId: Type.String({ description: 'Hexadecimal, as in etcdctl.' }),
-  name: Type.String({ description: 'Empty for a member that has never started.' }),
+  memberId: Field.String('Hexadecimal, as in etcdctl.'),
+  name: Field.String('Empty for a member that has never started.'),
   role: Type.Enum([...ETCD_ROLES], {
     description: 'As the queried member sees it; a learner has no vote yet.',
   }),
@@ -66,21 +64,19 @@ export const OwnMemberView = Type.Object({
     description:
       'empty: it has no data, and waits to join or found a cluster. starting: it does not answer yet, for example without a majority.',
   }),
-  reason: Optional.String({ description: 'Why it does not run, and what to do.' }),
-  url: Type.String({ description: 'At which other members reach it.' }),
-  memberId: Optional.String({ description: 'Hexadecimal, as in etcdctl.' }),
-  revision: Optional.Integer({
-    description: 'The revision up to which it has all writes. Also known without a majority.',
-  }),
-  recoveredAt: Optional.Integer({
-    description: 'Epoch milliseconds; the last recovery that its data includes.',
-  }),
+  reason: Optional.String('Why it does not run, and what to do.'),
+  url: Field.String('At which other members reach it.'),
+  memberId: Optional.String('Hexadecimal, as in etcdctl.'),
+  revision: Optional.Integer(
+    'The revision up to which it has all writes. Also known without a majority.',
+  ),
+  recoveredAt: Optional.Integer('Epoch milliseconds; the last recovery that its data includes.'),
   founding: Optional.Enum([...FOUNDING_STATES], {
     description: 'Only while it is empty: whether its node may found a cluster, or is about to.',
   }),
-  hasOwnCatalog: Optional.Boolean({
-    description: 'Only while it is empty: its node has a catalog from running alone.',
-  }),
+  hasOwnCatalog: Optional.Boolean(
+    'Only while it is empty: its node has a catalog from running alone.',
+  ),
 })
 export type OwnMemberView = Static<typeof OwnMemberView>
 
@@ -90,34 +86,29 @@ export const CatalogView = Type.Object({
     description:
       'ok: reads and writes work. stale: reads may be outdated, writes fail. unavailable: both fail.',
   }),
-  revision: Type.Integer({ description: 'The newest revision that this node knows of.' }),
-  viewRevision: Type.Integer({ description: 'The revision up to which this node answers reads.' }),
+  revision: Field.Integer('The newest revision that this node knows of.'),
+  viewRevision: Field.Integer('The revision up to which this node answers reads.'),
   leader: nullable(Type.String(), {
     description:
       'The node that leads the catalog; null if there is none, and for an external etcd, whose members are not nodes.',
   }),
-  voters: Type.Integer({ description: 'The number of members with a vote; 1 on one machine.' }),
-  faultTolerance: Type.Integer({
-    description:
-      'How many more voters may fail while the catalog stays available. Members of unknown state count as running.',
-  }),
+  voters: Field.Integer('The number of members with a vote; 1 on one machine.'),
+  faultTolerance: Field.Integer(
+    'How many more voters may fail while the catalog stays available. Members of unknown state count as running.',
+  ),
   dbBytes: Type.Integer(),
   quotaBytes: nullable(Type.Integer(), {
     description:
       'The limit of `dbBytes`, the size on disk; null if only the disk limits it, or if etcd does not report it (before 3.6).',
   }),
-  clusterToken: Optional.String({
-    description: 'Identifies the cluster of nodes that stores the catalog.',
-  }),
-  foundedAt: Optional.Integer({
-    description: 'Epoch milliseconds; when that cluster was founded.',
-  }),
+  clusterToken: Optional.String('Identifies the cluster of nodes that stores the catalog.'),
+  foundedAt: Optional.Integer('Epoch milliseconds; when that cluster was founded.'),
   member: Type.Optional(
     Type.Object(OwnMemberView.properties, {
       description: 'Only with `--raft`: that of this node.',
     }),
   ),
-  etcdVersion: Optional.String({ description: 'Only with etcd: that of the queried member.' }),
+  etcdVersion: Optional.String('Only with etcd: that of the queried member.'),
   etcdMembers: Optional.Array(EtcdMemberView, {
     description: 'Only with etcd. Absent, like `etcdVersion`, if its user may not read the status.',
   }),
@@ -126,8 +117,8 @@ export type CatalogView = Static<typeof CatalogView>
 
 /** The etcd member of a node that was started with `--raft`. */
 export const CatalogMember = Type.Object({
-  memberId: Type.String({ description: 'Hexadecimal, as in etcdctl.' }),
-  raft: Type.String({ description: 'At which other members reach it, `host:port`.' }),
+  memberId: Field.String('Hexadecimal, as in etcdctl.'),
+  raft: Field.String('At which other members reach it, `host:port`.'),
   role: Type.Enum([...ETCD_ROLES], { description: 'A learner has no vote yet.' }),
   state: Type.Enum([...ETCD_MEMBER_STATES], {
     description: 'failed: it no longer answers the node that was asked.',
@@ -142,41 +133,30 @@ const zones = Optional.Array(ZoneView, {
 })
 
 export const Cluster = Type.Object({
-  node: Type.String({ description: 'The node that answers.' }),
+  node: Field.String('The node that answers.'),
   version: Type.String(),
-  env: Type.String({ description: 'The default env of requests to this node.' }),
+  env: Field.String('The default env of requests to this node.'),
   zone: Type.String(),
-  incarnation: Type.Integer({
-    description: 'Grows with every start of this node, and after every long stall.',
-  }),
-  startedAt: Type.Integer({ description: 'Epoch milliseconds; start of the process.' }),
+  incarnation: Field.Integer('Grows with every start of this node, and after every long stall.'),
+  startedAt: Field.Integer('Epoch milliseconds; start of the process.'),
   instances: Type.Object({
-    ready: Type.Boolean({ description: 'Whether this node answers requests about instances.' }),
-    members: Type.Integer({
-      description:
-        'Number of members, including this node and stopped voters, and excluding replaced members.',
-    }),
-    alive: Type.Integer({
-      description: 'Number of members that this node hears from, including itself.',
-    }),
-    replaced: Optional.Integer({
-      description:
-        'Number of lost members whose address now leads to another node. They do not count towards the majority.',
-    }),
-    stopped: Optional.Integer({
-      description: 'Number of nodes that were stopped, and still have a vote in the catalog.',
-    }),
-    minority: Type.Boolean({
-      description:
-        'Whether fewer than half of the members are reachable, not counting stopped ones. The node then removes no instances for two hours, and protects services with the reason `isolated`.',
-    }),
-    protected: Type.Boolean({
-      description: 'Whether protection keeps instances whose deadline has passed.',
-    }),
-    records: Type.Integer({ description: 'Number of records, including tombstones.' }),
-    root: Type.String({
-      description: 'Hexadecimal digest of all records, equal on nodes with the same records.',
-    }),
+    ready: Field.Boolean('Whether this node answers requests about instances.'),
+    members: Field.Integer(
+      'Number of members, including this node and stopped voters, and excluding replaced members.',
+    ),
+    alive: Field.Integer('Number of members that this node hears from, including itself.'),
+    replaced: Optional.Integer(
+      'Number of lost members whose address now leads to another node. They do not count towards the majority.',
+    ),
+    stopped: Optional.Integer(
+      'Number of nodes that were stopped, and still have a vote in the catalog.',
+    ),
+    minority: Field.Boolean(
+      'Whether fewer than half of the members are reachable, not counting stopped ones. The node then removes no instances for two hours, and protects services with the reason `isolated`.',
+    ),
+    protected: Field.Boolean('Whether protection keeps instances whose deadline has passed.'),
+    records: Field.Integer('Number of records, including tombstones.'),
+    root: Field.String('Hexadecimal digest of all records, equal on nodes with the same records.'),
   }),
   catalog: nullable(CatalogView, {
     description: 'Null on a node without a catalog.',
@@ -189,13 +169,12 @@ const MEMBER_STATES = ['alive', 'lost', 'removed'] as const
 
 export const Member = Type.Object({
   id: Type.String(),
-  http: Type.String({
-    description:
-      'Its address for clients, `http://host:port` or `https://host:port`; empty if this node does not know it.',
-  }),
+  http: Field.String(
+    'Its address for clients, `http://host:port` or `https://host:port`; empty if this node does not know it.',
+  ),
   zone: Type.String(),
-  incarnation: Type.Integer({ description: 'The last known incarnation; 0 if unknown.' }),
-  self: Type.Boolean({ description: 'Whether this is the node that answers.' }),
+  incarnation: Field.Integer('The last known incarnation; 0 if unknown.'),
+  self: Field.Boolean('Whether this is the node that answers.'),
   stopped: Type.Optional(
     Type.Literal(true, {
       description:
@@ -208,16 +187,14 @@ export const Member = Type.Object({
         description:
           'alive: heard within the last five seconds. lost: silent for longer. removed: no longer a member of the instance plane.',
       }),
-      replacedBy: Optional.String({
-        description:
-          'Only for a lost member whose address now leads to another node: the id of that node. Such a member does not count towards the majority.',
-      }),
+      replacedBy: Optional.String(
+        'Only for a lost member whose address now leads to another node: the id of that node. Such a member does not count towards the majority.',
+      ),
       lastHeardMs: unlessUnknown('Milliseconds since its last heartbeat; null if there was none.'),
-      outbox: Type.Integer({ description: 'Number of records that are still to be sent to it.' }),
-      lag: Type.Integer({
-        description:
-          'Age of the oldest of these records in milliseconds; 0 if there are none. For a lost node: the time since its last heartbeat.',
-      }),
+      outbox: Field.Integer('Number of records that are still to be sent to it.'),
+      lag: Field.Integer(
+        'Age of the oldest of these records in milliseconds; 0 if there are none. For a lost node: the time since its last heartbeat.',
+      ),
       digestEqual: nullable(Type.Boolean(), {
         description:
           'Whether its last digest equals that of this node; null if it has not sent one, or is not alive. Short differences are normal under load.',
@@ -236,10 +213,9 @@ export type Member = Static<typeof Member>
 export const MemberList = Type.Object({
   members: Type.Array(Member),
   zones,
-  sharedCatalog: Optional.Boolean({
-    description:
-      'False if each node has a catalog of its own. Start the nodes with `--raft` and `--join`, or with `--etcd`, to share one.',
-  }),
+  sharedCatalog: Optional.Boolean(
+    'False if each node has a catalog of its own. Start the nodes with `--raft` and `--join`, or with `--etcd`, to share one.',
+  ),
 })
 export type MemberList = Static<typeof MemberList>
 
@@ -262,15 +238,15 @@ export const ClusterLeader = Type.Object({
     description:
       "The engine's id of the leader; null on a single node, and if the user of etcd may not read its status.",
   }),
-  self: Type.Boolean({ description: 'Whether this is the node that answers.' }),
-  term: Type.Integer({ description: '0 on a single node, which elects no leader.' }),
+  self: Field.Boolean('Whether this is the node that answers.'),
+  term: Field.Integer('0 on a single node, which elects no leader.'),
 })
 export type ClusterLeader = Static<typeof ClusterLeader>
 
 /** What a node needs to start the member that the cluster has added for it. */
 export const CatalogAdmission = Type.Object({
-  memberId: Type.String({ description: 'Hexadecimal, as in etcdctl.' }),
-  clusterToken: Type.String({ description: 'Identifies the cluster.' }),
+  memberId: Field.String('Hexadecimal, as in etcdctl.'),
+  clusterToken: Field.String('Identifies the cluster.'),
   initialCluster: Type.Array(Type.Object({ name: Type.String(), raft: Type.String() }), {
     description: 'All members, including the new one.',
   }),

@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { Field } from '../schemas.ts'
 
 export const CHECKS = [
   'files',
@@ -35,13 +36,13 @@ const Check = Type.Enum([...CHECKS])
 
 export const Risk = Type.Object({
   check: Check,
-  message: Type.String({ description: 'The problem, and what to do about it.' }),
+  message: Field.String('The problem, and what to do about it.'),
 })
 export type Risk = Static<typeof Risk>
 
 export const Diagnosis = Type.Object({
-  node: Type.String({ description: 'The node that answers.' }),
-  nowMs: Type.Integer({ description: 'Its wall clock, in epoch milliseconds.' }),
+  node: Field.String('The node that answers.'),
+  nowMs: Field.Integer('Its wall clock, in epoch milliseconds.'),
   checks: Type.Array(Check, {
     description: 'The completed checks. A node omits checks that do not apply to it.',
   }),

@@ -6,16 +6,16 @@
 
 import { Type, type Static } from 'typebox'
 import { LeaseId, Revision } from '../keys/kv.ts'
-import { closedObject, nullable } from '../schemas.ts'
+import { closedObject, Field, nullable } from '../schemas.ts'
 
 const Candidate = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
 const Token = Type.Integer({
   ...Revision,
   description: 'The fencing token. Each leader has a greater one than all leaders before.',
 })
-const Value = Type.String({
-  description: 'What the leader publishes, such as its address. Up to 1 MiB, in base64.',
-})
+const Value = Field.String(
+  'What the leader publishes, such as its address. Up to 1 MiB, in base64.',
+)
 
 export const CampaignBody = closedObject({
   candidate: Candidate,
@@ -27,7 +27,7 @@ const LEADER = {
   candidate: Type.String(),
   token: Token,
   lease: Type.Integer(),
-  since: Type.Integer({ description: 'When it joined the election.' }),
+  since: Field.Integer('When it joined the election.'),
 }
 
 export const Leader = Type.Object({ ...LEADER, valueBase64: Value })
@@ -38,7 +38,7 @@ export const CampaignAnswer = Type.Object({
   candidate: Type.String(),
   leading: Type.Boolean(),
   token: Token,
-  position: Type.Integer({ description: 'How many candidates are ahead; 0 for the leader.' }),
+  position: Field.Integer('How many candidates are ahead; 0 for the leader.'),
   leader: nullable(Leader),
 })
 export type CampaignAnswer = Static<typeof CampaignAnswer>
@@ -47,7 +47,7 @@ export const ProclaimBody = closedObject({ candidate: Candidate, token: Token, v
 
 export const ProclaimAnswer = Type.Object({
   token: Token,
-  modRevision: Type.Integer({ description: 'The new `revision` of the election.' }),
+  modRevision: Field.Integer('The new `revision` of the election.'),
 })
 
 export const ResignBody = closedObject({ candidate: Candidate, token: Token })
@@ -58,16 +58,14 @@ export const ElectionView = Type.Object({
   queue: Type.Array(Type.Object({ candidate: Type.String(), token: Token }), {
     description: 'All candidates in their order, the leader first.',
   }),
-  revision: Type.Integer({
-    description: 'Changes with the leader and with its value. 0: no candidate.',
-  }),
+  revision: Field.Integer('Changes with the leader and with its value. 0: no candidate.'),
 })
 export type ElectionView = Static<typeof ElectionView>
 
 export const ElectionSummary = Type.Object({
   name: Type.String(),
   leader: Type.Object(LEADER),
-  candidates: Type.Integer({ description: 'Their number, with the leader.' }),
+  candidates: Field.Integer('Their number, with the leader.'),
 })
 export type ElectionSummary = Static<typeof ElectionSummary>
 

@@ -7,13 +7,11 @@
 import { Type, type Static } from 'typebox'
 import { LeaseId, Revision } from '../keys/kv.ts'
 import { FAILURE_LIMITS } from '../limits.ts'
-import { closedObject, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 
 const Text = Type.String({ minLength: 1 })
 const Count = Type.Integer({ minimum: 0 })
-const Payload = Optional.String({
-  description: 'Given to the member that works on the shard. Up to 256 bytes.',
-})
+const Payload = Optional.String('Given to the member that works on the shard. Up to 256 bytes.')
 
 const Shard = closedObject({ id: Text, payload: Payload, label: Type.Optional(Text) })
 
@@ -112,7 +110,7 @@ export const Received = Type.Integer({
   ...Revision,
   description: 'The last generation that the member has received.',
 })
-const Generation = Type.Integer({ description: 'The number of a change of the assignments.' })
+const Generation = Field.Integer('The number of a change of the assignments.')
 
 export const JoinedMember = Type.Object({
   group: Type.String(),
@@ -147,13 +145,12 @@ export const ReportBody = closedObject({
     description:
       'Shards on which the work has not ended yet. All others that were revoked up to `generation` are released.',
   }),
-  leaving: Optional.Boolean({
-    description:
-      'The member starts no more work, gets no more shards, and releases all shards that are not in `stopping`.',
-  }),
-  returns: Optional.Boolean({
-    description: 'With `leaving`: an active member keeps its shards if the group has a `graceMs`.',
-  }),
+  leaving: Optional.Boolean(
+    'The member starts no more work, gets no more shards, and releases all shards that are not in `stopping`.',
+  ),
+  returns: Optional.Boolean(
+    'With `leaving`: an active member keeps its shards if the group has a `graceMs`.',
+  ),
   failing: Optional.Integer({ minimum: 0, description: 'How many of its shards fail. Default 0.' }),
   failures: Optional.Array(
     closedObject({
@@ -171,8 +168,8 @@ export type ReportBody = Static<typeof ReportBody>
 export const ShardFailure = Type.Object({
   shard: Type.String(),
   member: Type.String(),
-  error: Type.String({ description: 'The last error of a failing shard.' }),
-  since: Type.Integer({ description: 'When the member first reported the failure.' }),
+  error: Field.String('The last error of a failing shard.'),
+  since: Field.Integer('When the member first reported the failure.'),
 })
 export type ShardFailure = Static<typeof ShardFailure>
 
@@ -184,7 +181,7 @@ export const CheckpointBody = closedObject({
 })
 
 export const CheckpointView = Type.Object({
-  token: Type.Integer({ description: 'The token of the owner that stored it.' }),
+  token: Field.Integer('The token of the owner that stored it.'),
   dataBase64: Type.String(),
 })
 
@@ -196,10 +193,10 @@ export const GroupMember = Type.Object({
   weight: Type.Integer(),
   capacity: Type.Integer(),
   labels: Type.Record(Type.String(), Type.String()),
-  shards: Type.Integer({ description: 'How many shards it has.' }),
-  revoking: Type.Integer({ description: 'How many shards the member still has to stop.' }),
-  failing: Optional.Integer({ description: 'How many of its shards fail.' }),
-  leaving: Optional.Boolean({ description: 'The member is stopping, and gets no more shards.' }),
+  shards: Field.Integer('How many shards it has.'),
+  revoking: Field.Integer('How many shards the member still has to stop.'),
+  failing: Optional.Integer('How many of its shards fail.'),
+  leaving: Optional.Boolean('The member is stopping, and gets no more shards.'),
 })
 export type GroupMember = Static<typeof GroupMember>
 
@@ -216,9 +213,9 @@ const Summary = {
   name: Type.String(),
   generation: Generation,
   members: Type.Integer(),
-  shards: Type.Integer({ description: 'How many shards exist.' }),
-  unassigned: Type.Integer({ description: 'The number of shards on which no member works.' }),
-  failing: Optional.Integer({ description: 'How many shards fail.' }),
+  shards: Field.Integer('How many shards exist.'),
+  unassigned: Field.Integer('The number of shards on which no member works.'),
+  failing: Optional.Integer('How many shards fail.'),
   desiredMembers: nullable(Type.Integer(), {
     description:
       'How many members the group should have; null without `elastic`, and until the first number is known.',
@@ -272,10 +269,10 @@ export const ShardView = Type.Object({
   owner: nullable(Type.String()),
   token: Type.Optional(Token),
   reason: Optional.Enum([...IDLE_REASONS], { description: 'Why `owner` is null.' }),
-  from: Optional.String({ description: 'The member that still has to stop a moving shard.' }),
-  to: Optional.String({ description: 'The member that waits for it.' }),
+  from: Optional.String('The member that still has to stop a moving shard.'),
+  to: Optional.String('The member that waits for it.'),
   payload: Optional.String(),
-  error: Optional.String({ description: 'The last error of a failing shard.' }),
+  error: Optional.String('The last error of a failing shard.'),
 })
 export type ShardView = Static<typeof ShardView>
 

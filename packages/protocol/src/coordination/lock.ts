@@ -6,14 +6,14 @@
 
 import { Type, type Static } from 'typebox'
 import { LeaseId, Revision } from '../keys/kv.ts'
-import { closedObject, nullable } from '../schemas.ts'
+import { closedObject, Field, nullable } from '../schemas.ts'
 
 const Owner = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
 const Token = Type.Integer({
   ...Revision,
   description: 'The fencing token. Each grant of a lock has a greater one than all grants before.',
 })
-const Waiting = Type.Integer({ description: 'How many owners wait in the queue.' })
+const Waiting = Field.Integer('How many owners wait in the queue.')
 
 export const AcquireBody = closedObject({
   owner: Owner,
@@ -32,7 +32,7 @@ export type HeldLock = Static<typeof HeldLock>
 export const QueuedLock = Type.Object({
   held: Type.Literal(false),
   token: Token,
-  position: Type.Integer({ description: 'How many owners are ahead in the queue.' }),
+  position: Field.Integer('How many owners are ahead in the queue.'),
 })
 export type QueuedLock = Static<typeof QueuedLock>
 
@@ -52,7 +52,7 @@ export const LockSummary = Type.Object({
   owner: Type.String(),
   token: Token,
   lease: Type.Integer(),
-  since: Type.Integer({ description: 'When the owner requested the lock.' }),
+  since: Field.Integer('When the owner requested the lock.'),
   waiting: Waiting,
 })
 export type LockSummary = Static<typeof LockSummary>
@@ -66,7 +66,7 @@ export type LockList = Static<typeof LockList>
 export const CheckBody = closedObject({ token: Token })
 
 export const CheckAnswer = Type.Object({
-  current: Type.Boolean({ description: 'Whether the owner with this token holds the lock.' }),
+  current: Field.Boolean('Whether the owner with this token holds the lock.'),
   token: nullable(Token, { description: 'That of the holder, null if free.' }),
 })
 export type CheckAnswer = Static<typeof CheckAnswer>

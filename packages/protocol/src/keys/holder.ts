@@ -5,9 +5,10 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { Field, nullable, Optional } from '../schemas.ts'
 import { KeySession } from './kv.ts'
 
-const Next = Type.Union([Type.String(), Type.Null()])
+const Next = nullable(Type.String())
 
 export const HolderKind = Type.Enum(['lease', 'session'])
 export type HolderKind = Static<typeof HolderKind>
@@ -22,26 +23,19 @@ type Held = Static<typeof Held>
 
 export const Holder = Type.Object({
   kind: HolderKind,
-  id: Type.String({ description: 'A text; that of a lease has only digits.' }),
-  name: Type.String({ description: 'May be empty.' }),
-  protocol: Type.String({ description: '`native`, `raftd` or `consul`.' }),
-  owner: Type.Optional(
-    Type.String({ description: 'Its principal, if its node had an access file.' }),
-  ),
-  node: Type.Optional(
-    Type.String({ description: 'Of a session: the node that its client has named.' }),
-  ),
-  ttlMs: Type.Optional(
-    Type.Integer({
-      description:
-        'A session ends twice this time after its last renewal. Absent if it has no ttl.',
-    }),
+  id: Field.String('A text; that of a lease has only digits.'),
+  name: Field.String('May be empty.'),
+  protocol: Field.String('`native`, `raftd` or `consul`.'),
+  owner: Optional.String('Its principal, if its node had an access file.'),
+  node: Optional.String('Of a session: the node that its client has named.'),
+  ttlMs: Optional.Integer(
+    'A session ends twice this time after its last renewal. Absent if it has no ttl.',
   ),
   atEnd: Type.Enum(['release', 'delete'], { description: 'What its end does to its keys.' }),
   holds: Type.Array(Held, {
     description: 'Up to 10. A place in a queue is not listed, nor a key inside a lease of raftd.',
   }),
-  holdsMore: Type.Boolean({ description: 'Whether it holds more than these.' }),
+  holdsMore: Field.Boolean('Whether it holds more than these.'),
 })
 export type Holder = Static<typeof Holder>
 
@@ -49,15 +43,13 @@ export const HolderList = Type.Object({ holders: Type.Array(Holder), next: Next 
 export type HolderList = Static<typeof HolderList>
 
 export const EndedHolders = Type.Object({
-  ended: Type.Integer({ description: 'How many this request has ended.' }),
-  more: Type.Boolean({ description: 'Whether the owner has further ones. Repeat the request.' }),
+  ended: Field.Integer('How many this request has ended.'),
+  more: Field.Boolean('Whether the owner has further ones. Repeat the request.'),
 })
 
 export const SessionView = Type.Object({
   ...Holder.properties,
-  remainingMs: Type.Optional(
-    Type.Integer({ description: 'Time until a session with a ttl ends if it is not renewed.' }),
-  ),
+  remainingMs: Optional.Integer('Time until a session with a ttl ends if it is not renewed.'),
   lockDelayMs: Type.Number({ description: 'How long its keys cannot be acquired after its end.' }),
 })
 export type SessionView = Static<typeof SessionView>

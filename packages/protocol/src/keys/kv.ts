@@ -9,6 +9,7 @@
 
 import { Type, type Static } from 'typebox'
 import { SUBJECT_FIELDS } from '../access/subject.ts'
+import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 
 /** Revisions and ids are integers that JavaScript represents exactly. */
 export const Revision = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
@@ -23,17 +24,16 @@ export const LeaseId = Type.Integer({
 export const Key = Type.String({ minLength: 1, description: '1 to 1,900 bytes of UTF-8.' })
 
 /** A number of JSON would round them. The catalog checks the range. */
-export const KeyFlags = Type.String({
-  description:
-    'The [flags of Consul](consul.md#keys-and-sessions) as a decimal text of up to 64 bits, such as `"42"`. A list omits 0.',
-})
+export const KeyFlags = Field.String(
+  'The [flags of Consul](consul.md#keys-and-sessions) as a decimal text of up to 64 bits, such as `"42"`. A list omits 0.',
+)
 
 export const KeySession = Type.Object(
   {
     id: Type.String(),
-    name: Type.Optional(Type.String()),
-    node: Type.Optional(Type.String()),
-    owner: Type.Optional(Type.String()),
+    name: Optional.String(),
+    node: Optional.String(),
+    owner: Optional.String(),
   },
   {
     description:
@@ -44,12 +44,12 @@ export type KeySession = Static<typeof KeySession>
 
 export const KvChange = Type.Object(
   {
-    at: Type.Integer({ description: 'Epoch milliseconds; see `source`.' }),
+    at: Field.Integer('Epoch milliseconds; see `source`.'),
     source: Type.Enum(['history', 'node', 'unknown'], {
       description:
         '`history`: the time was recorded with the write. `node`: this node received the write then, within a second, or a minute for old writes. `unknown`: the write was before `at`, from when this node remembers.',
     }),
-    principal: Type.Optional(Type.String({ description: 'Only if the history has recorded it.' })),
+    principal: Optional.String('Only if the history has recorded it.'),
     ...SUBJECT_FIELDS,
   },
   { description: 'The last change. Absent for a missing key without a recorded delete.' },
@@ -58,30 +58,26 @@ export type KvChange = Static<typeof KvChange>
 
 export const KvEntry = Type.Object({
   key: Type.String(),
-  valueBase64: Type.Optional(Type.String({ description: 'Omitted with `keysOnly`.' })),
-  modRevision: Type.Integer({ description: 'The revision of the last put of the key.' }),
-  createRevision: Type.Integer({ description: 'The revision of the put that created the key.' }),
-  lease: Type.Optional(
-    Type.Integer({ description: 'The lease with which the key ends; absent if there is none.' }),
-  ),
+  valueBase64: Optional.String('Omitted with `keysOnly`.'),
+  modRevision: Field.Integer('The revision of the last put of the key.'),
+  createRevision: Field.Integer('The revision of the put that created the key.'),
+  lease: Optional.Integer('The lease with which the key ends; absent if there is none.'),
   flags: Type.Optional(KeyFlags),
   session: Type.Optional(KeySession),
-  bytes: Type.Optional(Type.Integer({ description: 'With `details`: the length of the value.' })),
+  bytes: Optional.Integer('With `details`: the length of the value.'),
   changed: Type.Optional(KvChange),
-  lines: Type.Optional(
-    Type.Array(Type.Object({ line: Type.Integer(), text: Type.String() }), {
-      description:
-        'With `valueContains`: the first 5 lines that match, counted from 1. A long line is cut around the match.',
-    }),
-  ),
+  lines: Optional.Array(Type.Object({ line: Type.Integer(), text: Type.String() }), {
+    description:
+      'With `valueContains`: the first 5 lines that match, counted from 1. A long line is cut around the match.',
+  }),
 })
 export type KvEntry = Static<typeof KvEntry>
 
 export const KvList = Type.Object({
   entries: Type.Array(KvEntry),
-  folders: Type.Optional(Type.Array(Type.String(), { description: 'Only with `separator`.' })),
-  next: Type.Union([Type.String(), Type.Null()]),
-  revision: Type.Integer({ description: 'The revision that this page reflects.' }),
+  folders: Optional.Array(Type.String(), { description: 'Only with `separator`.' }),
+  next: nullable(Type.String()),
+  revision: Field.Integer('The revision that this page reflects.'),
 })
 export type KvList = Static<typeof KvList>
 
@@ -89,33 +85,31 @@ export const KvPutAnswer = Type.Object({
   key: Type.String(),
   modRevision: KvEntry.properties.modRevision,
   createRevision: KvEntry.properties.createRevision,
-  created: Type.Boolean({ description: 'Whether the put created the key.' }),
+  created: Field.Boolean('Whether the put created the key.'),
 })
 export type KvPutAnswer = Static<typeof KvPutAnswer>
 
 export const KvDeleted = Type.Object({
-  deleted: Type.Integer({ description: 'How many were deleted.' }),
+  deleted: Field.Integer('How many were deleted.'),
 })
 export type KvDeleted = Static<typeof KvDeleted>
 
 export const KvVersion = Type.Object({
-  revision: Type.Integer({ description: 'Of a version: the revision of its write.' }),
-  at: Type.Optional(Type.Integer({ description: 'The time of the write, if it was recorded.' })),
-  principal: Type.Optional(Type.String({ description: 'Only from a node with an access file.' })),
+  revision: Field.Integer('Of a version: the revision of its write.'),
+  at: Optional.Integer('The time of the write, if it was recorded.'),
+  principal: Optional.String('Only from a node with an access file.'),
   ...SUBJECT_FIELDS,
-  deleted: Type.Boolean({ description: 'Whether the write deleted the key.' }),
-  bytes: Type.Integer({ description: 'The length of the value.' }),
-  hasValue: Type.Boolean({ description: 'Whether the value can be read.' }),
-  valueBase64: Type.Optional(Type.String({ description: 'Only with `revision`.' })),
+  deleted: Field.Boolean('Whether the write deleted the key.'),
+  bytes: Field.Integer('The length of the value.'),
+  hasValue: Field.Boolean('Whether the value can be read.'),
+  valueBase64: Optional.String('Only with `revision`.'),
 })
 export type KvVersion = Static<typeof KvVersion>
 
 export const KvHistory = Type.Object({
   key: Type.String(),
-  keeps: Type.Integer({
-    description: 'How many earlier versions are kept. With 0, the list is empty.',
-  }),
-  modRevision: Type.Integer({ description: 'That of the key, or 0 if it does not exist.' }),
+  keeps: Field.Integer('How many earlier versions are kept. With 0, the list is empty.'),
+  modRevision: Field.Integer('That of the key, or 0 if it does not exist.'),
   changed: Type.Optional(KvChange),
   versions: Type.Array(KvVersion, {
     description: 'The newest first. If the key exists, the first is its present value.',
@@ -129,7 +123,7 @@ const Versions = Type.Integer({
   description: 'Earlier versions of each key; 0 excludes the prefix from a shorter one.',
 })
 
-export const KvRetentionBody = Type.Object({ versions: Versions }, { additionalProperties: false })
+export const KvRetentionBody = closedObject({ versions: Versions })
 export type KvRetentionBody = Static<typeof KvRetentionBody>
 
 export const KvRetentionRule = Type.Object({ prefix: Type.String(), versions: Type.Integer(KEPT) })
@@ -137,17 +131,14 @@ export type KvRetentionRule = Static<typeof KvRetentionRule>
 
 export const KvRetention = Type.Object({
   rules: Type.Array(KvRetentionRule),
-  defaults: Type.Optional(
-    Type.Array(KvRetentionRule, {
-      description:
-        'They apply to the keys that no rule covers. A node of an earlier release may omit them.',
-    }),
-  ),
-  bytes: Type.Integer({ description: 'The size of all versions.' }),
-  maxBytes: Type.Integer({
+  defaults: Optional.Array(KvRetentionRule, {
     description:
-      'Above it, the [largest user](../use/keys.md#history-and-rollback) loses its oldest versions.',
+      'They apply to the keys that no rule covers. A node of an earlier release may omit them.',
   }),
+  bytes: Field.Integer('The size of all versions.'),
+  maxBytes: Field.Integer(
+    'Above it, the [largest user](../use/keys.md#history-and-rollback) loses its oldest versions.',
+  ),
 })
 export type KvRetention = Static<typeof KvRetention>
 

@@ -6,6 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { LIMITS } from '../limits.ts'
+import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 import { LeaseId } from './kv.ts'
 
 const LEASE_STATES = ['CREATE', 'ALIVE'] as const
@@ -17,19 +18,16 @@ export type LeaseKind = (typeof LEASE_KINDS)[number]
 const State = Type.Enum([...LEASE_STATES], {
   description: '`CREATE` until the lease is used for the first time, then `ALIVE`.',
 })
-const GrantedTtl = Type.Integer({ description: 'The granted ttl: whole seconds, at least 2,000.' })
+const GrantedTtl = Field.Integer('The granted ttl: whole seconds, at least 2,000.')
 
-export const GrantBody = Type.Object(
-  {
-    ttlMs: Type.Integer({
-      minimum: 1,
-      maximum: LIMITS.leaseTtlMaxMs,
-      description: 'How long the lease lives without a renewal.',
-    }),
-    name: Type.Optional(Type.String({ description: 'Up to 512 bytes, to find the lease by.' })),
-  },
-  { additionalProperties: false },
-)
+export const GrantBody = closedObject({
+  ttlMs: Type.Integer({
+    minimum: 1,
+    maximum: LIMITS.leaseTtlMaxMs,
+    description: 'How long the lease lives without a renewal.',
+  }),
+  name: Optional.String('Up to 512 bytes, to find the lease by.'),
+})
 export type GrantBody = Static<typeof GrantBody>
 
 export const GrantAnswer = Type.Object({
@@ -49,13 +47,13 @@ export type LeaseSummary = GrantAnswer & { kind: LeaseKind }
 
 export const LeaseList = Type.Object({
   leases: Type.Array(LeaseSummary),
-  next: Type.Union([Type.String(), Type.Null()]),
+  next: nullable(Type.String()),
 })
 export type LeaseList = { leases: LeaseSummary[]; next: string | null }
 
 export const LeaseView = Type.Object({
   ...LeaseSummary.properties,
-  remainingMs: Type.Integer({ description: 'Time until the lease ends if it is not renewed.' }),
+  remainingMs: Field.Integer('Time until the lease ends if it is not renewed.'),
   keys: Type.Array(Type.String(), { description: 'The keys that end with the lease.' }),
 })
 export type LeaseView = LeaseSummary & { remainingMs: number; keys: string[] }
@@ -63,10 +61,9 @@ export type LeaseView = LeaseSummary & { remainingMs: number; keys: string[] }
 export const RenewedLease = Type.Object({ id: Type.Integer(), ttlMs: GrantedTtl })
 export type RenewedLease = Static<typeof RenewedLease>
 
-export const KeepAliveBody = Type.Object(
-  { ids: Type.Array(LeaseId, { description: 'Up to 10,000.' }) },
-  { additionalProperties: false },
-)
+export const KeepAliveBody = closedObject({
+  ids: Type.Array(LeaseId, { description: 'Up to 10,000.' }),
+})
 export type KeepAliveBody = Static<typeof KeepAliveBody>
 
 export const KeepAliveAnswer = Type.Object({

@@ -9,7 +9,7 @@
 import { Type, type Static } from 'typebox'
 import { Revision } from '../keys/kv.ts'
 import { NAMESPACE_NAME_PATTERN } from '../names.ts'
-import { closedObject, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 
 const NAMESPACE_KINDS = ['leaf', 'inner'] as const
 export type NamespaceKind = (typeof NAMESPACE_KINDS)[number]
@@ -35,17 +35,13 @@ const MATCH = {
 /** A namespace without its children and resources. */
 export const Namespace = Type.Object(
   {
-    id: Type.String({ description: 'Does not change when the namespace is renamed or moved.' }),
+    id: Field.String('Does not change when the namespace is renamed or moved.'),
     path: Type.String(),
-    name: Type.String({
-      description: 'The last part of the path; that of the root is set with `--root-name`.',
-    }),
+    name: Field.String('The last part of the path; that of the root is set with `--root-name`.'),
     kind: Kind,
     match: nullable(Type.String(), MATCH),
     comment: Type.String(),
-    revision: Type.Integer({
-      description: 'Revision of its last change, not counting its resources.',
-    }),
+    revision: Field.Integer('Revision of its last change, not counting its resources.'),
   },
   { title: 'namespace' },
 )
@@ -78,9 +74,9 @@ export type NewNamespace = Static<typeof NewNamespace>
 
 export const NamespacePatch = closedObject({
   name: Type.Optional(Name),
-  parent: Optional.String({
-    description: 'The path of the new parent, empty for the root. All descendants move along.',
-  }),
+  parent: Optional.String(
+    'The path of the new parent, empty for the root. All descendants move along.',
+  ),
   kind: Optional.Enum([...NAMESPACE_KINDS], {
     description:
       'Only for an empty namespace. Its copies of the templates of its parent turn from resources into templates, or back.',

@@ -5,7 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { closedObject, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 
 export const TypeBody = closedObject({
   primaryKey: Optional.String({
@@ -32,19 +32,17 @@ const condition = (effect: string) =>
 export const ResourceField = Type.Object({
   name: Type.String(),
   description: Type.String(),
-  example: Optional.String({ description: 'A valid value.' }),
-  default: Optional.String({
-    description: "What lodastack's services receive if the property is absent.",
-  }),
-  required: Optional.Boolean({ description: 'True if every resource needs it.' }),
+  example: Optional.String('A valid value.'),
+  default: Optional.String("What lodastack's services receive if the property is absent."),
+  required: Optional.Boolean('True if every resource needs it.'),
   requiredIf: condition('The property is required if'),
   requiredUnless: condition('The property is required unless'),
   choices: Optional.Array(Type.String(), { description: 'The valid values.' }),
   formats: Optional.Array(
     Type.Object({
       when: condition('The format applies only if'),
-      pattern: Type.String({ description: 'A regular expression that the value must match.' }),
-      reason: Type.String({ description: 'The fault of a value that does not match.' }),
+      pattern: Field.String('A regular expression that the value must match.'),
+      reason: Field.String('The fault of a value that does not match.'),
     }),
   ),
 })
@@ -55,9 +53,7 @@ export const ResourceType = Type.Object(
     type: Type.String(),
     primaryKey: nullable(Type.String()),
     schema: nullable(Type.Record(Type.String(), Type.Unknown())),
-    revision: Type.Integer({
-      description: 'Revision of the description; 0 for a built-in type without one.',
-    }),
+    revision: Field.Integer('Revision of the description; 0 for a built-in type without one.'),
     fields: Optional.Array(ResourceField, {
       description:
         'Only for `alarm` and `collect`; no description changes them. A resource that does not fit them is stored, and marked as incomplete.',

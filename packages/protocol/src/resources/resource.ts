@@ -6,7 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { Revision } from '../keys/kv.ts'
-import { closedObject, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 
 const Properties = Type.Record(Type.String(), Type.String(), {
   description: 'Names and values, both strings.',
@@ -15,21 +15,21 @@ const PropertiesPatch = Type.Record(Type.String(), nullable(Type.String()), {
   description: 'A merge patch (RFC 7396): null removes a property, absent properties stay.',
 })
 const Id = Type.String({ minLength: 1, description: 'Default: a generated id.' })
-const Path = Type.String({ description: 'The path of a namespace.' })
+const Path = Field.String('The path of a namespace.')
 
 export const FieldFault = Type.Object({
   property: Type.String(),
-  reason: Type.String({ description: 'Follows the name in a sentence, such as `is missing`.' }),
+  reason: Field.String('Follows the name in a sentence, such as `is missing`.'),
 })
 export type FieldFault = Static<typeof FieldFault>
 
 export const Resource = Type.Object(
   {
-    id: Type.String({ description: 'Does not change when the resource is moved.' }),
-    ns: Type.String({ description: 'The path of the namespace that holds it.' }),
+    id: Field.String('Does not change when the resource is moved.'),
+    ns: Field.String('The path of the namespace that holds it.'),
     type: Type.String(),
     properties: Properties,
-    revision: Type.Integer({ description: 'Revision of its last change.' }),
+    revision: Field.Integer('Revision of its last change.'),
     incomplete: Optional.Array(FieldFault, {
       description:
         "Where it does not fit the fields of its type. lodastack's services do not receive it. Absent: it is complete.",
@@ -107,8 +107,8 @@ export type BatchAnswer = Static<typeof BatchAnswer>
 export const BatchCheck = Type.Object({
   problems: Type.Array(
     Type.Object({
-      index: Type.Integer({ description: 'The position of the operation, from 0.' }),
-      code: Type.String({ description: 'The code of the error.' }),
+      index: Field.Integer('The position of the operation, from 0.'),
+      code: Field.String('The code of the error.'),
       detail: Type.String(),
     }),
     { description: 'One for each operation that a batch would reject, in their order.' },
@@ -152,7 +152,7 @@ export const AgentRuleList = Type.Object({
     description: 'Those of the leaves whose rules come after all others, whatever their `order`.',
   }),
   rules: Type.Array(Resource),
-  token: Type.String({ description: 'Send it as `after` to get 304 while nothing has changed.' }),
+  token: Field.String('Send it as `after` to get 304 while nothing has changed.'),
 })
 export type AgentRuleList = Static<typeof AgentRuleList>
 
@@ -166,8 +166,8 @@ export const SearchAnswer = Type.Object({
   hits: Type.Array(SearchHit),
   next: nullable(Type.String()),
   tookMs: Type.Number(),
-  scanned: Type.Integer({
-    description: 'Number of values that were scanned because no index could answer the query.',
-  }),
+  scanned: Field.Integer(
+    'Number of values that were scanned because no index could answer the query.',
+  ),
 })
 export type SearchAnswer = Static<typeof SearchAnswer>

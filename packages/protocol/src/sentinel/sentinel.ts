@@ -6,7 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { SUBJECT_FIELDS } from '../access/subject.ts'
-import { closedObject, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 
 export const SENTINEL_RULE_KINDS = [
   'flow',
@@ -42,12 +42,12 @@ const IfRevision = Optional.Integer({
   maximum: Number.MAX_SAFE_INTEGER,
   description: 'Write only if the rules have this revision; 0: only if none are stored.',
 })
-const MachineId = Type.String({ description: '`IP:PORT`.' })
+const MachineId = Field.String('`IP:PORT`.')
 
 export const SentinelRules = Type.Object({
   app: Type.String(),
   kind: Kind,
-  revision: Type.Integer({ description: '0 if none are stored: machines then keep their own.' }),
+  revision: Field.Integer('0 if none are stored: machines then keep their own.'),
   rules: Rules,
 })
 export type SentinelRules = Static<typeof SentinelRules>
@@ -71,7 +71,7 @@ export const SentinelRulesHistory = Type.Object({
   versions: Type.Array(
     Type.Object({
       revision: Type.Integer(),
-      at: Type.Integer({ description: 'Epoch milliseconds; 0 if the time was not kept.' }),
+      at: Field.Integer('Epoch milliseconds; 0 if the time was not kept.'),
       principal: Optional.String(),
       ...SUBJECT_FIELDS,
       rules: Type.Optional(Rules),
@@ -83,9 +83,9 @@ export type SentinelRulesHistory = Static<typeof SentinelRulesHistory>
 
 export const SentinelAdoptBody = closedObject(
   {
-    machine: Optional.String({ description: '`IP:PORT`. Default: a healthy machine.' }),
+    machine: Optional.String('`IP:PORT`. Default: a healthy machine.'),
     kinds: Optional.Array(Kind, { description: 'Default: those of which the machine has rules.' }),
-    replace: Optional.Boolean({ description: 'Also kinds that are already stored.' }),
+    replace: Optional.Boolean('Also kinds that are already stored.'),
   },
   { examples: [{}] },
 )
@@ -98,9 +98,9 @@ export const SentinelAdoption = Type.Object({
     Type.Object({
       kind: Kind,
       reason: Type.String(),
-      failed: Type.Boolean({
-        description: 'The machine may have rules of this kind that could not be read or stored.',
-      }),
+      failed: Field.Boolean(
+        'The machine may have rules of this kind that could not be read or stored.',
+      ),
     }),
   ),
 })
@@ -125,19 +125,16 @@ export type SentinelAppList = Static<typeof SentinelAppList>
 export const SentinelMachine = Type.Object({
   id: MachineId,
   hostname: Type.String(),
-  version: Type.String({ description: 'Of Sentinel.' }),
-  gateway: Optional.Boolean({ description: 'True if it reports that it is a gateway.' }),
+  version: Field.String('Of Sentinel.'),
+  gateway: Optional.Boolean('True if it reports that it is a gateway.'),
   healthy: Type.Boolean(),
-  lastHeartbeatAt: Type.Integer({ description: 'Epoch milliseconds.' }),
-  node: Optional.String({ description: 'The node that calls it.' }),
-  callableFrom: Optional.String({
-    description:
-      'Where a fetcher may call it: `*` for anywhere, or for a loopback address the host name of its machine. Absent unless its node may call it.',
-  }),
+  lastHeartbeatAt: Field.Integer('Epoch milliseconds.'),
+  node: Optional.String('The node that calls it.'),
+  callableFrom: Optional.String(
+    'Where a fetcher may call it: `*` for anywhere, or for a loopback address the host name of its machine. Absent unless its node may call it.',
+  ),
   delivery: Type.Enum([...DELIVERY_STATES], { description: 'Whether it has the stored rules.' }),
-  reason: Optional.String({
-    description: 'Why it is not `current`, or why some rules do not apply to it.',
-  }),
+  reason: Optional.String('Why it is not `current`, or why some rules do not apply to it.'),
 })
 export type SentinelMachine = Static<typeof SentinelMachine>
 
@@ -159,17 +156,17 @@ export const SentinelResources = Type.Object({
   resources: Type.Array(
     Type.Object({
       resource: Type.String(),
-      machines: Type.Integer({ description: 'How many of the machines that were asked know it.' }),
+      machines: Field.Integer('How many of the machines that were asked know it.'),
     }),
     { description: 'Sorted by name.' },
   ),
-  total: Type.Integer({ description: 'How many match, also beyond `limit`.' }),
+  total: Field.Integer('How many match, also beyond `limit`.'),
   missing: Missing,
 })
 export type SentinelResources = Static<typeof SentinelResources>
 
 export const SentinelPoint = Type.Object({
-  at: Type.Integer({ description: 'Epoch milliseconds at which the second or step starts.' }),
+  at: Field.Integer('Epoch milliseconds at which the second or step starts.'),
   passed: Type.Integer(),
   blocked: Type.Integer(),
   failed: Type.Integer(),
@@ -179,8 +176,8 @@ export type SentinelPoint = Static<typeof SentinelPoint>
 
 export const SentinelMetrics = Type.Object({
   app: Type.String(),
-  from: Type.Integer({ description: 'Epoch milliseconds.' }),
-  to: Type.Integer({ description: 'Epoch milliseconds; exclusive.' }),
+  from: Field.Integer('Epoch milliseconds.'),
+  to: Field.Integer('Epoch milliseconds; exclusive.'),
   resources: Type.Array(
     Type.Object({
       resource: Type.String(),
@@ -188,8 +185,8 @@ export const SentinelMetrics = Type.Object({
     }),
     { description: 'The one with the most passed and blocked calls first.' },
   ),
-  total: Type.Integer({ description: 'How many resources match, also beyond `limit`.' }),
-  machines: Type.Integer({ description: 'How many healthy machines the sums contain completely.' }),
+  total: Field.Integer('How many resources match, also beyond `limit`.'),
+  machines: Field.Integer('How many healthy machines the sums contain completely.'),
   missing: Missing,
 })
 export type SentinelMetrics = Static<typeof SentinelMetrics>
@@ -203,18 +200,18 @@ export const SentinelHistory = Type.Object({
   source: Type.Enum(['folder', 'query', 'none'], {
     description: 'Where the node reads the sums. With `none`, all lists are empty.',
   }),
-  from: Type.Integer({ description: 'Epoch milliseconds; a multiple of `stepMs`.' }),
-  to: Type.Integer({ description: 'Likewise, and exclusive. The last step may still be running.' }),
+  from: Field.Integer('Epoch milliseconds; a multiple of `stepMs`.'),
+  to: Field.Integer('Likewise, and exclusive. The last step may still be running.'),
   stepMs: Type.Integer(),
   points: Steps,
   resources: Type.Array(Type.Object({ resource: Type.String(), points: Steps }), {
     description:
       'The one with the most passed and blocked calls first. `points` of the answer sums all that match, also beyond `limit`.',
   }),
-  total: Type.Integer({ description: 'How many resources match, also beyond `limit`.' }),
+  total: Field.Integer('How many resources match, also beyond `limit`.'),
   changes: Type.Array(
     Type.Object({
-      at: Type.Integer({ description: 'Epoch milliseconds.' }),
+      at: Field.Integer('Epoch milliseconds.'),
       kind: Kind,
       revision: Type.Integer(),
       principal: Optional.String(),
@@ -224,7 +221,7 @@ export const SentinelHistory = Type.Object({
     }),
     { description: 'The changes of rules in the range, oldest first.' },
   ),
-  lostSeconds: Type.Integer({ description: 'Seconds of machines that fetchers could not get.' }),
-  incomplete: Optional.String({ description: 'Why the sums are not whole yet.' }),
+  lostSeconds: Field.Integer('Seconds of machines that fetchers could not get.'),
+  incomplete: Optional.String('Why the sums are not whole yet.'),
 })
 export type SentinelHistory = Static<typeof SentinelHistory>

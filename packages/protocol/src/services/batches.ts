@@ -6,7 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { Problem } from '../problem.ts'
-import { closedObject, Optional } from '../schemas.ts'
+import { closedObject, Field, Optional } from '../schemas.ts'
 import { Instance, Name, RegisterBody, Session } from './instance.ts'
 
 export const HeartbeatItem = closedObject({
@@ -37,7 +37,7 @@ export const InstanceRef = Type.Object({
 export type InstanceRef = Static<typeof InstanceRef>
 
 export const HeartbeatsAnswer = Type.Object({
-  renewed: Type.Integer({ description: 'The number of renewed instances.' }),
+  renewed: Field.Integer('The number of renewed instances.'),
   missing: Type.Array(InstanceRef, { description: 'Register these again.' }),
   superseded: Type.Array(InstanceRef, {
     description: 'A newer process has registered these; stop renewing them.',
@@ -65,15 +65,15 @@ export const RegistrationsBody = closedObject({
 export type RegistrationsBody = Static<typeof RegistrationsBody>
 
 export const RegistrationResult = Type.Object({
-  status: Type.Integer({ description: 'The status of the same registration as a single request.' }),
-  contentVersion: Optional.Integer({ description: 'Only with status 200 or 201.' }),
+  status: Field.Integer('The status of the same registration as a single request.'),
+  contentVersion: Optional.Integer('Only with status 200 or 201.'),
   instance: Type.Optional(Instance),
   problem: Type.Optional(Problem),
 })
 export type RegistrationResult = Static<typeof RegistrationResult>
 
 export const RegistrationsAnswer = Type.Object({
-  refused: Type.Integer({ description: 'The number of results with a problem.' }),
+  refused: Field.Integer('The number of results with a problem.'),
   results: Type.Array(RegistrationResult, { description: 'In the order of the request.' }),
 })
 export type RegistrationsAnswer = Static<typeof RegistrationsAnswer>

@@ -41,7 +41,7 @@ export const Check = closedObject({
     pattern: HOST_NAME_PATTERN,
     description: 'The name for the `Host` header and for the certificate.',
   }),
-  skipVerify: Optional.Boolean({ description: 'Accept any certificate.' }),
+  skipVerify: Optional.Boolean('Accept any certificate.'),
 })
 export type Check = Static<typeof Check>
 

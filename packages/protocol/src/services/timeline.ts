@@ -5,15 +5,15 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { Optional } from '../schemas.ts'
+import { Field, Optional } from '../schemas.ts'
 import { HISTORY_EVENTS } from './explain.ts'
 import { InstanceStatus } from './instance.ts'
 
 const COUNTS = {
-  instanceCount: Type.Integer({ description: 'Visible instances.' }),
-  upCount: Type.Integer({ description: 'Visible instances that were `up`.' }),
+  instanceCount: Field.Integer('Visible instances.'),
+  upCount: Field.Integer('Visible instances that were `up`.'),
 }
-const AT = Type.Integer({ description: 'Epoch milliseconds.' })
+const AT = Field.Integer('Epoch milliseconds.')
 
 export const TimelineEvent = Type.Object({
   at: AT,
@@ -46,8 +46,8 @@ export const ServiceTimeline = Type.Object({
   events: Type.Array(TimelineEvent, {
     description: 'The events closest to `at`, the oldest first. Up to 200.',
   }),
-  eventCount: Type.Integer({ description: 'All events in the time of the query.' }),
-  completeSince: Type.Integer({ description: 'Since when the node has recorded all events.' }),
-  node: Type.String({ description: 'The node that answers.' }),
+  eventCount: Field.Integer('All events in the time of the query.'),
+  completeSince: Field.Integer('Since when the node has recorded all events.'),
+  node: Field.String('The node that answers.'),
 })
 export type ServiceTimeline = Static<typeof ServiceTimeline>

@@ -73,7 +73,7 @@ function writtenTwice(key: string) {
   return invalidArgument(message, { key })
 }
 
-/** Returns the prefixes below which a commit must look at every key. */
+/** The prefixes below which a commit reads all keys. */
 export function prefixesOf({ compares, then, otherwise = [] }: Commit): string[] {
   const prefixes: string[] = []
   for (const compare of compares) {
