@@ -81,8 +81,8 @@ export function withInherited(
 
 function registrationOf(instance: Instance): Registration {
   const { service, id, addresses, hostname, tags, ttlMs, metadata, statusReason } = instance
-  // A drain hides the status of the agent, and outlasts this registration.
-  const status = instance.statusOverride === undefined ? instance.status : 'up'
+  // A drain outlasts this registration. A node of release 0.4.0 omits the status that it hides.
+  const status = instance.statusOverride ? (instance.clientValues?.status ?? 'up') : instance.status
   const body = { addresses, hostname, status, tags, ttlMs, metadata }
   return { service, id, body: statusReason === undefined ? body : { ...body, statusReason } }
 }

@@ -96,17 +96,16 @@ export const RegisterBody = Type.Object(
 )
 export type RegisterBody = Static<typeof RegisterBody>
 
-/** A merge patch (RFC 7396) by an operator: null removes the override or a metadata pair. */
+const MetadataPatch = Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()]))
+
+/** A merge patch (RFC 7396) by an operator: null removes the override, a metadata pair or the weight of an operator. */
 export const PatchBody = Type.Object(
   {
     statusOverride: Type.Optional(Type.Union([InstanceStatus, Type.Null()])),
-    metadata: Type.Optional(
-      Type.Union([
-        Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()])),
-        Type.Null(),
-      ]),
+    metadata: Type.Optional(Type.Union([MetadataPatch, Type.Null()])),
+    weight: Type.Optional(
+      Type.Union([Type.Number({ minimum: 0, maximum: LIMITS.weightMax }), Type.Null()]),
     ),
-    weight: Type.Optional(Type.Union([Weight, Type.Null()])),
   },
   closed,
 )
@@ -163,7 +162,10 @@ export const Instance = Type.Object(
     hostname: Type.String(),
     addresses: Type.Array(Type.String()),
     version: Type.String(),
-    weight: Type.Integer(),
+    weight: Type.Integer({ description: 'The effective weight: that of an operator, if set.' }),
+    exactWeight: Type.Optional(
+      Type.Number({ description: 'Only if the weight has a fraction, which `weight` rounds.' }),
+    ),
     tags: Type.Array(Type.String()),
     metadata: Type.Record(Type.String(), Type.String()),
     status: Type.Enum([...INSTANCE_STATUSES], {
@@ -174,6 +176,19 @@ export const Instance = Type.Object(
     ),
     statusOverride: Type.Optional(
       Type.Enum([...INSTANCE_STATUSES], { description: 'Only if an operator has set it.' }),
+    ),
+    clientValues: Type.Optional(
+      Type.Object(
+        {
+          status: Type.Optional(Type.Enum([...INSTANCE_STATUSES])),
+          weight: Type.Optional(Type.Number()),
+          metadata: Type.Optional(MetadataPatch),
+        },
+        {
+          description:
+            'The fields that an operator has set, with the values of the client. Null is a key that the client has not registered.',
+        },
+      ),
     ),
     persistent: Type.Optional(
       Type.Boolean({ description: 'True if it stays without renewals; otherwise absent.' }),

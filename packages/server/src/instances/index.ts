@@ -19,6 +19,8 @@ export {
   TextFields,
 } from './record/foreign.ts'
 export type { Aliases } from './names/name-index.ts'
+export { clientValuesOf, clientValuesText } from './record/edits.ts'
+export { exactWeightOf, WEIGHT_KEY, weighted } from './record/weight.ts'
 export { overrideProtocol } from './record/override-origin.ts'
 export { checksOf, checkStatusOf, type Checker, type CheckState } from './record/persistence.ts'
 export {

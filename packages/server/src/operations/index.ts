@@ -101,8 +101,12 @@ export type {
 } from '../catalog/index.ts'
 export {
   checksOf,
+  clientValuesOf,
   effectiveStatus,
+  exactWeightOf,
   trafficFactsOf,
+  WEIGHT_KEY,
+  weighted,
   foreignFact,
   foreignFields,
   checkComplete,

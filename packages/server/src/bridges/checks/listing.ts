@@ -8,6 +8,7 @@ import { UNCHECKED, type Health } from '@rollcall/checks'
 import { CHECKS_METADATA_KEY, checksText } from '@rollcall/protocol'
 import type { Definition, Edits, StoredDefinition } from '../../catalog/index.ts'
 import {
+  clientValuesText,
   isPatched,
   statusOverride,
   type CheckState,
@@ -86,7 +87,8 @@ export function recordFacts(
     checks.length > 0 ? statusOf(checks) : checker === 'none' ? defined : factsOfHealth(health)
   const weight = edits.weight ?? defined.weight
   const metadata = edits.metadata ? edited(defined.metadata, edits.metadata) : defined.metadata
-  return { ...defined, weight, metadata, status, statusReason, persistence }
+  const clientValues = clientValuesText(defined, { weight, metadata })
+  return { ...defined, weight, metadata, clientValues, status, statusReason, persistence }
 }
 
 function factsOfHealth(health: Health): Pick<Facts, 'status' | 'statusReason'> {

@@ -183,7 +183,7 @@ test('a drain holds through a registration, a close and a new connection', () =>
   expect(it.shown()?.record.override?.value).toBe('out_of_service')
 })
 
-test('a patch holds through a reconnect, until the client sends other values', () => {
+test('a patch holds through reconnects and registrations, until the client deregisters', async () => {
   const it = setUp()
   const facts = { weight: 5, metadata: { from: 'client' } }
   it.connect().register(['a'], facts).close('reset')
@@ -192,7 +192,24 @@ test('a patch holds through a reconnect, until the client sends other values', (
   const patched = { weight: 1, metadata: { from: 'client', by: 'operator' } }
   expect(it.shown()?.record.content).toMatchObject(patched)
   next.register(['a'], { weight: 7 })
-  expect(it.shown()?.record.content).toMatchObject({ weight: 7, metadata: {} })
+  expect(it.shown()?.record.content).toMatchObject({ weight: 1, metadata: { by: 'operator' } })
+  next.close()
+  const last = it.connect().register(['a'], facts)
+  expect(it.shown()?.record.content).toMatchObject(patched)
+  await last.cancel()
+  it.connect().register(['a'], facts)
+  expect(it.shown()?.record.content).toMatchObject({ ...facts, clientValues: '' })
+})
+
+test('a patch of release 0.4.0 holds through a reconnect', () => {
+  const it = setUp()
+  it.connect().register(['a'], { weight: 5 }).close('reset')
+  const { record } = it.plane.set(it.ref(), { weight: 1 })
+  const entry = it.entry() ?? expect.unreachable()
+  it.plane.core.setRecord(entry, { ...record, content: { ...record.content, clientValues: '' } })
+  it.connect().register(['a'], { weight: 5 })
+  expect(it.shown()?.record.content.weight).toBe(1)
+  expect(it.plane.set(it.ref(), { weight: null }).record.content.weight).toBe(5)
 })
 
 test('a client that the node has sent away has 25 s to register again', () => {

@@ -113,7 +113,11 @@ export class MachineReports {
     if (before && !before.tags.includes(REPORT_TAG)) {
       // Another agent has registered this machine and renews it, so keep its ttl.
       instances.renew(ref)
-      instances.set(ref, { metadata: this.#metadataOf(report, undefined) }, signature)
+      instances.set(
+        ref,
+        { metadata: this.#metadataOf(report, undefined), isOfClient: true },
+        signature,
+      )
     } else {
       const facts = this.#factsOf(report, this.#metadataOf(report, placedAt))
       instances.register({ ref, facts, protocol: 'lodastack', ...signature })

@@ -15,6 +15,7 @@ import {
   LIMITS,
   type InstanceStatus,
 } from '@rollcall/protocol'
+import { isClientValues } from './edits.ts'
 import { isOverlay } from './overlay.ts'
 import { isPersistence, isSamePersistence, type Persistence } from './persistence.ts'
 import { isSameRegistrant } from './registrant.ts'
@@ -80,6 +81,8 @@ export const FACTS = {
   connection: fact<number>({ absent: 0, isValid: Number.isSafeInteger }),
   /** What the last overlay has changed in the metadata. See `withOverlay`. */
   overlay: fact<string>({ absent: '', isValid: isOverlay }),
+  /** What the client has registered for the fields that an operator has set. See `withEditsOf`. */
+  clientValues: fact<string>({ absent: '', isValid: isClientValues }),
 }
 
 export type Facts = {
@@ -114,6 +117,7 @@ export function completeFacts(request: FactsRequest, defaultTtlMs: number): Fact
     registrant: complete(FACTS.registrant, request.registrant),
     connection: complete(FACTS.connection, request.connection),
     overlay: complete(FACTS.overlay, request.overlay),
+    clientValues: complete(FACTS.clientValues, request.clientValues),
   }
 }
 

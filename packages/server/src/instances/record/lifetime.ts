@@ -7,8 +7,12 @@
 import { RegistryError, invalidArgument } from '@rollcall/protocol/errors'
 import { LIMITS } from '@rollcall/protocol'
 import type { InstanceRef } from './instance-key.ts'
-import type { Life } from './record.ts'
-import { compareStamps, lifetimeOf, processStartOf, type Stamp } from './stamp.ts'
+import type { Facts } from './facts.ts'
+import { isReleased, type Life, type LiveRecord } from './record.ts'
+import { CLIENT, compareStamps, lifetimeOf, processStartOf, type Stamp } from './stamp.ts'
+
+/** A client without a process start that returns this soon after it was lost counts as the same process. */
+const RETURN_MS = 60_000
 
 /** The lifetime of a client, compared with the registered one; `none` without a process start. */
 export type ProcessOrder = 'none' | 'older' | 'same' | 'newer'
@@ -22,6 +26,21 @@ export function compareProcess(
   const order = compareStamps(lifetimeOf(processStartMs), life.lifetime)
   if (order === 0) return 'same'
   return order < 0 ? 'older' : 'newer'
+}
+
+/** Whether a registration is for the process of an earlier one, as far as a node can tell. */
+export function isSameProcess(
+  { lifetime, facts }: { readonly lifetime: Stamp | undefined; readonly facts: Facts },
+  { life, content }: Pick<LiveRecord, 'life' | 'content'>,
+  wallMs: number,
+): boolean {
+  const hasClosed = isReleased(life) && life.principal === undefined
+  if (life.cancelled && !hasClosed) return false
+  if (lifetime?.by.node !== CLIENT.node) return !life.evicted || wallMs - life.tombAtMs <= RETURN_MS
+  // The process start of an agent is its own, and a new agent takes over programs that still run.
+  const pid = facts.tags.includes('agent') ? facts.metadata['pid'] : undefined
+  if (pid !== undefined && pid === content.metadata['pid']) return true
+  return compareStamps(lifetime, content.lifetime) === 0
 }
 
 /** Rejects a number that cannot be the start time of a client process. */

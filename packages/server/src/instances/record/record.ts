@@ -94,6 +94,7 @@ export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Co
     registrant: facts.registrant,
     connection: facts.connection,
     overlay: facts.overlay,
+    clientValues: facts.clientValues,
     lifetime: version.lifetime,
     contentVersion: version.contentVersion,
     clientVersion: version.clientVersion,
@@ -186,7 +187,10 @@ export interface StoredInstance {
 export interface Patch {
   readonly statusOverride?: InstanceStatus | null
   readonly metadata?: Readonly<Record<string, string | null>> | null
+  /** May have a fraction; null restores the weight of the client. */
   readonly weight?: number | null
+  /** Changes the metadata in the name of the client, so its next registration overwrites it. */
+  readonly isOfClient?: boolean
   /** Replaces the metadata of the previous overlay. It applies before `metadata`. */
   readonly overlay?: Readonly<Record<string, string>> | undefined
   /** Makes `statusOverride` end with a deregistration through this protocol. An operator names none. */

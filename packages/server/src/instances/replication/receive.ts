@@ -14,9 +14,10 @@ import { stampsOf } from '../loading/load.ts'
 import { merge } from '../record/merge.ts'
 import { applyStanding, hide } from '../liveness/orphans.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
-import { isLive, POLICY_ID, withVersion, type InstanceRecord } from '../record/record.ts'
+import { asRegistered, clientValuesOf, withEditsOf } from '../record/edits.ts'
+import { contentOf, isLive, POLICY_ID, withVersion, type InstanceRecord } from '../record/record.ts'
 import { noteForwarded } from '../liveness/grace.ts'
-import { stampAt, wallMsOf } from '../record/stamp.ts'
+import { compareStamps, stampAt, wallMsOf } from '../record/stamp.ts'
 import type { ShippedRecord } from './wire/messages.ts'
 
 /**
@@ -64,9 +65,30 @@ export function receive(
     }
     return isPartial(before) ? 'incomplete' : 'known'
   }
-  if (refutes(entry, merged, nowMs)) refute(core, entry, merged)
-  else applyMerged(core, { entry, merged, shipped }, options)
+  const edited = withLaterEdits(core, before, merged)
+  if (refutes(entry, edited, nowMs)) refute(core, entry, edited)
+  else applyMerged(core, { entry, merged: edited, shipped }, options)
+  if (edited !== merged) core.neighbours.wrote(entry, false)
   return isPartial(entry.record) ? 'incomplete' : 'merged'
+}
+
+/**
+ * The client has registered at a node that lacked the last patch of an operator, or runs a release that
+ * drops patches. This node has the patch, and applies it again. The new version follows directly on
+ * that of the registration, so that it hides no later one.
+ */
+function withLaterEdits(
+  core: PlaneCore,
+  { content: before }: InstanceRecord,
+  merged: InstanceRecord,
+): InstanceRecord {
+  const { content } = merged
+  if (!before?.clientValues || !content || content === before || content.persistence) return merged
+  const isSameLife = compareStamps(before.lifetime, content.lifetime) === 0
+  if (!isSameLife || clientValuesOf(before).at <= clientValuesOf(content).at) return merged
+  const facts = { ...content, ...withEditsOf(before, asRegistered(content)) }
+  const contentVersion = { at: content.contentVersion.at + 1, by: core.stamps.origin }
+  return { ...merged, content: contentOf(facts, { ...content, contentVersion }) }
 }
 
 function refusalOf(core: PlaneCore, { key, record }: ShippedRecord): Reception | undefined {

@@ -12,6 +12,7 @@ import { crc32 } from 'node:zlib'
 import { checkPorts } from '@rollcall/protocol'
 import type { PlaneCore } from '../plane-core.ts'
 import { cancelText } from '../reads/history.ts'
+import { clientValuesText } from '../record/edits.ts'
 import { completeFacts, type Facts } from '../record/facts.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
 import { isLive, isReleased, signed } from '../record/record.ts'
@@ -86,7 +87,7 @@ export class ConnectedRecords {
     const entry = core.takeForLife(tenancy.key, core.table.find(tenancy.key))
     const newer = isLive(entry.record) && !isOwn(entry, tenancy)
     const lifetime = newer ? core.stamps.next(entry.record.life?.lifetime) : undefined
-    const facts = withPatch(tenancy.facts, entry)
+    const facts = withEarlierPatch(tenancy.facts, entry)
     const outcome = applyRegistration(core, { entry, facts, lifetime, newer, nowMs })
     tenancy.lifetime = entry.record.life?.lifetime
     core.options.metrics.registrations[outcome].inc()
@@ -140,11 +141,18 @@ function isOwn({ record: { life, content } }: Entry, { lifetime }: Tenancy): boo
   return compareStamps(life.lifetime, lifetime) === 0
 }
 
-/** A client repeats its registration on each new connection, which must not undo a patch. */
-function withPatch(facts: Facts, { record }: Entry): Facts {
+/** Keeps a patch of release 0.4.0, which noted only the checksum of the values of the client. */
+function withEarlierPatch(facts: Facts, { record }: Entry): Facts {
   if (!isLive(record) || record.content.connection !== facts.connection) return facts
-  const { weight, metadata, overlay } = record.content
-  return { ...facts, weight, metadata, overlay }
+  const { weight, metadata, overlay, clientValues } = record.content
+  if (clientValues !== '') return facts
+  return {
+    ...facts,
+    weight,
+    metadata,
+    overlay,
+    clientValues: clientValuesText(facts, record.content),
+  }
 }
 
 /** Never 0, and small enough for V8 to store it without a box. */

@@ -19,12 +19,14 @@ import {
 import { watchDeadline } from '../liveness/deadline.ts'
 import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
+import { asRegistered, withEditsOf } from '../record/edits.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
 import { find, completeKey } from '../table/find.ts'
 import {
   checkNewProcessStart,
   checkProcessStart,
   compareProcess,
+  isSameProcess,
   superseded,
 } from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
@@ -102,7 +104,8 @@ export function revive(core: PlaneCore, entry: Entry, protocol: Protocol): boole
   const { content } = entry.record
   if (content?.status !== 'down' || content.persistence || protocolOf(content) !== protocol)
     return false
-  const facts = completeFacts({ ...content, status: 'up' }, content.ttlMs)
+  const registered = { ...content, ...asRegistered(content), clientValues: '' }
+  const facts = completeFacts({ ...registered, status: 'up' }, content.ttlMs)
   const nowMs = core.time.nowMs()
   const outcome = applyRegistration(core, {
     entry,
@@ -142,14 +145,15 @@ interface Registration extends WriteContext {
   readonly nowMs: number
 }
 
-export function applyRegistration(core: PlaneCore, registration: Registration): RegisterOutcome {
+export function applyRegistration(core: PlaneCore, given: Registration): RegisterOutcome {
+  const registration = withEdits(core, given)
   const { entry, facts, newer, nowMs } = registration
   const { record } = entry
   if (!isLive(record)) {
     beginLife(core, registration)
     return 'created'
   }
-  // A request that equals patched content is still a change, since it replaces the patch.
+  // A request that equals patched content is still a change, since the client gets a new version.
   const isSame = !isPatched(record.content) && isSameFacts(record.content, facts)
   if (!newer && isSame && isLatest(core, record.content.contentVersion)) {
     renewEntry(core, entry, nowMs)
@@ -157,6 +161,17 @@ export function applyRegistration(core: PlaneCore, registration: Registration): 
   }
   replaceContent(core, registration, record)
   return 'changed'
+}
+
+/** Keeps the weight and the metadata that an operator has set for the same process. */
+function withEdits(core: PlaneCore, registration: Registration): Registration {
+  const { entry, facts } = registration
+  const { life, content } = entry.record
+  if (!life || !content?.clientValues || content.persistence || facts.persistence)
+    return registration
+  const wallMs = core.options.clock.wallMs()
+  if (!isSameProcess(registration, { life, content }, wallMs)) return registration
+  return { ...registration, facts: { ...facts, ...withEditsOf(content, facts) } }
 }
 
 function beginLife(core: PlaneCore, { entry, facts, lifetime, nowMs, local }: Registration): void {

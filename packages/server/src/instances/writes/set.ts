@@ -6,15 +6,17 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceKey, InstanceRef, ServiceKey } from '../record/instance-key.ts'
-import type { ProtectionAction } from '@rollcall/protocol'
+import { present, type ProtectionAction } from '@rollcall/protocol'
 import type { Entry } from '../table/entry.ts'
 import { byPrincipal, overrideNote } from '../reads/history.ts'
 import { isLatest } from '../loading/memory.ts'
-import { checkMetadata, isSameFacts } from '../record/facts.ts'
+import { asRegistered, clientValuesOf, clientValuesText, withValues } from '../record/edits.ts'
+import { checkMetadata, isSameFacts, type Facts } from '../record/facts.ts'
 import { find, instanceNotFound } from '../table/find.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { withOverlay } from '../record/overlay.ts'
 import { overrideProtocol, stampThrough } from '../record/override-origin.ts'
+import { exactWeightOf } from '../record/weight.ts'
 import type { CancelContext, WriteContext } from './write-context.ts'
 import {
   EMPTY_RECORD,
@@ -126,24 +128,39 @@ function patchedContent(
   { content }: LiveRecord,
   patch: Patch,
 ): Content | undefined {
-  const overlaid = patch.overlay ? withOverlay(content, patch.overlay) : content
-  const metadata = patchedMetadata(overlaid.metadata, patch)
-  checkMetadata(metadata)
-  const weight = patch.weight === undefined ? content.weight : (patch.weight ?? 1)
-  const facts = { ...content, metadata, weight, overlay: overlaid.overlay }
-  const isOmitted = patch.weight === undefined && patch.metadata === undefined && !patch.overlay
-  const isSame = isSameFacts(facts, content) && isLatest(core, content.contentVersion)
-  if (isOmitted || isSame) return undefined
-  return contentOf(facts, { ...content, contentVersion: core.stamps.next(content.contentVersion) })
-}
-
-function patchedMetadata(before: Content['metadata'], { metadata }: Patch): Content['metadata'] {
-  if (metadata === undefined) return before
-  if (metadata === null) return {}
-  const merged: Record<string, string> = { ...before }
-  for (const [key, value] of Object.entries(metadata)) {
-    if (value === null) delete merged[key]
-    else merged[key] = value
+  if (patch.weight === undefined && patch.metadata === undefined && !patch.overlay) return undefined
+  const before = clientValuesOf(content)
+  const registered = asRegistered(content)
+  const { metadata, overlay } = patch.overlay ? withOverlay(content, patch.overlay) : content
+  const weight = patch.weight === undefined ? exactWeightOf(content) : patch.weight
+  // Some protocols have the weight in the metadata, so their patches have set both.
+  const reset = weight === null ? { weight: before.metadata?.['weight'] } : {}
+  const edited = withValues(
+    { weight: content.weight, metadata: patch.metadata === null ? {} : metadata },
+    {
+      weight: weight ?? exactWeightOf(registered),
+      metadata: { ...present(reset), ...patch.metadata },
+    },
+  )
+  // The keys of the client and of an operator may together exceed the limit, which must not block a weight.
+  if (patch.metadata ?? patch.overlay) checkMetadata(edited.metadata)
+  const client = patch.isOfClient
+    ? withValues(registered, { metadata: patch.metadata ?? {} })
+    : registered
+  const isWeightSet = patch.weight === undefined ? before.weight !== undefined : weight !== null
+  // The catalog orders the edits of a persistent instance, and stores only those that differ.
+  const hasWeight = isWeightSet && !content.persistence
+  const keys = Object.keys(before.metadata ?? {}).filter(
+    (key) => edited.metadata[key] === content.metadata[key],
+  )
+  const factsAt = (at: number): Facts => {
+    const clientValues = clientValuesText(client, edited, { at, hasWeight, keys })
+    return { ...content, ...edited, overlay, clientValues }
   }
-  return merged
+  if (isSameFacts(factsAt(before.at), content) && isLatest(core, content.contentVersion))
+    return undefined
+  const contentVersion = core.stamps.next(content.contentVersion)
+  const at =
+    content.persistence || patch.isOfClient ? before.at : Math.max(contentVersion.at, before.at + 1)
+  return contentOf(factsAt(at), { ...content, contentVersion })
 }

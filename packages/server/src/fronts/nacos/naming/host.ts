@@ -14,9 +14,11 @@ import {
 } from '@rollcall/protocol'
 import {
   effectiveStatus,
+  exactWeightOf,
   foreignFields,
   hostAndPortOf,
   protocolOf,
+  WEIGHT_KEY,
   type Instances,
   type ServiceKey,
   type ShownInstance,
@@ -24,7 +26,7 @@ import {
 import { isSecureScheme } from '../../shared/answers/present-instance.ts'
 import { groupAndNameOf, isShortened, storedAs, type NacosService } from '../names.ts'
 import { DEFAULT_CLUSTER, usualId, type Kept, type NacosInstance } from './instance.ts'
-import { beatsOf, exactWeight, WEIGHT_KEY, type Metadata } from './metadata.ts'
+import { beatsOf, type Metadata } from './metadata.ts'
 
 export interface NacosHost extends Omit<NacosInstance, 'cluster' | 'copyId'> {
   readonly clusterName: string
@@ -65,7 +67,7 @@ export function hostOf(
     instanceId: kept.instanceId ?? usualId(service, spot),
     ip,
     port: spot.port,
-    weight: exactWeight(content.weight, content.metadata),
+    weight: exactWeightOf(content),
     healthy: enabled ? status === 'up' : isWell,
     enabled,
     ephemeral: content.persistence === null,

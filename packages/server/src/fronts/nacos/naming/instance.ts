@@ -15,10 +15,10 @@ import {
   withNacosGroup,
   type InstanceStatus,
 } from '@rollcall/protocol'
-import { foreignFact, type InstanceRef } from '../../../operations/index.ts'
+import { foreignFact, weighted, type InstanceRef } from '../../../operations/index.ts'
 import { isShortened, storedAs, type NacosService } from '../names.ts'
 import { fault, flagIn, numberIn, objectIn, textIn } from '../values.ts'
-import { beatsOf, metadataIn, WEIGHT_KEY, weightIn, wholeWeight } from './metadata.ts'
+import { beatsOf, metadataIn, weightIn } from './metadata.ts'
 import type { Metadata } from './metadata.ts'
 
 export const DEFAULT_CLUSTER = 'DEFAULT'
@@ -110,13 +110,11 @@ export function refOf({ key: { env, service } }: NacosService, spot: Spot): Inst
 export function nacosFactsOf(service: NacosService, instance: NacosInstance): NacosFacts {
   const { ip, port, weight, metadata, enabled, healthy } = instance
   const hostname = bare(ip)
-  const whole = wholeWeight(weight)
   return {
     hostname,
     addresses: port === 0 ? [] : [`${schemeOf(metadata)}://${inBrackets(hostname)}:${port}`],
-    weight: whole,
+    ...weighted(weight, metadata),
     status: enabled ? (healthy ? 'up' : 'down') : 'out_of_service',
-    metadata: whole === weight ? metadata : { ...metadata, [WEIGHT_KEY]: String(weight) },
     ttlMs: beatsOf(metadata).ttlMs,
     foreign: foreignOf(service, instance),
   }

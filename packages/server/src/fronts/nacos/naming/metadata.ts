@@ -9,9 +9,6 @@ import { fault, isAbsent, numberIn, objectIn } from '../values.ts'
 
 export type Metadata = Readonly<Record<string, string>>
 
-/** Has a weight with a fraction. It is metadata, since a patch can change that together with the weight. */
-export const WEIGHT_KEY = 'rollcall.weight'
-
 export interface Beats {
   readonly intervalMs: number
   readonly ttlMs: number
@@ -43,17 +40,6 @@ export function weightIn(value: unknown): number | undefined {
   const weight = numberIn('weight', value)
   if (weight === undefined || (weight >= 0 && weight <= NACOS_WEIGHT_MAX)) return weight
   throw fault('weight', `must be from 0 to ${NACOS_WEIGHT_MAX}`)
-}
-
-/** Returns the weight for the other protocols. Only 0 takes an instance out of the traffic. */
-export function wholeWeight(weight: number): number {
-  return weight === 0 ? 0 : Math.max(1, Math.round(weight))
-}
-
-/** Returns the weight with its fraction, unless an operator has set another one since. */
-export function exactWeight(weight: number, metadata: Metadata): number {
-  const exact = Number(metadata[WEIGHT_KEY] ?? weight)
-  return exact > 0 && wholeWeight(exact) === weight ? exact : weight
 }
 
 /** An instance ends when Nacos would stop calling it healthy. */

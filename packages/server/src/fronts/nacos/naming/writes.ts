@@ -14,7 +14,7 @@ import {
 import type { NacosService } from '../names.ts'
 import { refAt } from './find.ts'
 import { nacosFactsOf, type NacosInstance, type Spot } from './instance.ts'
-import { WEIGHT_KEY, wholeWeight, type Metadata } from './metadata.ts'
+import type { Metadata } from './metadata.ts'
 
 export interface Writer {
   readonly operations: Operations
@@ -84,15 +84,11 @@ export async function update(
   instance: ShownInstance,
   { weight, enabled, metadata }: Update,
 ): Promise<void> {
-  const whole = weight === undefined ? undefined : wholeWeight(weight)
   const override = overrideFor(instance, enabled)
   await instances.setAnywhere(instanceKeyOf(instance), {
     protocol: 'nacos',
     overlay: metadata,
-    ...(whole !== undefined && {
-      weight: whole,
-      metadata: { [WEIGHT_KEY]: whole === weight ? null : String(weight) },
-    }),
+    ...(weight !== undefined && { weight }),
     ...(override !== undefined && { statusOverride: override }),
   })
 }

@@ -4,11 +4,13 @@
  * @module
  */
 
-import { signerOf, type Instance, type Protected } from '@rollcall/protocol'
+import { present, signerOf, type Instance, type Protected } from '@rollcall/protocol'
 import {
   aliasesOf,
   checksOf,
+  clientValuesOf,
   effectiveStatus,
+  exactWeightOf,
   protocolOf,
   registrantOf,
   statusOverride,
@@ -26,6 +28,7 @@ export function presentInstance(shown: ShownInstance): Instance {
   const override = statusOverride(record)
   const reason = statusReason(record)
   const protocol = protocolOf(content)
+  const exactWeight = exactWeightOf(content)
   const aliases = aliasesOf(service.name, content.foreign)
   return {
     service: service.name,
@@ -36,11 +39,13 @@ export function presentInstance(shown: ShownInstance): Instance {
     addresses: [...content.addresses],
     version: content.version,
     weight: content.weight,
+    ...(exactWeight !== content.weight && { exactWeight }),
     tags: [...content.tags],
     metadata: content.metadata,
     status: effectiveStatus(record),
     ...(reason !== '' && { statusReason: reason }),
     ...(override !== undefined && { statusOverride: override }),
+    ...((override !== undefined || content.clientValues !== '') && presentClientValues(shown)),
     ...(content.persistence && { persistent: true }),
     ...(content.connection !== 0 && { connected: true }),
     ...(protocol !== undefined && { protocol }),
@@ -56,6 +61,13 @@ export function presentInstance(shown: ShownInstance): Instance {
     ...(homeZone && { homeZone: homeZone.zone }),
     ...(homeZone?.state === 'unreachable' && { unreachableSince: homeZone.unreachableSinceMs }),
   }
+}
+
+function presentClientValues({ record }: ShownInstance): Pick<Instance, 'clientValues'> {
+  const { weight, metadata } = clientValuesOf(record.content)
+  const status = statusOverride(record) && record.content.status
+  const clientValues = present({ status, weight, metadata })
+  return Object.keys(clientValues).length > 0 ? { clientValues } : {}
 }
 
 /** Adds what lists omit. `lastRenewedAtMs` is known only to the home node. */

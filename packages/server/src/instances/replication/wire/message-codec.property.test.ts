@@ -55,6 +55,7 @@ const unpatched = plain({
   registrant: fc.string(),
   connection: fc.nat(),
   overlay: fc.constantFrom('', '[["canary",null,"true"]]'),
+  clientValues: fc.constantFrom('', '{"at":7,"weight":0.5,"metadata":{"canary":null}}'),
   persistence: fc.option(plain({ revision: fc.nat(), checker: fc.constant('home' as const) })),
 })
 /** Without -0, which JSON writes as 0. */

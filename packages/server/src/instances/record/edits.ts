@@ -1,0 +1,102 @@
+/**
+ * The weight and the metadata that an operator has set. They replace those of the client in the facts,
+ * so every reader and every release shows them. The fact `clientValues` has the values that they hide,
+ * and so names the fields that the next registration must not overwrite. Pure.
+ *
+ * @module
+ */
+
+import { isObject } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
+import { exactWeightOf, WEIGHT_KEY, weighted, type Weighted } from './weight.ts'
+
+/** A merge patch of the two fields: null is a key that does not exist. */
+export interface Values {
+  readonly weight?: number | undefined
+  readonly metadata?: Readonly<Record<string, string | null>> | undefined
+}
+
+/** `at` is the stamp of the last patch, also if that has restored all values of the client. */
+type ClientValues = Values & { readonly at: number }
+
+interface Edited extends Weighted {
+  readonly clientValues: string
+  readonly overlay: string
+}
+
+const UNEDITED: ClientValues = { at: 0 }
+
+export function clientValuesOf({ clientValues }: Pick<Edited, 'clientValues'>): ClientValues {
+  return clientValues === '' ? UNEDITED : (JSON.parse(clientValues) as ClientValues)
+}
+
+/** Returns the two fields as the client has registered them. */
+export function asRegistered(facts: Edited): Weighted {
+  return withValues(facts, clientValuesOf(facts))
+}
+
+export function withValues(facts: Weighted, values: Values): Weighted {
+  const pairs = Object.entries({ ...facts.metadata, ...values.metadata })
+  const kept = pairs.filter((pair): pair is [string, string] => pair[1] !== null)
+  const metadata = values.metadata ? Object.fromEntries(kept) : facts.metadata
+  return weighted(values.weight ?? exactWeightOf(facts), metadata)
+}
+
+interface Pinned {
+  readonly at?: number
+  /** The weight and these keys are the operator's, even if the client has the same values. */
+  readonly hasWeight?: boolean
+  readonly keys?: readonly string[]
+}
+
+/** Returns the fact `clientValues`. */
+export function clientValuesText(client: Weighted, edited: Weighted, pinned: Pinned = {}): string {
+  const { at = 0, hasWeight = false } = pinned
+  const isEdited = (key: string): boolean =>
+    valueAt(client, key) !== valueAt(edited, key) || pinned.keys?.includes(key) === true
+  const keys = Object.keys({ ...client.metadata, ...edited.metadata }).filter(
+    (key) => key !== WEIGHT_KEY && isEdited(key),
+  )
+  const weight = exactWeightOf(client)
+  const values: Values = {
+    ...((hasWeight || weight !== exactWeightOf(edited)) && { weight }),
+    ...(keys.length > 0 && { metadata: valuesAt(client, keys) }),
+  }
+  return at === 0 && Object.keys(values).length === 0 ? '' : JSON.stringify({ at, ...values })
+}
+
+/** Returns the fields of a new registration, with the values that an operator has set in `before`. */
+export function withEditsOf(before: Edited, client: Weighted): Edited {
+  const { at, weight, metadata } = clientValuesOf(before)
+  const [hasWeight, keys] = [weight !== undefined, Object.keys(metadata ?? {})]
+  const edited = withValues(client, {
+    weight: hasWeight ? exactWeightOf(before) : undefined,
+    metadata: valuesAt(before, keys),
+  })
+  const clientValues = clientValuesText(client, edited, { at, hasWeight, keys })
+  return { ...edited, clientValues, overlay: before.overlay }
+}
+
+/** Checks a value from a file or from another node. */
+export function isClientValues(text: unknown): boolean {
+  if (text === '') return true
+  const values = typeof text === 'string' ? tryJson(text) : undefined
+  if (!isObject(values)) return false
+  const { at, weight = 0, metadata = {} } = values
+  const isValue = (value: unknown): boolean => value === null || typeof value === 'string'
+  const isWeight = Number.isFinite(weight) && (weight as number) >= 0
+  return (
+    Number.isSafeInteger(at) &&
+    isWeight &&
+    isObject(metadata) &&
+    Object.values(metadata).every(isValue)
+  )
+}
+
+function valuesAt(facts: Weighted, keys: readonly string[]): Values['metadata'] {
+  return Object.fromEntries(keys.map((key) => [key, valueAt(facts, key)]))
+}
+
+function valueAt({ metadata }: Weighted, key: string): string | null {
+  return Object.hasOwn(metadata, key) ? (metadata[key] ?? null) : null
+}

@@ -1,0 +1,33 @@
+/**
+ * Weights with a fraction. The fact `weight` is whole, since most protocols and all earlier releases
+ * expect that, and the metadata has the exact value. Pure.
+ *
+ * @module
+ */
+
+export const WEIGHT_KEY = 'rollcall.weight'
+
+export interface Weighted {
+  readonly weight: number
+  readonly metadata: Readonly<Record<string, string>>
+}
+
+/** Returns the weight with its fraction, unless an earlier release has set another one since. */
+export function exactWeightOf({ weight, metadata }: Weighted): number {
+  const exact = Number(metadata[WEIGHT_KEY] ?? weight)
+  return exact > 0 && wholeWeight(exact) === weight ? exact : weight
+}
+
+/** Returns the two facts for an exact weight. */
+export function weighted(exact: number, metadata: Weighted['metadata']): Weighted {
+  const weight = wholeWeight(exact)
+  if (weight !== exact) return { weight, metadata: { ...metadata, [WEIGHT_KEY]: String(exact) } }
+  if (metadata[WEIGHT_KEY] === undefined) return { weight, metadata }
+  const { [WEIGHT_KEY]: _earlier, ...others } = metadata
+  return { weight, metadata: others }
+}
+
+/** Only 0 takes an instance out of the traffic. */
+function wholeWeight(exact: number): number {
+  return exact === 0 ? 0 : Math.max(1, Math.round(exact))
+}
