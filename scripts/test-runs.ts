@@ -65,7 +65,7 @@ export const ONLY_LONG: readonly string[] = [
     'tests/src',
     `access agent-rules catalog-cli catalog-limits catalog-raftd catalog-watch cluster-admission
      consul-nodes dashboard-access dashboard-audit dashboard-charts dashboard-consul dashboard-consumers
-     dashboard-editing dashboard-fields dashboard-filters dashboard-keys dashboard-transfer
+     dashboard-editing dashboard-fields dashboard-filters dashboard-keys dashboard-transfer dashboard-weights
      doctor foreign groups late-token locks lodastack lodastack-nodes log
      mirror nacos-config-client persistent raftd-command register-program reload resource-journey sdk-examples
      sentinel settings sign-in sign-off terminal timeline tutorial warm-start work-example zones`,

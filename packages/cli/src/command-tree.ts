@@ -41,6 +41,7 @@ import { addMirror } from './commands/services/mirror.ts'
 import { addProtection } from './commands/services/protection.ts'
 import { addServices } from './commands/services/services.ts'
 import { addWatch } from './commands/services/watch.ts'
+import { addWeight } from './commands/services/weight.ts'
 import type { CommandContext } from './context.ts'
 import { addHelp, addHelpTexts } from './help/help.ts'
 import { warnAboutOptions } from './options/option-warnings.ts'
@@ -63,6 +64,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
     addConsumers,
     addDependencies,
     addDrain,
+    addWeight,
     addProtection,
     addCancel,
     addMirror,

@@ -321,6 +321,7 @@ export {
   withoutBrackets,
   type Whereabouts,
 } from './addresses.ts'
+export { FAILING_STATES, shareText, SPILL_BELOW } from './services/traffic.ts'
 export { sharesOf, TRAFFIC_STATES, trafficRankOf, trafficStateOf } from './services/traffic.ts'
 export type { TrafficFacts, TrafficState } from './services/traffic.ts'
 export { ServiceTimeline, TimelineEvent } from './services/timeline.ts'

@@ -30,7 +30,7 @@ export type FindNames = (query: NameQuery) => Promise<readonly string[]>
 const KINDS: readonly (readonly [RegExp, NameKind | 'files'])[] = [
   [/:(file|command|.* <(FILE|DIR)>)$/, 'files'],
   [/:(service|--service .*)$/, 'service'],
-  [/^(cancel|drain|undrain|explain):id$/, 'instance'],
+  [/^(cancel|drain|undrain|weight|explain):id$/, 'instance'],
   [/^kv .*:(key|--prefix .*)$/, 'key'],
   [/:(path|newPath|.* <(PATH|NAMESPACE)>)$/, 'namespace'],
   [/^(group .*:name|work:group)$/, 'group'],

@@ -52,6 +52,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   dependencies: ['rollcall dependencies orders'],
   drain: ['rollcall drain orders o-1'],
   undrain: ['rollcall undrain orders o-1'],
+  weight: ['rollcall weight orders o-1 0.1', 'rollcall weight orders o-1 --reset'],
   protection: ['rollcall protection orders end'],
   cancel: ['rollcall cancel orders o-1', 'rollcall deregister orders o-1 --env staging'],
   mirror: [

@@ -1,6 +1,6 @@
 /**
  * Chooses an instance for the next request: live, in the zone of the caller, by weight, and not one
- * that has just failed.
+ * that has just failed. The order of preference is that of `trafficRankOf`.
  *
  * @module
  */
@@ -61,6 +61,7 @@ export class Balancer {
       (instance) => isNear(instance) || instance.unreachableSince === undefined,
     )
     usable = preferred(usable, ({ heldSince }) => heldSince === undefined)
+    usable = preferred(usable, ({ weight }) => weight > 0)
     const spills = usable.filter(isNear).length < spillBelow * all.filter(isNear).length
     return this.#byWeight(spills ? usable : preferred(usable, isNear))
   }
@@ -117,10 +118,15 @@ export class Balancer {
   }
 
   #byWeight(instances: readonly Instance[]): Instance | undefined {
-    const total = instances.reduce((sum, { weight }) => sum + weight, 0)
+    const total = instances.reduce((sum, instance) => sum + weightOf(instance), 0)
     let left = this.#options.random() * total
-    return instances.find(({ weight }) => (left -= weight) < 0) ?? instances[0]
+    return instances.find((instance) => (left -= weightOf(instance)) < 0) ?? instances[0]
   }
+}
+
+/** Instances with the weight 0 are left only if all have it, and then share equally. */
+function weightOf({ weight, exactWeight = weight }: Instance): number {
+  return exactWeight || 1
 }
 
 function skippedUntilMs({ count, lastMs }: Failures): number {

@@ -6,11 +6,12 @@
 
 import {
   isReserved,
+  trafficStateOf,
   type Instance,
   type InstanceStatus,
   type ServiceRoll,
 } from '@rollcall/protocol'
-import { rollStateOf, upCountOf } from './health.ts'
+import { upCountOf } from './health.ts'
 
 export interface Override {
   /** As it was before the change. */
@@ -68,7 +69,7 @@ export function emptiedBy(
   const lost = new Map<string, number>()
   for (const { instance } of drain) {
     const key = `${instance.env} ${instance.service}`
-    if (rollStateOf(instance) === 'up') lost.set(key, (lost.get(key) ?? 0) + 1)
+    if (trafficStateOf(instance) === 'up') lost.set(key, (lost.get(key) ?? 0) + 1)
   }
   return [...services].filter(
     (roll) => (lost.get(`${roll.env} ${roll.service}`) ?? -1) >= upCountOf(roll),

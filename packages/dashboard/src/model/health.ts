@@ -6,8 +6,10 @@
 
 import {
   CHECKS_METADATA_KEY,
+  FAILING_STATES,
   isLoopbackAddress,
   isReserved,
+  trafficStateOf,
   type Instance,
   type OverdueInstance,
   type RollGroup,
@@ -30,6 +32,7 @@ export const STATE_NAMES: Readonly<Record<ShownState, string>> = {
   older: 'up, older version',
   warning: 'up, with a warning',
   overdue: 'heartbeat overdue',
+  zero_weight: 'in reserve, weight 0',
   starting: 'starting',
   held: 'silent, kept by protection',
   unreachable: 'zone unreachable',
@@ -37,7 +40,7 @@ export const STATE_NAMES: Readonly<Record<ShownState, string>> = {
   down: 'down',
   gone: 'gone lately',
 }
-export const FAILING: readonly RollState[] = ['down', 'unreachable', 'held']
+export const FAILING: readonly RollState[] = FAILING_STATES
 export const ON_LOOPBACK = 'loopback: only its own machine can use it'
 
 const REASONS_MAX = 3
@@ -47,6 +50,7 @@ const WORST_FIRST: readonly ShownState[] = [
   'warning',
   'starting',
   'out_of_service',
+  'zero_weight',
   'up',
 ]
 
@@ -99,10 +103,6 @@ export function textsOfService(roll: ServiceRoll): Texts {
   ]
 }
 
-export function rollStateOf({ status, heldSince, unreachableSince }: Instance): RollState {
-  return unreachableSince ? 'unreachable' : heldSince ? 'held' : status
-}
-
 export function withOverdue(instance: Instance, roll: ServiceRoll | undefined): ShownInstance {
   const overdue = roll?.overdue?.instances.find(
     ({ zone, id }) => id === instance.id && zone === instance.zone,
@@ -111,7 +111,7 @@ export function withOverdue(instance: Instance, roll: ServiceRoll | undefined): 
 }
 
 export function shownStateOf(instance: ShownInstance): ShownState {
-  const state = rollStateOf(instance)
+  const state = trafficStateOf(instance)
   if (instance.overdue && !FAILING.includes(state)) return 'overdue'
   const warns = instance.checkStates?.some(({ status }) => status === 'warning')
   return state === 'up' && warns ? 'warning' : state

@@ -20,7 +20,7 @@ export interface Field {
   readonly example?: string
   readonly isRequired?: boolean
   /** Default: one line of text. A list gives the choices. */
-  readonly kind?: 'number' | 'lines' | readonly string[]
+  readonly kind?: 'number' | 'fraction' | 'lines' | readonly string[]
 }
 
 export interface Plan {
@@ -136,7 +136,10 @@ export function Form(plan: Plan): ReactNode {
 
 function Input({ value, kind, example, isRequired }: Field): ReactNode {
   if (kind === 'lines') return <textarea rows={10} spellCheck={false} defaultValue={value} />
-  if (kind === 'number') return <input type="number" min={0} required defaultValue={value} />
+  if (kind === 'number' || kind === 'fraction') {
+    const step = kind === 'number' ? 1 : 'any'
+    return <input type="number" min={0} step={step} required defaultValue={value} />
+  }
   if (kind === undefined)
     return (
       <input

@@ -41,6 +41,18 @@ export function Silence({
   )
 }
 
+/** `own` is the value of the client: null if it has none, and undefined if no operator has set the field. */
+export function SetByOperator({
+  own,
+}: {
+  readonly own: string | number | null | undefined
+}): ReactNode {
+  if (own === undefined) return undefined
+  return (
+    <small>set by an operator; its client has {own === null ? 'none' : <bdi>{own}</bdi>}</small>
+  )
+}
+
 export function Status({ instance }: Props): ReactNode {
   return (
     <>

@@ -6,12 +6,13 @@
 
 import { Type, type Static } from 'typebox'
 import { Optional } from '../schemas.ts'
-import { Instance, type InstanceStatus } from '../services/instance.ts'
+import { Instance } from '../services/instance.ts'
 import type { OverdueList, Protected } from '../services/service.ts'
+import type { TrafficState } from '../services/traffic.ts'
 import type { CatalogState } from './cluster.ts'
 
 /** `older`: up, but without the version that was rolled out last. `gone`: within the last 15 minutes, or two hours with `lostAt`. */
-export type RollState = InstanceStatus | 'older' | 'held' | 'unreachable' | 'gone'
+export type RollState = TrafficState | 'older' | 'gone'
 
 /** The instances of a service with the same zone and state. */
 export interface RollGroup {

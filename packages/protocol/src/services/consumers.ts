@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { TRAFFIC_STATES } from './traffic.ts'
 
 const ServiceName = Type.Object({ env: Type.String(), service: Type.String() })
 
@@ -85,8 +86,13 @@ export const ServiceDependencies = Type.Object({
   dependencies: Type.Array(
     Type.Object({
       ...Neighbour.properties,
-      up: Type.Integer({ description: 'The number of its instances that are up.' }),
+      up: Type.Integer({ description: 'The number of its instances that get traffic.' }),
       total: Type.Integer({ description: 'The number of all its instances.' }),
+      notUp: Type.Optional(
+        Type.Record(Type.String(), Type.Integer(), {
+          description: `The number of the others by their state: ${TRAFFIC_STATES.slice(1).join(', ')}.`,
+        }),
+      ),
     }),
     { description: 'Up to 1,000, those without an instance up first.' },
   ),

@@ -8,6 +8,7 @@ import { Type, type Static } from 'typebox'
 import { ConsumerSummary } from './consumers.ts'
 import { Instance } from './instance.ts'
 import { OverdueInstance } from './service.ts'
+import { TRAFFIC_STATES } from './traffic.ts'
 
 export const VERDICTS = [
   'visible',
@@ -81,6 +82,20 @@ export const Explanation = Type.Object({
   verdict: Type.Enum([...VERDICTS]),
   sentence: Type.String({ description: 'The verdict as a sentence, with what to do about it.' }),
   instance: Type.Optional(Instance),
+  traffic: Type.Optional(
+    Type.Object(
+      {
+        state: Type.Enum([...TRAFFIC_STATES], {
+          description:
+            '`up` gets traffic. `zero_weight`, `held` and `unreachable` get it only while no instance is in an earlier state.',
+        }),
+        share: Type.Number({
+          description: 'From 0 to 1, for the callers at the site of the node.',
+        }),
+      },
+      { description: 'Whether `instance` gets traffic.' },
+    ),
+  ),
   overdue: Type.Optional(
     Type.Object(OverdueInstance.properties, {
       description: 'Only if the heartbeat of `instance` is overdue.',

@@ -29,7 +29,10 @@ export const ServiceSummary = Type.Object({
   service: Type.String(),
   env: Type.String(),
   instanceCount: Type.Integer(),
-  upCount: Type.Integer(),
+  upCount: Type.Integer({
+    description:
+      'Those that get traffic: up, with a weight above 0, and neither held nor unreachable.',
+  }),
   zones: Type.Record(Type.String(), Type.Integer(), { description: 'How many are in each zone.' }),
   revision: Type.Integer(),
   protected: Protected,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { sharesOf, trafficStateOf, type TrafficFacts } from './traffic.ts'
+import { shareText, sharesOf, trafficStateOf, type TrafficFacts } from './traffic.ts'
 
 const UP: TrafficFacts = { status: 'up', weight: 1 }
 const ZERO = { ...UP, weight: 0 }
@@ -43,4 +43,16 @@ test('the reserve gets traffic only while no instance is in a better state', () 
 test('instances with the weight 0 share equally, and those that are down get nothing', () => {
   expect(sharesOf([ZERO, DOWN, ZERO])).toEqual([0.5, 0, 0.5])
   expect(sharesOf([DOWN, DOWN])).toEqual([0, 0])
+})
+
+test('another site gets traffic while fewer than half of the instances here are usable', () => {
+  const remote = { ...UP, homeZone: 'far' }
+  expect(sharesOf([UP, DOWN, remote])).toEqual([1, 0, 0])
+  expect(sharesOf([UP, DOWN, ZERO, remote])).toEqual([0.5, 0, 0, 0.5])
+  expect(sharesOf([remote])).toEqual([1])
+})
+
+test('a share is 0% only without traffic, and 100% only with all of it', () => {
+  const texts = [0, 0.0004, 0.001, 1 / 11, 0.999, 0.9996, 1].map(shareText)
+  expect(texts).toEqual(['0%', '<0.1%', '0.1%', '9.1%', '99.9%', '>99.9%', '100%'])
 })

@@ -22,20 +22,24 @@ export const TRAFFIC_STATES = [
 ] as const
 export type TrafficState = (typeof TRAFFIC_STATES)[number]
 
+/** The states that are faults. The others are intended. */
+export const FAILING_STATES: readonly TrafficState[] = ['down', 'unreachable', 'held']
+
 /** The fields of an instance that decide. A check that warns and an overdue heartbeat change nothing. */
 export interface TrafficFacts {
   readonly status: InstanceStatus
   readonly weight: number
   readonly exactWeight?: number | undefined
   readonly heldSince?: number | undefined
+  readonly homeZone?: string | undefined
   readonly unreachableSince?: number | undefined
 }
 
 /** Returns `up` for an instance that gets traffic, and else the strongest reason against it. */
 export function trafficStateOf(instance: TrafficFacts): TrafficState {
   if (instance.status !== 'up') return instance.status
-  if (instance.unreachableSince) return 'unreachable'
-  if (instance.heldSince) return 'held'
+  if (instance.unreachableSince !== undefined) return 'unreachable'
+  if (instance.heldSince !== undefined) return 'held'
   return instance.weight > 0 ? 'up' : 'zero_weight'
 }
 
@@ -43,20 +47,36 @@ export function trafficStateOf(instance: TrafficFacts): TrafficState {
 export function trafficRankOf(instance: TrafficFacts): number {
   const { status, unreachableSince, heldSince, weight } = instance
   if (status !== 'up') return Infinity
-  return (unreachableSince ? 4 : 0) + (heldSince ? 2 : 0) + (weight > 0 ? 0 : 1)
+  return (
+    4 * Number(unreachableSince !== undefined) +
+    2 * Number(heldSince !== undefined) +
+    Number(weight === 0)
+  )
 }
 
+/** Callers also use other sites while a smaller share of the instances at their own is usable. */
+export const SPILL_BELOW = 0.5
+
 /**
- * Returns the share of each instance of a service in its traffic, from 0 to 1, for a caller that prefers
- * no zone.
+ * Returns the share of each instance of a service in its traffic, from 0 to 1. That is the traffic of the
+ * callers at the site of the node, unless they prefer one of its zones.
  */
 export function sharesOf(instances: readonly TrafficFacts[]): number[] {
   const best = instances.reduce((least, one) => Math.min(least, trafficRankOf(one)), Infinity)
+  const isUsable = (one: TrafficFacts): boolean => best < Infinity && trafficRankOf(one) === best
+  const here = instances.filter(({ homeZone }) => homeZone === undefined)
+  const spills = here.length === 0 || here.filter(isUsable).length < SPILL_BELOW * here.length
   const weights = instances.map((one) => {
-    if (best === Infinity || trafficRankOf(one) !== best) return 0
+    if (!isUsable(one) || (one.homeZone !== undefined && !spills)) return 0
     // Instances with the weight 0 share equally.
     return (one.exactWeight ?? one.weight) || 1
   })
   const total = weights.reduce((sum, weight) => sum + weight, 0)
   return weights.map((weight) => weight && weight / total)
+}
+
+/** Formats a share as a percentage. Only no traffic is 0%, and only all of it is 100%. */
+export function shareText(share: number): string {
+  if (share > 0 && share < 0.001) return '<0.1%'
+  return share > 0.999 && share < 1 ? '>99.9%' : `${Number((share * 100).toFixed(1))}%`
 }

@@ -11,7 +11,7 @@ import type { Consumer, Coverage, KeyWatchers, ServiceConsumers } from '@rollcal
 import type { ServiceDependencies } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
-import { tableLines, timeText } from '../../io/output.ts'
+import { tableLines, timeText, withUsed } from '../../io/output.ts'
 import { numberOption } from '../../options/numbers.ts'
 
 type Flags = ClientFlags & { readonly limit?: number }
@@ -97,9 +97,12 @@ function* dependencyLines(answer: ServiceDependencies, io: Io): Iterable<string>
     one.by,
     String(one.callers),
     lastText(one),
+    Object.entries(one.notUp ?? {})
+      .map((pair) => pair.join(':'))
+      .join(',') || '-',
   ])
-  if (rows.length > 0)
-    yield* tableLines(['SERVICE', 'ENV', 'UP', 'KNOWN BY', 'CALLERS', 'LAST'], rows, io)
+  const headings = ['SERVICE', 'ENV', 'UP', 'KNOWN BY', 'CALLERS', 'LAST']
+  if (rows.length > 0) yield* tableLines(...withUsed(headings, ['NOT UP'], rows), io)
   else yield withShownNames(`No dependency of ${answer.service} in env ${answer.env} is known.`)
   yield* caveatLines(answer)
 }

@@ -56,7 +56,7 @@ function sentence({ service, id, env, zone, status, statusOverride }: Instance):
  * Names the consumers of a service that has no instance up any more. The command has succeeded, so a
  * node that cannot answer this causes no error.
  */
-async function warnIfLast(
+export async function warnIfLast(
   { client }: Connection,
   service: string,
   { warn }: Pick<CommandContext, 'warn'>,

@@ -7,6 +7,7 @@
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
 import { countText, hasCode, shellWord, shownName, storedName } from '@rollcall/protocol'
+import { shareText, sharesOf } from '@rollcall/protocol'
 import type { Instance, OverdueInstance, OverdueList, ServiceView } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
 import {
@@ -16,7 +17,7 @@ import {
   type ClientFlags,
 } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
-import { jsonLine, tableLines, timeText, withUsed } from '../../io/output.ts'
+import { jsonLine, sectionLines, tableLines, timeText, withUsed } from '../../io/output.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../../options/filters.ts'
 import { checkLines, checksCell } from './check-lines.ts'
 import { protectedText } from './protection.ts'
@@ -38,7 +39,8 @@ const HEADINGS = [
 
 const HELP = `
 HEARTBEAT is "-" while heartbeats arrive or none are needed. "overdue" means that they have stopped:
-the instance is removed when its ttl ends, and clients use it until then.`
+the instance is removed when its ttl ends, and clients use it until then. If the weights differ, the table
+also has the share of each instance in the traffic of those listed.`
 
 export function addInstances(program: Command, context: CommandContext): void {
   const command = program
@@ -99,19 +101,36 @@ function warningsOf({ count, unanswered }: OverdueList, service: string): string
   ]
 }
 
-/** A script gets the checks in a column. A terminal has no room for it, and gets a second table. */
+/** A script gets all in columns. A terminal has no room for them, and gets further tables. */
 function instanceLines(
   instances: readonly Instance[],
   overdue: readonly OverdueInstance[],
   io: Io,
 ): string[] {
   const late = new Map(overdue.map((one) => [placeOf(one), one]))
-  const rows = instances.map((one) => [
-    ...instanceRow(one, one.homeZone ? undefined : late.get(placeOf(one))),
-    io.isTerminal ? '-' : checksCell(one),
-  ])
-  const table = tableLines(...withUsed(HEADINGS, ['PROTOCOL', 'ALIASES', 'CHECKS'], rows), io)
-  return io.isTerminal ? [...table, ...checkLines(instances, io)] : table
+  const shares = sharesOf(instances)
+  const isEven = new Set(instances.map((one) => one.exactWeight ?? one.weight)).size < 2
+  const rows = instances.map((one, at) => {
+    const share = isEven ? '-' : shareText(shares[at] ?? 0)
+    const row = instanceRow(one, one.homeZone ? undefined : late.get(placeOf(one)))
+    if (!io.isTerminal) return [...row, checksCell(one), share, clientCell(one) || '-']
+    if (!isEven) row[HEADINGS.indexOf('WEIGHT')] += ` (${share})`
+    return [...row, '-', '-', '-']
+  })
+  const optional = ['PROTOCOL', 'ALIASES', 'CHECKS', 'SHARE', 'CLIENT']
+  const table = tableLines(...withUsed(HEADINGS, optional, rows), io)
+  if (!io.isTerminal) return table
+  const edited = instances
+    .map((one) => [shownName(one.id), clientCell(one)])
+    .filter(([, cell]) => cell)
+  const edits = sectionLines(['SET BY AN OPERATOR', 'ITS CLIENT HAS'], edited, io)
+  return [...table, ...edits, ...checkLines(instances, io)]
+}
+
+/** The values of the client for the fields that an operator has set. */
+function clientCell({ clientValues: { metadata = {}, ...fields } = {} }: Instance): string {
+  const pairs = Object.entries(metadata).map(([key, value]) => [`metadata.${key}`, value ?? ''])
+  return [...Object.entries(fields), ...pairs].map((pair) => pair.join('=')).join(',')
 }
 
 function instanceRow(instance: Instance, overdue: OverdueInstance | undefined): string[] {
@@ -121,7 +140,7 @@ function instanceRow(instance: Instance, overdue: OverdueInstance | undefined): 
     status,
     addresses.join(',') || '-',
     version || '-',
-    String(weight),
+    String(instance.exactWeight ?? weight),
     tags.join(',') || '-',
     heartbeatText(instance, overdue),
     instance.protocol ?? '-',

@@ -6,6 +6,7 @@
 
 import {
   originalName,
+  TRAFFIC_STATES,
   type Consumer,
   type ServiceConsumers,
   type ServiceDependencies,
@@ -16,7 +17,7 @@ import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { useEvery, useRead, type Read } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
-import { listed, total } from '../../model/health.ts'
+import { listed, total, upCountOf } from '../../model/health.ts'
 import { Card, Failure } from '../../parts/page.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Command, count, number, some } from '../../parts/text.tsx'
@@ -76,6 +77,8 @@ export function Consumers({
   const { env, consumers, total: sum, readAll, readAllTotal, nodes } = value.consumers
   const silent = nodes.filter(({ failure }) => failure).map(({ id }) => id)
   const groups = roll?.groups ?? []
+  const states = TRAFFIC_STATES.filter((state) => state !== 'up' && total(groups, state) > 0)
+  const notUp = Object.fromEntries(states.map((state) => [state, total(groups, state)]))
   return (
     <>
       {silent.length > 0 && (
@@ -83,7 +86,7 @@ export function Consumers({
       )}
       <Neighbourhood
         {...value}
-        health={{ up: total(groups, 'up', 'older', 'held'), total: listed(groups) }}
+        health={{ up: upCountOf({ groups }), total: listed(groups), notUp }}
       />
       <h2>Callers of the last day</h2>
       <Callers label="Callers" callers={consumers} {...{ sum, env, q }} />

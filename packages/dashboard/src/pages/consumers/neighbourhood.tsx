@@ -6,10 +6,12 @@
  */
 
 import {
+  FAILING_STATES,
   originalName,
   type Neighbour,
   type ServiceConsumers,
   type ServiceDependencies,
+  type TrafficState,
 } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { State } from '../../parts/squares.tsx'
@@ -17,6 +19,7 @@ import { count, number } from '../../parts/text.tsx'
 import { LastSeen, ServiceLink } from './callers.tsx'
 
 type Dependency = ServiceDependencies['dependencies'][number]
+type Counts = Pick<Dependency, 'up' | 'total' | 'notUp'>
 
 interface Box {
   readonly key: string
@@ -35,7 +38,7 @@ export function Neighbourhood({
 }: {
   readonly consumers: ServiceConsumers
   readonly uses: ServiceDependencies
-  readonly health: Pick<Dependency, 'up' | 'total'>
+  readonly health: Counts
 }): ReactNode {
   const left = [
     ...services.slice(0, DRAWN_MAX).map((one) => boxOf(one, env)),
@@ -100,9 +103,14 @@ function note(text: string | false, look = 'guess'): Box[] {
   return text ? [{ key: text, look, content: <span className="soft">{text}</span> }] : []
 }
 
-function Health({ up, total }: Pick<Dependency, 'up' | 'total'>): ReactNode {
-  if (up > 0) return <State state="up">{`${number(up)} of ${number(total)} up`}</State>
-  return <State state="down">{total === 0 ? 'no instance' : 'no instance up'}</State>
+function Health({ up, total, notUp = {} }: Counts): ReactNode {
+  const [failing] = FAILING_STATES.filter((state) => notUp[state])
+  const [first = 'down'] = Object.keys(notUp) as TrafficState[]
+  if (up > 0)
+    return (
+      <State state={failing ? 'warning' : 'up'}>{`${number(up)} of ${number(total)} up`}</State>
+    )
+  return <State state={failing ?? first}>{total === 0 ? 'no instance' : 'no instance up'}</State>
 }
 
 function Side({

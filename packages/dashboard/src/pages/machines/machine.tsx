@@ -8,6 +8,7 @@ import { useRef, type ReactNode } from 'react'
 import {
   originalName,
   MACHINE_SERVICE,
+  trafficStateOf,
   type FoundInstances,
   type Instance,
   type Resource,
@@ -23,7 +24,6 @@ import {
   checksOf,
   FAILING,
   rankOfInstance,
-  rollStateOf,
   textsOfInstance,
   withOverdue,
   type ShownInstance,
@@ -162,7 +162,7 @@ function Lead({
   readonly isAll: boolean
 }): ReactNode {
   if (instances.length === 0) return undefined
-  const states = instances.map(rollStateOf)
+  const states = instances.map(trafficStateOf)
   const failing = states.filter((state) => FAILING.includes(state)).length
   const overdue = instances.filter((instance) => instance.overdue).length
   const drained = instances.filter(isDrained).length

@@ -9,32 +9,25 @@ import {
   EVENT_WORDS,
   originalName,
   signerText,
+  trafficStateOf,
   type Explanation,
   type Instance,
   type InstanceCheck,
 } from '@rollcall/protocol'
 import { api } from '../../live/connection.ts'
-import { writing } from '../../live/identity.ts'
 import { useRollOf } from '../../live/roll.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
-import {
-  checksOf,
-  isOnLoopback,
-  ON_LOOPBACK,
-  shownStateOf,
-  rollStateOf,
-  upCountOf,
-  type ShownInstance,
-} from '../../model/health.ts'
+import { checksOf, isOnLoopback, ON_LOOPBACK, shownStateOf, upCountOf } from '../../model/health.ts'
 import { withOriginalNames } from '../../model/names.ts'
 import { Action } from '../../parts/action.tsx'
-import { CheckState, Silence } from '../../parts/instance.tsx'
+import { CheckState, SetByOperator, Silence } from '../../parts/instance.tsx'
 import { Card, Facts, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count, span, words } from '../../parts/text.tsx'
 import { Affected } from '../consumers/affected.tsx'
+import { needOf, Weight, weightPlans, type InstanceWithShare } from './weight.tsx'
 
 /** Heartbeats are no changes, so the time of the last one is read at this interval. */
 const RENEWALS_MS = 10_000
@@ -98,7 +91,9 @@ export function InstancePage({ env = '', service = '', zone, id = '' }: Params):
         </Card>
       }
     >
-      {instance && <Details instance={{ ...instance, overdue: value.overdue }} />}
+      {instance && (
+        <Details instance={{ ...instance, overdue: value.overdue }} share={value.traffic?.share} />
+      )}
       {value && value.history.length > 0 && (
         <>
           <h2>History at node {value.node}</h2>
@@ -131,9 +126,8 @@ export function InstanceHistory({
   )
 }
 
-function Details({ instance }: { readonly instance: ShownInstance }): ReactNode {
-  const { addresses, hostname, version, zone, weight, tags, ttlMs, home, homeZone, metadata } =
-    instance
+function Details({ instance, share }: InstanceWithShare): ReactNode {
+  const { addresses, hostname, version, zone, tags, ttlMs, home, homeZone } = instance
   const { checkStates = [], aliases, registeredBy: by } = instance
   const checks = checksOf(instance)
   const stored = [instance.service, instance.id].filter((name) => originalName(name) !== name)
@@ -146,6 +140,9 @@ function Details({ instance }: { readonly instance: ShownInstance }): ReactNode 
             <>
               <State state={shownStateOf(instance)} />
               {instance.overdue && <Silence {...instance.overdue} status={instance.status} />}
+              <SetByOperator
+                own={instance.clientValues?.status && words(instance.clientValues.status)}
+              />
             </>
           ),
           Reason: instance.statusReason,
@@ -162,7 +159,7 @@ function Details({ instance }: { readonly instance: ShownInstance }): ReactNode 
           Version: version || undefined,
           'Stored as': stored.length > 0 ? <code>{stored.join(' ')}</code> : undefined,
           Zone: zone,
-          Weight: weight,
+          Weight: <Weight {...{ instance, share }} />,
           Tags: tags.join(', ') || undefined,
           Aliases: aliases?.map(originalName).join(', '),
           Protocol: instance.protocol,
@@ -192,13 +189,30 @@ function Details({ instance }: { readonly instance: ShownInstance }): ReactNode 
           />
         </>
       )}
-      {Object.keys(metadata).length > 0 && (
-        <>
-          <h2>Metadata</h2>
-          <Facts of={metadata} />
-        </>
-      )}
+      <Metadata {...instance} />
     </>
+  )
+}
+
+function Metadata({ metadata, clientValues }: Instance): ReactNode {
+  const [values, own] = [
+    new Map(Object.entries(metadata)),
+    new Map(Object.entries(clientValues?.metadata ?? {})),
+  ]
+  const facts = [...new Set([...values.keys(), ...own.keys()])].map((key): [string, ReactNode] => [
+    key,
+    <>
+      {values.get(key) ?? <span className="soft">removed</span>}
+      <SetByOperator own={own.get(key)} />
+    </>,
+  ])
+  return (
+    facts.length > 0 && (
+      <>
+        <h2>Metadata</h2>
+        <Facts of={Object.fromEntries(facts)} />
+      </>
+    )
   )
 }
 
@@ -209,10 +223,10 @@ function Actions({
   readonly instance: Instance
   readonly upCount: number
 }): ReactNode {
-  const { statusOverride, weight, persistent } = instance
+  const { statusOverride, persistent } = instance
   const [id, service] = [originalName(instance.id), originalName(instance.service)]
-  const needs = writing('services', instance.service, { env: instance.env })
-  const rest = upCount - Number(rollStateOf(instance) === 'up')
+  const needs = needOf(instance)
+  const rest = upCount - Number(trafficStateOf(instance) === 'up')
   const left = `${service} then has ${count(rest, 'instance')} up.`
   const affected = rest === 0 && instance.status === 'up' && (
     <Affected env={instance.env} service={instance.service} />
@@ -240,15 +254,9 @@ function Actions({
           {affected}
         </Action>
       )}
-      <Action
-        needs={needs}
-        label="Change weight"
-        effect={`Clients divide their requests by weight. ${id} keeps the new one until its client registers again.`}
-        fields={[{ label: 'Weight', kind: 'number', value: weight }]}
-        run={async (text) =>
-          `${id} now has the weight ${(await api().patch(instance, { weight: Number(text) })).weight}.`
-        }
-      />
+      {weightPlans(instance).map((plan) => (
+        <Action key={plan.label} needs={needs} {...plan} />
+      ))}
       <Action
         needs={needs}
         label={persistent ? 'Cancel registration' : 'Delete'}

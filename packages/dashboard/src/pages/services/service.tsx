@@ -5,7 +5,7 @@
  */
 
 import type { ReactNode } from 'react'
-import { originalName, isReserved, type ServiceRoll } from '@rollcall/protocol'
+import { originalName, isReserved, sharesOf, type ServiceRoll } from '@rollcall/protocol'
 import { api, SERVER } from '../../live/connection.ts'
 import { useRollOf } from '../../live/roll.ts'
 import { useRead } from '../../live/use-read.ts'
@@ -31,8 +31,9 @@ import { AboutConsumers, BrokenDependencies, Consumers, useUsage } from '../cons
 import { InstanceHistory } from './instance.tsx'
 import { GoneLately, Protection } from './losses.tsx'
 import { RegisterPersistent } from './persistent.tsx'
+import { WeightCell } from './weight.tsx'
 
-const COLUMNS: readonly Column<ShownInstance>[] = [
+const COLUMNS: readonly Column<ShownInstance & { readonly share: number | undefined }>[] = [
   {
     title: 'Instance',
     cell: (instance) => (
@@ -47,11 +48,24 @@ const COLUMNS: readonly Column<ShownInstance>[] = [
   },
   {
     title: 'Status',
-    width: 'clamp(11rem, 15vw, 24rem)',
-    cell: (instance) => <Status instance={instance} />,
+    width: 'clamp(10rem, 13vw, 24rem)',
+    cell: (instance) => (
+      <>
+        <Status instance={instance} />
+        <div className="narrow">
+          weight <WeightCell instance={instance} share={instance.share} />
+        </div>
+      </>
+    ),
   },
-  { title: 'Version', width: '14%', look: 'wide', cell: ({ version }) => <bdi>{version}</bdi> },
-  { title: 'Zone', width: '11%', look: 'wide', cell: ({ zone }) => zone },
+  {
+    title: 'Weight',
+    width: '17%',
+    look: 'wide',
+    cell: (instance) => <WeightCell instance={instance} share={instance.share} />,
+  },
+  { title: 'Version', width: '11%', look: 'wide', cell: ({ version }) => <bdi>{version}</bdi> },
+  { title: 'Zone', width: '10%', look: 'wide', cell: ({ zone }) => zone },
   {
     title: 'Registered',
     width: '6rem',
@@ -135,7 +149,11 @@ function Instances({
   readonly roll: ServiceRoll | undefined
 }): ReactNode {
   const { value, error } = useRead(() => api().service(service, { env }), [roll?.revision])
-  const instances = value?.instances.map((instance) => withOverdue(instance, roll))
+  const shares = sharesOf(value?.instances ?? [])
+  const instances = value?.instances.map((one, at) => ({
+    ...withOverdue(one, roll),
+    share: shares[at],
+  }))
   const rows = instances && byRank(instances.filter(matcher(q, textsOfInstance)), rankOfInstance)
   return (
     <Table

@@ -201,17 +201,6 @@ test('a patch holds through reconnects and registrations, until the client dereg
   expect(it.shown()?.record.content).toMatchObject({ ...facts, clientValues: '' })
 })
 
-test('a patch of release 0.4.0 holds through a reconnect', () => {
-  const it = setUp()
-  it.connect().register(['a'], { weight: 5 }).close('reset')
-  const { record } = it.plane.set(it.ref(), { weight: 1 })
-  const entry = it.entry() ?? expect.unreachable()
-  it.plane.core.setRecord(entry, { ...record, content: { ...record.content, clientValues: '' } })
-  it.connect().register(['a'], { weight: 5 })
-  expect(it.shown()?.record.content.weight).toBe(1)
-  expect(it.plane.set(it.ref(), { weight: null }).record.content.weight).toBe(5)
-})
-
 test('a client that the node has sent away has 25 s to register again', () => {
   const it = setUp()
   it.connect().register(['a', 'b']).close('reset')

@@ -248,10 +248,15 @@ export class Consumers implements Actor {
     return dependencies.slice(0, NEIGHBOURS_MAX)
   }
 
-  #countsOf({ env, service }: ServiceKey): { readonly up: number; readonly total: number } {
+  #countsOf({
+    env,
+    service,
+  }: ServiceKey): Pick<ServiceDependencies['dependencies'][number], 'up' | 'total' | 'notUp'> {
     const [first] = this.#options.instances.list({ env, prefix: service })
     if (first?.service !== service) return { up: 0, total: 0 }
-    return { up: first.upCount, total: first.instanceCount }
+    const { up, ...others } = first.states
+    const notUp = Object.fromEntries(Object.entries(others).filter(([, count]) => count > 0))
+    return { up, total: first.instanceCount, ...(up < first.instanceCount && { notUp }) }
   }
 
   #coverage(shares: Shares<Share>, given: { [Name in keyof typeof CAVEATS]?: boolean }): Coverage {

@@ -4,10 +4,15 @@
  * @module
  */
 
-import { foldedEnds } from '@rollcall/protocol'
+import { foldedEnds, SPILL_BELOW, trafficRankOf } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
 import { secondFamilyOf } from '../../bridges/consul/index.ts'
-import { effectiveStatus, placesOf, type ShownInstance } from '../../operations/index.ts'
+import {
+  exactWeightOf,
+  placesOf,
+  trafficFactsOf,
+  type ShownInstance,
+} from '../../operations/index.ts'
 import type { EncodedEndpoint, EndpointOf } from './endpoints.ts'
 import { fold, meantBy } from './names.ts'
 import {
@@ -19,8 +24,6 @@ import {
   type Tiers,
 } from './records.ts'
 
-/** Other zones get the same priority while a smaller share of the nearest instances is usable. */
-const SPILL_BELOW = 0.5
 /** HAProxy divides the weight of an SRV record by this number. */
 const WEIGHT_STEP = 256
 const UINT16_MAX = 0xff_ff
@@ -147,19 +150,10 @@ function* recordsOf(members: readonly Member[], selection: Selection): Steps<Rec
 }
 
 function* usableOf(members: readonly Member[]): Steps<Member[]> {
-  const up = yield* filtered(members, ({ instance }) => effectiveStatus(instance.record) === 'up')
-  const heard = yield* preferred(up, ({ homeZone }) => homeZone?.state !== 'unreachable')
-  const renewed = yield* preferred(heard, ({ heldSinceMs }) => heldSinceMs === 0)
-  return yield* preferred(renewed, ({ record }) => record.content.weight > 0)
-}
-
-/** Returns the members that fulfil the condition, or all if none does. */
-function* preferred(
-  members: Member[],
-  condition: (instance: ShownInstance) => boolean,
-): Steps<Member[]> {
-  const fulfilling = yield* filtered(members, ({ instance }) => condition(instance))
-  return fulfilling.length > 0 ? fulfilling : members
+  const ranks = members.map(({ instance }) => trafficRankOf(trafficFactsOf(instance)))
+  yield members.length
+  const best = ranks.reduce((least, rank) => Math.min(least, rank), Infinity)
+  return best === Infinity ? [] : members.filter((_, at) => ranks[at] === best)
 }
 
 /** The record of each host that is already in a list. */
@@ -182,9 +176,10 @@ function* srvRecords(
   tiers: readonly Member[][],
   { hosts, domain }: { hosts: Hosts; domain: string },
 ): Steps<Tiers> {
-  const weightOf = ({ instance }: Member): number => Math.max(1, instance.record.content.weight)
+  const weightOf = ({ instance }: Member): number => exactWeightOf(instance.record.content) || 1
   const heaviest = Math.max(1, ...tiers.map((tier) => Math.max(...tier.map(weightOf))))
-  const step = Math.min(WEIGHT_STEP, UINT16_MAX / heaviest)
+  const lightest = Math.min(1, ...tiers.map((tier) => Math.min(...tier.map(weightOf))))
+  const step = Math.min(WEIGHT_STEP / lightest, UINT16_MAX / heaviest)
   const places = new Set<string>()
   const lists: EncodedRecord[][] = []
   for (const [at, tier] of tiers.entries()) {

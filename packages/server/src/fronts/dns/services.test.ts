@@ -109,7 +109,7 @@ test('offers held and unreachable instances only if there is no other', async ()
   const all = [
     shown(1, {}),
     shown(2, { heldSinceMs: 5 }),
-    shown(3, { homeZone: { zone: 'z2', state: 'unreachable' } }),
+    shown(3, { homeZone: { zone: 'z2', state: 'unreachable', unreachableSinceMs: 5 } }),
   ]
   const offeredFrom = (start: number) =>
     (

@@ -5,21 +5,22 @@
  */
 
 import type { ServiceKey } from '../record/instance-key.ts'
+import { trafficRankOf } from '@rollcall/protocol'
 import type {
   OverdueInstance,
   OverdueList,
   SimilarName,
+  TrafficState,
   Verdict,
   ZoneView,
 } from '@rollcall/protocol'
 import { gapOf, type Gap } from './completeness.ts'
-import type { Entry, ShownInstance } from '../table/entry.ts'
+import { trafficFactsOf, type Entry, type ShownInstance } from '../table/entry.ts'
 import { byPrincipal, cancelText, principalText, reasonText, type History } from './history.ts'
 import { lastRenewedWallMs } from '../liveness/lapse.ts'
 import { whyHidden } from '../liveness/orphans.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import {
-  effectiveStatus,
   isLive,
   isReleased,
   POLICY_ID,
@@ -31,6 +32,7 @@ import { checksOf, type Checker } from '../record/persistence.ts'
 import { overrideProtocol } from '../record/override-origin.ts'
 import { registrantOf } from '../record/registrant.ts'
 import { OverdueText } from './overdue-text.ts'
+import { editsText, stateOf, trafficOf, trafficText, type Traffic } from './traffic-text.ts'
 import { similarNames } from './similar.ts'
 import { inEnvOrder } from '../table/table.ts'
 import { whyAbsent } from '../zones/remote.ts'
@@ -57,6 +59,7 @@ export interface Explanation {
   /** The verdict in words. */
   readonly sentence: string
   readonly instance: ShownInstance | undefined
+  readonly traffic: Traffic | undefined
   /** Only if the heartbeat of `instance` is overdue. */
   readonly overdue: OverdueInstance | undefined
   /** Other places with a visible instance of that name. */
@@ -67,15 +70,23 @@ export interface Explanation {
 }
 
 const ELSEWHERE_MAX = 20
+const RESERVE: Partial<Record<TrafficState, string>> = {
+  zero_weight: 'has the weight 0',
+  held: 'is kept without heartbeats',
+  unreachable: 'is in an unreachable zone',
+}
 
 export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   const elsewhere = placesElsewhere(core, query)
   const heartbeats = new OverdueText(query.overdue, core.options.clock.wallMs())
   const entry = bestEntry(entriesOf(core, query), heartbeats)
   const overdue = entry && heartbeats.of(entry)
+  const traffic = entry?.isShown() === true ? trafficOf(entry) : undefined
   const more =
-    entry?.isShown() === true
+    traffic && entry?.isShown() === true
       ? heartbeats.sentences(entry) +
+        trafficText(entry, traffic, query.id !== undefined) +
+        (query.id === undefined ? '' : editsText(entry)) +
         originText(query, entry) +
         omissionText(core, entry) +
         persistenceText(entry.record) +
@@ -97,6 +108,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
     verdict,
     sentence: `${subject(query)} ${because}${more}`,
     instance: entry?.isShown() === true ? entry : undefined,
+    traffic,
     overdue,
     elsewhere,
     similar,
@@ -144,17 +156,18 @@ function verdictOf(core: PlaneCore, entry: Entry, overdue: OverdueInstance | und
 
 function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding {
   const { homeZone } = entry
-  if (homeZone?.state === 'unreachable') {
+  const state = stateOf(entry)
+  if (homeZone && state === 'unreachable') {
     const since = new Date(homeZone.unreachableSinceMs).toISOString()
     const because = `is visible, but may have ended: zone "${homeZone.zone}" has been unreachable since ${since}. Prefer other instances.`
     return { verdict: 'protected', because }
   }
-  if (entry.service.isolated?.has(entry) === true) {
+  if (state === 'held' && entry.service.isolated?.has(entry) === true) {
     const because =
       'is visible although this node received no renewal in time: it reaches fewer than half of the members, and the client may use another node. Prefer other instances, or ask another node.'
     return { verdict: 'protected', because }
   }
-  if (entry.heldSinceMs > 0) {
+  if (state === 'held') {
     const reason = homeZone
       ? `in zone "${homeZone.zone}"`
       : core.protection.stateOf(entry.service, core.time.nowMs())?.reason
@@ -162,16 +175,15 @@ function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding 
     const because = `is visible although its client did not renew it in time: protection (${reason ?? 'ending'}) keeps it since ${since}, because the heartbeats of many instances stopped at once, which may be a fault of the network. Prefer other instances, or end the protection of the service.`
     return { verdict: 'protected', because }
   }
-  const status = effectiveStatus(entry.record)
   // Another node may have received later renewals than this one.
   const renewedMs = core.isHome(entry) ? lastRenewedWallMs(core, entry) : undefined
-  if (status === 'up') {
+  if (state === 'up' || state === 'zero_weight') {
     const seen =
       renewedMs === undefined ? '' : `, last renewal ${new Date(renewedMs).toISOString()}`
     const where = homeZone ? ` in zone "${homeZone.zone}"` : ''
     return { verdict: 'visible', because: `is registered and up${where}${seen}.` }
   }
-  const because = `is registered, but its status is "${status}": ${whoSetStatus(entry.record)}. Clients do not send requests to it.`
+  const because = `is registered, but its status is "${state}": ${whoSetStatus(entry.record)}. Clients do not send requests to it.`
   return { verdict: 'held_by_status', because }
 }
 
@@ -241,16 +253,17 @@ function connectionText({ record: { life, content }, home }: ShownInstance & Ent
 /** The verdict of a service is that of its best instance, so also mention those that are not up. */
 function othersText(core: PlaneCore, query: ExplainQuery, best: Entry): string {
   const others = entriesOf(core, query).flatMap((entry) =>
-    entry !== best && entry.isShown() && effectiveStatus(entry.record) !== 'up' ? [entry] : [],
+    entry !== best && entry.isShown() && stateOf(entry) !== 'up' ? [entry] : [],
   )
-  const worst = others.find(({ record }) => effectiveStatus(record) === 'down') ?? others[0]
+  const worst = others.find((other) => stateOf(other) === 'down') ?? others[0]
   if (!worst) return ''
   const { id, record } = worst
+  const state = stateOf(worst)
   const which =
     others.length === 1
       ? `Its instance "${id}"`
       : `${others.length} other instances are not up. "${id}"`
-  return ` ${which} is "${effectiveStatus(record)}": ${whoSetStatus(record)}.`
+  return ` ${which} ${RESERVE[state] ?? `is "${state}": ${whoSetStatus(record)}`}.`
 }
 
 interface Hints {
@@ -323,8 +336,7 @@ function entriesOf(core: PlaneCore, query: ExplainQuery): Entry[] {
 }
 
 function rank(entry: Entry): number {
-  if (entry.isShown())
-    return effectiveStatus(entry.record) === 'up' && entry.heldSinceMs === 0 ? 5 : 4
+  if (entry.isShown()) return Math.max(4, 20 - trafficRankOf(trafficFactsOf(entry)))
   if (entry.hidden && isLive(entry.record)) return 3
   return entry.record.life ? 2 : 1
 }

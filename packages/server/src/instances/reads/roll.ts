@@ -4,17 +4,23 @@
  * @module
  */
 
+import { FAILING_STATES, trafficStateOf } from '@rollcall/protocol'
 import type { GoneInstance, RollGroup, RollState, ServiceRoll } from '@rollcall/protocol'
 import { HORIZON_MS } from '../constants.ts'
-import type { Entry, ShownInstance, ServiceTable } from '../table/entry.ts'
-import { effectiveStatus, statusReason } from '../record/record.ts'
+import {
+  trafficFactsOf,
+  type Entry,
+  type ShownInstance,
+  type ServiceTable,
+} from '../table/entry.ts'
+import { statusReason } from '../record/record.ts'
 
 const GONE_FOR_MS = 15 * 60_000
 const IDS_MAX = 100
 const VERSIONS_MAX = 3
 const HOSTNAMES_MAX = 1_000
 const REASONS_MAX = 3
-const FAILING: ReadonlySet<RollState> = new Set(['down', 'held', 'unreachable'])
+const FAILING: ReadonlySet<RollState> = new Set(FAILING_STATES)
 
 export interface Roll extends Pick<ServiceRoll, 'versions' | 'groups' | 'gone' | 'lostAt'> {
   /** The wall time at which it changes without an event. */
@@ -87,14 +93,9 @@ function versionsOf(shown: readonly ShownInstance[]): string[] {
   return [...firstAt].sort(([, left], [, right]) => right - left).map(([version]) => version)
 }
 
-function stateOf(
-  { record, heldSinceMs, homeZone }: ShownInstance,
-  newest: string | undefined,
-): RollState {
-  if (homeZone?.state === 'unreachable') return 'unreachable'
-  if (heldSinceMs > 0) return 'held'
-  const status = effectiveStatus(record)
-  return status === 'up' && record.content.version !== newest ? 'older' : status
+function stateOf(instance: ShownInstance, newest: string | undefined): RollState {
+  const state = trafficStateOf(trafficFactsOf(instance))
+  return state === 'up' && instance.record.content.version !== newest ? 'older' : state
 }
 
 /** Newest first. An instance that has moved to another site is not gone. */

@@ -325,8 +325,9 @@ export function trafficFactsOf({ record, heldSinceMs, homeZone }: ShownInstance)
   return {
     status: effectiveStatus(record),
     weight: record.content.weight,
-    heldSince: heldSinceMs,
-    unreachableSince: homeZone?.state === 'unreachable' ? homeZone.unreachableSinceMs : 0,
+    heldSince: heldSinceMs > 0 ? heldSinceMs : undefined,
+    homeZone: homeZone?.zone,
+    unreachableSince: homeZone?.state === 'unreachable' ? homeZone.unreachableSinceMs : undefined,
   }
 }
 

@@ -6,6 +6,7 @@ import { clientValuesOf, isClientValues } from '../record/edits.ts'
 import type { FactsRequest } from '../record/facts.ts'
 import { contentOf } from '../record/record.ts'
 import { exactWeightOf } from '../record/weight.ts'
+import { ConnectedRecords } from './connected.ts'
 
 const REF = { env: 'default', service: 'web', id: 'a' }
 const CLIENT = { weight: 9, metadata: { color: 'blue', old: '1' } }
@@ -23,7 +24,10 @@ function valuesIn(plane: InstancePlane) {
   return { weight: exactWeightOf(content), metadata: content.metadata, client }
 }
 
-function setUp({ hasSession = true, facts = {} as Partial<FactsRequest> } = {}) {
+function setUp({
+  hasSession = true,
+  facts = {},
+}: { hasSession?: boolean; facts?: Partial<FactsRequest> } = {}) {
   const it = setUpPlane()
   const session = hasSession ? it.clock.wallMs() : undefined
   const again = (more: Partial<FactsRequest> = {}, as = session) =>
@@ -135,6 +139,19 @@ test('fractions of the client and of the operator stay apart', () => {
   expect(it.plane.set(REF, { weight: null }).record.content.metadata).toEqual({
     'rollcall.weight': '0.5',
   })
+})
+
+test('a patch of release 0.4.0 holds when a client connects again', () => {
+  const it = setUpPlane()
+  const records = new ConnectedRecords(it.plane.core)
+  const connect = () =>
+    records.write(records.prepare({ ref: REF, facts: { addresses: [], ...CLIENT } }))
+  connect()
+  const { record } = it.plane.set(REF, PATCH)
+  const entry = it.entry() ?? expect.unreachable()
+  it.plane.core.setRecord(entry, { ...record, content: { ...record.content, clientValues: '' } })
+  connect()
+  expect(valuesIn(it.plane)).toEqual(EDITED)
 })
 
 test('a patch in the name of the client ends with its next registration', () => {

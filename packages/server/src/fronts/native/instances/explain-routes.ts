@@ -32,6 +32,7 @@ export const explainRoutes: FastifyPluginAsync<NativeOptions> = async (app, opti
       sentence: sentence + asking,
       askedBy,
       ...(instance && { instance: presentInDetail(instance) }),
+      ...(explained.traffic && { traffic: explained.traffic }),
       ...(overdue && { overdue }),
       elsewhere: [...elsewhere],
       ...(similar.length > 0 && { similar: [...similar] }),

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest'
+import { openRegistry } from '../../testing/registry.ts'
+
+async function setUp() {
+  const registry = await openRegistry()
+  registry.t.register({ id: 'a' }, { weight: 9 })
+  registry.t.register({ id: 'b' })
+  const run = (line: string) => registry.run(line.split(' '))
+  return Object.assign(registry, { line: run, out: async (line: string) => (await run(line)).out })
+}
+
+test('a weight holds when the client registers again, until --reset', async () => {
+  await using it = await setUp()
+  const set = await it.out('weight web a 0.25')
+  it.t.register({ id: 'a' }, { weight: 3 })
+  expect([set, await it.out('weight web a'), await it.out('weight web a --reset')].flat()).toEqual([
+    'web a in default/z1 has the weight 0.25, set by an operator; its client has 9. It gets 20% of the traffic.',
+    'web a in default/z1 has the weight 0.25, set by an operator; its client has 3. It gets 20% of the traffic.',
+    'web a in default/z1 has the weight 3. It gets 75% of the traffic.',
+  ])
+})
+
+test('instances and explain show the share, and the weight of the client', async () => {
+  await using it = await setUp()
+  await it.line('weight web a 0.25')
+  const rows = (await it.out('instances web')).map((row) => row.split(/\s+/))
+  expect(rows.map((row) => [row[6], ...row.slice(-2)])).toEqual([
+    ['WEIGHT', 'SHARE', 'CLIENT'],
+    ['0.25', '20%', 'weight=9'],
+    ['1', '80%', '-'],
+  ])
+  expect((await it.out('explain web a')).join(' ')).toContain(
+    'It gets 20% of the traffic. An operator has set its weight to 0.25; its client has 9.',
+  )
+})
+
+test('explain says when an instance with the weight 0 gets traffic', async () => {
+  await using it = await setUp()
+  const explained = async (line: string) => (await it.out(`explain ${line}`)).join(' ')
+  await it.line('weight web a 0')
+  expect(await explained('web a')).toContain('It has the weight 0, and gets no traffic while')
+  expect(await explained('web')).toContain('Its instance "a" has the weight 0.')
+  await it.line('drain web b')
+  expect(await explained('web')).toContain(
+    '"a" has the weight 0, and gets 100% of the traffic only',
+  )
+})
+
+test('a reset without the weight of an operator changes nothing', async () => {
+  await using it = await setUp()
+  const { out, err } = await it.line('weight web a --reset')
+  expect([out, err].flat().join(' ')).toMatch(/has the weight 9\..*nothing changes/)
+})
+
+test.for([
+  ['web a 1e3', 'must be a number from 0 to 1000000, not "1e3"'],
+  ['web a 1000001', 'must be a number'],
+  ['web a 1 --reset', 'not both'],
+  ['web c 1', '"c"'],
+])('refuses weight %s', async ([line, says]) => {
+  await using it = await setUp()
+  const { code, err } = await it.line(`weight ${line}`)
+  expect(code).not.toBe(0)
+  expect(err.join(' ')).toContain(says)
+})

@@ -1,0 +1,73 @@
+/**
+ * `rollcall weight`: shows or sets the weight of an instance, or gives it that of its client again.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import { hasCode, invalidArgument, LIMITS, shareText, sharesOf } from '@rollcall/protocol'
+import { storedName, withShownNames, type Instance } from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { warnIfLast } from './drain.ts'
+import { withSuggestion } from './similar-names.ts'
+
+type Flags = ClientFlags & { readonly reset?: true }
+
+const HELP = `
+Clients divide their requests by weight, which may have a fraction such as 0.1. The weight holds as
+long as the process of the instance runs. With the weight 0, an instance gets traffic only if no other
+one is up, but some clients ignore weights; "rollcall drain" stops the traffic of all.`
+
+export function addWeight(program: Command, context: CommandContext): void {
+  const command = program
+    .command('weight')
+    .description('show or set the weight of an instance')
+    .argument('<service>', '', storedName)
+    .argument('<id>', '', storedName)
+    .argument('[weight]', '', parseWeight)
+    .option('--reset', 'give the instance the weight of its client again')
+    .addHelpText('after', HELP)
+  withClientOptions(command).action(async (service: string, id: string, ...rest: unknown[]) => {
+    const [weight, flags] = rest as [number | undefined, Flags]
+    if (weight !== undefined && flags.reset)
+      throw invalidArgument('Give either a weight or --reset, not both.')
+    await using connection = await connect(flags, context)
+    const { client } = connection
+    const before = await client
+      .instance({ service, id })
+      .catch(withSuggestion(connection, { service, id }))
+    // A node of release 0.4.0 does not know the weight of the client, and would set 1.
+    const wanted = flags.reset && before.clientValues?.weight !== undefined ? null : weight
+    if (flags.reset && wanted !== null)
+      context.warn('The node knows no weight of an operator for this instance, so nothing changes.')
+    const instance =
+      wanted === undefined
+        ? before
+        : await client.patch(before, { weight: wanted }).catch(withFractionAdvice(wanted))
+    const all = (await client.service(service, { env: instance.env }))?.instances ?? []
+    connection.print(instance, withShownNames(sentences(instance, all)))
+    if (wanted === 0) await warnIfLast(connection, service, context)
+  })
+}
+
+function parseWeight(text: string): number {
+  if (/^\d*\.?\d+$/.test(text) && Number(text) <= LIMITS.weightMax) return Number(text)
+  throw invalidArgument(`The weight must be a number from 0 to ${LIMITS.weightMax}, not "${text}".`)
+}
+
+function withFractionAdvice(weight: number | null): (error: unknown) => never {
+  return (error) => {
+    if (Number.isInteger(weight ?? 0) || !hasCode(error, 'invalid_argument')) throw error
+    throw invalidArgument('This node accepts only whole weights. Upgrade it to use a fraction.')
+  }
+}
+
+function sentences(instance: Instance, all: readonly Instance[]): string {
+  const { service, id, env, zone, clientValues, exactWeight = instance.weight } = instance
+  const own = clientValues?.weight
+  const origin = own === undefined ? '' : `, set by an operator; its client has ${own}`
+  const others = all.filter((one) => one.id !== id || one.zone !== zone)
+  const [share = 0] = sharesOf([instance, ...others])
+  return `${service} ${id} in ${env}/${zone} has the weight ${exactWeight}${origin}. It gets ${shareText(share)} of the traffic.`
+}

@@ -1,0 +1,79 @@
+/**
+ * The weight of an instance with its share of the traffic, and the dialogs that set and reset it.
+ *
+ * @module
+ */
+
+import type { ReactNode } from 'react'
+import { originalName, shareText, type Instance, type Need } from '@rollcall/protocol'
+import { api } from '../../live/connection.ts'
+import { useMay, writing } from '../../live/identity.ts'
+import type { ShownInstance } from '../../model/health.ts'
+import { ask, type Plan } from '../../parts/action.tsx'
+import { SetByOperator } from '../../parts/instance.tsx'
+
+export interface InstanceWithShare {
+  readonly instance: ShownInstance
+  readonly share: number | undefined
+}
+
+export function Weight({ instance, share }: InstanceWithShare): ReactNode {
+  return (
+    <>
+      {weightOf(instance)}
+      {share !== undefined && (
+        <span className="soft">
+          {' '}
+          ({shareText(share)}
+          {instance.homeZone && ' from this site'})
+        </span>
+      )}
+      <SetByOperator own={instance.clientValues?.weight} />
+    </>
+  )
+}
+
+/** In a row of a table, a button has little room and needs the name of its instance. */
+export function WeightCell({ instance, share }: InstanceWithShare): ReactNode {
+  const mayChange = useMay()(needOf(instance)) && instance.service !== 'infra.discovery'
+  const buttons = (mayChange ? weightPlans(instance) : []).map((plan) => (
+    <button
+      key={plan.label}
+      className="inline"
+      aria-label={`${plan.label} of ${originalName(instance.id)}`}
+      onClick={() => ask(plan)}
+    >
+      {plan.label.split(' ')[0]}
+    </button>
+  ))
+  return (
+    <>
+      <Weight {...{ instance, share }} />
+      <div>{buttons}</div>
+    </>
+  )
+}
+
+export function needOf({ service, env }: Instance): Need {
+  return writing('services', service, { env })
+}
+
+export function weightPlans(instance: Instance): Plan[] {
+  const id = originalName(instance.id)
+  const own = instance.clientValues?.weight
+  const set = async (weight: number | null): Promise<string> =>
+    `${id} now has the weight ${weightOf(await api().patch(instance, { weight }))}.`
+  const change: Plan = {
+    label: 'Change weight',
+    effect: `Clients divide their requests by weight, which may be a fraction such as 0.1. ${id} keeps the new one as long as ${instance.persistent ? 'it is registered' : 'its process runs'}.`,
+    fields: [{ label: 'Weight', kind: 'fraction', value: weightOf(instance) }],
+    run: (text) => set(Number(text)),
+  }
+  if (own === undefined) return [change]
+  const effect = `${id} gets the weight of its client again, which is ${own}.`
+  return [change, { label: 'Reset weight', effect, run: () => set(null) }]
+}
+
+function weightOf({ weight, exactWeight = weight }: Instance): number {
+  return exactWeight
+}

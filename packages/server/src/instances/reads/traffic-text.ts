@@ -1,0 +1,59 @@
+/**
+ * The sentences of `explain` about the traffic of an instance, and about what an operator has set.
+ *
+ * @module
+ */
+
+import { shareText, sharesOf, trafficStateOf, type TrafficState } from '@rollcall/protocol'
+import { clientValuesOf } from '../record/edits.ts'
+import { exactWeightOf } from '../record/weight.ts'
+import { trafficFactsOf, type Entry, type ShownInstance } from '../table/entry.ts'
+
+export interface Traffic {
+  readonly state: TrafficState
+  readonly share: number
+}
+
+const KEYS_MAX = 5
+
+export function stateOf(instance: ShownInstance): TrafficState {
+  return trafficStateOf(trafficFactsOf(instance))
+}
+
+export function trafficOf(entry: Entry & ShownInstance): Traffic {
+  const all = [...entry.service.shown()]
+  const shares = sharesOf(
+    all.map((one) => ({ ...trafficFactsOf(one), exactWeight: exactWeightOf(one.record.content) })),
+  )
+  return { state: stateOf(entry), share: shares[all.indexOf(entry)] ?? 0 }
+}
+
+/** Without `isAsked`, the instance stands for its service. */
+export function trafficText(
+  { id, record }: ShownInstance,
+  { state, share }: Traffic,
+  isAsked: boolean,
+): string {
+  const it = isAsked ? 'It' : `"${id}"`
+  const gets = `gets ${shareText(share)} of the traffic`
+  if (state === 'up' && share === 0)
+    return ` ${it} gets no traffic from callers at this site, who prefer the instances here.`
+  if (state === 'up') return isAsked && share < 1 ? ` It ${gets}.` : ''
+  if (state !== 'zero_weight' && state !== 'held' && state !== 'unreachable') return ''
+  const subject = record.content.weight === 0 ? `${it} has the weight 0, and` : it
+  return share > 0
+    ? ` ${subject} ${gets} only because no instance is in a better state.`
+    : ` ${subject} gets no traffic while an instance is in a better state.`
+}
+
+export function editsText({ record: { content } }: ShownInstance): string {
+  const { weight, metadata = {} } = clientValuesOf(content)
+  const keys = Object.keys(metadata).map((key) => JSON.stringify(key))
+  const named = keys.slice(0, KEYS_MAX).join(', ') + (keys.length > KEYS_MAX ? ' and more' : '')
+  return (
+    (weight === undefined
+      ? ''
+      : ` An operator has set its weight to ${exactWeightOf(content)}; its client has ${weight}.`) +
+    (keys.length === 0 ? '' : ` An operator has set its metadata ${named}.`)
+  )
+}
