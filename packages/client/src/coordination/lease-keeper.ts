@@ -223,7 +223,7 @@ export class LeaseKeeper implements Actor {
   }
 
   async #revoke(): Promise<void> {
-    const timeout = new LinkedSignal()
+    using timeout = new LinkedSignal()
     timeout.limit(this.#clock, REVOKE_MAX_MS, new Error('The revoke took too long.'))
     try {
       await this.#options.client.leases.revoke(this.id, { signal: timeout.signal })
@@ -233,8 +233,6 @@ export class LeaseKeeper implements Actor {
       // An operator has revoked it already.
       if (hasCode(error, 'lease_not_found')) return
       this.#log.warn({ reason: messageOf(error) }, 'could not revoke a lease, which will expire')
-    } finally {
-      timeout.release()
     }
   }
 

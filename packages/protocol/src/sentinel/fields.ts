@@ -56,6 +56,13 @@ const positive = (label: string, value: number): SentinelField => ({
   default: value,
   min: 1,
 })
+/** The default is the choice 0. */
+const choice = (label: string, choices: Readonly<Record<number, string>>): SentinelField => ({
+  type: 'int',
+  label,
+  default: 0,
+  choices,
+})
 const threshold = (type: 'number' | 'long', label: string): SentinelField => ({
   type,
   label,
@@ -79,19 +86,11 @@ const COMMON: SentinelFields = {
   },
 }
 
+const fallback: SentinelField = { type: 'boolean', label: 'Limit locally without the token server' }
 const CLUSTER: SentinelFields = {
   flowId: { type: 'long', label: 'Id at the token server', isRequired: true, min: 1 },
-  thresholdType: {
-    type: 'int',
-    label: 'The limit is',
-    default: 0,
-    choices: { 0: 'for each machine', 1: 'for all machines together' },
-  },
-  fallbackToLocalWhenFail: {
-    type: 'boolean',
-    label: 'Limit locally without the token server',
-    default: true,
-  },
+  thresholdType: choice('The limit is', { 0: 'for each machine', 1: 'for all machines together' }),
+  fallbackToLocalWhenFail: { ...fallback, default: true },
   sampleCount: positive('Samples in a window', 10),
   windowIntervalMs: positive('Window (ms)', 1_000),
 }
@@ -125,12 +124,11 @@ const flow: SentinelFields = {
     meaning: '"default": all callers; "other": those without a rule of their own.',
     default: 'default',
   },
-  strategy: {
-    type: 'int',
-    label: 'Measures',
-    default: 0,
-    choices: { 0: 'this resource', 1: 'a related resource', 2: 'calls through an entrance' },
-  },
+  strategy: choice('Measures', {
+    0: 'this resource',
+    1: 'a related resource',
+    2: 'calls through an entrance',
+  }),
   refResource: {
     type: 'text',
     label: 'Related resource or entrance',
@@ -138,10 +136,7 @@ const flow: SentinelFields = {
     when: { strategy: [1, 2] },
   },
   controlBehavior: {
-    type: 'int',
-    label: 'Above the limit',
-    default: 0,
-    choices: { 0: 'reject', 1: 'warm up', 2: 'queue', 3: 'warm up and queue' },
+    ...choice('Above the limit', { 0: 'reject', 1: 'warm up', 2: 'queue', 3: 'warm up and queue' }),
     when: { grade: [1] },
   },
   warmUpPeriodSec: {
@@ -154,7 +149,7 @@ const flow: SentinelFields = {
   },
   ...inCluster({
     ...CLUSTER,
-    strategy: { type: 'int', label: 'Strategy', default: 0, choices: { 0: 'normal' } },
+    strategy: choice('Strategy', { 0: 'normal' }),
     resourceTimeout: { ...positive('Longest use of a token (ms)', 2_000), type: 'long' },
     resourceTimeoutStrategy: { type: 'int', label: 'After that time', default: 0, min: 0 },
     acquireRefuseStrategy: { type: 'int', label: 'After a refusal', default: 0, min: 0 },
@@ -168,12 +163,11 @@ const flow: SentinelFields = {
 
 const degrade: SentinelFields = {
   resource,
-  grade: {
-    type: 'int',
-    label: 'Opens on',
-    default: 0,
-    choices: { 0: 'slow calls', 1: 'the share of errors', 2: 'the number of errors' },
-  },
+  grade: choice('Opens on', {
+    0: 'slow calls',
+    1: 'the share of errors',
+    2: 'the number of errors',
+  }),
   count: {
     ...limit,
     label: 'Threshold',
@@ -223,12 +217,7 @@ const authority: SentinelFields = {
     meaning: 'Separated by commas, without spaces.',
     isRequired: true,
   },
-  strategy: {
-    type: 'int',
-    label: 'These callers are',
-    default: 0,
-    choices: { 0: 'the only ones allowed', 1: 'denied' },
-  },
+  strategy: choice('These callers are', { 0: 'the only ones allowed', 1: 'denied' }),
   ...COMMON,
 }
 
@@ -244,12 +233,7 @@ const burst: SentinelField = {
   default: 0,
   min: 0,
 }
-const rejectOrQueue: SentinelField = {
-  type: 'int',
-  label: 'Above the limit',
-  default: 0,
-  choices: { 0: 'reject', 2: 'queue' },
-}
+const rejectOrQueue: SentinelField = choice('Above the limit', { 0: 'reject', 2: 'queue' })
 const longestWait: SentinelField = { type: 'int', label: 'Longest wait (ms)', default: 0, min: 0 }
 
 const param: SentinelFields = {
@@ -281,25 +265,13 @@ const param: SentinelFields = {
     },
   },
   limitApp: unused('Caller'),
-  ...inCluster({
-    ...CLUSTER,
-    fallbackToLocalWhenFail: {
-      type: 'boolean',
-      label: 'Limit locally without the token server',
-      default: false,
-    },
-  }),
+  ...inCluster({ ...CLUSTER, fallbackToLocalWhenFail: { ...fallback, default: false } }),
   ...COMMON,
 }
 
 const gateway: SentinelFields = {
   resource: { ...resource, meaning: 'The id of a route, or the name of an API group.' },
-  resourceMode: {
-    type: 'int',
-    label: 'The resource is',
-    default: 0,
-    choices: { 0: 'a route', 1: 'an API group' },
-  },
+  resourceMode: choice('The resource is', { 0: 'a route', 1: 'an API group' }),
   count: limit,
   grade: gradeInPeriod,
   intervalSec: period,
@@ -310,12 +282,13 @@ const gateway: SentinelFields = {
     type: 'object',
     label: 'Count each value of an attribute',
     fields: {
-      parseStrategy: {
-        type: 'int',
-        label: 'Attribute',
-        default: 0,
-        choices: { 0: 'client address', 1: 'host', 2: 'header', 3: 'URL parameter', 4: 'cookie' },
-      },
+      parseStrategy: choice('Attribute', {
+        0: 'client address',
+        1: 'host',
+        2: 'header',
+        3: 'URL parameter',
+        4: 'cookie',
+      }),
       fieldName: {
         type: 'text',
         label: 'Name of the attribute',
@@ -329,12 +302,11 @@ const gateway: SentinelFields = {
         default: '',
       },
       // Sentinel names 1 "prefix", but ignores the pattern of such a rule.
-      matchStrategy: {
-        type: 'int',
-        label: 'Match as',
-        default: 0,
-        choices: { 0: 'the whole value', 2: 'a regular expression', 3: 'a part of the value' },
-      },
+      matchStrategy: choice('Match as', {
+        0: 'the whole value',
+        2: 'a regular expression',
+        3: 'a part of the value',
+      }),
     },
   },
 }
@@ -348,16 +320,11 @@ const api: SentinelFields = {
     isSet: true,
     fields: {
       pattern: { type: 'text', label: 'Path', isRequired: true },
-      matchStrategy: {
-        type: 'int',
-        label: 'Match as',
-        default: 0,
-        choices: {
-          0: 'the whole path',
-          1: 'a pattern such as /shop/**',
-          2: 'a regular expression',
-        },
-      },
+      matchStrategy: choice('Match as', {
+        0: 'the whole path',
+        1: 'a pattern such as /shop/**',
+        2: 'a regular expression',
+      }),
     },
   },
 }

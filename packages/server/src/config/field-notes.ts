@@ -83,6 +83,7 @@ export const PATH = {
   form: 'a path of at most 4096 characters, none of them a control character',
 }
 
+/** The path of a file, unless it has another `placeholder`. */
 export function optionalPath(about: OptionNotes) {
-  return optionalText({ ...PATH, ...about })
+  return optionalText({ ...PATH, placeholder: 'FILE', ...about })
 }

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { LIMITS, NAME_PATTERN, durationMsOf } from '@rollcall/protocol'
-import { Type, type Static } from 'typebox'
+import { closedObject, LIMITS, NAME_PATTERN, durationMsOf } from '@rollcall/protocol'
+import type { Static } from 'typebox'
 import { choice, list, optionalText, PATH, text, toggle } from './field-notes.ts'
 import {
   LISTEN_ADDRESS_FORM,
@@ -29,177 +29,171 @@ const ENGINES = ['lmdb', 'memory'] as const
 
 const LOG_LEVELS = ['error', 'warn', 'info', 'debug'] as const
 
-const NAME = { minLength: 1, maxLength: LIMITS.nameMaxLength, pattern: NAME_PATTERN }
+const NAME = {
+  minLength: 1,
+  maxLength: LIMITS.nameMaxLength,
+  pattern: NAME_PATTERN,
+  form: 'a name: 1 to 128 of A-Z a-z 0-9 . _ - : / without ".." or a slash in front',
+}
 /** The characters that are valid in a header and visible in a shell and in a file. */
-const SECRET = { minLength: 1, maxLength: 1_024, pattern: '^[!-~]+$' }
-const SECRET_FORM = '1 to 1024 visible ASCII characters without spaces, and not the mask ****'
+const SECRET = {
+  minLength: 1,
+  maxLength: 1_024,
+  pattern: '^[!-~]+$',
+  placeholder: 'SECRET',
+  form: '1 to 1024 visible ASCII characters without spaces, and not the mask ****',
+  secret: true,
+} as const
 
 /** A few peers are enough; the node finds the other members through them. */
 const PEERS_MAX = 64
 /** Low, since each request of a browser is compared with every origin. */
 const ORIGINS_MAX = 64
-const NAME_FORM = 'a name: 1 to 128 of A-Z a-z 0-9 . _ - : / without ".." or a slash in front'
 
-export const ConfigSchema = Type.Object(
-  {
-    id: text({
-      ...NAME,
-      description: 'Name of this node, different from that of every other node of its zone.',
-      placeholder: 'NAME',
-      form: NAME_FORM,
-      defaultText: 'the name of the machine',
-      changing: 'To the cluster, a node with a new id is a new node.',
-    }),
-    http: text({
-      default: '127.0.0.1:7070',
-      description:
-        'Address at which this node listens. With port 0 the node chooses a free port and prints it. On any address other than loopback, the node starts only with `token`, `access` or `insecure`. In a YAML file, an address in brackets needs quotes.',
-      placeholder: 'HOST:PORT',
-      form: LISTEN_ADDRESS_FORM,
-      changing: 'Clients have to use the new address.',
-    }),
-    data: text({
-      default: './.rollcall',
-      ...PATH,
-      description:
-        'Directory for data that must survive a restart, relative to the working directory.',
-      placeholder: 'DIR',
-      changing: 'The node starts without data, unless you move the old directory.',
-    }),
-    env: text({
-      default: 'default',
-      ...NAME,
-      description: 'Environment of requests without `env`, such as `prod` or `staging`.',
-      placeholder: 'ENV',
-      form: NAME_FORM,
-      changing:
-        'Clients that omit `env` register and read in the new environment, and no longer see the old one.',
-    }),
-    zone: text({
-      default: 'default',
-      ...NAME,
-      description: 'Zone of this node, and of instances that register without a zone.',
-      placeholder: 'ZONE',
-      form: NAME_FORM,
-      changing:
-        'Instances without a zone register again in the new zone; their old registrations expire.',
-    }),
-    peers: list({
-      maxItems: PEERS_MAX,
-      description:
-        'Addresses (`http`) of other nodes. The node finds further members through them. A node of another zone links both zones. The list may include the node itself, so that all nodes can use the same list. A node with peers first copies their instances, and starts alone when no peer has answered within 5 seconds.',
-      placeholder: 'HOST:PORT,…',
-      form: `a list, or a text separated by commas, of at most ${PEERS_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
-      changing:
-        'Only decides which nodes it contacts when it starts. It keeps the members that it has met until they leave or are removed.',
-    }),
-    ...ZONE_FIELDS,
-    advertise: optionalText({
-      description:
-        'Address at which other nodes and clients reach this node, if it differs from `http`: behind a forwarded port, or when the node listens on all interfaces. Such a node needs no `advertise` if exactly one entry of `join` has its port, and as the host its `id` (with or without a domain) or an IP address of its machine.',
-      placeholder: 'HOST:PORT',
-      form: PEER_ADDRESS_FORM,
-      defaultText: 'that entry of `join`, or else the address at which it listens',
-      changing: 'Other nodes use the new address once the node has started.',
-    }),
-    engine: choice(ENGINES, {
-      default: 'lmdb',
-      description:
-        'Storage of the catalog (keys, leases, namespaces): `lmdb` writes to the data directory, and acknowledged writes survive a crash of the machine; `memory` loses the catalog when the process ends.',
-      placeholder: 'ENGINE',
-      changing: 'The node uses the catalog of the new engine. The old catalog is not copied.',
-    }),
-    ...MEMBER_FIELDS,
-    ...ETCD_FIELDS,
-    rootName: text({
-      default: 'root',
-      minLength: 1,
-      maxLength: 64,
-      pattern: '^[a-z0-9-]+$',
-      description:
-        'Name of the root namespace. Paths of the native API omit it. Clients of lodastack append it to every namespace, and expect `loda`.',
-      placeholder: 'NAME',
-      form: '1 to 64 of a-z 0-9 -',
-      changing: 'Clients of lodastack have to use the new name in every namespace.',
-    }),
-    clusterSecret: optionalText({
-      ...SECRET,
-      description:
-        'Secret with which nodes authenticate to each other, the same on all nodes of a cluster. Use a long random text. A node with `token` and `peers` does not start without it, and a node with `token` but without `clusterSecret` rejects all other nodes. Prefer the file or the environment: a command line is visible to every user of the machine.',
-      placeholder: 'SECRET',
-      form: SECRET_FORM,
-      changing:
-        'Nodes with the old secret and nodes with the new one reject each other, unless the old one is in `oldClusterSecret`.',
-      secret: true,
-    }),
-    oldClusterSecret: optionalText({
-      ...SECRET,
-      description:
-        'The previous `clusterSecret`, which the node still accepts while the secret is changed. Restart one node after the other with the new secret in `clusterSecret` and the previous one here, then restart each without this option.',
-      placeholder: 'SECRET',
-      form: SECRET_FORM,
-      changing: 'Without it, the node rejects nodes that have only the previous secret.',
-      secret: true,
-    }),
-    token: optionalText({
-      ...SECRET,
-      description:
-        'Secret that clients send as `Authorization: Bearer SECRET` on every route except `/healthz` and `/readyz`. Nodes do not use it: a cluster needs `clusterSecret` too. Prefer the file or the environment: a command line is visible to every user of the machine.',
-      placeholder: 'SECRET',
-      form: SECRET_FORM,
-      changing: 'Clients that send the old secret are rejected with 401 `unauthenticated`.',
-      secret: true,
-    }),
-    ...ACCESS_FIELDS,
-    origins: list({
-      maxItems: ORIGINS_MAX,
-      description:
-        'Other origins from which browsers may use this node: the address of a reverse proxy, or of a site with pages that call the API. The node rejects browser requests from all other sites. Other clients do not need this option.',
-      placeholder: 'URL,…',
-      form: `a list, or a text separated by commas, of at most ${ORIGINS_MAX} origins, each ${ORIGIN_FORM}`,
-      changing: 'Pages of an added site have all rights of the user who opens them.',
-    }),
-    insecure: toggle({
-      default: false,
-      description:
-        'Allows the node to listen on an address other than loopback without `token` or `access`.',
-      changing:
-        'When true and neither `token` nor `access` is set, every client that reaches the address can change the registry. Every node can join, unless `clusterSecret` is set.',
-    }),
-    logLevel: choice(LOG_LEVELS, {
-      default: 'info',
-      description: 'Lowest level that is logged: `error`, `warn`, `info` or `debug`.',
-      placeholder: 'LEVEL',
-      changing:
-        '`debug` slows down busy nodes; `error` hides problems that the node worked around.',
-    }),
-    stopDelay: text({
-      default: '0s',
-      pattern: '^(0|[0-9]{1,5}ms|[0-9]{1,3}s|[0-9]m)$',
-      description:
-        'Time for which the node still serves all requests after the signal to stop, while `/readyz` already fails, so that load balancers can choose other nodes. A second signal ends it.',
-      placeholder: 'DURATION',
-      form: 'a whole number with a unit, such as 10s, of at most 99999ms, 999s or 9m',
-      changing:
-        'The stop takes up to 10 seconds more than this. The service manager must wait that long before it kills the node.',
-    }),
-    ...AUDIT_FIELDS,
-    ...BACKUP_FIELDS,
-    ...DNS_FIELDS,
-    nacosGrpc: optionalText({
-      description:
-        'Address at which this node serves the gRPC clients of Nacos. They expect its port 1000 above that of `http`. Any address other than loopback needs `token`, `access` or `insecure`.',
-      placeholder: 'HOST:PORT',
-      form: LISTEN_ADDRESS_FORM,
-      changing:
-        'Clients of Nacos 2 and later cannot connect unless the port is 1000 above the one that they are given.',
-    }),
-    machines: MachinesSchema,
-    sentinel: SentinelSchema,
-    limits: LimitsSchema,
-  },
-  { additionalProperties: false },
-)
+export const ConfigSchema = closedObject({
+  id: text({
+    ...NAME,
+    description: 'Name of this node, different from that of every other node of its zone.',
+    placeholder: 'NAME',
+    defaultText: 'the name of the machine',
+    changing: 'To the cluster, a node with a new id is a new node.',
+  }),
+  http: text({
+    default: '127.0.0.1:7070',
+    description:
+      'Address at which this node listens. With port 0 the node chooses a free port and prints it. On any address other than loopback, the node starts only with `token`, `access` or `insecure`. In a YAML file, an address in brackets needs quotes.',
+    placeholder: 'HOST:PORT',
+    form: LISTEN_ADDRESS_FORM,
+    changing: 'Clients have to use the new address.',
+  }),
+  data: text({
+    default: './.rollcall',
+    ...PATH,
+    description:
+      'Directory for data that must survive a restart, relative to the working directory.',
+    placeholder: 'DIR',
+    changing: 'The node starts without data, unless you move the old directory.',
+  }),
+  env: text({
+    default: 'default',
+    ...NAME,
+    description: 'Environment of requests without `env`, such as `prod` or `staging`.',
+    placeholder: 'ENV',
+    changing:
+      'Clients that omit `env` register and read in the new environment, and no longer see the old one.',
+  }),
+  zone: text({
+    default: 'default',
+    ...NAME,
+    description: 'Zone of this node, and of instances that register without a zone.',
+    placeholder: 'ZONE',
+    changing:
+      'Instances without a zone register again in the new zone; their old registrations expire.',
+  }),
+  peers: list({
+    maxItems: PEERS_MAX,
+    description:
+      'Addresses (`http`) of other nodes. The node finds further members through them. A node of another zone links both zones. The list may include the node itself, so that all nodes can use the same list. A node with peers first copies their instances, and starts alone when no peer has answered within 5 seconds.',
+    placeholder: 'HOST:PORT,…',
+    form: `a list, or a text separated by commas, of at most ${PEERS_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
+    changing:
+      'Only decides which nodes it contacts when it starts. It keeps the members that it has met until they leave or are removed.',
+  }),
+  ...ZONE_FIELDS,
+  advertise: optionalText({
+    description:
+      'Address at which other nodes and clients reach this node, if it differs from `http`: behind a forwarded port, or when the node listens on all interfaces. Such a node needs no `advertise` if exactly one entry of `join` has its port, and as the host its `id` (with or without a domain) or an IP address of its machine.',
+    placeholder: 'HOST:PORT',
+    form: PEER_ADDRESS_FORM,
+    defaultText: 'that entry of `join`, or else the address at which it listens',
+    changing: 'Other nodes use the new address once the node has started.',
+  }),
+  engine: choice(ENGINES, {
+    default: 'lmdb',
+    description:
+      'Storage of the catalog (keys, leases, namespaces): `lmdb` writes to the data directory, and acknowledged writes survive a crash of the machine; `memory` loses the catalog when the process ends.',
+    placeholder: 'ENGINE',
+    changing: 'The node uses the catalog of the new engine. The old catalog is not copied.',
+  }),
+  ...MEMBER_FIELDS,
+  ...ETCD_FIELDS,
+  rootName: text({
+    default: 'root',
+    minLength: 1,
+    maxLength: 64,
+    pattern: '^[a-z0-9-]+$',
+    description:
+      'Name of the root namespace. Paths of the native API omit it. Clients of lodastack append it to every namespace, and expect `loda`.',
+    placeholder: 'NAME',
+    form: '1 to 64 of a-z 0-9 -',
+    changing: 'Clients of lodastack have to use the new name in every namespace.',
+  }),
+  clusterSecret: optionalText({
+    ...SECRET,
+    description:
+      'Secret with which nodes authenticate to each other, the same on all nodes of a cluster. Use a long random text. A node with `token` and `peers` does not start without it, and a node with `token` but without `clusterSecret` rejects all other nodes. Prefer the file or the environment: a command line is visible to every user of the machine.',
+    changing:
+      'Nodes with the old secret and nodes with the new one reject each other, unless the old one is in `oldClusterSecret`.',
+  }),
+  oldClusterSecret: optionalText({
+    ...SECRET,
+    description:
+      'The previous `clusterSecret`, which the node still accepts while the secret is changed. Restart one node after the other with the new secret in `clusterSecret` and the previous one here, then restart each without this option.',
+    changing: 'Without it, the node rejects nodes that have only the previous secret.',
+  }),
+  token: optionalText({
+    ...SECRET,
+    description:
+      'Secret that clients send as `Authorization: Bearer SECRET` on every route except `/healthz` and `/readyz`. Nodes do not use it: a cluster needs `clusterSecret` too. Prefer the file or the environment: a command line is visible to every user of the machine.',
+    changing: 'Clients that send the old secret are rejected with 401 `unauthenticated`.',
+  }),
+  ...ACCESS_FIELDS,
+  origins: list({
+    maxItems: ORIGINS_MAX,
+    description:
+      'Other origins from which browsers may use this node: the address of a reverse proxy, or of a site with pages that call the API. The node rejects browser requests from all other sites. Other clients do not need this option.',
+    placeholder: 'URL,…',
+    form: `a list, or a text separated by commas, of at most ${ORIGINS_MAX} origins, each ${ORIGIN_FORM}`,
+    changing: 'Pages of an added site have all rights of the user who opens them.',
+  }),
+  insecure: toggle({
+    default: false,
+    description:
+      'Allows the node to listen on an address other than loopback without `token` or `access`.',
+    changing:
+      'When true and neither `token` nor `access` is set, every client that reaches the address can change the registry. Every node can join, unless `clusterSecret` is set.',
+  }),
+  logLevel: choice(LOG_LEVELS, {
+    default: 'info',
+    description: 'Lowest level that is logged: `error`, `warn`, `info` or `debug`.',
+    placeholder: 'LEVEL',
+    changing: '`debug` slows down busy nodes; `error` hides problems that the node worked around.',
+  }),
+  stopDelay: text({
+    default: '0s',
+    pattern: '^(0|[0-9]{1,5}ms|[0-9]{1,3}s|[0-9]m)$',
+    description:
+      'Time for which the node still serves all requests after the signal to stop, while `/readyz` already fails, so that load balancers can choose other nodes. A second signal ends it.',
+    placeholder: 'DURATION',
+    form: 'a whole number with a unit, such as 10s, of at most 99999ms, 999s or 9m',
+    changing:
+      'The stop takes up to 10 seconds more than this. The service manager must wait that long before it kills the node.',
+  }),
+  ...AUDIT_FIELDS,
+  ...BACKUP_FIELDS,
+  ...DNS_FIELDS,
+  nacosGrpc: optionalText({
+    description:
+      'Address at which this node serves the gRPC clients of Nacos. They expect its port 1000 above that of `http`. Any address other than loopback needs `token`, `access` or `insecure`.',
+    placeholder: 'HOST:PORT',
+    form: LISTEN_ADDRESS_FORM,
+    changing:
+      'Clients of Nacos 2 and later cannot connect unless the port is 1000 above the one that they are given.',
+  }),
+  machines: MachinesSchema,
+  sentinel: SentinelSchema,
+  limits: LimitsSchema,
+})
 
 /** The configuration with every value as in a file. */
 export type Settings = Static<typeof ConfigSchema>

@@ -15,7 +15,6 @@ export const ACCESS_FIELDS = {
   access: optionalPath({
     description:
       'File with principals and their rights, the same on all nodes. The node reads it again when it changes. A cluster needs `clusterSecret` too.',
-    placeholder: 'FILE',
     changing: 'Callers that the file does not name are refused, except those with `token`.',
   }),
   trustedProxies: list({
@@ -38,19 +37,16 @@ export const ACCESS_FIELDS = {
   tlsCert: optionalPath({
     description:
       'File with the certificate that the node shows to clients, and its chain, as PEM. With it, the node serves HTTPS at `http`. It reads the files of TLS again when they change. A cluster needs `clusterSecret` too.',
-    placeholder: 'FILE',
     changing: 'Clients have to use `https://`, unless `tlsAllowPlain` is set.',
   }),
   tlsKey: optionalPath({
     description: 'File with the private key of `tlsCert`, as PEM without a passphrase.',
-    placeholder: 'FILE',
     defaultText: 'the file of `tlsCert`',
     changing: 'The key has to belong to the certificate.',
   }),
   tlsClientCa: optionalPath({
     description:
       'File with the authorities whose client certificates identify principals of `access`, as PEM. Clients without a certificate can still connect.',
-    placeholder: 'FILE',
     changing: 'Each added authority can issue a certificate for every principal that has one.',
   }),
   tlsAllowPlain: toggle({
@@ -64,7 +60,6 @@ export const AUDIT_FIELDS = {
   auditLog: optionalPath({
     description:
       'File that gets a line for each change and each refusal, or `stdout`, or `off`. `limits.auditMaxBytes` limits the size.',
-    placeholder: 'FILE',
     defaultText: '`audit.log` in the data directory if `access` is set, otherwise `off`',
     changing: 'The old files stay, and no longer count towards the limit.',
   }),

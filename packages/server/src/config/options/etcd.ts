@@ -43,20 +43,17 @@ export const ETCD_FIELDS = {
     secret: true,
   }),
   etcdCa: optionalPath({
-    placeholder: 'FILE',
     description:
       'PEM file with the certificate authorities that the node trusts for etcd under `https:`.',
     defaultText: 'the authorities that Node.js trusts',
     changing: 'The node refuses to connect to an etcd with a certificate of any other authority.',
   }),
   etcdCert: optionalPath({
-    placeholder: 'FILE',
     description:
       'PEM file with the client certificate that this node presents to etcd; needs `etcdKey`.',
     changing: 'The node presents the new certificate from its next start on.',
   }),
   etcdKey: optionalPath({
-    placeholder: 'FILE',
     description: 'PEM file with the private key of `etcdCert`.',
     changing: 'The key has to match the certificate.',
   }),

@@ -4,8 +4,7 @@
  * @module
  */
 
-import { LIMITS } from '@rollcall/protocol'
-import { Type } from 'typebox'
+import { closedObject, LIMITS } from '@rollcall/protocol'
 import { limit } from '../field-notes.ts'
 
 const KIB = 1_024
@@ -21,169 +20,162 @@ const HALF_MAP_MAX = 8_000_000
 /** A longer timer in Node.js fires at once. */
 const TIMER_MAX_MS = 2_147_483_647
 
-export const LimitsSchema = Type.Object(
-  {
-    bodyMaxBytes: limit(1 * MIB, {
-      maximum: STRING_MAX,
-      description: 'Largest body of a request, except for bulk heartbeats and for keys.',
-      unit: 'bytes',
-      raising:
-        'One request can use that much memory, and blocks the event loop while it is parsed.',
-      lowering: 'Larger requests are rejected with 413 `limit_exceeded`.',
-    }),
-    heartbeatsBodyMaxBytes: limit(4 * MIB, {
-      maximum: STRING_MAX,
-      description: 'Largest body of `POST /heartbeats`.',
-      unit: 'bytes',
-      raising:
-        'One request can use that much memory, and blocks the event loop while it is parsed.',
-      lowering: 'Clients must send their 10,000 renewals in more requests.',
-    }),
-    catalogBodyMaxBytes: limit(LIMITS.catalogBodyMaxBytes, {
-      maximum: STRING_MAX,
-      description:
-        'Largest body of a request to `/kv` or `/txn`. A value is at most 1 MiB regardless of this limit.',
-      unit: 'bytes',
-      raising:
-        'One request can use that much memory, and blocks the event loop while it is parsed.',
-      lowering: 'Values and transactions beyond it are rejected with 413 `limit_exceeded`.',
-    }),
-    restoreBodyMaxBytes: limit(LIMITS.restoreBodyMaxBytes, {
-      description: 'Largest backup that `POST /restore` accepts, compressed or not.',
-      unit: 'bytes',
-      raising: 'An upload can use that much disk space in the data directory while it is checked.',
-      lowering: 'Larger backups are rejected with 413 `limit_exceeded`.',
-    }),
-    instancesMax: limit(2_000_000, {
-      maximum: HALF_MAP_MAX,
-      description: 'Live instances on this node, of all services and zones together.',
-      unit: 'instances',
-      raising: 'Memory grows with every instance and its metadata.',
-      lowering: 'New registrations beyond it are rejected with 413 `limit_exceeded`.',
-    }),
-    persistentMax: limit(100_000, {
-      maximum: HALF_MAP_MAX,
-      description: 'Persistent instances in the catalog.',
-      unit: 'instances',
-      raising: 'Each node holds all definitions in memory, and runs its share of their checks.',
-      lowering: 'New persistent instances beyond it are rejected with 413 `limit_exceeded`.',
-    }),
-    checkSocketsMax: limit(8_192, {
-      description:
-        'Checks of this node that wait for an answer. The node lowers it to a quarter of the files that it may open.',
-      unit: 'sockets',
-      raising: 'Targets that hang use that many file descriptors.',
-      lowering: 'Checks are skipped while many targets hang, those that have failed before first.',
-    }),
-    consumersMax: limit(100_000, {
-      minimum: 0,
-      maximum: 500_000,
-      description:
-        'Pairs of a caller and a service that a node remembers for `rollcall consumers`; 0: none. A tenth more are for missing services, and a quarter more for watches of keys.',
-      unit: 'pairs',
-      raising: 'Each takes about 200 bytes of memory.',
-      lowering: 'New callers beyond it are not listed, and the answers say so.',
-    }),
-    tombstonesMax: limit(1_000_000, {
-      maximum: HALF_MAP_MAX,
-      description: 'Tombstones of cancelled and evicted instances that this node keeps.',
-      unit: 'tombstones',
-      raising:
-        'Memory grows with every tombstone. A node keeps at most one for each 10 kB of its memory limit.',
-      lowering:
-        'Tombstones may be dropped sooner, and a late message may then bring back a cancelled instance.',
-    }),
-    watchersMax: limit(50_000, {
-      description:
-        'Watch streams and waiting long polls at one time. While one address has more than half of them, the others get a tenth more.',
-      unit: 'watchers',
-      raising:
-        'Each watcher holds a connection and a queue, and the node writes a change to every watcher of the service.',
-      lowering:
-        'More watchers than this are rejected with 429 `too_many_watchers` and have to poll.',
-    }),
-    watcherQueueMaxChanges: limit(1_000, {
-      description:
-        'Changes that are queued for one slow watcher. When the queue is full, the watcher gets `resync` and a snapshot.',
-      unit: 'changes',
-      raising: 'Slow watchers can use more memory, up to this value times `limits.watchersMax`.',
-      lowering: 'Slow watchers start over more often, and a snapshot costs more than changes.',
-    }),
-    watcherQueueMaxBytes: limit(1 * MIB, {
-      description:
-        'Bytes that are queued for one slow watcher; one change always fits. When the queue is full, the watcher gets `resync` and a snapshot.',
-      unit: 'bytes',
-      raising: 'Slow watchers can use more memory, up to this value times `limits.watchersMax`.',
-      lowering: 'Slow watchers start over more often, and a snapshot costs more than changes.',
-    }),
-    changeRingSize: limit(100_000, {
-      maximum: HALF_MAP_MAX,
-      description:
-        'Changes that the node keeps for watchers that resume. A watcher with an older resume token gets a snapshot.',
-      unit: 'changes',
-      raising:
-        'Memory grows, since each change keeps its record. A node keeps at most one for each 10 kB of its memory limit.',
-      lowering: 'Watchers have to start over after a shorter interruption.',
-    }),
-    timelineKeepMs: limit(24 * HOUR_MS, {
-      description:
-        'How long the node keeps the timeline, from which `rollcall explain --at` answers. The oldest part is dropped earlier at `limits.timelineMaxBytes`.',
-      unit: 'ms',
-      raising: 'The timeline uses more space in the data directory.',
-      lowering: 'The node can only explain later times.',
-    }),
-    timelineMaxBytes: limit(64 * MIB, {
-      description:
-        'Largest size of the timeline in the data directory. An event needs about 120 bytes.',
-      unit: 'bytes',
-      raising: 'The timeline uses more space in the data directory, and answers take longer.',
-      lowering: 'Busy nodes drop events before `limits.timelineKeepMs`.',
-    }),
-    auditMaxBytes: limit(256 * MIB, {
-      minimum: 1 * MIB,
-      description:
-        'Largest size of all files of the audit log. Refusals never displace changes. A line needs about 200 bytes.',
-      unit: 'bytes',
-      raising: 'The audit log uses more disk space.',
-      lowering: 'The node deletes old lines sooner.',
-    }),
-    waitMaxMs: limit(LIMITS.waitMaxMs, {
-      maximum: TIMER_MAX_MS,
-      description: 'Longest wait of a long poll. A request that asks for more waits this long.',
-      unit: 'ms',
-      raising: 'Idle requests last longer. A proxy with a shorter timeout ends them.',
-      lowering: 'Clients repeat their requests more often.',
-    }),
-    pageMax: limit(LIMITS.pageMax, {
-      description: 'Most entries on one page of a list.',
-      unit: 'entries',
-      raising: 'One request can block the event loop for longer, and its response is larger.',
-      lowering: 'Clients need more requests to read a whole list.',
-    }),
-    connectionsMax: limit(65_536, {
-      description:
-        'Open connections of clients. At this limit, a new one replaces a connection of the address that has the most.',
-      unit: 'connections',
-      raising:
-        'Each connection uses a file descriptor and some memory. If the process may open fewer files (`ulimit -n`), the node lowers this value and `limits.watchersMax`. Below 4,096 files, it logs a warning.',
-      lowering: 'Clients may fail to connect, although `limits.watchersMax` is not reached.',
-    }),
-    unreadMaxBytes: limit(128 * MIB, {
-      description:
-        'Memory for the long answers that clients have not read yet. An answer that many clients share counts once. At this limit, the node disconnects slow readers, or refuses a read with a long answer.',
-      unit: 'bytes',
-      raising: 'Clients that stop reading can use more memory.',
-      lowering: 'Fewer clients can read different long answers at the same time.',
-    }),
-    defaultTtlMs: limit(LIMITS.ttlDefaultMs, {
-      minimum: LIMITS.ttlMinMs,
-      maximum: LIMITS.ttlMaxMs,
-      description:
-        'Time to live of instances that register without one. Clients renew at a third of it.',
-      unit: 'ms',
-      raising: 'An instance that crashed stays visible for longer.',
-      lowering: 'Clients send more heartbeats, and a shorter pause of a client ends its instance.',
-    }),
-  },
-  { additionalProperties: false },
-)
+export const LimitsSchema = closedObject({
+  bodyMaxBytes: limit(1 * MIB, {
+    maximum: STRING_MAX,
+    description: 'Largest body of a request, except for bulk heartbeats and for keys.',
+    unit: 'bytes',
+    raising: 'One request can use that much memory, and blocks the event loop while it is parsed.',
+    lowering: 'Larger requests are rejected with 413 `limit_exceeded`.',
+  }),
+  heartbeatsBodyMaxBytes: limit(4 * MIB, {
+    maximum: STRING_MAX,
+    description: 'Largest body of `POST /heartbeats`.',
+    unit: 'bytes',
+    raising: 'One request can use that much memory, and blocks the event loop while it is parsed.',
+    lowering: 'Clients must send their 10,000 renewals in more requests.',
+  }),
+  catalogBodyMaxBytes: limit(LIMITS.catalogBodyMaxBytes, {
+    maximum: STRING_MAX,
+    description:
+      'Largest body of a request to `/kv` or `/txn`. A value is at most 1 MiB regardless of this limit.',
+    unit: 'bytes',
+    raising: 'One request can use that much memory, and blocks the event loop while it is parsed.',
+    lowering: 'Values and transactions beyond it are rejected with 413 `limit_exceeded`.',
+  }),
+  restoreBodyMaxBytes: limit(LIMITS.restoreBodyMaxBytes, {
+    description: 'Largest backup that `POST /restore` accepts, compressed or not.',
+    unit: 'bytes',
+    raising: 'An upload can use that much disk space in the data directory while it is checked.',
+    lowering: 'Larger backups are rejected with 413 `limit_exceeded`.',
+  }),
+  instancesMax: limit(2_000_000, {
+    maximum: HALF_MAP_MAX,
+    description: 'Live instances on this node, of all services and zones together.',
+    unit: 'instances',
+    raising: 'Memory grows with every instance and its metadata.',
+    lowering: 'New registrations beyond it are rejected with 413 `limit_exceeded`.',
+  }),
+  persistentMax: limit(100_000, {
+    maximum: HALF_MAP_MAX,
+    description: 'Persistent instances in the catalog.',
+    unit: 'instances',
+    raising: 'Each node holds all definitions in memory, and runs its share of their checks.',
+    lowering: 'New persistent instances beyond it are rejected with 413 `limit_exceeded`.',
+  }),
+  checkSocketsMax: limit(8_192, {
+    description:
+      'Checks of this node that wait for an answer. The node lowers it to a quarter of the files that it may open.',
+    unit: 'sockets',
+    raising: 'Targets that hang use that many file descriptors.',
+    lowering: 'Checks are skipped while many targets hang, those that have failed before first.',
+  }),
+  consumersMax: limit(100_000, {
+    minimum: 0,
+    maximum: 500_000,
+    description:
+      'Pairs of a caller and a service that a node remembers for `rollcall consumers`; 0: none. A tenth more are for missing services, and a quarter more for watches of keys.',
+    unit: 'pairs',
+    raising: 'Each takes about 200 bytes of memory.',
+    lowering: 'New callers beyond it are not listed, and the answers say so.',
+  }),
+  tombstonesMax: limit(1_000_000, {
+    maximum: HALF_MAP_MAX,
+    description: 'Tombstones of cancelled and evicted instances that this node keeps.',
+    unit: 'tombstones',
+    raising:
+      'Memory grows with every tombstone. A node keeps at most one for each 10 kB of its memory limit.',
+    lowering:
+      'Tombstones may be dropped sooner, and a late message may then bring back a cancelled instance.',
+  }),
+  watchersMax: limit(50_000, {
+    description:
+      'Watch streams and waiting long polls at one time. While one address has more than half of them, the others get a tenth more.',
+    unit: 'watchers',
+    raising:
+      'Each watcher holds a connection and a queue, and the node writes a change to every watcher of the service.',
+    lowering: 'More watchers than this are rejected with 429 `too_many_watchers` and have to poll.',
+  }),
+  watcherQueueMaxChanges: limit(1_000, {
+    description:
+      'Changes that are queued for one slow watcher. When the queue is full, the watcher gets `resync` and a snapshot.',
+    unit: 'changes',
+    raising: 'Slow watchers can use more memory, up to this value times `limits.watchersMax`.',
+    lowering: 'Slow watchers start over more often, and a snapshot costs more than changes.',
+  }),
+  watcherQueueMaxBytes: limit(1 * MIB, {
+    description:
+      'Bytes that are queued for one slow watcher; one change always fits. When the queue is full, the watcher gets `resync` and a snapshot.',
+    unit: 'bytes',
+    raising: 'Slow watchers can use more memory, up to this value times `limits.watchersMax`.',
+    lowering: 'Slow watchers start over more often, and a snapshot costs more than changes.',
+  }),
+  changeRingSize: limit(100_000, {
+    maximum: HALF_MAP_MAX,
+    description:
+      'Changes that the node keeps for watchers that resume. A watcher with an older resume token gets a snapshot.',
+    unit: 'changes',
+    raising:
+      'Memory grows, since each change keeps its record. A node keeps at most one for each 10 kB of its memory limit.',
+    lowering: 'Watchers have to start over after a shorter interruption.',
+  }),
+  timelineKeepMs: limit(24 * HOUR_MS, {
+    description:
+      'How long the node keeps the timeline, from which `rollcall explain --at` answers. The oldest part is dropped earlier at `limits.timelineMaxBytes`.',
+    unit: 'ms',
+    raising: 'The timeline uses more space in the data directory.',
+    lowering: 'The node can only explain later times.',
+  }),
+  timelineMaxBytes: limit(64 * MIB, {
+    description:
+      'Largest size of the timeline in the data directory. An event needs about 120 bytes.',
+    unit: 'bytes',
+    raising: 'The timeline uses more space in the data directory, and answers take longer.',
+    lowering: 'Busy nodes drop events before `limits.timelineKeepMs`.',
+  }),
+  auditMaxBytes: limit(256 * MIB, {
+    minimum: 1 * MIB,
+    description:
+      'Largest size of all files of the audit log. Refusals never displace changes. A line needs about 200 bytes.',
+    unit: 'bytes',
+    raising: 'The audit log uses more disk space.',
+    lowering: 'The node deletes old lines sooner.',
+  }),
+  waitMaxMs: limit(LIMITS.waitMaxMs, {
+    maximum: TIMER_MAX_MS,
+    description: 'Longest wait of a long poll. A request that asks for more waits this long.',
+    unit: 'ms',
+    raising: 'Idle requests last longer. A proxy with a shorter timeout ends them.',
+    lowering: 'Clients repeat their requests more often.',
+  }),
+  pageMax: limit(LIMITS.pageMax, {
+    description: 'Most entries on one page of a list.',
+    unit: 'entries',
+    raising: 'One request can block the event loop for longer, and its response is larger.',
+    lowering: 'Clients need more requests to read a whole list.',
+  }),
+  connectionsMax: limit(65_536, {
+    description:
+      'Open connections of clients. At this limit, a new one replaces a connection of the address that has the most.',
+    unit: 'connections',
+    raising:
+      'Each connection uses a file descriptor and some memory. If the process may open fewer files (`ulimit -n`), the node lowers this value and `limits.watchersMax`. Below 4,096 files, it logs a warning.',
+    lowering: 'Clients may fail to connect, although `limits.watchersMax` is not reached.',
+  }),
+  unreadMaxBytes: limit(128 * MIB, {
+    description:
+      'Memory for the long answers that clients have not read yet. An answer that many clients share counts once. At this limit, the node disconnects slow readers, or refuses a read with a long answer.',
+    unit: 'bytes',
+    raising: 'Clients that stop reading can use more memory.',
+    lowering: 'Fewer clients can read different long answers at the same time.',
+  }),
+  defaultTtlMs: limit(LIMITS.ttlDefaultMs, {
+    minimum: LIMITS.ttlMinMs,
+    maximum: LIMITS.ttlMaxMs,
+    description:
+      'Time to live of instances that register without one. Clients renew at a third of it.',
+    unit: 'ms',
+    raising: 'An instance that crashed stays visible for longer.',
+    lowering: 'Clients send more heartbeats, and a shorter pause of a client ends its instance.',
+  }),
+})

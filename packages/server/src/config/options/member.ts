@@ -29,7 +29,6 @@ export const MEMBER_FIELDS = {
   }),
   etcdBin: optionalPath({
     description: 'The program `etcd` that a node with `raft` runs, of version 3.4 or later.',
-    placeholder: 'FILE',
     defaultText: '`etcd` in the `PATH`',
     changing: 'Upgrade one node at a time, and by one minor version.',
   }),

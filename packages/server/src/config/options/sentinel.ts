@@ -5,70 +5,64 @@
  * @module
  */
 
-import { LIMITS } from '@rollcall/protocol'
-import { Type } from 'typebox'
+import { closedObject, LIMITS } from '@rollcall/protocol'
 import { limit, CENTURY_MS, optionalPath, optionalText } from '../field-notes.ts'
 
-export const SentinelSchema = Type.Object(
-  {
-    unhealthyAfterMs: limit(60_000, {
-      minimum: 30_000,
-      maximum: LIMITS.ttlMaxMs,
-      description:
-        'Time without a heartbeat after which a machine is unhealthy. Clients send one every 5 or 10 seconds.',
-      unit: 'milliseconds',
-      raising: 'A machine that is gone stays healthy for longer.',
-      lowering: 'A machine that pauses for a moment becomes unhealthy.',
-    }),
-    removeAfterMs: timer(
-      'Time since its last heartbeat after which a machine is removed. 0 disables the removal; a shorter time than 300,000 counts as 300,000.',
-      'Machines that will not come back stay in the lists for longer.',
-      'A machine that was off for a short time is missing until its next heartbeat.',
-    ),
-    hideAppAfterMs: timer(
-      'Time since the last heartbeat of any machine after which `shown` of an application is false, so that the pages omit it. 0 disables this; a shorter time than 60,000 counts as 60,000.',
-      'Applications that are gone stay on the pages for longer.',
-      'An application that was off for a short time is missing on the pages.',
-    ),
-    removeAppAfterMs: timer(
-      'Time since the last heartbeat of any machine after which an application is removed with all machines. 0 disables the removal; a shorter time than 120,000 counts as 120,000.',
-      'Applications that are gone stay in the lists for longer.',
-      'An application that was off for a short time is missing until its next heartbeat.',
-    ),
-    store: optionalPath({
-      description:
-        "Directory in which fetchers keep Sentinel's metrics, for charts beyond five minutes. The node only reads it.",
-      flag: 'sentinelStore',
-      placeholder: 'DIR',
-      changing: 'Charts show only what the new directory has.',
-    }),
-    queryUrl: optionalText({
-      maxLength: 4_096,
-      pattern: '^https?://[!-~]+$',
-      description:
-        "URL of the Prometheus or its equal to which fetchers send Sentinel's metrics, without `/api/v1/query`. It replaces `sentinel.store`, and may contain `USER:PASSWORD@`.",
-      flag: 'sentinelQuery',
-      placeholder: 'URL',
-      form: 'a URL that begins with http:// or https://',
-      changing: 'Charts show only what the new store has.',
-      secret: true,
-    }),
-    queryHeaders: optionalPath({
-      description: 'File with headers for `sentinel.queryUrl`, a `Name: value` in each line.',
-      flag: 'sentinelQueryHeaders',
-      placeholder: 'FILE',
-      changing: 'The node reads the file for each query, so a new token needs no restart.',
-    }),
-    queryCa: optionalPath({
-      description: 'PEM file with the authorities that the node trusts for `sentinel.queryUrl`.',
-      flag: 'sentinelQueryCa',
-      placeholder: 'FILE',
-      defaultText: 'the authorities that Node.js trusts',
-      changing: 'The node refuses a store with a certificate of any other authority.',
-    }),
-  },
-  { additionalProperties: false },
-)
+export const SentinelSchema = closedObject({
+  unhealthyAfterMs: limit(60_000, {
+    minimum: 30_000,
+    maximum: LIMITS.ttlMaxMs,
+    description:
+      'Time without a heartbeat after which a machine is unhealthy. Clients send one every 5 or 10 seconds.',
+    unit: 'milliseconds',
+    raising: 'A machine that is gone stays healthy for longer.',
+    lowering: 'A machine that pauses for a moment becomes unhealthy.',
+  }),
+  removeAfterMs: timer(
+    'Time since its last heartbeat after which a machine is removed. 0 disables the removal; a shorter time than 300,000 counts as 300,000.',
+    'Machines that will not come back stay in the lists for longer.',
+    'A machine that was off for a short time is missing until its next heartbeat.',
+  ),
+  hideAppAfterMs: timer(
+    'Time since the last heartbeat of any machine after which `shown` of an application is false, so that the pages omit it. 0 disables this; a shorter time than 60,000 counts as 60,000.',
+    'Applications that are gone stay on the pages for longer.',
+    'An application that was off for a short time is missing on the pages.',
+  ),
+  removeAppAfterMs: timer(
+    'Time since the last heartbeat of any machine after which an application is removed with all machines. 0 disables the removal; a shorter time than 120,000 counts as 120,000.',
+    'Applications that are gone stay in the lists for longer.',
+    'An application that was off for a short time is missing until its next heartbeat.',
+  ),
+  store: optionalPath({
+    description:
+      "Directory in which fetchers keep Sentinel's metrics, for charts beyond five minutes. The node only reads it.",
+    flag: 'sentinelStore',
+    placeholder: 'DIR',
+    changing: 'Charts show only what the new directory has.',
+  }),
+  queryUrl: optionalText({
+    maxLength: 4_096,
+    pattern: '^https?://[!-~]+$',
+    description:
+      "URL of the Prometheus or its equal to which fetchers send Sentinel's metrics, without `/api/v1/query`. It replaces `sentinel.store`, and may contain `USER:PASSWORD@`.",
+    flag: 'sentinelQuery',
+    placeholder: 'URL',
+    form: 'a URL that begins with http:// or https://',
+    changing: 'Charts show only what the new store has.',
+    secret: true,
+  }),
+  queryHeaders: optionalPath({
+    description: 'File with headers for `sentinel.queryUrl`, a `Name: value` in each line.',
+    flag: 'sentinelQueryHeaders',
+    changing: 'The node reads the file for each query, so a new token needs no restart.',
+  }),
+  queryCa: optionalPath({
+    description: 'PEM file with the authorities that the node trusts for `sentinel.queryUrl`.',
+    flag: 'sentinelQueryCa',
+    defaultText: 'the authorities that Node.js trusts',
+    changing: 'The node refuses a store with a certificate of any other authority.',
+  }),
+})
 
 function timer(description: string, raising: string, lowering: string) {
   const about = { description, unit: 'milliseconds', raising, lowering }

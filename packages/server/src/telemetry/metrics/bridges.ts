@@ -14,31 +14,26 @@ export const BRIDGE_METRICS = {
   }),
   groupMembers: labelledGauge({
     name: 'rollcall_group_members',
-    unit: 'members',
     label: 'group',
     help: 'Members of the worker group.',
   }),
   groupDesiredMembers: labelledGauge({
     name: 'rollcall_group_desired_members',
-    unit: 'members',
     label: 'group',
     help: 'Members that the worker group should have; only for groups with `elastic`.',
   }),
   groupUnassigned: labelledGauge({
     name: 'rollcall_group_unassigned_shards',
-    unit: 'shards',
     label: 'group',
     help: 'Shards of the worker group on which no member works.',
   }),
   groupFailing: labelledGauge({
     name: 'rollcall_group_failing_shards',
-    unit: 'shards',
     label: 'group',
     help: 'Shards of the worker group on which the work fails and is retried. `rollcall group get GROUP` shows the errors.',
   }),
   persistentInstances: gauge({
     name: 'rollcall_persistent_instances',
-    unit: 'instances',
     help: 'Definitions of persistent instances in the catalog.',
   }),
   persistentKept: gauge({
@@ -53,7 +48,6 @@ export const BRIDGE_METRICS = {
   }),
   checks: splitCounter({
     name: 'rollcall_checks_total',
-    unit: 'checks',
     help: 'Checks that this node has run. A skipped one has no result, because the node lacked a socket or the address of a name, or was cut off and got no answer.',
     label: 'outcome',
     values: ['passed', 'failed', 'skipped'],
@@ -77,7 +71,6 @@ export const BRIDGE_METRICS = {
   }),
   sentinelCalls: splitCounter({
     name: 'rollcall_sentinel_calls_total',
-    unit: 'calls',
     help: "Calls of this node to the command ports of Sentinel's machines. A rejected one got a status other than 200.",
     label: 'outcome',
     values: ['answered', 'rejected', 'timeout', 'failed', 'not_called'],

@@ -14,12 +14,10 @@ export const CATALOG_METRICS = {
   }),
   catalogViewLag: gauge({
     name: 'rollcall_catalog_view_lag_revisions',
-    unit: 'revisions',
     help: 'Revisions that the view of this node has not applied yet.',
   }),
   catalogStale: gauge({
     name: 'rollcall_catalog_stale_seconds',
-    unit: 'seconds',
     help: 'Time since the view last received changes from the engine; 0 while it follows the engine.',
   }),
   catalogBroken: gauge({
@@ -29,17 +27,14 @@ export const CATALOG_METRICS = {
   }),
   catalogKeys: gauge({
     name: 'rollcall_catalog_keys',
-    unit: 'keys',
     help: 'Keys that clients wrote.',
   }),
   catalogLeases: gauge({
     name: 'rollcall_catalog_leases',
-    unit: 'leases',
     help: 'Live leases.',
   }),
   catalogBytes: gauge({
     name: 'rollcall_catalog_bytes',
-    unit: 'bytes',
     help: 'Disk space that the catalog uses.',
   }),
   memberConfigured: gauge({
@@ -54,22 +49,18 @@ export const CATALOG_METRICS = {
   }),
   memberRestarts: gauge({
     name: 'rollcall_member_restarts',
-    unit: 'restarts',
     help: 'Restarts of the etcd of this node after it ended, since the start of the node.',
   }),
   memberBytes: gauge({
     name: 'rollcall_member_database_bytes',
-    unit: 'bytes',
     help: 'Size of the database of the etcd of this node.',
   }),
   memberQuota: gauge({
     name: 'rollcall_member_quota_bytes',
-    unit: 'bytes',
     help: 'Maximum size of that database. Beyond it, the catalog rejects writes.',
   }),
   memberAlarms: gauge({
     name: 'rollcall_member_alarms',
-    unit: 'alarms',
     help: 'Alarms of all members of the catalog: for a full database, or for damaged data.',
   }),
   catalogRefusals: splitCounter({
@@ -92,7 +83,6 @@ export const CATALOG_METRICS = {
   }),
   catalogViews: splitCounter({
     name: 'rollcall_catalog_views_total',
-    unit: 'views',
     help: 'Views that were built from the whole catalog.',
     label: 'why',
     values: ['start', 'restored', 'compacted'],
@@ -104,7 +94,6 @@ export const CATALOG_METRICS = {
   }),
   catalogWatchBreaks: counter({
     name: 'rollcall_catalog_watch_breaks_total',
-    unit: 'breaks',
     help: 'Interruptions after which the view followed the engine again.',
   }),
   leasesExpired: counter({
@@ -114,13 +103,11 @@ export const CATALOG_METRICS = {
   }),
   commitSeconds: histogram({
     name: 'rollcall_catalog_commit_seconds',
-    unit: 'seconds',
     help: 'Duration of a commit of the catalog, until it is on disk.',
     buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
   }),
   commitGroup: histogram({
     name: 'rollcall_catalog_group_commits',
-    unit: 'commits',
     help: 'Commits that were written to disk together.',
     buckets: [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024],
   }),

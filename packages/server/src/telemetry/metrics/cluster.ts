@@ -42,19 +42,16 @@ export const CLUSTER_METRICS = {
   }),
   peerOutbox: labelledGauge({
     name: 'rollcall_peer_outbox_records',
-    unit: 'records',
     label: 'peer',
     help: 'Records that are queued for the peer.',
   }),
   peerLag: labelledGauge({
     name: 'rollcall_peer_lag_seconds',
-    unit: 'seconds',
     label: 'peer',
     help: 'Age of the oldest record that is queued for the peer. For a lost peer, the time since its last heartbeat.',
   }),
   peerSilence: labelledGauge({
     name: 'rollcall_peer_silence_seconds',
-    unit: 'seconds',
     label: 'peer',
     help: 'Time since the last heartbeat of the peer; absent before the first one. After 5 seconds the peer counts as lost.',
   }),
@@ -118,7 +115,6 @@ export const CLUSTER_METRICS = {
   }),
   peerSyncs: splitCounter({
     name: 'rollcall_peer_syncs_total',
-    unit: 'syncs',
     help: 'Comparisons of the whole table with a peer. repaired: differences were found and sent; failed: the peer was lost or did not answer.',
     label: 'outcome',
     values: ['equal', 'repaired', 'failed', 'unready'],
@@ -136,13 +132,11 @@ export const CLUSTER_METRICS = {
   }),
   zoneLag: labelledGauge({
     name: 'rollcall_zone_lag_seconds',
-    unit: 'seconds',
     label: 'zone',
     help: 'This node has all changes of the other zone that are older than this. Up to 3 is normal.',
   }),
   zoneInstances: labelledGauge({
     name: 'rollcall_zone_instances',
-    unit: 'instances',
     label: 'zone',
     help: 'Instances of the other zone that this node shows.',
   }),
@@ -153,7 +147,6 @@ export const CLUSTER_METRICS = {
   }),
   zoneBytesSent: counter({
     name: 'rollcall_zone_sent_bytes_total',
-    unit: 'bytes',
     help: 'Size of the messages to nodes of other zones.',
   }),
 }

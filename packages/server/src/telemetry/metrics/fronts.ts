@@ -12,12 +12,10 @@ export const FRONT_METRICS = {
   http: httpObserver,
   queuedRequests: gauge({
     name: 'rollcall_queued_requests',
-    unit: 'requests',
     help: 'Requests that wait for their turn, because the node has more work than time.',
   }),
   connections: gauge({
     name: 'rollcall_connections',
-    unit: 'connections',
     help: 'Open connections at the ports for HTTP and for Nacos, which count against limits.connectionsMax.',
   }),
   closedConnections: splitCounter({
@@ -29,22 +27,18 @@ export const FRONT_METRICS = {
   }),
   unreadBytes: gauge({
     name: 'rollcall_unread_answers_bytes',
-    unit: 'bytes',
     help: 'Long answers that clients have not read yet, as they count against limits.unreadMaxBytes.',
   }),
   watchers: gauge({
     name: 'rollcall_watchers',
-    unit: 'watchers',
     help: 'Open watch streams.',
   }),
   kvWatchers: gauge({
     name: 'rollcall_kv_watchers',
-    unit: 'watchers',
     help: 'Open watch streams that watch keys.',
   }),
   nsWatchers: gauge({
     name: 'rollcall_ns_watchers',
-    unit: 'watchers',
     help: 'Open watch streams that watch namespaces.',
   }),
   longPolls: gauge({
@@ -54,12 +48,10 @@ export const FRONT_METRICS = {
   }),
   cachedAnswers: gauge({
     name: 'rollcall_cached_answers_bytes',
-    unit: 'bytes',
     help: 'Memory of the encoded answers that readers and waiters of all protocols share.',
   }),
   watcherResyncs: splitCounter({
     name: 'rollcall_watcher_resyncs_total',
-    unit: 'resyncs',
     help: 'Watchers that had to start over from a snapshot.',
     label: 'reason',
     values: RESYNC_REASONS,
@@ -86,7 +78,6 @@ export const FRONT_METRICS = {
   }),
   nacosConnections: gauge({
     name: 'rollcall_nacos_connections',
-    unit: 'connections',
     help: 'Open gRPC connections of Nacos clients.',
   }),
   nacosCloses: splitCounter({
@@ -98,14 +89,12 @@ export const FRONT_METRICS = {
   }),
   nacosPushes: splitCounter({
     name: 'rollcall_nacos_pushes_total',
-    unit: 'pushes',
     help: 'Pushes to Nacos clients. repeated: the client has not acknowledged the last one in time.',
     label: 'kind',
     values: ['sent', 'repeated'],
   }),
   dnsQueries: splitCounter({
     name: 'rollcall_dns_queries_total',
-    unit: 'queries',
     help: 'DNS queries. invalid: FORMERR, NOTIMP or BADVERS; limited: above --dns-rate; ignored: not a query.',
     label: 'outcome',
     values: [

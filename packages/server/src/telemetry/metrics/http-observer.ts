@@ -9,7 +9,6 @@ import { Count, Histogram, type MetricDefinition, type Publish, type Sample } fr
 const REQUESTS = {
   name: 'rollcall_http_requests_total',
   type: 'counter',
-  unit: 'requests',
   help: 'Answered requests. route: the pattern, or unmatched.',
   labels: ['method', 'route', 'status'],
 } satisfies MetricDefinition
@@ -17,7 +16,6 @@ const REQUESTS = {
 const DURATIONS = {
   name: 'rollcall_http_request_duration_seconds',
   type: 'histogram',
-  unit: 'seconds',
   help: 'Time from the first byte of a request to the last byte of its response. Excludes streams and long polls.',
   labels: ['method', 'route'],
   buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],

@@ -9,12 +9,10 @@ import { counter, gauge, splitCounter } from './kinds.ts'
 export const INSTANCE_METRICS = {
   instances: gauge({
     name: 'rollcall_instances',
-    unit: 'instances',
     help: 'Instances that this node shows to readers.',
   }),
   records: gauge({
     name: 'rollcall_records',
-    unit: 'records',
     help: 'Records on this node: visible, hidden and tombstones.',
   }),
   tombstones: gauge({
@@ -24,17 +22,14 @@ export const INSTANCE_METRICS = {
   }),
   services: gauge({
     name: 'rollcall_services',
-    unit: 'services',
     help: 'Services with at least one visible instance, counted for each env.',
   }),
   heldInstances: gauge({
     name: 'rollcall_held_instances',
-    unit: 'instances',
     help: 'Instances that protection keeps although their deadline has passed.',
   }),
   protectedServices: gauge({
     name: 'rollcall_protected_services',
-    unit: 'services',
     help: 'Services under protection, counted for each env.',
   }),
   revision: gauge({
@@ -44,7 +39,6 @@ export const INSTANCE_METRICS = {
   }),
   warmStartBytes: gauge({
     name: 'rollcall_warm_start_bytes',
-    unit: 'bytes',
     help: 'Size of the last warm-start file that was written.',
   }),
   registrations: splitCounter({
@@ -56,7 +50,6 @@ export const INSTANCE_METRICS = {
   }),
   renewals: splitCounter({
     name: 'rollcall_renewals_total',
-    unit: 'renewals',
     help: 'Renewals; each one in a bulk request counts. missing: the client has to register again.',
     label: 'outcome',
     values: ['renewed', 'missing', 'superseded'],
@@ -83,12 +76,10 @@ export const INSTANCE_METRICS = {
   }),
   changes: counter({
     name: 'rollcall_changes_total',
-    unit: 'changes',
     help: 'Visible changes that were sent to watchers and long polls.',
   }),
   stallSeconds: counter({
     name: 'rollcall_stall_seconds_total',
-    unit: 'seconds',
     help: 'Time for which this process was blocked or suspended. Deadlines were extended by it.',
   }),
   selfFences: counter({
@@ -98,7 +89,6 @@ export const INSTANCE_METRICS = {
   }),
   warmStartWrites: splitCounter({
     name: 'rollcall_warm_start_writes_total',
-    unit: 'writes',
     help: 'Writes of the warm-start file.',
     label: 'outcome',
     values: ['written', 'failed'],

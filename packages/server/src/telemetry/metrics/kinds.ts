@@ -8,8 +8,11 @@
 
 interface Description {
   readonly name: string
-  /** What is counted or measured, in the base units of Prometheus. */
-  readonly unit: string
+  /**
+   * What is counted or measured, in the base units of Prometheus. Default: the last word of the
+   * name, before a `_total`.
+   */
+  readonly unit?: string
   readonly help: string
 }
 

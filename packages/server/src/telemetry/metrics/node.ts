@@ -9,22 +9,18 @@ import { counter, gauge, labelledGauge, splitCounter } from './kinds.ts'
 export const NODE_METRICS = {
   diskFree: gauge({
     name: 'rollcall_disk_free_bytes',
-    unit: 'bytes',
     help: 'Space that the node can still use on the disk of its data folder; 0 if it cannot be read.',
   }),
   diskSize: gauge({
     name: 'rollcall_disk_size_bytes',
-    unit: 'bytes',
     help: 'Size of the disk of the data folder.',
   }),
   memoryLive: gauge({
     name: 'rollcall_memory_live_bytes',
-    unit: 'bytes',
     help: 'Objects and buffers that were live after the last full garbage collection.',
   }),
   memoryLimit: gauge({
     name: 'rollcall_memory_limit_bytes',
-    unit: 'bytes',
     help: 'The limit of the heap, or the share of the node in the memory of its container or machine, whichever is less.',
   }),
   memoryFull: labelledGauge({
@@ -42,7 +38,6 @@ export const NODE_METRICS = {
   }),
   eventLoopDelay: gauge({
     name: 'rollcall_event_loop_delay_seconds',
-    unit: 'seconds',
     help: 'Delay of timers in the event loop: 99th percentile since the last scrape.',
   }),
   optionsPending: gauge({
@@ -52,13 +47,11 @@ export const NODE_METRICS = {
   }),
   certificateExpiry: labelledGauge({
     name: 'rollcall_tls_certificate_expiry_timestamp_seconds',
-    unit: 'seconds',
     label: 'file',
     help: 'When the certificates in use expire, in Unix time: the first one of `tls-cert`, and the last one of `tls-client-ca`. Absent without the option.',
   }),
   tokenExpiry: labelledGauge({
     name: 'rollcall_token_expiry_timestamp_seconds',
-    unit: 'seconds',
     label: 'principal',
     help: 'The earliest date among the tokens of a principal in the access file, in Unix time. Only for the 100 principals with the earliest dates.',
   }),
@@ -70,7 +63,6 @@ export const NODE_METRICS = {
   }),
   auditUnwritten: gauge({
     name: 'rollcall_audit_unwritten_lines',
-    unit: 'lines',
     help: 'Lines that wait in memory because the audit log cannot be written.',
   }),
   auditDropped: counter({
@@ -80,17 +72,14 @@ export const NODE_METRICS = {
   }),
   backupLastSuccess: gauge({
     name: 'rollcall_backup_last_success_timestamp_seconds',
-    unit: 'seconds',
     help: 'Time of the newest verified backup of this node in --backup-dir, also from before its start. 0 if there is none.',
   }),
   backupInterval: gauge({
     name: 'rollcall_backup_interval_seconds',
-    unit: 'seconds',
     help: 'The value of --backup-every. 0 on a node without --backup-dir.',
   }),
   backupLostRecords: labelledGauge({
     name: 'rollcall_backup_lost_records',
-    unit: 'records',
     label: 'file',
     help: 'Present while the catalog has lost its data: `file` is the last backup with that data, and has so many records.',
   }),
@@ -101,7 +90,6 @@ export const NODE_METRICS = {
   }),
   risks: labelledGauge({
     name: 'rollcall_risks',
-    unit: 'risks',
     label: 'check',
     help: 'Risks that `rollcall doctor` reports for this node and its cluster, by the name of the check.',
   }),

@@ -55,7 +55,13 @@ export function renderMetricsReference(): string {
 }
 
 function table(definitions: readonly MetricDefinition[]): string {
-  const rows = definitions.map(({ name, unit, labels = [], values, help }) => {
+  const rows = definitions.map(({ name, labels = [], values, help, ...rest }) => {
+    const {
+      unit = name
+        .replace(/_total$/, '')
+        .split('_')
+        .at(-1),
+    } = rest
     const names = labels.map((label) => `\`${label}\``).join(', ')
     const known = values ? `: ${values.join(', ')}` : ''
     return `| \`${name}\` | ${unit} | ${names}${known} | ${help} |\n`

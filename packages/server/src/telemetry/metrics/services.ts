@@ -11,7 +11,6 @@ export const SERVICE_METRICS = {
   instances: {
     name: 'rollcall_service_instances',
     type: 'gauge',
-    unit: 'instances',
     labels: ['service', 'env', 'state'],
     values: TRAFFIC_STATES,
     help: 'Listed instances. Those in the state up get traffic. The other states have a series only while they have instances.',
@@ -19,7 +18,6 @@ export const SERVICE_METRICS = {
   idle: {
     name: 'rollcall_service_idle_seconds',
     type: 'gauge',
-    unit: 'seconds',
     labels: ['service', 'env'],
     help: 'Time since a consumer asked this node for the service; 0 while one watches it. Absent after a day without a consumer.',
   },
