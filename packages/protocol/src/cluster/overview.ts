@@ -110,6 +110,6 @@ export interface CatalogEvent {
 
 export const FoundInstances = Type.Object({
   instances: Type.Array(Instance),
-  more: Optional.Boolean({ description: 'With `hostname`: whether it has further instances.' }),
+  more: Optional.Boolean('With `hostname`: whether it has further instances.'),
 })
 export type FoundInstances = Static<typeof FoundInstances>

@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { Field, Optional } from '../schemas.ts'
 import { TRAFFIC_STATES } from './traffic.ts'
 
 const ServiceName = Type.Object({ env: Type.String(), service: Type.String() })
@@ -15,17 +16,16 @@ const By = Type.Enum(['name', 'address'], {
 })
 
 const ACTIVITY = {
-  watching: Type.Boolean({ description: 'Whether a watch or a long poll is open now.' }),
-  lastAt: Type.Integer({ description: 'Epoch milliseconds, precise to a second.' }),
+  watching: Field.Boolean('Whether a watch or a long poll is open now.'),
+  lastAt: Field.Integer('Epoch milliseconds, precise to a second.'),
 }
 
 export const Consumer = Type.Object({
-  address: Type.Optional(Type.String({ description: 'An IP address.' })),
+  address: Optional.String('An IP address.'),
   principal: Type.String(),
-  protocol: Type.String({
-    description:
-      '`native`, `prometheus`, `bilibili`, `article`, `eureka`, `consul`, `nacos` or `dns`.',
-  }),
+  protocol: Field.String(
+    '`native`, `prometheus`, `bilibili`, `article`, `eureka`, `consul`, `nacos` or `dns`.',
+  ),
   services: Type.Array(ServiceName, {
     description: 'Up to 20 services to which it belongs, of those that the reader may read.',
   }),
@@ -47,15 +47,13 @@ export const Coverage = Type.Object({
   nodes: Type.Array(
     Type.Object({
       id: Type.String(),
-      since: Type.Optional(
-        Type.Integer({ description: 'From when it remembers, in epoch milliseconds.' }),
-      ),
-      failure: Type.Optional(Type.String({ description: 'Why its callers are missing.' })),
+      since: Optional.Integer('From when it remembers, in epoch milliseconds.'),
+      failure: Optional.String('Why its callers are missing.'),
     }),
   ),
-  complete: Type.Boolean({
-    description: 'Whether every node has answered, and has noted every caller for a whole day.',
-  }),
+  complete: Field.Boolean(
+    'Whether every node has answered, and has noted every caller for a whole day.',
+  ),
   caveats: Type.Array(Type.String(), {
     description: 'Sentences that say what this answer cannot know.',
   }),
@@ -65,8 +63,8 @@ export type Coverage = Static<typeof Coverage>
 export const ConsumerSummary = Type.Object({
   ...ServiceName.properties,
   services: Type.Array(Neighbour, { description: 'Up to 1,000, those with most callers first.' }),
-  total: Type.Integer({ description: 'The number of all callers.' }),
-  unnamed: Type.Integer({ description: 'The number of callers without a service.' }),
+  total: Field.Integer('The number of all callers.'),
+  unnamed: Field.Integer('The number of callers without a service.'),
 })
 export type ConsumerSummary = Static<typeof ConsumerSummary>
 
@@ -86,8 +84,8 @@ export const ServiceDependencies = Type.Object({
   dependencies: Type.Array(
     Type.Object({
       ...Neighbour.properties,
-      up: Type.Integer({ description: 'The number of its instances that get traffic.' }),
-      total: Type.Integer({ description: 'The number of all its instances.' }),
+      up: Field.Integer('The number of its instances that get traffic.'),
+      total: Field.Integer('The number of all its instances.'),
       notUp: Type.Optional(
         Type.Record(Type.String(), Type.Integer(), {
           description: `The number of the others by their state: ${TRAFFIC_STATES.slice(1).join(', ')}.`,
@@ -96,9 +94,9 @@ export const ServiceDependencies = Type.Object({
     }),
     { description: 'Up to 1,000, those without an instance up first.' },
   ),
-  readsAll: Type.Boolean({
-    description: 'Whether it fetches all services at once, and so may use more than these.',
-  }),
+  readsAll: Field.Boolean(
+    'Whether it fetches all services at once, and so may use more than these.',
+  ),
   ...Coverage.properties,
 })
 export type ServiceDependencies = Static<typeof ServiceDependencies>
@@ -108,12 +106,9 @@ export const KeyWatchers = Type.Object({
   watchers: Type.Array(
     Type.Object({
       ...Consumer.properties,
-      prefix: Type.Optional(Type.String({ description: 'Absent if it watches only this key.' })),
-      current: Type.Optional(
-        Type.Boolean({
-          description:
-            'Whether it has been sent the present version, or that the key is missing. Absent if a node cannot tell.',
-        }),
+      prefix: Optional.String('Absent if it watches only this key.'),
+      current: Optional.Boolean(
+        'Whether it has been sent the present version, or that the key is missing. Absent if a node cannot tell.',
       ),
     }),
     { description: 'Open watches first, then the latest.' },

@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { Field, Optional } from '../schemas.ts'
 import { ConsumerSummary } from './consumers.ts'
 import { Instance } from './instance.ts'
 import { OverdueInstance } from './service.ts'
@@ -63,24 +64,24 @@ export const EVENT_WORDS: Readonly<Record<HistoryEventName, string>> = {
 }
 
 const HistoryEvent = Type.Object({
-  at: Type.Integer({ description: 'Epoch milliseconds.' }),
+  at: Field.Integer('Epoch milliseconds.'),
   event: Type.Enum([...HISTORY_EVENTS]),
   node: Type.String(),
-  detail: Type.Optional(Type.String()),
+  detail: Optional.String(),
 })
 type HistoryEvent = Static<typeof HistoryEvent>
 
 export const SimilarName = Type.Object({
   env: Type.String(),
   service: Type.String(),
-  zone: Type.Optional(Type.String({ description: 'Only for an instance.' })),
-  id: Type.Optional(Type.String({ description: 'Only for an instance.' })),
+  zone: Optional.String('Only for an instance.'),
+  id: Optional.String('Only for an instance.'),
 })
 export type SimilarName = Static<typeof SimilarName>
 
 export const Explanation = Type.Object({
   verdict: Type.Enum([...VERDICTS]),
-  sentence: Type.String({ description: 'The verdict as a sentence, with what to do about it.' }),
+  sentence: Field.String('The verdict as a sentence, with what to do about it.'),
   instance: Type.Optional(Instance),
   traffic: Type.Optional(
     Type.Object(
@@ -104,18 +105,16 @@ export const Explanation = Type.Object({
   elsewhere: Type.Array(
     Type.Object({ env: Type.String(), zone: Type.String(), id: Type.String() }),
   ),
-  similar: Type.Optional(
-    Type.Array(SimilarName, {
-      description:
-        'For an unknown name: up to 5 visible ones that differ in letter case, in `-`, `_` and `.`, or by one typing error, the closest first.',
-    }),
-  ),
+  similar: Optional.Array(SimilarName, {
+    description:
+      'For an unknown name: up to 5 visible ones that differ in letter case, in `-`, `_` and `.`, or by one typing error, the closest first.',
+  }),
   askedBy: Type.Optional(
     Type.Object(ConsumerSummary.properties, {
       description: 'The consumers of a service without an instance up, for those who may write it.',
     }),
   ),
   history: Type.Array(HistoryEvent, { description: 'Up to 64 events, oldest first.' }),
-  node: Type.String({ description: 'The node that answers.' }),
+  node: Field.String('The node that answers.'),
 })
 export type Explanation = Static<typeof Explanation>

@@ -11,6 +11,7 @@ import { Type, type Static } from 'typebox'
 import { SUBJECT_FIELDS } from '../access/subject.ts'
 import { LIMITS } from '../limits.ts'
 import { ADDRESS_PATTERN, NAME_PATTERN } from '../names.ts'
+import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 import { Check } from './check.ts'
 
 export const INSTANCE_STATUSES = ['up', 'starting', 'out_of_service', 'down'] as const
@@ -55,60 +56,43 @@ export const Session = Type.Integer({
     'The start time of the client process, at most 23 hours ahead of the clock of the node. It distinguishes a process from its successor, in whatever order their requests arrive.',
 })
 
-const closed = { additionalProperties: false } as const
-
-export const RegisterBody = Type.Object(
-  {
-    addresses: Addresses,
-    hostname: Type.Optional(Type.String({ minLength: 1, maxLength: LIMITS.hostnameMaxLength })),
-    version: Type.Optional(Type.String({ maxLength: LIMITS.versionMaxLength })),
-    weight: Type.Optional(Weight),
-    tags: Type.Optional(Tags),
-    metadata: Type.Optional(Metadata),
-    status: Type.Optional(InstanceStatus),
-    statusReason: Type.Optional(
-      Type.String({
-        maxLength: LIMITS.statusReasonMaxLength,
-        description: 'Why the instance has this status, such as the result of a failed check.',
-      }),
-    ),
-    ttlMs: Type.Optional(TtlMs),
-    session: Type.Optional(Session),
-    persistent: Type.Optional(
-      Type.Boolean({
-        description:
-          'The instance needs no renewals, and stays until a cancel without a session. `session` is ignored.',
-      }),
-    ),
-    checks: Type.Optional(
-      Type.Array(Check, { description: 'Up to 8, which the nodes run. Needs `persistent`.' }),
-    ),
-    removeAfterDownMs: Type.Optional(
-      Type.Integer({
-        minimum: LIMITS.checkIntervalMinMs,
-        maximum: Number.MAX_SAFE_INTEGER,
-        description:
-          'Cancels the instance when its checks have failed for so long, at least 1,000. Needs `checks`.',
-      }),
-    ),
-  },
-  closed,
-)
+export const RegisterBody = closedObject({
+  addresses: Addresses,
+  hostname: Optional.String({ minLength: 1, maxLength: LIMITS.hostnameMaxLength }),
+  version: Optional.String({ maxLength: LIMITS.versionMaxLength }),
+  weight: Type.Optional(Weight),
+  tags: Type.Optional(Tags),
+  metadata: Type.Optional(Metadata),
+  status: Type.Optional(InstanceStatus),
+  statusReason: Optional.String({
+    maxLength: LIMITS.statusReasonMaxLength,
+    description: 'Why the instance has this status, such as the result of a failed check.',
+  }),
+  ttlMs: Type.Optional(TtlMs),
+  session: Type.Optional(Session),
+  persistent: Optional.Boolean(
+    'The instance needs no renewals, and stays until a cancel without a session. `session` is ignored.',
+  ),
+  checks: Optional.Array(Check, {
+    description: 'Up to 8, which the nodes run. Needs `persistent`.',
+  }),
+  removeAfterDownMs: Optional.Integer({
+    minimum: LIMITS.checkIntervalMinMs,
+    maximum: Number.MAX_SAFE_INTEGER,
+    description:
+      'Cancels the instance when its checks have failed for so long, at least 1,000. Needs `checks`.',
+  }),
+})
 export type RegisterBody = Static<typeof RegisterBody>
 
-const MetadataPatch = Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()]))
+const MetadataPatch = Type.Record(Type.String(), nullable(Type.String()))
 
 /** A merge patch (RFC 7396) by an operator: null removes the override, a metadata pair or the weight of an operator. */
-export const PatchBody = Type.Object(
-  {
-    statusOverride: Type.Optional(Type.Union([InstanceStatus, Type.Null()])),
-    metadata: Type.Optional(Type.Union([MetadataPatch, Type.Null()])),
-    weight: Type.Optional(
-      Type.Union([Type.Number({ minimum: 0, maximum: LIMITS.weightMax }), Type.Null()]),
-    ),
-  },
-  closed,
-)
+export const PatchBody = closedObject({
+  statusOverride: Type.Optional(nullable(InstanceStatus)),
+  metadata: Type.Optional(nullable(MetadataPatch)),
+  weight: Type.Optional(nullable(Type.Number({ minimum: 0, maximum: LIMITS.weightMax }))),
+})
 export type PatchBody = Static<typeof PatchBody>
 
 export const PROTOCOLS = [
@@ -134,21 +118,14 @@ export const InstanceCheck = Type.Object({
   status: Type.Enum([...CHECK_STATUSES], {
     description: 'An instance stays `up` with `warning`. A check without a result is `critical`.',
   }),
-  note: Type.String({ description: 'The note of the last report, or why the check fails.' }),
-  since: Type.Optional(
-    Type.Integer({ description: 'Epoch milliseconds; the last change of `status`.' }),
+  note: Field.String('The note of the last report, or why the check fails.'),
+  since: Optional.Integer('Epoch milliseconds; the last change of `status`.'),
+  ttlMs: Optional.Integer('The longest time between two reports.'),
+  ofNode: Optional.String(
+    'The node of Consul that has this check. It counts for all its services.',
   ),
-  ttlMs: Type.Optional(Type.Integer({ description: 'The longest time between two reports.' })),
-  ofNode: Type.Optional(
-    Type.String({
-      description: 'The node of Consul that has this check. It counts for all its services.',
-    }),
-  ),
-  reportedBy: Type.Optional(
-    Type.String({
-      description:
-        'The principal that reported this state, if another one registered the instance.',
-    }),
+  reportedBy: Optional.String(
+    'The principal that reported this state, if another one registered the instance.',
   ),
 })
 export type InstanceCheck = Static<typeof InstanceCheck>
@@ -162,7 +139,7 @@ export const Instance = Type.Object(
     hostname: Type.String(),
     addresses: Type.Array(Type.String()),
     version: Type.String(),
-    weight: Type.Integer({ description: 'The effective weight: that of an operator, if set.' }),
+    weight: Field.Integer('The effective weight: that of an operator, if set.'),
     exactWeight: Type.Optional(
       Type.Number({ description: 'Only if the weight has a fraction, which `weight` rounds.' }),
     ),
@@ -171,16 +148,14 @@ export const Instance = Type.Object(
     status: Type.Enum([...INSTANCE_STATUSES], {
       description: 'The effective status: the override if there is one.',
     }),
-    statusReason: Type.Optional(
-      Type.String({ description: 'From its client or a failed check; absent during an override.' }),
-    ),
-    statusOverride: Type.Optional(
-      Type.Enum([...INSTANCE_STATUSES], { description: 'Only if an operator has set it.' }),
-    ),
+    statusReason: Optional.String('From its client or a failed check; absent during an override.'),
+    statusOverride: Optional.Enum([...INSTANCE_STATUSES], {
+      description: 'Only if an operator has set it.',
+    }),
     clientValues: Type.Optional(
       Type.Object(
         {
-          status: Type.Optional(Type.Enum([...INSTANCE_STATUSES])),
+          status: Optional.Enum([...INSTANCE_STATUSES]),
           weight: Type.Optional(Type.Number()),
           metadata: Type.Optional(MetadataPatch),
         },
@@ -190,26 +165,19 @@ export const Instance = Type.Object(
         },
       ),
     ),
-    persistent: Type.Optional(
-      Type.Boolean({ description: 'True if it stays without renewals; otherwise absent.' }),
+    persistent: Optional.Boolean('True if it stays without renewals; otherwise absent.'),
+    connected: Optional.Boolean(
+      'True if it lives as long as a connection of its client to `home`; otherwise absent.',
     ),
-    connected: Type.Optional(
-      Type.Boolean({
-        description:
-          'True if it lives as long as a connection of its client to `home`; otherwise absent.',
-      }),
-    ),
-    protocol: Type.Optional(
-      Type.String({
-        description: `The protocol that registered it, if known: ${PROTOCOLS.join(', ')}.`,
-      }),
+    protocol: Optional.String(
+      `The protocol that registered it, if known: ${PROTOCOLS.join(', ')}.`,
     ),
     registeredBy: Type.Optional(
       Type.Object(
         {
-          principal: Type.Optional(Type.String()),
+          principal: Optional.String(),
           ...SUBJECT_FIELDS,
-          address: Type.Optional(Type.String()),
+          address: Optional.String(),
         },
         {
           description:
@@ -217,53 +185,33 @@ export const Instance = Type.Object(
         },
       ),
     ),
-    aliases: Type.Optional(
-      Type.Array(Type.String(), {
-        description:
-          "Other names under which clients of Eureka, Consul and DNS find it: Eureka's `vipAddress`.",
-      }),
-    ),
-    checkStates: Type.Optional(
-      Type.Array(InstanceCheck, {
-        description: "Checks with states of their own, such as those of Consul's clients.",
-      }),
-    ),
-    ttlMs: Type.Integer(),
-    registeredAt: Type.Integer({
-      description: 'Epoch milliseconds; when its current process first registered it.',
-    }),
-    upSince: Type.Integer({ description: 'Since when its client reports `up`, or 0.' }),
-    home: Type.String({
+    aliases: Optional.Array(Type.String(), {
       description:
-        'The node that tracks its deadline. A new home is no change, so that the loss of a node wakes no watcher: lists and watches may name the earlier one. A read of one instance is current.',
+        "Other names under which clients of Eureka, Consul and DNS find it: Eureka's `vipAddress`.",
     }),
-    contentVersion: Type.Integer({
-      description: 'Grows when its client or an operator changes it.',
+    checkStates: Optional.Array(InstanceCheck, {
+      description: "Checks with states of their own, such as those of Consul's clients.",
     }),
-    revision: Type.Integer({
-      description: 'Revision of its last visible change on the node that answers.',
-    }),
-    heldSince: Type.Optional(
-      Type.Integer({
-        description: 'When its deadline passed. Protection keeps the instance; prefer others.',
-      }),
+    ttlMs: Type.Integer(),
+    registeredAt: Field.Integer(
+      'Epoch milliseconds; when its current process first registered it.',
     ),
-    homeZone: Type.Optional(
-      Type.String({
-        description: 'The zone of its home, if that is not the zone of the node that answers.',
-      }),
+    upSince: Field.Integer('Since when its client reports `up`, or 0.'),
+    home: Field.String(
+      'The node that tracks its deadline. A new home is no change, so that the loss of a node wakes no watcher: lists and watches may name the earlier one. A read of one instance is current.',
     ),
-    unreachableSince: Type.Optional(
-      Type.Integer({
-        description:
-          'Since when `homeZone` is unreachable. The instance may have ended; prefer others.',
-      }),
+    contentVersion: Field.Integer('Grows when its client or an operator changes it.'),
+    revision: Field.Integer('Revision of its last visible change on the node that answers.'),
+    heldSince: Optional.Integer(
+      'When its deadline passed. Protection keeps the instance; prefer others.',
     ),
-    lastRenewedAt: Type.Optional(
-      Type.Integer({
-        description: 'Only in the read of one instance, if the node knows it.',
-      }),
+    homeZone: Optional.String(
+      'The zone of its home, if that is not the zone of the node that answers.',
     ),
+    unreachableSince: Optional.Integer(
+      'Since when `homeZone` is unreachable. The instance may have ended; prefer others.',
+    ),
+    lastRenewedAt: Optional.Integer('Only in the read of one instance, if the node knows it.'),
   },
   { title: 'instance' },
 )

@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 import { Instance } from './instance.ts'
 
 const PROTECTION_REASONS = ['mass_lapse', 'node_mass_lapse', 'isolated'] as const
@@ -14,11 +15,9 @@ export const Protected = Type.Union(
     Type.Null(),
     Type.Object({
       reason: Type.Enum([...PROTECTION_REASONS]),
-      since: Type.Integer({ description: 'Epoch milliseconds.' }),
-      held: Type.Integer({
-        description: 'Number of instances that are kept although their deadline has passed.',
-      }),
-      endsAt: Type.Integer({ description: 'Epoch milliseconds; protection may end earlier.' }),
+      since: Field.Integer('Epoch milliseconds.'),
+      held: Field.Integer('Number of instances that are kept although their deadline has passed.'),
+      endsAt: Field.Integer('Epoch milliseconds; protection may end earlier.'),
     }),
   ],
   { description: 'Why lapsed instances are kept; null if the service is not protected.' },
@@ -29,10 +28,9 @@ export const ServiceSummary = Type.Object({
   service: Type.String(),
   env: Type.String(),
   instanceCount: Type.Integer(),
-  upCount: Type.Integer({
-    description:
-      'Those that get traffic: up, with a weight above 0, and neither held nor unreachable.',
-  }),
+  upCount: Field.Integer(
+    'Those that get traffic: up, with a weight above 0, and neither held nor unreachable.',
+  ),
   zones: Type.Record(Type.String(), Type.Integer(), { description: 'How many are in each zone.' }),
   revision: Type.Integer(),
   protected: Protected,
@@ -41,7 +39,7 @@ export type ServiceSummary = Static<typeof ServiceSummary>
 
 export const ServiceList = Type.Object({
   services: Type.Array(ServiceSummary),
-  next: Type.Union([Type.String(), Type.Null()]),
+  next: nullable(Type.String()),
 })
 export type ServiceList = Static<typeof ServiceList>
 
@@ -49,7 +47,7 @@ export const ServiceView = Type.Object({
   service: Type.String(),
   env: Type.String(),
   revision: Type.Integer(),
-  token: Type.String({ description: 'Opaque; send it as `after` to get only later changes.' }),
+  token: Field.String('Opaque; send it as `after` to get only later changes.'),
   protected: Protected,
   instances: Type.Array(Instance),
 })
@@ -58,10 +56,7 @@ export type ServiceView = Static<typeof ServiceView>
 export const PROTECTION_ACTIONS = ['end', 'forbid', 'allow'] as const
 export type ProtectionAction = (typeof PROTECTION_ACTIONS)[number]
 
-export const ProtectionBody = Type.Object(
-  { action: Type.Enum([...PROTECTION_ACTIONS]) },
-  { additionalProperties: false },
-)
+export const ProtectionBody = closedObject({ action: Type.Enum([...PROTECTION_ACTIONS]) })
 export type ProtectionBody = { action: ProtectionAction }
 
 export const ProtectionAnswer = Type.Object({ protected: Protected, forbidden: Type.Boolean() })
@@ -70,15 +65,10 @@ export type ProtectionAnswer = Static<typeof ProtectionAnswer>
 export const OverdueInstance = Type.Object({
   zone: Type.String(),
   id: Type.String(),
-  lastRenewedAt: Type.Optional(
-    Type.Integer({
-      description:
-        'Epoch milliseconds. Absent if the node that received its heartbeats is lost or has restarted.',
-    }),
+  lastRenewedAt: Optional.Integer(
+    'Epoch milliseconds. Absent if the node that received its heartbeats is lost or has restarted.',
   ),
-  expiresAt: Type.Integer({
-    description: 'Epoch milliseconds at which its ttl ends, unless a heartbeat arrives.',
-  }),
+  expiresAt: Field.Integer('Epoch milliseconds at which its ttl ends, unless a heartbeat arrives.'),
 })
 export type OverdueInstance = Static<typeof OverdueInstance>
 
