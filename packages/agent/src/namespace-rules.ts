@@ -12,7 +12,7 @@ import {
   type Resource,
 } from '@rollcall/protocol'
 import { parseRuleResource, type AgentRule } from '@rollcall/protocol/agent-rules'
-import { Pauses, type Actor, type Reloads, type Surroundings } from '@rollcall/runtime'
+import { compareText, Pauses, type Actor, type Reloads, type Surroundings } from '@rollcall/runtime'
 import { oneLine } from './plain-text.ts'
 
 const ASK_EVERY_MS = 10_000
@@ -149,8 +149,7 @@ export function unreadReason(error: RegistryError): string {
 
 /** The copies of a template have different ids in each namespace, so the name comes before. */
 function byOrder(left: OrderedRule, right: OrderedRule): number {
-  const [a, b] = [sortKeyOf(left), sortKeyOf(right)]
-  return left.order - right.order || Number(a > b) - Number(a < b)
+  return left.order - right.order || compareText(sortKeyOf(left), sortKeyOf(right))
 }
 
 /** No name contains `~`, which sorts last. */

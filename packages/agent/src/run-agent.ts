@@ -192,27 +192,14 @@ async function sourcesOf(
   { resources }: RollcallClient,
   file: RuleFile | undefined,
 ): Promise<Sources> {
-  const {
-    hostname,
-    withArguments = false,
-    withProgramNames,
-    isDry,
-    clock,
-    random,
-    log,
-    signal,
-  } = context
+  const { hostname, withArguments = false, withProgramNames, clock, signal } = context
   const breathe = async (): Promise<void> => {
     await clock.sleep(0, signal)
   }
   const remote = new NamespaceRules({
+    ...context,
     resources,
     hostname: () => machineId(hostname ?? systemHostname()),
-    isDry,
-    reloads: context.reloads,
-    clock,
-    random,
-    log,
   })
   await remote.ask(signal)
   return {

@@ -11,6 +11,7 @@
  */
 
 import { endianness } from 'node:os'
+import { compareText } from '@rollcall/runtime'
 import { parseListeners, type Listener } from './proc-net.ts'
 import {
   ProcessReader,
@@ -200,6 +201,5 @@ function socketLink(inode: string): string {
 }
 
 function byPortAndAddress(left: Listener, right: Listener): number {
-  if (left.port !== right.port) return left.port - right.port
-  return left.address < right.address ? -1 : Number(left.address > right.address)
+  return left.port - right.port || compareText(left.address, right.address)
 }

@@ -67,10 +67,6 @@ function partialOf(path: string): string {
 async function syncFolder(path: string): Promise<void> {
   // Windows cannot flush a folder.
   if (process.platform === 'win32') return
-  const folder = await open(path, 'r')
-  try {
-    await folder.sync()
-  } finally {
-    await folder.close()
-  }
+  await using folder = await open(path, 'r')
+  await folder.sync()
 }

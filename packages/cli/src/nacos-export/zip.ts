@@ -37,7 +37,7 @@ export async function filesIn(bytes: Uint8Array, name: string): Promise<ZippedFi
   }
   const zip = await fromBufferPromise(whole, { decodeStrings: false }).catch(damaged)
   demandAtMost(name, { what: 'entries', limit: ENTRIES_MAX, actual: zip.entryCount })
-  const entries = await entriesOf(zip).catch(damaged)
+  const entries = await allOf(zip.eachEntry()).catch(damaged)
   const actual = entries.reduce((sum, { uncompressedSize }) => sum + uncompressedSize, 0)
   demandAtMost(name, { what: 'unpacked bytes', limit: UNPACKED_MAX_BYTES, actual })
   return entries.flatMap((entry) => {
@@ -55,11 +55,6 @@ export async function filesIn(bytes: Uint8Array, name: string): Promise<ZippedFi
       read: () => contentOf(zip, entry).catch(damaged),
     }
   })
-}
-
-async function entriesOf(zip: ZipFile): Promise<Entry[]> {
-  const entries = await allOf(zip.eachEntry())
-  return entries
 }
 
 /** The stream fails as soon as it exceeds the declared size. */

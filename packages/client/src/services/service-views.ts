@@ -9,7 +9,6 @@
 import { HEADERS, hasCode, type ServiceView } from '@rollcall/protocol'
 import type { AnswerTo } from '../http/routes.ts'
 import { withMissing } from './missing-instances.ts'
-import { isRegistryError } from '../http/problems.ts'
 
 const VIEWS_MAX = 256
 
@@ -40,7 +39,7 @@ export class ServiceViews {
       if (!known?.isPatched || !isComplete(answer)) return undefined
       return this.#take(key, await readNow())
     } catch (error) {
-      if (!known || !hasCode(error, 'service_not_found') || !isRegistryError(error)) throw error
+      if (!known || !hasCode(error, 'service_not_found')) throw error
       if (error.details['incomplete'] === undefined) {
         this.#known.delete(key)
         throw error
