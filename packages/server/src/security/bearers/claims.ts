@@ -4,8 +4,6 @@
  * @module
  */
 
-import { appendTo, getOrAdd } from '@rollcall/runtime'
-
 /** The payload of a token. */
 export type Claims = Readonly<Record<string, unknown>>
 
@@ -60,9 +58,12 @@ export class ClaimIndex<P extends Claimant> {
   #add(rule: ClaimRule, principal: P): void {
     const [[path, value] = ANY] = rule.claims
     const key = JSON.stringify(path)
-    const branches = getOrAdd(this.#byIssuer, rule.issuer, () => new Map<string, Branch<P>>())
-    const { byValue } = getOrAdd(branches, key, (): Branch<P> => ({ path, byValue: new Map() }))
-    appendTo(byValue, value, { rule, principal })
+    const branches = this.#byIssuer.get(rule.issuer) ?? new Map<string, Branch<P>>()
+    const branch: Branch<P> = branches.get(key) ?? { path, byValue: new Map() }
+    const rules = branch.byValue.get(value) ?? []
+    rules.push({ rule, principal })
+    branch.byValue.set(value, rules)
+    this.#byIssuer.set(rule.issuer, branches.set(key, branch))
   }
 }
 
