@@ -42,7 +42,7 @@ function setUp({
       consumers.lookUpsOf({ caller: { ...CALLERS.anyone, address }, protocol, claim })
     return Object.assign(consumers, { from })
   }
-  return { clock, links, members, register, nodeOf, n1: nodeOf('n1') }
+  return { harness, clock, links, members, register, nodeOf, n1: nodeOf('n1') }
 }
 
 test('every node gives the answer of all, and counts a caller of several once', async () => {
@@ -223,4 +223,28 @@ test('the usage of a service has its newest use at this node, under any of its n
     ['shop', undefined],
     ['watched', 0],
   ])
+})
+
+test('the usage has an ended service while the plane or a caller that has found it remembers it', async () => {
+  const { n1, harness, clock, register } = setUp()
+  const among = ({ service }: { service: string }) => service !== 'shop'
+  const usage = async () =>
+    (await stepwise(clock, n1.usage({ among }))).map(({ service, idleS }) => `${service} ${idleS}`)
+  register('Unused', '10.0.0.1')
+  register('Upper', '10.0.0.1')
+  for (const name of ['orders', 'shop', 'odrers']) n1.from(ip(1)).service(key(name))
+  n1.from(ip(1), undefined, 'consul').service(key('UPPER'))
+  for (const service of ['orders', 'Unused'])
+    harness.plane.cancel(harness.ref({ service, id: '10.0.0.1' }))
+  expect(await usage()).toEqual(['Unused undefined', 'Upper 0', 'orders 0'])
+  harness.run(3 * 3_600_000)
+  n1.from(ip(2)).service(ORDERS)
+  expect(await usage()).toEqual(['orders 0', 'upper 10800'])
+})
+
+test('a node that notes no callers still has the usage of its services', async () => {
+  const { n1, clock } = setUp({ usesMax: 0 })
+  n1.from(ip(1)).service(ORDERS)
+  const [first] = await stepwise(clock, n1.usage())
+  expect(first).toMatchObject({ ...ORDERS, states: { up: 1 }, idleS: undefined })
 })
