@@ -59,6 +59,24 @@ test('the list has the services with a matching instance, also after a reload an
   await lists(tab, 'Services', ['billing', 'cart', 'infra.discovery', 'mailer', 'orders'])
 })
 
+test('the page of a service keeps the filter of the list, and shows shares of all traffic', async () => {
+  const tab = await open('services?tag=canary')
+  await sees(tab, '2 matching, 1 of them up')
+  await tab.getByRole('link', { name: 'orders' }).press('Enter')
+  await lists(tab, 'Instances', ['o2', 'o3'])
+  await tab.getByRole('row', { name: /^o2 .*50\s?%/ }).waitFor()
+  expect(await flawsOf(tab, 'service')).toEqual([])
+  await field(tab, 'Tags').press('End')
+  await tab.keyboard.type(' blue')
+  await lists(tab, 'Instances', ['o2'])
+  await tab.keyboard.press('Tab')
+  await tab.keyboard.type('1.4')
+  await sees(tab, 'No instance matches.')
+  expect(tab.url()).toContain('tag=canary+blue&version=1.4')
+  await register('orders', 'o4', { tags: ['canary', 'blue'], version: '1.4', status: 'starting' })
+  await lists(tab, 'Instances', ['o4'])
+})
+
 test('a filter that the node refuses shows its reason, and no list', async () => {
   const tab = await open(`services?version=${'1'.repeat(2_000)}`)
   await sees(tab, /"version" must be/)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { everyMatch, filtersOf, matcher } from './filter.ts'
+import { everyMatch, filtersOf, matcher, suggestionsOf } from './filter.ts'
 
 test.each([
   [4, ['ab', 'az', 'ba', 'ca']],
@@ -33,4 +33,15 @@ test.for([
   ],
 ] as const)('the fields %j give the filters %j', ([typed, filters]) => {
   expect(filtersOf(typed)).toEqual(filters)
+})
+
+test.for(['plain', 'a b', `it's "x"`, '{"a":1}'])('the suggestions for %s select it', (text) => {
+  const { tag, version, meta } = suggestionsOf([
+    { tags: [text], version: text, metadata: { [text]: text } },
+  ])
+  expect(filtersOf({ tag: tag.join(), version: version.join(), meta: meta.join() })).toEqual({
+    tag: [text],
+    version: text,
+    metadata: { [text]: text },
+  })
 })

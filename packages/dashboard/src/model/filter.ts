@@ -5,7 +5,9 @@
  */
 
 import type { Filters } from '@rollcall/client/browser'
-import { originalName } from '@rollcall/protocol'
+import { originalName, type Instance } from '@rollcall/protocol'
+
+const SUGGESTING_MAX = 200
 
 export type Texts = readonly (string | number | undefined)[]
 
@@ -46,6 +48,23 @@ export function filtersOf({
 export function wordsOf(typed: string): string[] {
   const words = typed.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []
   return words.map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2')).filter(Boolean)
+}
+
+/** Returns the values of the first instances, as one would type them into the fields. */
+export function suggestionsOf(
+  instances: readonly Pick<Instance, 'tags' | 'version' | 'metadata'>[],
+): Record<keyof TypedFilters, string[]> {
+  const some = instances.slice(0, SUGGESTING_MAX)
+  const pairs = some.flatMap(({ metadata }) => Object.entries(metadata))
+  return {
+    tag: some.flatMap(({ tags }) => tags.map(quoted)),
+    version: some.map(({ version }) => version),
+    meta: pairs.map(([key, value]) => `${quoted(key)}=${quoted(value)}`),
+  }
+}
+
+function quoted(text: string): string {
+  return /[\s"']/.test(text) ? `"${text.replaceAll('"', `"'"'"`)}"` : text
 }
 
 export interface Sources<Row> {

@@ -9,7 +9,7 @@ import { originalName, isReserved, sharesOf, type ServiceRoll } from '@rollcall/
 import { api, SERVER } from '../../live/connection.ts'
 import { useRollOf } from '../../live/roll.ts'
 import { useRead } from '../../live/use-read.ts'
-import { matcher } from '../../model/filter.ts'
+import { filtersOf, matcher, suggestionsOf } from '../../model/filter.ts'
 import {
   listed,
   rankOfInstance,
@@ -23,12 +23,13 @@ import { byRank } from '../../model/order.ts'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { Badges, overdueText, Status } from '../../parts/instance.tsx'
 import { Card, Filter, Page } from '../../parts/page.tsx'
-import { to, toInstance, type Params } from '../../parts/route.ts'
+import { route, to, toInstance, type Params } from '../../parts/route.ts'
 import { Squares } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count, number } from '../../parts/text.tsx'
 import { AboutConsumers, BrokenDependencies, Consumers, useUsage } from '../consumers/consumers.tsx'
 import { InstanceHistory } from './instance.tsx'
+import { InstanceFilters } from './instance-filters.tsx'
 import { GoneLately, Protection } from './losses.tsx'
 import { RegisterPersistent } from './persistent.tsx'
 import { WeightCell } from './weight.tsx'
@@ -149,21 +150,39 @@ function Instances({
   readonly roll: ServiceRoll | undefined
 }): ReactNode {
   const { value, error } = useRead(() => api().service(service, { env }), [roll?.revision])
+  const filters = filtersOf(route.use().params)
+  // The shares need all instances, so the matching ones are a read of their own.
+  const matches = useRead(
+    async () =>
+      filters &&
+      new Set((await api().service(service, { ...filters, env }))?.instances.map(placeOf)),
+    [roll?.revision, JSON.stringify(filters)],
+  )
   const shares = sharesOf(value?.instances ?? [])
   const instances = value?.instances.map((one, at) => ({
     ...withOverdue(one, roll),
     share: shares[at],
   }))
-  const rows = instances && byRank(instances.filter(matcher(q, textsOfInstance)), rankOfInstance)
+  const selected = filters
+    ? matches.value && instances?.filter((one) => matches.value?.has(placeOf(one)))
+    : instances
+  const rows = selected && byRank(selected.filter(matcher(q, textsOfInstance)), rankOfInstance)
   return (
-    <Table
-      label="Instances"
-      rows={{ value: rows, error }}
-      columns={COLUMNS}
-      keyOf={({ zone, id }) => `${zone} ${id}`}
-      empty={q ? 'No instance matches.' : 'No instance is listed.'}
-    />
+    <>
+      <InstanceFilters known={suggestionsOf(instances ?? [])} />
+      <Table
+        label="Instances"
+        rows={{ value: rows, error: error ?? matches.error }}
+        columns={COLUMNS}
+        keyOf={placeOf}
+        empty={q || filters ? 'No instance matches.' : 'No instance is listed.'}
+      />
+    </>
   )
+}
+
+function placeOf({ zone, id }: ShownInstance): string {
+  return `${zone} ${id}`
 }
 
 function LastLoss({ roll: { env, service, gone } }: { readonly roll: ServiceRoll }): ReactNode {
