@@ -3,7 +3,7 @@ import { withoutRepeats, type Logger, type Surroundings } from '@rollcall/runtim
 import type { SelfRegistrationOf } from './definitions/definition-record.ts'
 import type { Counter, Metrics } from '../telemetry/index.ts'
 import { ringLimitsFor } from './collections/change-ring.ts'
-import type { Commit, CommitResult, Engine } from './engine.ts'
+import type { Commit, CommitResult, Compare, Engine, Operation } from './engine.ts'
 import type { RetentionRule } from './history/history-table.ts'
 import { KV_PREFIX } from './key-schema.ts'
 import type { CheckedValue } from './kv/syntax-table.ts'
@@ -124,6 +124,11 @@ export class CatalogCore {
     return this.view.tables
   }
 
+  /** Like `tables`, but undefined while the catalog is loading. */
+  get loadedTables(): ViewTables | undefined {
+    return this.view.isBuilt ? this.view.tables : undefined
+  }
+
   get memory(): CatalogMemory | undefined {
     return this.options.nodes?.()?.memory
   }
@@ -168,6 +173,16 @@ export class CatalogCore {
     const end = await this.waiters.wait(revision, waitMs)
     if (end !== 'reached') this.options.metrics.catalogBehind.inc()
     return end === 'reached'
+  }
+
+  /** Waits for the view, and returns the answer to a write with this revision. */
+  async written(revision: number): Promise<Written> {
+    return { revision, isBehind: !(await this.waitForView(revision)) }
+  }
+
+  /** Commits operations, and waits until the view has them. */
+  async write(then: readonly Operation[], compares: readonly Compare[] = []): Promise<Written> {
+    return await this.written((await this.commit({ compares, then })).revision)
   }
 
   /** See `Catalog.isShared`. */

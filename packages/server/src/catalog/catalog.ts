@@ -22,7 +22,6 @@ import { NativeLeases } from './leases/native-leases.ts'
 import { Machines } from './machines/machines.ts'
 import { NamespaceReads } from './namespaces/namespace-reads.ts'
 import { Namespaces } from './namespaces/namespaces.ts'
-import { TemplateCopies } from './namespaces/template-copies.ts'
 import { ResourceTypes } from './resource-types/resource-types.ts'
 import { SchemaChecks } from './resource-types/schema-checks.ts'
 import { Resources } from './resources/resources.ts'
@@ -138,18 +137,20 @@ export class Catalog implements Actor {
     this.leaders = new Leaders(core, this.elections)
     this.locks = new Locks(core, this.elections)
     this.backups = new Backups(core)
-    const reads = new NamespaceReads(core)
-    const holds = new Holds(core)
-    const queue = new WriteQueue()
-    const schemas = new SchemaChecks()
-    const templates = new TemplateCopies({ core, holds, schemas })
-    const writer = new RowWriter({ core, reads, queue, holds, schemas })
-    this.namespaces = new Namespaces({ core, idempotent, reads, holds, templates })
-    this.resources = new Resources({ core, idempotent, reads, writer })
-    this.types = new ResourceTypes({ core, idempotent, reads, queue, holds })
-    const { namespaces, types } = this
-    this.subtrees = new Subtrees({ core, reads, namespaces, types, writer })
-    this.machines = new Machines({ core, idempotent, reads, writer })
+    const tree = {
+      core,
+      idempotent,
+      reads: new NamespaceReads(core),
+      holds: new Holds(core),
+      queue: new WriteQueue(),
+      schemas: new SchemaChecks(),
+    }
+    const rows = { ...tree, writer: new RowWriter(tree) }
+    this.namespaces = new Namespaces(tree)
+    this.resources = new Resources(rows)
+    this.types = new ResourceTypes(tree)
+    this.subtrees = new Subtrees({ ...rows, namespaces: this.namespaces, types: this.types })
+    this.machines = new Machines(rows)
     this.sentinel = new SentinelMachines(core)
     this.#ruleHistory = new History(core, ({ sentinelRules }) => sentinelRules.held)
     this.sentinelRules = new SentinelRuleSets(core, idempotent, this.#ruleHistory)

@@ -5,6 +5,7 @@
  */
 
 import {
+  checkLimit,
   invalidArgument,
   limitExceeded,
   RegistryError,
@@ -118,8 +119,7 @@ export function checkDeletePrefix(prefix: string): void {
 }
 
 export function checkValue(value: Uint8Array): void {
-  const { valueBytes } = KV_LIMITS
-  if (value.length > valueBytes) throw limitExceeded('value bytes', valueBytes, value.length)
+  checkLimit('value bytes', KV_LIMITS.valueBytes, value.length)
 }
 
 export function checkRevision(field: string, revision: number): void {

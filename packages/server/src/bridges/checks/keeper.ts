@@ -6,7 +6,7 @@
  */
 
 import { CheckRunner, type Prober } from '@rollcall/checks'
-import { withoutRepeats, type Actor, type Random } from '@rollcall/runtime'
+import { getOrAdd, withoutRepeats, type Actor, type Random } from '@rollcall/runtime'
 import { instanceKeyText, type InstanceKey } from '../../instances/index.ts'
 import { NetworkFault, limitSockets, type SocketOptions } from './probers.ts'
 import { Duty, type DutyParts } from './duty.ts'
@@ -123,10 +123,7 @@ export class Keeper implements Actor {
   }
 
   #dutyOf(key: InstanceKey): Duty {
-    const text = instanceKeyText(key)
-    const duty = this.#duties.get(text) ?? new Duty(key, this.#parts)
-    this.#duties.set(text, duty)
-    return duty
+    return getOrAdd(this.#duties, instanceKeyText(key), () => new Duty(key, this.#parts))
   }
 
   #turnAfter(ms: number): void {

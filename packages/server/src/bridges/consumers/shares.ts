@@ -83,24 +83,20 @@ export const STEPS_PER_NAME = 8
 /** Reads the table for one question. */
 export class ShareReader {
   readonly #table: UseTable
-  readonly #instances: CallerMemory['instances']
-  readonly #secondFamilyOf: CallerMemory['secondFamilyOf']
+  readonly #memory: CallerMemory
   readonly #nowS: number
-  readonly #catalog: CallerMemory['catalog']
   /** Set for a question about a key. */
   #key: string | undefined
   #isFull = false
 
-  constructor(table: UseTable, { instances, catalog, secondFamilyOf, nowS }: CallerMemory) {
-    this.#catalog = catalog
-    this.#secondFamilyOf = secondFamilyOf
+  constructor(table: UseTable, memory: CallerMemory) {
     this.#table = table
-    this.#instances = instances
-    this.#nowS = nowS()
+    this.#memory = memory
+    this.#nowS = memory.nowS()
   }
 
   *consumersOf(key: ServiceKey): Steps<CallersShare> {
-    const instances = this.#instances
+    const { instances } = this.#memory
     const named = yield* this.#callers(OF_SERVICES, (subject) => means(instances, subject, key))
     const readAll = yield* this.#callers(
       ['all'],
@@ -122,7 +118,7 @@ export class ShareReader {
   *dependenciesOf(key: ServiceKey, own: Iterable<ShownInstance>): Steps<DependenciesShare> {
     const ips = new Set<string>()
     for (const instance of own) {
-      for (const ip of sourcesOf(instance, this.#secondFamilyOf)) ips.add(ip)
+      for (const ip of sourcesOf(instance, this.#memory.secondFamilyOf)) ips.add(ip)
       yield STEPS_PER_NAME
     }
     const found = new Map<string, SharedDependency>()
@@ -138,7 +134,7 @@ export class ShareReader {
   }
 
   #addDependency(found: Map<string, SharedDependency>, subject: UsedName, used: Usage): void {
-    const known = servicesMeant(this.#instances, subject)
+    const known = servicesMeant(this.#memory.instances, subject)
     for (const key of known.length > 0 ? known : [missingService(subject)]) {
       const id = serviceKeyText(key)
       if (found.has(id) || found.size < DEPENDENCIES_MAX) addUsage(found, { ...key, ...used })
@@ -150,7 +146,7 @@ export class ShareReader {
     const used: Usage = { isByName: false, ageS: KEEP_S, callers: [] }
     for (const [claim, byAddress] of subject.uses) {
       yield STEPS_PER_NAME
-      const claimed = servicesClaimed(claim, this.#instances.place.env)
+      const claimed = servicesClaimed(claim, this.#memory.instances.place.env)
       const isByName = claimed.some((one) => isSame(one, key))
       if (claimed.length > 0 && !isByName) continue
       for (const [address, first] of byAddress) {
@@ -205,7 +201,7 @@ export class ShareReader {
 
   /** Several processes may be one caller, which is behind if one of them is. */
   #sentTo({ watches, probes = new Set(), sentRevision }: NameUse): [] | [revision: number] {
-    const [key, catalog] = [this.#key, this.#catalog]
+    const [key, catalog] = [this.#key, this.#memory.catalog]
     const revision = catalog?.readNow()?.revision
     if (key === undefined || !catalog || revision === undefined) return []
     const isCurrent =

@@ -228,11 +228,7 @@ export class UseTable {
 
   #count(
     subject: UsedName,
-    {
-      address,
-      pool,
-      principal,
-    }: Pick<NameUse, 'pool' | 'principal'> & { readonly address: string },
+    { address, pool, principal }: Pick<Who & NameUse, 'address' | 'pool' | 'principal'>,
     by: 1 | -1,
   ): void {
     subject.size += by

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { hasCode } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { unlessCode } from '@rollcall/protocol'
+import { getOrAdd, type Clock } from '@rollcall/runtime'
 import {
   HOSTNAME,
   isPayload,
@@ -87,21 +87,15 @@ export class ShardLists {
       this.#machines = { version: revision, sinceMs: nowMs }
     }
     if (this.#namespaces.revision !== revision) this.#namespaces = { revision, exists: new Map() }
-    const isComplete = this.#namespaces.exists.get(ns) ?? this.#exists(ns)
-    this.#namespaces.exists.set(ns, isComplete)
+    const isComplete = getOrAdd(this.#namespaces.exists, ns, () => this.#exists(ns))
     const shards = isComplete ? this.#machineShards(ns, affinity) : []
     return { version: this.#machines.version, isComplete, shards }
   }
 
   #exists(ns: string): boolean {
-    try {
-      this.#options.catalog.resources.list({ type: MACHINE, ns, limit: 1 })
-      return true
-    } catch (error) {
-      // The namespace may be in the middle of a move, so its list counts as incomplete.
-      if (hasCode(error, 'namespace_not_found')) return false
-      throw error
-    }
+    const list = () => this.#options.catalog.resources.list({ type: MACHINE, ns, limit: 1 })
+    // The namespace may be in the middle of a move, so its list counts as incomplete.
+    return unlessCode('namespace_not_found', list) !== undefined
   }
 
   *#machineShards(ns: string, affinity: Affinity): Generator<Shard, void, undefined> {
@@ -128,8 +122,9 @@ function* instanceShards(
 ): Generator<Shard, void, undefined> {
   for (const { id, zone, record } of shown) {
     const { addresses, metadata } = record.content
-    const label =
-      affinity === undefined ? undefined : (metadata[affinity] ?? zoneFor(affinity, zone))
+    // The zone is a label too, though it is not part of the metadata.
+    const ofZone = affinity === 'zone' ? zone : undefined
+    const label = affinity === undefined ? undefined : (metadata[affinity] ?? ofZone)
     yield { id, payload: addresses.find(isPayload), label }
   }
 }
@@ -147,9 +142,4 @@ function* sentinelShards(
       label: machine.app,
     }
   }
-}
-
-/** The zone is a label too, though it is not part of the metadata. */
-function zoneFor(affinity: string, zone: string): string | undefined {
-  return affinity === 'zone' ? zone : undefined
 }

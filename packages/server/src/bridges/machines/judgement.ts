@@ -123,12 +123,8 @@ const OURS: ReadonlySet<string> = new Set(['', 'online', 'dead'])
 
 /** Returns the latest time, or undefined if one is missing. */
 function latest(times: readonly (number | undefined)[]): number | undefined {
-  let latest: number | undefined
-  for (const time of times) {
-    if (time === undefined) return undefined
-    latest = Math.max(latest ?? 0, time)
-  }
-  return latest
+  const known = times.filter((time) => time !== undefined)
+  return known.length > 0 && known.length === times.length ? Math.max(...known) : undefined
 }
 
 function secondsOf(text = ''): number | undefined {

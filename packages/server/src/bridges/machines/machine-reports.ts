@@ -5,7 +5,7 @@
  * @module
  */
 
-import { hasCode, isName, MACHINE_SERVICE } from '@rollcall/protocol'
+import { hasCode, isName, MACHINE_SERVICE, unlessCode } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import { WriteQueue, type Claiming } from '../../catalog/index.ts'
 import type {
@@ -181,13 +181,8 @@ export class MachineReports {
     const { instances } = this.#options
     const { env, zone } = instances.place
     const ref = { env, service: MACHINE_SERVICE, id: hostname }
-    try {
-      return instances.resolve(ref)
-    } catch (error) {
-      // Several zones have this hostname; the zone of this node is the most likely.
-      if (hasCode(error, 'ambiguous_zone')) return { ...ref, zone }
-      throw error
-    }
+    // If several zones have this hostname, the zone of this node is the most likely.
+    return unlessCode('ambiguous_zone', () => instances.resolve(ref)) ?? { ...ref, zone }
   }
 }
 

@@ -18,7 +18,13 @@
 import { chunksOf, together, type Actor, type ClockAndLog } from '@rollcall/runtime'
 import { Absences } from './absences.ts'
 import type { PresenceSettings } from './judgement.ts'
-import { reviewAll, reviewSeen, type MachineCatalog, type Task } from './review.ts'
+import {
+  reviewAll,
+  reviewSeen,
+  type MachineCatalog,
+  type ReviewOptions,
+  type Task,
+} from './review.ts'
 import { Sightings, type SeenPlane } from './sightings.ts'
 import { Unplaced, type UnplacedOptions } from './unplaced.ts'
 import { PresenceWriter, type NewMachine } from './writer.ts'
@@ -139,7 +145,7 @@ export class MachinePresence implements Actor {
 
   /** Returns what to do for a machine that is present. */
   #tasksFor(hostname: string): readonly (Task | NewMachine)[] {
-    const { catalog, settings, clock } = this.#options
+    const { catalog, settings } = this.#options
     const sighting = this.sightings.of(hostname)
     if (!sighting) return []
     const rows = catalog.machines.find(hostname)
@@ -151,15 +157,7 @@ export class MachinePresence implements Actor {
     }
     this.#unplaced.forget(hostname)
     if (!settings.presence) return []
-    const sightings = this.sightings
-    const absences = this.#absences
-    return reviewSeen(hostname, rows, {
-      catalog,
-      sightings,
-      absences,
-      settings,
-      wallMs: clock.wallMs(),
-    })
+    return reviewSeen(hostname, rows, this.#reviewOptions())
   }
 
   async #updateAppeared(signal: AbortSignal): Promise<void> {
@@ -180,21 +178,20 @@ export class MachinePresence implements Actor {
   }
 
   async #followAll(signal: AbortSignal): Promise<boolean> {
-    const { catalog, settings, clock } = this.#options
+    const { clock } = this.#options
     const startedMs = clock.monotonicMs()
-    const review = await reviewAll({
-      catalog,
-      sightings: this.sightings,
-      absences: this.#absences,
-      settings,
-      wallMs: clock.wallMs(),
-      yieldTurn: () => clock.sleep(0, signal),
-    })
+    const review = await reviewAll(this.#reviewOptions(), () => clock.sleep(0, signal))
     if (!review) return false
     this.#reviewTookMs = clock.monotonicMs() - startedMs
     this.#logHeldBack(review.heldBack)
     await this.#writer.write(review.tasks)
     return !signal.aborted
+  }
+
+  #reviewOptions(): ReviewOptions {
+    const { catalog, settings, clock } = this.#options
+    const { sightings } = this
+    return { catalog, sightings, absences: this.#absences, settings, wallMs: clock.wallMs() }
   }
 
   /**

@@ -51,8 +51,6 @@ export interface ReviewOptions {
   readonly absences: Absences
   readonly settings: PresenceSettings
   readonly wallMs: number
-  /** Yields to other work. Resolves to false when the review must stop. */
-  readonly yieldTurn: () => Promise<boolean>
 }
 
 /** The tasks that declare one machine dead. */
@@ -72,9 +70,12 @@ interface Reviewed extends Pick<Task, 'hostname' | 'ns'> {
 /** Takes a few milliseconds. */
 const PAGE = 250
 
-/** Reviews every machine, in pages. Returns undefined if it was stopped. */
-export async function reviewAll(options: ReviewOptions): Promise<Review | undefined> {
-  const { catalog, absences, yieldTurn } = options
+/** Reviews every machine, in pages. Returns undefined once `yieldTurn` resolves to false. */
+export async function reviewAll(
+  options: ReviewOptions,
+  yieldTurn: () => Promise<boolean>,
+): Promise<Review | undefined> {
+  const { catalog, absences } = options
   const hostnames = new Set<string>()
   const subjects = new Set<string>()
   const dying: Dying[] = []
@@ -113,7 +114,7 @@ export async function reviewAll(options: ReviewOptions): Promise<Review | undefi
 export function reviewSeen(
   hostname: string,
   rows: readonly Resource[],
-  options: Omit<ReviewOptions, 'yieldTurn'>,
+  options: ReviewOptions,
 ): readonly Task[] {
   return review(hostname, rows, options)
     .filter(({ verdict }) => verdict !== 'die')
@@ -129,7 +130,7 @@ export function subjectOf({ hostname, ns }: Pick<Task, 'hostname' | 'ns'>): stri
 function review(
   hostname: string,
   rows: readonly Resource[],
-  options: Omit<ReviewOptions, 'yieldTurn'>,
+  options: ReviewOptions,
 ): readonly Reviewed[] {
   const { catalog, settings, wallMs } = options
   const parts = catalog.machines.hasTeams
@@ -172,9 +173,6 @@ function hasDiedLately({ status, deadSinceS }: MachineState, wallMs: number): bo
 }
 
 /** Sorts by hostname if the times are equal, so that all nodes choose the same machines. */
-function longestAbsentFirst(
-  left: { readonly absentMs: number; readonly hostname: string },
-  right: { readonly absentMs: number; readonly hostname: string },
-): number {
+function longestAbsentFirst(left: Dying, right: Dying): number {
   return right.absentMs - left.absentMs || (left.hostname < right.hostname ? -1 : 1)
 }

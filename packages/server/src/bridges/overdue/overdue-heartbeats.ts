@@ -6,7 +6,7 @@
  */
 
 import type { OverdueInstance, OverdueList } from '@rollcall/protocol'
-import { Slices, type Clock } from '@rollcall/runtime'
+import { getOrAdd, Slices, type Clock } from '@rollcall/runtime'
 import {
   serviceKeyText,
   type InstancePlane,
@@ -78,10 +78,8 @@ export class OverdueHeartbeats {
 
   #shared(question: Question): Promise<Survey> {
     const text = JSON.stringify(question)
-    const survey =
-      this.#running.get(text) ?? this.#survey(question).finally(() => this.#running.delete(text))
-    this.#running.set(text, survey)
-    return survey
+    const survey = () => this.#survey(question).finally(() => this.#running.delete(text))
+    return getOrAdd(this.#running, text, survey)
   }
 
   async #survey(question: Question): Promise<Survey> {

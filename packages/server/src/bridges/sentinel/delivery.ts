@@ -6,7 +6,14 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { untilAborted, withoutRepeats, type Actor, type ClockAndLog } from '@rollcall/runtime'
+import {
+  appendTo,
+  getOrAdd,
+  untilAborted,
+  withoutRepeats,
+  type Actor,
+  type ClockAndLog,
+} from '@rollcall/runtime'
 import type { Catalog, StoredRules } from '../../catalog/index.ts'
 import type { InstancePlane } from '../../instances/index.ts'
 import type { CallingNodes } from '../calls/calling-nodes.ts'
@@ -80,11 +87,8 @@ export class RuleDelivery implements Actor {
           else this.#afterDue.push(resolve)
         }),
       catchUp: () => (this.#catchingUp ??= this.#catchUp()),
-      shipmentOf: (kind, stored) => {
-        const shipment = this.#shipments.get(stored) ?? new Shipment(kind, stored.rules)
-        this.#shipments.set(stored, shipment)
-        return shipment
-      },
+      shipmentOf: (kind, stored) =>
+        getOrAdd(this.#shipments, stored, () => new Shipment(kind, stored.rules)),
     }
     options.directory.beats.add((app, id) => this.#apps.get(app)?.heard.add(id))
     this.#heard = options.shares.topic('sentinel-heard', TELL_WITHIN_MS, (heard: Heard) => {
@@ -127,8 +131,7 @@ export class RuleDelivery implements Actor {
 
   #changed(name: string): void {
     if (this.#parts.rules.of(name).size === 0) return this.#forget(name)
-    const app = this.#apps.get(name) ?? newApp()
-    this.#apps.set(name, app)
+    const app = getOrAdd(this.#apps, name, newApp)
     for (const recipient of app.recipients.values()) recipient.dueAtMs = 0
     this.#tickAfter(0)
   }
@@ -174,9 +177,7 @@ export class RuleDelivery implements Actor {
     for (const [name, app] of this.#apps) {
       for (const id of app.heard) {
         const node = app.nodes.get(id)
-        if (node === undefined) continue
-        if (!heard.has(node)) heard.set(node, [])
-        heard.get(node)?.push([name, id])
+        if (node !== undefined) appendTo(heard, node, [name, id] as const)
       }
       app.heard.clear()
     }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { compareText, type Clock } from '@rollcall/runtime'
 import { originalName, type SentinelAppList } from '@rollcall/protocol'
 import type { SentinelMachines, StoredMachine, SentinelRuleSets } from '../../catalog/index.ts'
 import { instanceKeyOf, type InstancePlane, type ShownInstance } from '../../instances/index.ts'
@@ -93,8 +93,7 @@ export class AppListing {
 }
 
 function byAddress(left: ListedMachine, right: ListedMachine): number {
-  if (left.ip !== right.ip) return left.ip < right.ip ? -1 : 1
-  return left.port - right.port
+  return compareText(left.ip, right.ip) || left.port - right.port
 }
 
 export type AppSummary = SentinelAppList['apps'][number]

@@ -125,7 +125,8 @@ export class BackupReader {
   #takeLine(bytes: Buffer): BackupEntry | undefined {
     const line = this.#lines.count
     if (this.#isOver && bytes.length === 0) return undefined
-    if (this.#isOver) throw this.#afterEnd(line)
+    if (this.#isOver)
+      throw invalidBackup(line, 'after_end', 'there is data after the end of the backup.')
     if (!this.#header) {
       this.#header = parseHeader(bytes)
       this.#hashLine(bytes)
@@ -224,10 +225,6 @@ export class BackupReader {
 
   #hashLine(bytes: Buffer): void {
     this.#hash.update(bytes).update('\n')
-  }
-
-  #afterEnd(line: number) {
-    return invalidBackup(line, 'after_end', 'there is data after the end of the backup.')
   }
 }
 

@@ -27,7 +27,7 @@ import { isDefinitionRecord, isPlace } from '../definitions/definition-record.ts
 import { isDrainRecord } from '../groups/drains.ts'
 import { isGroupRecord } from '../groups/group-checks.ts'
 import { isMeta } from '../leases/lease-meta.ts'
-import { isType } from '../resource-types/type-record.ts'
+import { isType } from '../resource-types/type-table.ts'
 import { decodeRules } from '../sentinel/rule-table.ts'
 import { isSentinelRecord } from '../sentinel/sentinel-table.ts'
 import { isMarkRecord, isSessionRecord } from '../sessions/records.ts'

@@ -8,7 +8,7 @@
 import { createReadStream } from 'node:fs'
 import { mkdir, open, rm, type FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
-import { RegistryError } from '@rollcall/protocol/errors'
+import { RegistryError, type ErrorDetails } from '@rollcall/protocol/errors'
 import { isSystemError } from '@rollcall/runtime'
 import { diskSpace } from '../engine/disk-space.ts'
 
@@ -89,12 +89,7 @@ async function onDisk<T>(folder: string, act: () => Promise<T>): Promise<T> {
   }
 }
 
-interface Space {
-  readonly neededBytes?: number
-  readonly freeBytes?: number
-}
-
-function full(folder: string, details: Space): RegistryError {
+function full(folder: string, details: ErrorDetails): RegistryError {
   const message = `There is not enough space for the backup on the disk of "${folder}"; free some space.`
-  return new RegistryError('engine_full', message, { details: { ...details } })
+  return new RegistryError('engine_full', message, { details })
 }

@@ -62,8 +62,23 @@ export class Holds {
     }
   }
 
+  /**
+   * Runs `act` while this node holds the type. The commit of `act` ends the hold with `release`. If
+   * `act` loses a race or fails, the hold is ended here.
+   */
+  async during<T>(type: string, act: (hold: Hold) => Promise<T | Lost>): Promise<T | Lost> {
+    const hold = await this.#take(type)
+    if (hold instanceof Lost) return hold
+    const answer = await act(hold).catch(async (error: unknown) => {
+      await this.#release(hold)
+      throw error
+    })
+    if (answer instanceof Lost) await this.#release(hold)
+    return answer
+  }
+
   /** Takes the type, and waits until the view has all earlier writes. */
-  async take(type: string): Promise<Hold | Lost> {
+  async #take(type: string): Promise<Hold | Lost> {
     await this.free(type)
     const key = holdKey(type)
     const compares = [this.isAsSeen(type)]
@@ -84,10 +99,9 @@ export class Holds {
   }
 
   /** Ends a hold without a write. If that fails, the hold ends with its lease. */
-  async release({ compare, release }: Hold): Promise<void> {
+  async #release({ compare, release }: Hold): Promise<void> {
     try {
-      const { revision } = await this.#core.commit({ compares: [compare], then: [release] })
-      await this.#core.waitForView(revision)
+      await this.#core.write([release], [compare])
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       this.#core.failureLog.warn(

@@ -108,8 +108,7 @@ export class Definitions {
   }
 
   get #table(): DefinitionTable | undefined {
-    const { view } = this.#core
-    return view.isBuilt ? view.tables.definitions : undefined
+    return this.#core.loadedTables?.definitions
   }
 
   async #create(place: DefinedPlace, definition: Definition, max: number): Promise<Defined | Lost> {

@@ -8,7 +8,7 @@
  * @module
  */
 
-import { hasCode, RegistryError } from '@rollcall/protocol/errors'
+import { hasCode, unlessCode } from '@rollcall/protocol/errors'
 import { start, type Clock } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Commit, Compare, Engine } from '../engine.ts'
@@ -40,14 +40,15 @@ export async function holdDefinitions(
   }
   const renewing = start({
     async run(signal: AbortSignal): Promise<void> {
-      while (await clock.sleep(HOLD_MS / 5, signal)) await confirm().catch(ignoreRefusal)
+      while (await clock.sleep(HOLD_MS / 5, signal)) await unlessCode('any', confirm)
     },
   })
   return {
     confirm,
     async [Symbol.asyncDispose](): Promise<void> {
       await renewing[Symbol.asyncDispose]()
-      await engine.leases.revoke(lease).catch(ignoreRefusal)
+      // The lease is gone after a restore, and ends by itself if the engine is unavailable.
+      await unlessCode('any', () => engine.leases.revoke(lease))
     },
   }
 }
@@ -72,9 +73,4 @@ export async function commitUnlessHeld(core: CatalogCore, commit: Commit): Promi
     if (end === 'late') throw unavailable('A backup is being restored; try again in a moment.')
   }
   return result
-}
-
-/** The lease is gone after a restore, and ends by itself if the engine is unavailable. */
-function ignoreRefusal(error: unknown): void {
-  if (!(error instanceof RegistryError)) throw error
 }

@@ -90,12 +90,7 @@ export class Elections {
       }
       return await this.#idempotent.commitOnce(idempotency, commit, {
         toAnswer: (result) => this.#entered(request, result),
-        recover: async (revision) => ({
-          token: revision,
-          created: true,
-          revision,
-          isBehind: !(await this.#core.waitForView(revision)),
-        }),
+        recover: async (token) => ({ token, created: true, ...(await this.#core.written(token)) }),
       })
     } catch (error) {
       throw hasCode(error, 'lease_not_found') ? leaseLost(lease) : error
@@ -157,8 +152,7 @@ export class Elections {
     const key = candidacyKey(name, candidate)
     const answer = async (revision: number, done: boolean) => ({
       done,
-      revision,
-      isBehind: !(await this.#core.waitForView(revision)),
+      ...(await this.#core.written(revision)),
     })
     const commit = {
       compares: [

@@ -1,4 +1,4 @@
-import type { Compare, KeyValue, OperationResult } from '../engine.ts'
+import type { Compare, KeyValue, Operation, OperationResult } from '../engine.ts'
 
 /** Holds while a stored key has this `modRevision`; 0: while it does not exist. */
 export function unchanged(key: string, revision: number): Compare {
@@ -8,4 +8,10 @@ export function unchanged(key: string, revision: number): Compare {
 /** Returns what a `get` of a commit has found. */
 export function entryOf(result: OperationResult | undefined): KeyValue | undefined {
   return result?.kind === 'got' ? result.entry : undefined
+}
+
+/** Compares and operations that go into a larger commit. */
+export interface CommitPart {
+  readonly compares: readonly Compare[]
+  readonly operations: readonly Operation[]
 }

@@ -63,7 +63,10 @@ interface Scanned {
 }
 
 function holds(compare: Compare, content: Content, scanned: Scanned): boolean {
-  if (compare.kind === 'empty') return isEmpty(content.below(compare.prefix))
+  if (compare.kind === 'empty') {
+    const [first] = content.below(compare.prefix)
+    return first === undefined
+  }
   if (compare.kind === 'unchanged_since') {
     for (const head of content.below(compare.prefix)) {
       count(scanned)
@@ -86,11 +89,6 @@ function holdsForHead(compare: HeadCompare, entry: KeyHead | undefined): boolean
   const actual = (compare.of === 'create' ? entry?.createRevision : entry?.modRevision) ?? 0
   if (compare.is === '=') return actual === compare.revision
   return compare.is === '<' ? actual < compare.revision : actual > compare.revision
-}
-
-function isEmpty(items: Iterable<unknown>): boolean {
-  for (const _ of items) return false
-  return true
 }
 
 /** Keys below a prefix are read without a pause, so their number has a limit. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { checkLimit, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import type { Lease, Restorable } from '../engine.ts'
 import { compareKeys } from './key-order.ts'
 import { checkStoredKey } from './check-key.ts'
@@ -75,8 +75,7 @@ export class RestoreCheck {
         lease,
       })
     }
-    if (keys >= LEASE_KEYS_LIMIT)
-      throw limitExceeded('keys on one lease', LEASE_KEYS_LIMIT, keys + 1)
+    checkLimit('keys on one lease', LEASE_KEYS_LIMIT, keys + 1)
     this.#keys.set(lease, keys + 1)
   }
 }

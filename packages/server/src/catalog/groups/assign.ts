@@ -5,6 +5,7 @@
  * @module
  */
 
+import { appendTo } from '@rollcall/runtime'
 import type { Shard } from './group-records.ts'
 import { shareOut } from './share.ts'
 
@@ -44,9 +45,8 @@ export function assign({ shards, workers, ownerOf }: AssignRequest): Assigned {
   const byLabel = new Map<string, Shard[]>()
   const anywhere: Shard[] = []
   for (const shard of shards) {
-    const { label } = shard
-    const group = label === undefined ? anywhere : (byLabel.get(label) ?? [])
-    if (group.push(shard) === 1 && label !== undefined) byLabel.set(label, group)
+    if (shard.label === undefined) anywhere.push(shard)
+    else appendTo(byLabel, shard.label, shard)
   }
   const place = (group: readonly Shard[], able: readonly Worker[], without: Idle) => {
     const vacancies = vacanciesFor(group, { workers: able, taken, ownerOf })

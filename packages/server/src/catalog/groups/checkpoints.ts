@@ -36,8 +36,7 @@ export async function saveCheckpoint(
 ): Promise<Written> {
   const { core } = parts
   const { group, shard, token, data, sequence } = request
-  const { checkpointBytes } = GROUP_LIMITS
-  checkLimit('checkpoint bytes', checkpointBytes, data.length)
+  checkLimit('checkpoint bytes', GROUP_LIMITS.checkpointBytes, data.length)
   // The member may have its grant from a node with a later view.
   if (token > core.view.revision) await core.readable({ consistency: 'linearizable' })
   const key = groupPartKey(group, 'checkpoint', shard)

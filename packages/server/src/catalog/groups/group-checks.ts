@@ -4,7 +4,7 @@
  * @module
  */
 
-import { checkLimit, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { GROUP_PUBLICATION, GROUP_SPEC } from '../key-schema.ts'
 import { GROUP_LIMITS, KV_LIMITS } from '../limits.ts'
@@ -34,8 +34,8 @@ export function encodeSpec(spec: GroupSpec): Uint8Array {
     }
   }
   const value = encodeJson(spec)
-  if (value.length <= KV_LIMITS.valueBytes) return value
-  throw limitExceeded('bytes of a group', KV_LIMITS.valueBytes, value.length)
+  checkLimit('bytes of a group', KV_LIMITS.valueBytes, value.length)
+  return value
 }
 
 export function checkMember({ weight, capacity, labels }: Omit<WorkerRecord, 'state'>): void {
@@ -45,11 +45,6 @@ export function checkMember({ weight, capacity, labels }: Omit<WorkerRecord, 'st
   const pairs = Object.entries(labels)
   checkLimit('labels', GROUP_LIMITS.labels, pairs.length)
   for (const text of pairs.flat()) checkText('label', text, GROUP_LIMITS.nameBytes)
-}
-
-/** Checks that one more member may join. The limit is not exact, since others may join meanwhile. */
-export function checkMemberLimit(members: number): void {
-  checkLimit('members in a group', GROUP_LIMITS.members, members + 1)
 }
 
 export function checkShardIds(ids: readonly string[]): void {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hasCode, RegistryError } from '@rollcall/protocol/errors'
+import { checkLimit, hasCode, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Commit, CommitResult, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
@@ -15,9 +15,10 @@ import type { AmongLeases } from '../leases/find-lease.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'
 import { checkHolderTtl, useLeases } from '../leases/lease-use.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
+import { GROUP_LIMITS } from '../limits.ts'
 import { alreadyExists } from '../refusals.ts'
 import { remember } from './drains.ts'
-import { checkMember, checkMemberLimit, checkGroupName } from './group-checks.ts'
+import { checkMember, checkGroupName } from './group-checks.ts'
 import {
   AWAY,
   LEFT,
@@ -78,7 +79,8 @@ export class GroupMembers {
         if (spec) request.checkSource?.(spec.source)
         const known = members.get(member)
         if (known && known.lease !== lease) throw alreadyMember(request)
-        if (!known) checkMemberLimit(members.size)
+        // The limit is not exact, since others may join meanwhile.
+        if (!known) checkLimit('members in a group', GROUP_LIMITS.members, members.size + 1)
         const drain = this.#core.tables.drains.of(group).get(member)
         const { state = drain?.state ?? 'active' } = request
         const drains = drain && drain.state !== state ? this.#remember(request, state) : []

@@ -5,7 +5,8 @@
  * @module
  */
 
-import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import { checkLimit, RegistryError } from '@rollcall/protocol/errors'
+import { chunksOf } from '@rollcall/runtime'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
@@ -99,9 +100,7 @@ export class Groups {
         throw revisionConflict({ key: name, expected: ifRevision, actual })
       }
       const created = actual === 0
-      if (created && groups.size >= GROUP_LIMITS.groups) {
-        throw limitExceeded('worker groups', GROUP_LIMITS.groups, groups.size + 1)
-      }
+      if (created) checkLimit('worker groups', GROUP_LIMITS.groups, groups.size + 1)
       claims.push(this.budget.claim(name, spec.source))
       const first: PublicationRecord = { generation: 0, recent: [], admitted: 0 }
       const key = groupSpecKey(name)
@@ -160,10 +159,9 @@ export class Groups {
 
   /** One commit cannot delete the checkpoints of all shards. */
   async #deleteCheckpoints(name: string, shards: readonly string[]): Promise<void> {
-    for (let at = 0; at < shards.length; at += SLICE) {
-      const then = shards.slice(at, at + SLICE).map((shard) => {
-        return { kind: 'delete', key: groupPartKey(name, 'checkpoint', shard) } as const
-      })
+    for (const some of chunksOf(shards, SLICE)) {
+      const keys = some.map((shard) => groupPartKey(name, 'checkpoint', shard))
+      const then = keys.map((key): Operation => ({ kind: 'delete', key }))
       await this.#core.commit({ compares: [], then })
     }
   }

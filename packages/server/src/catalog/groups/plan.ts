@@ -15,6 +15,7 @@
  * @module
  */
 
+import { appendTo } from '@rollcall/runtime'
 import { assign, type Idle, type Worker } from './assign.ts'
 import {
   AWAY,
@@ -234,10 +235,7 @@ function assignAll(
     const isDraining = last !== undefined && draining.has(last)
     const owner = assigned.owners.get(shard.id) ?? (isDraining ? last : undefined)
     if (owner === undefined) idle.set(shard.id, assigned.idle.get(shard.id) ?? 'no_member')
-    else {
-      const own = owners.get(owner) ?? []
-      if (own.push(shard) === 1) owners.set(owner, own)
-    }
+    else appendTo(owners, owner, shard)
   }
   return { owners, idle }
 }

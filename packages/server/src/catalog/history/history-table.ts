@@ -1,3 +1,4 @@
+import { getOrAdd, removeFrom } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { FAMILY, kvKey, parseHistoryKey, SENTINEL_RULES_PREFIX } from '../key-schema.ts'
 import { HISTORY_LIMITS, SENTINEL_RULE_LIMITS } from '../limits.ts'
@@ -71,7 +72,7 @@ export class HistoryTable implements Reducer {
     const revision = versionRevisionOf(decoded.head, modRevision)
     const value = decoded.value && packValue(decoded.value)
     const cost = record.length + Math.max(HISTORY_LIMITS.bytesEach, key.length)
-    const versions = this.#bySubject.get(place.subject) ?? new Map<string, StoredVersion>()
+    const versions = getOrAdd(this.#bySubject, place.subject, () => new Map())
     versions.set(key, {
       key,
       written: modRevision,
@@ -83,7 +84,6 @@ export class HistoryTable implements Reducer {
       bytes,
       value,
     })
-    this.#bySubject.set(place.subject, versions)
     this.#bytes += cost
   }
 
@@ -91,10 +91,8 @@ export class HistoryTable implements Reducer {
     const place = parseHistoryKey(key)
     if (!place) return
     if (place.kind === 'rule') this.rules.delete(place.subject)
-    const versions = this.#bySubject.get(place.subject)
-    this.#bytes -= versions?.get(key)?.cost ?? 0
-    versions?.delete(key)
-    if (versions?.size === 0) this.#bySubject.delete(place.subject)
+    this.#bytes -= this.#bySubject.get(place.subject)?.get(key)?.cost ?? 0
+    removeFrom(this.#bySubject, place.subject, key)
   }
 }
 

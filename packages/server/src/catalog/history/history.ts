@@ -61,8 +61,7 @@ export class History {
       versions === undefined
         ? { kind: 'delete', key }
         : { kind: 'put', key, value: encodeHistoryRecord({ versions }) }
-    const { revision } = await this.#core.commit({ compares: [], then: [write] })
-    const isBehind = !(await this.#core.waitForView(revision))
+    const { revision, isBehind } = await this.#core.write([write])
     const subjects = [...this.#core.tables.history.subjects()]
     await this.#trimmer.trim(
       subjects.filter((subject) => subject.startsWith(prefix)),

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { appendTo } from '@rollcall/runtime'
 import type { StoredVersion } from './versions.ts'
 
 /** The bytes of all users of the history. */
@@ -22,9 +23,7 @@ export class Payers {
     for (const version of oldestFirst) {
       const principal = version.principal ?? writer
       const payer = principal === undefined ? segment : `@${principal}`
-      const own = this.#versions.get(payer) ?? []
-      own.push(version)
-      this.#versions.set(payer, own)
+      appendTo(this.#versions, payer, version)
     }
   }
 

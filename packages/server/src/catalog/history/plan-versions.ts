@@ -5,6 +5,7 @@
  * @module
  */
 
+import { batchesOf } from '@rollcall/runtime'
 import { checkCommit, operationBytes } from '../engine/check-commit.ts'
 import { COMMIT_LIMITS, type Commit, type Operation } from '../engine.ts'
 import { versionKey } from '../key-schema.ts'
@@ -115,17 +116,8 @@ export function planVersions(
 
 /** Divides operations among as few commits as the limits allow. */
 export function inCommits(operations: Iterable<Operation>): Commit[] {
-  const branches: Operation[][] = []
-  let room: Room | undefined
-  for (const operation of operations) {
-    const bytes = operationBytes(operation)
-    if (room?.takes(bytes, 1)) branches.at(-1)?.push(operation)
-    else {
-      room = new Room(bytes, 1)
-      branches.push([operation])
-    }
-  }
-  return branches.map((then) => ({ compares: [], then }))
+  const limits = { itemsMax: COMMIT_LIMITS.operations, maxBytes: COMMIT_LIMITS.bytes }
+  return batchesOf([...operations], limits, operationBytes).map((then) => ({ compares: [], then }))
 }
 
 /** Returns the put that saves the present value of a subject, unless the history has it. */

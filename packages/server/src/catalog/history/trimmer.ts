@@ -43,9 +43,8 @@ export class Trimmer {
     try {
       await this.#core.waitForView(this.#revision)
       const surplus = await surplusOf(this.#core.tables.history, subjects, this.#core.options.clock)
-      for (const commit of inCommits(surplus.map((key): Operation => ({ kind: 'delete', key })))) {
-        await this.#core.waitForView((await this.#core.commit(commit)).revision)
-      }
+      const deletes = surplus.map((key): Operation => ({ kind: 'delete', key }))
+      for (const { then } of inCommits(deletes)) await this.#core.write(then)
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       for (const subject of subjects) this.#subjects.add(subject)

@@ -6,11 +6,12 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
+import { batchesOf } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 
 /** Limits of one commit: half of what an engine accepts. */
-const TOGETHER = { answers: 48, bytes: 512 * 1_024 }
+const TOGETHER = { itemsMax: 48, maxBytes: 512 * 1_024 }
 
 /** The record of a request, with its answer. */
 export type AnsweredRecord = Extract<Operation, { readonly kind: 'put' }>
@@ -51,7 +52,7 @@ export class KeptAnswers {
   #flush(): void {
     const waiting = this.#waiting
     this.#waiting = []
-    for (const together of cut(waiting)) {
+    for (const together of batchesOf(waiting, TOGETHER, ({ record }) => record.value.length)) {
       const keeping = this.#keepAll(together).finally(() => this.#underWay.delete(keeping))
       this.#underWay.add(keeping)
     }
@@ -80,21 +81,4 @@ export class KeptAnswers {
       return false
     }
   }
-}
-
-function cut(waiting: readonly Waiting[]): Waiting[][] {
-  const parts: Waiting[][] = []
-  let part: Waiting[] = []
-  let bytes = 0
-  for (const one of waiting) {
-    const isFull = part.length === TOGETHER.answers || bytes > TOGETHER.bytes
-    if (isFull || part.length === 0) {
-      part = []
-      parts.push(part)
-      bytes = 0
-    }
-    part.push(one)
-    bytes += one.record.value.length
-  }
-  return parts
 }

@@ -27,18 +27,11 @@ export interface RequestLeasesOptions {
  * thousand records.
  */
 export class RequestLeases {
-  readonly #engine: Pick<Engine, 'leases'>
-  readonly #clock: Pick<Clock, 'monotonicMs'>
-  readonly #keptMs: number
-  readonly #sharedMs: number
+  readonly #options: Required<RequestLeasesOptions>
   #bucket: Bucket | undefined
 
   constructor(options: RequestLeasesOptions) {
-    const { engine, clock, keptMs, sharedMs } = { ...REMEMBERED, ...options }
-    this.#engine = engine
-    this.#clock = clock
-    this.#keptMs = keptMs
-    this.#sharedMs = sharedMs
+    this.#options = { ...REMEMBERED, ...options }
   }
 
   /**
@@ -58,7 +51,7 @@ export class RequestLeases {
   }
 
   #current(): Bucket {
-    const nowMs = this.#clock.monotonicMs()
+    const nowMs = this.#options.clock.monotonicMs()
     if (this.#bucket && this.#hasCapacity(this.#bucket, nowMs)) {
       this.#bucket.requests += 1
       return this.#bucket
@@ -72,10 +65,10 @@ export class RequestLeases {
   }
 
   async #grant(): Promise<number> {
-    const { id } = await this.#engine.leases.grant({ ttlMs: this.#keptMs + this.#sharedMs })
-    return id
+    const { engine, keptMs, sharedMs } = this.#options
+    return (await engine.leases.grant({ ttlMs: keptMs + sharedMs })).id
   }
   #hasCapacity({ sinceMs, requests }: Bucket, nowMs: number): boolean {
-    return nowMs - sinceMs < this.#sharedMs && requests < REQUESTS_PER_LEASE
+    return nowMs - sinceMs < this.#options.sharedMs && requests < REQUESTS_PER_LEASE
   }
 }

@@ -11,7 +11,6 @@ import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'
 import { compareLeases, type LeaseTable } from '../leases/lease-table.ts'
 import { sizeOfHeld, type KvTable } from '../view/kv-table.ts'
-import type { ViewTables } from '../view/tables.ts'
 
 type Add = (name: string, bytes: number) => void
 
@@ -39,13 +38,13 @@ export class KeySizes {
 
   /** Returns 0 for a missing key. */
   of(key: string): number {
-    const held = this.#tables?.kv.get(kvKey(key))
+    const held = this.#core.loadedTables?.kv.get(kvKey(key))
     return held ? sizeOfHeld(held) : 0
   }
 
   /** Returns the name of a raftd lease, if it lacks this key so far. */
   leaseWithout(id: number, key: string): string | undefined {
-    const leases = this.#tables?.leases
+    const leases = this.#core.loadedTables?.leases
     return leases?.inner(id).has(key) === false ? leases.get(id)?.name : undefined
   }
 
@@ -59,7 +58,7 @@ export class KeySizes {
    * between two steps. Each step yields its work. It ends the reports of an earlier census.
    */
   *census(add: Add): Generator<number, void> {
-    const tables = this.#tables
+    const tables = this.#core.loadedTables
     if (!tables) return
     this.endCensus()
     yield* censusOfKeys(tables.kv, add, this.#unfollows)
@@ -68,11 +67,6 @@ export class KeySizes {
 
   endCensus(): void {
     for (const unfollow of this.#unfollows.splice(0)) unfollow()
-  }
-
-  get #tables(): ViewTables | undefined {
-    const { view } = this.#core
-    return view.isBuilt ? view.tables : undefined
   }
 }
 

@@ -6,14 +6,14 @@
 
 import { isUtf8 } from 'node:buffer'
 import { createHash } from 'node:crypto'
-import { RegistryError } from '@rollcall/protocol/errors'
+import { unlessCode } from '@rollcall/protocol/errors'
 import { within, type Later } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Signed } from '../history/history.ts'
 import { kvKey } from '../key-schema.ts'
 import type { MarkedKeys } from '../sessions/marked-keys.ts'
 import type { HeldKey } from '../view/kv-table.ts'
-import type { PackedValue } from '../view/packed-value.ts'
+import { bufferOf, type PackedValue } from '../view/packed-value.ts'
 import { changesKey } from './kv-feed.ts'
 
 /** Clients give up on a read after 3 s. */
@@ -138,21 +138,13 @@ export class KeyTexts {
 
   async #confirmWithin(waitMs: number): Promise<boolean> {
     const limit = { clock: this.#core.options.clock, ms: waitMs }
-    try {
-      const point = await within(this.#core.readable({ consistency: 'linearizable' }), limit)
-      return point !== undefined
-    } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
-      return false
-    }
+    const reading = unlessCode('any', () => this.#core.readable({ consistency: 'linearizable' }))
+    return (await within(reading, limit)) !== undefined
   }
 }
 
 function utf8Of(value: PackedValue): Buffer {
-  const bytes =
-    typeof value === 'string'
-      ? Buffer.from(value, 'latin1')
-      : Buffer.from(value.buffer, value.byteOffset, value.length)
+  const bytes = bufferOf(value)
   return isUtf8(bytes) ? bytes : Buffer.from(bytes.toString())
 }
 

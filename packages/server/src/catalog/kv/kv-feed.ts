@@ -4,6 +4,7 @@
  * @module
  */
 
+import { appendTo } from '@rollcall/runtime'
 import { ChangeRing, type RevisionChanges, type RingLimits } from '../collections/change-ring.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import { compareKeys } from '../engine/key-order.ts'
@@ -127,9 +128,7 @@ export class KvFeed {
     const byPrefix = new Map<string, KeptChange[]>()
     for (const change of changes) {
       for (const prefix of this.#listeners.prefixesOf(changedKeyOf(change))) {
-        const known = byPrefix.get(prefix)
-        if (known) known.push(change)
-        else byPrefix.set(prefix, [change])
+        appendTo(byPrefix, prefix, change)
       }
     }
     for (const [prefix, own] of byPrefix) {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import { checkLimit, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Commit, CommitResult, Operation } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
@@ -32,16 +32,16 @@ export class KvSyntax {
   /** Checks later writes below a prefix. Stored values stay as they are. */
   async set(prefix: string): Promise<Written> {
     const { prefixes } = await this.#rulesFor(prefix)
-    if (!prefixes.has(prefix) && prefixes.size >= KV_LIMITS.syntaxRules) {
-      throw limitExceeded('rules of syntax', KV_LIMITS.syntaxRules, prefixes.size + 1)
-    }
-    return await this.#write(putRecord(SYNTAX_PREFIX + prefix, {}))
+    if (!prefixes.has(prefix))
+      checkLimit('rules of syntax', KV_LIMITS.syntaxRules, prefixes.size + 1)
+    return await this.#core.write([putRecord(SYNTAX_PREFIX + prefix, {})])
   }
 
   /** `deleted` is false if the prefix had no rule. */
   async delete(prefix: string): Promise<Written & { readonly deleted: boolean }> {
     const deleted = (await this.#rulesFor(prefix)).prefixes.has(prefix)
-    return { ...(await this.#write({ kind: 'delete', key: SYNTAX_PREFIX + prefix })), deleted }
+    const written = await this.#core.write([{ kind: 'delete', key: SYNTAX_PREFIX + prefix }])
+    return { ...written, deleted }
   }
 
   /** As `History.commit`. Rejects, and changes nothing, if the branch that would run has a broken value. */
@@ -96,10 +96,5 @@ export class KvSyntax {
     checkText('prefix', prefix, KV_LIMITS.keyBytes)
     await this.#core.readable({ consistency: 'linearizable' })
     return this.#core.tables.syntax
-  }
-
-  async #write(operation: Operation): Promise<Written> {
-    const { revision } = await this.#core.commit({ compares: [], then: [operation] })
-    return { revision, isBehind: !(await this.#core.waitForView(revision)) }
   }
 }

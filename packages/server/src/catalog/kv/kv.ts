@@ -1,4 +1,4 @@
-import { RegistryError } from '@rollcall/protocol/errors'
+import { RegistryError, unlessCode } from '@rollcall/protocol/errors'
 import { entryOf, unchanged } from '../engine/commit-parts.ts'
 import { presentHeld, type HeldKey } from '../view/kv-table.ts'
 import type { RestartReason } from '../view/view.ts'
@@ -143,9 +143,7 @@ export class Kv {
     const { ifRevision, check, idempotency } = options
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
     const stored = kvKey(key)
-    const recover = async (revision: number) => {
-      return { revision, isBehind: !(await this.#core.waitForView(revision)) }
-    }
+    const recover = (revision: number) => this.#core.written(revision)
     const toAnswer = ({ revision, succeeded, results }: CommitResult) => {
       if (succeeded) return recover(revision)
       const entry = entryOf(results[0])
@@ -269,14 +267,10 @@ export class Kv {
 
   /** Asks the engine, for a view that is behind or was rebuilt. */
   async #createRevisionStored(key: string, revision: number): Promise<number> {
-    try {
-      const get: Operation = { kind: 'get', key: kvKey(key) }
-      const { results } = await this.#core.commit({ compares: [], then: [get] })
-      const entry = entryOf(results[0])
-      if (entry && entry.createRevision <= revision) return entry.createRevision
-    } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
-    }
+    const get: Operation = { kind: 'get', key: kvKey(key) }
+    const found = await unlessCode('any', () => this.#core.commit({ compares: [], then: [get] }))
+    const entry = entryOf(found?.results[0])
+    if (entry && entry.createRevision <= revision) return entry.createRevision
     const message = `The key was written at revision ${revision}, but the node cannot tell whether the write created it; read the key.`
     throw new RegistryError('outcome_unknown', message, { details: { key, revision } })
   }

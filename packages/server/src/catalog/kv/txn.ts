@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded, type RegistryError } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument, type RegistryError } from '@rollcall/protocol/errors'
 import { invariant } from '@rollcall/runtime'
 import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { CatalogCore, Written } from '../catalog-core.ts'
@@ -81,7 +81,8 @@ export class TxnRunner {
 
   async run(txn: Txn, options: TxnOptions = {}): Promise<TxnAnswer> {
     const [thenFlags, otherFlags] = [flagWrites(txn.then), flagWrites(txn.otherwise)]
-    checkOperations(txn.then.length + txn.otherwise.length + thenFlags.length + otherFlags.length)
+    const count = txn.then.length + txn.otherwise.length + thenFlags.length + otherFlags.length
+    checkLimit('operations in one commit', TXN_LIMITS.operations, count)
     const compares = txn.compares.map(toCompare)
     const then = toBranch(txn.then)
     const otherwise = toBranch(txn.otherwise)
@@ -114,11 +115,6 @@ export class TxnRunner {
     )
     return leases.length === 0 ? [] : useLeases(this.#core, leases, how)
   }
-}
-
-function checkOperations(count: number): void {
-  const { operations } = TXN_LIMITS
-  if (count > operations) throw limitExceeded('operations in one commit', operations, count)
 }
 
 function flagWrites(operations: readonly TxnOperation[]): readonly Operation[] {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { PackedValue } from '../view/packed-value.ts'
+import { bufferOf, type PackedValue } from '../view/packed-value.ts'
 
 export interface FoundLine {
   /** Counted from 1. */
@@ -18,13 +18,9 @@ const AROUND = 80
 
 /** Returns the first lines of a value that contain `wanted`. */
 export function linesWith(value: PackedValue, wanted: string): FoundLine[] {
-  const bytes =
-    typeof value === 'string'
-      ? Buffer.from(value, 'latin1')
-      : Buffer.from(value.buffer, value.byteOffset, value.length)
   const needle = fold(wanted)
   const found: FoundLine[] = []
-  const whole = bytes.toString()
+  const whole = bufferOf(value).toString()
   if (!fold(whole).includes(needle)) return found
   const text = whole.replaceAll(/\r\n?/g, '\n')
   const folded = fold(text)

@@ -19,7 +19,10 @@ export interface KeyedLeaseEntry {
   readonly value: Uint8Array
 }
 
-export type TimedEntry = KeyedLeaseEntry & { readonly remainingMs: number }
+export interface KeyedLeaseState {
+  readonly remainingMs: number
+  readonly keys: readonly (KeyedLeaseEntry & { readonly remainingMs: number })[]
+}
 
 /** Returns the engine leases of a lease; the first is that of its record. */
 export function engineLeasesOf({ tables }: CatalogCore, { id, kind }: LeaseMeta): number[] {
@@ -31,7 +34,7 @@ export function engineLeasesOf({ tables }: CatalogCore, { id, kind }: LeaseMeta)
 export async function keyedLeaseState(
   core: CatalogCore,
   { id }: LeaseMeta,
-): Promise<{ readonly remainingMs: number; readonly keys: readonly TimedEntry[] }> {
+): Promise<KeyedLeaseState> {
   const { leases } = core.options.engine
   const inner = Array.from(core.tables.leases.inner(id))
   const [own, ...states] = await Promise.all(
@@ -44,7 +47,7 @@ export async function keyedLeaseState(
   // A lease that had keys ends with the last one, though the view may still show it briefly.
   if (!own || (inner.length > 0 && keys.length === 0)) throw leaseNotFound(id)
   const unusedMs = Math.max(0, own.remainingMs - KEYED_GRACE_MS)
-  const remainingMs = keys.length === 0 ? unusedMs : Math.max(...keys.map(leftOf))
+  const remainingMs = keys.length === 0 ? unusedMs : Math.max(...keys.map((one) => one.remainingMs))
   return { remainingMs, keys: keys.sort((left, right) => compareKeys(left.key, right.key)) }
 }
 
@@ -71,8 +74,4 @@ export async function revokeUnused(core: CatalogCore, leases: readonly number[])
   for (const end of ends) {
     if (end.status === 'rejected' && !(end.reason instanceof RegistryError)) throw end.reason
   }
-}
-
-function leftOf({ remainingMs }: TimedEntry): number {
-  return remainingMs
 }

@@ -1,4 +1,4 @@
-import { limitExceeded, hasCode } from '@rollcall/protocol/errors'
+import { checkLimit, hasCode } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import {
   endKeyedLease,
@@ -6,7 +6,7 @@ import {
   keyedLeaseState,
   revokeUnused,
   type KeyedLeaseEntry,
-  type TimedEntry,
+  type KeyedLeaseState,
 } from './keyed-lease.ts'
 import {
   putMeta,
@@ -61,8 +61,7 @@ export class KeyedLeases {
       createdMs: clock.wallMs(),
     }
     const then = [putMeta(meta), ...putOwner(this.#core.options, id, request)]
-    const { revision } = await this.#core.commit({ compares: [], then })
-    return { ...summarize(meta), revision, isBehind: !(await this.#core.waitForView(revision)) }
+    return { ...summarize(meta), ...(await this.#core.write(then)) }
   }
 
   /**
@@ -105,12 +104,7 @@ export class KeyedLeases {
   }
 
   /** Rejects with `lease_not_found`. */
-  async get(
-    id: number,
-    how: AmongLeases = {},
-  ): Promise<
-    LeaseSummary & { readonly remainingMs: number; readonly keys: readonly TimedEntry[] }
-  > {
+  async get(id: number, how: AmongLeases = {}): Promise<LeaseSummary & KeyedLeaseState> {
     const meta = knownLease(this.#core, id, how)
     if (meta?.kind !== 'raftd') throw leaseNotFound(id)
     return { ...summarize(meta), ...(await keyedLeaseState(this.#core, meta)) }
@@ -166,11 +160,8 @@ export class KeyedLeases {
 
   async #add(meta: LeaseMeta, { key, value }: KeyedLeaseEntry): Promise<void> {
     const { id, ttlMs, state } = meta
-    const { keysPerLease } = LEASE_LIMITS
     const inner = this.#core.tables.leases.inner(id)
-    if (inner.size >= keysPerLease && !inner.has(key)) {
-      throw limitExceeded('keys in a lease', keysPerLease, inner.size + 1)
-    }
+    if (!inner.has(key)) checkLimit('keys in a lease', LEASE_LIMITS.keysPerLease, inner.size + 1)
     const { id: lease } = await this.#core.options.engine.leases.grant({ ttlMs })
     const put: Operation = { kind: 'put', key: leaseInnerKey(id, key), value, lease }
     try {

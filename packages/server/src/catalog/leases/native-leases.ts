@@ -102,8 +102,7 @@ export class NativeLeases {
 
   /** Renews up to 10,000 leases of either kind. */
   async keepAlive(ids: readonly number[], how: AmongLeases = {}): Promise<KeepAliveAnswer> {
-    const { idsPerKeepAlive } = LEASE_LIMITS
-    checkLimit('leases in one keep-alive', idsPerKeepAlive, ids.length)
+    checkLimit('leases in one keep-alive', LEASE_LIMITS.idsPerKeepAlive, ids.length)
     let metas = this.#known(ids, how)
     if (metas.length < ids.length) {
       // Another node may have granted them just now.

@@ -14,6 +14,7 @@
 
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
+import type { CommitPart } from '../engine/commit-parts.ts'
 import { hostKey, MATCH_RULES_KEY } from '../key-schema.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
@@ -21,11 +22,6 @@ import type { RowChange } from '../resources/row-draft.ts'
 import { hostnameOf } from './host-index.ts'
 
 const EMPTY = new Uint8Array()
-
-export interface HostGuards {
-  readonly compares: readonly Compare[]
-  readonly operations: readonly Operation[]
-}
 
 /** For a commit that sets a `match` rule. */
 export const PUT_RULES_GUARD: Operation = { kind: 'put', key: MATCH_RULES_KEY, value: EMPTY }
@@ -40,7 +36,7 @@ export function guardHosts(
   { tables: { hosts }, view: { revision } }: CatalogCore,
   changes: Iterable<RowChange>,
   { isClaimChecked }: { readonly isClaimChecked: boolean },
-): HostGuards {
+): CommitPart {
   const appears = new Set<string>()
   const gone = new Set<ResourceRow>()
   for (const { at, before, after } of changes) {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { AmongPaths, NamespaceReads } from '../namespaces/namespace-reads.ts'
 import { AGENT_RULE } from '../resource-types/known-types.ts'
@@ -114,7 +114,7 @@ export class MachineReads {
     // Otherwise a guest could keep all rules from the agent.
     const sent = countOf(places) > AGENT_RULES_MAX ? primary : places
     const count = countOf(sent)
-    if (count > AGENT_RULES_MAX) throw limitExceeded('rules of a machine', AGENT_RULES_MAX, count)
+    checkLimit('rules of a machine', AGENT_RULES_MAX, count)
     const pathsOf = (some: readonly MachineInLeaf[]): string[] =>
       some.map(({ nsId }) => this.#reads.pathOf(nsId)).sort()
     return {

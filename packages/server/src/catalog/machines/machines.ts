@@ -1,4 +1,4 @@
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
 import type { WriteOptions } from '../idempotency/idempotency.ts'
 import type { Written } from '../catalog-core.ts'
@@ -14,8 +14,7 @@ import {
 } from '../refusals.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import type { Resource } from '../resources/present-row.ts'
-import type { ResourcesOptions } from '../resources/resources.ts'
-import type { ResourceWritten } from '../resources/row-writer.ts'
+import type { ResourceWritten, RowParts } from '../resources/row-writer.ts'
 import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
 import { mergeProperties } from '../resources/resource-checks.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
@@ -35,16 +34,16 @@ interface SomeRows {
 
 /** Machines by hostname. A machine has a row in each namespace that contains it. */
 export class Machines extends MachineReads {
-  readonly #options: ResourcesOptions
+  readonly #parts: RowParts
 
-  constructor(options: ResourcesOptions) {
-    super(options.core, options.reads)
-    this.#options = options
+  constructor(parts: RowParts) {
+    super(parts.core, parts.reads)
+    this.#parts = parts
   }
 
   /** Whether the rows of a machine may belong to different teams. */
   get hasTeams(): boolean {
-    return this.#options.core.options.hasPrincipals === true
+    return this.#parts.core.options.hasPrincipals === true
   }
 
   /**
@@ -60,11 +59,11 @@ export class Machines extends MachineReads {
   > {
     const known = this.find(hostname)
     if (known.length > 0) {
-      const { revision } = this.#options.core.view
+      const { revision } = this.#parts.core.view
       return { places: placesOf(known), created: false, revision, isBehind: false }
     }
     // Answers are stored as JSON for repeated requests, and JSON has no maps.
-    const { resources, ...written } = await this.#options.idempotent.once(idempotency, (receipt) =>
+    const { resources, ...written } = await this.#parts.idempotent.once(idempotency, (receipt) =>
       this.#place(hostname, properties, receipt),
     )
     return { ...written, places: placesOf(resources) }
@@ -72,9 +71,8 @@ export class Machines extends MachineReads {
 
   /** Returns the paths at which `register` would place each hostname if it were new. */
   async placements(hostnames: readonly string[]): Promise<readonly (readonly string[])[]> {
-    const { core, reads } = this.#options
-    const { rows } = RESOURCE_LIMITS
-    if (hostnames.length > rows) throw limitExceeded('hostnames', rows, hostnames.length)
+    const { core, reads } = this.#parts
+    checkLimit('hostnames', RESOURCE_LIMITS.rows, hostnames.length)
     const slices = new Slices(core.options.clock)
     const paths: string[][] = []
     for (const hostname of hostnames) {
@@ -129,7 +127,7 @@ export class Machines extends MachineReads {
   ): Promise<ResourceWritten> {
     const { hostname: name, properties = {}, sn, takeOver } = to
     return this.#write([hostname, name], options, (draft) => {
-      const claims = claimsOf(this.#options.core, options)
+      const claims = claimsOf(this.#parts.core, options)
       for (const one of [hostname, name]) claims?.checkReport(one)
       const rows = this.#asSeen(hostname).filter((row) => isOfSerial(row, sn))
       if (rows.length === 0) throw resourceNotFound({ type: MACHINE, id: hostname })
@@ -160,7 +158,7 @@ export class Machines extends MachineReads {
   }
 
   async #place(hostname: string, properties: Properties, receipt: RowWrite['receipt']) {
-    const { core, writer } = this.#options
+    const { core, writer } = this.#parts
     let created = false
     const written = await writer.write({
       type: MACHINE,
@@ -185,19 +183,19 @@ export class Machines extends MachineReads {
     { idempotency }: WriteOptions,
     decide: RowWrite['decide'],
   ): Promise<ResourceWritten> {
-    const { idempotent, writer } = this.#options
+    const { idempotent, writer } = this.#parts
     const write = { type: MACHINE, family: FAMILY.resource, objects, decide }
     return idempotent.once(idempotency, (receipt) => writer.write({ ...write, receipt }))
   }
 
   #rows(hostname: string): readonly ResourceRow[] {
-    return this.#options.core.tables.hosts.rows(hostname)
+    return this.#parts.core.tables.hosts.rows(hostname)
   }
 
   /** Throws `resource_not_found`, and `revision_conflict` if a row is newer than `ifRevision`. */
   #asSeen(hostname: string, { ns, ifRevision }: SomeRows = {}): readonly ResourceRow[] {
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
-    const { reads } = this.#options
+    const { reads } = this.#parts
     const rows = this.#rows(hostname).filter(
       ({ nsId }) => ns === undefined || reads.pathOf(nsId) === ns.normalize(),
     )

@@ -7,7 +7,8 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { Compare, Operation } from '../engine.ts'
+import type { Operation } from '../engine.ts'
+import type { CommitPart } from '../engine/commit-parts.ts'
 import { FAMILY, heldPrefix, rowKey, siblingPrefix } from '../key-schema.ts'
 import { invalidParent } from '../refusals.ts'
 import { MACHINE, OWN_TYPES } from '../resource-types/known-types.ts'
@@ -20,13 +21,8 @@ import { BUILT_IN } from './namespace-record.ts'
 import type { NamespaceNode } from './namespace-table.ts'
 import { checkNotBuiltIn, putNode, type NamespaceWrite } from './namespace-write.ts'
 
-/** Parts of a commit, which must also compare the record of the namespace. */
-export interface KindChange {
-  readonly compares: readonly Compare[]
-  readonly operations: readonly Operation[]
-}
-
-export const SAME_KIND: KindChange = { compares: [], operations: [] }
+/** A commit that changes a kind must also compare the record of the namespace. */
+export const SAME_KIND: CommitPart = { compares: [], operations: [] }
 
 /** These describe the namespace itself. */
 const OWN: ReadonlySet<string> = new Set(Object.values(OWN_TYPES))
@@ -44,7 +40,7 @@ export async function freeContent(write: NamespaceWrite, node: NamespaceNode): P
 }
 
 /** Moves the content for the other kind; the caller puts the record. Throws `not_empty`. */
-export function otherKind(write: NamespaceWrite, node: NamespaceNode): KindChange {
+export function otherKind(write: NamespaceWrite, node: NamespaceNode): CommitPart {
   const path = write.reads.path(node)
   checkNotBuiltIn(node, path)
   const own = ownContent(write.core.tables, node)
@@ -54,7 +50,7 @@ export function otherKind(write: NamespaceWrite, node: NamespaceNode): KindChang
 }
 
 /** Prepares a namespace for a child: an empty leaf becomes a branch. Throws `invalid_parent`. */
-export function asParent(write: NamespaceWrite, node: NamespaceNode): KindChange {
+export function asParent(write: NamespaceWrite, node: NamespaceNode): CommitPart {
   if (node.kind === 'inner') return SAME_KIND
   const path = write.reads.path(node)
   const obstacle = obstacleOf(write, node)
@@ -77,7 +73,7 @@ function obstacleOf(write: NamespaceWrite, leaf: NamespaceNode): string | undefi
   return write.core.hasEarlierRelease() ? 'it becomes a branch once all nodes run 0.4.0' : undefined
 }
 
-function moveContent({ core, holds }: NamespaceWrite, node: NamespaceNode): KindChange {
+function moveContent({ core, holds }: NamespaceWrite, node: NamespaceNode): CommitPart {
   // Their writes of resources check only that the namespace exists.
   checkUpgraded(core, 'kind', 'The kind of a namespace cannot change')
   const table = contentOf(core.tables, node)

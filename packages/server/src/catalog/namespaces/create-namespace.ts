@@ -19,7 +19,7 @@ import {
   checkNamespaceName,
 } from './namespace-checks.ts'
 import { presentNode } from './present-node.ts'
-import type { FirstContent, TemplateCopies } from './template-copies.ts'
+import { TemplateCopies, type FirstContent } from './template-copies.ts'
 import type { NamespaceRecord, NamespaceKind } from './namespace-record.ts'
 
 export interface NewNamespace extends Omit<FirstContent, 'hosts'> {
@@ -30,11 +30,12 @@ export interface NewNamespace extends Omit<FirstContent, 'hosts'> {
 }
 
 export async function createNamespace(
-  write: NamespaceWrite & { readonly templates: TemplateCopies },
+  write: NamespaceWrite,
   parentPath: string,
   { name: given, kind, match, comment = '', ...content }: NewNamespace,
 ): Promise<NamespaceWritten> {
   const { core, reads } = write
+  const templates = new TemplateCopies(write)
   const name = checkNamespaceName(core, given)
   checkKind(kind)
   checkComment(comment)
@@ -42,7 +43,7 @@ export async function createNamespace(
   const path = parentPath === '' ? name : `${parentPath.normalize()}/${name}`
   return untilWon(core, path, async () => {
     const claim = await claimMatch(write, fields)
-    await write.templates.free(reads.get(parentPath), content)
+    await templates.free(reads.get(parentPath), content)
     await freeContent(write, reads.get(parentPath))
     const parent = reads.get(parentPath)
     const branch = asParent(write, parent)
@@ -50,7 +51,7 @@ export async function createNamespace(
     checkDepth(core.tables.namespaces.place(parent).line.length)
     const id = drawUuid(core.options.random)
     const record: NamespaceRecord = { parent: parent.id, ...fields }
-    const copies = write.templates.plan(parent, { id, kind }, { ...content, hosts: write.hosts })
+    const copies = templates.plan(parent, { id, kind }, { ...content, hosts: write.hosts })
     const revision = await commitOrLose(core, {
       compares: [
         ...isThere(parent),

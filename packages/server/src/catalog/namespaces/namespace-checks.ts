@@ -66,6 +66,5 @@ export function checkComment(comment: string): void {
 }
 
 export function checkDepth(depth: number): void {
-  const { depth: limit } = NAMESPACE_LIMITS
-  checkLimit('namespace levels', limit, depth)
+  checkLimit('namespace levels', NAMESPACE_LIMITS.depth, depth)
 }

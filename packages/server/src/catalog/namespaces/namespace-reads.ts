@@ -1,4 +1,4 @@
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit } from '@rollcall/protocol/errors'
 import { NAMESPACE_LIMITS } from '../limits.ts'
 import { invariant } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
@@ -75,12 +75,11 @@ export class NamespaceReads {
   /** Throws `limit_exceeded`, since the answer contains the whole tree. */
   tree(top: NamespaceNode, depth: number, among?: AmongPaths): NamespaceTree {
     const { namespaces, resources, templates } = this.#core.tables
-    const { treeNodes } = NAMESPACE_LIMITS
     let count = 0
     const isShown = (node: NamespaceNode) => among?.(this.path(node)) ?? true
     const treeOf = (node: NamespaceNode, levels: number): NamespaceTree => {
       count += 1
-      if (count > treeNodes) throw limitExceeded('namespaces in one tree', treeNodes, count)
+      checkLimit('namespaces in one tree', NAMESPACE_LIMITS.treeNodes, count)
       const children = levels > 0 ? Array.from(namespaces.children(node.id)).filter(isShown) : []
       return {
         ...this.present(node),

@@ -4,18 +4,17 @@
  * @module
  */
 
-import type { CatalogCore, Written } from '../catalog-core.ts'
-import type { Holds } from '../concurrency/holds.ts'
+import type { Written } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
-import { unchanged } from '../engine/commit-parts.ts'
+import { unchanged, type CommitPart } from '../engine/commit-parts.ts'
 import { namespaceKey, siblingKey } from '../key-schema.ts'
 import { claimsOf, type Claiming } from '../machines/host-claims.ts'
-import { PUT_RULES_GUARD, type HostGuards } from '../machines/host-guards.ts'
+import { PUT_RULES_GUARD } from '../machines/host-guards.ts'
 import { alreadyExists, forbidden, placeName } from '../refusals.ts'
 import { BUILT_IN, encodeNamespace, type NamespaceRecord } from './namespace-record.ts'
 import type { NamespaceNode } from './namespace-table.ts'
-import type { NamespaceReads } from './namespace-reads.ts'
 import type { Namespace } from './present-node.ts'
+import type { TreeParts } from './tree-parts.ts'
 
 export interface NamespaceWritten extends Written {
   readonly namespace: Namespace
@@ -28,10 +27,7 @@ export interface Branching {
   readonly mayBranch?: ((path: string) => boolean) | undefined
 }
 
-export interface NamespaceWrite extends Claiming, Branching {
-  readonly core: CatalogCore
-  readonly holds: Holds
-  readonly reads: NamespaceReads
+export interface NamespaceWrite extends TreeParts, Claiming, Branching {
   /** Records an idempotent request. It must be part of the commit. */
   readonly receipt: readonly Operation[]
 }
@@ -67,7 +63,7 @@ export async function claimMatch(
   write: Pick<NamespaceWrite, 'core' | 'hosts'>,
   { kind, match }: Pick<NamespaceRecord, 'kind' | 'match'>,
   before?: string,
-): Promise<HostGuards> {
+): Promise<CommitPart> {
   if (kind !== 'leaf' || match === undefined || match === before) {
     return { compares: [], operations: [] }
   }

@@ -1,8 +1,7 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
-import type { Written, CatalogCore } from '../catalog-core.ts'
+import type { Written } from '../catalog-core.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
-import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
-import type { Holds } from '../concurrency/holds.ts'
+import type { WriteOptions } from '../idempotency/idempotency.ts'
 import {
   FAMILY,
   heldPrefix,
@@ -26,15 +25,7 @@ import type { Namespace } from './present-node.ts'
 import type { NamespaceChanges } from './namespace-feed.ts'
 import { changeNamespace, type NamespacePatch } from './change-namespace.ts'
 import { createNamespace, type NewNamespace } from './create-namespace.ts'
-import type { TemplateCopies } from './template-copies.ts'
-
-export interface NamespacesOptions {
-  readonly core: CatalogCore
-  readonly idempotent: IdempotentWrites
-  readonly reads: NamespaceReads
-  readonly holds: Holds
-  readonly templates: TemplateCopies
-}
+import type { TreeParts } from './tree-parts.ts'
 
 /**
  * The tree of namespaces. A path has no name of the root: `product/server`; the path of the root is
@@ -43,18 +34,18 @@ export interface NamespacesOptions {
 export class Namespaces {
   /** Paths do not contain it, but some foreign protocols do. */
   readonly rootName: string
-  readonly #options: NamespacesOptions
   readonly #reads: NamespaceReads
+  readonly #parts: TreeParts
 
-  constructor(options: NamespacesOptions) {
-    this.#options = options
-    this.#reads = options.reads
-    this.rootName = options.reads.rootName
+  constructor(parts: TreeParts) {
+    this.#parts = parts
+    this.#reads = parts.reads
+    this.rootName = parts.reads.rootName
   }
 
   /** Returns a number that grows when the tree or its content changes, for caches on this node. */
   version(): number {
-    return this.#options.core.view.namespaceFeed.version
+    return this.#parts.core.view.namespaceFeed.version
   }
 
   get(path: string): Namespace {
@@ -68,7 +59,7 @@ export class Namespaces {
   }
 
   byId(id: string): Namespace | undefined {
-    const node = this.#options.core.tables.namespaces.get(id)
+    const node = this.#parts.core.tables.namespaces.get(id)
     return node && this.#reads.present(node)
   }
 
@@ -97,8 +88,8 @@ export class Namespaces {
     namespace: NewNamespace,
     { idempotency, hosts, mayBranch }: WriteOptions & Claiming & Branching = {},
   ): Promise<NamespaceWritten> {
-    return this.#options.idempotent.once(idempotency, (receipt) =>
-      createNamespace({ ...this.#options, receipt, hosts, mayBranch }, parent, namespace),
+    return this.#parts.idempotent.once(idempotency, (receipt) =>
+      createNamespace({ ...this.#parts, receipt, hosts, mayBranch }, parent, namespace),
     )
   }
 
@@ -111,15 +102,15 @@ export class Namespaces {
     patch: NamespacePatch,
     { idempotency, hosts, mayBranch }: WriteOptions & Claiming & Branching = {},
   ): Promise<NamespaceWritten> {
-    return this.#options.idempotent.once(idempotency, (receipt) =>
-      changeNamespace({ ...this.#options, receipt, hosts, mayBranch }, path, patch),
+    return this.#parts.idempotent.once(idempotency, (receipt) =>
+      changeNamespace({ ...this.#parts, receipt, hosts, mayBranch }, path, patch),
     )
   }
 
   /** Rejects with `not_empty` (there are namespaces or machines below) or `forbidden` (the root). */
   delete(path: string, { idempotency }: WriteOptions = {}): Promise<Written> {
-    return this.#options.idempotent.once(idempotency, (receipt) =>
-      deleteNamespace({ ...this.#options, receipt }, path),
+    return this.#parts.idempotent.once(idempotency, (receipt) =>
+      deleteNamespace({ ...this.#parts, receipt }, path),
     )
   }
 
@@ -128,7 +119,7 @@ export class Namespaces {
    * reported to listeners at the old place, at the new place, above them, and below the namespace.
    */
   subscribe(path: string, listener: (changes: NamespaceChanges) => void): () => void {
-    return this.#options.core.view.namespaceFeed.subscribe(this.#reads.get(path).id, listener)
+    return this.#parts.core.view.namespaceFeed.subscribe(this.#reads.get(path).id, listener)
   }
 
   /**
@@ -136,13 +127,13 @@ export class Namespaces {
    * longer known, or if `revision` is newer than this catalog.
    */
   changesSince(path: string, revision: number): readonly NamespaceChanges[] | undefined {
-    const { line } = this.#options.core.tables.namespaces.place(this.#reads.get(path))
-    return this.#options.core.view.namespaceFeed.since(line, revision)
+    const { line } = this.#parts.core.tables.namespaces.place(this.#reads.get(path))
+    return this.#parts.core.view.namespaceFeed.since(line, revision)
   }
 
   /** Calls `listener` when changes are lost, so that subscribers have to read everything again. */
   onRestart(listener: (reason: RestartReason) => void): () => void {
-    return this.#options.core.view.onRestart(listener)
+    return this.#parts.core.view.onRestart(listener)
   }
 }
 

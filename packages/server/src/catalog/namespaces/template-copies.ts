@@ -1,23 +1,16 @@
-import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
-import type { Holds } from '../concurrency/holds.ts'
+import type { CommitPart } from '../engine/commit-parts.ts'
 import { FAMILY, heldPrefix, type ListFamily } from '../key-schema.ts'
 import { claimsOf, type Claiming } from '../machines/host-claims.ts'
 import { guardHosts } from '../machines/host-guards.ts'
 import { OWN_TYPES } from '../resource-types/known-types.ts'
 import type { Properties } from '../resources/resource-record.ts'
-import type { SchemaChecks } from '../resource-types/schema-checks.ts'
 import { planRows } from '../resources/row-commit.ts'
 import { RowDraft } from '../resources/row-draft.ts'
 import { drawUuid } from '../uuid.ts'
 import { contentOf } from './change-kind.ts'
 import type { NamespaceNode } from './namespace-table.ts'
-
-export interface TemplateCopiesOptions {
-  readonly core: CatalogCore
-  readonly holds: Holds
-  readonly schemas: SchemaChecks
-}
+import type { TreeParts } from './tree-parts.ts'
 
 /** Changes what a new namespace contains. */
 export interface FirstContent extends Claiming {
@@ -29,26 +22,21 @@ export interface FirstContent extends Claiming {
 
 const NOT_COPIED: ReadonlySet<string> = new Set(Object.values(OWN_TYPES))
 
-export interface Copies {
-  readonly compares: readonly Compare[]
-  readonly operations: readonly Operation[]
-}
-
 /**
  * Copies the templates of a namespace to a new child: to a leaf as resources, to an inner namespace
  * as templates. Later changes of the templates do not affect existing children. A parent that is
  * still a leaf becomes a branch in the same commit, so its resources are the templates.
  */
 export class TemplateCopies {
-  readonly #options: TemplateCopiesOptions
+  readonly #parts: TreeParts
 
-  constructor(options: TemplateCopiesOptions) {
-    this.#options = options
+  constructor(parts: TreeParts) {
+    this.#parts = parts
   }
 
   /** Waits until no type that a new child gets is held. */
   async free(parent: NamespaceNode, content: FirstContent): Promise<void> {
-    for (const type of this.#types(parent, content)) await this.#options.holds.free(type)
+    for (const type of this.#types(parent, content)) await this.#parts.holds.free(type)
   }
 
   /** Throws the same errors as a write of resources. */
@@ -56,8 +44,8 @@ export class TemplateCopies {
     parent: NamespaceNode,
     child: Pick<NamespaceNode, 'id' | 'kind'>,
     content: FirstContent,
-  ): Copies {
-    const { core, holds } = this.#options
+  ): CommitPart {
+    const { core, holds } = this.#parts
     const family = child.kind === 'leaf' ? FAMILY.resource : FAMILY.template
     const revision = core.view.revision
     const prefix = heldPrefix(FAMILY.template, parent.id)
@@ -79,7 +67,7 @@ export class TemplateCopies {
   }
 
   #types(parent: NamespaceNode, { resources }: FirstContent): ReadonlySet<string> {
-    const types = [...contentOf(this.#options.core.tables, parent).counts(parent.id).keys()]
+    const types = [...contentOf(this.#parts.core.tables, parent).counts(parent.id).keys()]
     return new Set([...types.filter((type) => !NOT_COPIED.has(type)), ...(resources?.keys() ?? [])])
   }
 
@@ -90,20 +78,17 @@ export class TemplateCopies {
   ): Iterable<Properties> {
     yield* resources?.get(type) ?? []
     if (NOT_COPIED.has(type)) return
-    for (const { properties } of contentOf(this.#options.core.tables, parent).rows(
-      type,
-      parent.id,
-    )) {
+    const table = contentOf(this.#parts.core.tables, parent)
+    for (const { properties } of table.rows(type, parent.id)) {
       yield copyOf?.(type, properties) ?? properties
     }
   }
 
   #draft(name: string, family: ListFamily, claiming: Claiming): RowDraft {
-    const { core, schemas } = this.#options
-    const { templates, resources, types } = core.tables
-    const type = types.get(name)
+    const { core, schemas } = this.#parts
+    const type = core.tables.types.get(name)
     return new RowDraft({
-      table: family === FAMILY.resource ? resources : templates,
+      table: core.tables.rowsOf(family),
       type,
       claims: claimsOf(core, claiming),
       checkSchema: (properties) => {

@@ -7,31 +7,27 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
-import type { CatalogCore } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
-import type { Hold, Holds } from '../concurrency/holds.ts'
+import type { Hold } from '../concurrency/holds.ts'
+import { encodeJson } from '../engine/json-value.ts'
 import { FAMILY, typeKey, type ListFamily } from '../key-schema.ts'
 import { HOLD_MS, RESOURCE_LIMITS } from '../limits.ts'
 import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
-import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
-import type { ResourceType } from './type-table.ts'
+import type { TreeParts } from '../namespaces/tree-parts.ts'
+import type { ResourceType, TypeRecord } from './type-table.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import { planRows } from '../resources/row-commit.ts'
 import { RowDraft } from '../resources/row-draft.ts'
 import { KNOWN_TYPES } from './known-types.ts'
 import { SchemaChecks } from './schema-checks.ts'
 import { violationSentence } from './schema-words.ts'
-import { encodeType, type TypeRecord } from './type-record.ts'
 
 /** The number of resources that an error lists. */
 const MISFITS_MAX = 10
 /** Rows that are read before others may change the table. */
 const ROWS_AT_ONCE = 500
 
-export interface DescribeTypeOptions {
-  readonly core: CatalogCore
-  readonly reads: NamespaceReads
-  readonly holds: Holds
+export interface DescribeTypeOptions extends TreeParts {
   readonly hold: Hold
 }
 
@@ -57,35 +53,25 @@ export class DescribeType {
 
   /** Sets or deletes the description. Releases the type in any case. */
   async run(record: TypeRecord | undefined, receipt: readonly Operation[]): Promise<number | Lost> {
-    const { core, holds, hold } = this.#options
+    const { core, hold } = this.#options
     const { type, compare, release } = hold
-    try {
-      const become: ResourceType = {
-        type,
-        ...(record ?? { primaryKey: KNOWN_TYPES.get(type), schema: undefined }),
-        revision: 0,
-      }
-      await this.#checkFits(become)
-      const plans = await this.#moveKeys(become)
-      const key = typeKey(type)
-      const describe: Operation = record
-        ? { kind: 'put', key, value: encodeType(record) }
-        : { kind: 'delete', key }
-      const places = plans.map((plan) => plan.places(core.tables.namespaces))
-      if (places.includes(undefined)) {
-        await holds.release(hold)
-        return new Lost(core.view.revision)
-      }
-      const revision = await commitOrLose(core, {
-        compares: [compare, ...places.flatMap((some) => some ?? [])],
-        then: [...plans.flatMap(({ operations }) => operations), describe, release, ...receipt],
-      })
-      if (revision instanceof Lost) await holds.release(hold)
-      return revision
-    } catch (error) {
-      await holds.release(hold)
-      throw error
+    const become: ResourceType = {
+      type,
+      ...(record ?? { primaryKey: KNOWN_TYPES.get(type), schema: undefined }),
+      revision: 0,
     }
+    await this.#checkFits(become)
+    const plans = await this.#moveKeys(become)
+    const key = typeKey(type)
+    const describe: Operation = record
+      ? { kind: 'put', key, value: encodeJson(record) }
+      : { kind: 'delete', key }
+    const places = plans.map((plan) => plan.places(core.tables.namespaces))
+    if (places.includes(undefined)) return new Lost(core.view.revision)
+    return await commitOrLose(core, {
+      compares: [compare, ...places.flatMap((some) => some ?? [])],
+      then: [...plans.flatMap(({ operations }) => operations), describe, release, ...receipt],
+    })
   }
 
   /** Throws `schema_violation` with the first ten resources that do not fit. */
@@ -118,12 +104,11 @@ export class DescribeType {
    */
   async #moveKeys(become: ResourceType) {
     const { core } = this.#options
-    const { resources, templates, types } = core.tables
-    if (types.get(become.type).primaryKey === become.primaryKey) return []
+    if (core.tables.types.get(become.type).primaryKey === become.primaryKey) return []
     const plans: ReturnType<typeof planRows>[] = []
     let count = 0
     for (const family of [FAMILY.resource, FAMILY.template]) {
-      const table = family === FAMILY.resource ? resources : templates
+      const table = core.tables.rowsOf(family)
       const draft = new RowDraft({ table, type: become, checkSchema: () => {} })
       const rows: ResourceRow[] = []
       for await (const row of this.#rows([family])) {
@@ -141,8 +126,7 @@ export class DescribeType {
   /** Returns all resources of the type. Pauses from time to time and renews the hold. */
   async *#rows(families: readonly ListFamily[]): AsyncGenerator<ResourceRow, void, undefined> {
     const { core, hold } = this.#options
-    const { resources, templates } = core.tables
-    for (const table of families.map((of) => (of === FAMILY.resource ? resources : templates))) {
+    for (const table of families.map((of) => core.tables.rowsOf(of))) {
       for (const nsId of Array.from(table.namespacesOf(hold.type))) {
         let afterKey: string | undefined
         for (;;) {

@@ -1,44 +1,33 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
-import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
-import type { Written, CatalogCore } from '../catalog-core.ts'
-import type { Holds } from '../concurrency/holds.ts'
+import type { WriteOptions } from '../idempotency/idempotency.ts'
+import type { Written } from '../catalog-core.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 import { Lost, untilWon } from '../concurrency/lost-races.ts'
-import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
+import type { TreeParts } from '../namespaces/tree-parts.ts'
 import { checkText } from '../refusals.ts'
-import type { ResourceType } from './type-table.ts'
+import type { ResourceType, TypeRecord } from './type-table.ts'
 import { checkType } from '../resources/resource-checks.ts'
-import type { WriteQueue } from '../concurrency/write-queue.ts'
 import { DescribeType } from './describe-type.ts'
 import { KNOWN_TYPES } from './known-types.ts'
 import { compileSchema } from './schema.ts'
-import type { TypeRecord } from './type-record.ts'
-
-export interface ResourceTypesOptions {
-  readonly core: CatalogCore
-  readonly idempotent: IdempotentWrites
-  readonly reads: NamespaceReads
-  readonly queue: WriteQueue
-  readonly holds: Holds
-}
 
 /** The descriptions of types. Resources of a type without a description are not checked. */
 export class ResourceTypes {
-  readonly #options: ResourceTypesOptions
+  readonly #parts: TreeParts
 
-  constructor(options: ResourceTypesOptions) {
-    this.#options = options
+  constructor(parts: TreeParts) {
+    this.#parts = parts
   }
 
   list(): readonly ResourceType[] {
-    const { types } = this.#options.core.tables
+    const { types } = this.#parts.core.tables
     return Array.from(types.names())
       .sort()
       .map((type) => types.get(type))
   }
 
   get(type: string): ResourceType | undefined {
-    const { types } = this.#options.core.tables
+    const { types } = this.#parts.core.tables
     return types.names().has(type) ? types.get(type) : undefined
   }
 
@@ -70,16 +59,15 @@ export class ResourceTypes {
     record: TypeRecord | undefined,
     { idempotency }: WriteOptions,
   ): Promise<Written & { readonly isNew: boolean }> {
-    const { core, idempotent, queue, holds } = this.#options
+    const { core, idempotent, queue, holds } = this.#parts
     return idempotent.once(idempotency, (receipt) =>
       queue.run({ exclusive: [type] }, () =>
         untilWon(core, type, async () => {
           const isNew = !core.tables.types.isDescribed(type)
           if (isNew && !record) throw notDescribed(type)
-          const hold = await holds.take(type)
-          if (hold instanceof Lost) return hold
-          const describe = new DescribeType({ ...this.#options, hold })
-          const revision = await describe.run(record, receipt)
+          const revision = await holds.during(type, (hold) =>
+            new DescribeType({ ...this.#parts, hold }).run(record, receipt),
+          )
           if (revision instanceof Lost) return revision
           return { revision, isBehind: !(await core.waitForView(revision)), isNew }
         }),

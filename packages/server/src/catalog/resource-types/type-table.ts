@@ -1,8 +1,31 @@
+import { tryOr } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
+import { decodeJson } from '../engine/json-value.ts'
 import { FAMILY, parseTypeKey } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
 import { KNOWN_TYPES } from './known-types.ts'
-import { decodeType, type TypeRecord } from './type-record.ts'
+
+export interface TypeRecord {
+  /**
+   * A property that is unique in each namespace. Undefined: resources are identified by id only.
+   */
+  readonly primaryKey: string | undefined
+  /** A JSON schema. Undefined: resources are not checked. */
+  readonly schema: unknown
+}
+
+export function decodeType(value: Uint8Array): TypeRecord {
+  const { primaryKey, schema } = decodeJson(value) as TypeRecord
+  return { primaryKey, schema }
+}
+
+/** Whether bytes have the format of such a record. Check this before reading foreign data. */
+export function isType(value: Uint8Array): boolean {
+  return tryOr(false, () => {
+    const { primaryKey } = decodeType(value) as { primaryKey: unknown }
+    return primaryKey === undefined || typeof primaryKey === 'string'
+  })
+}
 
 export interface ResourceType extends TypeRecord {
   readonly type: string

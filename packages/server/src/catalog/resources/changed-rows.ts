@@ -1,3 +1,4 @@
+import { getOrAdd } from '@rollcall/runtime'
 import type { ListFamily } from '../key-schema.ts'
 import type { ResourceIndex, ResourceRow } from './resource-index.ts'
 
@@ -52,10 +53,9 @@ export class ChangedRows {
     const last = this.#last
     if (last && last.nsId === nsId && last.type === type && last.family === family) return last
     const name = `${family}/${nsId}/${type}`
-    const list = this.#lists.get(name) ?? { family, nsId, type, upserted: [], removed: new Set() }
-    this.#lists.set(name, list)
-    this.#last = list
-    return list
+    const create = (): Gathered => ({ family, nsId, type, upserted: [], removed: new Set() })
+    this.#last = getOrAdd(this.#lists, name, create)
+    return this.#last
   }
 }
 

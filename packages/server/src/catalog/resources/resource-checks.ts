@@ -36,8 +36,7 @@ export function checkProperties(properties: Properties): void {
   if (names.length === 0) {
     throw invalidArgument('A resource must have at least one property.', { field: 'properties' })
   }
-  const { properties: limit } = RESOURCE_LIMITS
-  checkLimit('resource properties', limit, names.length)
+  checkLimit('resource properties', RESOURCE_LIMITS.properties, names.length)
   for (const name of names) {
     checkPropertyName(name)
     checkText('property value', properties[name] as string, RESOURCE_LIMITS.valueBytes)

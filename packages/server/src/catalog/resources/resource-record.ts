@@ -14,9 +14,7 @@ interface Stored {
   readonly props: Properties
 }
 
-export type ResourceRecord = Pick<Identified, 'id' | 'properties'>
-
-interface Identified {
+export interface ResourceRecord {
   readonly id: string
   readonly properties: Properties
 }

@@ -5,9 +5,9 @@
  * @module
  */
 
-import { RegistryError, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
-import { FAMILY, type ListFamily } from '../key-schema.ts'
+import type { ListFamily } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 import type { AmongPaths, NamespaceReads } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode } from '../namespaces/namespace-table.ts'
@@ -16,8 +16,7 @@ import { drawUuid } from '../uuid.ts'
 import { mergeProperties } from './resource-checks.ts'
 import type { ResourceRow } from './resource-index.ts'
 import type { DraftRow, RowDraft } from './row-draft.ts'
-import type { RowWrite } from './row-attempt.ts'
-import type { SeenPaths } from './seen-paths.ts'
+import type { RowWrite, SeenPaths } from './row-attempt.ts'
 import type { Properties } from './resource-record.ts'
 
 export interface NewResource {
@@ -96,7 +95,7 @@ export function replaceResources(
     draft.needHold()
     const node = paths.holder(ns)
     const { type } = draft.type
-    const table = family === FAMILY.resource ? core.tables.resources : core.tables.templates
+    const table = core.tables.rowsOf(family)
     const actual = table.listRevision(type, node.id)
     if (ifRevision !== undefined && (actual > ifRevision || ifRevision > core.view.revision)) {
       throw revisionConflict({ key: `${ns} ${type}`, expected: ifRevision, actual })
@@ -110,7 +109,7 @@ export function replaceResources(
       yield
     }
     for (const { id, properties } of resources) {
-      const row = { id: id ?? newId(core), properties }
+      const row = { id: id ?? drawUuid(core.options.random), properties }
       const isNamed = id !== undefined && !known.has(id)
       yield isNamed ? draft.addNamed(node.id, row) : draft.add(node.id, row)
     }
@@ -179,7 +178,7 @@ export function transferResources(
 ): Decide {
   const { core } = place
   if (how === 'copy') checkCount(ids.length)
-  else checkMoved(ids.length)
+  else checkLimit('resources in one move', RESOURCE_LIMITS.rekeyedRows, ids.length)
   if (from === to) {
     throw invalidArgument('Source and target are the same namespace.', { field: 'to' })
   }
@@ -191,7 +190,10 @@ export function transferResources(
       const row = found(draft, source, { id, ns: from })
       if (how === 'move') draft.remove(row)
       const { properties } = row
-      yield draft.add(target.id, { id: how === 'move' ? id : newId(core), properties })
+      yield draft.add(target.id, {
+        id: how === 'move' ? id : drawUuid(core.options.random),
+        properties,
+      })
     }
   }
 }
@@ -220,14 +222,14 @@ function insert(
 ): DraftRow {
   const node = paths.holder(ns)
   return id === undefined
-    ? draft.add(node.id, { id: newId(place.core), properties })
+    ? draft.add(node.id, { id: drawUuid(place.core.options.random), properties })
     : draft.addNamed(node.id, { id, properties })
 }
 
 /** Returns every row of an id in the scope. Throws `resource_not_found`. */
 function rowsOf(place: WritePlace, draft: RowDraft, id: string): readonly ResourceRow[] {
   const { core, reads, family, ns, among } = place
-  const table = family === FAMILY.resource ? core.tables.resources : core.tables.templates
+  const table = core.tables.rowsOf(family)
   const { type } = draft.type
   const node = ns === undefined ? undefined : reads.get(ns)
   const rows = table
@@ -256,13 +258,7 @@ function checkRows(rows: readonly ResourceRow[], key: string, expected: number |
 }
 
 function checkCount(count: number): void {
-  const { rows } = RESOURCE_LIMITS
-  if (count > rows) throw limitExceeded('resources in one write', rows, count)
-}
-
-function checkMoved(count: number): void {
-  const { rekeyedRows } = RESOURCE_LIMITS
-  if (count > rekeyedRows) throw limitExceeded('resources in one move', rekeyedRows, count)
+  checkLimit('resources in one write', RESOURCE_LIMITS.rows, count)
 }
 
 function checkDistinct(ids: readonly string[]): void {
@@ -273,8 +269,4 @@ function checkDistinct(ids: readonly string[]): void {
     }
     known.add(id)
   }
-}
-
-function newId(core: CatalogCore): string {
-  return drawUuid(core.options.random)
 }

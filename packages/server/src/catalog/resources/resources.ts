@@ -1,9 +1,8 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
-import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
-import type { CatalogCore } from '../catalog-core.ts'
+import type { WriteOptions } from '../idempotency/idempotency.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
 import type { Claiming } from '../machines/host-claims.ts'
-import type { AmongPaths, NamespaceReads } from '../namespaces/namespace-reads.ts'
+import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { checkRevision } from '../refusals.ts'
 import {
   addResource,
@@ -22,7 +21,7 @@ import {
   type WritePlace,
 } from './resource-writes.ts'
 import { presentRow, type Resource } from './present-row.ts'
-import type { ResourceWritten, RowWriter } from './row-writer.ts'
+import type { ResourceWritten, RowParts } from './row-writer.ts'
 import { leavesFrom, resourcePageOf, type ResourcePage } from './list-pages.ts'
 import type { ResourceRow } from './resource-index.ts'
 import type { RowWrite } from './row-attempt.ts'
@@ -46,13 +45,6 @@ export interface ResourceTarget {
 type RowOptions = WriteOptions & Claiming
 type IfRevision = { readonly ifRevision?: number | undefined }
 
-export interface ResourcesOptions {
-  readonly core: CatalogCore
-  readonly idempotent: IdempotentWrites
-  readonly reads: NamespaceReads
-  readonly writer: RowWriter
-}
-
 /**
  * The resources and templates in namespaces. Reads come from the view. Each write is one commit, and
  * is retried if another write was faster.
@@ -62,10 +54,10 @@ export interface ResourcesOptions {
  * `invalid_parent` (an inner namespace holds no resources), `forbidden` (a machine of others) or `invalid_argument`.
  */
 export class Resources {
-  readonly #options: ResourcesOptions
+  readonly #parts: RowParts
 
-  constructor(options: ResourcesOptions) {
-    this.#options = options
+  constructor(parts: RowParts) {
+    this.#parts = parts
   }
 
   /**
@@ -81,7 +73,7 @@ export class Resources {
   ): ResourcePage {
     const { type, ns, template = false, after, limit, among } = query
     if (!(limit >= 1)) throw invalidArgument('The limit must be at least 1.', { field: 'limit' })
-    const { core, reads } = this.#options
+    const { core, reads } = this.#parts
     const { namespaces, resources, templates } = core.tables
     const node = reads.get(ns)
     const page = { type, after, limit, among }
@@ -96,10 +88,10 @@ export class Resources {
     id: string,
     { ns, template = false }: Pick<ResourceTarget, 'ns' | 'template'> = {},
   ): readonly Resource[] {
-    const { core, reads } = this.#options
-    const { resources, templates } = core.tables
+    const { core, reads } = this.#parts
     const only = ns === undefined ? undefined : reads.get(ns)
-    return (template ? templates : resources)
+    return core.tables
+      .rowsOf(familyOf(template))
       .byId(type, id)
       .filter(({ nsId }) => !only || nsId === only.id)
       .map((row) => this.#present(row))
@@ -180,7 +172,7 @@ export class Resources {
     const report = (problem: OperationProblem): void => void problems.push(problem)
     const decide = checkResources(this.#at(), operations, { admit, report })
     const write = { type, family: FAMILY.resource, objects: [], receipt: [], decide, hosts }
-    await this.#options.writer.rehearse(write)
+    await this.#parts.writer.rehearse(write)
     return problems
   }
 
@@ -200,7 +192,7 @@ export class Resources {
   }
 
   #write(write: Write, decide: RowWrite['decide']): Promise<ResourceWritten> {
-    const { idempotent, writer } = this.#options
+    const { idempotent, writer } = this.#parts
     const { type, template, options, ids = [] } = write
     const family = familyOf(template)
     return idempotent.once(options?.idempotency, (receipt) =>
@@ -209,12 +201,12 @@ export class Resources {
   }
 
   #at(ns?: string, template?: boolean): WritePlace {
-    const { core, reads } = this.#options
+    const { core, reads } = this.#parts
     return { core, reads, ns, family: familyOf(template) }
   }
 
   #present(row: ResourceRow): Resource {
-    return presentRow(row, this.#options.reads.pathOf(row.nsId), row.revision)
+    return presentRow(row, this.#parts.reads.pathOf(row.nsId), row.revision)
   }
 }
 

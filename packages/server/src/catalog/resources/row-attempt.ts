@@ -1,14 +1,15 @@
-import type { CatalogCore } from '../catalog-core.ts'
+import { getOrAdd } from '@rollcall/runtime'
 import { COMMIT_LIMITS, type Operation } from '../engine.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
 import { claimsOf, type Claiming } from '../machines/host-claims.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
-import { agentRuleCheck, type SchemaChecks } from '../resource-types/schema-checks.ts'
+import type { NamespaceNode } from '../namespaces/namespace-table.ts'
+import type { TreeParts } from '../namespaces/tree-parts.ts'
+import { agentRuleCheck } from '../resource-types/schema-checks.ts'
 import type { ViewTables } from '../view/tables.ts'
 import type { ResourceRow } from './resource-index.ts'
 import { RowPlan } from './row-commit.ts'
 import { RowDraft, type DraftRow } from './row-draft.ts'
-import { SeenPaths } from './seen-paths.ts'
 
 export interface RowWrite extends Claiming {
   readonly type: string
@@ -30,12 +31,6 @@ export interface RowWrite extends Claiming {
   ) => Iterable<DraftRow | ResourceRow | undefined>
 }
 
-export interface RowAttemptOptions {
-  readonly core: CatalogCore
-  readonly reads: NamespaceReads
-  readonly schemas: SchemaChecks
-}
-
 /** A row of the answer, with its path at the time of the write. The namespace may move later. */
 export interface AnsweredRow {
   readonly row: DraftRow | ResourceRow
@@ -47,23 +42,23 @@ export class RowAttempt {
   readonly draft: RowDraft
   readonly plan: RowPlan
   readonly answered: AnsweredRow[] = []
-  readonly #options: RowAttemptOptions
+  readonly #parts: TreeParts
   readonly #write: RowWrite
   readonly #tables: ViewTables
   readonly #paths: SeenPaths
 
-  constructor(options: RowAttemptOptions, write: RowWrite) {
-    const { core, reads, schemas } = options
+  constructor(parts: TreeParts, write: RowWrite) {
+    const { core, reads, schemas } = parts
     const { tables } = core
     const type = tables.types.get(write.type)
     const checkRule = agentRuleCheck(core, type)
-    this.#options = options
+    this.#parts = parts
     this.#write = write
     this.#tables = tables
     this.#paths = new SeenPaths(reads, write.family)
     this.plan = new RowPlan(write.family)
     this.draft = new RowDraft({
-      table: write.family === FAMILY.resource ? tables.resources : tables.templates,
+      table: tables.rowsOf(write.family),
       type,
       claims: claimsOf(core, write),
       checkSchema: (properties) => {
@@ -78,7 +73,7 @@ export class RowAttempt {
    * `isAsSeen` afterwards.
    */
   *steps(): Generator<void, void, undefined> {
-    const { reads } = this.#options
+    const { reads } = this.#parts
     for (const row of this.#write.decide(this.draft, this.#paths)) {
       if (row) this.answered.push({ row, path: reads.pathOf(row.nsId) })
       yield
@@ -104,6 +99,38 @@ export class RowAttempt {
    * prevent such changes.
    */
   get isAsSeen(): boolean {
-    return this.#options.core.tables === this.#tables && this.#paths.areAsSeen
+    return this.#parts.core.tables === this.#tables && this.#paths.areAsSeen
+  }
+}
+
+/**
+ * The namespaces that a draft has found by path. A draft is built in slices, and a rename in
+ * between must not make a path lead to two namespaces. So each path is resolved once, and checked
+ * again at the end.
+ */
+export class SeenPaths {
+  readonly #reads: NamespaceReads
+  readonly #family: ListFamily
+  readonly #holders = new Map<string, NamespaceNode>()
+
+  constructor(reads: NamespaceReads, family: ListFamily) {
+    this.#reads = reads
+    this.#family = family
+  }
+
+  /**
+   * Returns the leaf for resources, or the inner namespace for templates. Throws
+   * `namespace_not_found` or `invalid_parent`.
+   */
+  holder(path: string): NamespaceNode {
+    return getOrAdd(this.#holders, path, () =>
+      this.#family === FAMILY.resource ? this.#reads.leaf(path) : this.#reads.inner(path),
+    )
+  }
+
+  /** Whether all paths still lead to the same namespaces. */
+  get areAsSeen(): boolean {
+    for (const [path, { id }] of this.#holders) if (this.#reads.find(path)?.id !== id) return false
+    return true
   }
 }

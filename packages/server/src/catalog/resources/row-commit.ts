@@ -4,7 +4,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit } from '@rollcall/protocol/errors'
 import type { Compare, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { FAMILY, listVersionKey, rowKey, type ListFamily } from '../key-schema.ts'
@@ -36,9 +36,8 @@ export class RowPlan {
       before ? unchanged(key, before.revision) : { kind: 'exists', key, exists: false },
     )
     if (isSame) return
-    const { rows } = RESOURCE_LIMITS
     this.#written += 1
-    if (this.#written > rows) throw limitExceeded('resources in one write', rows, this.#written)
+    checkLimit('resources in one write', RESOURCE_LIMITS.rows, this.#written)
     if (after) {
       this.#writes.push({ kind: 'put', key, value: encodeResource(after) })
       this.#grown.add(at.nsId)

@@ -1,24 +1,23 @@
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
 import type { Written } from '../catalog-core.ts'
 import { COMMIT_LIMITS, type Compare } from '../engine.ts'
 import { checkCommit } from '../engine/check-commit.ts'
-import type { Hold, Holds } from '../concurrency/holds.ts'
+import type { Hold } from '../concurrency/holds.ts'
 import { FAMILY } from '../key-schema.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { guardHosts } from '../machines/host-guards.ts'
+import type { TreeParts } from '../namespaces/tree-parts.ts'
 import { presentRow, type Resource } from './present-row.ts'
-import type { WriteQueue } from '../concurrency/write-queue.ts'
 import { checkType } from './resource-checks.ts'
-import { RowAttempt, type RowAttemptOptions, type RowWrite } from './row-attempt.ts'
+import { RowAttempt, type RowWrite } from './row-attempt.ts'
 
 export interface ResourceWritten extends Written {
   readonly resources: readonly Resource[]
 }
 
-export interface RowWriterOptions extends RowAttemptOptions {
-  readonly queue: WriteQueue
-  readonly holds: Holds
+export interface RowParts extends TreeParts {
+  readonly writer: RowWriter
 }
 
 /**
@@ -32,15 +31,15 @@ const TOO_WIDE = Symbol('too wide')
  * compares what the draft depends on.
  */
 export class RowWriter {
-  readonly #options: RowWriterOptions
+  readonly #parts: TreeParts
 
-  constructor(options: RowWriterOptions) {
-    this.#options = options
+  constructor(parts: TreeParts) {
+    this.#parts = parts
   }
 
   async write(write: RowWrite): Promise<ResourceWritten> {
     checkType(write.type)
-    const { core, queue, holds } = this.#options
+    const { core, queue, holds } = this.#parts
     const { type } = write
     const exclusive = write.objects.map((name) => `${type}/${name}`)
     const answer = await queue.run({ shared: [type], exclusive }, () =>
@@ -51,28 +50,25 @@ export class RowWriter {
     )
     if (answer !== TOO_WIDE) return answer
     return queue.run({ exclusive: [type] }, () =>
-      untilWon(core, type, async () => {
-        const hold = await holds.take(type)
-        return hold instanceof Lost ? hold : this.#tryHeld(write, hold)
-      }),
+      untilWon(core, type, () => holds.during(type, (hold) => this.#tryHeld(write, hold))),
     )
   }
 
   /** Runs a write in slices, without a hold and without its commit. Rejects as the write would. */
   async rehearse(write: RowWrite): Promise<void> {
     checkType(write.type)
-    const slices = new Slices(this.#options.core.options.clock)
-    const attempt = new RowAttempt(this.#options, write)
+    const slices = new Slices(this.#parts.core.options.clock)
+    const attempt = new RowAttempt(this.#parts, write)
     for (const _ of attempt.steps()) if (slices.isOver()) await slices.pause()
-    const places = attempt.plan.places(this.#options.core.tables.namespaces) ?? []
+    const places = attempt.plan.places(this.#parts.core.tables.namespaces) ?? []
     checkPlaces(places)
     checkCommit({ compares: places, then: attempt.plan.operations })
   }
 
   /** Runs without a pause, so that the compares match the draft. */
   async #tryOnce(write: RowWrite): Promise<ResourceWritten | Lost | typeof TOO_WIDE> {
-    const { core, holds } = this.#options
-    const attempt = new RowAttempt(this.#options, write)
+    const { core, holds } = this.#parts
+    const attempt = new RowAttempt(this.#parts, write)
     // Run a short write completely, so that it is rejected before a hold is taken.
     for (const _ of attempt.steps()) if (attempt.isLong) return TOO_WIDE
     if (attempt.needsHold) return TOO_WIDE
@@ -92,32 +88,22 @@ export class RowWriter {
 
   /** Releases the type in any case. */
   async #tryHeld(write: RowWrite, hold: Hold): Promise<ResourceWritten | Lost> {
-    const { core, holds } = this.#options
-    try {
-      const attempt = await this.#attemptHeld(write)
-      const places = attempt?.plan.places(core.tables.namespaces)
-      if (!attempt || !places) {
-        await holds.release(hold)
-        return new Lost(core.view.revision)
-      }
-      checkPlaces(places)
-      const compares = [hold.compare, ...places]
-      const then = [...attempt.plan.operations, hold.release, ...write.receipt]
-      const revision = await commitOrLose(core, { compares, then })
-      if (!(revision instanceof Lost)) return this.#answer(attempt, revision)
-      await holds.release(hold)
-      return revision
-    } catch (error) {
-      await holds.release(hold)
-      throw error
-    }
+    const { core } = this.#parts
+    const attempt = await this.#attemptHeld(write)
+    const places = attempt?.plan.places(core.tables.namespaces)
+    if (!attempt || !places) return new Lost(core.view.revision)
+    checkPlaces(places)
+    const compares = [hold.compare, ...places]
+    const then = [...attempt.plan.operations, hold.release, ...write.receipt]
+    const revision = await commitOrLose(core, { compares, then })
+    return revision instanceof Lost ? revision : this.#answer(attempt, revision)
   }
 
   /** Runs in slices. The hold keeps the type unchanged on all nodes. Undefined: a path has changed. */
   async #attemptHeld(write: RowWrite): Promise<RowAttempt | undefined> {
-    const { core } = this.#options
+    const { core } = this.#parts
     const slices = new Slices(core.options.clock)
-    const attempt = new RowAttempt(this.#options, write)
+    const attempt = new RowAttempt(this.#parts, write)
     for (const _ of attempt.steps()) {
       if (!slices.isOver()) continue
       await slices.pause()
@@ -127,7 +113,7 @@ export class RowWriter {
   }
 
   async #answer({ draft, answered }: RowAttempt, revision: number): Promise<ResourceWritten> {
-    const { core } = this.#options
+    const { core } = this.#parts
     // Start the slice here: the view applies the commit in the same turn in which this continues.
     const slices = new Slices(core.options.clock)
     const isBehind = !(await core.waitForView(revision))
@@ -143,5 +129,5 @@ export class RowWriter {
 /** One compare is left for the hold. */
 function checkPlaces({ length }: readonly Compare[]): void {
   const limit = COMMIT_LIMITS.compares - 1
-  if (length > limit) throw limitExceeded('namespaces in one write', limit, length)
+  checkLimit('namespaces in one write', limit, length)
 }

@@ -1,4 +1,4 @@
-import { getOrAdd } from '@rollcall/runtime'
+import { getOrAdd, Listeners } from '@rollcall/runtime'
 import type { Properties } from '../resources/resource-record.ts'
 import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
 import { RowOrder } from './row-order.ts'
@@ -14,7 +14,7 @@ export type RowObserver = (row: ResourceRow) => void
 export class InvertedIndex implements ResourceIndex {
   readonly order: RowOrder
   readonly #tables = new Map<string, ValueTable>()
-  readonly #observers = new Set<RowObserver>()
+  readonly #observers = new Listeners<[row: ResourceRow]>()
 
   constructor(order = new RowOrder()) {
     this.order = order
@@ -36,7 +36,7 @@ export class InvertedIndex implements ResourceIndex {
       if (before) this.delete(before)
       this.#add(row)
     }
-    for (const observe of this.#observers) observe(row)
+    this.#observers.notify(row)
   }
 
   delete(row: ResourceRow): void {
@@ -48,15 +48,12 @@ export class InvertedIndex implements ResourceIndex {
     this.#remove(displaced, this.order.placeOf(displaced))
     this.order.remove(displaced)
     this.#add(displaced)
-    for (const observe of this.#observers) observe(displaced)
+    this.#observers.notify(displaced)
   }
 
   /** Calls `observer` until the returned function is called. */
   observe(observer: RowObserver): () => void {
-    this.#observers.add(observer)
-    return () => {
-      this.#observers.delete(observer)
-    }
+    return this.#observers.add(observer)
   }
 
   #add(row: ResourceRow): void {

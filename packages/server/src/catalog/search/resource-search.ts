@@ -1,4 +1,4 @@
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import type { CatalogOptions } from '../catalog-core.ts'
 import { SEARCH_LIMITS } from '../limits.ts'
 import { namespaceNotFound, unavailable } from '../refusals.ts'
@@ -117,10 +117,9 @@ function checkQuery(query: SearchQuery): void {
       field: 'limit',
     })
   }
-  if (and.length >= conditions) throw limitExceeded('search conditions', conditions, and.length + 1)
+  checkLimit('search conditions', conditions, and.length + 1)
   for (const { value } of [query, ...and]) {
-    if (value.length <= valueCharacters) continue
-    throw limitExceeded('search value characters', valueCharacters, value.length)
+    checkLimit('search value characters', valueCharacters, value.length)
   }
 }
 

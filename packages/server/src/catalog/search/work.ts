@@ -6,7 +6,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit } from '@rollcall/protocol/errors'
 import { SLICE_MS, Slices, type Clock } from '@rollcall/runtime'
 import { SEARCH_LIMITS } from '../limits.ts'
 import { unavailable } from '../refusals.ts'
@@ -125,8 +125,7 @@ export class Work implements SearchWork {
   #check(): void {
     const { clock, ending } = this.#options
     if (ending.aborted) throw unavailable('The client disconnected before the search was done.')
-    const { tookMs } = SEARCH_LIMITS
     const elapsedMs = Math.round(clock.monotonicMs() - this.#startedMs)
-    if (elapsedMs > tookMs) throw limitExceeded('search milliseconds', tookMs, elapsedMs)
+    checkLimit('search milliseconds', SEARCH_LIMITS.tookMs, elapsedMs)
   }
 }

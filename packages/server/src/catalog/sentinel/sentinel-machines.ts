@@ -18,8 +18,7 @@ export class SentinelMachines {
 
   /** By application and `IP:PORT`. Empty before the first view exists. */
   get apps(): Apps {
-    const { view } = this.#core
-    return view.isBuilt ? view.tables.sentinel.apps : NONE
+    return this.#core.loadedTables?.sentinel.apps ?? NONE
   }
 
   /**
@@ -36,7 +35,6 @@ export class SentinelMachines {
       ? { kind: 'put', key, value: encodeSentinelRecord(record) }
       : { kind: 'delete', key }
     const compares = ifRevision === undefined ? [] : [unchanged(key, ifRevision)]
-    const { revision } = await this.#core.commit({ compares, then: [write] })
-    await this.#core.waitForView(revision)
+    await this.#core.write([write], compares)
   }
 }

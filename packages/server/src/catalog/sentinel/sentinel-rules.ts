@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import { checkLimit, RegistryError } from '@rollcall/protocol/errors'
 import { Listeners } from '@rollcall/runtime'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
@@ -136,8 +136,7 @@ export class SentinelRuleSets {
   }
 
   get #apps(): RuleTable['apps'] | undefined {
-    const { view } = this.#core
-    return view.isBuilt ? view.tables.sentinelRules.apps : undefined
+    return this.#core.loadedTables?.sentinelRules.apps
   }
 
   #announce(): void {
@@ -190,14 +189,11 @@ export class SentinelRuleSets {
     const table = this.#core.tables.sentinelRules
     const { bytes, totalBytes, apps } = SENTINEL_RULE_LIMITS
     const value = encodeJson(rules)
-    if (value.length > bytes) throw limitExceeded('Sentinel rule bytes', bytes, value.length)
+    checkLimit('Sentinel rule bytes', bytes, value.length)
     const added = value.length - table.bytesOf(sentinelRulesKey(app, kind))
-    if (added > 0 && table.bytes + added > totalBytes) {
-      throw limitExceeded('bytes of all Sentinel rules', totalBytes, table.bytes + added)
-    }
-    if (!table.apps.has(app) && table.apps.size >= apps) {
-      throw limitExceeded('applications with Sentinel rules', apps, table.apps.size + 1)
-    }
+    if (added > 0) checkLimit('bytes of all Sentinel rules', totalBytes, table.bytes + added)
+    if (!table.apps.has(app))
+      checkLimit('applications with Sentinel rules', apps, table.apps.size + 1)
     return value
   }
 }

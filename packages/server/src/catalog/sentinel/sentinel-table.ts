@@ -30,14 +30,10 @@ export function encodeSentinelRecord({
   return encodeJson({ hostname, appType, version, seenAtMs })
 }
 
-function decodeSentinelRecord(value: Uint8Array): SentinelRecord {
-  return decodeJson(value) as SentinelRecord
-}
-
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
 export function isSentinelRecord(value: Uint8Array): boolean {
   return tryOr(false, () => {
-    const record = decodeSentinelRecord(value) as Partial<SentinelRecord> | null
+    const record = decodeJson(value) as Partial<SentinelRecord> | null
     const { hostname, appType, version, seenAtMs } = record ?? {}
     return (
       typeof hostname === 'string' &&
@@ -61,7 +57,7 @@ export class SentinelTable implements Reducer {
   put({ key, value, modRevision }: KeyValue): void {
     const place = parseSentinelKey(key)
     if (!place) return
-    const machine = { ...decodeSentinelRecord(value), revision: modRevision }
+    const machine = { ...(decodeJson(value) as SentinelRecord), revision: modRevision }
     getOrAdd(this.#apps, place.app, () => new Map()).set(place.id, machine)
   }
 

@@ -1,4 +1,4 @@
-import { RegistryError } from '@rollcall/protocol/errors'
+import { unlessCode } from '@rollcall/protocol/errors'
 import { LinkedSignal } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import { WRITE_WAIT_MS } from '../limits.ts'
@@ -51,12 +51,9 @@ export class IndexFloor {
   }
 
   async #advance(): Promise<void> {
-    try {
-      const then = [putRecord(INDEX_FLOOR_KEY, {})]
-      const { revision } = await this.#core.commit({ compares: [], then })
-      if (await this.#core.waitForView(revision)) this.#retryAtMs = Number.NEGATIVE_INFINITY
-    } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
-    }
+    const written = await unlessCode('any', () =>
+      this.#core.write([putRecord(INDEX_FLOOR_KEY, {})]),
+    )
+    if (written && !written.isBehind) this.#retryAtMs = Number.NEGATIVE_INFINITY
   }
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit } from '@rollcall/protocol/errors'
 import type { Commit, Compare, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { compareKeys } from '../engine/key-order.ts'
@@ -183,10 +183,7 @@ export class KeyDraft {
   #deleteBelow(prefix: string): Outcome {
     const stored = this.#stored(prefix)
     // The engine would refuse the commit too, but only after it has been built.
-    const { operations } = COMMIT_LIMITS
-    if (stored.size > operations) {
-      throw limitExceeded('operations in one commit', operations, stored.size)
-    }
+    checkLimit('operations in one commit', COMMIT_LIMITS.operations, stored.size)
     for (const key of this.#changed.keys()) {
       if (key.startsWith(prefix)) this.#changed.set(key, undefined)
     }
@@ -198,11 +195,11 @@ export class KeyDraft {
     const { tables, revision } = this.#source
     this.#compares.set(`*${prefix}`, { kind: 'unchanged_since', prefix: kvKey(prefix), revision })
     const list = listMarked(tables, { prefix, readable })
-    const [keys, bytes] = [(this.#listedKeys += list.size), (this.#listedBytes += list.bytes)]
-    const { allListedKeys: keysMax, allListedBytes: bytesMax } = MARKED_LIMITS
-    if (keys > keysMax) throw limitExceeded('keys in the lists of a transaction', keysMax, keys)
-    if (bytes > bytesMax)
-      throw limitExceeded('bytes in the lists of a transaction', bytesMax, bytes)
+    this.#listedKeys += list.size
+    this.#listedBytes += list.bytes
+    const { allListedKeys, allListedBytes } = MARKED_LIMITS
+    checkLimit('keys in the lists of a transaction', allListedKeys, this.#listedKeys)
+    checkLimit('bytes in the lists of a transaction', allListedBytes, this.#listedBytes)
     return list
   }
 

@@ -1,4 +1,4 @@
-import { compareText, type Clock } from '@rollcall/runtime'
+import { compareText, removeFrom, type Clock } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
@@ -141,9 +141,7 @@ export class MarkTable implements Reducer {
       const holder = this.#holds.get(place.key)?.holder ?? ''
       this.#holds.delete(place.key)
       this.#locked.delete(place.key)
-      const keys = this.#ofHolder.get(holder)
-      keys?.delete(place.key)
-      if (keys?.size === 0) this.#ofHolder.delete(holder)
+      removeFrom(this.#ofHolder, holder, place.key)
     }
   }
 

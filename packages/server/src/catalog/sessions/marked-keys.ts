@@ -1,4 +1,4 @@
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Signed } from '../history/history.ts'
 import type { KvSyntax } from '../kv/kv-syntax.ts'
@@ -131,7 +131,7 @@ export class MarkedKeys {
    */
   async apply(steps: readonly KeyStep[], options: StepOptions = {}): Promise<StepsAnswer> {
     const limit = MARKED_LIMITS.steps
-    if (steps.length > limit) throw limitExceeded('steps in one write', limit, steps.length)
+    checkLimit('steps in one write', limit, steps.length)
     for (const step of steps) checkStep(step)
     const written = steps.filter(isWriteStep).map(({ key }) => key)
     if (written.length === 0) return this.#answerWithoutCommit(this.#draft(steps, options))

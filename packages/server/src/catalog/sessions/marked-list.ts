@@ -5,7 +5,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { checkLimit } from '@rollcall/protocol/errors'
 import { compareKeys } from '../engine/key-order.ts'
 import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
 import { textAfterPrefix, KeySelection } from '../kv/key-selection.ts'
@@ -102,6 +102,6 @@ function firstBelow(kv: KvTable, below: Below): string | undefined {
 
 function checkSize(keys: number, bytes: number): void {
   const { listedKeys, listedBytes } = MARKED_LIMITS
-  if (bytes > listedBytes) throw limitExceeded('bytes in one list', listedBytes, bytes)
-  if (keys > listedKeys) throw limitExceeded('keys in one list', listedKeys, keys)
+  checkLimit('bytes in one list', listedBytes, bytes)
+  checkLimit('keys in one list', listedKeys, keys)
 }

@@ -13,6 +13,7 @@
  * @module
  */
 
+import { tryOr } from '@rollcall/runtime'
 import { Type, type Static, type TSchema } from 'typebox'
 import { Check } from 'typebox/value'
 import type { Operation } from '../engine.ts'
@@ -97,12 +98,8 @@ export function decode<Schema extends TSchema>(
   schema: Schema,
   value: Uint8Array,
 ): Static<Schema> | undefined {
-  try {
-    const record = decodeJson(value)
-    return Check(schema, record) ? record : undefined
-  } catch {
-    return undefined
-  }
+  const record = tryOr(undefined, () => decodeJson(value))
+  return Check(schema, record) ? record : undefined
 }
 
 export function isMarkRecord(stored: string, value: Uint8Array): boolean {

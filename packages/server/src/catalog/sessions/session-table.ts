@@ -1,3 +1,4 @@
+import { removeFrom } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY } from '../key-schema.ts'
@@ -118,10 +119,7 @@ export class SessionTable implements Reducer {
   #deleteRecord(id: string): void {
     const session = this.#records.get(id)
     if (session) this.#order.delete(session)
-    for (const tie of session?.ties ?? []) {
-      const ids = this.byTie.get(tie)
-      if (ids?.delete(id) === true && ids.size === 0) this.byTie.delete(tie)
-    }
+    for (const tie of session?.ties ?? []) removeFrom(this.byTie, tie, id)
     this.#records.delete(id)
   }
 }

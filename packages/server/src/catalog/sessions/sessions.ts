@@ -1,5 +1,5 @@
 import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
-import { inSlices } from '@rollcall/runtime'
+import { getOrAdd, inSlices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Signed } from '../history/history.ts'
 import type { AmongLeases, Holding } from '../leases/find-lease.ts'
@@ -52,11 +52,7 @@ export function keySessions(tables: ViewTables, how: AmongLeases): (id: string) 
     const { name, node, owner } = session
     return { id, name, node, ...(owner !== undefined && { owner }) }
   }
-  return (id) => {
-    const found = known.get(id) ?? find(id)
-    known.set(id, found)
-    return found
-  }
+  return (id) => getOrAdd(known, id, () => find(id))
 }
 
 /** Sessions hold keys. Unlike a lease, a session needs no ttl, and its keys may outlive it. */
@@ -92,11 +88,10 @@ export class Sessions {
       }),
       { ...putRecord(aliveKey(id), {}), ...(lease && { lease: lease.id }) },
     ]
-    const { revision } = await this.#core.commit({ compares: [], then }).catch((error: unknown) => {
+    await this.#core.write(then).catch((error: unknown) => {
       if (!hasCode(error, 'lease_not_found')) throw error
       throw unavailable('The session ended before it was stored; try again.')
     })
-    await this.#core.waitForView(revision)
     return { id }
   }
 
@@ -148,7 +143,8 @@ export class Sessions {
   async renew(id: string, how: AmongLeases = {}): Promise<Session | undefined> {
     // A session without a ttl has no lease that the engine could confirm, and the view may lack its
     // creation or its end.
-    if (this.#core.tables.sessions.leaseOf(id) === 0) await this.#waitForCurrentView()
+    if (this.#core.tables.sessions.leaseOf(id) === 0)
+      await this.#core.readable({ consistency: 'linearizable' })
     const session = this.get(id, how)
     const lease = this.#core.tables.sessions.leaseOf(id)
     if (!session || lease === 0) return session
@@ -158,7 +154,7 @@ export class Sessions {
 
   /** Ends a session, and waits until its keys are released. Returns false if it had ended. */
   async destroy(id: string, how: AmongLeases = {}): Promise<boolean> {
-    await this.#waitForCurrentView()
+    await this.#core.readable({ consistency: 'linearizable' })
     if (!this.get(id, how)) return false
     const revision = await this.#end(id)
     this.#core.learn(revision)
@@ -176,10 +172,6 @@ export class Sessions {
     }
     const then = [{ kind: 'delete', key: aliveKey(id) }] as const
     return (await this.#core.commit({ compares: [], then })).revision
-  }
-
-  async #waitForCurrentView(): Promise<void> {
-    await this.#core.readable({ consistency: 'linearizable' })
   }
 
   #check({ ttlMs, lockDelayMs, note }: NewSession): void {

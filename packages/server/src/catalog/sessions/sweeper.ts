@@ -1,4 +1,4 @@
-import { RegistryError } from '@rollcall/protocol/errors'
+import { unlessCode } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import { COMMIT_LIMITS, type Commit, type Operation } from '../engine.ts'
 import { operationBytes } from '../engine/check-commit.ts'
@@ -70,13 +70,9 @@ export class Sweeper {
    */
   async #send(commit: Commit): Promise<boolean> {
     const before = this.#core.view.revision
-    try {
-      const { revision } = await this.#history.commit(commit, {})
-      return (await this.#core.waitForView(revision)) && this.#core.view.revision > before
-    } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
-      return false
-    }
+    const result = await unlessCode('any', () => this.#history.commit(commit, {}))
+    if (!result) return false
+    return (await this.#core.waitForView(result.revision)) && this.#core.view.revision > before
   }
 }
 

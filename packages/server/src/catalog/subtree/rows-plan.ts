@@ -17,8 +17,7 @@ import { alreadyExists } from '../refusals.ts'
 import { agentRuleCheck, SchemaChecks } from '../resource-types/schema-checks.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
 import { checkDescription } from '../resource-types/resource-types.ts'
-import type { TypeRecord } from '../resource-types/type-record.ts'
-import type { ResourceType } from '../resource-types/type-table.ts'
+import type { ResourceType, TypeRecord } from '../resource-types/type-table.ts'
 import { checkId, checkProperties, checkType, storedKey } from '../resources/resource-checks.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import type { Properties, ResourceRecord } from '../resources/resource-record.ts'
@@ -77,7 +76,7 @@ export class RowsPlan {
     })
     for (const { id: nsId, saved: node } of [...tree.nodes, ...surplus]) {
       const family = familyOf(node)
-      const present = this.#table(family).counts(nsId).keys()
+      const present = core.tables.rowsOf(family).counts(nsId).keys()
       for (const name of new Set([...node.lists.keys(), ...present])) {
         const type = this.types.get(name) ?? core.tables.types.get(name)
         await this.#planList({ family, nsId, path: node.path, type }, node.lists.get(name) ?? [])
@@ -128,7 +127,7 @@ export class RowsPlan {
       }
       if (this.#slices.isOver()) await this.#slices.pause()
     }
-    for (const row of Array.from(this.#table(family).rows(type.type, nsId))) {
+    for (const row of Array.from(this.#options.core.tables.rowsOf(family).rows(type.type, nsId))) {
       if (this.#slices.isOver()) await this.#slices.pause()
       if (keys.has(row.key) || ids.has(row.id)) continue
       changes.removals.push(row)
@@ -139,7 +138,7 @@ export class RowsPlan {
   #needsPut(list: List, row: DraftRow): boolean {
     const { core, report } = this.#options
     const { nsId, type, key, id, properties } = row
-    const table = this.#table(list.family)
+    const table = core.tables.rowsOf(list.family)
     const ofId = table.byId(type, id)
     const now = table.row(type, nsId, key) ?? ofId.find((one) => one.nsId === nsId)
     const detail = now && differences(now, row).join(', ')
@@ -185,11 +184,6 @@ export class RowsPlan {
     const node = namespaces.get(nsId)
     const path = node && namespaces.path(node)
     return `has moved to ${path !== undefined && readable(path) ? path : 'another namespace'}`
-  }
-
-  #table(family: ListFamily): ResourceTable {
-    const { resources, templates } = this.#options.core.tables
-    return family === FAMILY.resource ? resources : templates
   }
 }
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import { checkLimit, RegistryError } from '@rollcall/protocol/errors'
 import { appendTo, Slices } from '@rollcall/runtime'
 import { BackupReader, type BackupSummary } from '../backup/backup-reader.ts'
 import type { BackupEntry } from '../backup/parse-line.ts'
@@ -25,7 +25,7 @@ import {
   ROOT_ID,
   type NamespaceRecord,
 } from '../namespaces/namespace-record.ts'
-import { decodeType, type TypeRecord } from '../resource-types/type-record.ts'
+import { decodeType, type TypeRecord } from '../resource-types/type-table.ts'
 import { decodeResource, type ResourceRecord } from '../resources/resource-record.ts'
 
 export interface SavedNode extends NamespaceRecord {
@@ -128,7 +128,7 @@ class Collector {
     const { bytes, entryBytes } = SUBTREE_LIMITS
     this.#bytes += key.length + valueBytes + entryBytes
     if (valueBytes > 0) this.viewBytes += viewBytesOf(key, valueBytes)
-    if (this.#bytes > bytes) throw limitExceeded('bytes of a restored subtree', bytes, this.#bytes)
+    checkLimit('bytes of a restored subtree', bytes, this.#bytes)
   }
 
   /** Returns the namespaces of the subtree by id; none if the backup lacks the path. */

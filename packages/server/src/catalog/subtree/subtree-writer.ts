@@ -6,12 +6,11 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { Written } from '../catalog-core.ts'
 import { COMMIT_LIMITS } from '../engine.ts'
 import { namespaceKey } from '../key-schema.ts'
 import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import type { Claiming } from '../machines/host-claims.ts'
-import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode } from '../namespaces/namespace-table.ts'
 import { claimMatch, isFree, isThere, putName, putNode } from '../namespaces/namespace-write.ts'
 import type { Namespaces } from '../namespaces/namespaces.ts'
@@ -19,17 +18,14 @@ import { unavailable } from '../refusals.ts'
 import type { ResourceTypes } from '../resource-types/resource-types.ts'
 import { encodeResource } from '../resources/resource-record.ts'
 import type { DraftRow } from '../resources/row-draft.ts'
-import type { RowWriter } from '../resources/row-writer.ts'
+import type { RowParts } from '../resources/row-writer.ts'
 import { drawUuid } from '../uuid.ts'
 import type { RowChanges, RowsPlan } from './rows-plan.ts'
 import { differingSettings, type PlannedNode, type TreePlan } from './tree-plan.ts'
 
-export interface SubtreeParts extends Claiming {
-  readonly core: CatalogCore
-  readonly reads: NamespaceReads
+export interface SubtreeParts extends RowParts, Claiming {
   readonly namespaces: Namespaces
   readonly types: ResourceTypes
-  readonly writer: RowWriter
 }
 
 /** A row may also delete another one, and each namespace needs a compare. */

@@ -12,7 +12,6 @@ import { fixedCount, type GroupSpec } from '../groups/group-records.ts'
 import { sentinelRulesKey } from '../key-schema.ts'
 import { RECORD_BYTES } from '../limits.ts'
 import type { RulesPlace } from '../sentinel/sentinel-rules.ts'
-import type { ViewTables } from '../view/tables.ts'
 import { Ledger } from './ledger.ts'
 import type { LedgerName } from './usage-table.ts'
 
@@ -29,38 +28,35 @@ export class Usage {
 
   /** Each view has its own ledgers; see `KeySizes.onReplace`. */
   ledger(name: LedgerName): Ledger {
-    return this.#tables?.usage.ledgers[name] ?? EMPTY
+    return this.#core.loadedTables?.usage.ledgers[name] ?? EMPTY
   }
 
   /** What the limit of the node counts. A session may count for no principal, or for several. */
   total(name: LedgerName): number {
-    return name === 'sessions' ? (this.#tables?.sessions.size ?? 0) : this.ledger(name).total
+    return name === 'sessions'
+      ? (this.#core.loadedTables?.sessions.size ?? 0)
+      : this.ledger(name).total
   }
 
   ofGroup(name: string, { source }: GroupSpec): Growth {
-    const group = this.#tables?.groups.get(name)
+    const group = this.#core.loadedTables?.groups.get(name)
     const shards = fixedCount(source) ?? group?.size ?? 1
     return { groups: group ? 0 : 1, shards: shards - (group?.size ?? 0) }
   }
 
   ofCheckpoint({ group, shard, data }: CheckpointRequest): Growth {
-    const last = this.#tables?.groups.get(group)?.checkpoints.get(shard)
+    const last = this.#core.loadedTables?.groups.get(group)?.checkpoints.get(shard)
     const base64Bytes = 4 * Math.ceil(data.length / 3)
     return { coordinationBytes: base64Bytes - (last?.dataBase64.length ?? -RECORD_BYTES) }
   }
 
   /** Throws what the check of the rules throws. */
   ofRules({ app, kind }: RulesPlace, given: readonly unknown[]): Growth {
-    const table = this.#tables?.sentinelRules
+    const table = this.#core.loadedTables?.sentinelRules
     const { length } = encodeJson(this.#core.options.readSentinelRules?.(kind, given) ?? given)
     return {
       sentinelApps: table?.apps.has(app) ? 0 : 1,
       sentinelBytes: length - (table?.bytesOf(sentinelRulesKey(app, kind)) ?? 0),
     }
-  }
-
-  get #tables(): ViewTables | undefined {
-    const { view } = this.#core
-    return view.isBuilt ? view.tables : undefined
   }
 }

@@ -7,19 +7,9 @@
  */
 
 import { hasCode, RegistryError } from '@rollcall/protocol/errors'
-import {
-  Backoff,
-  LinkedSignal,
-  Slices,
-  type Actor,
-  type Clock,
-  type Logger,
-  type Random,
-} from '@rollcall/runtime'
-import type { Metrics } from '../../telemetry/index.ts'
-import type { Batch, Engine } from '../engine.ts'
-import type { RetentionRule } from '../history/history-table.ts'
-import type { FoldName } from '../machines/host-index.ts'
+import { Backoff, LinkedSignal, Slices, type Actor } from '@rollcall/runtime'
+import type { CatalogOptions } from '../catalog-core.ts'
+import type { Batch } from '../engine.ts'
 import type { Freshness } from './freshness.ts'
 import { ViewTables } from './tables.ts'
 import { type RestartReason, type View } from './view.ts'
@@ -29,17 +19,9 @@ const RETRY_MAX_MS = 5_000
 /** A larger batch is decoded in slices before it is applied in one step. */
 const LONG_BATCH = 500
 
-export interface FollowerOptions {
-  readonly engine: Engine
+export interface FollowerOptions extends CatalogOptions {
   readonly view: View
   readonly freshness: Freshness
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
-  readonly metrics: Metrics
-  readonly onLooked?: () => void
-  readonly foldName?: FoldName
-  readonly defaultHistory?: readonly RetentionRule[]
 }
 
 export class ViewFollower implements Actor {

@@ -26,6 +26,11 @@ export function unpackValue(packed: PackedValue): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
+export function bufferOf(packed: PackedValue): Buffer {
+  if (typeof packed === 'string') return Buffer.from(packed, 'latin1')
+  return Buffer.from(packed.buffer, packed.byteOffset, packed.length)
+}
+
 export function isSameValue(left: PackedValue, right: PackedValue): boolean {
   if (typeof left === 'string' || typeof right === 'string') return left === right
   return Buffer.compare(left, right) === 0

@@ -111,6 +111,11 @@ export class ViewTables {
     this.resources.addIndex(this.search)
   }
 
+  /** Returns the resources or the templates. */
+  rowsOf(family: ListFamily): ResourceTable {
+    return family === FAMILY.resource ? this.resources : this.templates
+  }
+
   put(entry: KeyValue): void {
     const table = this.#of(entry.key)
     if (!table) return

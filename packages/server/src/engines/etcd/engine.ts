@@ -182,7 +182,9 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
     const sweep = repeating(clock, SWEEP_EVERY_MS, (stop) => this.#sweep(stop))
-    const guard: Actor = { run: (stop) => this.#untilTaken(stop) }
+    // Two nodes with the same id would take the lane from each other. The one that started later
+    // keeps it.
+    const guard: Actor = { run: (stop) => Promise.race([this.#local.taken, untilAborted(stop)]) }
     try {
       await together(this.#health, this.#probes, sweep, guard).run(signal)
     } finally {
@@ -343,14 +345,6 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     if (this.#isRestoring || !this.#local.isOpen) return
     // After an expected failure, the next sweep tries again.
     await unlessCode('any', () => this.#sweeper.sweep(stop))
-  }
-
-  /**
-   * Two nodes with the same id would take the lane from each other. The one that started later
-   * keeps it.
-   */
-  async #untilTaken(stop: AbortSignal): Promise<void> {
-    await Promise.race([this.#local.taken, untilAborted(stop)])
   }
 
   /**

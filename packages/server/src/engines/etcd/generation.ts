@@ -7,6 +7,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
+import { tryJson } from '@rollcall/runtime'
 import type { KeyValue } from '../../catalog/engine.ts'
 import { publicLease, type Keyspace } from './keyspace.ts'
 import type { EtcdKeyValue } from './client/messages.ts'
@@ -31,13 +32,9 @@ export function encodeGeneration({ number, base }: Omit<Generation, 'modRevision
 
 /** Throws `unavailable` if the value has an unknown format. */
 export function decodeGeneration({ value, mod_revision }: EtcdKeyValue): Generation {
-  try {
-    const { gen, base } = JSON.parse(value.toString()) as { gen?: unknown; base?: unknown }
-    if (Number.isSafeInteger(gen) && Number.isSafeInteger(base)) {
-      return { number: gen as number, base: base as number, modRevision: Number(mod_revision) }
-    }
-  } catch {
-    // Handled below.
+  const { gen, base } = Object(tryJson(value.toString())) as { gen?: unknown; base?: unknown }
+  if (Number.isSafeInteger(gen) && Number.isSafeInteger(base)) {
+    return { number: gen as number, base: base as number, modRevision: Number(mod_revision) }
   }
   throw new RegistryError(
     'unavailable',

@@ -8,10 +8,11 @@ import { checkRange, snapshotPages, takePage } from '../../catalog/engine/page.t
 import { RANGE_BYTES } from '../../catalog/engine/limits.ts'
 import type { KeyValue, Lease, Range, RangeQuery, Snapshot } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
-import { toEntry, toLogical, type Generation, type ContentLocation } from './generation.ts'
+import { toEntry, toLogical, type ContentLocation } from './generation.ts'
 import {
   RESULT,
   TARGET,
+  type CompareRequest,
   type EtcdKeyValue,
   type KeySpan,
   type RangeRequest,
@@ -118,11 +119,10 @@ export class Reader {
   /** Reads all keys in a span at a revision of etcd, in chunks. Rejects with `compacted`. */
   async *chunks(
     span: KeySpan,
-    { revision, ...options }: { readonly revision: number; readonly keysOnly?: boolean },
+    { revision, keysOnly = false }: { readonly revision: number; readonly keysOnly?: boolean },
   ): AsyncGenerator<readonly EtcdKeyValue[]> {
-    const limit = options.keysOnly === true ? CHUNK_MAX : FIRST_CHUNK
-    const keysOnly = options.keysOnly === true
-    const response = await this.#at(span, { revision, limit, keysOnly })
+    const limit = keysOnly ? CHUNK_MAX : FIRST_CHUNK
+    const response = await this.#at({ ...span, revision, limit, keys_only: keysOnly })
     yield* this.#chunksFrom({ response, revision }, span, keysOnly)
   }
 
@@ -165,9 +165,7 @@ export class Reader {
           yield* snapshotPages(chunk.map((stored) => entryOf(place, stored)))
         }
       },
-      async [Symbol.asyncDispose]() {
-        await Promise.resolve()
-      },
+      async [Symbol.asyncDispose]() {},
     }
   }
 
@@ -183,37 +181,19 @@ export class Reader {
       if (!chunk.more || !last) return
       const key = Buffer.concat([last.key, Buffer.from([0])])
       const limit = keysOnly ? CHUNK_MAX : nextChunk(chunk.kvs)
-      chunk = await this.#at({ ...span, key }, { revision, limit, keysOnly })
+      chunk = await this.#at({ ...span, key, revision, limit, keys_only: keysOnly })
     }
   }
 
-  async #at(span: KeySpan, options: At): Promise<RangeResponse> {
-    const { revision, limit, keysOnly } = options
-    const request = { ...span, revision, limit, keys_only: keysOnly }
+  async #at(request: RangeRequest): Promise<RangeResponse> {
     return await this.#options.client.read(METHODS.range, request, CHUNK_MS)
   }
 }
 
-interface At {
-  readonly revision: number
-  readonly limit: number
-  readonly keysOnly: boolean
-}
-
 /** Compares that the known generation is still active. */
-export function isActive({
-  keyspace,
-  generation,
-}: {
-  readonly keyspace: ContentLocation['keyspace']
-  readonly generation: Generation
-}) {
-  return {
-    key: keyspace.generation,
-    result: RESULT.equal,
-    target: TARGET.mod,
-    mod_revision: generation.modRevision,
-  } as const
+export function isActive({ keyspace, generation }: ContentLocation): CompareRequest {
+  const { modRevision: mod_revision } = generation
+  return { key: keyspace.generation, result: RESULT.equal, target: TARGET.mod, mod_revision }
 }
 
 /** Collects a page and, if possible, one more entry, which shows that more follow. */
@@ -241,7 +221,7 @@ function nextChunk(kvs: readonly EtcdKeyValue[]): number {
   return Math.min(CHUNK_MAX, Math.max(FIRST_CHUNK, fits))
 }
 
-function entryOf(place: ContentLocation, stored: EtcdKeyValue): KeyValue {
+export function entryOf(place: ContentLocation, stored: EtcdKeyValue): KeyValue {
   const key = place.keyspace.keyOf(place.generation.number, stored.key)
   return toEntry(place.generation, key ?? '', stored)
 }

@@ -103,9 +103,7 @@ export class RestoreLock implements AsyncDisposable {
 
   async #renew(): Promise<void> {
     const { clock } = this.#options
-    while (await clock.sleep(RENEW_EVERY_MS, this.#released.signal)) {
-      await this.#renewOnce()
-    }
+    while (await clock.sleep(RENEW_EVERY_MS, this.#released.signal)) await this.#renewOnce()
   }
 
   /** If renewals fail for too long, the lock ends, and all later writes of its holder fail. */

@@ -112,11 +112,11 @@ class Restore {
     const { leases } = this.#check
     for (const some of chunksOf(leases, GRANTS_AT_ONCE)) {
       this.#checkGoing()
-      const grants = some.map(({ id, ttlMs }) => {
-        const grant = { ID: etcdLease(number, id), TTL: ttlMs / 1_000 }
-        return this.#grant(grant)
-      })
-      await Promise.all(grants)
+      const grants = some.map(({ id, ttlMs }) => ({
+        ID: etcdLease(number, id),
+        TTL: ttlMs / 1_000,
+      }))
+      await Promise.all(grants.map((grant) => this.#grant(grant)))
       for (const { id, ttlMs } of some) {
         const key = local.keyspace.lease(number, id)
         await this.#put({ key, value: Buffer.from(String(ttlMs)), lease: etcdLease(number, id) })

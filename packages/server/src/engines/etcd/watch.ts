@@ -58,7 +58,8 @@ export class Watcher {
     { fromRevision, signal }: { readonly fromRevision: number; readonly signal: AbortSignal },
   ): AsyncGenerator<readonly Batch[]> {
     const { local, delivered, clock, closing } = this.#options
-    const place = begun ?? (await this.#open())
+    if (!begun) await local.ensure()
+    const place = begun ?? local.place
     const { generation } = place
     if (generation.base > 0 && fromRevision <= toLogical(generation, generation.modRevision)) {
       throw compacted(fromRevision)
@@ -89,11 +90,6 @@ export class Watcher {
         await clock.sleep(RETRY_AFTER_MS * failures, signal)
       }
     }
-  }
-
-  async #open(): Promise<ContentLocation> {
-    await this.#options.local.ensure()
-    return this.#options.local.place
   }
 
   /** One watch of etcd. Throws an `EtcdFailure`. Ends when the member or the generation changes. */

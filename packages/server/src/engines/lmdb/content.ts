@@ -70,10 +70,8 @@ export class StoredContent {
 
   *leases(): Iterable<Lease> {
     const start = entryKey(this.generation, '')
-    for (const { key, value } of this.#store.leases.getRange({
-      start,
-      end: keyAfterPrefix(start),
-    })) {
+    const range = this.#store.leases.getRange({ start, end: keyAfterPrefix(start) })
+    for (const { key, value } of range) {
       yield { id: idOfLease(key), ttlMs: readNumber(value, 0) }
     }
   }

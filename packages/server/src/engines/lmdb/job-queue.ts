@@ -50,15 +50,12 @@ export class JobQueue {
   }
 
   rejectAll(error: RegistryError): void {
-    this.#reject(this.#jobs, error)
+    this.#reject(error, () => true)
   }
 
   /** Keeps the jobs that free space. */
   rejectFilling(error: RegistryError): void {
-    this.#reject(
-      this.#jobs.filter((job) => !job.isFreeing),
-      error,
-    )
+    this.#reject(error, (job) => !job.isFreeing)
   }
 
   /** The prefixes of the jobs that may be in the next group. */
@@ -66,9 +63,9 @@ export class JobQueue {
     return this.#jobs.slice(0, GROUP.jobs).flatMap(({ prefixes }) => prefixes)
   }
 
-  #reject(jobs: readonly Job[], error: RegistryError): void {
-    const rejected = new Set(jobs)
-    this.#jobs = this.#jobs.filter((job) => !rejected.has(job))
+  #reject(error: RegistryError, isRejected: (job: Job) => boolean): void {
+    const rejected = this.#jobs.filter(isRejected)
+    this.#jobs = this.#jobs.filter((job) => !isRejected(job))
     for (const job of rejected) {
       this.#bytes -= job.bytes
       job.reject(error)
@@ -105,20 +102,10 @@ function decideOne(job: Job, group: WriteGroup): Decided {
   const { writes } = group
   try {
     const answer = job.decide(group)
-    return {
-      job,
-      settle: () => {
-        job.resolve(answer)
-      },
-    }
+    return { job, settle: () => job.resolve(answer) }
   } catch (error) {
     // A job must not be written partially, so the whole group is discarded.
     if (group.writes !== writes) group.failure ??= { error }
-    return {
-      job,
-      settle: () => {
-        job.reject(error)
-      },
-    }
+    return { job, settle: () => job.reject(error) }
   }
 }

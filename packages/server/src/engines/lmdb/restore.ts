@@ -9,7 +9,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { diskSpace } from '../../catalog/engine/disk-space.ts'
 import { restoreCancelled } from '../../catalog/engine/refusals.ts'
-import { RestoreCheck } from '../../catalog/engine/restore-check.ts'
+import { RestoreCheck, type RestoredEntry } from '../../catalog/engine/restore-check.ts'
 import type { ContentSize, Replaced, Restorable } from '../../catalog/engine.ts'
 import type { Committer } from './committer.ts'
 import { encodeEntry, entryKey, leasedKey, leaseKey, NOTHING, numberKey } from './records.ts'
@@ -83,11 +83,7 @@ async function switchTo(
 function writesOf(
   { kv, leased }: Store,
   generation: number,
-  {
-    key,
-    value,
-    lease,
-  }: { readonly key: string; readonly value: Uint8Array; readonly lease: number },
+  { key, value, lease }: RestoredEntry,
 ): StoreWrite[] {
   const head = { value, createRevision: 0, modRevision: 0, lease }
   const put = { table: kv, key: entryKey(generation, key), value: encodeEntry(head) }

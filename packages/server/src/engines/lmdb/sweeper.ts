@@ -24,7 +24,10 @@ export class Sweeper {
   constructor(store: Store, committer: Committer) {
     this.#store = store
     this.#committer = committer
-    this.#isPending = this.#tables.some((table) => !isNone(this.#orphans(table)))
+    this.#isPending = this.#tables.some((table) => {
+      const [first] = this.#orphans(table)
+      return first !== undefined
+    })
   }
 
   /** Whether there is inactive content that no restore is writing. */
@@ -95,11 +98,6 @@ export class Sweeper {
       }
     }
   }
-}
-
-function isNone(keys: Iterable<Buffer>): boolean {
-  for (const _ of keys) return false
-  return true
 }
 
 function lastOf(table: Table): number {

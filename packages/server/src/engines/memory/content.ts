@@ -37,16 +37,9 @@ export class MemoryContent implements Content {
     return this.#entries.get(key)
   }
 
-  *below(prefix: string): Iterable<KeyValue> {
-    for (const [key, entry] of this.#entries.entries(prefix)) {
-      if (!key.startsWith(prefix)) return
-      yield entry
-    }
-  }
-
-  /** Entries below a prefix, after a key. */
-  *after(prefix: string, after: string): Iterable<KeyValue> {
-    const from = compareKeys(after, prefix) > 0 ? after : prefix
+  /** Yields the entries with the prefix in order; with `after`, only those after this key. */
+  *below(prefix: string, after?: string): Iterable<KeyValue> {
+    const from = after !== undefined && compareKeys(after, prefix) > 0 ? after : prefix
     for (const [key, entry] of this.#entries.entries(from)) {
       if (!key.startsWith(prefix)) return
       if (key !== after) yield entry

@@ -7,17 +7,25 @@
 
 import { inSlices, invariant, type Clock, type Surroundings } from '@rollcall/runtime'
 import type {
-  Restorable,
   Batch,
   Commit,
   CommitResult,
   Engine,
   EngineStatus,
+  Leases,
   Range,
   RangeQuery,
   Replaced,
+  Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
+import {
+  checkLeaseId,
+  drawLeaseId,
+  grantedTtlMs,
+  leaseExists,
+  leaseNotFound,
+} from '../../catalog/engine/lease-terms.ts'
 import { snapshotPages, checkRange, takePage } from '../../catalog/engine/page.ts'
 import { restoreCancelled, restoring, shuttingDown } from '../../catalog/engine/refusals.ts'
 import { RestoreCheck, type RestoredEntry } from '../../catalog/engine/restore-check.ts'
@@ -28,7 +36,6 @@ import { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { expireLeases } from '../../catalog/engine/lease-expiry.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { MemoryContent } from './content.ts'
-import { MemoryLeases } from './leases.ts'
 
 interface ReadSource {
   readonly check: RestoreCheck
@@ -56,7 +63,33 @@ export function createMemoryEngine(options: MemoryEngineOptions): Engine {
 }
 
 class MemoryEngine implements Engine {
-  readonly leases: MemoryLeases
+  readonly leases: Leases = {
+    grant: async (request) => {
+      this.#checkOpen()
+      const ttlMs = grantedTtlMs(request.ttlMs)
+      const id = request.id ?? drawLeaseId(this.#options.random, (drawn) => this.#book.has(drawn))
+      checkLeaseId(id)
+      if (this.#book.has(id)) throw leaseExists(id)
+      const lease = { id, ttlMs }
+      this.#book.add(lease)
+      return await Promise.resolve(lease)
+    },
+    keepAlive: async (ids) => {
+      this.#checkOpen()
+      return await Promise.resolve(ids.map((id) => this.#book.renew(id)))
+    },
+    revoke: async (id) => {
+      this.#checkOpen()
+      if (!this.#book.has(id)) throw leaseNotFound(id)
+      this.#endLease(id)
+      return await Promise.resolve({ revision: this.#content.revision })
+    },
+    timeToLive: async (id) => {
+      this.#checkOpen()
+      return await Promise.resolve(this.#book.state(id))
+    },
+  }
+
   readonly #options: MemoryEngineOptions
   readonly #book: LeaseBook
   readonly #feed: RevisionFeed
@@ -71,17 +104,6 @@ class MemoryEngine implements Engine {
     const { startRevision: revision = 0 } = options
     this.#feed = new RevisionFeed({ revision, ...HISTORY })
     this.#content = this.#emptyContent(revision)
-    this.leases = new MemoryLeases({
-      book: this.#book,
-      random: options.random,
-      end: (id) => {
-        this.#endLease(id)
-        return this.#content.revision
-      },
-      checkOpen: () => {
-        this.#checkOpen()
-      },
-    })
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -113,8 +135,7 @@ class MemoryEngine implements Engine {
     this.#checkOpen()
     checkRange(query)
     const { prefix, after, limit } = query
-    const entries =
-      after === undefined ? this.#content.below(prefix) : this.#content.after(prefix, after)
+    const entries = this.#content.below(prefix, after)
     return await Promise.resolve({ ...takePage(entries, limit), revision: this.#content.revision })
   }
 

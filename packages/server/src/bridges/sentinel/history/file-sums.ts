@@ -1,4 +1,5 @@
 import { open } from 'node:fs/promises'
+import { getOrAdd } from '@rollcall/runtime'
 import { WIDTH, type Range } from './chart.ts'
 import { isWholeLine, type DayLine } from './day-lines.ts'
 
@@ -55,8 +56,7 @@ export class FileSums {
   add(resource: DayLine['resource'], { atMs, counts }: DayLine): void {
     const step = Math.floor(atMs / this.#stepMs)
     const index = Math.floor(step / BLOCK_STEPS)
-    let blocks = this.resources.get(resource)
-    if (!blocks) this.resources.set(resource, (blocks = new Map<number, number[]>()))
+    const blocks = getOrAdd(this.resources, resource, () => new Map())
     let block = blocks.get(index)
     if (!block) {
       blocks.set(index, (block = Array.from({ length: BLOCK_STEPS * WIDTH }, () => 0)))

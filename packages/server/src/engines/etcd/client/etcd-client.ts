@@ -76,7 +76,8 @@ export class EtcdClient {
     let hasNewToken = false
     for (let rejections = 0; ;) {
       try {
-        const response = await this.#callWithToken(method, request, timeoutMs)
+        const token = await this.#authenticated()
+        const response = await this.#ask(method, request, { timeoutMs, token })
         this.#rejections.delete(method.path)
         return response
       } catch (error) {
@@ -183,15 +184,6 @@ export class EtcdClient {
   close(): void {
     this.#isClosed = true
     for (const endpoint of this.#endpoints) endpoint.close()
-  }
-
-  async #callWithToken<Request, Response>(
-    method: Method<Request, Response>,
-    request: Request,
-    timeoutMs: number,
-  ): Promise<Response> {
-    const token = await this.#authenticated()
-    return await this.#ask(method, request, { timeoutMs, token })
   }
 
   async #ask<Request, Response>(

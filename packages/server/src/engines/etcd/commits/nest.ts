@@ -5,6 +5,7 @@
  * @module
  */
 
+import { chunksOf } from '@rollcall/runtime'
 import type { RequestOp, ResponseOp } from '../client/messages.ts'
 
 export interface Nested {
@@ -44,12 +45,9 @@ export function unnest(responses: readonly ResponseOp[], depth: number): readonl
 
 /** Wraps groups of operations in transactions without conditions. */
 export function grouped(operations: readonly RequestOp[], size: number): RequestOp[] {
-  const groups: RequestOp[] = []
-  for (let from = 0; from < operations.length; from += size) {
-    const success = operations.slice(from, from + size)
-    groups.push({ request_txn: { compare: [], success } })
-  }
-  return groups
+  return Array.from(chunksOf(operations, size), (success) => ({
+    request_txn: { compare: [], success },
+  }))
 }
 
 function fanOutFor(count: number, levels: number): number {

@@ -9,10 +9,11 @@
 import { chunksOf } from '@rollcall/runtime'
 import { decide, type Content, type KeyHead } from '../../../catalog/engine/decide.ts'
 import type { Commit, CommitResult, KeyValue } from '../../../catalog/engine.ts'
+import { entryOf } from '../reader.ts'
 import { leasesOf } from './commit-request.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
 import { footprintOf } from './footprint.ts'
-import { toEntry, toLogical, type ContentLocation } from '../generation.ts'
+import { toLogical, type ContentLocation } from '../generation.ts'
 import type { EtcdKeyValue, RangeRequest } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
 
@@ -46,15 +47,16 @@ export class PastContent implements Content {
       const { reads, writes } = footprintOf(commit)
       for (const key of new Set([...reads.keys, ...writes.keys])) {
         const look = { key: keyspace.entry(generation.number, key) }
-        looks.push([look, ([stored]) => content.#keep(place, key, stored)])
+        looks.push([look, ([entry]) => entry && content.#entries.set(key, entryOf(place, entry))])
       }
       for (const prefix of new Set([...reads.prefixes, ...writes.prefixes])) {
         const look = { ...keyspace.below(generation.number, prefix), keys_only: true }
-        looks.push([look, (stored) => content.#keepBelow(place, prefix, stored)])
+        const heads = (stored: readonly EtcdKeyValue[]) => stored.map((one) => entryOf(place, one))
+        looks.push([look, (stored) => content.#below.set(prefix, heads(stored))])
       }
       for (const id of leasesOf([...commit.then, ...(commit.otherwise ?? [])])) {
         const look = { key: keyspace.lease(generation.number, id) }
-        looks.push([look, ([stored]) => content.#keepLease(id, stored)])
+        looks.push([look, ([stored]) => stored && content.#leases.add(id)])
       }
     }
     for (const some of chunksOf(looks, TOGETHER)) {
@@ -88,25 +90,6 @@ export class PastContent implements Content {
   /** This limit was checked before the batch was sent. */
   leaseKeys(): number {
     return 0
-  }
-
-  #keep({ generation }: ContentLocation, key: string, stored: EtcdKeyValue | undefined): void {
-    if (stored) this.#entries.set(key, toEntry(generation, key, stored))
-  }
-
-  #keepBelow(
-    { keyspace, generation }: ContentLocation,
-    prefix: string,
-    stored: readonly EtcdKeyValue[],
-  ) {
-    const heads = stored.map((one) =>
-      toEntry(generation, keyspace.keyOf(generation.number, one.key) ?? '', one),
-    )
-    this.#below.set(prefix, heads)
-  }
-
-  #keepLease(id: number, stored: EtcdKeyValue | undefined): void {
-    if (stored) this.#leases.add(id)
   }
 }
 

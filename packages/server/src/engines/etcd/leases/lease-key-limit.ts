@@ -6,6 +6,7 @@
  */
 
 import { checkLimit } from '@rollcall/protocol/errors'
+import { getOrAdd } from '@rollcall/runtime'
 import { LEASE_KEYS_LIMIT } from '../../../catalog/engine/limits.ts'
 import type { Commit } from '../../../catalog/engine.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
@@ -36,23 +37,24 @@ export class LeaseKeyLimit {
 
   /** Whether the commit uses no leases, so `take` is not needed. */
   isFree({ then, otherwise = [] }: Commit): boolean {
-    return ![...then, ...otherwise].some((operation) => leaseOf(operation) !== undefined)
+    return ![...then, ...otherwise].some(
+      (operation) => operation.kind === 'put' && operation.lease !== undefined,
+    )
   }
 
   /** Rejects with `limit_exceeded` if the commit would attach too many keys to a lease. */
   async take(place: ContentLocation, { then, otherwise = [] }: Commit): Promise<void> {
     const keysOf = new Map<number, Set<string>>()
     for (const operation of [...then, ...otherwise]) {
-      const lease = leaseOf(operation)
-      if (lease === undefined || operation.kind !== 'put') continue
-      const keys = keysOf.get(lease) ?? new Set()
-      keysOf.set(lease, keys.add(operation.key))
+      if (operation.kind !== 'put' || operation.lease === undefined) continue
+      getOrAdd(keysOf, operation.lease, () => new Set()).add(operation.key)
     }
     for (const [id, keys] of keysOf) await this.#takeOf(place, id, keys)
   }
 
   async #takeOf(place: ContentLocation, id: number, keys: ReadonlySet<string>): Promise<void> {
-    const lease = etcdLease(place.generation.number, id)
+    const { keyspace, generation } = place
+    const lease = etcdLease(generation.number, id)
     const free = this.#free.get(lease)
     if (free !== undefined && free >= keys.size) {
       this.#remember(lease, free - keys.size)
@@ -61,18 +63,11 @@ export class LeaseKeyLimit {
     const state = await this.#client.read(METHODS.timeToLive, { ID: lease, keys: true })
     // A missing lease is reported by etcd later.
     if (Number(state.TTL) < 0) return
-    const held = this.#heldBy(place, state.keys)
+    // Excludes the record of the lease, which is attached to it, too.
+    const held = new Set(state.keys.flatMap((key) => keyspace.keyOf(generation.number, key) ?? []))
     const added = [...keys].filter((key) => !held.has(key)).length
     checkLimit('keys on one lease', LEASE_KEYS_LIMIT, held.size + added)
     this.#remember(lease, LEASE_KEYS_LIMIT - held.size - added)
-  }
-
-  /** Excludes the record of the lease, which is attached to it, too. */
-  #heldBy(
-    { keyspace, generation }: ContentLocation,
-    stored: readonly Buffer[],
-  ): ReadonlySet<string> {
-    return new Set(stored.flatMap((key) => keyspace.keyOf(generation.number, key) ?? []))
   }
 
   #remember(lease: string, free: number): void {
@@ -82,8 +77,4 @@ export class LeaseKeyLimit {
     const [oldest] = this.#free.keys()
     if (oldest !== undefined) this.#free.delete(oldest)
   }
-}
-
-function leaseOf(operation: Commit['then'][number]): number | undefined {
-  return operation.kind === 'put' ? operation.lease : undefined
 }

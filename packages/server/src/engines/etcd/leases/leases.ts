@@ -120,7 +120,9 @@ export class EtcdLeases implements Leases {
 
   /** Renews a lease by its id in etcd. The answer is that of one member only. */
   renew(lease: string): Promise<Renewed> {
-    return this.#streamOf(Number(BigInt(lease) % BigInt(STREAMS))).renew(lease)
+    const stream = this.#streams[Number(BigInt(lease) % BigInt(STREAMS))]
+    invariant(stream !== undefined, 'each id has a stream')
+    return stream.renew(lease)
   }
 
   close(): void {
@@ -209,12 +211,6 @@ export class EtcdLeases implements Leases {
     const key = keyspace.lease(generation.number, id)
     const { kvs } = await this.#options.client.read(METHODS.range, { key })
     return kvs.length > 0
-  }
-
-  #streamOf(id: number): KeepAliveStream {
-    const stream = this.#streams[id % STREAMS]
-    invariant(stream !== undefined, 'each id has a stream')
-    return stream
   }
 
   #pause(): Promise<void> {

@@ -105,12 +105,8 @@ export class OwnMember implements Actor, AsyncDisposable {
 
   /** Whether the folder contains a member, which can only be restarted. */
   async hasData(): Promise<boolean> {
-    try {
-      const files = await readdir(join(this.#options.folder, FILES.wal))
-      return files.some((file) => file.endsWith('.wal'))
-    } catch {
-      return false
-    }
+    const files = await readdir(join(this.#options.folder, FILES.wal)).catch(() => [])
+    return files.some((file) => file.endsWith('.wal'))
   }
 
   /** Returns the program and the address for a start. Rejects with a `RegistryError` if it would fail. */

@@ -61,13 +61,9 @@ export class RaftProbes implements Actor {
 
   async #answers(member: EtcdMember, stop: AbortSignal): Promise<boolean> {
     const { tls, clock } = this.#options
-    const limited = new LinkedSignal(stop)
+    using limited = new LinkedSignal(stop)
     limited.limit(clock, ANSWER_WITHIN_MS, new Error('The member did not answer.'))
-    try {
-      return await isRunningAt(member, { tls, agent: this.#agent, signal: limited.signal })
-    } finally {
-      limited.release()
-    }
+    return await isRunningAt(member, { tls, agent: this.#agent, signal: limited.signal })
   }
 
   #stateOf({ ID }: EtcdMember): EngineMember['state'] {

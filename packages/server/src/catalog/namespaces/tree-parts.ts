@@ -1,0 +1,16 @@
+import type { CatalogCore } from '../catalog-core.ts'
+import type { Holds } from '../concurrency/holds.ts'
+import type { WriteQueue } from '../concurrency/write-queue.ts'
+import type { IdempotentWrites } from '../idempotency/idempotency.ts'
+import type { SchemaChecks } from '../resource-types/schema-checks.ts'
+import type { NamespaceReads } from './namespace-reads.ts'
+
+/** What the writes of namespaces, resources, types and machines share. */
+export interface TreeParts {
+  readonly core: CatalogCore
+  readonly idempotent: IdempotentWrites
+  readonly reads: NamespaceReads
+  readonly holds: Holds
+  readonly queue: WriteQueue
+  readonly schemas: SchemaChecks
+}
