@@ -6,6 +6,7 @@
 
 import type { ListedKey } from '@rollcall/client/browser'
 import { hasCode, invalidArgument, keyFormatOf, RegistryError, rightsOf } from '@rollcall/protocol'
+import { NACOS_PREFIX, NACOS_PUBLIC, type Identity } from '@rollcall/protocol'
 import { asFolder, commonFolder, keyFault, omitted, type FileKey } from './key-file.ts'
 import { pairOf, renamed, type KeyPair } from './key-pairs.ts'
 import { readKeys, type KeyClient, type Place } from './read-keys.ts'
@@ -59,19 +60,31 @@ export async function planKeys(
   const keysOnly = request.kind === 'delete'
   const read: Read = async (place) => (await readKeys(client, place, { keysOnly, signal })).keys
   const sides = await sidesOf(request, read)
-  const hidden = request.isUnguarded ? undefined : await hiddenPlaces(client, sides)
   const writes = sides.pairs.filter((pair) => isWritten(pair, request))
   const problems = [
     ...sides.pairs.flatMap((pair) => problemOf(pair, request, sides) ?? []),
     ...(await syntaxProblems(client, writes)),
   ]
-  // An import names its keys, and the node refuses those that the caller may not read.
-  const notes = (request.kind === 'import' ? [] : (hidden ?? [])).map(
-    (name) =>
-      `Your rights do not cover all of ${quoted(name)}. Keys that you may not read are omitted.`,
-  )
-  const readsAll = hidden?.length === 0
-  return { ...sides, request, writes, problems, readsAll, notes: [...sides.notes, ...notes] }
+  const isNacos = writes.some(({ wanted }) => wanted?.key.startsWith(NACOS_PREFIX))
+  const identity = request.isUnguarded && !isNacos ? undefined : await client.whoami()
+  const hidden = identity && hiddenPlaces(identity, sides)
+  const notes = [
+    ...sides.notes,
+    // An import names its keys, and the node refuses those that the caller may not read.
+    ...(request.kind === 'import' ? [] : (hidden ?? [])).map(
+      (name) =>
+        `Your rights do not cover all of ${quoted(name)}. Keys that you may not read are omitted.`,
+    ),
+    ...unservedNotes(writes, identity?.env),
+  ]
+  return { ...sides, request, writes, problems, notes, readsAll: hidden?.length === 0 }
+}
+
+/** For Nacos' clients, the env of the node is another name of the namespace `public`. */
+function unservedNotes(writes: readonly KeyPair[], env = NACOS_PUBLIC): string[] {
+  const [folder, served] = [`${NACOS_PREFIX}${env}/`, `${NACOS_PREFIX}${NACOS_PUBLIC}/`]
+  if (folder === served || !writes.some(({ wanted }) => wanted?.key.startsWith(folder))) return []
+  return [`Nacos' clients will not see ${folder}: for the env of the node, they read ${served}.`]
 }
 
 async function sidesOf(request: KeyRequest, read: Read): Promise<Sides> {
@@ -181,8 +194,8 @@ function notFound({ name, isPrefix }: Place): RegistryError {
 }
 
 /** A list omits the keys that the caller may not read, and does not say so. */
-async function hiddenPlaces(client: KeyClient, { source, target }: Sides): Promise<string[]> {
-  const rights = rightsOf((await client.whoami()).rules)
+function hiddenPlaces({ rules }: Identity, { source, target }: Sides): string[] {
+  const rights = rightsOf(rules)
   const isHidden = ({ name, isPrefix }: Place): boolean =>
     !rights.allows({ area: 'keys', may: 'read', name, below: isPrefix ? 'all' : undefined })
   return [source ?? [], target]

@@ -83,6 +83,12 @@ test("a configuration keeps its type under another group and name, for Nacos' cl
   expect([answer.text, answer.headers['config-type']]).toEqual(['a: 1', 'yaml'])
   expect((await kv(r, 'diff nacos/dev/G/app.yaml nacos/prod/I/app')).code).toBe(0)
   expect((await kv(r, 'history nacos/prod/H/app')).text).toContain('deleted')
+
+  const { env } = JSON.parse((await r.run(['whoami', '--json'])).text) as { env: string }
+  const warning = [expect.stringContaining('they read nacos/public/')]
+  expect((await kv(r, 'copy --prefix nacos/dev nacos/public')).err).toEqual([])
+  expect((await kv(r, `copy --prefix nacos/dev nacos/${env}`)).err).toEqual(warning)
+  expect((await kv(r, `import --prefix nacos/${env}`, fileOf({ 'G/b': '' }))).err).toEqual(warning)
 })
 
 test('moves a folder into and out of another one, and to the top', async () => {

@@ -104,8 +104,10 @@ function Changes({
       <h2>Preview</h2>
       <div className="actions">
         <p role="status">
+          {problems.length > 0 && <b>This cannot be done yet. </b>}
           {label && writes.length === 0 && `There is nothing to ${request.kind}. `}
-          {changed > 0 && `The target has ${count(changed, 'key')} with other content (−). `}
+          {changed > 0 &&
+            `The target has ${count(changed, 'key')} with other content, marked with −. `}
           {changed > 0 && label && request.skipsChanged && 'Choose Overwrite to replace it.'}
           {!label && pairs.every(({ state }) => state === 'equal') && 'Both sides are equal.'}
           {request.kind === 'delete' && 'Only a key with a history can be brought back.'}

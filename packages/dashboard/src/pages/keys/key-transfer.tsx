@@ -80,7 +80,7 @@ function Between({
   const [target, field] = useText(isPrefix ? 'Target folder' : 'Target key', name)
   return (
     <>
-      <div className="pairs">{field}</div>
+      <div className="target">{field}</div>
       <KeyPreview
         kind={kind}
         version={target}
