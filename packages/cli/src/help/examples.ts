@@ -108,7 +108,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall kv copy --prefix nacos/dev/ nacos/prod/ --overwrite --dry-run',
   ],
   'kv move': [
-    'rollcall kv move config/web/limit config/web/rate',
+    'rollcall kv move config/host config/db/host',
     'rollcall kv move --prefix config/web/ config/shop/',
   ],
   'kv export': ['rollcall kv export config/ --file keys.json'],

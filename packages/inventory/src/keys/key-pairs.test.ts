@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { pairOf, renamed, typeChange } from './key-pairs.ts'
 
-const listed = (key: string, flags?: string, value = [1]) => ({
+const listed = (key: string, flags?: string, value = [1, 1]) => ({
   key,
   value: Uint8Array.from(value),
   modRevision: 1,
@@ -16,6 +16,7 @@ test.each([
   ['nacos/a/G/app', '3', 'nacos/b/G/app.yml', '0'],
   ['nacos/a/G/app', '7', 'nacos/b/G/app.toml', '0'],
   ['nacos/a/G/app', undefined, 'nacos/b/G/app.yaml', '1'],
+  ['saved/app.json', '1', 'nacos/a/G/app', '0'],
   ['nacos/a/G/app', '3', 'saved/app', '3'],
   ['saved/app', '3', 'nacos/a/G/app', '3'],
   ['saved/app', '1', 'nacos/a/G/app.yaml', '1'],
@@ -36,14 +37,16 @@ test('a key is equal if its bytes and its type are, however the flags spell that
     pairOf(wanted, listed(wanted.key, flags, value), source).state
 
   expect([stateOf(), stateOf('3')]).toEqual(['equal', 'equal'])
-  for (const value of [[2], [], [1, 1]]) expect(stateOf(undefined, value)).toBe('changed')
+  for (const value of [[1, 2], [], [1]]) expect(stateOf(undefined, value)).toBe('changed')
   expect(stateOf('4')).toBe('changed')
   expect(pairOf(wanted).state).toBe('new')
 })
 
 test('an entry of a file keeps the flags of its key, unless it has its own', () => {
   const stateOf = (flags?: string) =>
-    pairOf({ key: 'a', value: Uint8Array.of(1), flags }, listed('a', '5')).state
+    pairOf({ key: 'a', value: Uint8Array.of(1, 1), flags }, listed('a', '5')).state
+  const plain = { key: 'a', value: Uint8Array.of(1, 1), flags: '0' }
+  expect(pairOf(plain, listed('a')).state).toBe('equal')
   expect([stateOf(), stateOf('5'), stateOf('0')]).toEqual(['equal', 'equal', 'changed'])
 })
 
@@ -57,4 +60,5 @@ test.each([
   const wanted = { key, value: Uint8Array.of(), flags }
   expect(typeChange(pairOf(wanted, listed(key, before)))).toEqual(change)
   expect(typeChange(pairOf(wanted))).toBeUndefined()
+  expect(typeChange({ state: 'extra', key, stored: listed(key, before) })).toBeUndefined()
 })

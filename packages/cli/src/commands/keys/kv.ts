@@ -66,8 +66,8 @@ export function addKv(program: Command, context: CommandContext): void {
   addKvWatchers(kv, context)
   addKvHistory(kv, context)
   addKvSyntax(kv, context)
-  addKvDiff(kv, context)
   addKvCopy(kv, context)
+  addKvDiff(kv, context)
   addKvExport(kv, context)
   addKvImport(kv, context)
 }
