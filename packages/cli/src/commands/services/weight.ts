@@ -19,6 +19,8 @@ Clients divide their requests by weight, which may have a fraction such as 0.1. 
 long as the process of the instance runs. With the weight 0, an instance gets traffic only if no other
 one is up, but some clients ignore weights; "rollcall drain" stops the traffic of all.`
 
+const NOTHING_TO_RESET = ' The node knows no weight of an operator for it, so nothing changes.'
+
 export function addWeight(program: Command, context: CommandContext): void {
   const command = program
     .command('weight')
@@ -39,14 +41,13 @@ export function addWeight(program: Command, context: CommandContext): void {
       .catch(withSuggestion(connection, { service, id }))
     // A node of release 0.4.0 does not know the weight of the client, and would set 1.
     const wanted = flags.reset && before.clientValues?.weight !== undefined ? null : weight
-    if (flags.reset && wanted !== null)
-      context.warn('The node knows no weight of an operator for this instance, so nothing changes.')
+    const idle = flags.reset && wanted !== null ? NOTHING_TO_RESET : ''
     const instance =
       wanted === undefined
         ? before
         : await client.patch(before, { weight: wanted }).catch(withFractionAdvice(wanted))
     const all = (await client.service(service, { env: instance.env }))?.instances ?? []
-    connection.print(instance, withShownNames(sentences(instance, all)))
+    connection.print(instance, withShownNames(sentences(instance, all) + idle))
     if (wanted === 0) await warnIfLast(connection, service, context)
   })
 }
