@@ -90,9 +90,12 @@ export const Explanation = Type.Object({
           description:
             '`up` gets traffic. `zero_weight`, `held` and `unreachable` get it only while no instance is in an earlier state.',
         }),
-        share: Type.Number({
-          description: 'From 0 to 1, for the callers at the site of the node.',
-        }),
+        share: Type.Optional(
+          Type.Number({
+            description:
+              'From 0 to 1, for the callers at the site of the node. Absent in a service of more than 2,000 instances.',
+          }),
+        ),
       },
       { description: 'Whether `instance` gets traffic.' },
     ),

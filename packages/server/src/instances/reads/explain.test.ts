@@ -255,3 +255,14 @@ test('keeps the reason for a status in the history, also after the instance has 
     undefined,
   ])
 })
+
+test('omits the share in a service that is too large for one pass', () => {
+  const it = setUpPlane()
+  it.register({}, { weight: 0 })
+  it.registerMany(1_999)
+  expect(it.plane.explain(it.ref()).traffic).toEqual({ state: 'zero_weight', share: 0 })
+  it.register({ id: 'last' })
+  const { traffic, sentence } = it.plane.explain(it.ref())
+  expect(traffic).toEqual({ state: 'zero_weight' })
+  expect(sentence).toContain('"a" has the weight 0.')
+})

@@ -11,16 +11,19 @@ import { trafficFactsOf, type Entry, type ShownInstance } from '../table/entry.t
 
 export interface Traffic {
   readonly state: TrafficState
-  readonly share: number
+  readonly share?: number
 }
 
 const KEYS_MAX = 5
+/** A share needs a pass over the whole service, which must not delay heartbeats. */
+const SHARES_MAX = 2_000
 
 export function stateOf(instance: ShownInstance): TrafficState {
   return trafficStateOf(trafficFactsOf(instance))
 }
 
 export function trafficOf(entry: Entry & ShownInstance): Traffic {
+  if (entry.service.shownCount > SHARES_MAX) return { state: stateOf(entry) }
   const all = [...entry.service.shown()]
   const shares = sharesOf(
     all.map((one) => ({ ...trafficFactsOf(one), exactWeight: exactWeightOf(one.record.content) })),
@@ -34,6 +37,7 @@ export function trafficText(
   { state, share }: Traffic,
   isAsked: boolean,
 ): string {
+  if (share === undefined) return state === 'zero_weight' ? ` "${id}" has the weight 0.` : ''
   const it = isAsked ? 'It' : `"${id}"`
   const gets = `gets ${shareText(share)} of the traffic`
   if (state === 'up' && share === 0)
