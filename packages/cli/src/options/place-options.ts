@@ -14,7 +14,7 @@ interface PlaceOption {
   readonly reason: string
 }
 
-const OF_INSTANCES = 'agent register cancel drain undrain instances watch explain'.split(' ')
+const OF_INSTANCES = 'agent register cancel drain undrain weight instances watch explain'.split(' ')
 
 /** They use `--env` only for the service whose instances are the shards of a group. */
 const OF_SOURCES = ['work', 'group put', 'group set']
