@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { invalidArgument, unlessCode } from './errors.ts'
+import { checkLimit, invalidArgument, unlessCode } from './errors.ts'
 
 const REFUSAL = invalidArgument('No.')
 const BUG = new TypeError('A bug.')
@@ -26,4 +26,14 @@ test.each([
 ] as const)('does not hide %s', async (_, code, error) => {
   expect(() => unlessCode(code, throwing(error))).toThrow(error)
   await expect(unlessCode(code, () => Promise.reject(error))).rejects.toBe(error)
+})
+
+test('allows a limit itself, and refuses one more', () => {
+  expect(() => checkLimit('tags', 2, 2)).not.toThrow()
+  expect(() => checkLimit('tags', 2, 3)).toThrow(
+    expect.objectContaining({
+      code: 'limit_exceeded',
+      details: { what: 'tags', limit: 2, actual: 3 },
+    }),
+  )
 })
