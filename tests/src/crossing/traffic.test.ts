@@ -231,7 +231,7 @@ test.for(REGISTRARS)('what an operator sets holds against a client of %s', async
       clientValues: { weight: 1, metadata: { canary: null }, status: 'up' },
     },
   ])
-  await client(`PATCH ${path}`, { body: { weight: null, statusOverride: null } })
+  await client(`PATCH ${path}`, { body: { resetWeight: true, statusOverride: null } })
   await own.pass(1_000)
   const [reset] = await list()
   expect([reset?.exactWeight, reset?.clientValues]).toEqual([

@@ -92,6 +92,7 @@ test.each([
   ['yaml', 'a:\n\tb: 1', '2:1 tab characters must not be used'],
   ['yaml', 'a: 1\n---\nb: c: d', '3:5 the indentation is wrong, or the value needs quotes'],
   ['yaml', 'a: ${B:c: d}', '1:9 the indentation is wrong'],
+  ['yaml', 'a: 1\nb: [', '2:5 unexpected end of the stream'],
   ['yaml', 'a: @b', '1:4 the indentation is wrong'],
   ['yaml', 'a:\n  b: 1\n  "b": 2\nc: *d', '3:3 the key is repeated'],
   ['yaml', 'include: *.xml', '1:15 a value that starts with * needs quotes'],

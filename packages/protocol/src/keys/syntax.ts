@@ -96,7 +96,7 @@ function parse(format: KeyFormat, text: string): TextFault | SyntaxFault | undef
 }
 
 /** `js-yaml` accepts what Spring's parser accepts; the package `yaml` refuses some of those files. */
-function yamlFaultOf(text: string): SyntaxFault | undefined {
+function yamlFaultOf(text: string): TextFault | undefined {
   const plain = text.replaceAll(PLACEHOLDER, (found) => found.replaceAll(/[@{}]/g, '_'))
   try {
     loadAll(plain, () => {}, { schema: WITH_ANY_TAG })
@@ -105,7 +105,8 @@ function yamlFaultOf(text: string): SyntaxFault | undefined {
     if (!(error instanceof YAMLException)) throw error
     const { mark, reason } = error
     const [, plainer = reason] = YAML_REASONS.find(([pattern]) => pattern.test(reason)) ?? []
-    return { line: mark.line + 1, column: mark.column + 1, reason: plainer }
+    // The parser adds a line end to the text.
+    return { offset: Math.min(mark.position, text.length), reason: plainer }
   }
 }
 

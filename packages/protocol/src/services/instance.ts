@@ -87,11 +87,12 @@ export type RegisterBody = Static<typeof RegisterBody>
 
 const MetadataPatch = Type.Record(Type.String(), nullable(Type.String()))
 
-/** A merge patch (RFC 7396) by an operator: null removes the override, a metadata pair or the weight of an operator. */
+/** A merge patch (RFC 7396) by an operator: null removes the override or a metadata pair. */
 export const PatchBody = closedObject({
   statusOverride: Type.Optional(nullable(InstanceStatus)),
   metadata: Type.Optional(nullable(MetadataPatch)),
   weight: Type.Optional(nullable(Type.Number({ minimum: 0, maximum: LIMITS.weightMax }))),
+  resetWeight: Optional.Boolean('If true, the instance gets the weight of its client again.'),
 })
 export type PatchBody = Static<typeof PatchBody>
 

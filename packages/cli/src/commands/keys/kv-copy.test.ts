@@ -228,7 +228,9 @@ test('names all values that a rule of syntax refuses, also in a dry run', async 
     const { code, err } = await kv(r, line, fileOf(keys))
     expect([code, err.join()]).toEqual([
       2,
-      expect.stringMatching(/2 problems.*\n.*1.json" .* JSON in line 1.*\n.*3.yaml" .* YAML in line/),
+      expect.stringMatching(
+        /2 problems.*\n.*1.json" .* JSON in line 1.*\n.*3.yaml" .* YAML in line/,
+      ),
     ])
   }
   expect(await contentOf(r)).toEqual(keys)

@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import { hasCode, invalidArgument, LIMITS, shareText, sharesOf } from '@rollcall/protocol'
-import { storedName, withShownNames, type Instance } from '@rollcall/protocol'
+import { present, storedName, withShownNames, type Instance } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { warnIfLast } from './drain.ts'
@@ -39,16 +39,15 @@ export function addWeight(program: Command, context: CommandContext): void {
     const before = await client
       .instance({ service, id })
       .catch(withSuggestion(connection, { service, id }))
-    // A node of release 0.4.0 does not know the weight of the client, and would set 1.
-    const wanted = flags.reset && before.clientValues?.weight !== undefined ? null : weight
-    const idle = flags.reset && wanted !== null ? NOTHING_TO_RESET : ''
-    const instance =
-      wanted === undefined
-        ? before
-        : await client.patch(before, { weight: wanted }).catch(withFractionAdvice(wanted))
+    const patch = present({ weight, resetWeight: flags.reset })
+    const isIdle = flags.reset ? before.clientValues?.weight === undefined : weight === undefined
+    const idle = flags.reset && isIdle ? NOTHING_TO_RESET : ''
+    const instance = isIdle
+      ? before
+      : await client.patch(before, patch).catch(withFractionAdvice(weight))
     const all = (await client.service(service, { env: instance.env }))?.instances ?? []
     connection.print(instance, withShownNames(sentences(instance, all) + idle))
-    if (wanted === 0) await warnIfLast(connection, service, context)
+    if (weight === 0) await warnIfLast(connection, service, context)
   })
 }
 
@@ -57,7 +56,7 @@ function parseWeight(text: string): number {
   throw invalidArgument(`The weight must be a number from 0 to ${LIMITS.weightMax}, not "${text}".`)
 }
 
-function withFractionAdvice(weight: number | null): (error: unknown) => never {
+function withFractionAdvice(weight: number | undefined): (error: unknown) => never {
   return (error) => {
     if (Number.isInteger(weight ?? 0) || !hasCode(error, 'invalid_argument')) throw error
     throw invalidArgument('This node accepts only whole weights. Upgrade it to use a fraction.')

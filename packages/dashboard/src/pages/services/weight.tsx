@@ -5,7 +5,13 @@
  */
 
 import type { ReactNode } from 'react'
-import { originalName, shareText, type Instance, type Need } from '@rollcall/protocol'
+import {
+  originalName,
+  shareText,
+  type Instance,
+  type Need,
+  type PatchBody,
+} from '@rollcall/protocol'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import type { ShownInstance } from '../../model/health.ts'
@@ -61,17 +67,17 @@ export function needOf({ service, env }: Instance): Need {
 export function weightPlans(instance: Instance): Plan[] {
   const id = originalName(instance.id)
   const own = instance.clientValues?.weight
-  const set = async (weight: number | null): Promise<string> =>
-    `${id} now has the weight ${weightOf(await api().patch(instance, { weight }))}.`
+  const set = async (patch: PatchBody): Promise<string> =>
+    `${id} now has the weight ${weightOf(await api().patch(instance, patch))}.`
   const change: Plan = {
     label: 'Change weight',
     effect: `Clients divide their requests by weight, which may be a fraction such as 0.1. ${id} keeps the new one as long as ${instance.persistent ? 'it is registered' : 'its process runs'}.`,
     fields: [{ label: 'Weight', kind: 'fraction', value: weightOf(instance) }],
-    run: (text) => set(Number(text)),
+    run: (text) => set({ weight: Number(text) }),
   }
   if (own === undefined) return [change]
   const effect = `${id} gets the weight of its client again, which is ${own}.`
-  return [change, { label: 'Reset weight', effect, run: () => set(null) }]
+  return [change, { label: 'Reset weight', effect, run: () => set({ resetWeight: true }) }]
 }
 
 function weightOf({ weight, exactWeight = weight }: Instance): number {

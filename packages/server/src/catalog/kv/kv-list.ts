@@ -35,7 +35,7 @@ export interface KvQuery {
   readonly details?: boolean | undefined
 }
 
-export interface ListedKey extends KeyValue {
+interface ListedKey extends KeyValue {
   /** Absent for 0. */
   readonly flags?: string
   readonly session?: KeySession

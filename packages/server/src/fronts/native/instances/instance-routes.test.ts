@@ -255,7 +255,12 @@ describe('PATCH an instance', () => {
     expect(answer.body).toMatchObject({ weight: 5 })
     expect(answer.body['metadata']).toEqual({ keep: '1', change: '2', add: '3' })
     const emptied = await t.api(`PATCH ${A}`, { body: { metadata: null, weight: null } })
-    expect(emptied.body).toMatchObject({ metadata: {}, weight: 5 })
+    expect(emptied.body).toMatchObject({ metadata: {}, weight: 1 })
+    const reset = async (more: object) =>
+      (await t.api(`PATCH ${A}`, { body: { resetWeight: true, ...more } })).body
+    expect(await reset({ weight: 2 })).toMatchObject({ code: 'invalid_argument' })
+    expect(await reset({ resetWeight: false })).toMatchObject({ weight: 1 })
+    expect(await reset({})).toMatchObject({ weight: 5 })
   })
 
   test('applies limits to the result, not to the patch', async () => {

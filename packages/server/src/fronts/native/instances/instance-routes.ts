@@ -4,7 +4,7 @@
  * @module
  */
 
-import { HEADERS, isName, type Instance } from '@rollcall/protocol'
+import { HEADERS, invalidArgument, isName, type Instance, type PatchBody } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { URGENT } from '../../../http/order/urgent-routes.ts'
 import { sendPlain, type PlainAnswer } from '../../../http/frequent-calls.ts'
@@ -78,11 +78,20 @@ export const instanceRoutes: FastifyPluginAsync<NativeOptions> = async (app, opt
   })
 
   route(app, 'PATCH /services/{service}/instances/{id}', async (request) =>
-    presentInstance(await request.operations.instances.setAnywhere(at(request), request.body)),
+    presentInstance(
+      await request.operations.instances.setAnywhere(at(request), patchOf(request.body)),
+    ),
   )
 
   route(app, 'DELETE /services/{service}/instances/{id}', async (request) => {
     await request.operations.instances.cancelAnywhere(at(request), request.query.session)
     return NO_CONTENT
   })
+}
+
+/** In the plane, the weight null is that of the client. */
+function patchOf({ resetWeight, ...patch }: PatchBody): PatchBody {
+  if (resetWeight !== true) return patch.weight === null ? { ...patch, weight: 1 } : patch
+  if (patch.weight === undefined) return { ...patch, weight: null }
+  throw invalidArgument('Give either "weight" or "resetWeight".', { field: 'resetWeight' })
 }
