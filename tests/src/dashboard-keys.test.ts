@@ -102,6 +102,37 @@ test.each([
   expect(await bytesOf(key)).toEqual(Buffer.from(expected))
 })
 
+test('a pasted text, an input method and a space at the end of a line reach the value', async () => {
+  const tab = await startEditing('typed.properties', 'a=1\r\n')
+  await context.grantPermissions(['clipboard-read', 'clipboard-write'])
+  await tab.evaluate(String.raw`navigator.clipboard.writeText('# note\n\r\nport=80 \nname=')`)
+  await keys(tab, 'Control+End', 'Control+v')
+  await tab.locator('.cm-trailingSpace').waitFor()
+  const input = await context.newCDPSession(tab)
+  await input.send('Input.imeSetComposition', { text: 'ding', selectionStart: 4, selectionEnd: 4 })
+  await input.send('Input.insertText', { text: '订单' })
+  await save(tab)
+  expect(String(await bytesOf('typed.properties'))).toBe(
+    'a=1\r\n# note\r\n\r\nport=80 \r\nname=订单',
+  )
+})
+
+test('a draft outlasts a failure of the node, and the deletion of its key', async () => {
+  const tab = await startEditing('outlasts', 'old')
+  await typeValue(tab, 'draft')
+  await tab.route(/\/kv\//, (call) => call.fulfill({ status: 400 }))
+  await client.kv.put('outlasts', 'other')
+  await tab.getByRole('alert').getByText('400').waitFor()
+  await tab.unrouteAll()
+  await client.kv.delete('outlasts')
+  await sees(tab, 'since you began to edit it')
+  await press(tab, 'Review')
+  await press(tab, 'Save')
+  await sees(tab, 'so nothing was saved')
+  await press(tab, 'Save')
+  await sees(tab, 'It has 5 bytes')
+})
+
 test('a value that is not UTF-8 cannot be edited, and a rollback restores its bytes', async () => {
   const latin = Buffer.from('site: Köln\n', 'latin1')
   await client.kv.retention.set('latin', 5)

@@ -15,7 +15,11 @@ import { openSearchPanel, search, searchKeymap } from '@codemirror/search'
 import { Compartment, EditorState, StateEffect, StateField } from '@codemirror/state'
 import type { Extension } from '@codemirror/state'
 import { Decoration, EditorView, keymap, lineNumbers, type DecorationSet } from '@codemirror/view'
-import { highlightActiveLine, highlightSpecialChars } from '@codemirror/view'
+import {
+  highlightActiveLine,
+  highlightSpecialChars,
+  highlightTrailingWhitespace,
+} from '@codemirror/view'
 import type { KeyFormat } from '@rollcall/protocol'
 import { stateOf, textOf } from '../../../model/exact-text.ts'
 import type { SyntaxFault } from '@rollcall/protocol/syntax'
@@ -72,6 +76,8 @@ const BASICS: Extension = [
   highlightActiveLine(),
   // CodeMirror would read U+FFFF from the page as a line end.
   highlightSpecialChars({ addSpecialChars: /[\uFFFF]/ }),
+  // In properties, such a space is part of the value.
+  highlightTrailingWhitespace(),
   history(),
   bracketMatching(),
   search({ top: true }),

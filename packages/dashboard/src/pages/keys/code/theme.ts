@@ -32,6 +32,7 @@ const frame = EditorView.theme({
   '.cm-lineNumbers .cm-gutterElement': { padding: '0 0.6rem' },
   '.cm-activeLine, .cm-activeLineGutter': { background: tint('accent', 7) },
   '.cm-specialChar': { color: ink('gone') },
+  '.cm-trailingSpace': { background: tint('edge', 30) },
   '.cm-searchMatch': { background: tint('starting', 22) },
   '.cm-searchMatch-selected': { outline: '1px solid var(--held)' },
   '.cm-line[data-fault]': { background: tint('gone', 8), boxShadow: 'inset 3px 0 var(--gone)' },
