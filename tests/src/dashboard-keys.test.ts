@@ -182,6 +182,19 @@ test('a new configuration gets its type, which a later edit can change', async (
   expect(await typeOf()).toBe('properties')
 })
 
+test('keys with odd names are added one after the other', async () => {
+  const tab = await open('keys')
+  for (const key of ['odd/a,b $%2C', 'odd/a@b:c#?&', 'odd/ spaced ']) {
+    await tab.getByRole('navigation').getByRole('link', { name: 'Keys' }).click()
+    await press(tab, 'Add key')
+    await tab.getByLabel('Key', { exact: true }).fill(key)
+    await typeValue(tab, 'new')
+    await save(tab)
+    await sees(tab, 'It has 3 bytes')
+    expect(String(await bytesOf(key))).toBe('new')
+  }
+})
+
 test('below a rule of syntax, a broken value cannot be saved, also if the rule is newer than the review', async () => {
   await publish('strict', 'a: 1', 'yaml')
   const tab = await open('key?name=nacos/public/G/strict')

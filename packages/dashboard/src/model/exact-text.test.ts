@@ -80,6 +80,13 @@ test('one undo of several deletions in a row restores each line end', () => {
   }
 })
 
+test('a line end that an undo has restored outlasts the next edit', () => {
+  const first = stateOf('a\rb\nc\nd\r\ne\n', history())
+  const undone = run(undo, first.update({ changes: { from: 1, to: 2 } }).state)
+  const { state } = undone.update({ changes: { from: 4, insert: 'x' } })
+  expect(textOf(state)).toBe('a\rb\nxc\nd\r\ne\n')
+})
+
 test.each([
   ['one line', '\none line'],
   ['a\r\nb\n', '\na\r\nb\n'],

@@ -15,6 +15,7 @@ import {
 } from '@rollcall/protocol'
 import type { KeyRead } from '../../live/catalog.ts'
 import { foldersAbove } from '../../model/key-text.ts'
+import { outcome } from '../../parts/action.tsx'
 import { openDialog } from '../../parts/dialog.tsx'
 import { useDraft } from '../../parts/drafts.ts'
 import { Failure, Page } from '../../parts/page.tsx'
@@ -54,6 +55,8 @@ export function KeyEditor(props: EditorProps): ReactNode {
   useEffect(() => {
     if (read && (isEditing || hasEnded.current)) view?.focus()
     hasEnded.current = false
+    // The result of the last action would cover the buttons.
+    if (isEditing) outcome.set('')
   }, [view, isEditing])
   const end = (how: 'saved' | 'cancelled'): void => {
     hasEnded.current = true

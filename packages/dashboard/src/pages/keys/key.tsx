@@ -12,7 +12,7 @@ import { useMay, writing } from '../../live/identity.ts'
 import { useVersion } from '../../live/roll.ts'
 import { useRead } from '../../live/use-read.ts'
 import { editableText } from '../../model/key-text.ts'
-import { Action, outcome } from '../../parts/action.tsx'
+import { Action } from '../../parts/action.tsx'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { Card, Failure, Page } from '../../parts/page.tsx'
 import { refine, to, type Params } from '../../parts/route.ts'
@@ -48,7 +48,6 @@ function StoredKey({ name = '', tab: asked, line, since, until }: Params): React
   const tab = !edited && (asked === 'history' || asked === 'watchers') ? asked : ''
   const facts = read && { ...read, holder, isText: text !== undefined }
   const edit = (): void => {
-    outcome.set('')
     refine({ tab: '' })
     setEdited(read)
   }
