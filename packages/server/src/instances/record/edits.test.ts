@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
 import { testNodes, WALL_MS, type TestNode } from '../../testing/replication-harness.ts'
 import type { InstancePlane } from '../plane.ts'
-import { clientValuesOf, isClientValues } from '../record/edits.ts'
-import type { FactsRequest } from '../record/facts.ts'
-import { contentOf } from '../record/record.ts'
-import { exactWeightOf } from '../record/weight.ts'
-import { ConnectedRecords } from './connected.ts'
+import { clientValuesOf, clientValuesText, isClientValues } from './edits.ts'
+import type { FactsRequest } from './facts.ts'
+import { contentOf } from './record.ts'
+import { exactWeightOf } from './weight.ts'
+import { ConnectedRecords } from '../writes/connected.ts'
 
 const REF = { env: 'default', service: 'web', id: 'a' }
 const CLIENT = { weight: 9, metadata: { color: 'blue', old: '1' } }
@@ -179,9 +179,16 @@ test.for([
   ['{"at":1,"weight":-1}', false],
   ['{"at":1,"weight":"1"}', false],
   ['{"at":1,"metadata":1}', false],
-  ['{"at":1,"metadata":{"a":1}}', false],
+  ['{"at":1,"metadata":{"a":1,"b":""}}', false],
 ])('a peer sends the values %j, which are valid: %s', ([text, isValid]) => {
   expect(isClientValues(text)).toBe(isValid)
+})
+
+test('an instance without edits stores nothing, and a fraction counts only as the weight', () => {
+  expect(clientValuesText(CLIENT, CLIENT)).toBe('')
+  expect(clientValuesOf({ clientValues: '' })).toEqual({ at: 0 })
+  const edited = { weight: 1, metadata: { ...CLIENT.metadata, 'rollcall.weight': '0.5' } }
+  expect(clientValuesText(CLIENT, edited)).toBe('{"at":0,"weight":9}')
 })
 
 describe('in a cluster', () => {
