@@ -13,6 +13,7 @@ import { invariant, Listeners, type ClockAndLog } from '@rollcall/runtime'
 import { unavailable } from '../../catalog/engine/refusals.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { asRefusal, EtcdFailure, outcomeUnknown } from './client/etcd-failure.ts'
+import { isAbsent, isAt } from './commits/compare-request.ts'
 import {
   decodeGeneration,
   encodeGeneration,
@@ -21,7 +22,7 @@ import {
   type ContentLocation,
 } from './generation.ts'
 import type { Keyspace } from './keyspace.ts'
-import { RESULT, TARGET, type EtcdKeyValue, type TxnResponse } from './client/messages.ts'
+import type { EtcdKeyValue, TxnResponse } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
 
 /** Attempts to take the lane while other nodes change the same keys. */
@@ -138,9 +139,8 @@ export class LocalState {
   async closeBatch(id: string): Promise<number | undefined> {
     const key = this.laneKey
     const closing = this.nextBatchId()
-    const isAt = { key, result: RESULT.equal, target: TARGET.mod } as const
     const response = await this.#options.client.read(METHODS.txn, {
-      compare: [{ ...isAt, mod_revision: this.laneRevision }],
+      compare: [isAt(key, this.laneRevision)],
       success: [{ request_put: { key, value: Buffer.from(closing) } }],
       failure: this.stateReads(),
     })
@@ -268,10 +268,9 @@ export class LocalState {
   async #putLane(before: number): Promise<'put' | 'full' | 'overtaken'> {
     const id = this.nextBatchId()
     const key = this.laneKey
-    const isAt = { key, result: RESULT.equal, target: TARGET.mod } as const
     try {
       const { header, succeeded } = await this.#options.client.call(METHODS.txn, {
-        compare: [{ ...isAt, mod_revision: before }],
+        compare: [isAt(key, before)],
         success: [{ request_put: { key, value: Buffer.from(id) } }],
       })
       if (succeeded) this.laneIsAt(Number(header?.revision))
@@ -302,10 +301,9 @@ export class LocalState {
   async #begin(): Promise<false> {
     const key = this.keyspace.generation
     const first = { number: 1, base: this.#options.startRevision }
-    const absent = { key, result: RESULT.equal, target: TARGET.create, create_revision: 0 } as const
     try {
       await this.#options.client.call(METHODS.txn, {
-        compare: [absent],
+        compare: [isAbsent(key)],
         success: [{ request_put: { key, value: encodeGeneration(first) } }],
       })
     } catch (error) {

@@ -8,16 +8,9 @@ import { checkRange, snapshotPages, takePage } from '../../catalog/engine/page.t
 import { RANGE_BYTES } from '../../catalog/engine/limits.ts'
 import type { KeyValue, Lease, Range, RangeQuery, Snapshot } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
+import { isActive } from './commits/compare-request.ts'
 import { toEntry, toLogical, type ContentLocation } from './generation.ts'
-import {
-  RESULT,
-  TARGET,
-  type CompareRequest,
-  type EtcdKeyValue,
-  type KeySpan,
-  type RangeRequest,
-  type RangeResponse,
-} from './client/messages.ts'
+import type { EtcdKeyValue, KeySpan, RangeRequest, RangeResponse } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
 import type { LocalState } from './local-state.ts'
 
@@ -188,12 +181,6 @@ export class Reader {
   async #at(request: RangeRequest): Promise<RangeResponse> {
     return await this.#options.client.read(METHODS.range, request, CHUNK_MS)
   }
-}
-
-/** Compares that the known generation is still active. */
-export function isActive({ keyspace, generation }: ContentLocation): CompareRequest {
-  const { modRevision: mod_revision } = generation
-  return { key: keyspace.generation, result: RESULT.equal, target: TARGET.mod, mod_revision }
 }
 
 /** Collects a page and, if possible, one more entry, which shows that more follow. */

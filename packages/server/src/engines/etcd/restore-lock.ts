@@ -13,6 +13,7 @@ import type { EtcdClient } from './client/etcd-client.ts'
 import { EtcdFailure } from './client/etcd-failure.ts'
 import { RESULT, TARGET, type CompareRequest, type Int64 } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
+import { isAbsent } from './commits/compare-request.ts'
 import type { LocalStateOptions } from './local-state.ts'
 
 const TTL_S = 30
@@ -81,9 +82,8 @@ export class RestoreLock implements AsyncDisposable {
     const key = keyspace.restore
     const own: Owner = { purpose, node, incarnation, lease }
     const owner = Buffer.from(JSON.stringify(own))
-    const isFree = { key, result: RESULT.equal, target: TARGET.create, create_revision: 0 } as const
     const { succeeded, responses } = await client.read(METHODS.txn, {
-      compare: [isFree],
+      compare: [isAbsent(key)],
       success: [{ request_put: { key, value: owner, lease } }],
       failure: [{ request_range: { key } }],
     })

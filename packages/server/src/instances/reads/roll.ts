@@ -101,13 +101,8 @@ function stateOf(instance: ShownInstance, newest: string | undefined): RollState
 /** Newest first. An instance that has moved to another site is not gone. */
 function goneSince(absent: readonly Entry[], sinceMs: number): GoneInstance[] {
   const gone = new Map<string, GoneInstance>()
-  for (const {
-    service,
-    zone,
-    id,
-    record: { life },
-    history,
-  } of absent) {
+  for (const { service, zone, id, record, history } of absent) {
+    const { life } = record
     const at = life?.tombAtMs || (history.at(-1)?.atMs ?? 0)
     if (!life || at <= sinceMs) continue
     if (

@@ -8,13 +8,8 @@
  * @module
  */
 
-import {
-  INSTANCE_STATUSES,
-  invalidArgument,
-  limitExceeded,
-  LIMITS,
-  type InstanceStatus,
-} from '@rollcall/protocol'
+import { INSTANCE_STATUSES, invalidArgument, LIMITS, type InstanceStatus } from '@rollcall/protocol'
+import { checkLimit } from '@rollcall/protocol/errors'
 import { isClientValues } from './edits.ts'
 import { isOverlay } from './overlay.ts'
 import { isPersistence, isSamePersistence, type Persistence } from './persistence.ts'
@@ -146,13 +141,13 @@ export function areFacts(facts: Readonly<Record<FactName, unknown>>): boolean {
 /** Throws `limit_exceeded` when the metadata is too large. */
 export function checkMetadata(metadata: Metadata): void {
   const keys = Object.keys(metadata)
-  checkCount('metadata pairs', keys.length, LIMITS.metadataMaxPairs)
+  checkLimit('metadata pairs', LIMITS.metadataMaxPairs, keys.length)
   let length = 0
   for (const key of keys) length += key.length + (metadata[key]?.length ?? 0)
   if (length * CHARACTER_MAX_BYTES <= LIMITS.metadataMaxBytes) return
   let bytes = 0
   for (const text of Object.entries(metadata).flat()) bytes += Buffer.byteLength(text)
-  checkCount('metadata bytes', bytes, LIMITS.metadataMaxBytes)
+  checkLimit('metadata bytes', LIMITS.metadataMaxBytes, bytes)
 }
 
 /** Returns a declaration without the type of its value, for code that handles all facts. */
@@ -168,7 +163,7 @@ function text(what: string, max: number): Fact<string> {
   return fact<string>({
     absent: '',
     check: ({ length }) => {
-      checkCount(what, length, max)
+      checkLimit(what, max, length)
     },
     isValid: isText,
   })
@@ -184,9 +179,9 @@ function texts(list: Limit, item: Limit, all?: Limit): Fact<readonly string[]> {
   return fact<readonly string[]>({
     absent: Object.freeze([]),
     check: (values) => {
-      checkCount(list.what, values.length, list.max)
-      for (const { length } of values) checkCount(item.what, length, item.max)
-      if (all) checkCount(all.what, values.join('').length, all.max)
+      checkLimit(list.what, list.max, values.length)
+      for (const { length } of values) checkLimit(item.what, item.max, length)
+      if (all) checkLimit(all.what, all.max, values.join('').length)
     },
     isValid: (values) => Array.isArray(values) && values.every(isText),
     isEqual: (left, right) =>
@@ -221,8 +216,4 @@ function isMetadata(value: unknown): boolean {
 
 function isText(value: unknown): value is string {
   return typeof value === 'string'
-}
-
-function checkCount(what: string, actual: number, max: number): void {
-  if (actual > max) throw limitExceeded(what, max, actual)
 }

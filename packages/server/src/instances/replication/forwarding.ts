@@ -5,6 +5,7 @@
  * @module
  */
 
+import { chunksOf } from '@rollcall/runtime'
 import { claim } from '../liveness/deadline.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { instanceKeyOf, type Entry } from '../table/entry.ts'
@@ -116,8 +117,7 @@ export class Forwarding {
   #send(path: string, load: Load, nowMs: number): void {
     const [hops, ...home] = path.split(' ')
     const { routes, metrics } = this.#options
-    for (let at = 0; at < load.length; at += FORWARD_RENEWALS_MAX) {
-      const items = load.slice(at, at + FORWARD_RENEWALS_MAX)
+    for (const items of chunksOf(load, FORWARD_RENEWALS_MAX)) {
       this.#seq += 1
       const message: ForwardMessage = {
         kind: 'forward',

@@ -32,10 +32,6 @@ export function replicationStateOf({ isBooting, isRemoved, clock }: Conditions):
   return { ready: reasons.length === 0, reasons }
 }
 
-export function isSameState(one: ReplicationState, other: ReplicationState): boolean {
-  return one.reasons.join() === other.reasons.join()
-}
-
 /**
  * Describes a wall clock that disagrees with most peers; undefined while it agrees. A wrong clock
  * would order writes wrongly, and make this node drop records that its peers keep.

@@ -24,7 +24,6 @@ import { Boot } from './boot.ts'
 import {
   clockAlarm,
   BEGINNING,
-  isSameState,
   replicationStateOf,
   type ReplicationState,
 } from './replication-state.ts'
@@ -381,7 +380,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
       isRemoved: this.#isRemoved,
       clock: clockAlarm(this.routes.links.values()),
     })
-    if (isSameState(state, this.#state)) return
+    if (state.reasons.join() === this.#state.reasons.join()) return
     this.#state = state
     this.#options.onState(state)
   }

@@ -33,14 +33,10 @@ export class Segments {
   /** The oldest first. */
   readonly #segments: Segment[]
 
-  private constructor(
-    folder: string | undefined,
-    limits: SegmentLimits,
-    segments: readonly Segment[],
-  ) {
+  private constructor(folder: string | undefined, limits: SegmentLimits, segments: Segment[]) {
     this.#folder = folder
     this.#limits = limits
-    this.#segments = [...segments]
+    this.#segments = segments
   }
 
   static inMemory(limits: SegmentLimits): Segments {
@@ -56,11 +52,8 @@ export class Segments {
       const { size } = await stat(join(folder, name))
       segments.push({ fromMs: Number(fromMs), bytes: size, chunks: [] })
     }
-    return new Segments(
-      folder,
-      limits,
-      segments.sort((left, right) => left.fromMs - right.fromMs),
-    )
+    segments.sort((left, right) => left.fromMs - right.fromMs)
+    return new Segments(folder, limits, segments)
   }
 
   /** The start of the oldest segment. */

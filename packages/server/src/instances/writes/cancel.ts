@@ -44,22 +44,16 @@ export function cancel(
     const message = `Instance "${key.id}" of "${key.service}" is persistent, and belongs to no session. Cancel it without one.`
     throw invalidArgument(message, { field: 'session' })
   }
+  const detail = detailOf(processStartMs, principal)
   if (processStartMs !== undefined && order === 'newer') {
     checkNewProcessStart(processStartMs, core.options.clock.wallMs())
     const lifetime = lifetimeOf(processStartMs)
-    end(core, entry ?? core.table.take(key, core.feed.revision), {
-      life,
-      lifetime,
-      nowMs,
-      local,
-      principal,
-      detail: detailOf(processStartMs, principal),
-    })
+    const ended = entry ?? core.table.take(key, core.feed.revision)
+    end(core, ended, { life, lifetime, nowMs, local, principal, detail })
     if (!life) throw instanceNotFound(key)
     return
   }
   if (!entry || !life || life.cancelled) throw instanceNotFound(key)
-  const detail = detailOf(processStartMs, principal)
   // A peer that this node has not met may have a later lifetime. A cancel without a process start must
   // end that too, so it takes a new lifetime.
   const mayHaveLater = processStartMs === undefined && !isLatest(core, life.lifetime)

@@ -62,12 +62,8 @@ export class Replica implements Listing {
     return this.#names.has(serviceKeyText(service))
   }
 
-  apply({
-    stream,
-    copies,
-    names,
-    sweep,
-  }: Pick<PageMessage, 'stream' | 'copies' | 'names' | 'sweep'>): void {
+  apply(page: Pick<PageMessage, 'stream' | 'copies' | 'names' | 'sweep'>): void {
+    const { stream, copies, names, sweep } = page
     for (const copy of copies) this.#put(copy, stream)
     for (const name of names) this.#name(name, stream)
     if (!sweep) return

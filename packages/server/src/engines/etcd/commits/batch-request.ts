@@ -10,15 +10,10 @@
  * @module
  */
 
+import { isActive, isAt } from './compare-request.ts'
 import { GROUP, isWithinWidth, WIDTH_LIMIT, type BatchPart } from './cut-batch.ts'
 import type { ContentLocation } from '../generation.ts'
-import {
-  RESULT,
-  TARGET,
-  type ResponseOp,
-  type TxnRequest,
-  type TxnResponse,
-} from '../client/messages.ts'
+import type { ResponseOp, TxnRequest, TxnResponse } from '../client/messages.ts'
 import { grouped, unnest } from './nest.ts'
 import type { LocalState } from '../local-state.ts'
 import { invariant } from '@rollcall/runtime'
@@ -46,12 +41,8 @@ export function batchRequest(
   const isFlat = 1 + children.length + width <= WIDTH_LIMIT
   const commits = isFlat ? children : grouped(children, GROUP)
   const lane = { request_put: { key: local.laneKey, value: Buffer.from(id) } }
-  const isAt = { result: RESULT.equal, target: TARGET.mod } as const
   const request: TxnRequest = {
-    compare: [
-      { key: local.keyspace.generation, mod_revision: local.generation.modRevision, ...isAt },
-      { key: local.laneKey, mod_revision: local.laneRevision, ...isAt },
-    ],
+    compare: [isActive(local), isAt(local.laneKey, local.laneRevision)],
     success: putsLane ? [lane, ...commits] : commits,
     failure: local.stateReads(),
   }

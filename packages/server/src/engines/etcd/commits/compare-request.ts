@@ -23,6 +23,20 @@ export function comparesOf(
   return compares.flatMap((compare) => requestsOf(place, compare))
 }
 
+export function isAbsent(key: Buffer): CompareRequest {
+  return createdAt({ key }, RESULT.equal, 0)
+}
+
+/** Compares that the last change of the key has this revision of etcd. */
+export function isAt(key: Buffer, modRevision: number): CompareRequest {
+  return modifiedAt({ key }, RESULT.equal, modRevision)
+}
+
+/** Compares that the known generation is still active. */
+export function isActive({ keyspace, generation }: ContentLocation): CompareRequest {
+  return isAt(keyspace.generation, generation.modRevision)
+}
+
 function requestsOf(place: ContentLocation, compare: Compare): readonly CompareRequest[] {
   const { keyspace, generation } = place
   if (compare.kind === 'empty') {

@@ -18,12 +18,12 @@ import { unavailable } from '../../../catalog/engine/refusals.ts'
 import type { Committer } from '../commits/committer.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
 import { EtcdFailure, outcomeUnknown } from '../client/etcd-failure.ts'
+import { isAbsent } from '../commits/compare-request.ts'
 import { toLogical, type ContentLocation } from '../generation.ts'
 import { KeepAliveStream, type Renewed } from './keep-alive-stream.ts'
 import { etcdLease } from '../keyspace.ts'
 import { LeaseReader } from './lease-reader.ts'
 import type { LeaseKeyLimit } from './lease-key-limit.ts'
-import { RESULT, TARGET } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
 import type { LocalState } from '../local-state.ts'
 
@@ -196,7 +196,7 @@ export class EtcdLeases implements Leases {
       requests: [
         {
           request_txn: {
-            compare: [{ key, result: RESULT.equal, target: TARGET.create, create_revision: 0 }],
+            compare: [isAbsent(key)],
             success: [{ request_put: { key, value, lease: ID } }],
           },
         },

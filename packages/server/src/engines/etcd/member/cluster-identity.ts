@@ -6,9 +6,10 @@
  */
 
 import { invariant } from '@rollcall/runtime'
+import { isAbsent } from '../commits/compare-request.ts'
 import { decodeGeneration } from '../generation.ts'
 import { Keyspace } from '../keyspace.ts'
-import { RESULT, TARGET, type EtcdMember } from '../client/messages.ts'
+import type { EtcdMember } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
 import type { Ask } from './membership.ts'
 
@@ -65,7 +66,7 @@ async function readOrCreateIdentity(
   if (known) return JSON.parse(known.value.toString()) as ClusterIdentity
   const value = Buffer.from(JSON.stringify(fresh))
   const { succeeded, responses } = await ask(METHODS.txn, {
-    compare: [{ key, result: RESULT.equal, target: TARGET.create, create_revision: 0 }],
+    compare: [isAbsent(key)],
     success: [{ request_put: { key, value } }],
     failure: [{ request_range: { key } }],
   })
