@@ -20,7 +20,7 @@ export {
 } from './errors.ts'
 export { fieldOf, itemsOf, tryJson } from './json.ts'
 export { LinkedSignal, reasonOf } from './linked-signal.ts'
-export { Listeners } from './listeners.ts'
+export { allOf, Listeners } from './listeners.ts'
 export { batchesOf, chunksOf, compareText, countOfFirst, type BatchLimits } from './lists.ts'
 export { appendTo, getOrAdd, removeFrom } from './maps.ts'
 export { ownText, withOwnTexts } from './own-text.ts'

@@ -21,3 +21,10 @@ export class Listeners<Args extends readonly unknown[] = []> {
     for (const listener of this.#all) listener(...args)
   }
 }
+
+/** Returns one function that ends several subscriptions or timers, in this order. */
+export function allOf(...ends: readonly (() => void)[]): () => void {
+  return () => {
+    for (const end of ends) end()
+  }
+}

@@ -7,7 +7,7 @@
 
 import accepts from '@fastify/accepts'
 import { HEADERS } from '@rollcall/protocol'
-import { TIMER_MAX_MS, withoutRepeats, type ClockAndLog } from '@rollcall/runtime'
+import { TIMER_MAX_MS, withoutRepeats } from '@rollcall/runtime'
 import fastify, {
   type FastifyInstance,
   type FastifyPluginAsync,
@@ -17,8 +17,7 @@ import fastify, {
 import type { ConsulCalls } from '../bridges/consul/index.ts'
 import type { Operations } from '../operations/index.ts'
 import { CALLERS, isOverLimit } from '../security/index.ts'
-import type { Caller, AdmitBrowser, Authorize, NodeCertificate, SignIn } from '../security/index.ts'
-import type { NodeMetrics } from '../telemetry/index.ts'
+import type { AdmitBrowser, NodeCertificate } from '../security/index.ts'
 import { createAdmission, type AdmissionOptions, type Admit } from '../http/callers/admission.ts'
 import type { ClientTls } from '../http/connections/client-connections.ts'
 import type { ConnectionRoom } from '../http/connections/connection-room.ts'
@@ -28,17 +27,16 @@ import { UrgentRoutes } from '../http/order/urgent-routes.ts'
 import { auditRefusal } from '../http/callers/audit-refusal.ts'
 import { articleRoutes } from './article/index.ts'
 import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
-import type { NativeOptions } from './native/options.ts'
 import { parseJsonBodies } from './shared/requests/body-parsers.ts'
-import { consulRoutes, isConsulUrl, sendConsulFailure } from './consul/index.ts'
-import { eurekaRoutes, isEurekaUrl, sendEurekaError } from './eureka/index.ts'
+import { consulRoutes, sendConsulFailure } from './consul/index.ts'
+import { eurekaRoutes, sendEurekaError } from './eureka/index.ts'
 import { expectedFailure } from '../http/foreign-errors.ts'
 import { FastPath } from '../http/fast-path/fast-path.ts'
 import { compress, gunzipBodies, gzipAnswers } from './shared/answers/gzip.ts'
 import { createHttpServer } from '../http/http-server.ts'
 import { lodastackRoutes } from './lodastack/index.ts'
 import { refuseOtherMethods } from './shared/requests/methods.ts'
-import { isNacosUrl, nacosRoutes, sendNacosError } from './nacos/index.ts'
+import { nacosRoutes, sendNacosError } from './nacos/index.ts'
 import { nativeRoutes } from './native/index.ts'
 import { describeApi } from './openapi/index.ts'
 import type { PeerAcceptor } from '../http/connections/upgrades.ts'
@@ -51,20 +49,18 @@ import {
   retryHeader,
 } from '../http/problem.ts'
 import { raftdRoutes } from './raftd/index.ts'
-import type { Readiness } from '../http/readiness.ts'
 import { logFailure } from '../http/callers/refusal-log.ts'
 import { hasWaitedOnPurpose, throwIfFailed } from '../http/order/request-order.ts'
 import { rootRoutes } from './root/index.ts'
-import type { AnswerCache } from './shared/answers/answer-cache.ts'
 import { PollWaits } from './shared/poll-waits.ts'
 import { ServiceBodies } from './shared/answers/service-bodies.ts'
 import { compile, validateStrictly } from './shared/requests/validation.ts'
-import type { Waiters } from '../http/waiters.ts'
 import { sentinelRoutes } from './sentinel/index.ts'
 import { answerWireErrors } from '../http/connections/wire-errors.ts'
 import { overviewRoutes } from './native/overview/index.ts'
 import { uiRoutes } from './ui/index.ts'
-import { watchRoutes, type WatchOptions } from './native/watch/index.ts'
+import { watchRoutes } from './native/watch/index.ts'
+import type { NodeParts, SharedParts } from './shared/front.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -77,13 +73,7 @@ declare module 'fastify' {
   }
 }
 
-export type HttpLimits = NativeOptions['limits'] &
-  WatchOptions['limits'] & {
-    readonly bodyMaxBytes: number
-    readonly connectionsMax: number
-    readonly unreadMaxBytes: number
-  }
-
+const OWN_ROUTES = [rootRoutes, nativeRoutes, watchRoutes, overviewRoutes, uiRoutes]
 const ROUTES_OF = {
   bilibili: bilibiliRoutes,
   eureka: eurekaRoutes,
@@ -97,12 +87,9 @@ const ROUTES_OF = {
 export type ForeignFront = keyof typeof ROUTES_OF
 const FOREIGN_FRONTS = Object.keys(ROUTES_OF) as ForeignFront[]
 
-export interface AppOptions extends ClockAndLog {
+export interface AppOptions extends NodeParts {
   /** The protocols besides the native one. Default: all. */
   readonly fronts?: readonly ForeignFront[] | undefined
-  readonly node: string
-  readonly version: string
-  readonly operationsOf: (caller: Caller) => Operations
   readonly consul: ConsulCalls
   /** The time since this process was last paused. */
   readonly sinceStallMs: () => number
@@ -113,23 +100,14 @@ export interface AppOptions extends ClockAndLog {
   /** Undefined: clients cannot connect with TLS. */
   readonly tls?: ClientTls | undefined
   readonly admitBrowser: AdmitBrowser
-  readonly authorize: Authorize
   readonly accessFile?: AdmissionOptions['accessFile']
   readonly tokenUses?: AdmissionOptions['tokenUses']
-  readonly issuers?:
-    | { readonly signIns: readonly SignIn[]; onChange(listener: () => void): void }
-    | undefined
   readonly audit?: AdmissionOptions['audit']
-  readonly readiness: Readiness
-  readonly waiters: Waiters
   readonly order: ServiceOrder
   /** Counts the connections of all ports. */
   readonly room: ConnectionRoom
-  readonly answers: AnswerCache
   /** Sent to the clients of `bilibili/`. */
   readonly trafficPlans?: TrafficPlans | undefined
-  readonly metrics: NodeMetrics
-  readonly limits: HttpLimits
 }
 
 /** A path parameter contains a percent-encoded name, with up to three characters for one. */
@@ -195,23 +173,14 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   countUnread(app, options.unread)
   const answerOtherMethods = refuseOtherMethods(app)
   describeApi(app, options.version)
-  await app.register(rootRoutes, options)
-  await app.register(nativeRoutes, options)
-  await app.register(watchRoutes, options)
-  await app.register(overviewRoutes, options)
-  await app.register(uiRoutes, options)
-  for (const name of options.fronts ?? FOREIGN_FRONTS) {
-    const routes: FastifyPluginAsync<typeof options & { admit: Admit }> = ROUTES_OF[name]
-    await app.register(routes, { ...options, admit })
-  }
+  const foreign = (options.fronts ?? FOREIGN_FRONTS).map((name) => ROUTES_OF[name])
+  const fronts: FastifyPluginAsync<typeof options & { admit: Admit }>[] = [
+    ...OWN_ROUTES,
+    ...foreign,
+  ]
+  for (const routes of fronts) await app.register(routes, { ...options, admit })
   answerOtherMethods()
   return app
-}
-
-interface SharedParts {
-  readonly bodies: ServiceBodies
-  readonly waits: PollWaits
-  readonly unread: UnreadAnswers
 }
 
 function withSharedParts(given: AppOptions): AppOptions & SharedParts {
@@ -281,6 +250,13 @@ function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void
   })
 }
 
+/** The protocols that answer even the errors outside their routes in their own format. */
+const OWN_ERRORS = [
+  ['/eureka/', sendEurekaError],
+  ['/v1/', sendConsulFailure],
+  ['/nacos/', sendNacosError],
+] as const
+
 interface Failure {
   readonly error: unknown
   readonly request: FastifyRequest
@@ -291,18 +267,8 @@ function answerError({ node }: AppOptions, { error, request, reply }: Failure): 
   const failure = expectedFailure(error, request) ?? INTERNAL
   // The hook that sets this header has not run if the framework rejected the request.
   void reply.header(HEADERS.node, node)
-  if (isEurekaUrl(request.url)) {
-    void sendEurekaError(reply, failure)
-    return
-  }
-  if (isConsulUrl(request.url)) {
-    void sendConsulFailure(reply, failure)
-    return
-  }
-  if (isNacosUrl(request.url)) {
-    void sendNacosError(reply, failure)
-    return
-  }
+  const [, sendOwn] = OWN_ERRORS.find(([start]) => request.url.startsWith(start)) ?? []
+  if (sendOwn) return void sendOwn(reply, failure)
   const problem = problemOf(failure)
   void reply.headers(retryHeader(failure))
   // Otherwise, refused watchers would use up the connections that heartbeats need.

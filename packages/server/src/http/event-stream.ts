@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { whenExpired } from './callers/expiries.ts'
 import { waitOnPurpose } from './order/request-order.ts'
@@ -48,4 +49,14 @@ export function openEventStream(
   reply.raw.socket?.setNoDelay(true)
   // Without `bye`, since the client may return to this node. Events after the end fail, and are dropped.
   whenExpired(reply.raw, () => reply.raw.on('error', () => {}).end())
+}
+
+/** Calls `ping` at the interval of pings, until the result is called. */
+export function keepPinging(clock: Pick<Clock, 'after'>, ping: () => void): () => void {
+  const next = (): void => {
+    cancel = clock.after(PING_MS, next)
+    ping()
+  }
+  let cancel = clock.after(PING_MS, next)
+  return () => cancel()
 }

@@ -90,7 +90,7 @@ export function problemOf({ code, message, details }: RegistryError): Problem {
   return {
     type: `urn:rollcall:error:${code}`,
     code,
-    title: titleOf(code),
+    title: capitalized(code.replaceAll('_', ' ')),
     status: STATUS_OF[code],
     detail: message,
     details: { ...details },
@@ -105,10 +105,6 @@ export const INTERNAL = new RegistryError(
 
 /** The `WWW-Authenticate` header for a request without a valid token. */
 export const CHALLENGE = 'Bearer realm="rollcall"'
-
-function titleOf(code: ErrorCode): string {
-  return capitalized(code.replaceAll('_', ' '))
-}
 
 /** Creates an expected failure with optional details. */
 export function refusal(

@@ -11,8 +11,7 @@ import type { NodeParts } from './parts.ts'
 import { gaugeCluster } from './gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
-import { createPeerTransport, NodeQuestions } from '../http/peers/index.ts'
-import type { PeerTransportOptions, WsPeerTransport } from '../http/peers/index.ts'
+import { NodeQuestions, WsPeerTransport, type PeerTransportOptions } from '../http/peers/index.ts'
 import type { PeerAcceptor } from '../http/connections/upgrades.ts'
 import type { Readiness } from '../http/readiness.ts'
 import { ClusterStatusView, Replicator, ZoneFile } from '../instances/index.ts'
@@ -63,7 +62,7 @@ export class NodeCluster {
     this.#replicator = new Replicator({
       core: plane.core,
       transport: (listener) =>
-        (transport = createPeerTransport((channels = this.#channelOptions(listener)))),
+        (transport = new WsPeerTransport((channels = this.#channelOptions(listener)))),
       seeds: options.seeds,
       zones: config,
       address: () => this.#address,

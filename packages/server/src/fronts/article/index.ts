@@ -7,7 +7,7 @@
 
 import { DISCOVERY_SERVICE, originalName, RegistryError, type ErrorCode } from '@rollcall/protocol'
 import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
-import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
+import type { FastifyInstance, FastifyReply } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
 import type { Instances, ServiceKey, ShownInstance } from '../../operations/index.ts'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
@@ -25,7 +25,7 @@ import { messageOf } from '../shared/requests/foreign-names.ts'
 import { LongText } from '../shared/answers/long-text.ts'
 import { lookUpsOf } from '../shared/readers.ts'
 import { declareFrequent, sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
-import type { Readiness } from '../../http/readiness.ts'
+import { below } from '../shared/front.ts'
 import { ArticleRequest, OWN_APP } from './requests.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
@@ -45,11 +45,6 @@ const CODE_OF: Readonly<Record<ErrorCode, number>> = {
   ambiguous_zone: 400,
 }
 
-export interface ArticleOptions {
-  readonly readiness: Readiness
-  readonly clock: Clock
-}
-
 const [BEFORE = '', AFTER = ''] = envelope(OK, '', '|').split('|')
 const DONE: PlainAnswer = {
   status: 200,
@@ -58,18 +53,13 @@ const DONE: PlainAnswer = {
   isShared: true,
 }
 
-export const articleRoutes: FastifyPluginAsync<ArticleOptions> = async (app, options) => {
-  await app.register(
-    async (api) => {
-      // Clients often omit the content type, or send that of a form.
-      takeAsJson(api, { types: '*', clock: options.clock })
-      answerFailures(api, { ...options, answer: fail })
-      addWriteRoutes(api)
-      addReadRoutes(api, options.clock)
-    },
-    { prefix: '/api' },
-  )
-}
+export const articleRoutes = below('/api', (api, options) => {
+  // Clients often omit the content type, or send that of a form.
+  takeAsJson(api, { types: '*', clock: options.clock })
+  answerFailures(api, options.readiness, fail)
+  addWriteRoutes(api)
+  addReadRoutes(api, options.clock)
+})
 
 function addWriteRoutes(api: FastifyInstance): void {
   declareFrequent(api, {

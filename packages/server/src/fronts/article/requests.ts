@@ -4,26 +4,20 @@
  * @module
  */
 
-import { DISCOVERY_SERVICE, invalidArgument, isObject, LIMITS } from '@rollcall/protocol'
+import { DISCOVERY_SERVICE, invalidArgument, LIMITS } from '@rollcall/protocol'
 import type { FactsRequest, InstanceKey, ServiceKey, WriteContext } from '../../operations/index.ts'
 import { UP, WAITING } from '../shared/discovery-instances.ts'
 import { nameIn } from '../shared/requests/foreign-names.ts'
+import { Body } from '../shared/requests/json-body.ts'
 
 /** The name under which the original's nodes find each other. */
 export const OWN_APP = 'Kavin.discovery'
 
-export class ArticleRequest {
-  readonly #fields: ReadonlyMap<string, unknown>
-
-  /** Throws `invalid_argument` unless the body is an object. */
-  constructor(body: unknown) {
-    if (!isObject(body)) throw invalidArgument('The body must be a JSON object.')
-    this.#fields = new Map(Object.entries(body).map(([name, value]) => [name.toLowerCase(), value]))
-  }
-
+export class ArticleRequest extends Body {
   /** Returns the requested service. Throws `invalid_argument`. */
   service(): ServiceKey {
-    return serviceOf({ env: this.#name('env'), app: this.#name('appid') })
+    const [env, app] = [this.env(), this.#name('appid')]
+    return { env, service: app === OWN_APP ? DISCOVERY_SERVICE : app }
   }
 
   /** Returns the requested instance, with a zone since this protocol has none. Throws `invalid_argument`. */
@@ -37,7 +31,7 @@ export class ArticleRequest {
 
   /** Returns the facts of a registration. Throws `invalid_argument`. */
   facts(): FactsRequest {
-    return { addresses: this.#addresses(), version: this.#version(), status: this.#status() }
+    return { addresses: this.texts('addrs'), version: this.#version(), status: this.#status() }
   }
 
   /**
@@ -45,34 +39,26 @@ export class ArticleRequest {
    * `invalid_argument`.
    */
   context(): WriteContext {
-    const replication = this.#fields.get('replication') ?? false
-    if (typeof replication === 'boolean') return { local: replication }
-    throw invalidArgument('replication must be true or false.', { field: 'replication' })
+    return { local: this.flag('replication') }
   }
 
   /** Returns the requested statuses as bits. Default: up. Throws `invalid_argument`. */
   wantedStatus(): number {
-    const status = this.#fields.get('status') ?? UP
+    const status = this.raw('status') ?? UP
     if (typeof status === 'number' && Number.isInteger(status) && status >= 0) return status
     throw invalidArgument('status must be an integer.', { field: 'status' })
   }
 
   #status(): 'up' | 'starting' {
-    const status = this.#fields.get('status')
+    const status = this.raw('status')
     if (status === UP) return 'up'
     if (status === WAITING) return 'starting'
     throw invalidArgument('status must be 1 or 2.', { field: 'status' })
   }
 
-  #addresses(): readonly string[] {
-    const addresses: unknown = this.#fields.get('addrs') ?? []
-    if (Array.isArray(addresses) && addresses.every(isText)) return addresses
-    throw invalidArgument('addrs must be a list of strings.', { field: 'addrs' })
-  }
-
   #version(): string {
-    const version = this.#fields.get('version') ?? ''
-    if (isText(version) && version.length <= LIMITS.versionMaxLength) return version
+    const version = this.raw('version') ?? ''
+    if (typeof version === 'string' && version.length <= LIMITS.versionMaxLength) return version
     throw invalidArgument(
       `version must be a string of at most ${LIMITS.versionMaxLength} characters.`,
       { field: 'version' },
@@ -80,16 +66,6 @@ export class ArticleRequest {
   }
 
   #name(field: string): string {
-    const value = this.#fields.get(field) ?? ''
-    if (isText(value)) return nameIn(field, value)
-    throw invalidArgument(`${field} must be a string.`, { field })
+    return nameIn(field, this.text(field))
   }
-}
-
-function serviceOf({ env, app }: { readonly env: string; readonly app: string }): ServiceKey {
-  return { env, service: app === OWN_APP ? DISCOVERY_SERVICE : app }
-}
-
-function isText(value: unknown): value is string {
-  return typeof value === 'string'
 }

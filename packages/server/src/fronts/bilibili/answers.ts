@@ -1,11 +1,11 @@
 /**
- * The answers of this protocol: HTTP 200, with the code in the body and in a header. JSONP is
- * supported.
+ * The answers of this protocol: the code is in the body and in a header, and the HTTP status is 200
+ * unless the caller lacks a right, or is at a limit. JSONP is supported.
  *
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, type ErrorCode } from '@rollcall/protocol'
 import type { Later } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { queryOf } from '../../http/form-field.ts'
@@ -13,9 +13,32 @@ import { sendPlain, type PlainAnswer, type PlainRequest } from '../../http/frequ
 import { acceptsGzip, VARY } from '../shared/answers/gzip.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import type { Encoded } from '../shared/answers/service-bodies.ts'
-import { OK } from './codes.ts'
+import { codesByStatus } from '../shared/plain-status.ts'
 
 type Asked = Pick<PlainRequest, 'url' | 'headers'>
+
+export const OK = 0
+/** Nothing has changed since the state that the client has. */
+export const NOT_MODIFIED = -304
+/** `message` names the parameter. */
+export const BAD_REQUEST = -400
+export const NOT_FOUND = -404
+/** The node has a newer version, which is in `data`. */
+export const CONFLICT = -409
+export const SERVER_ERROR = -500
+
+/** Clients register again only after -404. After other errors, they use another node. */
+export const CODE_OF: Readonly<Record<ErrorCode, number>> = {
+  ...codesByStatus((status) => {
+    if ([401, 403, 405, 500, 503, 504].includes(status)) return -status
+    if (status === 404 || status === 410) return NOT_FOUND
+    if (status === 409 || status === 412) return CONFLICT
+    return status === 413 || status === 429 ? -509 : BAD_REQUEST
+  }),
+  ambiguous_zone: BAD_REQUEST,
+  not_ready: SERVER_ERROR,
+  too_many_watchers: -503,
+}
 
 /** The answer is a script, so the callback must be only a name. */
 const CALLBACK = /^[A-Za-z_$][\w$]{0,63}(\.[A-Za-z_$][\w$]{0,63}){0,3}$/

@@ -8,21 +8,21 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { awaited, ownText, stepwise, type Clock, type Steps } from '@rollcall/runtime'
+import { awaited, ownText, stepwise, type Steps } from '@rollcall/runtime'
 import type {
   Instances,
   ServiceKey,
   ServiceSnapshot,
   ShownInstance,
 } from '../../operations/index.ts'
-import { atOnce, type AnswerCache } from '../shared/answers/answer-cache.ts'
+import { atOnce } from '../shared/answers/answer-cache.ts'
 import { statusBitOf } from '../shared/discovery-instances.ts'
 import { nameAsJson } from '../shared/requests/foreign-names.ts'
 import { LongText } from '../shared/answers/long-text.ts'
-import { Encoded, type ServiceBodies } from '../shared/answers/service-bodies.ts'
+import { Encoded } from '../shared/answers/service-bodies.ts'
 import type { Slot } from '../shared/answers/shared-body.ts'
-import { envelope, OK_HEADERS } from './answers.ts'
-import { OK } from './codes.ts'
+import type { FrontOptions } from '../shared/front.ts'
+import { envelope, OK, OK_HEADERS } from './answers.ts'
 import { encodeInstance, type ShownAs } from './instances.ts'
 import type { LatestTimes } from './latest-times.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
@@ -59,12 +59,9 @@ export interface AppBody extends Encoded {
   readonly latest: bigint
 }
 
-export interface AppBodiesOptions {
-  readonly answers: AnswerCache
-  readonly bodies: ServiceBodies
+export interface AppBodiesOptions extends Pick<FrontOptions, 'answers' | 'bodies' | 'clock'> {
   readonly plans: TrafficPlans
   readonly latestTimes: LatestTimes
-  readonly clock: Clock
 }
 
 interface Encoding {

@@ -9,62 +9,44 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
-import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
-import type { AnswerCache } from '../shared/answers/answer-cache.ts'
+import type { FastifyInstance, FastifyReply } from 'fastify'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { messageOf } from '../shared/requests/foreign-names.ts'
 import { takeForms } from '../shared/requests/form-fields.ts'
-import type { Readiness } from '../../http/readiness.ts'
-import type { PollWaits } from '../shared/poll-waits.ts'
-import type { ServiceBodies } from '../shared/answers/service-bodies.ts'
-import { checkCallback, headersOf, send } from './answers.ts'
+import { below, type FrontOptions } from '../shared/front.ts'
+import { BAD_REQUEST, checkCallback, CODE_OF, headersOf, send, SERVER_ERROR } from './answers.ts'
 import { AppBodies } from './app-bodies.ts'
-import { BAD_REQUEST, CODE_OF, SERVER_ERROR } from './codes.ts'
 import { LatestTimes } from './latest-times.ts'
 import { JSON_BODY } from './parameters.ts'
 import { addPollRoutes } from './poll-routes.ts'
 import { LongPolls } from './polls.ts'
 import { addReadRoutes } from './read-routes.ts'
-import { KnownEmpties } from './known-empties.ts'
 import { TrafficPlans } from './traffic-plans.ts'
 import { addWriteRoutes } from './write-routes.ts'
 
 export { parsePlans, TrafficPlans, type TrafficPlan } from './traffic-plans.ts'
 
-export interface BilibiliOptions {
-  readonly readiness: Readiness
-  readonly answers: AnswerCache
-  readonly bodies: ServiceBodies
-  readonly waits: PollWaits
-  readonly clock: Clock
-  readonly trafficPlans?: TrafficPlans | undefined
-}
+type BilibiliOptions = FrontOptions & { readonly trafficPlans?: TrafficPlans | undefined }
 
-export const bilibiliRoutes: FastifyPluginAsync<BilibiliOptions> = async (app, options) => {
+export const bilibiliRoutes = below<BilibiliOptions>('/discovery', (api, options) => {
   const { bodies, waits, clock, trafficPlans: plans = new TrafficPlans() } = options
   const latestTimes = new LatestTimes()
   const apps = new AppBodies({ answers: options.answers, bodies, plans, latestTimes, clock })
-  const polls = new LongPolls({ apps, plans, waits, knownEmpties: new KnownEmpties() })
+  const polls = new LongPolls({ apps, plans, waits })
   // Subscribe before any poll, so that polls see the increased time of the app.
   plans.subscribe((key) => {
     latestTimes.raise(key, clock.wallMs())
   })
-  await app.register(
-    async (api) => {
-      takeAnyBody(api)
-      answerFailures(api, { ...options, answer: fail })
-      api.addHook('onRequest', (request, _reply, done) => {
-        checkCallback(request)
-        done()
-      })
-      addWriteRoutes(api)
-      addReadRoutes(api, apps, clock)
-      addPollRoutes(api, { polls, apps })
-    },
-    { prefix: '/discovery' },
-  )
-}
+  takeAnyBody(api)
+  answerFailures(api, options.readiness, fail)
+  api.addHook('onRequest', (request, _reply, done) => {
+    checkCallback(request)
+    done()
+  })
+  addWriteRoutes(api)
+  addReadRoutes(api, apps, clock)
+  addPollRoutes(api, polls, apps)
+})
 
 /** Leaves JSON as text, so that numbers stay as written, and parses every other type as a form. */
 function takeAnyBody(api: FastifyInstance): void {

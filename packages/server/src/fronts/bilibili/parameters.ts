@@ -6,7 +6,7 @@
  */
 
 import type { IncomingHttpHeaders } from 'node:http'
-import { invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { checkLimit, invalidArgument } from '@rollcall/protocol'
 import { appendTo, tryJson } from '@rollcall/runtime'
 import { Memo } from '../../http/memo.ts'
 import { refusal } from '../../http/problem.ts'
@@ -89,7 +89,7 @@ export class Parameters {
     const isWhole = count > 1 && texts.length === count
     const names = isWhole ? texts : texts.flatMap(namesIn)
     if (names.length === 0) throw invalidArgument(`${name} is missing.`, { field: name })
-    if (names.length > max) throw limitExceeded(name, max, names.length)
+    checkLimit(name, max, names.length)
     return names.map((text) => nameIn(name, text))
   }
 

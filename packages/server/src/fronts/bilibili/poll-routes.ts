@@ -9,18 +9,12 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { waitOnPurpose } from '../../http/order/request-order.ts'
 import { sendPlain } from '../../http/frequent-calls.ts'
 import { lookUpsOf } from '../shared/readers.ts'
-import { send, sharedAnswerOf } from './answers.ts'
+import { NOT_FOUND, NOT_MODIFIED, OK, send, sharedAnswerOf } from './answers.ts'
 import type { AppBodies, Around } from './app-bodies.ts'
-import { NOT_FOUND, NOT_MODIFIED, OK } from './codes.ts'
 import { APPS_MAX, LONG_URL, Parameters, parseInt64 } from './parameters.ts'
 import type { Poll, LongPolls } from './polls.ts'
 
-export interface PollRoutesOptions {
-  readonly polls: LongPolls
-  readonly apps: AppBodies
-}
-
-export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesOptions): void {
+export function addPollRoutes(app: FastifyInstance, polls: LongPolls, apps: AppBodies): void {
   app.get('/poll', async (request, reply) => {
     const parameters = new Parameters(request)
     const service = parameters.name('appid')

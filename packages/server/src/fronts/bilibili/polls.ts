@@ -9,23 +9,24 @@
  */
 
 import { LIMITS } from '@rollcall/protocol'
-import { andThen } from '@rollcall/runtime'
+import { allOf, andThen } from '@rollcall/runtime'
+import { LRUCache } from 'lru-cache'
 import type { Instances } from '../../operations/index.ts'
 import type { FastifyReply } from 'fastify'
 import { waitingOf } from '../../http/waiting.ts'
 import { UP } from '../shared/discovery-instances.ts'
 import type { Listen, PollWaits } from '../shared/poll-waits.ts'
 import { sourceOf, type AppBodies, type AppBody } from './app-bodies.ts'
-import type { KnownEmpties } from './known-empties.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
 
 /** The duration of a poll. Clients time out a little later. */
 const HOLD_MS = 30_000
+/** Beyond this number, a client receives an empty app again. */
+const KNOWN_EMPTIES_MAX = 100_000
 
 export interface PollsOptions {
   readonly apps: AppBodies
   readonly plans: TrafficPlans
-  readonly knownEmpties: KnownEmpties
   readonly waits: PollWaits
 }
 
@@ -50,6 +51,18 @@ export interface PollResult {
 
 export class LongPolls {
   readonly #options: PollsOptions
+  /**
+   * The time as of which a client knows that an app is empty, by `stateOf`.
+   *
+   * Clients ignore an app without instances, and poll again with their previous time, which is older
+   * than that of the app. An immediate answer would cause an endless loop. So each client receives the
+   * same empty app only once, and then waits for the next change.
+   */
+  readonly #knownEmpties = new LRUCache<string, bigint>({
+    // With `max`, the cache would allocate all its entries at the start of the node.
+    maxSize: KNOWN_EMPTIES_MAX,
+    sizeCalculation: () => 1,
+  })
 
   constructor(options: PollsOptions) {
     this.#options = options
@@ -99,20 +112,16 @@ export class LongPolls {
         act(service)
       }),
     )
-    ends.push(
-      this.#options.plans.subscribe((key) => {
-        if (key.env === env && since.has(key.service)) act(key.service)
-      }),
-    )
-    return () => {
-      for (const end of ends) end()
-    }
+    const ofPlans = this.#options.plans.subscribe((key) => {
+      if (key.env === env && since.has(key.service)) act(key.service)
+    })
+    return allOf(...ends, ofPlans)
   }
 
   #found(poll: Poll, bodies: readonly AppBody[]): PollResult {
     const changed = bodies.filter((body) => isNewer(poll, body))
     for (const body of changed) {
-      if (body.isEmpty) this.#options.knownEmpties.add(stateOf(poll, body), body.latest)
+      if (body.isEmpty) this.#knownEmpties.set(stateOf(poll, body), body.latest)
     }
     const missing = bodies.filter((body) => !body.exists && !isNewer(poll, body))
     return { changed, missing: missing.map(({ app }) => app) }
@@ -120,7 +129,7 @@ export class LongPolls {
 
   #isNews(poll: Poll, body: AppBody): boolean {
     if (!isNewer(poll, body)) return false
-    return !body.isEmpty || !this.#options.knownEmpties.has(stateOf(poll, body), body.latest)
+    return !body.isEmpty || this.#knownEmpties.get(stateOf(poll, body)) !== body.latest
   }
 }
 
@@ -139,6 +148,7 @@ function isNewer({ since }: Poll, { app, exists, latest }: AppBody): boolean {
   return latest > has && (exists || has > 0n)
 }
 
-function stateOf({ address, hostname, env, zone, since }: Poll, { app }: AppBody) {
-  return { address, hostname, env, zone, app, since: since.get(app) ?? 0n }
+/** A client and its state. The protocol has nothing else that identifies the sender of a poll. */
+function stateOf({ address, hostname, env, zone = '', since }: Poll, { app }: AppBody): string {
+  return [address, hostname, env, zone, app, since.get(app) ?? 0n].join(' ')
 }

@@ -18,9 +18,17 @@ import { UP, WAITING } from '../shared/discovery-instances.ts'
 import { lookUpsOf } from '../shared/readers.ts'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
 import { Memo } from '../../http/memo.ts'
-import { answerOf, checkCallback, envelope, headersOf, send, sharedAnswerOf } from './answers.ts'
+import {
+  answerOf,
+  checkCallback,
+  envelope,
+  headersOf,
+  NOT_FOUND,
+  OK,
+  send,
+  sharedAnswerOf,
+} from './answers.ts'
 import { IN_ENVELOPE, type AppBodies, type AppQuery } from './app-bodies.ts'
-import { NOT_FOUND, OK } from './codes.ts'
 import { encodeInstance } from './instances.ts'
 import { APPS_MAX, LONG_URL, Parameters } from './parameters.ts'
 

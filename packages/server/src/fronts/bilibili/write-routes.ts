@@ -22,8 +22,7 @@ import {
 import { contentTimeOf } from '../shared/discovery-instances.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
-import { answerOf, checkCallback, envelope } from './answers.ts'
-import { CONFLICT, NOT_FOUND, OK } from './codes.ts'
+import { answerOf, checkCallback, CONFLICT, envelope, NOT_FOUND, OK } from './answers.ts'
 import {
   encodeNow,
   parseMetadata,

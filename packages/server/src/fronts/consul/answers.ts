@@ -54,10 +54,6 @@ export function unsupported(feature: string, wayOut: string): RegistryError {
   return invalidArgument(`Rollcall does not support ${feature}; ${wayOut}.`, { feature })
 }
 
-export function isConsulUrl(url: string): boolean {
-  return url.startsWith('/v1/')
-}
-
 /** Sends an error. Undefined stands for a bug. */
 export function sendFailure(reply: FastifyReply, failure: RegistryError = INTERNAL): FastifyReply {
   const { status, headers, body } = tooLarge(failure, reply.request.url) ?? answerTo(failure)

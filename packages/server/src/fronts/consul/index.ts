@@ -5,9 +5,10 @@
  * @module
  */
 
-import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
+import type { FastifyInstance } from 'fastify'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAnyBody } from '../shared/requests/body-parsers.ts'
+import { below } from '../shared/front.ts'
 import { addAgentReads } from './registrations/agent-reads.ts'
 import { addAgentRoutes } from './registrations/agent-routes.ts'
 import { sendFailure } from './answers.ts'
@@ -21,30 +22,22 @@ import { addSessionRoutes } from './keys/session-routes.ts'
 import { addStatusRoutes } from './status-routes.ts'
 import { addTxnRoute } from './keys/txn-route.ts'
 
-export { isConsulUrl, sendFailure as sendConsulFailure } from './answers.ts'
+export { sendFailure as sendConsulFailure } from './answers.ts'
 
-export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, options) => {
-  await app.register(
-    async (api) => {
-      takeAnyBody(api, 'bytes')
-      addHooks(api, options)
-      answerFailures(api, {
-        ...options,
-        answer: (reply, { failure }) => sendFailure(reply, failure),
-      })
-      addListRoutes(api, options)
-      addStatusRoutes(api, options)
-      addAgentRoutes(api, options)
-      addAgentReads(api, options)
-      addCatalogWrites(api, options)
-      addKvRoutes(api, options)
-      addTxnRoute(api, options)
-      addSessionRoutes(api, options)
-      refuseOtherRoutes(api)
-    },
-    { prefix: '/v1' },
-  )
-}
+export const consulRoutes = below<ConsulOptions>('/v1', (api, options) => {
+  takeAnyBody(api, 'bytes')
+  addHooks(api, options)
+  answerFailures(api, options.readiness, (reply, { failure }) => sendFailure(reply, failure))
+  addListRoutes(api, options)
+  addStatusRoutes(api, options)
+  addAgentRoutes(api, options)
+  addAgentReads(api, options)
+  addCatalogWrites(api, options)
+  addKvRoutes(api, options)
+  addTxnRoute(api, options)
+  addSessionRoutes(api, options)
+  refuseOtherRoutes(api)
+})
 
 function addHooks(api: FastifyInstance, { clock }: ConsulOptions): void {
   redirectOddSlashes(api)

@@ -8,10 +8,9 @@
 import type { Clock, Random } from '@rollcall/runtime'
 import { oncePerRights, type Operations } from '../../operations/index.ts'
 import { DATACENTER } from '../shared/servers.ts'
-import { consulNode, type NodeNameOptions } from './consul-node-names.ts'
 import { awaitBuilt, whenBuilt } from './building.ts'
 import { HostNames, type AddressType } from './host-names.ts'
-import { MachineNames } from './machine-names.ts'
+import { consulNode, MachineNames, type NodeNameOptions } from './machine-names.ts'
 import { fold, joinLabels, parseName, spells, type Name } from './names.ts'
 import {
   addressRecords,
@@ -25,7 +24,7 @@ import {
   type RecordSet,
   type Tiers,
 } from './records.ts'
-import { isReverse, ReverseNames } from './reverse-names.ts'
+import { answerReverse, isReverse, type ReverseOptions } from './reverse-names.ts'
 import { ServiceRecords } from './service-names.ts'
 import { unlessRefused } from '../../security/index.ts'
 import type { LaterReply, Query, Reply } from './wire.ts'
@@ -70,7 +69,7 @@ export class Authority {
   readonly #services: ServiceRecords
   readonly #machines: MachineNames
   readonly #hostNames: HostNames
-  readonly #reverse: ReverseNames
+  readonly #reverse: ReverseOptions
   readonly #own: RecordSet
   readonly #zonesOf: (operations: Operations) => () => ReadonlySet<string>
 
@@ -82,7 +81,7 @@ export class Authority {
       .sort((a, b) => b.labels.length - a.labels.length)
     this.#services = new ServiceRecords(options)
     this.#machines = new MachineNames(ttl)
-    this.#reverse = new ReverseNames({ domain: domains[0] ?? '', ttl, machines: this.#machines })
+    this.#reverse = { domain: domains[0] ?? '', ttl, machines: this.#machines }
     this.#hostNames = new HostNames({
       ...options,
       isOwn: (name) => this.#domainOf(name.split('.')) !== undefined,
@@ -96,7 +95,8 @@ export class Authority {
   answererOf(query: Query): ((operations: Operations) => Reply | LaterReply) | undefined {
     const domain = this.#domainOf(query.labels)
     if (domain) return (operations) => whenBuilt(() => this.#answer(query, domain, operations))
-    if (isReverse(query.labels)) return (operations) => this.#reverse.answer(query, operations)
+    if (isReverse(query.labels))
+      return (operations) => answerReverse(query, operations, this.#reverse)
     return undefined
   }
 

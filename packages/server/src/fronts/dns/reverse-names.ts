@@ -35,44 +35,39 @@ export function isReverse(labels: readonly string[]): boolean {
   return labels.at(-1) === 'arpa' && FORMS.has(labels.at(-2) ?? '')
 }
 
-export class ReverseNames {
-  readonly #options: ReverseOptions
-
-  constructor(options: ReverseOptions) {
-    this.#options = options
+/** An address has one name, since programs take the first: that of its machine, or else of a service. */
+export function answerReverse(
+  { labels, type }: Query,
+  operations: Operations,
+  { domain, ttl, machines }: ReverseOptions,
+): Reply | LaterReply {
+  const host = hostIn(labels)
+  if (host === 'above') return NO_DATA
+  if (!host) return REFUSED
+  const { catalog, instances, locations } = operations
+  const replyOf = (names: readonly (readonly string[])[]): Reply | undefined => {
+    const data = names.map((name) => [...name, domain].join('.')).find(isName)
+    if (data === undefined) return undefined
+    if (type !== TYPES.ptr && type !== TYPES.any) return NO_DATA
+    return { rcode: 'noerror', answers: [[encodeRecord({ name: '.', type: 'PTR', ttl, data })]] }
   }
-
-  /** An address has one name, since programs take the first: that of its machine, or else of a service. */
-  answer({ labels, type }: Query, operations: Operations): Reply | LaterReply {
-    const host = hostIn(labels)
-    if (host === 'above') return NO_DATA
-    if (!host) return REFUSED
-    const { domain, ttl, machines } = this.#options
-    const { catalog, instances, locations } = operations
-    const replyOf = (names: readonly (readonly string[])[]): Reply | undefined => {
-      const data = names.map((name) => [...name, domain].join('.')).find(isName)
-      if (data === undefined) return undefined
-      if (type !== TYPES.ptr && type !== TYPES.any) return NO_DATA
-      return { rcode: 'noerror', answers: [[encodeRecord({ name: '.', type: 'PTR', ttl, data })]] }
-    }
-    const point = catalog.readNow()
-    const { bytes } = hostRecord(host, ttl)
-    // The row may be that of a guest, or the address one that the name of the machine does not have.
-    const leadsBack = (head: readonly string[]): boolean =>
-      machines
-        .machine(head, operations)
-        ?.[host.type]?.[0]?.some((one) => bytes.equals(one.bytes)) === true
-    const heads = point ? catalog.machines.namesAt(host.text).map(labelsOf).filter(leadsBack) : []
-    const later = async (): Promise<Reply> => {
-      const keys = await locations.byAddress.servicesAt(host.text)
-      const found = replyOf(serviceNames(keys, instances.place.env))
-      if (found) return found
-      if (!PRIVATE.has(ipaddr.parse(host.text).range())) return REFUSED
-      const isSure = point && point.staleMs === undefined && instances.gapToPeers === undefined
-      return isSure ? { rcode: 'nxdomain' } : UNSURE
-    }
-    return replyOf(heads.map((head) => [...head, 'node'])) ?? { later, now: UNSURE }
+  const point = catalog.readNow()
+  const { bytes } = hostRecord(host, ttl)
+  // The row may be that of a guest, or the address one that the name of the machine does not have.
+  const leadsBack = (head: readonly string[]): boolean => {
+    const [records = []] = machines.machine(head, operations)?.[host.type] ?? []
+    return records.some((one) => bytes.equals(one.bytes))
   }
+  const heads = point ? catalog.machines.namesAt(host.text).map(labelsOf).filter(leadsBack) : []
+  const later = async (): Promise<Reply> => {
+    const keys = await locations.byAddress.servicesAt(host.text)
+    const found = replyOf(serviceNames(keys, instances.place.env))
+    if (found) return found
+    if (!PRIVATE.has(ipaddr.parse(host.text).range())) return REFUSED
+    const isSure = point && point.staleMs === undefined && instances.gapToPeers === undefined
+    return isSure ? { rcode: 'nxdomain' } : UNSURE
+  }
+  return replyOf(heads.map((head) => [...head, 'node'])) ?? { later, now: UNSURE }
 }
 
 /** Returns `above` for a network, and undefined for loopback and for labels that are no address. */

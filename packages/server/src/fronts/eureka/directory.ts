@@ -14,7 +14,7 @@
  */
 
 import { originalName } from '@rollcall/protocol'
-import { compareText, stepwise, type Clock, type Steps } from '@rollcall/runtime'
+import { appendTo, compareText, stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import {
   effectiveStatus,
   hostAndPortOf,
@@ -288,9 +288,7 @@ function count({ service, audiences, status }: Row, shares: RowCounts[]): void {
 function* byZone(instances: Iterable<ShownInstance>): Steps<ShownInstance[]> {
   const zones = new Map<string, ShownInstance[]>()
   for (const shown of instances) {
-    const list = zones.get(shown.zone) ?? []
-    zones.set(shown.zone, list)
-    list.push(fixedInstance(shown))
+    appendTo(zones, shown.zone, fixedInstance(shown))
     yield 1
   }
   const sorted = [...zones].sort(([left], [right]) => compareText(left, right))

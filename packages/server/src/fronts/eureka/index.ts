@@ -9,28 +9,18 @@
  */
 
 import { withShownNames, type RegistryError } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
-import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
+import type { FastifyInstance, FastifyReply } from 'fastify'
 import { INTERNAL, retryHeader, STATUS_OF } from '../../http/problem.ts'
-import type { Readiness } from '../../http/readiness.ts'
-import type { Operations } from '../../operations/index.ts'
-import { CALLERS, type Caller } from '../../security/index.ts'
-import type { AnswerCache } from '../shared/answers/answer-cache.ts'
+import { CALLERS } from '../../security/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAnyBody } from '../shared/requests/body-parsers.ts'
+import type { Routes } from '../shared/front.ts'
 import { addReadRoutes, EurekaReads } from './read-routes.ts'
 import { addWriteRoutes } from './write-routes.ts'
 
 const BEARER_HINT = /send the header "Authorization: Bearer <token>"/
 const BASIC_HINT = 'send the token as the password in http://user:TOKEN@HOST:PORT/eureka/'
 const HEARTBEAT = /\/apps\/:app\/:id\/?$/
-
-export interface EurekaOptions {
-  readonly operationsOf: (caller: Caller) => Operations
-  readonly answers: AnswerCache
-  readonly readiness: Readiness
-  readonly clock: Clock
-}
 
 /** The calls of the original that are answered with 501. */
 const REFUSED: readonly (readonly [RegExp, string])[] = [
@@ -45,16 +35,13 @@ const REFUSED: readonly (readonly [RegExp, string])[] = [
 ]
 const NO_ROUTE = 'Eureka has no such path. The service URL of a client ends with /eureka/.'
 
-export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, options) => {
+export const eurekaRoutes: Routes = async (app, options) => {
   let reader: EurekaReads | undefined
   const readerOf = (): EurekaReads =>
     (reader ??= new EurekaReads({ ...options, all: options.operationsOf(CALLERS.node) }))
   app.addHook('onClose', async () => reader?.[Symbol.dispose]())
   takeAnyBody(app, 'text')
-  answerFailures(app, {
-    ...options,
-    answer: (reply, { failure }) => sendEurekaError(reply, failure),
-  })
+  answerFailures(app, options.readiness, (reply, { failure }) => sendEurekaError(reply, failure))
   const addRoutes = async (api: FastifyInstance): Promise<void> => {
     for (const end of ['', '/']) {
       addWriteRoutes(api, end)
@@ -69,11 +56,6 @@ export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, optio
     })
   }
   for (const prefix of ['/eureka', '/eureka/v2']) await app.register(addRoutes, { prefix })
-}
-
-/** Whether a URL belongs to this protocol. */
-export function isEurekaUrl(url: string): boolean {
-  return url.startsWith('/eureka/')
 }
 
 export function sendEurekaError(

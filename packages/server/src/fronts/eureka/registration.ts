@@ -12,6 +12,7 @@ import {
   HOST_NAME,
   type InstanceStatus,
 } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 import { refusal } from '../../http/problem.ts'
 import { foreignFact, type FactsRequest } from '../../operations/index.ts'
 import {
@@ -78,11 +79,9 @@ function instanceIn(body: string): Sent {
 }
 
 function readJson(text: string): Sent {
-  try {
-    return (JSON.parse(text) ?? {}) as Sent
-  } catch {
-    throw refusal('invalid_json', 'The body is neither JSON nor XML.')
-  }
+  const value = tryJson(text)
+  if (value === undefined) throw refusal('invalid_json', 'The body is neither JSON nor XML.')
+  return (value ?? {}) as Sent
 }
 
 /** The original waits for twice the lease, so clients get away with a lease of one interval. */

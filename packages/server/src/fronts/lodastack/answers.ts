@@ -19,11 +19,10 @@ import { JSON_TYPE } from '../shared/json-type.ts'
 const PATHS = ['path', 'ns', 'parent'] as const
 
 const OK = 200
-const SUCCESS = 'success'
 
 /** Answers a read. */
 export function sendData(reply: FastifyReply, data: unknown): FastifyReply {
-  return send(reply, { status: OK, data, message: '' })
+  return send(reply, { httpstatus: OK, data, msg: '' })
 }
 
 /** Answers a read with a stream of pieces of encoded JSON. */
@@ -50,27 +49,23 @@ export async function sendJoined(
 
 /** Answers a successful write. */
 export function sendDone(reply: FastifyReply, made?: { readonly id: string }): FastifyReply {
-  if (!made) return send(reply, { status: OK, data: null, message: SUCCESS })
+  if (!made) return send(reply, { httpstatus: OK, data: null, msg: 'success' })
   // The original's documentation has the id in the message; its code does not return it.
-  return send(reply, { status: OK, data: made.id, message: made.id })
+  return send(reply, { httpstatus: OK, data: made.id, msg: made.id })
 }
 
 /** Answers a failure. */
 export function fail(reply: FastifyReply, { failure = INTERNAL, request }: Failed): FastifyReply {
   void reply.headers(retryHeader(failure))
-  const message = lodastackMessageOf(failure, request.operations.catalog.namespaces)
-  return send(reply, { status: PLAIN_STATUS_OF[failure.code], data: null, message })
+  const msg = lodastackMessageOf(failure, request.operations.catalog.namespaces)
+  return send(reply, { httpstatus: PLAIN_STATUS_OF[failure.code], data: null, msg })
 }
 
-interface Envelope {
-  readonly status: number
-  readonly data: unknown
-  readonly message: string
-}
-
-function send(reply: FastifyReply, { status, data, message }: Envelope): FastifyReply {
-  const body = JSON.stringify({ httpstatus: status, data, msg: message })
-  return reply.code(status).type(JSON_TYPE).send(body)
+function send(
+  reply: FastifyReply,
+  envelope: { httpstatus: number; data: unknown; msg: string },
+): FastifyReply {
+  return reply.code(envelope.httpstatus).type(JSON_TYPE).send(JSON.stringify(envelope))
 }
 
 function* enveloped(pieces: Iterable<string>): Iterable<string> {

@@ -6,17 +6,13 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import {
-  restoreFrom,
-  sendBackup,
-  takeStreams,
-  type BackupExchangeOptions,
-} from '../shared/backup-exchange.ts'
+import { restoreFrom, sendBackup, takeStreams } from '../shared/backup-exchange.ts'
 import { refusal } from '../../http/problem.ts'
+import type { FrontOptions } from '../shared/front.ts'
 import { sendData } from './answers.ts'
 
 /** Adds the routes under the paths of the original's code and of its documentation. */
-export function addBackupRoutes(api: FastifyInstance, options: BackupExchangeOptions): void {
+export function addBackupRoutes(api: FastifyInstance, options: FrontOptions): void {
   const bodyLimit = options.limits.restoreBodyMaxBytes
   takeStreams(api)
   for (const before of ['/db', '']) {

@@ -1,25 +1,19 @@
 /**
  * `/dashboard`: the graphs of lodastack's page. `dindex`, `pindex` and `tindex` select a dashboard, a
- * panel and a target.
+ * panel and a target. Clients edit the dashboards of a namespace as a list, and each is one record.
  *
  * @module
  */
 
 import { invalidArgument } from '@rollcall/protocol'
+import { tryOr } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
+import { OWN_TYPES, type Operations, type Resource } from '../../operations/index.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
+import { Body } from '../shared/requests/json-body.ts'
 import { sendData } from './answers.ts'
-import { Body } from './bodies.ts'
-import {
-  dashboardsOf,
-  editDashboards,
-  readDashboard,
-  readPanel,
-  readTarget,
-  type Dashboard,
-  type Panel,
-} from './dashboards.ts'
 import { pathOf } from './ns.ts'
+import { OwnRecords, repeatOnConflict } from './own-records.ts'
 
 type Edit = (all: Dashboard[], fields: FormFields, body: unknown) => unknown
 /** By method and path. */
@@ -63,6 +57,28 @@ const WITH_JSON: Edits = {
     targets[select(targets, fields, 'tindex').at] = readTarget(new Body(body))
   },
 }
+
+interface PanelTarget {
+  readonly ns: string
+  readonly measurement: string
+  readonly function: string
+  readonly where: string
+}
+
+interface Panel {
+  title: string
+  type: string
+  readonly targets: PanelTarget[]
+}
+
+interface Dashboard {
+  /** The id of the resource that stores it. Undefined for a new dashboard. */
+  readonly id?: string
+  title: string
+  panels: Panel[]
+}
+
+const type = OWN_TYPES.dashboard
 
 /** Adds the routes whose parameters are in a form or in the query. */
 export function addDashboardForms(api: FastifyInstance): void {
@@ -123,5 +139,67 @@ function reordered(panels: readonly Panel[], order: unknown): Panel[] {
   if (result.length === panels.length && indexes.length === panels.length) return result
   throw invalidArgument(
     `The body must be a JSON list with each of the ${panels.length} indexes once.`,
+  )
+}
+
+/** The readers throw `invalid_argument`. */
+function readDashboard(body: Body): Dashboard {
+  return { title: body.text('title'), panels: body.bodies('panels').map(readPanel) }
+}
+
+function readPanel(body: Body): Panel {
+  const targets = body.bodies('targets').map(readTarget)
+  return { title: body.text('title'), type: body.text('type'), targets }
+}
+
+function readTarget(body: Body): PanelTarget {
+  return {
+    ns: body.text('ns'),
+    measurement: body.text('measurement'),
+    function: body.text('function'),
+    where: body.text('where'),
+  }
+}
+
+function dashboardsOf(operations: Operations, ns: string): Dashboard[] {
+  return listOf(new OwnRecords(operations, { type, ns, may: 'read' }))
+}
+
+/** Stores the list as `edit` leaves it. Calls it again if another write has changed the list. */
+function editDashboards(
+  operations: Operations,
+  ns: string,
+  edit: (dashboards: Dashboard[]) => unknown,
+): Promise<void> {
+  const { catalog } = operations
+  return repeatOnConflict(async () => {
+    const records = new OwnRecords(operations, { type, ns, may: 'write' })
+    const ifRevision = catalog.readNow()?.revision
+    const dashboards = listOf(records)
+    edit(dashboards)
+    const rows = dashboards.map(({ id, title, panels }, at) => ({
+      id,
+      properties: { position: String(at), title, panels: JSON.stringify(panels) },
+    }))
+    await catalog.resources.replace(records.place, rows, { ifRevision })
+  })
+}
+
+function listOf(records: OwnRecords): Dashboard[] {
+  const positionOf = ({ properties }: Resource) => Number(properties['position']) || 0
+  return records
+    .all()
+    .toSorted((one, other) => positionOf(one) - positionOf(other))
+    .map(({ id, properties: { title = '', panels = '' } }) => ({
+      id,
+      title,
+      panels: panelsIn(panels),
+    }))
+}
+
+/** Another protocol may have written any text. */
+function panelsIn(json: string): Panel[] {
+  return tryOr([], () =>
+    new Body({ panels: JSON.parse(json) as unknown }).bodies('panels').map(readPanel),
   )
 }

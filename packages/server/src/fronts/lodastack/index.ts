@@ -15,13 +15,12 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
-import type { ClockAndLog } from '@rollcall/runtime'
-import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
+import type { FastifyInstance } from 'fastify'
 import { toOperate } from '../../operations/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/requests/body-parsers.ts'
 import { FormFields, takeForms } from '../shared/requests/form-fields.ts'
-import type { Readiness } from '../../http/readiness.ts'
+import { below, type FrontOptions } from '../shared/front.ts'
 import { addAgentReads, addAgentWrites } from './agent-routes.ts'
 import { fail, sendData } from './answers.ts'
 import { addBackupRoutes } from './backup-routes.ts'
@@ -31,46 +30,24 @@ import { addNamespaceWrites, getNamespaces } from './namespace-routes.ts'
 import { addResourceLists } from './resources/resource-lists.ts'
 import { listResources, searchResources, type Audience } from './resources/resource-reads.ts'
 import { addResourceForms, addResourceWrites } from './resources/resource-writes.ts'
-import { addSignInRoutes, type SignInOptions } from './people/sign-in-routes.ts'
+import { addSignInRoutes } from './people/sign-in-routes.ts'
 import { addUserRoutes } from './people/user-routes.ts'
 
-export interface LodastackOptions extends SignInOptions, ClockAndLog {
-  readonly readiness: Readiness
-  readonly limits: {
-    readonly catalogBodyMaxBytes: number
-    readonly restoreBodyMaxBytes: number
-  }
-}
+export const lodastackRoutes = below('/api/v1', async (api, options) => {
+  answerFailures(api, options.readiness, fail)
+  await api.register(formRoutes, options)
+  await api.register(async (forms) => {
+    takeForms(forms)
+    addSignInRoutes(forms, options)
+  })
+  await api.register(jsonRoutes, options)
+  await api.register(async (backups) => {
+    addBackupRoutes(backups, options)
+  })
+})
 
-const PREFIX = '/api/v1'
-
-export const lodastackRoutes: FastifyPluginAsync<LodastackOptions> = async (app, options) => {
-  await app.register(
-    async (api) => {
-      answerFailures(api, { ...options, answer: fail })
-      await api.register(async (forms) => {
-        takeForms(forms)
-        addFormRoutes(forms, options)
-      })
-      await api.register(async (forms) => {
-        takeForms(forms)
-        addSignInRoutes(forms, options)
-      })
-      await api.register(async (json) => {
-        json.removeAllContentTypeParsers()
-        // Ignore the content type, since curl sends that of a form by default.
-        takeAsJson(json, { types: '*', clock: options.clock })
-        addJsonRoutes(json, options)
-      })
-      await api.register(async (backups) => {
-        addBackupRoutes(backups, options)
-      })
-    },
-    { prefix: PREFIX },
-  )
-}
-
-function addFormRoutes(api: FastifyInstance, options: LodastackOptions): void {
+async function formRoutes(api: FastifyInstance, options: FrontOptions): Promise<void> {
+  takeForms(api)
   readView(api)
   addNamespaceWrites(api)
   addReads(api, options)
@@ -82,8 +59,10 @@ function addFormRoutes(api: FastifyInstance, options: LodastackOptions): void {
   addDashboardForms(api)
 }
 
-function addJsonRoutes(api: FastifyInstance, options: LodastackOptions): void {
-  const { limits } = options
+async function jsonRoutes(api: FastifyInstance, { limits, clock }: FrontOptions): Promise<void> {
+  api.removeAllContentTypeParsers()
+  // Ignore the content type, since curl sends that of a form by default.
+  takeAsJson(api, { types: '*', clock })
   readView(api)
   addResourceWrites(api, limits.catalogBodyMaxBytes)
   addResourceLists(api, limits.catalogBodyMaxBytes)
@@ -98,7 +77,7 @@ const ALIASES = {
   search: ['', '/event'],
 } as const
 
-function addReads(api: FastifyInstance, { clock }: LodastackOptions): void {
+function addReads(api: FastifyInstance, { clock }: FrontOptions): void {
   for (const before of ALIASES.ns) api.get(`${before}/ns`, getNamespaces)
   for (const before of ALIASES.resource) {
     api.get(`${before}/resource`, (request, reply) =>

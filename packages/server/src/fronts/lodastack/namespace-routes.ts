@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { checkLimit, invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { NamespaceKind, Namespaces, NamespaceTree } from '../../operations/index.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
@@ -119,5 +119,5 @@ function checkRenamed(namespaces: Namespaces, path: string, name: string): void 
 }
 
 function checkLength(characters: number): void {
-  if (characters > NS_MAX_LENGTH) throw limitExceeded('ns characters', NS_MAX_LENGTH, characters)
+  checkLimit('ns characters', NS_MAX_LENGTH, characters)
 }

@@ -14,6 +14,7 @@ import type {
   Properties,
   Resource,
   ResourcePlace,
+  Resources,
 } from '../../operations/index.ts'
 
 const PAGE = 1_000
@@ -44,7 +45,7 @@ export class OwnRecords {
   }
 
   all(): readonly Resource[] {
-    return [...rowsAt(this.#catalog, this.place)]
+    return [...rowsAt(this.#catalog.resources, this.place)]
   }
 
   named(name: string): Resource | undefined {
@@ -82,7 +83,7 @@ export function* everyRecord(
     ...inner.map(({ path }) => ({ type, ns: path, template: true })),
   ]
   for (const place of places) {
-    for (const row of rowsAt(catalog, place)) yield { ...row, template: place.template }
+    for (const row of rowsAt(catalog.resources, place)) yield { ...row, template: place.template }
   }
 }
 
@@ -99,7 +100,8 @@ export async function repeatOnConflict(attempt: () => Promise<void>): Promise<vo
   await attempt()
 }
 
-function* rowsAt({ resources }: Catalog, place: ResourcePlace): Iterable<Resource> {
+/** Yields the resources of a place, which it reads page by page. */
+export function* rowsAt(resources: Resources, place: ResourcePlace): Iterable<Resource> {
   let after: string | undefined
   do {
     const page = resources.list({ ...place, after, limit: PAGE })

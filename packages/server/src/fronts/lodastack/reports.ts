@@ -13,7 +13,7 @@ import {
   type AgentReport,
 } from '../../operations/index.ts'
 import { fixedInstance } from '../shared/answers/present-instance.ts'
-import type { Body } from './bodies.ts'
+import type { Body } from '../shared/requests/json-body.ts'
 import { nsOf } from './ns.ts'
 
 const AGENT_FIELDS = ['version', 'commit', 'branch', 'buildtime', 'goversion', 'agenttype'] as const

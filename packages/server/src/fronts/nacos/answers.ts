@@ -48,11 +48,6 @@ const HINTS: readonly (readonly [string, string])[] = [
   ['The token in the header "Authorization"', 'The password'],
 ]
 
-/** Whether a URL belongs to this protocol. */
-export function isNacosUrl(url: string): boolean {
-  return url.startsWith('/nacos/')
-}
-
 /** Returns the message of an error in the terms of Nacos' clients. */
 export function sentenceOf({ message }: RegistryError): string {
   return HINTS.reduce((text, hint) => text.replace(...hint), withShownNames(message))

@@ -9,15 +9,11 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
-import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
-import type { Admit } from '../../http/callers/admission.ts'
-import type { Readiness } from '../../http/readiness.ts'
-import type { Operations } from '../../operations/index.ts'
-import type { Caller } from '../../security/index.ts'
+import type { FastifyInstance } from 'fastify'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAnyBody } from '../shared/requests/body-parsers.ts'
-import { addConfigRoutes, type ConfigOptions } from './config/routes.ts'
+import type { FrontOptions, Routes } from '../shared/front.ts'
+import { addConfigRoutes } from './config/routes.ts'
 import { sendNacosError } from './answers.ts'
 import { addAdminList } from './naming/admin-list.ts'
 import { addPrometheusRoutes } from './naming/prometheus-routes.ts'
@@ -27,23 +23,13 @@ import { addWriteRoutes } from './naming/write-routes.ts'
 import { refusalAt } from './refusals.ts'
 import { addProbeRoutes, addServerRoutes } from './server-routes.ts'
 
-export { isNacosUrl, sendNacosError } from './answers.ts'
+export { sendNacosError } from './answers.ts'
 
-export interface NacosOptions extends ConfigOptions {
-  readonly operationsOf: (caller: Caller) => Operations
-  readonly admit: Admit
-  readonly readiness: Readiness
-  readonly clock: Clock
-}
-
-export const nacosRoutes: FastifyPluginAsync<NacosOptions> = async (app, options) => {
+export const nacosRoutes: Routes = async (app, options) => {
   addProbeRoutes(app, options.readiness)
   const addRoutes = async (api: FastifyInstance): Promise<void> => {
     takeForms(api, options)
-    answerFailures(api, {
-      ...options,
-      answer: (reply, { failure }) => sendNacosError(reply, failure),
-    })
+    answerFailures(api, options.readiness, (reply, { failure }) => sendNacosError(reply, failure))
     addServerRoutes(api)
     addWriteRoutes(api)
     addReadRoutes(api, options)
@@ -59,7 +45,7 @@ export const nacosRoutes: FastifyPluginAsync<NacosOptions> = async (app, options
 }
 
 /** Every body is a form, which may have the token. */
-function takeForms(api: FastifyInstance, { admit, operationsOf }: NacosOptions): void {
+function takeForms(api: FastifyInstance, { admit, operationsOf }: FrontOptions): void {
   takeAnyBody(api, 'text')
   api.addHook('preValidation', (request, reply, done) => {
     if (!request.hasAwaitedForm) done()

@@ -1,15 +1,18 @@
 /**
- * The parameters and headers that control how fresh a read of the catalog is.
+ * How fresh a read of the catalog is, and the headers with the revision of a read or a write.
  *
  * @module
  */
 
 import { HEADERS, invalidArgument } from '@rollcall/protocol'
-import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { Line } from '@rollcall/protocol/api'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
-import type { Operations, ReadPoint, Written } from '../../operations/index.ts'
+import type { Idempotency, Operations, ReadPoint, Written } from '../../operations/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
+import { route, type Handler } from '../shared/declared-routes.ts'
+import { idempotencyOf } from './idempotency-key.ts'
 
 export type ReadRequest = Pick<
   FastifyRequest<{ Querystring: { readonly consistency?: 'view' | 'linearizable' } }>,
@@ -26,6 +29,28 @@ export async function readable(request: ReadRequest, reply: FastifyReply): Promi
   return point
 }
 
+/** Adds a route whose handler runs as soon as the view is `readable`. */
+export function readRoute<L extends Line>(
+  app: FastifyInstance,
+  line: L,
+  read: NoInfer<Handler<L>>,
+): void {
+  route(app, line, async (request, reply) => {
+    await readable(request as ReadRequest, reply)
+    return read(request, reply)
+  })
+}
+
+/** Makes a write with the idempotency key of its request, and sets the headers of its revision. */
+export async function commit<Result extends Written>(
+  reply: FastifyReply,
+  write: (how: { readonly idempotency: Idempotency | undefined }) => Promise<Result>,
+): Promise<Result> {
+  const written = await write({ idempotency: idempotencyOf(reply.request) })
+  tellWritten(reply, written)
+  return written
+}
+
 /** Returns the state for a read, and waits only if the view is not as fresh as the request requires. */
 export function readPointOf(request: ReadRequest): ReadPoint | Promise<ReadPoint> {
   const { catalog } = request.operations
@@ -36,7 +61,7 @@ export function readPointOf(request: ReadRequest): ReadPoint | Promise<ReadPoint
   return catalog.readable({ consistency, minRevision })
 }
 
-/** Returns the JSON answer to a write, with the headers that `catalog-routes.ts` adds for routes. */
+/** Returns the JSON answer to a write, with the headers that `index.ts` adds for routes. */
 export function catalogAnswer<Value>(
   operations: Operations,
   value: Value,

@@ -5,7 +5,7 @@
  */
 
 import { createHash } from 'node:crypto'
-import { LIMITS, invalidArgument, limitExceeded, type RegistryError } from '@rollcall/protocol'
+import { checkLimit, invalidArgument, LIMITS, type RegistryError } from '@rollcall/protocol'
 
 export interface PageQuery {
   readonly limit?: number | undefined
@@ -30,7 +30,7 @@ export function pageOf(
 /** Returns the requested size of a page, or the default. Throws `limit_exceeded`. */
 export function pageSizeOf(query: PageQuery, pageMax: number): number {
   const { limit = Math.min(LIMITS.pageDefault, pageMax) } = query
-  if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
+  checkLimit('page size', pageMax, limit)
   return limit
 }
 

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { unlessCode, WAIT_PATTERN } from '@rollcall/protocol'
-import { andThen } from '@rollcall/runtime'
+import { WAIT_PATTERN } from '@rollcall/protocol'
+import { allOf, andThen } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { waitingOf, type Waiting } from '../../http/waiting.ts'
 import {
@@ -14,8 +14,6 @@ import {
   type Instances,
   type Kv,
   type KvChanges,
-  type QueuePlace,
-  type Queues,
   type ServiceKey,
 } from '../../operations/index.ts'
 import type { InstanceFilter } from '../shared/requests/instance-filter.ts'
@@ -45,18 +43,6 @@ export interface KvPoll extends Poll<number> {
   readonly prefix: string
   /** Limits the poll to this key instead of all keys with the prefix. */
   readonly key?: string | undefined
-}
-
-export interface LeaderPoll extends Poll<number> {
-  readonly name: string
-}
-
-export interface QueuePoll {
-  readonly queues: Queues
-  readonly place: QueuePlace
-  readonly waitMs: number
-  /** Whether the candidate stays in the queue if it is not the first in time. */
-  readonly keepsPlace: boolean
 }
 
 /**
@@ -113,18 +99,14 @@ export async function pollKeys(
 ): Promise<boolean> {
   const { kv } = reply.request.operations.catalog
   if (hasKeyNews(kv, poll)) return true
-  const news = await waits.wait<true>(waitingOf(reply), poll.waitMs, (tell) => {
-    const unsubscribe = kv.subscribe(poll.prefix, (changes) => {
-      if (concerns(changes, poll)) tell(true)
-    })
-    const stop = kv.onRestart(() => {
-      tell(true)
-    })
-    return () => {
-      unsubscribe()
-      stop()
-    }
-  })
+  const news = await waits.wait<true>(waitingOf(reply), poll.waitMs, (tell) =>
+    allOf(
+      kv.subscribe(poll.prefix, (changes) => {
+        if (concerns(changes, poll)) tell(true)
+      }),
+      kv.onRestart(() => tell(true)),
+    ),
+  )
   return news === true
 }
 
@@ -147,7 +129,7 @@ function concerns(changes: KvChanges, { key }: KvPoll): boolean {
 export async function pollLeader(
   waits: PollWaits,
   reply: FastifyReply,
-  { name, after = 0, waitMs }: LeaderPoll,
+  { name, after = 0, waitMs }: Poll<number> & { readonly name: string },
 ): Promise<boolean> {
   const { leaders } = reply.request.operations.catalog
   const hasNews = (): boolean => leaderRevisionOf(leaders.first(name)) !== after
@@ -158,37 +140,6 @@ export async function pollLeader(
     }),
   )
   return news === true
-}
-
-/**
- * Waits until the candidate is the first in its queue, and returns how many are still ahead when
- * the time is over. Throws `lease_lost` or `not_holder` if the candidate has left the queue.
- */
-export async function pollPosition(
-  waits: PollWaits,
-  reply: FastifyReply,
-  { queues, place, waitMs, keepsPlace }: QueuePoll,
-): Promise<number> {
-  let isStaying = keepsPlace
-  try {
-    if (waitMs > 0 && queues.isWaiting(place)) {
-      await waits.wait<true>(waitingOf(reply), waitMs, (tell) =>
-        queues.subscribe(place.name, () => {
-          if (!queues.isWaiting(place)) tell(true)
-        }),
-      )
-    }
-    const position = queues.position(place)
-    isStaying ||= position === 0
-    return position
-  } finally {
-    if (!isStaying) await leave(queues, place)
-  }
-}
-
-async function leave(queues: Queues, place: QueuePlace): Promise<void> {
-  // It has left already.
-  await unlessCode('not_holder', () => queues.leave(place))
 }
 
 /** Returns the duration of a long poll in milliseconds, at most `maxMs`; 0 if the parameter is absent. */

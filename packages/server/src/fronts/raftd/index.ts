@@ -5,19 +5,22 @@
  *      request ─┬─▶ key-routes ─────────────────────▶ the catalog's keys
  *               ├─▶ fields ─┬─▶ lease-routes ───────▶ leases with a deadline for each key
  *               │           └─▶ lease-reads ─▶ values
- *               └─▶ join-route
+ *               └─▶ /join
  *
  * @module
  */
 
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { FastifyPluginAsync, FastifyReply } from 'fastify'
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import { toOperate } from '../../operations/index.ts'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { INTERNAL, retryHeader } from '../../http/problem.ts'
-import type { Readiness } from '../../http/readiness.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
 import { takeForms } from '../shared/requests/form-fields.ts'
-import { addJoinRoute } from './join-route.ts'
+import type { Routes } from '../shared/front.ts'
+import { takeAsJson } from '../shared/requests/body-parsers.ts'
+import { notACluster } from '../shared/separate-catalogs.ts'
 import { addKeyRoutes } from './key-routes.ts'
 import { addLeaseReads } from './lease-reads.ts'
 import { addLeaseRoutes, sendJson } from './lease-routes.ts'
@@ -25,14 +28,12 @@ import { addLeaseRoutes, sendJson } from './lease-routes.ts'
 /** The original's message for an unknown or expired lease, which clients may compare. */
 const NO_LEASE = 'can not find this Lease'
 
-export interface RaftdOptions {
-  readonly readiness: Readiness
-  readonly limits: { readonly catalogBodyMaxBytes: number }
-  readonly clock: Clock
-}
+const JOIN_FIELDS = ['httpAddr', 'raftAddr', 'id']
 
-export const raftdRoutes: FastifyPluginAsync<RaftdOptions> = async (app, options) => {
-  answerFailures(app, { ...options, answer: fail })
+type Join = Readonly<Record<'id' | 'httpAddr' | 'raftAddr', string>>
+
+export const raftdRoutes: Routes = async (app, options) => {
+  answerFailures(app, options.readiness, fail)
   await app.register(async (keys) => {
     addKeyRoutes(keys, options.limits.catalogBodyMaxBytes)
   })
@@ -58,4 +59,34 @@ function fail(reply: FastifyReply, { failure = INTERNAL }: Failed): FastifyReply
   if (code === 'lease_not_found') return sendJson(reply, JSON.stringify(NO_LEASE))
   const isOfParameter = status === 400 && failure.details?.['format'] === undefined
   return sendJson(reply, isOfParameter ? 'null' : JSON.stringify(message))
+}
+
+/**
+ * Adds `/join`, with which the original's nodes join a cluster. Here, nodes join by themselves, so it
+ * only checks that a node has joined. The original misspells the content type, so any body is JSON.
+ */
+function addJoinRoute(api: FastifyInstance, clock: Clock): void {
+  api.removeAllContentTypeParsers()
+  takeAsJson(api, { types: '*', clock })
+
+  api.post('/join', ({ body, operations }, reply) => {
+    operations.demand('catalog.status', [toOperate('read')])
+    const { catalog, catalogMembers } = operations
+    const { id, httpAddr, raftAddr } = readJoin(body)
+    if (!catalogMembers) throw notACluster(catalog)
+    const { cluster } = catalog.status()
+    if (cluster?.members.some(({ name }) => name === id) === true) return reply.send()
+    const message = `Start the node with: raftd -id ${id} -haddr ${httpAddr} -raddr ${raftAddr} -join HOST:PORT DATA_DIR; HOST:PORT is the address of this node.`
+    throw new RegistryError('member_not_found', message, { details: { id } })
+  })
+}
+
+/** Throws `invalid_argument` unless the body has exactly these fields, each a string. */
+function readJoin(body: unknown): Join {
+  const given = typeof body === 'object' && body !== null ? Object.entries(body) : []
+  const isJoin =
+    given.length === JOIN_FIELDS.length &&
+    given.every(([name, value]) => JOIN_FIELDS.includes(name) && typeof value === 'string')
+  if (isJoin) return body as Join
+  throw invalidArgument(`The body must be an object with the fields ${JOIN_FIELDS.join(', ')}.`)
 }

@@ -15,7 +15,7 @@ const STALE: ReadQuery = { consistency: 'view' }
 const FRESH: ReadQuery = { consistency: 'linearizable' }
 
 /** A key may contain slashes, encoded or not. */
-interface KeyRoute {
+export interface KeyRoute {
   readonly Params: { readonly '*': string }
 }
 

@@ -7,15 +7,11 @@
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import type { Catalog, KeyedLeaseEntry, LeaseSummary } from '../../operations/index.ts'
-import { consistencyOf } from './key-routes.ts'
+import { consistencyOf, type KeyRoute } from './key-routes.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
 import { joinInSlices, jsonListPieces, streamOf } from '../shared/answers/long-text.ts'
 import { sendJson, jsonOf } from './lease-routes.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
-
-interface KeyRoute {
-  readonly Params: { readonly '*': string }
-}
 
 const EVERY_KEY = '*'
 /** Lists are streamed page by page, so that a long one is never whole in memory. */

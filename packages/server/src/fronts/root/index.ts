@@ -4,26 +4,19 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
-import type { FastifyPluginAsync } from 'fastify'
+import { shownName, TRAFFIC_STATES } from '@rollcall/protocol'
+import type { Steps } from '@rollcall/runtime'
 import { sendPlain } from '../../http/frequent-calls.ts'
 import { URGENT } from '../../http/order/urgent-routes.ts'
-import type { NodeMetrics } from '../../telemetry/index.ts'
-import type { Readiness } from '../../http/readiness.ts'
-import { checkComplete } from '../../operations/index.ts'
-import type { AnswerCache, CacheRecipe } from '../shared/answers/answer-cache.ts'
+import { checkComplete, type Operations } from '../../operations/index.ts'
+import { SERVICE_METRICS } from '../../telemetry/index.ts'
+import type { CacheRecipe } from '../shared/answers/answer-cache.ts'
 import { SharedBody } from '../shared/answers/shared-body.ts'
 import { route, SENT, WithStatus } from '../shared/declared-routes.ts'
-import { serviceMetricsOf } from './service-metrics.ts'
+import type { Routes } from '../shared/front.ts'
+import { LongText } from '../shared/answers/long-text.ts'
 
-export interface RootRoutesOptions {
-  readonly readiness: Readiness
-  readonly metrics: Pick<NodeMetrics, 'contentType'>
-  readonly answers: AnswerCache
-  readonly clock: Clock
-}
-
-export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, options) => {
+export const rootRoutes: Routes = async (app, options) => {
   const { readiness, metrics, answers, clock } = options
 
   route(app, 'GET /healthz', { config: URGENT, handle: () => ({ status: 'ok' as const }) })
@@ -77,4 +70,31 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
 
 function isOn(value: string | undefined): boolean {
   return value === '1' || value === 'true'
+}
+
+/** Encodes `/metrics/services`, in the text format of Prometheus. */
+function* serviceMetricsOf({ consumers }: Operations): Steps<LongText> {
+  const { instances, idle } = SERVICE_METRICS
+  const [counts, uses] = [headOf(instances), headOf(idle)]
+  for (const { service, env, states, idleS } of yield* consumers.usage()) {
+    const labels = `service="${labelOf(service)}",env="${labelOf(env)}"`
+    for (const state of TRAFFIC_STATES) {
+      const count = states[state] ?? 0
+      // All zeros would make the page seven times as long.
+      if (count === 0 && state !== 'up') continue
+      counts.add(`${instances.name}{${labels},state="${state}"} ${count}\n`)
+    }
+    if (idleS !== undefined) uses.add(`${idle.name}{${labels}} ${idleS}\n`)
+    yield TRAFFIC_STATES.length
+  }
+  return counts.add(uses)
+}
+
+function headOf({ name, help }: { readonly name: string; readonly help: string }): LongText {
+  return new LongText().add(`# HELP ${name} ${help}\n# TYPE ${name} gauge\n`)
+}
+
+/** Returns the name as commands show and take it. That form has no line break. */
+function labelOf(stored: string): string {
+  return shownName(stored).replaceAll(/["\\]/g, '\\$&')
 }

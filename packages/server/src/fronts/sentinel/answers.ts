@@ -9,7 +9,6 @@ import { escapeName, originalName } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import type { ListedMachine, SentinelApp, SentinelDirectory } from '../../operations/index.ts'
-import type { Failed } from '../shared/answer-failures.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { jsonListPieces, streamOf } from '../shared/answers/long-text.ts'
 
@@ -17,18 +16,13 @@ import { jsonListPieces, streamOf } from '../shared/answers/long-text.ts'
 const INVALID = -1
 
 export function succeed(reply: FastifyReply, data: unknown = null): FastifyReply {
-  return send(reply, { success: true, code: 0, msg: 'success', data })
+  return reply
+    .type(JSON_TYPE)
+    .send(JSON.stringify({ success: true, code: 0, msg: 'success', data }))
 }
 
 export function fail(reply: FastifyReply, msg: string, code = INVALID): FastifyReply {
-  return send(reply, { success: false, code, msg, data: null })
-}
-
-export function refuse(
-  reply: FastifyReply,
-  { status, message }: NonNullable<Failed['refusal']>,
-): FastifyReply {
-  return send(reply, { success: false, code: INVALID, msg: message, data: null }, status)
+  return reply.type(JSON_TYPE).send(JSON.stringify({ success: false, code, msg, data: null }))
 }
 
 /** Returns the names of all applications as their clients send them, sorted. */
@@ -77,15 +71,4 @@ function presentApp({ app, machines, isShown }: SentinelApp) {
     shown: isShown,
     dead: false,
   }
-}
-
-interface Envelope {
-  readonly success: boolean
-  readonly code: number
-  readonly msg: string
-  readonly data: unknown
-}
-
-function send(reply: FastifyReply, envelope: Envelope, status = 200): FastifyReply {
-  return reply.code(status).type(JSON_TYPE).send(JSON.stringify(envelope))
 }

@@ -5,39 +5,44 @@
  * @module
  */
 
-import { escapeName, RegistryError } from '@rollcall/protocol'
+import { isIP } from 'node:net'
+import {
+  escapeName,
+  invalidArgument,
+  isName,
+  isReserved,
+  LIMITS,
+  PORT_MAX,
+  RegistryError,
+} from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { FastifyInstance, FastifyPluginAsync, FastifyRequest } from 'fastify'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
-import { directAddress, SENTINEL_ENV, toWrite } from '../../operations/index.ts'
+import { directAddress, SENTINEL_ENV, toWrite, type Heartbeat } from '../../operations/index.ts'
 import { isFromBrowser } from '../../security/index.ts'
-import type { Readiness } from '../../http/readiness.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
-import { takeForms } from '../shared/requests/form-fields.ts'
-import { appNames, fail, presentMachine, refuse, sendApps, succeed } from './answers.ts'
-import { removedMachineOf, heartbeatOf } from './requests.ts'
-
-export interface SentinelOptions {
-  readonly readiness: Readiness
-  readonly clock: Clock
-}
+import { FormFields, takeForms } from '../shared/requests/form-fields.ts'
+import type { Routes } from '../shared/front.ts'
+import { faultOfName } from '../shared/requests/foreign-names.ts'
+import { appNames, fail, presentMachine, sendApps, succeed } from './answers.ts'
 
 const REMOVE_FAILED = 1
 
 /** Clients use GET or POST. The original accepts any method. */
 const ANY_METHOD = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
 
-export const sentinelRoutes: FastifyPluginAsync<SentinelOptions> = async (app, options) => {
-  await app.register(async (api) => {
-    takeForms(api)
-    answerFailures(api, {
-      ...options,
-      answer: (reply, { failure, refusal }) =>
-        refusal ? refuse(reply, refusal) : fail(reply, failure?.message ?? 'internal error'),
-    })
-    addWrites(api)
-    addReads(api, options.clock)
-  })
+const INTEGER = /^-?\d{1,9}$/
+/** The port of a client that has not opened its own yet. */
+const NO_PORT = -1
+const IP_MAX_LENGTH = 128
+
+export const sentinelRoutes: Routes = async (api, options) => {
+  takeForms(api)
+  answerFailures(api, options.readiness, (reply, { failure, refusal }) =>
+    fail(reply.code(refusal?.status ?? 200), (refusal ?? failure)?.message ?? 'internal error'),
+  )
+  addWrites(api)
+  addReads(api, options.clock)
 }
 
 function addWrites(api: FastifyInstance): void {
@@ -95,4 +100,41 @@ function addReads(api: FastifyInstance, clock: Clock): void {
 async function refuseLinks({ method, headers }: FastifyRequest): Promise<void> {
   if (!['GET', 'HEAD'].includes(method) || !isFromBrowser(headers)) return
   throw new RegistryError('forbidden', 'Browsers can change machines only with POST.')
+}
+
+/** Throws `invalid_argument`, with the messages of the original. */
+function heartbeatOf(request: FastifyRequest): Heartbeat {
+  const fields = new FormFields(request)
+  const app = appIn(fields.text('app'))
+  const ip = fields.text('ip')
+  if (isIP(ip) === 0 || !isName(ip)) {
+    const shown = fields.has('ip') ? ip.slice(0, IP_MAX_LENGTH) : 'null'
+    throw invalidArgument(`invalid ip: ${shown}`)
+  }
+  const port = integerOf(fields, 'port')
+  if (port === undefined || port < NO_PORT || port > PORT_MAX) throw invalidArgument('invalid port')
+  const hostname = fields.text('hostname')
+  if (hostname.length > LIMITS.hostnameMaxLength) throw invalidArgument('hostname too long')
+  if (port === NO_PORT) throw invalidArgument('your port not set yet')
+  const appType = fields.text('app_type') === '' ? 0 : integerOf(fields, 'app_type')
+  if (appType === undefined) throw invalidArgument('invalid app_type')
+  return { app, ip, port, hostname, appType, version: fields.text('v').trim() || 'unknown' }
+}
+
+/** Returns the address of a machine to remove; undefined if it is incomplete. */
+function removedMachineOf(request: FastifyRequest): { ip: string; port: number } | undefined {
+  const fields = new FormFields(request)
+  const port = integerOf(fields, 'port')
+  return port === undefined ? undefined : { ip: fields.text('ip'), port }
+}
+
+function appIn(text: string): string {
+  const isValid = text.trim() !== '' && faultOfName(text) === undefined
+  if (isValid && !isReserved(text)) return escapeName(text)
+  throw invalidArgument('invalid appName')
+}
+
+function integerOf(fields: FormFields, name: string): number | undefined {
+  const text = fields.text(name)
+  return INTEGER.test(text) ? Number(text) : undefined
 }

@@ -23,24 +23,16 @@ export interface Failed {
   readonly refusal: { readonly status: number; readonly message: string } | undefined
 }
 
-export interface AnswerFailuresOptions {
-  readonly readiness: Readiness
-  /** Sends the error in the format of the protocol. */
-  readonly answer: (reply: FastifyReply, failed: Failed) => FastifyReply
-}
-
 /**
- * Answers every error of the routes that follow with `answer`, also `not_ready`. Requests that
- * `admission.ts` rejects do not reach it.
+ * Answers every error of the routes that follow, also `not_ready`, with `answer`, which has the format
+ * of the protocol. Requests that `admission.ts` rejects do not reach it.
  */
 export function answerFailures(
   api: FastifyInstance,
-  { readiness, answer }: AnswerFailuresOptions,
+  readiness: Readiness,
+  answer: (reply: FastifyReply, failed: Failed) => FastifyReply,
 ): void {
-  api.addHook('onRequest', (_request, _reply, done) => {
-    readiness.check()
-    done()
-  })
+  mustBeReady(api, readiness)
   api.setErrorHandler((error, request, reply) => {
     const failure = expectedFailure(error, request)
     if (failure?.code === 'unauthenticated') void reply.header('www-authenticate', CHALLENGE)
@@ -53,4 +45,12 @@ export function answerFailures(
 function refusalIn({ code, message, details }: RegistryError): Failed['refusal'] {
   const isRefused = code === 'unauthenticated' || 'principal' in details
   return isRefused ? { status: STATUS_OF[code], message: withShownNames(message) } : undefined
+}
+
+/** Rejects the requests to the routes that follow while the node is not ready. */
+export function mustBeReady(api: FastifyInstance, readiness: Readiness): void {
+  api.addHook('onRequest', (_request, _reply, done) => {
+    readiness.check()
+    done()
+  })
 }

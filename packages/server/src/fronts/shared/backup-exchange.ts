@@ -7,22 +7,17 @@
 import { Readable, pipeline } from 'node:stream'
 import { createGzip } from 'node:zlib'
 import { BACKUP_TYPE, HEADERS, RegistryError } from '@rollcall/protocol'
-import type { Logger } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { RestoreAnswer, SubtreeAnswer } from '../../operations/index.ts'
 import { backupUpload } from './backup-upload.ts'
 import { acceptsGzip, VARY } from './answers/gzip.ts'
-import { isLikeOthers, mayUploadLong, mayWorkLong } from '../../http/long-requests.ts'
+import { isLikeOthers, mayUploadLong } from '../../http/long-requests.ts'
 import { waitOnPurpose } from '../../http/order/request-order.ts'
 import { requesterOf } from '../../http/callers/requester.ts'
+import type { FrontOptions } from './front.ts'
 
 /** Prefers speed over size, as for all bodies. */
 const GZIP = { level: 3 }
-
-export interface BackupExchangeOptions {
-  readonly limits: { readonly restoreBodyMaxBytes: number }
-  readonly log: Logger
-}
 
 /** Passes each body on as a stream, whatever its content type is: a backup is too large for memory. */
 export function takeStreams(app: FastifyInstance): void {
@@ -37,7 +32,7 @@ export function takeStreams(app: FastifyInstance): void {
 
 /** Sends a backup of the whole catalog. Rejects with `unavailable`. */
 export async function sendBackup(
-  { log, mayBeStale = false }: BackupExchangeOptions & { readonly mayBeStale?: boolean },
+  { log, mayBeStale = false }: FrontOptions & { readonly mayBeStale?: boolean },
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<FastifyReply> {
@@ -85,7 +80,7 @@ type Restored = RestoreAnswer & Partial<SubtreeAnswer>
  * Rejects as `Backups.restore`.
  */
 export async function restoreFrom(
-  options: BackupExchangeOptions,
+  options: FrontOptions,
   request: FastifyRequest,
   restore: RestoreFromOptions,
 ): Promise<Restored> {
@@ -108,17 +103,12 @@ export async function restoreFrom(
 }
 
 async function restored(
-  { limits }: BackupExchangeOptions,
+  { limits }: FrontOptions,
   request: FastifyRequest,
   { reply, isDryRun, withSelfRegistered, ns }: RestoreFromOptions,
 ): Promise<Restored> {
   waitOnPurpose(reply.raw)
-  const upload = backupUpload(request, {
-    bytesMax: limits.restoreBodyMaxBytes,
-    onEnd: () => {
-      mayWorkLong(request.raw)
-    },
-  })
+  const upload = backupUpload(request, limits.restoreBodyMaxBytes)
   mayUploadLong(request.raw)
   try {
     const { catalog } = request.operations

@@ -9,6 +9,7 @@ import { createGunzip } from 'node:zlib'
 import { invalidArgument, settingExceeded } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
 import { refusal } from '../../http/problem.ts'
+import { mayWorkLong } from '../../http/long-requests.ts'
 
 export interface Upload {
   readonly chunks: AsyncIterable<Uint8Array>
@@ -19,18 +20,12 @@ export interface Upload {
 /** A form wraps the backup in lines of its own, which are not valid in a backup. */
 const FORM = /^multipart\//i
 
-export interface UploadOptions {
-  /** Limits both the compressed and the decompressed size. */
-  readonly bytesMax: number
-  /** Called when the body is complete. */
-  readonly onEnd: () => void
-}
-
-/** Throws `limit_exceeded` and `unsupported_media_type` at once; other errors occur while reading. */
-export function backupUpload(
-  { headers, body }: Pick<FastifyRequest, 'headers' | 'body'>,
-  { bytesMax, onEnd }: UploadOptions,
-): Upload {
+/**
+ * `bytesMax` limits both the compressed and the decompressed size. Throws `limit_exceeded` and
+ * `unsupported_media_type` at once; other errors occur while reading.
+ */
+export function backupUpload(request: FastifyRequest, bytesMax: number): Upload {
+  const { headers } = request
   const announced = Number(headers['content-length'] ?? Number.NaN)
   if (announced > bytesMax) throw tooLarge(bytesMax, announced)
   if (FORM.test(headers['content-type'] ?? '')) {
@@ -44,27 +39,21 @@ export function backupUpload(
       'Send the backup uncompressed or with "Content-Encoding: gzip".',
     )
   }
-  const sent = limited(received(body instanceof Readable ? body : Readable.from([])), bytesMax)
-  const whole = withEnd(sent, onEnd)
+  const whole = limited(received(request), bytesMax)
   if (encoding === 'gzip') return { chunks: limited(unpacked(whole), bytesMax), bytes: undefined }
   return { chunks: whole, bytes: Number.isNaN(announced) ? undefined : announced }
 }
 
 /** Keeps the connection open when the reader stops early, since the error is sent over it. */
-async function* received(body: Readable): AsyncGenerator<Uint8Array, void, undefined> {
+async function* received(request: FastifyRequest): AsyncGenerator<Uint8Array, void, undefined> {
+  const stream = request.body instanceof Readable ? request.body : Readable.from([])
   try {
-    for await (const chunk of body.iterator({ destroyOnReturn: false })) yield chunk as Uint8Array
+    for await (const chunk of stream.iterator({ destroyOnReturn: false })) yield chunk as Uint8Array
   } catch (error) {
-    throw refusalOfBroken(error)
+    if (!(error instanceof Error) || !('code' in error)) throw error
+    throw invalidArgument('The connection closed before the backup was complete.')
   }
-}
-
-async function* withEnd(
-  chunks: AsyncIterable<Uint8Array>,
-  act: () => void,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  yield* chunks
-  act()
+  mayWorkLong(request.raw)
 }
 
 async function* limited(
@@ -103,12 +92,6 @@ function tooLarge(limit: number, actual: number) {
     limit,
     actual,
   })
-}
-
-/** Translates the error of a connection that ended early. */
-function refusalOfBroken(error: unknown): unknown {
-  if (!(error instanceof Error) || !('code' in error)) return error
-  return invalidArgument('The connection closed before the backup was complete.')
 }
 
 function isOfZlib(error: unknown): error is Error {

@@ -14,7 +14,3 @@ export function decodeBase64(text: string, field: string): Uint8Array {
   const reason = 'must be base64 with padding, such as "aGk="'
   throw invalidArgument(`The field "${field.replace(/^body\./, '')}" ${reason}.`, { field, reason })
 }
-
-export function base64Of(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64')
-}

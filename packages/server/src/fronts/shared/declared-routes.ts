@@ -58,7 +58,7 @@ type Returned<Answer> = Answer extends { status: infer Status; body: infer Body 
 /** What the handler of a route returns: the body of the answer 200, or another declared answer. */
 export type ResultOf<L extends Line> = Returned<AnswerOf<L>> | typeof SENT
 
-type Handler<L extends Line> = (
+export type Handler<L extends Line> = (
   request: RequestTo<L>,
   reply: FastifyReply,
 ) => ResultOf<L> | Promise<ResultOf<L>>

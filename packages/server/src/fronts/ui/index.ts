@@ -8,8 +8,7 @@
 import { readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
 import { unlessMissing } from '@rollcall/runtime'
-import type { FastifyPluginAsync } from 'fastify'
-import type { SignIn } from '../../security/index.ts'
+import type { Routes } from '../shared/front.ts'
 import { contentPolicy } from './content-policy.ts'
 
 /** The bundle contains them beside this module. */
@@ -30,11 +29,7 @@ const SAFETY = {
   'referrer-policy': 'same-origin',
 }
 
-interface UiOptions {
-  readonly issuers?: { readonly signIns: readonly SignIn[] } | undefined
-}
-
-export const uiRoutes: FastifyPluginAsync<UiOptions> = async (app, { issuers }) => {
+export const uiRoutes: Routes = async (app, { issuers }) => {
   app.get('/', ({ headers }, reply) => {
     if (headers.accept?.includes('text/html')) void reply.redirect('ui/')
     else reply.callNotFound()

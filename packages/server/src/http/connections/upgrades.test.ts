@@ -22,7 +22,7 @@ import { ConnectedInstances, Consumers, Limits, Locations } from '../../bridges/
 import { createOperations } from '../../operations/index.ts'
 import { createApp } from '../../fronts/app.ts'
 import { AnswerCache } from '../../fronts/shared/answers/answer-cache.ts'
-import { createPeerTransport } from '../peers/index.ts'
+import { WsPeerTransport } from '../peers/index.ts'
 import { Readiness } from '../readiness.ts'
 import { ConnectionRoom } from './connection-room.ts'
 import { ServiceOrder } from '../order/service-order.ts'
@@ -72,7 +72,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
     takenAt: () => undefined,
     idTaken() {},
   }
-  const transport = createPeerTransport({
+  const transport = new WsPeerTransport({
     listener,
     secret,
     certificate: isSecure ? certificate : undefined,

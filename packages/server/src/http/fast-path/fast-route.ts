@@ -6,6 +6,7 @@
  */
 
 import type { IncomingHttpHeaders } from 'node:http'
+import { tryJson } from '@rollcall/runtime'
 import type { FrequentCall } from '../frequent-calls.ts'
 import { Memo } from '../memo.ts'
 import type { PlainHead } from './plain-head.ts'
@@ -118,11 +119,7 @@ export class FastRoute {
     if (text.includes('\uFFFD')) return undefined
     if (takes === 'form') return FORM_TYPE.test(type) || JSON_TYPE.test(type) ? text : undefined
     if (!(isJson || JSON_TYPE.test(type)) || RISKY_JSON.test(text)) return undefined
-    try {
-      return JSON.parse(text)
-    } catch {
-      return undefined
-    }
+    return tryJson(text)
   }
 }
 

@@ -14,6 +14,7 @@ import { logRefusal } from '../callers/refusal-log.ts'
 import type { PeerAcceptor } from '../connections/upgrades.ts'
 import { shuttingDown } from '../waiters.ts'
 import { answerText } from '../connections/wire-errors.ts'
+import { refusal } from '../problem.ts'
 import {
   CLUSTER_HEADER,
   TUNNEL_PATH,
@@ -44,6 +45,28 @@ const CHECK_EVERY_MS = 1_000
 /** How long a member may answer after the other node has ended a connection. A stopped one never ends it. */
 const ENDS_WITHIN_MS = 10_000
 const ACCEPTED = `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${TUNNEL_PROTOCOL}\r\n\r\n`
+
+const NOT_NODE = refusal(
+  'forbidden',
+  'Only nodes can connect to the catalog, with a certificate that proves the cluster secret; start the other node with the same --cluster-secret.',
+)
+const OTHER_CLUSTER = refusal(
+  'precondition_failed',
+  'This node is in another cluster, with a catalog of its own; use a node of yours.',
+)
+const OTHER_PROTOCOL = refusal(
+  'invalid_argument',
+  `This route only supports the upgrade to ${TUNNEL_PROTOCOL}, which nodes use.`,
+)
+const FULL = refusal(
+  'unavailable',
+  `This node already carries ${CONNECTIONS_MAX} connections to the catalog; use another node.`,
+  { limit: CONNECTIONS_MAX },
+)
+const NO_MEMBER = refusal(
+  'unavailable',
+  'This node has no running member of etcd; use another node.',
+)
 
 export class TunnelAcceptor implements PeerAcceptor {
   readonly path = TUNNEL_PATH
@@ -98,14 +121,14 @@ export class TunnelAcceptor implements PeerAcceptor {
     if (origin !== undefined || site !== undefined) {
       throw new RegistryError('forbidden', 'The catalog does not accept connections of browsers.')
     }
-    if (isCertificateRequired && !isNode(request)) throw notNode()
-    if (upgrade.toLowerCase() !== TUNNEL_PROTOCOL) throw otherProtocol()
+    if (isCertificateRequired && !isNode(request)) throw NOT_NODE
+    if (upgrade.toLowerCase() !== TUNNEL_PROTOCOL) throw OTHER_PROTOCOL
     if (zone !== own.zone) throw otherZone(own.zone)
-    if (own.cluster !== '' && cluster !== own.cluster) throw otherCluster()
+    if (own.cluster !== '' && cluster !== own.cluster) throw OTHER_CLUSTER
     if (this.#isClosed) throw shuttingDown()
-    if (this.#open.size >= CONNECTIONS_MAX) throw full()
+    if (this.#open.size >= CONNECTIONS_MAX) throw FULL
     const endpoint = member()
-    if (endpoint === undefined) throw noMember()
+    if (endpoint === undefined) throw NO_MEMBER
     return endpoint
   }
 
@@ -117,7 +140,7 @@ export class TunnelAcceptor implements PeerAcceptor {
       this.#open.delete(socket)
     }
     const fail = () => {
-      this.#refuse(socket, noMember())
+      this.#refuse(socket, NO_MEMBER)
     }
     socket.once('close', forget).once('end', () => {
       const cancel = this.#options.clock.after(ENDS_WITHIN_MS, () => {
@@ -155,33 +178,7 @@ export class TunnelAcceptor implements PeerAcceptor {
   }
 }
 
-function notNode(): RegistryError {
-  const message =
-    'Only nodes can connect to the catalog, with a certificate that proves the cluster secret; start the other node with the same --cluster-secret.'
-  return new RegistryError('forbidden', message)
-}
-
 function otherZone(zone: string): RegistryError {
   const message = `This node is in zone "${zone}", and a cluster has nodes of one zone; start the other node with --zone ${zone}, or found another cluster there.`
   return new RegistryError('precondition_failed', message)
-}
-
-function otherCluster(): RegistryError {
-  const message = 'This node is in another cluster, with a catalog of its own; use a node of yours.'
-  return new RegistryError('precondition_failed', message)
-}
-
-function otherProtocol(): RegistryError {
-  const message = `This route only supports the upgrade to ${TUNNEL_PROTOCOL}, which nodes use.`
-  return new RegistryError('invalid_argument', message)
-}
-
-function full(): RegistryError {
-  const message = `This node already carries ${CONNECTIONS_MAX} connections to the catalog; use another node.`
-  return new RegistryError('unavailable', message, { details: { limit: CONNECTIONS_MAX } })
-}
-
-function noMember(): RegistryError {
-  const message = 'This node has no running member of etcd; use another node.'
-  return new RegistryError('unavailable', message)
 }

@@ -15,7 +15,8 @@
  * @module
  */
 
-import { isName } from '@rollcall/protocol'
+import { isName, isObject } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 import { commonVersion, type PeerIdentity } from '../../instances/index.ts'
 import { PROTOCOL } from './constants.ts'
 import { freshNonce, isProof, NONCE, proofOf, type Party, type Role } from './proof.ts'
@@ -67,7 +68,8 @@ export class Handshake {
 
   /** Handles the next message of the other end. */
   take(text: string): HandshakeStep {
-    const frame = parse(text)
+    const frame = tryJson(text)
+    if (!isObject(frame)) return GARBAGE
     return this.#other ? this.#takeProof(frame, this.#other) : this.#takeGreeting(frame)
   }
 
@@ -144,16 +146,4 @@ function readParty({
   if (typeof proves !== 'boolean') return undefined
   const identity = { node, zone, inc: inc as number, address, version: commonVersion(version) }
   return { identity, nonce, proves }
-}
-
-/** Parses a message; returns an empty object if it is not a JSON object. */
-function parse(text: string): Readonly<Record<string, unknown>> {
-  try {
-    const frame: unknown = JSON.parse(text)
-    if (typeof frame !== 'object' || frame === null) return {}
-    return frame as Readonly<Record<string, unknown>>
-  } catch (error) {
-    if (error instanceof SyntaxError) return {}
-    throw error
-  }
 }

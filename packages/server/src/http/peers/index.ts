@@ -5,8 +5,4 @@
  */
 
 export { NodeQuestions } from './node-questions.ts'
-export {
-  createPeerTransport,
-  type PeerTransportOptions,
-  type WsPeerTransport,
-} from './ws-peer-transport.ts'
+export { WsPeerTransport, type PeerTransportOptions } from './ws-peer-transport.ts'

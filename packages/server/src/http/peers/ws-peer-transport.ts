@@ -5,7 +5,7 @@
  * @module
  */
 
-import { untilAborted, type Actor, type Surroundings } from '@rollcall/runtime'
+import { untilAborted, type Actor } from '@rollcall/runtime'
 import {
   peerName,
   MessageDecoder,
@@ -14,19 +14,20 @@ import {
   type PeerMessage,
   type PeerTransport,
 } from '../../instances/index.ts'
-import type { Metrics } from '../../telemetry/index.ts'
-import { Dial, type DialRule } from './dial.ts'
+import { Dial, type DialOptions } from './dial.ts'
 import type { Requester } from '../callers/requester.ts'
 import { ChannelAcceptor } from './channel-acceptor.ts'
 import type { Channel } from './channel.ts'
 import { PEER_PATH } from './constants.ts'
 
-export interface PeerTransportOptions extends DialRule, Surroundings {
+export interface PeerTransportOptions extends DialOptions {
   readonly listener: PeerListener
-  readonly metrics: Metrics
 }
 
-/** Runs until stopped. Then it closes every channel, and `connect` has no effect. */
+/**
+ * It can dial before `run`, but only `run` stops it. Then it closes every channel, and `connect` has
+ * no effect.
+ */
 export class WsPeerTransport implements PeerTransport, Actor {
   readonly #options: PeerTransportOptions
   /** Accepts other nodes; the HTTP server needs it. */
@@ -105,9 +106,4 @@ export class WsPeerTransport implements PeerTransport, Actor {
       else channel.refuse('garbage')
     }
   }
-}
-
-/** Creates a transport. It can dial before `run`, but only `run` stops it. */
-export function createPeerTransport(options: PeerTransportOptions): WsPeerTransport {
-  return new WsPeerTransport(options)
 }

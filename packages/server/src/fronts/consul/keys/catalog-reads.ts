@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Clock, Later } from '@rollcall/runtime'
+import { allOf, type Clock, type Later } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import {
   declareFrequent,
@@ -92,15 +92,14 @@ async function readChanged(
       return readingOf(catalog, read, query.index)
     },
     listen: (wake) => {
-      const ends = [read.listen(wake)]
+      const stop = read.listen(wake)
       const fail = (error: unknown): void => {
         failures.push(error)
         wake()
       }
-      if (needsQuorum(catalog, query)) ends.push(onCutOff(catalog, options.clock, fail))
-      return () => {
-        for (const end of ends) end()
-      }
+      return needsQuorum(catalog, query)
+        ? allOf(stop, onCutOff(catalog, options.clock, fail))
+        : stop
     },
   })
   noted?.answered()

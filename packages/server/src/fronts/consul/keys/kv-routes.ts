@@ -5,7 +5,7 @@
  */
 
 import { invalidArgument, unlessCode } from '@rollcall/protocol'
-import type { Steps } from '@rollcall/runtime'
+import { allOf, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
@@ -131,10 +131,7 @@ function* listBody(
 }
 
 function listenBelow({ kv }: Catalog, prefix: string, wake: () => void): () => void {
-  const ends = [kv.subscribe(prefix, wake), kv.onRestart(wake)]
-  return () => {
-    for (const end of ends) end()
-  }
+  return allOf(kv.subscribe(prefix, wake), kv.onRestart(wake))
 }
 
 function notFound(index: number): PlainAnswer {

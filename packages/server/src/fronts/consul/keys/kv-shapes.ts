@@ -4,9 +4,8 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { base64Of, invalidArgument } from '@rollcall/protocol'
 import type { MarkedKey } from '../../../operations/index.ts'
-import { base64Of } from '../../shared/base64.ts'
 
 export const NO_BYTES = new Uint8Array()
 

@@ -9,14 +9,11 @@ import { RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { principalsOf, Unverified, type Authorize, type Caller } from '../../../security/index.ts'
 import { FormFields } from '../../shared/requests/form-fields.ts'
+import type { FrontOptions } from '../../shared/front.ts'
 import { sendData } from '../answers.ts'
 import { pathOf } from '../ns.ts'
 
-export interface SignInOptions {
-  readonly authorize: Authorize
-}
-
-export function addSignInRoutes(api: FastifyInstance, options: SignInOptions): void {
+export function addSignInRoutes(api: FastifyInstance, options: FrontOptions): void {
   api.post('/user/signin', async (request, reply) =>
     sendData(reply, await signIn(request, options)),
   )
@@ -39,7 +36,7 @@ export function addSignInRoutes(api: FastifyInstance, options: SignInOptions): v
 
 async function signIn(
   request: FastifyRequest,
-  { authorize }: SignInOptions,
+  { authorize }: FrontOptions,
 ): Promise<{ readonly user: string; readonly token: string }> {
   const fields = new FormFields(request)
   const [user, token] = [fields.text('username').toLowerCase(), fields.text('password')]

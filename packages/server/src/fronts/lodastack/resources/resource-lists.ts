@@ -15,8 +15,9 @@ import {
   type Resource,
   type ResourceOperation,
 } from '../../../operations/index.ts'
+import type { Body } from '../../shared/requests/json-body.ts'
 import { sendDone } from '../answers.ts'
-import { bodiesOf, idsOf, type Body } from '../bodies.ts'
+import { bodiesOf, idsOf } from '../bodies.ts'
 import { updating } from './completed.ts'
 import { pathOf, typeOf } from '../ns.ts'
 import { storedAt, updateOf } from './rows.ts'

@@ -142,13 +142,25 @@ interface Searching {
 }
 
 async function found(
-  catalog: Catalog,
-  { query, modes, ...searching }: Searching,
+  { search, namespaces }: Catalog,
+  { query, modes, ending, isSent, slices }: Searching,
 ): Promise<ReadonlyMap<string, readonly Properties[]>> {
   const byNs = new Map<string, Properties[]>()
+  const collect = async (mode: SearchMode): Promise<void> => {
+    let after: string | undefined
+    do {
+      const page = await search({ ...query, mode, limit: PAGE, after }, ending)
+      for (const resource of page.hits) {
+        if (!isSent(resource)) continue
+        appendTo(byNs, nsOf(resource.ns, namespaces), presentCompleted({}, resource, namespaces))
+      }
+      after = page.next
+      if (slices.isOver(page.hits.length)) await slices.pause()
+    } while (after !== undefined)
+  }
   for (const mode of modes) {
     try {
-      await collect(catalog, { ...query, mode, limit: PAGE }, { ...searching, byNs })
+      await collect(mode)
     } catch (error) {
       // The value is not a valid pattern, so search for it as text.
       if (mode !== 'regex' || !hasCode(error, 'invalid_argument')) throw error
@@ -156,28 +168,4 @@ async function found(
     if (byNs.size > 0) break
   }
   return byNs
-}
-
-async function collect(
-  { search, namespaces }: Catalog,
-  query: SearchQuery,
-  {
-    byNs,
-    ending,
-    isSent,
-    slices,
-  }: Omit<Searching, 'query' | 'modes'> & { readonly byNs: Map<string, Properties[]> },
-): Promise<void> {
-  let after: string | undefined
-  do {
-    const page = await search({ ...query, after }, ending)
-    for (const resource of page.hits) {
-      if (!isSent(resource)) continue
-      const ns = nsOf(resource.ns, namespaces)
-      const row = presentCompleted({}, resource, namespaces)
-      appendTo(byNs, ns, row)
-    }
-    after = page.next
-    if (slices.isOver(page.hits.length)) await slices.pause()
-  } while (after !== undefined)
 }

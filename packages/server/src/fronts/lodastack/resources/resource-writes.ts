@@ -5,18 +5,34 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import { COLLECT, hasCode, invalidArgument, RegistryError } from '@rollcall/protocol'
+import { COLLECT, hasCode, invalidArgument, RegistryError, withDerived } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import type { ResourceOperation, Resources, Transfer } from '../../../operations/index.ts'
+import type { Resource, ResourceOperation, Resources, Transfer } from '../../../operations/index.ts'
 import { FormFields } from '../../shared/requests/form-fields.ts'
+import { Body } from '../../shared/requests/json-body.ts'
 import { sendDone, saying } from '../answers.ts'
-import { Body, idsOf, commaItemsOf } from '../bodies.ts'
-import { collectsNamed, collectsOf } from './collects.ts'
+import { idsOf, commaItemsOf } from '../bodies.ts'
+import { rowsAt } from '../own-records.ts'
 import { added, copied, replacing, updating } from './completed.ts'
 import { pathOf, placeOf, typeOf } from '../ns.ts'
 import { resourceOf, storedAt } from './rows.ts'
 
 const WORDS = { already_exists: 'resource pk already in new ns' } as const
+
+const SEPARATOR = '.'
+
+/**
+ * Agents derive the names of measurements from those of the collects. These are the parts of a
+ * measurement that name its collect, by the first part. `min`: the least number of parts.
+ */
+const PARTS: Readonly<
+  Record<string, { readonly from: number; readonly to: number; readonly min: number }>
+> = {
+  PROC: { from: 0, to: 2, min: 2 },
+  PLUGIN: { from: 0, to: 2, min: 2 },
+  PORT: { from: 0, to: Infinity, min: 2 },
+  RUN: { from: 1, to: 3, min: 4 },
+}
 
 /** Adds the routes whose bodies are JSON. */
 export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void {
@@ -133,4 +149,31 @@ function inWordsOfAdd(error: unknown): never {
   if (!hasCode(error, 'already_exists')) throw error
   const message = `resource already exist: ${error.message}`
   throw new RegistryError('invalid_argument', message, { details: error.details, cause: error })
+}
+
+/**
+ * Returns the collects of measurements without duplicates: `PROC.bin` for `PROC.bin.cpu.idle`,
+ * `API.ping` for `RUN.API.ping.ms`. Ignores system measurements, whose collects cannot be deleted.
+ */
+function collectsOf(measurements: readonly string[]): readonly string[] {
+  const names = measurements.flatMap((measurement) => {
+    const parts = measurement.split(SEPARATOR)
+    const which = PARTS[parts[0] ?? '']
+    if (!which || parts.length < which.min) return []
+    return parts.slice(which.from, which.to).join(SEPARATOR)
+  })
+  return [...new Set(names)]
+}
+
+/** Returns the collects of a leaf that agents receive under these names. The stored name may be shorter. */
+function* collectsNamed(
+  resources: Resources,
+  ns: string,
+  names: ReadonlySet<string>,
+): Iterable<Resource> {
+  for (const collect of rowsAt(resources, { type: COLLECT, ns })) {
+    // An inner namespace lists the collects of its leaves, and has none itself.
+    if (collect.ns !== ns) return
+    if (names.has(withDerived(COLLECT, collect.properties)['name'] ?? '')) yield collect
+  }
 }

@@ -7,14 +7,8 @@
 import { hasCode, invalidArgument } from '@rollcall/protocol'
 import { andThen, stepwise, type Later } from '@rollcall/runtime'
 import { oncePerRights } from '../../../operations/index.ts'
-import type {
-  Connection,
-  MessageFields,
-  GrpcPart,
-  GrpcPartOptions,
-  GrpcRequest,
-} from '../grpc/calls.ts'
-import { encodeAnswer, type Message } from '../grpc/messages.ts'
+import type { Connection, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
+import { encodeAnswer, type Message, type MessageFields } from '../grpc/messages.ts'
 import { anyTextIn, objectIn } from '../values.ts'
 import { MISSING_TEXT, configNameIn, Publisher, readConfig, removeConfig } from './configs.ts'
 import type { ConfigFields } from './configs.ts'

@@ -7,21 +7,15 @@
 
 import { unescape } from 'node:querystring'
 import { invalidArgument } from '@rollcall/protocol'
-import { stepwise, type Clock } from '@rollcall/runtime'
+import { allOf, stepwise } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { watchersFor } from '../../../http/waiters.ts'
 import { waitingOf } from '../../../http/waiting.ts'
 import type { Catalog } from '../../../operations/index.ts'
-import type { PollWaits } from '../../shared/poll-waits.ts'
+import type { FrontOptions } from '../../shared/front.ts'
 import { Parameters } from '../parameters.ts'
 import { namedLookUps } from '../consumers.ts'
 import { checkListeners, copiesOf, type Copy, type SentCopy } from './copies.ts'
-
-export interface PollOptions {
-  readonly clock: Clock
-  readonly limits: { readonly waitMaxMs: number }
-  readonly waits: PollWaits
-}
 
 const FIELD = 'Listening-Configs'
 const WORD = '\u0002'
@@ -37,7 +31,7 @@ const UNKNOWN_WAIT_MS = 1_000
 /** Returns the body of the answer. Throws `invalid_argument`, `limit_exceeded` or `too_many_watchers`. */
 export async function pollConfigs(
   reply: FastifyReply,
-  { clock, limits, waits }: PollOptions,
+  { clock, limits, waits }: FrontOptions,
 ): Promise<string> {
   const { operations, headers } = reply.request
   const { catalog } = operations
@@ -78,10 +72,10 @@ function listen(
     }),
   )
   // After a restore, the client polls again at once, and that poll compares all its copies.
-  ends.push(kv.onRestart(() => tell(changed)))
-  return () => {
-    for (const end of ends) end()
-  }
+  return allOf(
+    ...ends,
+    kv.onRestart(() => tell(changed)),
+  )
 }
 
 /** Each line has dataId, group, MD5 and optionally the tenant. Nacos also takes them encoded twice. */

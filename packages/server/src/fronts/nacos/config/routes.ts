@@ -5,7 +5,7 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
-import { andThen, type Later, type Logger } from '@rollcall/runtime'
+import { andThen, type Later } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import {
   declareFrequent,
@@ -13,11 +13,11 @@ import {
   type PlainAnswer,
   type PlainRequest,
 } from '../../../http/frequent-calls.ts'
-import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
 import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
 import { piecesOf } from '../../shared/answers/pieces.ts'
 import { SharedBody, type AnswerHead, type Slot } from '../../shared/answers/shared-body.ts'
+import type { FrontOptions } from '../../shared/front.ts'
 import { NOT_CACHED, resultAnswer, TEXT_HEADERS, textAnswer } from '../answers.ts'
 import { Parameters } from '../parameters.ts'
 import { notOffered } from '../refusals.ts'
@@ -29,13 +29,7 @@ import {
   type ConfigFields,
   type Sent,
 } from './configs.ts'
-import { pollConfigs, type PollOptions } from './long-poll.ts'
-
-export interface ConfigOptions extends PollOptions {
-  readonly limits: PollOptions['limits'] & { readonly catalogBodyMaxBytes: number }
-  readonly answers: AnswerCache
-  readonly log: Logger
-}
+import { pollConfigs } from './long-poll.ts'
 
 const [V1, V2, V3] = ['/v1/cs/configs', '/v2/cs/config', '/v3/client/cs/config']
 
@@ -56,7 +50,7 @@ const READS: readonly (readonly [string, (fields: ConfigFields) => PlainAnswer, 
   ],
 ]
 
-export function addConfigRoutes(api: FastifyInstance, options: ConfigOptions): void {
+export function addConfigRoutes(api: FastifyInstance, options: FrontOptions): void {
   for (const [url, answerOf, missing] of READS) {
     const encode = (fields: ConfigFields, slot: Slot): SharedBody => {
       const { body = '', ...head } = answerOf(fields)

@@ -5,14 +5,10 @@
  */
 
 import type { Later, Surroundings } from '@rollcall/runtime'
-import type { Waiters } from '../../../http/waiters.ts'
 import type { Operations } from '../../../operations/index.ts'
-import type { Caller } from '../../../security/index.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
-import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
-import type { Message, Push } from './messages.ts'
-
-export type MessageFields = Readonly<Record<string, unknown>>
+import type { NodeParts } from '../../shared/front.ts'
+import type { Message, MessageFields, Push } from './messages.ts'
 
 export interface GrpcRequest {
   /** A JSON object that nothing has checked. Clients send `null` for many fields. */
@@ -38,11 +34,9 @@ export interface GrpcPart {
   close?(): void
 }
 
-export interface GrpcPartOptions extends Surroundings {
-  readonly answers: AnswerCache
-  readonly operationsOf: (caller: Caller) => Operations
+export interface GrpcPartOptions
+  extends Surroundings, Pick<NodeParts, 'answers' | 'operationsOf' | 'waiters'> {
   readonly limits: { readonly catalogBodyMaxBytes: number; readonly connectionsMax: number }
-  readonly waiters: Waiters
   readonly metrics: Metrics
 }
 

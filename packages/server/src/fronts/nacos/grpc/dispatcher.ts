@@ -19,10 +19,10 @@ import { sentenceOf } from '../answers.ts'
 import { notOffered } from '../refusals.ts'
 import { objectIn } from '../values.ts'
 import { Callers, type CallersOptions } from './callers.ts'
-import type { MessageFields, GrpcCall, GrpcPart, GrpcPartOptions } from './calls.ts'
+import type { GrpcCall, GrpcPart, GrpcPartOptions } from './calls.ts'
 import { CODES, GrpcStatus } from './channel.ts'
 import type { ClientConnection } from './connection.ts'
-import { encodeAnswer, Message } from './messages.ts'
+import { encodeAnswer, Message, type MessageFields } from './messages.ts'
 import { decodePayload, type Payload } from './payload.ts'
 
 const [NOT_SET_UP, UNKNOWN_TYPE] = [301, 302]

@@ -6,7 +6,7 @@
 
 import { encodePayload } from './payload.ts'
 
-type MessageFields = Readonly<Record<string, unknown>>
+export type MessageFields = Readonly<Record<string, unknown>>
 /** An object, or the JSON between its braces, whole or in pieces. */
 type Content = MessageFields | string | readonly (string | Buffer)[]
 

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { andThen, type Clock, type Later } from '@rollcall/runtime'
+import { andThen, getOrAdd, type Clock, type Later } from '@rollcall/runtime'
 import { checkStarted } from '../../../operations/index.ts'
 import { lookUpsOfCall } from '../consumers.ts'
-import type { MessageFields, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
-import { encodeAnswer, type Message } from '../grpc/messages.ts'
+import type { GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
+import { encodeAnswer, type Message, type MessageFields } from '../grpc/messages.ts'
 import { serviceIn } from '../names.ts'
 import { flagIn } from '../values.ts'
 import { changeBatch, changeInstance, changePersistent } from './instance-calls.ts'
@@ -78,10 +78,6 @@ function listServices({ body, operations }: GrpcRequest, clock: Clock): Later<Me
 
 function encoderOf(type: string): (list: NacosList) => Message {
   const known = new WeakMap<NacosList, Message>()
-  return (list) => {
-    let message = known.get(list)
-    if (!message)
-      known.set(list, (message = encodeAnswer(type, ['"serviceInfo":', list.content, list.end])))
-    return message
-  }
+  return (list) =>
+    getOrAdd(known, list, () => encodeAnswer(type, ['"serviceInfo":', list.content, list.end]))
 }

@@ -6,8 +6,8 @@
  */
 
 import { andThen, type Later } from '@rollcall/runtime'
-import type { MessageFields, GrpcRequest } from '../grpc/calls.ts'
-import { encodeAnswer, type Message } from '../grpc/messages.ts'
+import type { GrpcRequest } from '../grpc/calls.ts'
+import { encodeAnswer, type Message, type MessageFields } from '../grpc/messages.ts'
 import { serviceIn, type NacosService } from '../names.ts'
 import { fault, flagIn, objectIn } from '../values.ts'
 import { nacosFactsOf, instanceIn, refOf, spotIn, type NacosInstance } from './instance.ts'

@@ -9,14 +9,15 @@
  */
 
 import { isLoopback, withNacosGroup } from '@rollcall/protocol'
-import { andThen, type Clock, type Later, type Steps } from '@rollcall/runtime'
+import { andThen, type Later, type Steps } from '@rollcall/runtime'
 import { hostAndPortOf, type Operations, type ServiceSnapshot } from '../../../operations/index.ts'
-import type { AnswerCache, Sized } from '../../shared/answers/answer-cache.ts'
+import type { Sized } from '../../shared/answers/answer-cache.ts'
 import { JSON_HEADERS } from '../../shared/json-type.ts'
 import { LongText } from '../../shared/answers/long-text.ts'
 import { Piece } from '../../shared/answers/pieces.ts'
 import { Encoded, ServiceBodies } from '../../shared/answers/service-bodies.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
+import type { NodeParts } from '../../shared/front.ts'
 import { type NacosService } from '../names.ts'
 import { textIn } from '../values.ts'
 import { hostOf, type Offer } from './host.ts'
@@ -64,10 +65,7 @@ export function clustersIn(sent: unknown): string {
   return textIn('clusters', sent, CLUSTERS_MAX_LENGTH)
 }
 
-export interface ListsOptions {
-  readonly answers: AnswerCache
-  readonly clock: Clock
-}
+export type ListsOptions = Pick<NodeParts, 'answers' | 'clock'>
 
 export class NacosLists {
   readonly #bodies: ServiceBodies

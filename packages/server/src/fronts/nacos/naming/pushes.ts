@@ -85,9 +85,7 @@ export class Pushes {
   }
 
   #dueOf(topic: SubscribedList): Set<Subscriber> {
-    const due = this.#due.get(topic) ?? new Set()
-    this.#due.set(topic, due)
-    return due
+    return getOrAdd(this.#due, topic, () => new Set())
   }
 
   #lookLater(): void {

@@ -5,17 +5,17 @@
  * @module
  */
 
-import type { FastifyPluginAsync, FastifyRequest } from 'fastify'
+import type { FastifyRequest } from 'fastify'
 import { credentialsOf } from '../../../http/callers/credentials.ts'
 import { unlessRefused, type Authorize } from '../../../security/index.ts'
 import { route } from '../../shared/declared-routes.ts'
+import type { Routes } from '../../shared/front.ts'
 import { nextOf, pageOf } from '../cursors.ts'
-import type { NativeOptions } from '../options.ts'
 
 const LIST = ['principals']
 
 /** Lists the principals of the access file, for operators. */
-export const principalRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits }) => {
+export const principalRoutes: Routes = async (app, { limits }) => {
   route(app, 'GET /principals', async ({ operations, query }) => {
     const { last, ...page } = await operations.principals.list(pageOf(query, LIST, limits.pageMax))
     const principals = page.principals.map((principal) => {
@@ -29,10 +29,7 @@ export const principalRoutes: FastifyPluginAsync<NativeOptions> = async (app, { 
   })
 }
 
-export const signInRoutes: FastifyPluginAsync<NativeOptions> = async (
-  app,
-  { issuers, authorize },
-) => {
+export const signInRoutes: Routes = async (app, { issuers, authorize }) => {
   route(app, 'GET /sign-in', (request) => ({
     issuers: (issuers?.signIns ?? []).map(({ name, url, client, audiences, scope }) => ({
       name,

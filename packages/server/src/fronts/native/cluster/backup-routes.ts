@@ -5,13 +5,12 @@
  */
 
 import { BACKUP_TYPE, invalidArgument } from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
 import { restoreFrom, sendBackup, takeStreams } from '../../shared/backup-exchange.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
+import type { Routes } from '../../shared/front.ts'
 import { tellWritten } from '../catalog-reads.ts'
-import type { NativeOptions } from '../options.ts'
 
-export const backupRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const backupRoutes: Routes = async (app, options) => {
   takeStreams(app)
 
   route(app, 'GET /backup', {

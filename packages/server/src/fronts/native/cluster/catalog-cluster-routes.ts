@@ -6,24 +6,23 @@
  * @module
  */
 
-import type { FastifyPluginAsync } from 'fastify'
 import {
   toOperate,
   type CatalogMembers,
   type ClusterView,
   type Operations,
-  type EngineCluster,
 } from '../../../operations/index.ts'
 import { route, WithStatus } from '../../shared/declared-routes.ts'
 import { notACluster } from '../../shared/separate-catalogs.ts'
 import { refusal } from '../../../http/problem.ts'
 import { isNode } from '../../../http/connections/node-connections.ts'
-import type { NativeOptions } from '../options.ts'
+import type { Routes } from '../../shared/front.ts'
+import { mustBeReady } from '../../shared/answer-failures.ts'
 
 const NODES_ONLY =
   'Only a node with the cluster secret can add a member; start the new node with --raft, --join and --cluster-secret.'
 
-export const catalogClusterRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const catalogClusterRoutes: Routes = async (app, options) => {
   const { node, readiness } = options
 
   route(app, 'GET /cluster/leader', ({ operations }) => {
@@ -38,8 +37,12 @@ export const catalogClusterRoutes: FastifyPluginAsync<NativeOptions> = async (ap
         self: true,
         term: 0,
       }
-    const { memberId, name } = leaderOf(etcd)
-    const { term } = etcd
+    const { leader: memberId, members, term } = etcd
+    if (memberId === undefined) {
+      throw refusal('quorum_lost', 'The catalog has no leader at the moment; retry shortly.')
+    }
+    // The name is missing if the user of an external etcd may not read the leader.
+    const name = members.find(({ id }) => id === memberId)?.name
     // The members of an external etcd are not nodes, and every node accepts writes.
     if (!catalogMembers || name === undefined) {
       return { leader: null, http: null, memberId, self: false, term }
@@ -54,10 +57,7 @@ export const catalogClusterRoutes: FastifyPluginAsync<NativeOptions> = async (ap
   })
 
   await app.register(async (ready) => {
-    ready.addHook('onRequest', (_request, _reply, done) => {
-      readiness.check()
-      done()
-    })
+    mustBeReady(ready, readiness)
 
     route(ready, 'POST /cluster/leader/transfer', async ({ operations, body }) => ({
       leader: await membersOf(operations, 'transfer').transfer(body.to),
@@ -79,17 +79,6 @@ export const catalogClusterRoutes: FastifyPluginAsync<NativeOptions> = async (ap
       return new WithStatus(202, {})
     })
   })
-}
-
-/** The name is missing if the user of an external etcd may not read the leader. */
-function leaderOf({ leader, members }: EngineCluster): {
-  readonly memberId: string | null
-  readonly name?: string | undefined
-} {
-  if (leader === undefined) {
-    throw refusal('quorum_lost', 'The catalog has no leader at the moment; retry shortly.')
-  }
-  return { memberId: leader, name: members.find(({ id }) => id === leader)?.name }
 }
 
 function httpOf(cluster: ClusterView, id: string): string | null {

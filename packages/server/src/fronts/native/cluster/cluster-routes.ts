@@ -16,7 +16,6 @@ import {
   type MemberRemoval,
   type Identity,
 } from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
 import type {
   CatalogMembers,
   ClusterNode,
@@ -29,10 +28,10 @@ import { requesterOf } from '../../../http/callers/requester.ts'
 import type { Caller } from '../../../security/index.ts'
 import { NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
 import { areSeparate } from '../../shared/separate-catalogs.ts'
-import type { NativeOptions } from '../options.ts'
+import type { Routes } from '../../shared/front.ts'
 import { catalogClusterRoutes } from './catalog-cluster-routes.ts'
 
-export const clusterRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const clusterRoutes: Routes = async (app, options) => {
   const { version, readiness, log } = options
   const startedAt = options.clock.wallMs()
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { FastifyPluginAsync, FastifyReply } from 'fastify'
+import type { FastifyReply } from 'fastify'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
 import { decodeBase64 } from '../../shared/base64.ts'
 import {
@@ -15,18 +15,17 @@ import {
   type RequestTo,
   type ResultOf,
 } from '../../shared/declared-routes.ts'
-import { idempotencyOf } from '../idempotency-key.ts'
+import type { FrontOptions, Routes } from '../../shared/front.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
-import { readable, tellRead, tellWritten } from '../catalog-reads.ts'
-import type { NativeOptions } from '../options.ts'
-import { LeaderStreams, presentElection, presentLeader, presentSummary } from './leader-streams.ts'
+import { commit, readable, readRoute, tellRead } from '../catalog-reads.ts'
+import { presentElection, presentLeader, presentSummary, streamLeaders } from './leader-streams.ts'
 import { pollLeader, parseWait } from '../long-polls.ts'
 import { enterAndWait, queuePageOf } from './queue-calls.ts'
 
 const EVENTS = 'text/event-stream'
 const ANSWERS = ['application/json', EVENTS]
 
-export const electionRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const electionRoutes: Routes = async (app, options) => {
   app.addHook('preHandler', mustShareCatalog)
 
   route(app, 'POST /elections/{name}/campaign', async ({ operations, params, body }, reply) => {
@@ -40,19 +39,16 @@ export const electionRoutes: FastifyPluginAsync<NativeOptions> = async (app, opt
     return { name, candidate, leading: position === 0, token, position, leader }
   })
 
-  route(app, 'POST /elections/{name}/proclaim', async (request, reply) => {
-    const { leaders } = request.operations.catalog
-    const { valueBase64, ...place } = { ...request.params, ...request.body }
+  route(app, 'POST /elections/{name}/proclaim', async ({ operations, params, body }, reply) => {
+    const { leaders } = operations.catalog
+    const { valueBase64, ...place } = { ...params, ...body }
     const value = decodeValue(valueBase64)
-    const written = await leaders.proclaim({ ...place, value, idempotency: idempotencyOf(request) })
-    tellWritten(reply, written)
-    return { token: place.token, modRevision: written.revision }
+    const { revision } = await commit(reply, (how) => leaders.proclaim({ ...place, value, ...how }))
+    return { token: place.token, modRevision: revision }
   })
 
-  route(app, 'POST /elections/{name}/resign', async (request, reply) => {
-    const { leaders } = request.operations.catalog
-    const place = { ...request.params, ...request.body }
-    tellWritten(reply, await leaders.leave({ ...place, idempotency: idempotencyOf(request) }))
+  route(app, 'POST /elections/{name}/resign', async ({ operations, params, body }, reply) => {
+    await commit(reply, (how) => operations.catalog.leaders.leave({ ...params, ...body, ...how }))
     return NO_CONTENT
   })
 
@@ -61,16 +57,14 @@ export const electionRoutes: FastifyPluginAsync<NativeOptions> = async (app, opt
     handle: (request, reply) => readElection(options, request, reply),
   })
 
-  route(app, 'GET /elections', async (request, reply) => {
-    const { leaders } = request.operations.catalog
-    await readable(request, reply)
-    const { queues, next } = queuePageOf(leaders, request.query, options.limits.pageMax)
+  readRoute(app, 'GET /elections', ({ operations: { catalog }, query }) => {
+    const { queues, next } = queuePageOf(catalog.leaders, query, options.limits.pageMax)
     return { elections: queues.map(presentSummary), next }
   })
 }
 
 async function readElection(
-  options: NativeOptions,
+  options: FrontOptions,
   request: RequestTo<'GET /elections/{name}'>,
   reply: FastifyReply,
 ): Promise<ResultOf<'GET /elections/{name}'>> {
@@ -85,7 +79,7 @@ async function readElection(
     ])
     // The client may have disconnected while we awaited; `whenGone` would not fire for it.
     if (request.raw.socket.destroyed) reply.hijack()
-    else new LeaderStreams(catalog.leaders, options).open(name, request, reply)
+    else streamLeaders(options, reply, name)
     return SENT
   }
   if (after !== undefined || wait !== undefined) {

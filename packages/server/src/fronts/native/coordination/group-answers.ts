@@ -16,6 +16,7 @@ import {
   type ShardList,
   type ShardView,
 } from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
 import {
   ackOf,
   failingOf,
@@ -23,30 +24,17 @@ import {
   unreleased,
   type Assignment,
   type Grant,
-  type GroupCoordinator,
   type GroupEntry,
-  type Groups,
-  type WorkerEntry,
-  type GroupPlan,
+  type Operations,
   type ShardCounts,
+  type WorkerEntry,
 } from '../../../operations/index.ts'
-import { nextOf, pageOf, type PageQuery } from '../cursors.ts'
-
-type Coordinator = Pick<GroupCoordinator, 'node' | 'countsOf'>
-
-interface Sources {
-  readonly groups: Groups
-  readonly coordinator: Coordinator
-}
-
-export interface GroupPageQuery extends PageQuery {
-  readonly prefix?: string | undefined
-}
+import { nextOf, pageOf } from '../cursors.ts'
 
 /** Returns one page of the groups, by name. */
 export function groupPageOf(
-  { groups, coordinator }: Sources,
-  query: GroupPageQuery,
+  { catalog: { groups }, coordinator }: Operations,
+  query: QueryOf<'GET /groups'>,
   pageMax: number,
 ): GroupList {
   const { prefix = '' } = query
@@ -63,7 +51,10 @@ export function groupPageOf(
 }
 
 /** Throws `group_not_found`. */
-export function groupView({ groups, coordinator }: Sources, name: string): GroupView {
+export function groupView(
+  { catalog: { groups }, coordinator }: Operations,
+  name: string,
+): GroupView {
   const group = groups.get(name)
   const counts = coordinator.countsOf(group)
   return {
@@ -128,20 +119,14 @@ function failuresOf(group: GroupEntry): ShardFailure[] {
     .sort((left, right) => left.since - right.since)
 }
 
-export interface ShardPageQuery extends PageQuery {
-  readonly unassigned?: 'true' | undefined
-}
-
 /** Returns one page of the shards of a group, by id. */
 export function shardPageOf(
-  {
-    name,
-    group,
-    plan,
-  }: { readonly name: string; readonly group: GroupEntry; readonly plan: GroupPlan },
-  query: ShardPageQuery,
+  { catalog, coordinator }: Operations,
+  { name, ...query }: QueryOf<'GET /groups/{name}/shards'> & { readonly name: string },
   pageMax: number,
 ): ShardList {
+  const group = catalog.groups.get(name)
+  const plan = coordinator.planOf(group)
   const list = ['shards', name, query.unassigned]
   const { limit, after } = pageOf(query, list, pageMax)
   const shards = new Map<string, ShardView>()

@@ -5,36 +5,33 @@
  */
 
 import { tryOr } from '@rollcall/runtime'
-import type { FastifyPluginAsync, FastifyReply } from 'fastify'
+import type { FastifyReply } from 'fastify'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
 import { waitingOf } from '../../../http/waiting.ts'
 import type { Assignment, WorkerMembership } from '../../../operations/index.ts'
 import { NO_CONTENT, NOT_MODIFIED, route, WithStatus } from '../../shared/declared-routes.ts'
-import { idempotencyOf } from '../idempotency-key.ts'
+import type { Routes } from '../../shared/front.ts'
 import type { PollWaits } from '../../shared/poll-waits.ts'
-import { tellWritten } from '../catalog-reads.ts'
-import type { NativeOptions } from '../options.ts'
+import { commit, tellWritten } from '../catalog-reads.ts'
 import { assignmentView } from './group-answers.ts'
 import { parseWait } from '../long-polls.ts'
 
 const NEW_MEMBER = { weight: 1, capacity: 1_000, labels: {} } as const
 
-export const groupMemberRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
-  route(app, 'PUT /groups/{name}/members/{member}', async (request, reply) => {
-    const { members } = request.operations.catalog.groups
-    const { name: group, member } = request.params
-    const joining = { ...NEW_MEMBER, ...request.body, group, member }
-    const written = await members.join({ ...joining, idempotency: idempotencyOf(request) })
-    tellWritten(reply, written)
-    const joined = { group, member, inc: written.inc }
-    return written.created ? new WithStatus(201, joined) : joined
+export const groupMemberRoutes: Routes = async (app, options) => {
+  route(app, 'PUT /groups/{name}/members/{member}', async ({ operations, params, body }, reply) => {
+    const { members } = operations.catalog.groups
+    const { name: group, member } = params
+    const joining = { ...NEW_MEMBER, ...body, group, member }
+    const { inc, created } = await commit(reply, (how) => members.join({ ...joining, ...how }))
+    const joined = { group, member, inc }
+    return created ? new WithStatus(201, joined) : joined
   })
 
   route(app, 'PATCH /groups/{name}/members/{member}', async (request, reply) => {
     const { members } = request.operations.catalog.groups
     const { name: group, member } = request.params
-    const idempotency = idempotencyOf(request)
-    tellWritten(reply, await members.edit({ group, member }, request.body, { idempotency }))
+    await commit(reply, (how) => members.edit({ group, member }, request.body, how))
     return NO_CONTENT
   })
 
@@ -94,13 +91,9 @@ async function nextAssignment(
   if (first || waitMs === 0) return first
   await waits.wait<true>(waitingOf(reply), waitMs, (tell) =>
     groups.subscribe(membership.group, () => {
-      if (isOver(look)) tell(true)
+      // An error of `look` is an answer too.
+      if (tryOr(true, () => look() !== undefined)) tell(true)
     }),
   )
   return look()
-}
-
-/** Whether there is something to answer: an assignment, or the error that `look` throws. */
-function isOver(look: () => Assignment | undefined): boolean {
-  return tryOr(true, () => look() !== undefined)
 }

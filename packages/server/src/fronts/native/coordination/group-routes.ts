@@ -5,30 +5,25 @@
  */
 
 import { GROUP_DEFAULTS, HEADERS, invalidArgument, type GroupSettings } from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
 import type { GroupSpec } from '../../../operations/index.ts'
 import { decodeBase64 } from '../../shared/base64.ts'
 import { NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
+import type { Routes } from '../../shared/front.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
-import { readable, tellWritten } from '../catalog-reads.ts'
-import type { NativeOptions } from '../options.ts'
+import { commit, readRoute, tellWritten } from '../catalog-reads.ts'
 import { groupPageOf, groupView, shardPageOf } from './group-answers.ts'
 import { groupMemberRoutes } from './group-member-routes.ts'
 
-export const groupRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const groupRoutes: Routes = async (app, options) => {
   const { pageMax } = options.limits
 
   app.addHook('preHandler', mustShareCatalog)
   await app.register(groupMemberRoutes, options)
 
-  route(app, 'GET /groups/{name}/shards', async (request, reply) => {
-    const { catalog, coordinator } = request.operations
-    await readable(request, reply)
-    const { name } = request.params
-    const group = catalog.groups.get(name)
-    return shardPageOf({ name, group, plan: coordinator.planOf(group) }, request.query, pageMax)
-  })
+  readRoute(app, 'GET /groups/{name}/shards', ({ operations, params, query }) =>
+    shardPageOf(operations, { ...query, name: params.name }, pageMax),
+  )
 
   route(app, 'PUT /groups/{name}/shards/{shard}/checkpoint', async (request, reply) => {
     const { groups } = request.operations.catalog
@@ -40,34 +35,24 @@ export const groupRoutes: FastifyPluginAsync<NativeOptions> = async (app, option
     return NO_CONTENT
   })
 
-  route(app, 'GET /groups/{name}/shards/{shard}/checkpoint', async (request, reply) => {
-    await readable(request, reply)
-    const { name, shard } = request.params
-    const checkpoint = request.operations.catalog.groups.get(name).checkpoints.get(shard)
+  readRoute(app, 'GET /groups/{name}/shards/{shard}/checkpoint', ({ operations, params }) => {
+    const checkpoint = operations.catalog.groups.get(params.name).checkpoints.get(params.shard)
     return checkpoint ? { token: checkpoint.token, dataBase64: checkpoint.dataBase64 } : NO_CONTENT
   })
 
-  route(app, 'PUT /groups/{name}', async (request, reply) => {
-    const { catalog, coordinator } = request.operations
-    const { name } = request.params
-    const how = { ifRevision: request.query.ifRevision, idempotency: idempotencyOf(request) }
-    const written = await catalog.groups.put(name, specOf(request.body), how)
-    tellWritten(reply, written)
-    const view = groupView({ groups: catalog.groups, coordinator }, name)
-    return written.created ? new WithStatus(201, view) : view
+  route(app, 'PUT /groups/{name}', async ({ operations, params: { name }, query, body }, reply) => {
+    const { created } = await commit(reply, (how) =>
+      operations.catalog.groups.put(name, specOf(body), { ifRevision: query.ifRevision, ...how }),
+    )
+    const view = groupView(operations, name)
+    return created ? new WithStatus(201, view) : view
   })
 
-  route(app, 'GET /groups/{name}', async (request, reply) => {
-    const { catalog, coordinator } = request.operations
-    await readable(request, reply)
-    return groupView({ groups: catalog.groups, coordinator }, request.params.name)
-  })
+  readRoute(app, 'GET /groups/{name}', ({ operations, params }) =>
+    groupView(operations, params.name),
+  )
 
-  route(app, 'GET /groups', async (request, reply) => {
-    const { catalog, coordinator } = request.operations
-    await readable(request, reply)
-    return groupPageOf({ groups: catalog.groups, coordinator }, request.query, pageMax)
-  })
+  readRoute(app, 'GET /groups', ({ operations, query }) => groupPageOf(operations, query, pageMax))
 
   route(app, 'DELETE /groups/{name}', async (request, reply) => {
     const how = { force: request.query.force !== undefined, idempotency: idempotencyOf(request) }

@@ -4,16 +4,14 @@
  * @module
  */
 
-import type { FastifyPluginAsync } from 'fastify'
 import { sessionNotFound, type HolderPlace } from '../../../operations/index.ts'
 import { NO_CONTENT, route } from '../../shared/declared-routes.ts'
-import { readable } from '../catalog-reads.ts'
+import type { Routes } from '../../shared/front.ts'
+import { readRoute } from '../catalog-reads.ts'
 import { foreignCursor, nextOf, pageOf } from '../cursors.ts'
-import type { NativeOptions } from '../options.ts'
 
-export const holderRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits }) => {
-  route(app, 'GET /holders', async (request, reply) => {
-    await readable(request, reply)
+export const holderRoutes: Routes = async (app, { limits }) => {
+  readRoute(app, 'GET /holders', async (request) => {
     const { name: namePrefix = '', kind, owner } = request.query
     const list = ['holders', namePrefix, kind, ...(owner === undefined ? [] : [owner])]
     const { limit, after } = pageOf(request.query, list, limits.pageMax)
@@ -28,8 +26,7 @@ export const holderRoutes: FastifyPluginAsync<NativeOptions> = async (app, { lim
     return { ended: items.length, more }
   })
 
-  route(app, 'GET /held-keys', async (request, reply) => {
-    await readable(request, reply)
+  readRoute(app, 'GET /held-keys', async (request) => {
     const { prefix = '', session } = request.query
     const list = ['held-keys', prefix, session]
     const query = { prefix, session, ...pageOf(request.query, list, limits.pageMax) }
@@ -37,10 +34,9 @@ export const holderRoutes: FastifyPluginAsync<NativeOptions> = async (app, { lim
     return { keys: items, next: nextOf(more ? items.at(-1)?.key : undefined, list) }
   })
 
-  route(app, 'GET /sessions/{id}', async (request, reply) => {
-    await readable(request, reply)
-    return request.operations.catalog.holders.session(request.params.id)
-  })
+  readRoute(app, 'GET /sessions/{id}', ({ operations, params }) =>
+    operations.catalog.holders.session(params.id),
+  )
 
   route(app, 'DELETE /sessions/{id}', async ({ operations, params: { id } }) => {
     if (!(await operations.catalog.sessions.destroy(id))) throw sessionNotFound(id)

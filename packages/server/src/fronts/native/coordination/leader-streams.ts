@@ -6,64 +6,52 @@
  * @module
  */
 
-import { HEADERS, type ElectionSummary, type ElectionView, type Leader } from '@rollcall/protocol'
-import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { Leaders, Candidacy, QueueSummary } from '../../../operations/index.ts'
+import {
+  base64Of,
+  HEADERS,
+  type ElectionSummary,
+  type ElectionView,
+  type Leader,
+} from '@rollcall/protocol'
+import { allOf } from '@rollcall/runtime'
+import type { FastifyReply } from 'fastify'
+import type { Candidacy, QueueSummary } from '../../../operations/index.ts'
 import {
   BYE,
   frame,
   idLine,
+  keepPinging,
   openEventStream,
-  PING_MS,
   PREAMBLE,
 } from '../../../http/event-stream.ts'
 import { whenGone } from '../../../http/when-gone.ts'
-import { base64Of } from '../../shared/base64.ts'
-import type { NativeOptions } from '../options.ts'
+import type { FrontOptions } from '../../shared/front.ts'
 
-export class LeaderStreams {
-  readonly #leaders: Leaders
-  readonly #options: NativeOptions
-
-  constructor(leaders: Leaders, options: NativeOptions) {
-    this.#leaders = leaders
-    this.#options = options
+/** Answers with a stream. Throws `too_many_watchers`, `shutting_down`. */
+export function streamLeaders(options: FrontOptions, reply: FastifyReply, name: string): void {
+  const { node, clock, waiters } = options
+  const { request, raw } = reply
+  const { leaders } = request.operations.catalog
+  const leave = waiters.enter(request.operations, () => raw.end(BYE))
+  openEventStream(reply, { [HEADERS.node]: node })
+  raw.write(PREAMBLE)
+  let sent = request.headers['last-event-id']
+  const send = () => {
+    // `drain` follows.
+    if (raw.writableNeedDrain) return
+    const election = presentElection(name, leaders.queue(name))
+    const id = String(election.revision)
+    if (id === sent) return
+    sent = id
+    raw.write(Buffer.concat([idLine(id), frame('leader', election)]))
   }
-
-  /** Answers with a stream. Throws `too_many_watchers`, `shutting_down`. */
-  open(name: string, request: FastifyRequest, reply: FastifyReply): void {
-    const { node, clock, waiters } = this.#options
-    const { raw } = reply
-    const leave = waiters.enter(request.operations, () => {
-      raw.end(BYE)
-    })
-    openEventStream(reply, { [HEADERS.node]: node })
-    raw.write(PREAMBLE)
-    let sent = request.headers['last-event-id']
-    const send = () => {
-      // `drain` follows.
-      if (raw.writableNeedDrain) return
-      const election = presentElection(name, this.#leaders.queue(name))
-      const id = String(election.revision)
-      if (id === sent) return
-      sent = id
-      raw.write(Buffer.concat([idLine(id), frame('leader', election)]))
-    }
-    const pingLater = () =>
-      clock.after(PING_MS, () => {
-        if (!raw.writableNeedDrain) raw.write(frame('ping', { t: clock.wallMs() }))
-        cancelPing = pingLater()
-      })
-    let cancelPing = pingLater()
-    const unsubscribe = this.#leaders.subscribe(name, send)
-    raw.on('drain', send)
-    whenGone(request.raw, raw, () => {
-      leave()
-      cancelPing()
-      unsubscribe()
-    })
-    send()
-  }
+  const stopPinging = keepPinging(clock, () => {
+    if (!raw.writableNeedDrain) raw.write(frame('ping', { t: clock.wallMs() }))
+  })
+  const unsubscribe = leaders.subscribe(name, send)
+  raw.on('drain', send)
+  whenGone(request.raw, raw, allOf(leave, stopPinging, unsubscribe))
+  send()
 }
 
 /** Returns the revision that identifies a leader with its value; 0 if there is no leader. */

@@ -12,43 +12,32 @@ import {
   type LeaseList,
 } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import type { FastifyPluginAsync } from 'fastify'
 import { URGENT } from '../../../http/order/urgent-routes.ts'
 import { leaseNotFound, type LeaseSummary, type NativeLeases } from '../../../operations/index.ts'
 import { frequentRoute, NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
+import type { Routes } from '../../shared/front.ts'
 import { foreignCursor, pageSizeOf } from '../cursors.ts'
-import { idempotencyOf } from '../idempotency-key.ts'
 import { goneFirst } from '../../shared/renewal-errors.ts'
-import { catalogAnswer, readable, tellWritten } from '../catalog-reads.ts'
+import { catalogAnswer, commit, readRoute, tellWritten } from '../catalog-reads.ts'
 import { ownerOf } from '../../../security/index.ts'
-import type { NativeOptions } from '../options.ts'
 
 const CURSOR = /^([1-9][0-9]{0,15}) (.*)$/s
 
 const ID = new RegExp(LEASE_ID_PATTERN)
 
-export const leaseRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits }) => {
-  route(app, 'POST /leases', async (request, reply) => {
-    const { catalog, caller } = request.operations
-    const wanted = {
-      ...request.body,
-      owner: ownerOf(caller),
-      principals: caller.principals,
-      idempotency: idempotencyOf(request),
-    }
-    const granted = await catalog.leases.grant(wanted)
-    tellWritten(reply, granted)
+export const leaseRoutes: Routes = async (app, { limits }) => {
+  route(app, 'POST /leases', async ({ operations: { catalog, caller }, body }, reply) => {
+    const wanted = { ...body, owner: ownerOf(caller), principals: caller.principals }
+    const granted = await commit(reply, (how) => catalog.leases.grant({ ...wanted, ...how }))
     const { id, name, ttlMs, state } = granted
     return new WithStatus(201, { id, name, ttlMs, state })
   })
 
-  route(app, 'GET /leases', async (request, reply) => {
-    await readable(request, reply)
-    return leasePageOf(request.operations.catalog.leases, request.query, limits.pageMax)
-  })
+  readRoute(app, 'GET /leases', ({ operations, query }) =>
+    leasePageOf(operations.catalog.leases, query, limits.pageMax),
+  )
 
-  route(app, 'GET /leases/{id}', async (request, reply) => {
-    await readable(request, reply)
+  readRoute(app, 'GET /leases/{id}', async (request) => {
     const lease = await request.operations.catalog.leases.get(idOf(request.params))
     const { id, name, kind, ttlMs, remainingMs, state, keys } = lease
     return { id, name, kind, ttlMs, remainingMs, state, keys }

@@ -5,16 +5,14 @@
  */
 
 import type { LockSummary } from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
 import type { QueueSummary } from '../../../operations/index.ts'
 import { NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
-import { idempotencyOf } from '../idempotency-key.ts'
+import type { Routes } from '../../shared/front.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
-import { readable, tellWritten } from '../catalog-reads.ts'
-import type { NativeOptions } from '../options.ts'
+import { commit, readable, readRoute } from '../catalog-reads.ts'
 import { enterAndWait, queuePageOf } from './queue-calls.ts'
 
-export const lockRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const lockRoutes: Routes = async (app, options) => {
   app.addHook('preHandler', mustShareCatalog)
 
   route(app, 'POST /locks/{name}/acquire', async ({ operations, params, query, body }, reply) => {
@@ -29,11 +27,9 @@ export const lockRoutes: FastifyPluginAsync<NativeOptions> = async (app, options
     return new WithStatus(202, { held: false, token, position })
   })
 
-  route(app, 'POST /locks/{name}/release', async (request, reply) => {
-    const { locks } = request.operations.catalog
-    const { owner: candidate, token } = request.body
-    const [{ name }, idempotency] = [request.params, idempotencyOf(request)]
-    tellWritten(reply, await locks.leave({ name, candidate, token, idempotency }))
+  route(app, 'POST /locks/{name}/release', async ({ operations, params, body }, reply) => {
+    const place = { name: params.name, candidate: body.owner, token: body.token }
+    await commit(reply, (how) => operations.catalog.locks.leave({ ...place, ...how }))
     return NO_CONTENT
   })
 
@@ -44,18 +40,14 @@ export const lockRoutes: FastifyPluginAsync<NativeOptions> = async (app, options
     return { current: holder?.token === body.token, token: holder?.token ?? null }
   })
 
-  route(app, 'GET /locks/{name}', async (request, reply) => {
-    await readable(request, reply)
-    const { name } = request.params
-    const [holder, ...others] = request.operations.catalog.locks.queue(name)
+  readRoute(app, 'GET /locks/{name}', ({ operations, params: { name } }) => {
+    const [holder, ...others] = operations.catalog.locks.queue(name)
     if (!holder) return { name, owner: null, waiting: 0 }
     return { name, owner: holder.candidate, token: holder.token, waiting: others.length }
   })
 
-  route(app, 'GET /locks', async (request, reply) => {
-    const { locks } = request.operations.catalog
-    await readable(request, reply)
-    const { queues, next } = queuePageOf(locks, request.query, options.limits.pageMax)
+  readRoute(app, 'GET /locks', ({ operations: { catalog }, query }) => {
+    const { queues, next } = queuePageOf(catalog.locks, query, options.limits.pageMax)
     return { locks: queues.map(presentLock), next }
   })
 }

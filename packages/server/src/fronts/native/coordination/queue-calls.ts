@@ -4,13 +4,15 @@
  * @module
  */
 
+import { unlessCode } from '@rollcall/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
 import type { Operations, Queues, QueueSummary } from '../../../operations/index.ts'
+import { waitingOf } from '../../../http/waiting.ts'
+import type { FrontOptions } from '../../shared/front.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { nextOf, pageOf, type PageQuery } from '../cursors.ts'
-import { pollPosition, parseWait } from '../long-polls.ts'
-import type { NativeOptions } from '../options.ts'
+import { parseWait } from '../long-polls.ts'
 
 interface Entering {
   readonly queues: Operations['catalog']['locks' | 'leaders']
@@ -22,9 +24,12 @@ interface Entering {
   readonly keepsPlace: boolean
 }
 
-/** Enters a queue, and waits for its first place as long as the parameter `wait` says. */
+/**
+ * Enters a queue, and waits for its first place as long as the parameter `wait` says. `position` is how
+ * many are then still ahead. Throws `lease_lost` or `not_holder` if the candidate has left the queue.
+ */
 export async function enterAndWait(
-  { waits, limits }: NativeOptions,
+  { waits, limits }: FrontOptions,
   reply: FastifyReply,
   { queues, name, candidate, lease, value = new Uint8Array(), keepsPlace }: Entering,
 ): Promise<{ readonly token: number; readonly position: number }> {
@@ -35,9 +40,21 @@ export async function enterAndWait(
   const onlyTries = waitMs === 0 && !keepsPlace && 'enterIfFree' in queues
   const { token } = await (onlyTries ? queues.enterIfFree(entry) : queues.enter(entry))
   const place = { name, candidate, lease, token }
-  return {
-    token,
-    position: await pollPosition(waits, reply, { queues, place, waitMs, keepsPlace }),
+  let isStaying = keepsPlace
+  try {
+    if (waitMs > 0 && queues.isWaiting(place)) {
+      await waits.wait<true>(waitingOf(reply), waitMs, (tell) =>
+        queues.subscribe(name, () => {
+          if (!queues.isWaiting(place)) tell(true)
+        }),
+      )
+    }
+    const position = queues.position(place)
+    isStaying ||= position === 0
+    return { token, position }
+  } finally {
+    // It may have left already.
+    if (!isStaying) await unlessCode('not_holder', () => queues.leave(place))
   }
 }
 

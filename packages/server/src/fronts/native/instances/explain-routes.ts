@@ -5,12 +5,11 @@
  */
 
 import { consumersText } from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
 import { route } from '../../shared/declared-routes.ts'
 import { presentInDetail } from '../../shared/answers/present-instance.ts'
-import type { NativeOptions } from '../options.ts'
+import type { Routes } from '../../shared/front.ts'
 
-export const explainRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const explainRoutes: Routes = async (app, options) => {
   const { node } = options
 
   route(app, 'GET /services/{service}/overdue', ({ operations, params, query }) =>

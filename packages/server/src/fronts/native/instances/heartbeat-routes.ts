@@ -6,15 +6,14 @@
 
 import { checkLimit, LIMITS, type HeartbeatItem, type InstanceRef } from '@rollcall/protocol'
 import { appendTo } from '@rollcall/runtime'
-import type { FastifyPluginAsync } from 'fastify'
 import { URGENT } from '../../../http/order/urgent-routes.ts'
 import { frequentRoute } from '../../shared/declared-routes.ts'
 import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
 import { logRefusal } from '../../../http/callers/refusal-log.ts'
 import { refusal } from '../../../http/problem.ts'
-import type { NativeOptions } from '../options.ts'
+import type { Routes } from '../../shared/front.ts'
 
-export const heartbeatRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const heartbeatRoutes: Routes = async (app, options) => {
   const { limits, log } = options
 
   frequentRoute(app, 'POST /heartbeats', {

@@ -5,7 +5,6 @@
  */
 
 import { HEADERS, invalidArgument, isName, type Instance, type PatchBody } from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
 import { URGENT } from '../../../http/order/urgent-routes.ts'
 import { sendPlain, type PlainAnswer } from '../../../http/frequent-calls.ts'
 import {
@@ -23,7 +22,7 @@ import {
   route,
   type PlainRequestTo,
 } from '../../shared/declared-routes.ts'
-import type { NativeOptions } from '../options.ts'
+import type { Routes } from '../../shared/front.ts'
 
 type AboutInstance = Omit<PlainRequestTo<'GET /services/{service}/instances/{id}'>, 'body'>
 
@@ -36,7 +35,7 @@ function answerOf({ created, instance }: Registered): PlainAnswer<Instance> {
   return jsonAnswer(presentInstance(instance), created ? 201 : 200)
 }
 
-export const instanceRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const instanceRoutes: Routes = async (app, options) => {
   frequentRoute(app, 'PUT /services/{service}/instances/{id}', {
     handle: (request) => {
       if (isDefinition(request.body)) return undefined

@@ -11,8 +11,6 @@ import {
   type RegistrationItem,
   type RegistrationResult,
 } from '@rollcall/protocol'
-import type { Logger } from '@rollcall/runtime'
-import type { FastifyPluginAsync } from 'fastify'
 import { problemOf } from '../../../http/problem.ts'
 import { logRefusal } from '../../../http/callers/refusal-log.ts'
 import {
@@ -24,13 +22,11 @@ import {
 } from '../../../operations/index.ts'
 import { route, type RequestTo } from '../../shared/declared-routes.ts'
 import { presentInstance } from '../../shared/answers/present-instance.ts'
+import type { Routes } from '../../shared/front.ts'
 
 type Request = RequestTo<'PUT /instances'>
 
-export const registrationRoutes: FastifyPluginAsync<{ readonly log: Logger }> = async (
-  app,
-  { log },
-) => {
+export const registrationRoutes: Routes = async (app, { log }) => {
   route(app, 'PUT /instances', async (request) => {
     const items = request.body.instances
     checkLimit('registrations in one request', LIMITS.registrationsMax, items.length)

@@ -26,7 +26,7 @@ import { instanceFilter } from '../../shared/requests/instance-filter.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { presentProtection } from '../../shared/answers/present-instance.ts'
 import type { Waiting } from '../../../http/waiting.ts'
-import type { NativeOptions } from '../options.ts'
+import type { FrontOptions, Routes } from '../../shared/front.ts'
 import { tagsIn } from '../preconditions.ts'
 import { pollService, parseWait } from '../long-polls.ts'
 import { servicePageOf } from './service-pages.ts'
@@ -34,7 +34,7 @@ import { servicePageOf } from './service-pages.ts'
 type Read = 'GET /services/{service}'
 type Answer = PlainAnswer<ServiceView>
 
-export const serviceRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const serviceRoutes: Routes = async (app, options) => {
   const { bodies, limits, clock } = options
 
   await app.register(async (reads) => {
@@ -81,7 +81,7 @@ function answerOf(body: ServiceBody, request: PlainRequestTo<Read>): Later<Answe
 }
 
 async function readChanged(
-  options: NativeOptions,
+  options: FrontOptions,
   request: PlainRequestTo<Read>,
   waiting: Waiting,
 ): Promise<Answer> {

@@ -8,14 +8,12 @@ import { RegistryError, type KvChange, type KvVersion } from '@rollcall/protocol
 import type { FastifyPluginAsync } from 'fastify'
 import type { LastChange, Version } from '../../../operations/index.ts'
 import { route } from '../../shared/declared-routes.ts'
-import { readable, tellWritten } from '../catalog-reads.ts'
+import { readRoute, tellWritten } from '../catalog-reads.ts'
 
 export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
-  route(app, 'GET /kv-history/{key}', async (request, reply) => {
-    await readable(request, reply)
-    const key = request.params['*']
-    const { revision } = request.query
-    const { versions, changed, ...facts } = request.operations.catalog.kvHistory.of(key)
+  readRoute(app, 'GET /kv-history/{key}', ({ operations, params, query: { revision } }) => {
+    const key = params['*']
+    const { versions, changed, ...facts } = operations.catalog.kvHistory.of(key)
     const history = { ...facts, ...(changed && { changed: presentChange(changed) }) }
     if (revision === undefined) return { key, ...history, versions: versions.map(presentVersion) }
     const version = versions.find((one) => one.revision === revision)
@@ -23,10 +21,7 @@ export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
     return { key, ...history, versions: [{ ...presentVersion(version), ...presentValue(version) }] }
   })
 
-  route(app, 'GET /kv-retention', async (request, reply) => {
-    await readable(request, reply)
-    return request.operations.catalog.kvHistory.retention()
-  })
+  readRoute(app, 'GET /kv-retention', ({ operations }) => operations.catalog.kvHistory.retention())
 
   route(app, 'PUT /kv-retention', async ({ operations, query: { prefix }, body }, reply) => {
     tellWritten(reply, await operations.catalog.kvHistory.keep(prefix, body.versions))

@@ -4,13 +4,12 @@
  * @module
  */
 
-import type { KvEntry, KvList } from '@rollcall/protocol'
+import { base64Of, type KvEntry, type KvList } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
 import type { Later, Steps } from '@rollcall/runtime'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
 import { compareKeys, type Kv, type KeyValue } from '../../../operations/index.ts'
 import { atOnce, type AnswerCache } from '../../shared/answers/answer-cache.ts'
-import { base64Of } from '../../shared/base64.ts'
 import { JSON_HEADERS } from '../../shared/json-type.ts'
 import { Piece, piecesOf } from '../../shared/answers/pieces.ts'
 import { foreignCursor, pageSizeOf } from '../cursors.ts'
@@ -28,6 +27,8 @@ const PAGE_MAX_BYTES = 4 * 1_024 * 1_024
 
 /** After more revisions, encoding a page again is cheaper than a search for its changes. */
 const REVISIONS_MAX = 256
+/** The parameters on which a page depends, besides its prefix. */
+const OF_PAGE = ['limit', 'cursor', 'keysOnly', 'separator', 'contains', 'valueContains', 'details']
 const HEAD = { status: 200, headers: JSON_HEADERS }
 
 interface Page extends SharedBody {
@@ -44,16 +45,7 @@ export function kvPageAnswer(
 ): Later<PlainAnswer> {
   const { operations } = request
   const { kv } = operations.catalog
-  const {
-    prefix = '',
-    limit,
-    cursor,
-    keysOnly,
-    separator,
-    contains,
-    valueContains,
-    details,
-  } = query
+  const { prefix = '', cursor } = query
   const isSame = (before: Page): boolean =>
     !before.hasSessions &&
     revision - before.revision <= REVISIONS_MAX &&
@@ -70,16 +62,7 @@ export function kvPageAnswer(
     // A client that reads all keys must not displace the other answers.
     return atOnce(Object.assign(body, { revision, hasSessions, isBrief: cursor !== undefined }))
   }
-  const asked = JSON.stringify([
-    prefix,
-    limit,
-    cursor,
-    keysOnly,
-    separator,
-    contains,
-    valueContains,
-    details,
-  ])
+  const asked = JSON.stringify([prefix, query], OF_PAGE)
   const id = `native keys ${viewerOf(operations)}${asked}`
   return answers.answer({ id, version: () => revision, make }, request)
 }

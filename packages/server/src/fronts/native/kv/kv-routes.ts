@@ -6,7 +6,7 @@
 
 import { HEADERS, invalidArgument } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import type { FastifyPluginAsync, FastifyReply } from 'fastify'
+import type { FastifyReply } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
 import { keyNotFound, type KvCondition, type ReadPoint } from '../../../operations/index.ts'
@@ -20,10 +20,18 @@ import {
   type PlainRequestTo,
   type RequestTo,
 } from '../../shared/declared-routes.ts'
+import type { FrontOptions, Routes } from '../../shared/front.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
-import { catalogAnswer, readable, readPointOf, tellRead, tellWritten } from '../catalog-reads.ts'
-import type { NativeOptions } from '../options.ts'
+import {
+  catalogAnswer,
+  commit,
+  readable,
+  readPointOf,
+  readRoute,
+  tellRead,
+  tellWritten,
+} from '../catalog-reads.ts'
 import { isSeen, preconditionOf } from '../preconditions.ts'
 import { kvPageAnswer } from './kv-pages.ts'
 import { pollKeys, parseWait, type KvPoll } from '../long-polls.ts'
@@ -34,7 +42,7 @@ const NO_BYTES = new Uint8Array()
 const VISIBLE = /^[!-~]{1,128}$/
 const CHECKED = { checksTags: true }
 
-export const kvRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const kvRoutes: Routes = async (app, options) => {
   takeAnyBody(app, 'bytes')
 
   frequentRoute(app, 'GET /kv/{key}', {
@@ -84,18 +92,14 @@ export const kvRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) 
     return SENT
   })
 
-  route(app, 'DELETE /kv', async (request, reply) => {
-    const { kv } = request.operations.catalog
-    const idempotency = idempotencyOf(request)
-    const written = await kv.deletePrefix(request.query.prefix, { idempotency })
-    tellWritten(reply, written)
-    return { deleted: written.deleted }
+  route(app, 'DELETE /kv', async ({ operations: { catalog }, query }, reply) => {
+    const { deleted } = await commit(reply, (how) => catalog.kv.deletePrefix(query.prefix, how))
+    return { deleted }
   })
 
-  route(app, 'GET /kv-syntax', async (request, reply) => {
-    await readable(request, reply)
-    return { prefixes: request.operations.catalog.kvSyntax.prefixes() }
-  })
+  readRoute(app, 'GET /kv-syntax', ({ operations }) => ({
+    prefixes: operations.catalog.kvSyntax.prefixes(),
+  }))
 
   route(app, 'PUT /kv-syntax', async ({ operations, query }, reply) => {
     tellWritten(reply, await operations.catalog.kvSyntax.set(query.prefix))
@@ -117,12 +121,7 @@ function conditionOf({
   const { ifRevision } = query
   const check = preconditionOf(headers)
   if (!check) return { ifRevision }
-  if (ifRevision === undefined)
-    return {
-      check: (revision) => {
-        check(tagOf(revision))
-      },
-    }
+  if (ifRevision === undefined) return { check: (revision) => check(tagOf(revision)) }
   const message = 'Use either ifRevision or the headers If-Match and If-None-Match.'
   throw invalidArgument(message, { field: 'query.ifRevision' })
 }
@@ -169,7 +168,7 @@ function isPoll({ after, wait }: QueryOf<'GET /kv/{key}'>): boolean {
 
 /** Waits for a change if requested. A synchronous read right after the call sees the state at `point`. */
 async function changed(
-  { waits, limits }: NativeOptions,
+  { waits, limits }: FrontOptions,
   { request, reply, prefix, key }: Watched,
 ): Promise<{ readonly isNew: boolean; readonly point: ReadPoint }> {
   const first = await readable(request, reply)

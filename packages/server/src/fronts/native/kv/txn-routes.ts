@@ -4,23 +4,18 @@
  * @module
  */
 
-import type { TxnAnswer, TxnBody } from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
+import { base64Of, type TxnAnswer, type TxnBody } from '@rollcall/protocol'
 import type { Txn, TxnCompare, TxnOperation, TxnResult } from '../../../operations/index.ts'
-import { base64Of, decodeBase64 } from '../../shared/base64.ts'
+import { decodeBase64 } from '../../shared/base64.ts'
 import { route } from '../../shared/declared-routes.ts'
-import { idempotencyOf } from '../idempotency-key.ts'
-import { tellWritten } from '../catalog-reads.ts'
-import type { NativeOptions } from '../options.ts'
+import type { Routes } from '../../shared/front.ts'
+import { commit } from '../catalog-reads.ts'
 
-export const txnRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits }) => {
+export const txnRoutes: Routes = async (app, { limits }) => {
   route(app, 'POST /txn', {
     bodyLimit: limits.catalogBodyMaxBytes,
-    handle: async (request, reply) => {
-      const { catalog } = request.operations
-      const idempotency = idempotencyOf(request)
-      const answer = await catalog.txn(txnOf(request.body), { idempotency })
-      tellWritten(reply, answer)
+    handle: async ({ operations: { catalog }, body }, reply) => {
+      const answer = await commit(reply, (how) => catalog.txn(txnOf(body), how))
       const { succeeded, revision, results } = answer
       return { succeeded, revision, results: results.map(presentResult) }
     },

@@ -5,22 +5,21 @@
  */
 
 import { HEADERS, invalidArgument, originalName, type Instance } from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
 import { Slices } from '@rollcall/runtime'
 import { type Instances, type ShownInstance } from '../../../operations/index.ts'
 import type { Rights } from '../../../security/index.ts'
 import { BYE, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
 import { whenGone } from '../../../http/when-gone.ts'
 import { presentInstance } from '../../shared/answers/present-instance.ts'
+import type { Routes } from '../../shared/front.ts'
 import { mustAccept } from '../accepts.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
-import type { NativeOptions } from '../options.ts'
 import { Overview, type OverviewOptions } from './overview.ts'
 
 const FOUND_MAX = 20
 const OF_MACHINE_MAX = 1_000
 
-export const overviewRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const overviewRoutes: Routes = async (app, options) => {
   const { node, readiness, waiters, clock } = options
   const overviews = new Map<Rights, Overview>()
   app.addHook('onRequest', async (request) => {

@@ -8,7 +8,6 @@
 import { Readable } from 'node:stream'
 import { RegistryError } from '@rollcall/protocol'
 import { compareText, Slices, stepwise, type Clock } from '@rollcall/runtime'
-import type { FastifyPluginAsync } from 'fastify'
 import {
   checkComplete,
   placesOf,
@@ -20,14 +19,20 @@ import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { sorted } from '../../shared/answers/sorted.ts'
-import type { NativeOptions } from '../options.ts'
+import type { Routes } from '../../shared/front.ts'
 import { targetGroupOf, type Subject } from './groups.ts'
-import { checkQuery, filterOf } from './query.ts'
-import { instancesOf, machinesOf, servicesOf, type TargetsRequest } from './subjects.ts'
+import {
+  checkQuery,
+  filterOf,
+  instancesOf,
+  machinesOf,
+  servicesOf,
+  type TargetsRequest,
+} from './subjects.ts'
 
 const CHUNK_CHARS = 64 * 1_024
 
-export const prometheusRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const prometheusRoutes: Routes = async (app, options) => {
   const { clock } = options
 
   route(app, 'GET /prometheus/targets', async (request, reply): Promise<typeof SENT> => {

@@ -1,11 +1,21 @@
 /**
- * Reads the instances or the machines that a query asks for.
+ * Checks a query, and reads the instances or the machines that it asks for.
  *
  * @module
  */
 
 import { isIP } from 'node:net'
-import { isLoopback, MACHINE_SERVICE, isReserved, HOST_NAME } from '@rollcall/protocol'
+import {
+  checkLimit,
+  HOST_NAME,
+  invalidArgument,
+  isAtOrBelow,
+  isLoopback,
+  isReserved,
+  LIMITS,
+  MACHINE_SERVICE,
+} from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
 import type { Slices } from '@rollcall/runtime'
 import {
   effectiveStatus,
@@ -18,9 +28,8 @@ import {
   type ServiceKey,
   type ShownInstance,
 } from '../../../operations/index.ts'
-import { listOf } from '../../shared/requests/instance-filter.ts'
+import { factsFilter, listOf } from '../../shared/requests/instance-filter.ts'
 import type { Subject } from './groups.ts'
-import type { TargetsQuery } from './query.ts'
 
 export interface TargetsRequest {
   readonly operations: Operations
@@ -33,6 +42,8 @@ export interface TargetsRequest {
 const PAGE = 500
 /** A name that no env has, so `elsewhere` returns all envs. */
 const NO_ENV = ''
+
+type TargetsQuery = QueryOf<'GET /prometheus/targets'>
 
 /** Returns the services by env and name. Throws `forbidden`. */
 export function servicesOf({ operations: { instances }, query }: TargetsRequest): ServiceKey[] {
@@ -145,4 +156,36 @@ function asMachine(subject: Subject, rows: readonly Resource[]): Subject {
   const addresses = best === undefined ? [] : [`tcp://${isIP(best) === 6 ? `[${best}]` : best}:0`]
   const namespaces = rows.map(({ ns }) => ns).sort()
   return { ...subject, facts: { ...facts, addresses }, namespaces, properties }
+}
+
+/** Throws for parameters that do not fit together, since an empty list would hide the mistake. */
+export function checkQuery({ kind, port, service, prefix, ns, catalog }: TargetsQuery): void {
+  const refuse = (name: string, message: string): never => {
+    throw invalidArgument(message, { field: `query.${name}` })
+  }
+  const names = listOf(service)
+  checkLimit('services in one list', LIMITS.watchServicesMax, names.length)
+  if (kind === 'machines' && port === undefined) {
+    refuse('port', 'Machines have no port; add one, such as port=9100 for the node exporter.')
+  }
+  if (names.includes(MACHINE_SERVICE) || (kind === 'machines' && names.length > 0)) {
+    refuse('service', 'For machines, send kind=machines and a port, without "service".')
+  }
+  if (names.length > 0 && prefix !== undefined) {
+    refuse('prefix', 'Send either "service" or "prefix".')
+  }
+  if (ns !== undefined && catalog === false) refuse('ns', 'Send either "ns" or catalog=false.')
+}
+
+/** Returns the filter for all parameters that do not choose services. */
+export function filterOf(query: TargetsQuery): (subject: Subject) => boolean {
+  const { zone } = query
+  const ns = query.ns?.normalize()
+  const statuses = listOf(query.status)
+  const facts = factsFilter(query)
+  return (subject) =>
+    (zone === undefined || subject.zone === zone) &&
+    (statuses.length === 0 || statuses.includes(subject.status)) &&
+    facts.fits(subject.facts) &&
+    (ns === undefined || subject.namespaces.some((path) => isAtOrBelow(path, ns)))
 }

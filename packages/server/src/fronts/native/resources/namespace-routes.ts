@@ -11,35 +11,28 @@ import { Type } from 'typebox'
 import { NO_CONTENT, route, WithStatus, type RequestTo } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { presentNamespace, presentTree } from './present-resources.ts'
-import { readable, tellWritten } from '../catalog-reads.ts'
+import { commit, readRoute, tellWritten } from '../catalog-reads.ts'
 
 /** Unlike lodastack's protocol, this API lets an empty leaf get a child. */
 const mayBranch = (): boolean => true
 
 export const namespaceRoutes: FastifyPluginAsync = async (app) => {
-  route(app, 'GET /namespaces', (request, reply) => read('', request, reply))
-  route(app, 'GET /namespaces/{path}', (request, reply) =>
-    read(request.params['*'], request, reply),
-  )
+  readRoute(app, 'GET /namespaces', (request) => read('', request))
+  readRoute(app, 'GET /namespaces/{path}', (request) => read(request.params['*'], request))
   route(app, 'POST /namespaces', (request, reply) => create('', request, reply))
   route(app, 'POST /namespaces/{path}', (request, reply) =>
     create(request.params['*'], request, reply),
   )
 
-  route(app, 'PATCH /namespaces/{path}', async (request, reply) => {
-    const { operations, params, body } = request
-    const options = { idempotency: idempotencyOf(request), mayBranch }
-    const written = await operations.catalog.namespaces.change(params['*'], body, options)
-    tellWritten(reply, written)
+  route(app, 'PATCH /namespaces/{path}', async ({ operations, params, body }, reply) => {
+    const written = await commit(reply, (how) =>
+      operations.catalog.namespaces.change(params['*'], body, { ...how, mayBranch }),
+    )
     return presentNamespace(written.namespace)
   })
 
-  route(app, 'DELETE /namespaces/{path}', async (request, reply) => {
-    const options = { idempotency: idempotencyOf(request) }
-    tellWritten(
-      reply,
-      await request.operations.catalog.namespaces.delete(request.params['*'], options),
-    )
+  route(app, 'DELETE /namespaces/{path}', async ({ operations, params }, reply) => {
+    await commit(reply, (how) => operations.catalog.namespaces.delete(params['*'], how))
     return NO_CONTENT
   })
 
@@ -59,14 +52,8 @@ export const namespaceRoutes: FastifyPluginAsync = async (app) => {
   )
 }
 
-async function read(
-  path: string,
-  request: RequestTo<'GET /namespaces'>,
-  reply: FastifyReply,
-): Promise<NamespaceTree> {
-  await readable(request, reply)
-  const { depth = 1 } = request.query
-  return presentTree(request.operations.catalog.namespaces.tree(path, depth))
+function read(path: string, { operations, query }: RequestTo<'GET /namespaces'>): NamespaceTree {
+  return presentTree(operations.catalog.namespaces.tree(path, query.depth ?? 1))
 }
 
 async function create(

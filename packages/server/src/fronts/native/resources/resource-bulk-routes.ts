@@ -9,7 +9,7 @@ import type { FastifyPluginAsync } from 'fastify'
 import { route } from '../../shared/declared-routes.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
 import { presentResource } from './present-resources.ts'
-import { tellWritten } from '../catalog-reads.ts'
+import { commit, tellWritten } from '../catalog-reads.ts'
 import { isTemplate } from './resource-routes.ts'
 
 /** Resources whose id is `batch`, `check`, `move` or `copy` stay reachable. */
@@ -63,10 +63,8 @@ export const resourceBulkRoutes: FastifyPluginAsync = async (app) => {
       config,
       handle: async (request, reply) => {
         const { resources } = request.operations.catalog
-        const idempotency = idempotencyOf(request)
         const transfer = { type: request.params.type, ...request.body }
-        const written = await resources[kind](transfer, { idempotency })
-        tellWritten(reply, written)
+        const written = await commit(reply, (how) => resources[kind](transfer, how))
         return { revision: written.revision, resources: written.resources.map(presentResource) }
       },
     })

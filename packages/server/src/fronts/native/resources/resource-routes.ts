@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto'
 import { API_BASE, RegistryError, type Resource, type ResourceRows } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
-import type { ResourceWritten } from '../../../operations/index.ts'
+import type { ResourcePlace, ResourceWritten } from '../../../operations/index.ts'
 import {
   NO_CONTENT,
   route,
@@ -15,45 +15,36 @@ import {
   NOT_MODIFIED,
   type RequestTo,
 } from '../../shared/declared-routes.ts'
-import { readable, tellWritten } from '../catalog-reads.ts'
+import type { Routes } from '../../shared/front.ts'
+import { commit, readRoute, tellWritten } from '../catalog-reads.ts'
 import { idempotencyOf } from '../idempotency-key.ts'
-import type { NativeOptions } from '../options.ts'
 import { presentResource } from './present-resources.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 
-export const resourceRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const resourceRoutes: Routes = async (app, options) => {
   const { limits } = options
 
-  route(app, 'GET /resources/{type}', async (request, reply) => {
-    const { resources } = request.operations.catalog
-    const { ns = '', ...query } = request.query
-    const { type } = request.params
+  readRoute(app, 'GET /resources/{type}', ({ operations, params: { type }, query }) => {
+    const { resources } = operations.catalog
+    const { ns = '' } = query
     const template = isTemplate(query.template)
-    await readable(request, reply)
     const list = ['resources', type, ns, template]
     const page = resources.list({ type, ns, template, ...pageOf(query, list, limits.pageMax) })
     return { resources: page.resources.map(presentResource), next: nextOf(page.next, list) }
   })
 
-  route(app, 'POST /resources/{type}', async (request, reply) => {
-    const { resources } = request.operations.catalog
-    const { ns, template } = request.query
-    const { type } = request.params
-    const place = { type, ns, template: isTemplate(template) }
-    const idempotency = idempotencyOf(request)
-    const written = await resources.add(place, request.body, { idempotency })
-    tellWritten(reply, written)
+  route(app, 'POST /resources/{type}', async ({ operations, params, query, body }, reply) => {
+    const place = { type: params.type, ns: query.ns, template: isTemplate(query.template) }
+    const written = await commit(reply, (how) => operations.catalog.resources.add(place, body, how))
     const resource = presentResource(onlyOne(written))
     void reply.header('location', locationOf(resource, place))
     return new WithStatus(201, resource)
   })
 
-  route(app, 'GET /resources/{type}/{id}', async (request, reply) => {
-    const { resources } = request.operations.catalog
+  readRoute(app, 'GET /resources/{type}/{id}', (request) => {
     const { type, id, ns, template } = targetOf(request)
-    await readable(request, reply)
-    const rows = resources.byId(type, id, { ns, template })
-    if (rows.length === 0) throw resourceNotFound({ type, id, ns })
+    const rows = request.operations.catalog.resources.byId(type, id, { ns, template })
+    if (rows.length === 0) throw resourceNotFound(type, id, ns)
     return oneOrAll(rows, ns)
   })
 
@@ -69,8 +60,7 @@ export const resourceRoutes: FastifyPluginAsync<NativeOptions> = async (app, opt
 
   route(app, 'DELETE /resources/{type}/{id}', async (request, reply) => {
     const { resources } = request.operations.catalog
-    const idempotency = idempotencyOf(request)
-    tellWritten(reply, await resources.delete(targetOf(request), { idempotency }))
+    await commit(reply, (how) => resources.delete(targetOf(request), how))
     return NO_CONTENT
   })
 }
@@ -85,12 +75,7 @@ function targetOf({ params: { type, id }, query: { ns, template } }: Targeted) {
   return { type, id, ns, template: isTemplate(template) }
 }
 
-interface ResourceLocation {
-  readonly ns: string
-  readonly template: boolean
-}
-
-function locationOf({ type, id }: Resource, { ns, template }: ResourceLocation): string {
+function locationOf({ type, id }: Resource, { ns, template }: ResourcePlace): string {
   const [ofType, ofId, ofPlace] = [type, id, ns].map(encodeURIComponent)
   return `${API_BASE}/resources/${ofType}/${ofId}?ns=${ofPlace}${template ? '&template=1' : ''}`
 }
@@ -112,13 +97,7 @@ function onlyOne({ resources: [resource] }: ResourceWritten): Rows[number] {
   return resource
 }
 
-interface Missing {
-  readonly type: string
-  readonly id: string
-  readonly ns: string | undefined
-}
-
-function resourceNotFound({ type, id, ns }: Missing): RegistryError {
+function resourceNotFound(type: string, id: string, ns: string | undefined): RegistryError {
   const where = ns === undefined ? '' : ` in the namespace "${ns}"`
   const message = `There is no ${type} "${id}"${where}; it may have moved, so search for it.`
   const details = { type, id, ...(ns !== undefined && { ns }) }
@@ -127,10 +106,8 @@ function resourceNotFound({ type, id, ns }: Missing): RegistryError {
 
 /** The rules for the agent of a machine. Each agent asks every few seconds. */
 export const agentRuleRoutes: FastifyPluginAsync = async (app) => {
-  route(app, 'GET /agent-rules', async (request, reply) => {
-    await readable(request, reply)
-    const { hostname, after } = request.query
-    const { namespaces, guests, rules } = request.operations.catalog.machines.agentRules(hostname)
+  readRoute(app, 'GET /agent-rules', ({ operations, query: { hostname, after } }) => {
+    const { namespaces, guests, rules } = operations.catalog.machines.agentRules(hostname)
     const state = [namespaces, ...guests, rules.map(({ ns, id, revision }) => [ns, id, revision])]
     const token = createHash('sha256').update(JSON.stringify(state)).digest('base64url')
     if (token === after) return NOT_MODIFIED

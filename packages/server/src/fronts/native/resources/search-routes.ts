@@ -6,17 +6,16 @@
 
 import { invalidArgument, parseCondition } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import type { FastifyPluginAsync } from 'fastify'
 import { whenGone } from '../../../http/when-gone.ts'
 import type { SearchQuery as Sought } from '../../../operations/index.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
+import type { Routes } from '../../shared/front.ts'
 import { readable } from '../catalog-reads.ts'
 import { nextOf, pageOf } from '../cursors.ts'
-import type { NativeOptions } from '../options.ts'
 import { encodeSearchAnswer } from './search-answer.ts'
 
-export const searchRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const searchRoutes: Routes = async (app, options) => {
   const { clock, limits } = options
 
   route(app, 'GET /search', async (request, reply): Promise<typeof SENT> => {

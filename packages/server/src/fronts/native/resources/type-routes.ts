@@ -5,21 +5,18 @@
  */
 
 import { API_BASE, RegistryError } from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
 import { NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
-import { idempotencyOf } from '../idempotency-key.ts'
-import type { NativeOptions } from '../options.ts'
+import type { Routes } from '../../shared/front.ts'
 import { presentType } from './present-resources.ts'
-import { readable, tellWritten } from '../catalog-reads.ts'
+import { commit, readRoute } from '../catalog-reads.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 
-export const typeRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+export const typeRoutes: Routes = async (app, options) => {
   const { limits } = options
 
-  route(app, 'GET /types', async (request, reply) => {
-    const { types } = request.operations.catalog
-    await readable(request, reply)
-    const { limit, after } = pageOf(request.query, ['types'], limits.pageMax)
+  readRoute(app, 'GET /types', ({ operations, query }) => {
+    const { types } = operations.catalog
+    const { limit, after } = pageOf(query, ['types'], limits.pageMax)
     const all = types
       .list()
       .filter(({ type }) => after === undefined || type > after)
@@ -29,31 +26,22 @@ export const typeRoutes: FastifyPluginAsync<NativeOptions> = async (app, options
     return { types: page.map(presentType), next: nextOf(next, ['types']) }
   })
 
-  route(app, 'GET /types/{type}', async (request, reply) => {
-    const { types } = request.operations.catalog
-    await readable(request, reply)
-    const { type } = request.params
-    const described = types.get(type)
+  readRoute(app, 'GET /types/{type}', ({ operations, params: { type } }) => {
+    const described = operations.catalog.types.get(type)
     if (!described) throw typeNotFound(type)
     return presentType(described)
   })
 
-  route(app, 'PUT /types/{type}', async (request, reply) => {
-    const { types } = request.operations.catalog
-    const { type } = request.params
-    const idempotency = idempotencyOf(request)
-    const written = await types.put(type, request.body, { idempotency })
-    tellWritten(reply, written)
+  route(app, 'PUT /types/{type}', async ({ operations, params: { type }, body }, reply) => {
+    const written = await commit(reply, (how) => operations.catalog.types.put(type, body, how))
     const described = presentType(written.described)
     if (!written.created) return described
     void reply.header('location', `${API_BASE}/types/${encodeURIComponent(type)}`)
     return new WithStatus(201, described)
   })
 
-  route(app, 'DELETE /types/{type}', async (request, reply) => {
-    const { types } = request.operations.catalog
-    const idempotency = idempotencyOf(request)
-    tellWritten(reply, await types.delete(request.params.type, { idempotency }))
+  route(app, 'DELETE /types/{type}', async ({ operations, params }, reply) => {
+    await commit(reply, (how) => operations.catalog.types.delete(params.type, how))
     return NO_CONTENT
   })
 }

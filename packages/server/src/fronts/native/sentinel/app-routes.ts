@@ -5,15 +5,14 @@
  * @module
  */
 
-import { durationMsOf, limitExceeded, type SentinelAppList } from '@rollcall/protocol'
+import { checkLimit, durationMsOf, type SentinelAppList } from '@rollcall/protocol'
 import type { SentinelHistory } from '@rollcall/protocol'
 import { Slices } from '@rollcall/runtime'
-import type { FastifyPluginAsync } from 'fastify'
 import { joinInSlices, jsonListPieces } from '../../shared/answers/long-text.ts'
 import { route } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
+import type { Routes } from '../../shared/front.ts'
 import { nextOf, pageOf } from '../cursors.ts'
-import type { NativeOptions } from '../options.ts'
 
 /** A client of Sentinel tracks up to 6,000 resources. */
 const RESOURCES = { what: 'resources of Sentinel in an answer', usual: 1_000, max: 10_000 }
@@ -22,7 +21,7 @@ const CHARTS = { what: 'resources with metrics in an answer', usual: 20, max: 20
 /** The steps of a slice that an application counts as. */
 const APP_STEPS = 32
 
-export const appRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits, clock }) => {
+export const appRoutes: Routes = async (app, { limits, clock }) => {
   route(app, 'GET /sentinel/apps', async ({ operations, query }) => {
     const { search = '' } = query
     const list = ['sentinel', search]
@@ -65,6 +64,6 @@ function withLimit<Query extends { readonly limit?: number }>(
   { what, usual, max }: typeof RESOURCES,
 ): Query & { readonly limit: number } {
   const { limit: wanted = usual } = query
-  if (wanted > max) throw limitExceeded(what, max, wanted)
+  checkLimit(what, max, wanted)
   return { ...query, limit: wanted }
 }

@@ -9,16 +9,15 @@ import type { SentinelAdoption } from '@rollcall/protocol'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { route, type RequestTo } from '../../shared/declared-routes.ts'
 import { mustShareRules } from '../../shared/separate-catalogs.ts'
-import { readable, tellWritten } from '../catalog-reads.ts'
+import { readRoute, tellWritten } from '../catalog-reads.ts'
 
 /** These errors concern one kind, so the other kinds are still adopted. */
 const OF_ONE_KIND = ['invalid_argument', 'limit_exceeded', 'revision_conflict']
 
 export const machineRoutes: FastifyPluginAsync = async (app) => {
-  route(app, 'GET /sentinel/apps/{app}', async (request, reply) => {
-    await readable(request, reply)
-    return request.operations.sentinelMachines.show(request.params.app)
-  })
+  readRoute(app, 'GET /sentinel/apps/{app}', ({ operations, params }) =>
+    operations.sentinelMachines.show(params.app),
+  )
 
   route(app, 'POST /sentinel/apps/{app}/adopt', { preHandler: mustShareRules, handle: adopt })
 }

@@ -5,26 +5,20 @@
  */
 
 import type { SentinelRules } from '@rollcall/protocol'
-import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import type { RulesWritten } from '../../../operations/index.ts'
 import { route } from '../../shared/declared-routes.ts'
-import { idempotencyOf } from '../idempotency-key.ts'
+import type { Routes } from '../../shared/front.ts'
 import { mustShareRules } from '../../shared/separate-catalogs.ts'
-import { readable, tellWritten } from '../catalog-reads.ts'
-import type { NativeOptions } from '../options.ts'
+import { commit, readRoute } from '../catalog-reads.ts'
 
 type Params = Pick<SentinelRules, 'app' | 'kind'>
 
-export const ruleRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limits }) => {
-  route(app, 'GET /sentinel/apps/{app}/rules/{kind}', async (request, reply) => {
-    const { operations, params } = request
-    await readable(request, reply)
-    return presentRules(params, operations.catalog.sentinelRules.get(params.app, params.kind))
-  })
+export const ruleRoutes: Routes = async (app, { limits }) => {
+  readRoute(app, 'GET /sentinel/apps/{app}/rules/{kind}', ({ operations, params }) =>
+    presentRules(params, operations.catalog.sentinelRules.get(params.app, params.kind)),
+  )
 
-  route(app, 'GET /sentinel/apps/{app}/rules/{kind}/history', async (request, reply) => {
-    const { operations, params } = request
-    await readable(request, reply)
+  readRoute(app, 'GET /sentinel/apps/{app}/rules/{kind}/history', ({ operations, params }) => {
     const versions = operations.catalog.sentinelRules.history(params)
     return {
       ...params,
@@ -39,39 +33,33 @@ export const ruleRoutes: FastifyPluginAsync<NativeOptions> = async (app, { limit
   route(app, 'PUT /sentinel/apps/{app}/rules/{kind}', {
     preHandler: mustShareRules,
     bodyLimit: limits.catalogBodyMaxBytes,
-    handle: async (request, reply) => {
-      const { operations, params, body } = request
-      const options = { ifRevision: body.ifRevision, idempotency: idempotencyOf(request) }
-      return answer(
-        reply,
-        params,
-        await operations.catalog.sentinelRules.put(params, body.rules, options),
+    handle: async ({ operations: { catalog }, params, body }, reply) => {
+      const { stored } = await commit(reply, (how) =>
+        catalog.sentinelRules.put(params, body.rules, { ifRevision: body.ifRevision, ...how }),
       )
+      return presentRules(params, stored)
     },
   })
 
   route(app, 'DELETE /sentinel/apps/{app}/rules/{kind}', {
     preHandler: mustShareRules,
-    handle: async (request, reply) => {
-      const { operations, params, query } = request
-      const options = { ...query, idempotency: idempotencyOf(request) }
-      return answer(reply, params, await operations.catalog.sentinelRules.remove(params, options))
+    handle: async ({ operations: { catalog }, params, query }, reply) => {
+      const { stored } = await commit(reply, (how) =>
+        catalog.sentinelRules.remove(params, { ...query, ...how }),
+      )
+      return presentRules(params, stored)
     },
   })
 
   route(app, 'POST /sentinel/apps/{app}/rules/{kind}/rollback', {
     preHandler: mustShareRules,
-    handle: async (request, reply) => {
-      const { operations, params, body } = request
-      const options = { ...body, idempotency: idempotencyOf(request) }
-      return answer(reply, params, await operations.catalog.sentinelRules.rollback(params, options))
+    handle: async ({ operations: { catalog }, params, body }, reply) => {
+      const { stored } = await commit(reply, (how) =>
+        catalog.sentinelRules.rollback(params, { ...body, ...how }),
+      )
+      return presentRules(params, stored)
     },
   })
-}
-
-function answer(reply: FastifyReply, params: Params, written: RulesWritten): SentinelRules {
-  tellWritten(reply, written)
-  return presentRules(params, written.stored)
 }
 
 function presentRules({ app, kind }: Params, stored: RulesWritten['stored']): SentinelRules {

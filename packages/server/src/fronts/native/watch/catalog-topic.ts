@@ -10,13 +10,22 @@
 
 import type { ResyncReason } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { TopicSource, EncodableRevision } from './topic-source.ts'
 import { joinFrames } from './frames.ts'
-import { Missed } from './missed.ts'
-import type { Opening, WatchTopic, TopicFrame, TopicListener } from './topic.ts'
+import {
+  STEP_MAX_BYTES,
+  STEP_MAX_ENTRIES,
+  type EncodableRevision,
+  type Opening,
+  type PagedTopic,
+  type StartOver,
+  type TopicFrame,
+  type TopicListener,
+  type TopicSource,
+  type WatchTopic,
+} from './topic.ts'
 import type { Turns } from './turns.ts'
 
-export interface CatalogTopicOptions {
+interface CatalogTopicOptions {
   readonly source: TopicSource
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
   /** Schedules the reads of snapshots. */
@@ -76,7 +85,7 @@ export class CatalogTopic implements WatchTopic {
     const missed = this.#options.source.since(revision)
     return typeof missed === 'string'
       ? missed
-      : new Missed(this, { ...this.#options, revision, missed })
+      : new Missed(this, this.#options, { revision, missed })
   }
 
   /** Sends the collected changes to the watchers. */
@@ -151,5 +160,64 @@ export class CatalogTopic implements WatchTopic {
     this.#collected = []
     this.#collectedBytes = 0
     this.#page = undefined
+  }
+}
+
+/**
+ * The revisions that a watcher of the catalog missed, and those that arrive while it catches up. Each
+ * step is encoded when the client has accepted the previous one.
+ */
+class Missed implements Opening {
+  readonly isLong = true
+  readonly needsChanges = false
+  readonly topic: PagedTopic
+  readonly #options: CatalogTopicOptions
+  #missed: readonly EncodableRevision[]
+  #at = 0
+  /** The last revision that the watcher knows. */
+  #revision: number
+
+  constructor(
+    topic: PagedTopic,
+    options: CatalogTopicOptions,
+    { revision, missed }: { revision: number; missed: readonly EncodableRevision[] },
+  ) {
+    this.topic = topic
+    this.#options = options
+    this.#revision = revision
+    this.#missed = missed
+  }
+
+  mayGoOn(then: () => void): boolean {
+    return this.#options.turns.mayGoOn(then)
+  }
+
+  next(): TopicFrame | StartOver | undefined {
+    if (this.#at === this.#missed.length) {
+      const startOver = this.#readOn()
+      if (startOver) return startOver
+    }
+    const frames: TopicFrame[] = []
+    let bytes = 0
+    while (frames.length < STEP_MAX_ENTRIES && bytes < STEP_MAX_BYTES) {
+      const missed = this.#missed[this.#at]
+      if (!missed) break
+      const encoded = missed.encode()
+      this.#at += 1
+      this.#revision = missed.revision
+      frames.push(encoded)
+      bytes += encoded.eventWithId.length
+    }
+    return joinFrames(frames)
+  }
+
+  /** Reads the changes that arrived in the meantime. */
+  #readOn(): StartOver | undefined {
+    this.topic.flush()
+    const more = this.#options.source.since(this.#revision)
+    if (typeof more === 'string') return { startOver: more }
+    this.#missed = more
+    this.#at = 0
+    return undefined
   }
 }

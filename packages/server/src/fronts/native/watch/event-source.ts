@@ -8,14 +8,13 @@
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { HEADERS, RegistryError } from '@rollcall/protocol'
+import { allOf } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { openEventStream, BYE, PREAMBLE } from '../../../http/event-stream.ts'
+import { BYE, keepPinging, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
 import { isFromBrowser } from '../../../security/index.ts'
 import { RETRY_AFTER_S } from '../../../http/problem.ts'
 import { whenGone } from '../../../http/when-gone.ts'
-import type { NativeOptions } from '../options.ts'
-
-type EventSourceOptions = Pick<NativeOptions, 'node' | 'readiness' | 'waiters' | 'clock'>
+import type { FrontOptions } from '../../shared/front.ts'
 
 export interface Exchange {
   readonly request: Pick<FastifyRequest, 'raw' | 'operations'>
@@ -23,8 +22,6 @@ export interface Exchange {
 }
 
 const COMMENT = ': this node is starting\n\n'
-/** Proxies close connections that are silent for a minute. */
-const COMMENT_EVERY_MS = 15_000
 
 /** Excludes the SDK, which identifies itself in a browser too: after a 503, it tries the next server. */
 export function isEventSource(headers: IncomingHttpHeaders): boolean {
@@ -34,7 +31,7 @@ export function isEventSource(headers: IncomingHttpHeaders): boolean {
 
 /** Calls `watch` once the node is ready, and turns temporary failures into a stream that ends. */
 export async function watchWhenReady(
-  options: EventSourceOptions,
+  options: FrontOptions,
   exchange: Exchange,
   watch: () => Promise<void>,
 ): Promise<void> {
@@ -51,36 +48,25 @@ export async function watchWhenReady(
 }
 
 /** Keeps a stream open until the node is ready. Resolves false when the client left or the node stops. */
-function untilReady(options: EventSourceOptions, exchange: Exchange): Promise<boolean> {
+function untilReady(options: FrontOptions, exchange: Exchange): Promise<boolean> {
   const { readiness, waiters, clock } = options
   const { raw } = exchange.reply
   return new Promise((resolve) => {
     const settle = (isReady: boolean) => {
-      for (const release of releases) release()
+      release()
       resolve(isReady)
     }
-    const commentLater = () =>
-      clock.after(COMMENT_EVERY_MS, () => {
-        raw.write(COMMENT)
-        cancelComment = commentLater()
-      })
     const leave = waiters.enter(exchange.request.operations, () => {
       raw.end(BYE)
       settle(false)
     })
-    let cancelComment = commentLater()
-    const releases = [
+    const release = allOf(
       leave,
-      () => {
-        cancelComment()
-      },
-      readiness.whenReady(() => {
-        settle(true)
-      }),
-      whenGone(exchange.request.raw, raw, () => {
-        settle(false)
-      }),
-    ]
+      // Proxies close connections that are silent for a minute.
+      keepPinging(clock, () => raw.write(COMMENT)),
+      readiness.whenReady(() => settle(true)),
+      whenGone(exchange.request.raw, raw, () => settle(false)),
+    )
     openStream(options, exchange.reply)
     raw.write(PREAMBLE)
     raw.write(COMMENT)
@@ -88,7 +74,7 @@ function untilReady(options: EventSourceOptions, exchange: Exchange): Promise<bo
 }
 
 /** Sends the headers of a watch and takes the connection over from the framework. */
-export function openStream({ node }: EventSourceOptions, reply: FastifyReply): void {
+export function openStream({ node }: FrontOptions, reply: FastifyReply): void {
   // The stream is already open if an EventSource has waited in it for the node to be ready.
   if (reply.raw.headersSent) return
   const { gap } = reply.request.operations.instances

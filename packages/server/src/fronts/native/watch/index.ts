@@ -5,10 +5,9 @@
  * @module
  */
 
-import { checkLimit, LIMITS, invalidArgument } from '@rollcall/protocol'
+import { checkLimit, invalidArgument, LIMITS } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import type { Clock } from '@rollcall/runtime'
-import type { FastifyPluginAsync, FastifyReply } from 'fastify'
+import type { FastifyReply } from 'fastify'
 import {
   oncePerRights,
   toReadSome,
@@ -16,17 +15,13 @@ import {
   type Operations,
   type ServiceKey,
 } from '../../../operations/index.ts'
-import type { Metrics } from '../../../telemetry/index.ts'
+import type { FrontOptions, Routes } from '../../shared/front.ts'
 import { mustAccept } from '../accepts.ts'
 import { route, SENT, type RequestTo } from '../../shared/declared-routes.ts'
 import { instanceFilter } from '../../shared/requests/instance-filter.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { refusal } from '../../../http/problem.ts'
 import { BYE } from '../../../http/event-stream.ts'
-import type { Readiness } from '../../../http/readiness.ts'
-import type { ServiceBodies } from '../../shared/answers/service-bodies.ts'
-import type { UnreadAnswers } from '../../../http/connections/unread-answers.ts'
-import type { Waiters } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
 import { isEventSource, watchWhenReady, openStream } from './event-source.ts'
 import { PathSet } from './path-set.ts'
@@ -38,21 +33,7 @@ import { WatchStream } from './watch-stream.ts'
 
 type WatchQuery = QueryOf<'GET /watch'>
 
-export interface WatchOptions {
-  readonly node: string
-  readonly bodies: ServiceBodies
-  readonly readiness: Readiness
-  readonly waiters: Waiters
-  readonly unread: UnreadAnswers
-  readonly metrics: Metrics
-  readonly clock: Clock
-  readonly limits: {
-    readonly watcherQueueMaxChanges: number
-    readonly watcherQueueMaxBytes: number
-  }
-}
-
-export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options) => {
+export const watchRoutes: Routes = async (app, options) => {
   const { bodies, clock, readiness, metrics } = options
   // Only watchers with the same rights share frames.
   const hubs = new Set<WatchHub>()
@@ -104,7 +85,7 @@ interface Exchange {
   readonly reply: FastifyReply
 }
 
-async function watch(options: WatchOptions, hub: WatchHub, exchange: Exchange): Promise<void> {
+async function watch(options: FrontOptions, hub: WatchHub, exchange: Exchange): Promise<void> {
   const { instances, catalog } = exchange.request.operations
   const { query, headers } = exchange.request
   const services = hub.topics(keysOf(query, instances.place.env), instanceFilter(query, headers))
@@ -146,7 +127,7 @@ function mustBeThere({ namespaces }: Catalog, { paths }: PathSet): void {
   for (const path of paths) namespaces.get(path)
 }
 
-function begin(options: WatchOptions, hub: WatchHub, watched: Begun & Exchange): void {
+function begin(options: FrontOptions, hub: WatchHub, watched: Begun & Exchange): void {
   const { limits, metrics, waiters, unread } = options
   const { instances } = watched.request.operations
   const { request, reply, services, ofCatalog, point } = watched

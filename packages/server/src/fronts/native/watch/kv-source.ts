@@ -4,10 +4,16 @@
  * @module
  */
 
-import type { ResyncReason, KvEvent, WatchedPut, KvSnapshotEvent } from '@rollcall/protocol'
+import {
+  base64Of,
+  type KvEvent,
+  type KvSnapshotEvent,
+  type ResyncReason,
+  type WatchedPut,
+} from '@rollcall/protocol'
+import { allOf } from '@rollcall/runtime'
 import { frame } from '../../../http/event-stream.ts'
 import type { Catalog, KvChanges, KeyValue } from '../../../operations/index.ts'
-import { base64Of } from '../../shared/base64.ts'
 import { presentEntry } from '../kv/kv-pages.ts'
 import { withRevision } from './frames.ts'
 import { PagedSnapshot, type SnapshotStep } from './paged-snapshot.ts'
@@ -15,12 +21,13 @@ import type { PrefixSet } from './prefix-set.ts'
 import {
   STEP_MAX_BYTES,
   STEP_MAX_ENTRIES,
-  type TopicSource,
+  type EncodableRevision,
+  type Opening,
   type PagedTopic,
   type SourceListener,
-  type EncodableRevision,
-} from './topic-source.ts'
-import type { Opening, TopicFrame } from './topic.ts'
+  type TopicFrame,
+  type TopicSource,
+} from './topic.ts'
 import type { Turns } from './turns.ts'
 
 export class KvSource implements TopicSource {
@@ -39,17 +46,13 @@ export class KvSource implements TopicSource {
 
   subscribe(listener: SourceListener): () => void {
     const { kv } = this.#catalog
-    const unsubscribe = kv.subscribe(this.#prefixes.common, (changes) => {
-      const ours = this.#prefixes.of(changes)
-      if (ours) listener.change(revisionChangesOf(ours))
-    })
-    const stop = kv.onRestart((reason) => {
-      listener.restart(reason)
-    })
-    return () => {
-      unsubscribe()
-      stop()
-    }
+    return allOf(
+      kv.subscribe(this.#prefixes.common, (changes) => {
+        const ours = this.#prefixes.of(changes)
+        if (ours) listener.change(revisionChangesOf(ours))
+      }),
+      kv.onRestart((reason) => listener.restart(reason)),
+    )
   }
 
   since(revision: number): readonly EncodableRevision[] | ResyncReason {

@@ -11,11 +11,11 @@ import type { NsSnapshotEvent } from '@rollcall/protocol'
 import type { Catalog, Namespace, Resource } from '../../../operations/index.ts'
 import { presentNamespace, presentResource } from '../resources/present-resources.ts'
 import { PagedSnapshot, type SnapshotStep } from './paged-snapshot.ts'
-import { STEP_MAX_BYTES, STEP_MAX_ENTRIES, type PagedTopic } from './topic-source.ts'
 import { frame } from '../../../http/event-stream.ts'
 import { withRevision } from './frames.ts'
 import type { PathSet } from './path-set.ts'
 import type { Turns } from './turns.ts'
+import { STEP_MAX_BYTES, STEP_MAX_ENTRIES, type PagedTopic } from './topic.ts'
 
 /** Resources to read at once. Resources may be long, and a list that was read cannot be split between pages. */
 const ROWS_AT_ONCE = 64

@@ -5,15 +5,22 @@
  */
 
 import type { ResyncReason, NsEvent } from '@rollcall/protocol'
+import { allOf } from '@rollcall/runtime'
 import { frame } from '../../../http/event-stream.ts'
 import type { Catalog, NamespaceChanges, NamespaceChange } from '../../../operations/index.ts'
 import { presentNamespace, presentResource } from '../resources/present-resources.ts'
 import { withRevision } from './frames.ts'
-import type { TopicSource, PagedTopic, SourceListener, EncodableRevision } from './topic-source.ts'
 import { whyUnknown } from './kv-source.ts'
 import { NsSnapshot } from './ns-snapshot.ts'
 import type { PathSet } from './path-set.ts'
-import type { Opening, TopicFrame } from './topic.ts'
+import type {
+  EncodableRevision,
+  Opening,
+  PagedTopic,
+  SourceListener,
+  TopicFrame,
+  TopicSource,
+} from './topic.ts'
 import type { Turns } from './turns.ts'
 
 /** Subscribes to the whole tree, since a move of an ancestor also moves the watched paths. */
@@ -31,18 +38,14 @@ export class NsSource implements TopicSource {
 
   subscribe(listener: SourceListener): () => void {
     const { namespaces } = this.#catalog
-    const unsubscribe = namespaces.subscribe(ROOT, (changes) => {
-      const ours = this.#paths.of(changes)
-      if (ours === 'moved_in') listener.restart(ours)
-      else if (ours) listener.change(revisionChangesOf(ours))
-    })
-    const stop = namespaces.onRestart((reason) => {
-      listener.restart(reason)
-    })
-    return () => {
-      unsubscribe()
-      stop()
-    }
+    return allOf(
+      namespaces.subscribe(ROOT, (changes) => {
+        const ours = this.#paths.of(changes)
+        if (ours === 'moved_in') listener.restart(ours)
+        else if (ours) listener.change(revisionChangesOf(ours))
+      }),
+      namespaces.onRestart((reason) => listener.restart(reason)),
+    )
   }
 
   since(revision: number): readonly EncodableRevision[] | ResyncReason {

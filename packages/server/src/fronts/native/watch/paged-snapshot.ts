@@ -1,5 +1,4 @@
-import type { PagedTopic } from './topic-source.ts'
-import type { Opening, TopicFrame } from './topic.ts'
+import type { Opening, PagedTopic, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 /** One page, and whether its prefix or path has another. */

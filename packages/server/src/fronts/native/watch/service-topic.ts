@@ -11,17 +11,23 @@ import type { InstanceFilter } from '../../shared/requests/instance-filter.ts'
 import { presentInstance } from '../../shared/answers/present-instance.ts'
 import type { ServiceBodies, ServiceBody } from '../../shared/answers/service-bodies.ts'
 import { frame, idLine } from '../../../http/event-stream.ts'
-import { ServiceOpening } from './service-opening.ts'
 import type { Opening, WatchTopic, TopicFrame, TopicListener } from './topic.ts'
 import type { Turns } from './turns.ts'
 
-export interface ServiceTopicOptions {
+interface ServiceTopicOptions {
   readonly instances: Instances
   readonly bodies: ServiceBodies
   readonly clock: Clock
   readonly turns: Turns
   readonly key: ServiceKey
   readonly filter: InstanceFilter
+}
+
+interface SnapshotSource {
+  readonly turns: Turns
+  read(): ServiceBody | Promise<ServiceBody>
+  /** Returns the frames that lead to the current state; undefined if the body is too old for that. */
+  framesOf(body: ServiceBody): TopicFrame[] | undefined
 }
 
 export class ServiceTopic implements WatchTopic {
@@ -161,4 +167,50 @@ function withId(event: readonly Buffer[], token: string, changes: number): Topic
 function snapshotFrame({ known, head, json, instancesAt, token }: ServiceBody): TopicFrame {
   const start = `event: snapshot\ndata: {${head},"known":${String(known)},"instances":[`
   return withId([Buffer.from(start), json.subarray(instancesAt), Buffer.from('\n\n')], token, 0)
+}
+
+/**
+ * Brings one watcher up to date with a service. Waits until it has all its frames, which the stream
+ * then sends without a pause.
+ */
+class ServiceOpening implements Opening {
+  readonly isLong = false
+  readonly topic: WatchTopic
+  readonly #source: SnapshotSource | undefined
+  #body: ServiceBody | Promise<ServiceBody> | undefined
+  #frames: TopicFrame[] | undefined
+
+  constructor(topic: WatchTopic, content: SnapshotSource | TopicFrame[]) {
+    this.topic = topic
+    if (Array.isArray(content)) this.#frames = content
+    else this.#source = content
+  }
+
+  get needsChanges(): boolean {
+    return this.#frames?.length === 0
+  }
+
+  mayGoOn(then: () => void): boolean {
+    const source = this.#source
+    if (!source) return true
+    while (!this.#frames) {
+      if (this.#body instanceof Promise || !source.turns.mayGoOn(then)) return false
+      this.#body ??= source.read()
+      if (this.#body instanceof Promise) void this.#await(this.#body, then)
+      else {
+        this.#frames = source.framesOf(this.#body)
+        this.#body = undefined
+      }
+    }
+    return true
+  }
+
+  next(): TopicFrame | undefined {
+    return this.#frames?.shift()
+  }
+
+  async #await(body: Promise<ServiceBody>, then: () => void): Promise<void> {
+    this.#body = await body
+    then()
+  }
 }

@@ -5,17 +5,16 @@
  */
 
 import type { WatchPart } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { getOrAdd, type Clock } from '@rollcall/runtime'
 import {
   serviceKeyText,
   type Catalog,
   type Instances,
   type ServiceKey,
 } from '../../../operations/index.ts'
-import { frame, PING_MS } from '../../../http/event-stream.ts'
+import { frame, keepPinging } from '../../../http/event-stream.ts'
 import type { InstanceFilter } from '../../shared/requests/instance-filter.ts'
 import type { ServiceBodies } from '../../shared/answers/service-bodies.ts'
-import type { TopicSource } from './topic-source.ts'
 import { CatalogTopic } from './catalog-topic.ts'
 import { KvSource } from './kv-source.ts'
 import { NsSource } from './ns-source.ts'
@@ -24,6 +23,7 @@ import type { PrefixSet } from './prefix-set.ts'
 import { ServiceTopic } from './service-topic.ts'
 import { Turns } from './turns.ts'
 import type { WatchStream } from './watch-stream.ts'
+import type { TopicSource } from './topic.ts'
 
 export interface WatchHubOptions {
   readonly instances: Instances
@@ -81,19 +81,15 @@ export class WatchHub {
   }
 
   #topicOf(text: string, source: () => TopicSource): CatalogTopic {
-    const known = this.#ofCatalog.get(text)
-    if (known) return known
-    const { clock } = this.#options
-    const topic = new CatalogTopic({ source: source(), clock, turns: this.#turns })
-    this.#ofCatalog.set(text, topic)
-    return topic
+    const shared = { clock: this.#options.clock, turns: this.#turns }
+    return getOrAdd(this.#ofCatalog, text, () => new CatalogTopic({ source: source(), ...shared }))
   }
 
   /** Adds a stream. The returned function stops and removes it. */
   enter(stream: WatchStream): () => void {
     this.#streams.add(stream)
     this.#options.active.add(this)
-    if (!this.#cancelPing) this.#pingLater()
+    this.#cancelPing ??= keepPinging(this.#options.clock, () => this.#ping())
     return () => {
       stream.stop()
       this.#streams.delete(stream)
@@ -106,14 +102,10 @@ export class WatchHub {
     }
   }
 
-  #pingLater(): void {
-    const { clock } = this.#options
-    this.#cancelPing = clock.after(PING_MS, () => {
-      const bytes = frame('ping', { t: clock.wallMs() })
-      for (const stream of this.#streams) stream.ping(bytes)
-      this.#forgetUnwatched()
-      this.#pingLater()
-    })
+  #ping(): void {
+    const bytes = frame('ping', { t: this.#options.clock.wallMs() })
+    for (const stream of this.#streams) stream.ping(bytes)
+    this.#forgetUnwatched()
   }
 
   /** Runs with the pings, so that a topic without watchers is kept for a while: they often reconnect. */

@@ -13,11 +13,11 @@ import type { Opening } from './topic.ts'
 import type { WatchPoint } from './watch-id.ts'
 import type { WatchPlan } from './watch-stream.ts'
 
+/** The topics of a watch, and the point from which it resumes. */
 export interface Begun {
   readonly services: readonly ServiceTopic[]
   /** At most one topic of each kind. */
   readonly ofCatalog: readonly CatalogTopic[]
-  /** The point from which the watcher resumes. */
   readonly point: WatchPoint
 }
 

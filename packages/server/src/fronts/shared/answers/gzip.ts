@@ -32,17 +32,14 @@ export function acceptsGzip({ headers }: Pick<IncomingMessage, 'headers'>): bool
 
 /** Does for an answer of the fast path what `gzipAnswers` does for the routes. */
 export function compress(answer: PlainAnswer, asked: IncomingHttpHeaders): PlainAnswer {
-  const { body = '' } = answer
-  return isToCompress(answer, asked) ? withGzip(answer, gzipSync(body, LEVEL)) : answer
+  if (!isToCompress(answer, asked)) return answer
+  const headers = { ...answer.headers, 'content-encoding': 'gzip', vary: VARY }
+  return { status: answer.status, headers, body: gzipSync(answer.body ?? '', LEVEL) }
 }
 
 function isToCompress({ headers, body = '' }: PlainAnswer, asked: IncomingHttpHeaders): boolean {
   if (body.length < GZIP_MIN_BYTES || !acceptsGzip({ headers: asked })) return false
   return headers['content-encoding'] === undefined && isText(body, headers['content-type'])
-}
-
-function withGzip({ status, headers }: PlainAnswer, body: Buffer): PlainAnswer {
-  return { status, headers: { ...headers, 'content-encoding': 'gzip', vary: VARY }, body }
 }
 
 /** Compresses text answers that their routes have not compressed. */

@@ -8,7 +8,7 @@
 import { once } from 'node:events'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { decodeText, RegistryError } from '@rollcall/protocol'
-import { inLine, type Clock } from '@rollcall/runtime'
+import { inLine, tryJson, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { refusal } from '../../../http/problem.ts'
 
@@ -108,11 +108,7 @@ export function takeAsJson(app: FastifyInstance, { types, clock, isStrict }: Jso
 
 /** Describes the fault of a text that the framework's parser has refused. */
 function faultOf(text: string): string {
-  try {
-    JSON.parse(text.replace(/^\uFEFF/, ''))
-  } catch {
-    return 'The body is not JSON.'
-  }
+  if (tryJson(text.replace(/^\uFEFF/, '')) === undefined) return 'The body is not JSON.'
   return 'The body has the key "__proto__", or "prototype" inside "constructor"; remove or rename it.'
 }
 

@@ -20,7 +20,7 @@ import {
 import { countingLabels } from '../../../testing/counted-labels.ts'
 import { soon } from '../../../testing/index.ts'
 import { PEER_PATH } from '../constants.ts'
-import { createPeerTransport, type WsPeerTransport } from '../index.ts'
+import { WsPeerTransport } from '../index.ts'
 import type { PeerRefusal } from '../refusals.ts'
 
 export interface NodeSetUp {
@@ -104,7 +104,7 @@ export async function startNode(setUp: NodeSetUp) {
     idTaken: (at) => events.idTaken.push(at),
     reached: (...what) => events.reached.push(what),
   }
-  const transport = createPeerTransport({
+  const transport = new WsPeerTransport({
     listener,
     secret,
     isSecretRequired,
