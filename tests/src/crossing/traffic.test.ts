@@ -80,7 +80,7 @@ const [up, drained] = [registered(), patched({ statusOverride: 'out_of_service' 
 const CASES: Readonly<Record<string, readonly [TrafficState, ...Step[]]>> = {
   up: ['up', up],
   heavy: ['up', registered({ weight: 3 })],
-  fraction: ['up', up, patched({ weight: 0.25 })],
+  fraction: ['up', up, patched({ exactWeight: 0.25 })],
   overdue: ['up', registered({ ttlMs: 9_000 }), () => node.pass(7_000)],
   warning: ['up', (it) => it.withCheck('warning')],
   'overridden-up': ['up', registered({ status: 'down' }), patched({ statusOverride: 'up' })],
@@ -218,7 +218,7 @@ test.for(REGISTRARS)('what an operator sets holds against a client of %s', async
   }
   await way.register(client, SHAPES.ordinary)
   const path = `${NATIVE}/services/orders/instances/${(await list())[0]?.id}`
-  const body = { weight: 0.1, metadata: { canary: 'yes' }, statusOverride: 'out_of_service' }
+  const body = { exactWeight: 0.1, metadata: { canary: 'yes' }, statusOverride: 'out_of_service' }
   await client(`PATCH ${path}`, { body })
   await own.pass(1_000)
   await way.register(client, SHAPES.ordinary)
@@ -243,7 +243,7 @@ test.for(REGISTRARS)('what an operator sets holds against a client of %s', async
 test("clients of Nacos, Consul and bilibili get an operator's weight", async () => {
   const it = stepsFor('weighed')
   await it.register({ weight: 9 })
-  await it.patch({ weight: 2.4 })
+  await it.patch({ exactWeight: 2.4 })
   const textOf = async (line: string) => (await root(line)).text
   expect(await textOf('GET /nacos/v1/ns/instance/list?serviceName=weighed')).toContain(
     '"weight":2.4',

@@ -100,7 +100,7 @@ After \`instance_not_found\`, register again; the node returns it even if the re
   'PATCH /services/{service}/instances/{id}': {
     id: 'overrideInstance',
     summary: "Override an instance's status, metadata or weight as an operator",
-    description: `The body is a merge patch (RFC 7396). \`null\` removes the override, deletes one pair or all pairs of the metadata, and sets the weight 1. A weight may have a fraction.
+    description: `The body is a merge patch (RFC 7396). \`null\` removes the override, deletes one pair or all pairs of the metadata, and sets the weight 1.
 \`statusOverride\` replaces the status that the client reports, and stays when the client registers again. Metadata and weight hold as long as the process of the client runs.`,
     needs: 'write services',
     params,

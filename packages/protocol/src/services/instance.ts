@@ -91,7 +91,14 @@ const MetadataPatch = Type.Record(Type.String(), nullable(Type.String()))
 export const PatchBody = closedObject({
   statusOverride: Type.Optional(nullable(InstanceStatus)),
   metadata: Type.Optional(nullable(MetadataPatch)),
-  weight: Type.Optional(nullable(Type.Number({ minimum: 0, maximum: LIMITS.weightMax }))),
+  weight: Type.Optional(nullable(Weight)),
+  exactWeight: Type.Optional(
+    Type.Number({
+      minimum: 0,
+      maximum: LIMITS.weightMax,
+      description: 'A weight with a fraction.',
+    }),
+  ),
   resetWeight: Optional.Boolean('If true, the instance gets the weight of its client again.'),
 })
 export type PatchBody = Static<typeof PatchBody>

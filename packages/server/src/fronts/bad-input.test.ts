@@ -178,7 +178,9 @@ function hasOwnRules({ path }: Operation, name: string): boolean {
 const TARGETS = 'GET /registry/v1/prometheus/targets'
 const LISTS = new Set(['GET /registry/v1/services', TARGETS])
 const REPEATABLE: Readonly<Record<string, readonly string[]>> = {
-  'GET /registry/v1/watch': ['service', 'key', 'kv', 'ns'],
+  'GET /registry/v1/watch': ['service', 'key', 'kv', 'ns', 'tag'],
+  'GET /registry/v1/services': ['tag'],
+  'GET /registry/v1/services/{service}': ['tag'],
   [TARGETS]: ['service', 'status', 'tag'],
 }
 const NAMES = new Set(['service', 'env', 'zone', 'id'])

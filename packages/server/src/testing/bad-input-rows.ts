@@ -148,6 +148,9 @@ const PATCH_ROWS: readonly Row[] = [
   patch({ metadata: ['a'] }),
   patch({ metadata: { a: 1 } }),
   patch({ weight: -1 }),
+  patch({ weight: 0.5 }),
+  patch({ exactWeight: -0.5 }),
+  patch({ weight: 3, exactWeight: 0.5 }),
   patch({ weight: '3' }),
   patch({ weight: 3, statusOverride: 'gone' }),
   patch({ metadata: pairs(129) }, 'limit_exceeded'),
@@ -195,7 +198,7 @@ const LIST_ROWS: readonly Row[] = [
     (text) => bad(`cursor "${text}"`, `GET ${BASE}/services?cursor=${encodeURIComponent(text)}`),
   ),
   bad('a cursor of another env', `GET ${BASE}/services?env=prod&cursor=${cursor('default web')}`),
-  bad('a filter of instances', `GET ${BASE}/services?status=up`),
+  bad('an unknown status', `GET ${BASE}/services?status=gone`),
 ]
 
 const filterRows = (line: string): Row[] =>

@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import { hasCode, invalidArgument, LIMITS, shareText, sharesOf } from '@rollcall/protocol'
-import { present, storedName, withShownNames, type Instance } from '@rollcall/protocol'
+import { storedName, withShownNames, type Instance } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { warnIfLast } from './drain.ts'
@@ -39,7 +39,8 @@ export function addWeight(program: Command, context: CommandContext): void {
     const before = await client
       .instance({ service, id })
       .catch(withSuggestion(connection, { service, id }))
-    const patch = present({ weight, resetWeight: flags.reset })
+    const field = Number.isInteger(weight) ? 'weight' : 'exactWeight'
+    const patch = flags.reset ? { resetWeight: true } : { [field]: weight }
     const isIdle = flags.reset ? before.clientValues?.weight === undefined : weight === undefined
     const idle = flags.reset && isIdle ? NOTHING_TO_RESET : ''
     const instance = isIdle

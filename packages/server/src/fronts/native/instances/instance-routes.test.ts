@@ -260,6 +260,9 @@ describe('PATCH an instance', () => {
       (await t.api(`PATCH ${A}`, { body: { resetWeight: true, ...more } })).body
     expect(await reset({ weight: 2 })).toMatchObject({ code: 'invalid_argument' })
     expect(await reset({ resetWeight: false })).toMatchObject({ weight: 1 })
+    expect(await reset({ resetWeight: false, exactWeight: 2.5 })).toMatchObject({
+      exactWeight: 2.5,
+    })
     expect(await reset({})).toMatchObject({ weight: 5 })
   })
 

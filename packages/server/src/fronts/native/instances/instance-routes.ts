@@ -88,9 +88,11 @@ export const instanceRoutes: Routes = async (app, options) => {
   })
 }
 
-/** In the plane, the weight null is that of the client. */
-function patchOf({ resetWeight, ...patch }: PatchBody): PatchBody {
-  if (resetWeight !== true) return patch.weight === null ? { ...patch, weight: 1 } : patch
-  if (patch.weight === undefined) return { ...patch, weight: null }
-  throw invalidArgument('Give either "weight" or "resetWeight".', { field: 'resetWeight' })
+/** In the plane, a weight may have a fraction, and null is that of the client. */
+function patchOf({ weight, exactWeight, resetWeight, ...patch }: PatchBody): PatchBody {
+  const given = [weight === null ? 1 : weight, exactWeight, resetWeight ? null : undefined]
+  const [wanted, another] = given.filter((one) => one !== undefined)
+  if (another === undefined) return wanted === undefined ? patch : { ...patch, weight: wanted }
+  const message = 'Give only one of "weight", "exactWeight" and "resetWeight".'
+  throw invalidArgument(message, { field: 'weight' })
 }

@@ -1,5 +1,5 @@
 /**
- * The last versions of a key, and the prefixes below which they are kept.
+ * The last versions of a key, and the rules for prefixes: of history and of syntax.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import { RegistryError, type KvChange, type KvVersion } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import type { LastChange, Version } from '../../../operations/index.ts'
-import { route } from '../../shared/declared-routes.ts'
+import { NO_CONTENT, route } from '../../shared/declared-routes.ts'
 import { readRoute, tellWritten } from '../catalog-reads.ts'
 
 export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
@@ -30,6 +30,21 @@ export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
 
   route(app, 'DELETE /kv-retention', async ({ operations, query }, reply) => {
     const written = await operations.catalog.kvHistory.forget(query.prefix)
+    tellWritten(reply, written)
+    return { deleted: Number(written.deleted) }
+  })
+
+  readRoute(app, 'GET /kv-syntax', ({ operations }) => ({
+    prefixes: operations.catalog.kvSyntax.prefixes(),
+  }))
+
+  route(app, 'PUT /kv-syntax', async ({ operations, query }, reply) => {
+    tellWritten(reply, await operations.catalog.kvSyntax.set(query.prefix))
+    return NO_CONTENT
+  })
+
+  route(app, 'DELETE /kv-syntax', async ({ operations, query }, reply) => {
+    const written = await operations.catalog.kvSyntax.delete(query.prefix)
     tellWritten(reply, written)
     return { deleted: Number(written.deleted) }
   })

@@ -1,5 +1,5 @@
 /**
- * Keys and their values: single keys as bytes, lists of keys by prefix as JSON, and the rules of syntax.
+ * Keys and their values: single keys as bytes, and lists of keys by prefix as JSON.
  *
  * @module
  */
@@ -95,21 +95,6 @@ export const kvRoutes: Routes = async (app, options) => {
   route(app, 'DELETE /kv', async ({ operations: { catalog }, query }, reply) => {
     const { deleted } = await commit(reply, (how) => catalog.kv.deletePrefix(query.prefix, how))
     return { deleted }
-  })
-
-  readRoute(app, 'GET /kv-syntax', ({ operations }) => ({
-    prefixes: operations.catalog.kvSyntax.prefixes(),
-  }))
-
-  route(app, 'PUT /kv-syntax', async ({ operations, query }, reply) => {
-    tellWritten(reply, await operations.catalog.kvSyntax.set(query.prefix))
-    return NO_CONTENT
-  })
-
-  route(app, 'DELETE /kv-syntax', async ({ operations, query }, reply) => {
-    const written = await operations.catalog.kvSyntax.delete(query.prefix)
-    tellWritten(reply, written)
-    return { deleted: Number(written.deleted) }
   })
 }
 
