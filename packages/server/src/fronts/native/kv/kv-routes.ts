@@ -28,7 +28,6 @@ import {
   commit,
   readable,
   readPointOf,
-  readRoute,
   tellRead,
   tellWritten,
 } from '../catalog-reads.ts'
