@@ -23,22 +23,20 @@ const CODES: Readonly<Record<string, [ErrorCode, string]>> = {
   FST_ERR_MAX_PARAM_LENGTH: ['uri_too_long', 'A part of the path is longer than 2,048 characters.'],
 }
 
+/** No client receives this error; it only marks the failure as expected. */
+const CUT_OFF = refusal('invalid_argument', 'The connection closed before the body was complete.')
+
 /** Returns the expected failure behind a thrown error; undefined for a bug. */
 export function expectedFailure(
   error: unknown,
   request: FastifyRequest,
 ): RegistryError | undefined {
   if (error instanceof RegistryError) return error
-  if (error === request.raw.errored) return cutOff()
+  if (error === request.raw.errored) return CUT_OFF
   if (!isFastifyError(error)) return undefined
   if (error.code === 'FST_ERR_CTP_BODY_TOO_LARGE') return tooLarge(request)
   const known = CODES[error.code]
   return known ? refusal(known[0], known[1]) : undefined
-}
-
-/** No client receives this error; it only marks the failure as expected. */
-function cutOff(): RegistryError {
-  return refusal('invalid_argument', 'The connection closed before the body was complete.')
 }
 
 function tooLarge(request: FastifyRequest): RegistryError {

@@ -10,6 +10,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { getOrAdd } from '@rollcall/runtime'
+import type { FastifyReply } from 'fastify'
 
 /** The callbacks of each connection, which share one listener. */
 const waiting = new WeakMap<Socket, Set<() => void>>()
@@ -32,6 +33,16 @@ export function whenGone(
   waiters.add(gone)
   response.once('close', gone)
   return stop
+}
+
+/** Returns a flag for long work, which is set if the client leaves before the flag is disposed. */
+export function endingOf({
+  request,
+  raw,
+}: FastifyReply): { readonly aborted: boolean } & Disposable {
+  const stop = whenGone(request.raw, raw, () => (ending.aborted = true))
+  const ending = { aborted: false, [Symbol.dispose]: stop }
+  return ending
 }
 
 function waitersOf(socket: Socket): Set<() => void> {

@@ -49,7 +49,8 @@ export async function answerBlocking(
     if (leftMs <= 0) break
     const isWoken = await waits.wait<true>(waiting, leftMs, (tell) => {
       const look = (): void => {
-        if (!isStill(watched, since)) tell(true)
+        // An error must not reach the feed of changes. The next read throws it to the request.
+        if (tryOr(true, () => watched.read().since !== since)) tell(true)
       }
       return watched.listen(() => waits.soon(look))
     })
@@ -57,9 +58,4 @@ export async function answerBlocking(
     if (!isWoken) break
   }
   return reading.answer()
-}
-
-/** An error must not reach the feed of changes. The next read throws it to the request. */
-function isStill(watched: BlockingRead, since: BlockingResult['since']): boolean {
-  return tryOr(false, () => watched.read().since === since)
 }

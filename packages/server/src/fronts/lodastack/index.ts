@@ -28,7 +28,7 @@ import { addDashboardForms, addDashboardWrites } from './dashboard-routes.ts'
 import { addGroupRoutes } from './people/group-routes.ts'
 import { addNamespaceWrites, getNamespaces } from './namespace-routes.ts'
 import { addResourceLists } from './resources/resource-lists.ts'
-import { listResources, searchResources, type Audience } from './resources/resource-reads.ts'
+import { listResources, searchResources } from './resources/resource-reads.ts'
 import { addResourceForms, addResourceWrites } from './resources/resource-writes.ts'
 import { addSignInRoutes } from './people/sign-in-routes.ts'
 import { addUserRoutes } from './people/user-routes.ts'
@@ -79,20 +79,16 @@ const ALIASES = {
 
 function addReads(api: FastifyInstance, { clock }: FrontOptions): void {
   for (const before of ALIASES.ns) api.get(`${before}/ns`, getNamespaces)
-  for (const before of ALIASES.resource) {
-    api.get(`${before}/resource`, (request, reply) =>
-      listResources(request, reply, { reader: readerAt(before), clock }),
-    )
+  const reads = [
+    ['/resource', ALIASES.resource, listResources],
+    ['/resource/search', ALIASES.search, searchResources],
+  ] as const
+  for (const [path, aliases, read] of reads) {
+    for (const before of aliases) {
+      const reader = before === '' ? 'page' : 'service'
+      api.get(before + path, (request, reply) => read(request, reply, { reader, clock }))
+    }
   }
-  for (const before of ALIASES.search) {
-    api.get(`${before}/resource/search`, (request, reply) =>
-      searchResources(request, reply, { reader: readerAt(before), clock }),
-    )
-  }
-}
-
-function readerAt(prefix: string): Audience {
-  return prefix === '' ? 'page' : 'service'
 }
 
 /** Delays requests until the node has a view of the catalog. Rejects a write that asks for a dry run. */

@@ -5,19 +5,34 @@
  */
 
 import { Readable, pipeline } from 'node:stream'
-import { createGzip } from 'node:zlib'
-import { BACKUP_TYPE, HEADERS, RegistryError } from '@rollcall/protocol'
+import { createGunzip, createGzip } from 'node:zlib'
+import {
+  BACKUP_TYPE,
+  HEADERS,
+  invalidArgument,
+  RegistryError,
+  settingExceeded,
+} from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { RestoreAnswer, SubtreeAnswer } from '../../operations/index.ts'
-import { backupUpload } from './backup-upload.ts'
+import { refusal } from '../../http/problem.ts'
 import { acceptsGzip, VARY } from './answers/gzip.ts'
-import { isLikeOthers, mayUploadLong } from '../../http/long-requests.ts'
+import { isLikeOthers, mayUploadLong, mayWorkLong } from '../../http/long-requests.ts'
 import { waitOnPurpose } from '../../http/order/request-order.ts'
 import { requesterOf } from '../../http/callers/requester.ts'
 import type { FrontOptions } from './front.ts'
 
 /** Prefers speed over size, as for all bodies. */
 const GZIP = { level: 3 }
+
+interface Upload {
+  readonly chunks: AsyncIterable<Uint8Array>
+  /** The expected size, if the request has a Content-Length and is not compressed. */
+  readonly bytes: number | undefined
+}
+
+/** A form wraps the backup in lines of its own, which are not valid in a backup. */
+const FORM = /^multipart\//i
 
 /** Passes each body on as a stream, whatever its content type is: a backup is too large for memory. */
 export function takeStreams(app: FastifyInstance): void {
@@ -65,7 +80,7 @@ export async function sendBackup(
   return reply.send(pipeline(lines, createGzip(GZIP), broke))
 }
 
-export interface RestoreFromOptions {
+interface RestoreFromOptions {
   readonly reply: FastifyReply
   readonly isDryRun?: boolean
   readonly withSelfRegistered?: boolean
@@ -121,4 +136,82 @@ async function restored(
   } finally {
     isLikeOthers(request.raw)
   }
+}
+
+/**
+ * Returns the body of a restore as a stream. `bytesMax` limits both the compressed and the decompressed
+ * size. Throws `limit_exceeded` and `unsupported_media_type` at once; other errors occur while reading.
+ */
+function backupUpload(request: FastifyRequest, bytesMax: number): Upload {
+  const { headers } = request
+  const announced = Number(headers['content-length'] ?? Number.NaN)
+  if (announced > bytesMax) throw tooLarge(bytesMax, announced)
+  if (FORM.test(headers['content-type'] ?? '')) {
+    const message = 'Send the backup as the request body, not as a form: curl --data-binary @FILE.'
+    throw refusal('unsupported_media_type', message)
+  }
+  const encoding = headers['content-encoding'] ?? 'identity'
+  if (encoding !== 'gzip' && encoding !== 'identity') {
+    throw refusal(
+      'unsupported_media_type',
+      'Send the backup uncompressed or with "Content-Encoding: gzip".',
+    )
+  }
+  const whole = limited(received(request), bytesMax)
+  if (encoding === 'gzip') return { chunks: limited(unpacked(whole), bytesMax), bytes: undefined }
+  return { chunks: whole, bytes: Number.isNaN(announced) ? undefined : announced }
+}
+
+/** Keeps the connection open when the reader stops early, since the error is sent over it. */
+async function* received(request: FastifyRequest): AsyncGenerator<Uint8Array, void, undefined> {
+  const stream = request.body instanceof Readable ? request.body : Readable.from([])
+  try {
+    for await (const chunk of stream.iterator({ destroyOnReturn: false })) yield chunk as Uint8Array
+  } catch (error) {
+    if (!(error instanceof Error) || !('code' in error)) throw error
+    throw invalidArgument('The connection closed before the backup was complete.')
+  }
+  mayWorkLong(request.raw)
+}
+
+async function* limited(
+  chunks: AsyncIterable<Uint8Array>,
+  bytesMax: number,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  let bytes = 0
+  for await (const chunk of chunks) {
+    bytes += chunk.length
+    if (bytes > bytesMax) throw tooLarge(bytesMax, bytes)
+    yield chunk
+  }
+}
+
+async function* unpacked(
+  chunks: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const gunzip = createGunzip()
+  const packed = Readable.from(chunks)
+  packed.once('error', (error) => gunzip.destroy(error))
+  packed.pipe(gunzip)
+  try {
+    for await (const chunk of gunzip) yield chunk as Uint8Array
+  } catch (error) {
+    if (!isOfZlib(error)) throw error
+    const message = `The backup is not valid gzip (${error.message}); check the file or omit "Content-Encoding".`
+    throw refusal('invalid_backup', message, { reason: 'gzip' })
+  } finally {
+    packed.destroy()
+  }
+}
+
+function tooLarge(limit: number, actual: number) {
+  return settingExceeded('limits.restoreBodyMaxBytes', {
+    what: 'request body bytes',
+    limit,
+    actual,
+  })
+}
+
+function isOfZlib(error: unknown): error is Error {
+  return error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')
 }

@@ -84,16 +84,11 @@ function deletesOf(catalog: Catalog, items: readonly Body[]): readonly ResourceO
   return Array.from(unique.values(), (target) => ({ delete: target }))
 }
 
-interface ResourceRef {
-  readonly ns: string
-  readonly id: string
-}
-
 function targetsOf(
   { machines, namespaces }: Catalog,
   item: Body,
   isHostname: boolean,
-): readonly ResourceRef[] {
+): readonly Pick<Resource, 'ns' | 'id'>[] {
   if (!isHostname) {
     const ns = pathOf(item.text('ns'), namespaces)
     return idsOf(item.text('resourceid')).map((id) => ({ ns, id }))

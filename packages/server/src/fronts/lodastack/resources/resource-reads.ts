@@ -18,14 +18,14 @@ import {
   type SearchQuery,
 } from '../../../operations/index.ts'
 import { FormFields } from '../../shared/requests/form-fields.ts'
-import { whenGone } from '../../../http/when-gone.ts'
+import { endingOf } from '../../../http/when-gone.ts'
 import { jsonListPieces } from '../../shared/answers/long-text.ts'
 import { sendData, sendJoined, sendPieces } from '../answers.ts'
 import { presentCompleted } from './completed.ts'
 import { nsOf, pathOf, placeOf, typeOf } from '../ns.ts'
 
 /** The page shows incomplete resources, so that people can repair them. Services do not receive them. */
-export type Audience = 'page' | 'service'
+type Audience = 'page' | 'service'
 
 interface ResourceReadOptions {
   readonly reader: Audience
@@ -100,19 +100,12 @@ export async function searchResources(
   const key = fields.text('k')
   // The search covers only leaves, which have no templates.
   if (template) return sendData(reply, {})
-  const ending = { aborted: false }
-  const stop = whenGone(request.raw, reply.raw, () => {
-    ending.aborted = true
-  })
-  try {
-    const query = { type, ns, value, ...(key !== '' && { key }) }
-    const modes = modesOf(fields.text('mod'), value)
-    const isSent = sentTo(reader, request.operations)
-    const byNs = await found(catalog, { query, modes, ending, isSent, slices: new Slices(clock) })
-    return await sendJoined(reply, clock, piecesOf(byNs))
-  } finally {
-    stop()
-  }
+  using ending = endingOf(reply)
+  const query = { type, ns, value, ...(key !== '' && { key }) }
+  const modes = modesOf(fields.text('mod'), value)
+  const isSent = sentTo(reader, request.operations)
+  const byNs = await found(catalog, { query, modes, ending, isSent, slices: new Slices(clock) })
+  return await sendJoined(reply, clock, piecesOf(byNs))
 }
 
 function* piecesOf(byNs: ReadonlyMap<string, readonly Properties[]>): Iterable<string> {

@@ -7,35 +7,30 @@
 
 import type { FastifyPluginAsync } from 'fastify'
 import { route } from '../../shared/declared-routes.ts'
-import { idempotencyOf } from '../idempotency-key.ts'
 import { presentResource } from './present-resources.ts'
-import { commit, tellWritten } from '../catalog-reads.ts'
+import { commit } from '../catalog-reads.ts'
 import { isTemplate } from './resource-routes.ts'
 
 /** Resources whose id is `batch`, `check`, `move` or `copy` stay reachable. */
 const config = { sharesPathWith: '/resources/:type/:id' }
 
 export const resourceBulkRoutes: FastifyPluginAsync = async (app) => {
-  route(app, 'PUT /resources/{type}', async (request, reply) => {
-    const { resources } = request.operations.catalog
-    const { ns, template } = request.query
-    const { resources: given, ifRevision } = request.body
-    const idempotency = idempotencyOf(request)
-    const place = { type: request.params.type, ns, template: isTemplate(template) }
-    const written = await resources.replace(place, given, { ifRevision, idempotency })
-    tellWritten(reply, written)
+  route(app, 'PUT /resources/{type}', async ({ operations, params, query, body }, reply) => {
+    const { resources, ifRevision } = body
+    const place = { type: params.type, ns: query.ns, template: isTemplate(query.template) }
+    const written = await commit(reply, (how) =>
+      operations.catalog.resources.replace(place, resources, { ifRevision, ...how }),
+    )
     return { revision: written.revision, ids: written.resources.map(({ id }) => id) }
   })
 
   route(app, 'POST /resources/{type}/batch', {
     config,
-    handle: async (request, reply) => {
-      const { resources } = request.operations.catalog
-      const { ops } = request.body
-      const template = isTemplate(request.query.template)
-      const idempotency = idempotencyOf(request)
-      const written = await resources.batch(request.params.type, ops, { template, idempotency })
-      tellWritten(reply, written)
+    handle: async ({ operations, params, query, body }, reply) => {
+      const template = isTemplate(query.template)
+      const written = await commit(reply, (how) =>
+        operations.catalog.resources.batch(params.type, body.ops, { template, ...how }),
+      )
       return { revision: written.revision, results: written.resources.map(presentResource) }
     },
   })

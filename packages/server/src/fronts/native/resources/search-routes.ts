@@ -6,7 +6,7 @@
 
 import { invalidArgument, parseCondition } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import { whenGone } from '../../../http/when-gone.ts'
+import { endingOf } from '../../../http/when-gone.ts'
 import type { SearchQuery as Sought } from '../../../operations/index.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
@@ -24,24 +24,17 @@ export const searchRoutes: Routes = async (app, options) => {
     const list = ['search', type, ns, key, value, mode, ...[request.query.where ?? []].flat()]
     const page = pageOf(request.query, list, limits.pageMax)
     await readable(request, reply)
-    const ending = { aborted: false }
-    const stopWaiting = whenGone(request.raw, reply.raw, () => {
-      ending.aborted = true
-    })
+    using ending = endingOf(reply)
     const startedMs = clock.monotonicMs()
-    try {
-      const found = await request.operations.catalog.search({ ...sought, ...page }, ending)
-      const answer = encodeSearchAnswer({
-        hits: found.hits,
-        next: nextOf(found.next, list),
-        tookMs: Math.round((clock.monotonicMs() - startedMs) * 1_000) / 1_000,
-        scanned: found.scanned,
-      })
-      void reply.type(JSON_TYPE).send(answer)
-      return SENT
-    } finally {
-      stopWaiting()
-    }
+    const found = await request.operations.catalog.search({ ...sought, ...page }, ending)
+    const answer = encodeSearchAnswer({
+      hits: found.hits,
+      next: nextOf(found.next, list),
+      tookMs: Math.round((clock.monotonicMs() - startedMs) * 1_000) / 1_000,
+      scanned: found.scanned,
+    })
+    void reply.type(JSON_TYPE).send(answer)
+    return SENT
   })
 }
 

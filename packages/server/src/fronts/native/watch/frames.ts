@@ -6,7 +6,6 @@
 
 import { idLine } from '../../../http/event-stream.ts'
 import type { TopicFrame } from './topic.ts'
-import { revisionId } from './watch-id.ts'
 
 /** Joins the events of one revision. Only the last has an id, since a client may resume only after it. */
 export function withRevision(
@@ -19,7 +18,7 @@ export function withRevision(
   return {
     ...(earlier.length > 0 && { earlier: Buffer.concat(earlier) }),
     event,
-    eventWithId: Buffer.concat([...earlier, idLine(revisionId(revision)), event]),
+    eventWithId: Buffer.concat([...earlier, idLine(String(revision)), event]),
     changes,
     revision,
   }

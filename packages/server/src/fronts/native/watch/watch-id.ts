@@ -29,16 +29,8 @@ export interface WatchKinds {
   readonly ns: boolean
 }
 
-/** Returns the id for a watch of only keys or only namespaces. */
-export function revisionId(revision: number): string {
-  return String(revision)
-}
-
 export function formatWatchId({ token, kv, ns }: WatchPoint): string {
-  const revisions = [kv, ns]
-    .filter((revision) => revision !== undefined)
-    .map(revisionId)
-    .join('.')
+  const revisions = [kv, ns].filter((revision) => revision !== undefined).join('.')
   if (token === undefined) return revisions
   return revisions === '' ? token : `${token}~${revisions}`
 }
