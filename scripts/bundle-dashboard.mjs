@@ -32,6 +32,29 @@ const workerAsChunk = {
 }
 
 /**
+ * The pages import constants from files that also declare schemas. The bundler keeps each call that
+ * builds one, and with it the library, unless it knows that the call has no effect.
+ *
+ * @type {import('vite').Plugin}
+ */
+const withoutUnusedSchemas = {
+  name: 'without-unused-schemas',
+  transform(code, id) {
+    if (!id.includes('/packages/protocol/src/') || !/typebox|\/schemas\.ts/.test(code))
+      return undefined
+    const values = this.parse(code)
+      .body.map((node) => (node.type === 'ExportNamedDeclaration' ? node.declaration : node))
+      .flatMap((node) => (node?.type === 'VariableDeclaration' ? node.declarations : []))
+      .flatMap(({ init }) => init ?? [])
+    return values.reduceRight(
+      (text, { start, end }) =>
+        `${text.slice(0, start)}/* @__PURE__ */ (() => (${text.slice(start, end)}))()${text.slice(end)}`,
+      code,
+    )
+  },
+}
+
+/**
  * Returns the bundled files, relative to the root.
  *
  * @param {string} outDir
@@ -52,7 +75,7 @@ export async function bundleDashboard(outDir) {
     root: join(ROOT, 'packages/dashboard'),
     base: './',
     logLevel: 'warn',
-    plugins: [workerAsChunk, listFiles],
+    plugins: [workerAsChunk, withoutUnusedSchemas, listFiles],
     resolve: {
       conditions: ['rollcall-source', ...defaultClientConditions],
       // Preact runs code that is written for React, at a sixth of its size.

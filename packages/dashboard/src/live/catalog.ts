@@ -1,11 +1,11 @@
 /**
- * Reads the tree of namespaces, the types of resources, and a key with its history.
+ * Reads the tree of namespaces and the types of resources.
  *
  * @module
  */
 
-import { hasCode, type KvEntry, type ReadOptions } from '@rollcall/client/browser'
-import { NACOS_PREFIX, type KvHistory, type NamespaceTree } from '@rollcall/protocol'
+import { hasCode } from '@rollcall/client/browser'
+import type { NamespaceTree } from '@rollcall/protocol'
 import type { Described } from '../model/resource-fields.ts'
 import { everyBelow, sortedTypes } from '../model/tree.ts'
 import { api } from './connection.ts'
@@ -41,25 +41,4 @@ export async function readTypes(): Promise<Described[]> {
 
 export function undescribed(type: string): Described {
   return { type, primaryKey: null, schema: null }
-}
-
-export interface KeyRead {
-  /** Undefined if the key does not exist. */
-  readonly entry: KvEntry | undefined
-  readonly history: KvHistory
-  /** Only of a configuration of Nacos, whose type they are. */
-  readonly flags: string | undefined
-}
-
-export async function readKey(key: string, options?: ReadOptions): Promise<KeyRead> {
-  const { kv } = api()
-  const [entry, history, list] = await Promise.all([
-    kv.get(key, options),
-    kv.history(key),
-    // Only a list has flags.
-    key.startsWith(NACOS_PREFIX)
-      ? kv.list({ ...options, prefix: key, limit: 1, keysOnly: true })
-      : undefined,
-  ])
-  return { entry, history, flags: list?.entries.find((one) => one.key === key)?.flags }
 }

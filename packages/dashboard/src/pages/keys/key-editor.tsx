@@ -13,7 +13,7 @@ import {
   nacosFlagsOf,
   nacosTypeOf,
 } from '@rollcall/protocol'
-import type { KeyRead } from '../../live/catalog.ts'
+import type { KeyRead } from './read-key.ts'
 import { foldersAbove } from '../../model/key-text.ts'
 import { outcome } from '../../parts/action.tsx'
 import { openDialog } from '../../parts/dialog.tsx'

@@ -6,7 +6,7 @@
 
 import type { ReactNode } from 'react'
 import { signerText, type KvVersion } from '@rollcall/protocol'
-import type { KeyRead } from '../../live/catalog.ts'
+import type { KeyRead } from './read-key.ts'
 import { api } from '../../live/connection.ts'
 import { writing } from '../../live/identity.ts'
 import { now, useRead } from '../../live/use-read.ts'

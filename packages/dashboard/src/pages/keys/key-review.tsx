@@ -14,7 +14,7 @@ import {
   type KeyFormat,
 } from '@rollcall/protocol'
 import type { SyntaxFault } from '@rollcall/protocol/syntax'
-import { readKey, type KeyRead } from '../../live/catalog.ts'
+import { readKey, type KeyRead } from './read-key.ts'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
 import { editableText } from '../../model/key-text.ts'

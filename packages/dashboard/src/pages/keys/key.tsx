@@ -6,7 +6,7 @@
 
 import { useMemo, useState, type ReactNode } from 'react'
 import type { KeySession } from '@rollcall/protocol'
-import { readKey, type KeyRead } from '../../live/catalog.ts'
+import { readKey, type KeyRead } from './read-key.ts'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { useVersion } from '../../live/roll.ts'
