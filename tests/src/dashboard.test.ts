@@ -459,14 +459,13 @@ test('markup, right-to-left text and emoji stay text', async () => {
   await tab.getByRole('link', { name: 'Keys' }).click()
   await tab.getByRole('link', { name: 'onerror' }).first().click()
   await tab.getByRole('table').getByRole('link', { name: '$(id)' }).click()
-  expect([await tab.locator('pre').textContent(), await tab.locator('h1').textContent()]).toEqual([
-    text,
-    text,
-  ])
+  // The editor shows a control character as a dot.
+  await editorOf(tab).getByText(text.replace('\u202E', '•'), { exact: true }).waitFor()
+  expect(await tab.locator('h1').textContent()).toBe(text)
   expect(await tab.locator('.aside .command').textContent()).toContain(
     String.raw`</td>'\''$(id)'\'' `,
   )
-  expect(await tab.locator('main img').count()).toBe(0)
+  expect(await tab.locator('main img:not(.cm-widgetBuffer)').count()).toBe(0)
 })
 
 test('a long table has only the rows near the screen, and reaches its end', async () => {
