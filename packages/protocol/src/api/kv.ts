@@ -94,9 +94,9 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
         minLength: 1,
         maxLength: 200,
         description:
-          'Only keys whose value contains this text, in any letter case. A page searches at most 5,000 keys or about 1 MiB.',
+          'Only keys whose value contains this text, in any letter case. A page searches at most 2,000 keys or about 1 MiB.',
       }),
-      details: switchFor('add `bytes` and `changed` to each entry'),
+      details: switchFor('add `bytes` and `changed` to each entry, in pages of at most 250'),
       ...READING,
     },
     answers: { 200: KvList, 304: null },

@@ -52,7 +52,8 @@ export interface KvPage {
 }
 
 export function listKeys(table: KvTable, query: KvQuery): KvPage {
-  const { prefix, after, limit, among } = query
+  const { prefix, after, among } = query
+  const limit = Math.min(query.limit, query.details ? KV_LIMITS.detailedKeys : Infinity)
   const page = { entries: [] as ListedKey[], folders: [] as string[], last: after }
   const afterFolder = after === undefined ? undefined : folderOf(after, query)
   let from = afterFolder === undefined ? (after ?? prefix) : textAfterPrefix(afterFolder)
@@ -106,7 +107,8 @@ class Search {
   }
 
   get isSpent(): boolean {
-    return this.#keys === KV_LIMITS.searchedKeys || this.#bytes > KV_LIMITS.searchedBytes
+    const keysMax = this.#inValue === undefined ? KV_LIMITS.searchedKeys : KV_LIMITS.searchedValues
+    return this.#keys === keysMax || this.#bytes > KV_LIMITS.searchedBytes
   }
 
   match(key: string, held: HeldKey): ListedKey | undefined {
