@@ -89,7 +89,7 @@ function* distinct(
   return [...names]
 }
 
-function* filtered<T>(items: readonly T[], fits: (item: T) => boolean): Steps<T[]> {
+function* filtered<T>(items: readonly T[], fits: (item: T, at: number) => boolean): Steps<T[]> {
   const found = items.filter(fits)
   yield items.length
   return found
@@ -153,7 +153,8 @@ function* usableOf(members: readonly Member[]): Steps<Member[]> {
   const ranks = members.map(({ instance }) => trafficRankOf(trafficFactsOf(instance)))
   yield members.length
   const best = ranks.reduce((least, rank) => Math.min(least, rank), Infinity)
-  return best === Infinity ? [] : members.filter((_, at) => ranks[at] === best)
+  yield members.length
+  return best === Infinity ? [] : yield* filtered(members, (_, at) => ranks[at] === best)
 }
 
 /** The record of each host that is already in a list. */
