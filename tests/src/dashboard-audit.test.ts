@@ -159,7 +159,7 @@ test('the audit log joins the nodes, filters by its address, and names a missing
 
   const team = await signedIn(`${a}/ui/#key?name=pay/limit`, 'team-1')
   await sees(team, 'team-1 by token')
-  await sees(team, 'at revision')
+  await sees(team, 'It last changed')
   expect(await team.getByRole('link', { name: /Audit log|Principals/ }).count()).toBe(0)
   await team.goto(`${a}/ui/#audit`)
   await sees(team, 'lets you read the area operator')
