@@ -22,7 +22,7 @@ test.each([
 
 test.each([
   ['d', 'words dependencies drain deregister doctor'],
-  ['--server http://127.0.0.1:1 kv --json d', 'words delete'],
+  ['--server http://127.0.0.1:1 kv --json d', 'words delete diff'],
   ['--se', 'words --server'],
   [
     'kv put --',
