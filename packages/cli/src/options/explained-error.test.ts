@@ -59,6 +59,7 @@ test('names a variable, and keeps the details for programs', async () => {
 test.for([
   [{ field: 'query', unknown: 'tag' }, 'lacks --tag for this command'],
   [{ field: 'query', unknown: 'metadata.a' }, 'lacks --meta for this command'],
+  [{ field: 'query', unknown: 'details' }, 'lacks a parameter for this command'],
   [{ field: 'query.tag', reason: 'must appear only once, as a text' }, 'takes only one --tag'],
 ] as const)('the refusal %j says that the node is older', ([details, lack]) => {
   const command = withFilters(new Command()).parse(['--tag', 'a', '--meta', 'a=b'], {

@@ -59,9 +59,12 @@ function releaseSentence({ details }: RegistryError, command: Command): string |
   const isRepeated = typeof reason === 'string' && reason.startsWith('must appear only once')
   if (typeof field !== 'string' || !(isUnknown || isRepeated)) return undefined
   const name = sourceOf(isUnknown ? `query.${unknown}` : field, command)
-  const lack = isUnknown ? `lacks ${name} for this command` : `takes only one ${name}`
+  if (name === undefined && !isUnknown) return undefined
+  const lack = isUnknown
+    ? `lacks ${name ?? 'a parameter'} for this command`
+    : `takes only one ${name}`
   const advice = 'Upgrade it, or name a newer node in --server.'
-  return name && `This node runs an earlier release, which ${lack}. ${advice}`
+  return `This node runs an earlier release, which ${lack}. ${advice}`
 }
 
 function fieldSentence({ message, details }: RegistryError, command: Command): string | undefined {

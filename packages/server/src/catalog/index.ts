@@ -37,7 +37,7 @@ export { checkBackup, type BackupContent } from './backup/backup-reader.ts'
 export { lastingContent } from './backup/lasting-content.ts'
 export { writeBackup } from './backup/write-backup.ts'
 export type { Candidacy } from './elections/election-table.ts'
-export type { QueuePlace, Queues, QueueSummary } from './elections/queues.ts'
+export type { Queues, QueueSummary } from './elections/queues.ts'
 export { isPayload } from './groups/group-checks.ts'
 export type { WorkerMembership } from './groups/group-members.ts'
 export {

@@ -17,12 +17,9 @@ export type Instances = Operations['instances']
 export type Catalog = Operations['catalog']
 export type Kv = Catalog['kv']
 export type NativeLeases = Catalog['leases']
-export type Leaders = Catalog['leaders']
-export type Queues = Omit<Leaders, 'proclaim'>
-export type Groups = Catalog['groups']
+export type Queues = Omit<Catalog['leaders'], 'proclaim'>
 export type Namespaces = Catalog['namespaces']
 export type Resources = Catalog['resources']
-export type GroupCoordinator = Operations['coordinator']
 export type SentinelDirectory = Operations['sentinel']
 export type ClusterView = Operations['cluster']
 export type CatalogMembers = NonNullable<Operations['catalogMembers']>
@@ -74,9 +71,7 @@ export type {
   NamespaceKind,
   NamespaceTree,
   NewResource,
-  GroupPlan,
   Properties,
-  QueuePlace,
   QueueSummary,
   ReadPoint,
   ReadQuery,

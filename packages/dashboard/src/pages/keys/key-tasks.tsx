@@ -9,7 +9,7 @@ import { useMay, writing } from '../../live/identity.ts'
 import { SEPARATOR } from '../../model/key-text.ts'
 import { to } from '../../parts/route.ts'
 
-export const TASKS = {
+const TASKS = {
   copy: 'Copy',
   move: 'Move',
   compare: 'Compare',

@@ -33,7 +33,7 @@ import type { PeerRefusal } from './refusals.ts'
 export type DialListener = Omit<PeerListener, 'takenAt' | 'accepted' | 'received'>
 
 /** How a node dials. */
-export interface DialRule extends SecretRule {
+interface DialRule extends SecretRule {
   /** Returns the certificate of this node. Undefined: it dials without TLS. */
   readonly certificate?: (() => Promise<NodeCertificate>) | undefined
   /** Whether it dials again without TLS if the other node cannot use it. */

@@ -184,7 +184,8 @@ function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding 
     return { verdict: 'visible', because: `is registered and up${where}${seen}.` }
   }
   const because = `is registered, but its status is "${state}": ${whoSetStatus(entry.record)}. Clients do not send requests to it.`
-  return { verdict: 'held_by_status', because }
+  const isKept = entry.heldSinceMs > 0 || homeZone?.state === 'unreachable'
+  return { verdict: isKept ? 'protected' : 'held_by_status', because }
 }
 
 function whoSetStatus(record: LiveRecord): string {
