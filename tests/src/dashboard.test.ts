@@ -259,7 +259,7 @@ inLongRun(test)('an operator changes and deletes an instance, and ends a protect
   const tab = await open('instance?service=search-index&id=s-7')
   expect(await act(tab, 'Put back in service')).toContain('→ s-7 is now up')
   expect(await act(tab, 'Change weight', { Weight: '1000001' })).toContain(
-    '→ The field "weight" must be a number from 0 to 1000000',
+    '→ The field "weight" must be a whole number from 0 to 1000000',
   )
   await press(tab, 'Cancel')
   expect(await act(tab, 'Change weight', { Weight: '5' })).toContain('now has the weight 5')

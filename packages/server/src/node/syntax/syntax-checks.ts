@@ -1,6 +1,6 @@
 /**
  * Parses the values that callers write below a prefix with a rule of syntax. A parser cannot pause,
- * and a megabyte of YAML takes seconds, so all but short values go to another thread.
+ * and a megabyte takes tenths of a second, so all but short values go to another thread.
  *
  * @module
  */
