@@ -94,7 +94,7 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
         minLength: 1,
         maxLength: 200,
         description:
-          'Only keys whose value contains this text, in any letter case. A page searches at most 2,000 keys or about 1 MiB.',
+          'Only keys whose value contains this text, in any letter case. A page searches at most 1,000 keys or about 256 KiB.',
       }),
       details: switchFor('add `bytes` and `changed` to each entry, in pages of at most 250'),
       ...READING,

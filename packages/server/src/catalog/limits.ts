@@ -13,11 +13,11 @@ export const KV_LIMITS = {
   valueBytes: 1_024 * 1_024,
   /** Keys that one page of a search reads. */
   searchedKeys: 5_000,
-  searchedValues: 2_000,
+  searchedValues: 1_000,
   /** Keys in a page that says when each was changed, which reads their histories. */
   detailedKeys: 250,
   /** A page of a search in values ends with the value that exceeds this. */
-  searchedBytes: 1_024 * 1_024,
+  searchedBytes: 256 * 1_024,
   /** Each put is compared with all of them. */
   syntaxRules: 256,
 } as const

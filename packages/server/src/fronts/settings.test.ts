@@ -106,14 +106,14 @@ test('rules are limited, and a restore brings them back with the values as they 
   expect((await t.api(`PUT /kv/${KEY}`, { body: BROKEN })).status).toBe(400)
 })
 
-test('a search reads only what the caller may read, and about 1 MiB for each page', async () => {
+test('a search reads only what the caller may read, and about 256 KiB for each page', async () => {
   const access = accessText({ shop: [{ area: 'keys', prefix: 'shop/', may: 'write' }] })
   await using t = await setUpApp({ token: 'root', access })
   const { kv, kvHistory } = t.catalog.catalog
   await kvHistory.keep('shop/', 1)
   for (const key of ['hr/a', 'shop/d'])
     await t.api(`PUT /kv/${key}`, { body: 'a\nDB-7', ...as('root') })
-  for (const key of ['shop/a', 'shop/b', 'shop/c']) await kv.put(key, Buffer.alloc(600_000))
+  for (const key of ['shop/a', 'shop/b', 'shop/c']) await kv.put(key, Buffer.alloc(150_000))
   const page = async (query: string) =>
     (await t.api(`GET /kv?keysOnly=1&${query}`, as('shop'))).body as KvList
   const first = await page('valueContains=db-7')

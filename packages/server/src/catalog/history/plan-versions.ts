@@ -115,7 +115,7 @@ export function planVersions(
 }
 
 /** Divides operations among as few commits as the limits allow. */
-export function inCommits(operations: Iterable<Operation>): Commit[] {
+function inCommits(operations: Iterable<Operation>): Commit[] {
   const limits = { itemsMax: COMMIT_LIMITS.operations, maxBytes: COMMIT_LIMITS.bytes }
   return batchesOf([...operations], limits, operationBytes).map((then) => ({ compares: [], then }))
 }

@@ -1,15 +1,15 @@
 import { RegistryError } from '@rollcall/protocol/errors'
-import { inSlices, type Clock } from '@rollcall/runtime'
+import { batchesOf, inSlices, type Clock } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
-import type { Operation } from '../engine.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import type { HistoryTable } from './history-table.ts'
 import { Payers } from './payers.ts'
-import { inCommits } from './plan-versions.ts'
 import { changesOf, type StoredVersion } from './versions.ts'
 
 /** A full history is trimmed to this share of its limit, so that few writes have to sort it. */
 const TRIMMED_SHARE = 0.9
+/** A node writes and applies a commit without a pause. */
+const BATCH_LIMITS = { itemsMax: 500, maxBytes: 256 * 1_024 }
 
 /** Deletes the versions that exceed a limit, after the writes of this node. */
 export class Trimmer {
@@ -43,8 +43,8 @@ export class Trimmer {
     try {
       await this.#core.waitForView(this.#revision)
       const surplus = await surplusOf(this.#core.tables.history, subjects, this.#core.options.clock)
-      const deletes = surplus.map((key): Operation => ({ kind: 'delete', key }))
-      for (const { then } of inCommits(deletes)) await this.#core.write(then)
+      for (const keys of batchesOf(surplus, BATCH_LIMITS, (key) => Buffer.byteLength(key)))
+        await this.#core.write(keys.map((key) => ({ kind: 'delete', key })))
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       for (const subject of subjects) this.#subjects.add(subject)
