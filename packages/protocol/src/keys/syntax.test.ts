@@ -75,6 +75,8 @@ test.each([
   ['yaml', 'map:\n  [a.b]: 1\n  [/**]: 2\n'],
   ['yaml', 'open: [\n"/a",\n"/b"\n]\n'],
   ['yaml', 'a:\n  key: "-----BEGIN\nabc\n-----END"#why\n'],
+  ['yaml', 'a: [${first:${second}}, "\uFFFD"]'],
+  ['xml', latin1('<?xml version="1.0" encoding = "ISO-8859-1"?><a>Köln</a>')],
   ['yaml', 'a: !Ref [b]\nc: !Sub { d: !!str 1 }'],
   ['properties', latin1('city=Köln')],
   ['xml', latin1('<?xml version="1.0" encoding=\'ISO-8859-1\'?><a>Köln</a>')],
@@ -99,6 +101,8 @@ test.each([
   ['yaml', 'a: &b 1\n---\nc: *b', '3:6 a value that starts with * needs quotes'],
   ['yaml', latin1('a: 1\n# Köln'), '2:4 the bytes are no text in UTF-8'],
   ['properties', 'a=1\rpath=C:\\users', '2:8 \\u needs four hexadecimal digits'],
+  ['properties', 'url=#a\\uab', '1:7 \\u needs four hexadecimal digits'],
+  ['json', '{"a": \uFEFF1}', '1:7 expected a value'],
   ['xml', '<a>\n  <b>\n</a>', '3:1 missing end tag for element b'],
   ['xml', '<a>&nbsp;</a>', "1:4 named entity isn't defined"],
   ['xml', '<a>'.repeat(100_000), '1:1 it is nested too deeply'],
@@ -119,6 +123,11 @@ test.each([
   ['toml', 'password = hunter2'],
 ] as const)('%s: the reason for %j quotes no value', (format, value) => {
   expect(syntaxFaultOf(format, value)?.reason).toMatch(/^(?!.*hunter2)/s)
+})
+
+test('a reason is short and whole', () => {
+  expect(syntaxFaultOf('xml', `<${'a'.repeat(999)}>`)?.reason).toHaveLength(200)
+  expect(syntaxFaultOf('xml', '<a>')?.reason).toBe('missing end tag for element a')
 })
 
 test('a refusal names the key and the place', () => {
