@@ -177,7 +177,8 @@ export {
   RenewedLease,
 } from './keys/lease.ts'
 export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './keys/txn.ts'
-export { KEY_FORMATS, keyFormatOf, type KeyFormat } from './keys/format.ts'
+export { faultText, KEY_FORMATS, keyFormatOf } from './keys/format.ts'
+export type { KeyFormat, SyntaxFault } from './keys/format.ts'
 export { NACOS_HISTORY, NACOS_PREFIX, NACOS_TYPES } from './nacos/config.ts'
 export { nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos/config.ts'
 export type { NacosConfigType } from './nacos/config.ts'

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { KeyFormat } from '@rollcall/protocol'
-import { syntaxFaultOf, type SyntaxFault } from '@rollcall/protocol/syntax'
+import type { KeyFormat, SyntaxFault } from '@rollcall/protocol'
+import { syntaxFaultOf } from '@rollcall/protocol/syntax'
 
 export interface Edited {
   /** That of the key. Without one, the values give the format. */

@@ -10,15 +10,7 @@ import { DEFAULT_SCHEMA, loadAll, Type, YAMLException } from 'js-yaml'
 import { parse as parseToml, TomlError } from 'smol-toml'
 import { invalidArgument, type RegistryError } from '../errors.ts'
 import { jsonFaultOf, placeOf, type TextFault } from '../text/json-text.ts'
-import { KEY_FORMATS, type KeyFormat } from './format.ts'
-
-/** Lines and columns count from 1. */
-export interface SyntaxFault {
-  readonly line: number
-  readonly column: number
-  /** Starts in lower case, and has no full stop. It may name an element or a tag, but quotes no value. */
-  readonly reason: string
-}
+import { faultText, type KeyFormat, type SyntaxFault } from './format.ts'
 
 const PARSERS: Readonly<Record<KeyFormat, (text: string) => TextFault | SyntaxFault | undefined>> =
   {
@@ -65,9 +57,9 @@ export function syntaxFaultOf(
 
 /** Returns the error with which a write of a broken value is refused. */
 export function syntaxRefusal(key: string, format: KeyFormat, fault: SyntaxFault): RegistryError {
-  const { line, column, reason } = fault
+  const { line, column } = fault
   return invalidArgument(
-    `The value of ${JSON.stringify(key)} is not valid ${KEY_FORMATS[format]} in line ${line}, column ${column}: ${reason}. Its prefix refuses broken values; correct it.`,
+    `The value of ${JSON.stringify(key)} is ${faultText(format, fault)}. Its prefix refuses broken values; correct it.`,
     { key, format, line, column },
   )
 }

@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import { countText, KEY_FORMATS, keyFormatOf, RegistryError } from '@rollcall/protocol'
+import { countText, faultText, keyFormatOf, RegistryError } from '@rollcall/protocol'
 import {
   connect,
   withClientOptions,
@@ -67,9 +67,7 @@ async function brokenBelow(client: Connection['client'], prefix: string): Promis
   for await (const { key, flags, value = '' } of client.kv.every({ prefix })) {
     const format = keyFormatOf(key, flags)
     const fault = format && syntaxFaultOf(format, value)
-    if (!fault) continue
-    const place = `line ${fault.line}, column ${fault.column}`
-    broken.push({ key, problem: `not valid ${KEY_FORMATS[format]} in ${place}: ${fault.reason}` })
+    if (fault) broken.push({ key, problem: faultText(format, fault) })
   }
   return broken
 }

@@ -7,13 +7,13 @@
 import { useState, type ReactNode } from 'react'
 import { hasCode, type KvEntry } from '@rollcall/client/browser'
 import {
-  KEY_FORMATS,
+  faultText,
   keyFormatOf,
   nacosTypeOf,
   unlessCode,
   type KeyFormat,
+  type SyntaxFault,
 } from '@rollcall/protocol'
-import type { SyntaxFault } from '@rollcall/protocol/syntax'
 import { readKey, type KeyRead } from './read-key.ts'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
@@ -53,8 +53,8 @@ interface Verdict {
 
 const REFUSED = 'so nothing was saved. The difference now starts from its present value.'
 
-export function faultSentence(format: KeyFormat, { line, column, reason }: SyntaxFault): string {
-  return `This is not valid ${KEY_FORMATS[format]} in line ${line}, column ${column}: ${reason}.`
+export function faultSentence(format: KeyFormat, fault: SyntaxFault): string {
+  return `This is ${faultText(format, fault)}.`
 }
 
 export function Review({ draft: first, edit }: ReviewProps): ReactNode {

@@ -20,9 +20,8 @@ import {
   highlightSpecialChars,
   highlightTrailingWhitespace,
 } from '@codemirror/view'
-import type { KeyFormat } from '@rollcall/protocol'
+import type { KeyFormat, SyntaxFault } from '@rollcall/protocol'
 import { stateOf, textOf } from '../../../model/exact-text.ts'
-import type { SyntaxFault } from '@rollcall/protocol/syntax'
 import { theme } from './theme.ts'
 
 export interface Shown {
