@@ -14,6 +14,7 @@ import { KV_PREFIX, SYNTAX_PREFIX, userKey } from '../key-schema.ts'
 import { KV_LIMITS } from '../limits.ts'
 import { checkText } from '../refusals.ts'
 import { decode, markKey, MARKS, putRecord } from '../sessions/records.ts'
+import type { SyntaxTable } from './syntax-table.ts'
 
 export class KvSyntax {
   readonly #core: CatalogCore
@@ -46,9 +47,12 @@ export class KvSyntax {
 
   /** As `History.commit`. Rejects, and changes nothing, if the branch that would run has a broken value. */
   commit(commit: Commit, signed: Signed): Promise<CommitResult> {
-    const { view } = this.#core
-    const hasRules = view.isBuilt && view.tables.syntax.prefixes.size > 0
-    return hasRules ? this.#commitChecked(commit, signed) : this.#history.commit(commit, signed)
+    const rules = this.#core.loadedTables?.syntax
+    const isChecked =
+      rules !== undefined &&
+      rules.prefixes.size > 0 &&
+      [...commit.then, ...(commit.otherwise ?? [])].some((one) => isCovered(one, rules))
+    return isChecked ? this.#commitChecked(commit, signed) : this.#history.commit(commit, signed)
   }
 
   async #commitChecked(commit: Commit, signed: Signed): Promise<CommitResult> {
@@ -79,12 +83,12 @@ export class KvSyntax {
       return held && marks.flagsOf(userKey(stored), held)
     }
     const values = branch.flatMap((one) =>
-      one.kind === 'put' && one.key.startsWith(KV_PREFIX) && syntax.covers(userKey(one.key))
+      one.kind === 'put' && isCovered(one, syntax)
         ? { key: userKey(one.key), flags: flagsOf(one.key), value: one.value }
         : [],
     )
     try {
-      if (values.length > 0) await this.#core.options.checkSyntax?.(values)
+      await this.#core.options.checkSyntax?.(values)
       return undefined
     } catch (error) {
       if (error instanceof RegistryError) return error
@@ -97,4 +101,8 @@ export class KvSyntax {
     await this.#core.readable({ consistency: 'linearizable' })
     return this.#core.tables.syntax
   }
+}
+
+function isCovered(one: Operation, rules: SyntaxTable): boolean {
+  return one.kind === 'put' && one.key.startsWith(KV_PREFIX) && rules.covers(userKey(one.key))
 }
