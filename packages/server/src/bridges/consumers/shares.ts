@@ -85,8 +85,6 @@ export class ShareReader {
   readonly #table: UseTable
   readonly #memory: CallerMemory
   readonly #nowS: number
-  /** Set for a question about a key. */
-  #key: string | undefined
   #isFull = false
 
   constructor(table: UseTable, memory: CallerMemory) {
@@ -107,10 +105,9 @@ export class ShareReader {
   }
 
   *watchersOf(key: string): Steps<CallersShare> {
-    this.#key = key
-    const named = yield* this.#callers(['key', 'prefix'], ({ kind, name }) =>
-      kind === 'key' ? name === key : key.startsWith(name),
-    )
+    const fits = ({ kind, name }: UsedName): boolean =>
+      kind === 'key' ? name === key : key.startsWith(name)
+    const named = yield* this.#callers(['key', 'prefix'], fits, key)
     return { ...this.#share(['keys']), named, readAll: [] }
   }
 
@@ -163,9 +160,11 @@ export class ShareReader {
     return used.callers.length > 0 ? used : undefined
   }
 
+  /** With a `key`, each caller also has the revision at which it was sent that key. */
   *#callers(
     kinds: readonly NameKind[],
     fits: (subject: UsedName) => boolean,
+    key?: string,
   ): Steps<CallerGroup[]> {
     const groups: CallerGroup[] = []
     let count = 0
@@ -175,7 +174,7 @@ export class ShareReader {
       this.#noteRefusal(subject.refusedS)
       const prefix = subject.kind === 'prefix' && { prefix: subject.name }
       for (const [claim, byAddress] of subject.uses) {
-        const callers = yield* this.#callersIn(byAddress, CALLERS_MAX - count)
+        const callers = yield* this.#callersIn(byAddress, CALLERS_MAX - count, key)
         if (callers.length > 0) groups.push({ claim, ...prefix, callers })
         count += callers.length
       }
@@ -183,7 +182,11 @@ export class ShareReader {
     return groups
   }
 
-  *#callersIn(byAddress: ReadonlyMap<string, NameUse>, room: number): Steps<SharedCaller[]> {
+  *#callersIn(
+    byAddress: ReadonlyMap<string, NameUse>,
+    room: number,
+    key?: string,
+  ): Steps<SharedCaller[]> {
     const callers: SharedCaller[] = []
     for (const [address, first] of byAddress) {
       // Each claim keeps a caller, so that no service is missing.
@@ -192,7 +195,8 @@ export class ShareReader {
         break
       }
       for (const use of this.#remembered(first)) {
-        callers.push([address, use.principal, use.protocol, this.#ageOf(use), ...this.#sentTo(use)])
+        const sent = key === undefined ? ([] as const) : this.#sentTo(use, key)
+        callers.push([address, use.principal, use.protocol, this.#ageOf(use), ...sent])
       }
       yield 1
     }
@@ -200,13 +204,13 @@ export class ShareReader {
   }
 
   /** Several processes may be one caller, which is behind if one of them is. */
-  #sentTo({ watches, probes = new Set(), sentRevision }: NameUse): [] | [revision: number] {
-    const [key, catalog] = [this.#key, this.#memory.catalog]
+  #sentTo({ watches, probes, sentRevision }: NameUse, key: string): [] | [revision: number] {
+    const { catalog } = this.#memory
     const revision = catalog?.readNow()?.revision
-    if (key === undefined || !catalog || revision === undefined) return []
+    if (!catalog || revision === undefined) return []
     const isCurrent =
       watches > 0
-        ? [...probes].every((probe) => probe(key))
+        ? [...(probes ?? [])].every((probe) => probe(key))
         : sentRevision >= catalog.marked.changedAt(key)
     // The revisions of separate catalogs cannot be compared.
     return [isCurrent ? (catalog.isShared ? revision : Number.MAX_SAFE_INTEGER) : -1]
