@@ -15,6 +15,8 @@ interface Source {
   readonly asks: string
   /** Default: the name of the program. */
   readonly packageName?: string
+  /** Another program of the same package, whose folder it shares. */
+  readonly comesWith?: string
 }
 
 const PROGRAMS = {
@@ -25,6 +27,12 @@ const PROGRAMS = {
   tofu: { version: '1.11.5', asks: 'version', packageName: 'opentofu' },
   postgres: { version: '18.6', asks: '--version', packageName: 'postgresql' },
   'kube-apiserver': { version: '1.34.3', asks: '--version', packageName: 'kubernetes-server' },
+  'kube-controller-manager': {
+    version: '1.34.3',
+    asks: '--version',
+    packageName: 'kubernetes-server',
+    comesWith: 'kube-apiserver',
+  },
 } satisfies Record<string, Source>
 
 export type ProgramName = keyof typeof PROGRAMS
@@ -42,7 +50,8 @@ export interface Program {
 export async function findProgram(name: ProgramName): Promise<Program> {
   const variable = `ROLLCALL_BENCH_${name.toUpperCase().replaceAll('-', '_')}`
   const named = process.env[variable]
-  const prefix = join(CACHE, 'conda', name)
+  const { comesWith = name }: Source = PROGRAMS[name]
+  const prefix = join(CACHE, 'conda', comesWith)
   const own = join(prefix, 'bin', name)
   const found =
     named === undefined
