@@ -1,12 +1,26 @@
-# Three nodes, in any namespace. docs/operate/containers.md has the commands that create the ConfigMap
-# "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls".
-
+# Three nodes, in any namespace. Enter your image below. docs/operate/containers.md has the commands
+# that create the ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls".
+#
+# "npm run chart" generates this file from helm/rollcall. Hash of both: f6e14036960be370
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: rollcall
+  labels:
+    app.kubernetes.io/name: rollcall
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: rollcall }
+---
 # For clients: leads to the nodes that are ready.
 apiVersion: v1
 kind: Service
 metadata:
   name: rollcall
-  labels: { app.kubernetes.io/name: rollcall }
+  labels:
+    app.kubernetes.io/name: rollcall
 spec:
   selector: { app.kubernetes.io/name: rollcall }
   ports:
@@ -19,7 +33,9 @@ apiVersion: v1
 kind: Service
 metadata:
   name: rollcall-nodes
-  labels: { app.kubernetes.io/name: rollcall }
+  labels:
+    app.kubernetes.io/component: nodes
+    app.kubernetes.io/name: rollcall
 spec:
   clusterIP: None
   # Nodes have to find each other before they are ready.
@@ -30,23 +46,15 @@ spec:
     - { name: raft, port: 7071, targetPort: raft }
     - { name: nacos-grpc, port: 8070, targetPort: nacos-grpc }
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: rollcall
-  labels: { app.kubernetes.io/name: rollcall }
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: { app.kubernetes.io/name: rollcall }
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: rollcall
-  labels: { app.kubernetes.io/name: rollcall }
+  labels:
+    app.kubernetes.io/name: rollcall
 spec:
   serviceName: rollcall-nodes
+  # ROLLCALL_JOIN has one entry for each.
   replicas: 3
   # A new catalog needs all nodes, and an existing one needs most of them.
   podManagementPolicy: Parallel
@@ -54,19 +62,22 @@ spec:
     matchLabels: { app.kubernetes.io/name: rollcall }
   template:
     metadata:
-      labels: { app.kubernetes.io/name: rollcall }
+      labels:
+        app.kubernetes.io/name: rollcall
     spec:
       automountServiceAccountToken: false
+      # The variables for a Service named rollcall would look like options.
       enableServiceLinks: false
-      # More than stopDelay and 10 s.
-      terminationGracePeriodSeconds: 30
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: { type: RuntimeDefault }
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      # More than stopDelay and 10 s.
+      terminationGracePeriodSeconds: 30
       affinity:
         podAntiAffinity:
           # Two nodes on one machine would take the majority with them.
@@ -76,17 +87,21 @@ spec:
                 matchLabels: { app.kubernetes.io/name: rollcall }
       containers:
         - name: rollcall
-          image: registry.example.org/rollcall:0.5.0
+          image: "registry.example.org/rollcall:0.5.0"
+          imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           args: [server, --config, /etc/rollcall/rollcall.yaml]
           env:
             - name: NAMESPACE
               valueFrom:
                 fieldRef: { fieldPath: metadata.namespace }
-            # One entry for each replica.
-            - name: ROLLCALL_JOIN
-              value: rollcall-0.rollcall-nodes.$(NAMESPACE).svc:7070,rollcall-1.rollcall-nodes.$(NAMESPACE).svc:7070,rollcall-2.rollcall-nodes.$(NAMESPACE).svc:7070
+            - name: "ROLLCALL_JOIN"
+              value: "rollcall-0.rollcall-nodes.$(NAMESPACE).svc:7070,rollcall-1.rollcall-nodes.$(NAMESPACE).svc:7070,rollcall-2.rollcall-nodes.$(NAMESPACE).svc:7070"
           envFrom:
-            - secretRef: { name: rollcall-cluster }
+            - secretRef: { name: "rollcall-cluster" }
           ports:
             - { name: https, containerPort: 7070 }
             - { name: raft, containerPort: 7071 }
@@ -108,14 +123,13 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           # The node takes half of the memory as its limit, and leaves the rest to etcd and garbage.
-          # No limit for the CPU: a throttled member causes elections.
+          # A limit for the CPU would throttle its member, and cause elections.
           resources:
-            requests: { cpu: '1', memory: 2Gi }
-            limits: { memory: 2Gi }
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: "1"
+              memory: 2Gi
           volumeMounts:
             # No subPath: such files would never be updated.
             - { name: config, mountPath: /etc/rollcall, readOnly: true }
@@ -127,10 +141,11 @@ spec:
           projected:
             defaultMode: 288 # 0440
             sources:
-              - configMap: { name: rollcall }
-              - secret: { name: rollcall-tls }
+              - configMap: { name: "rollcall" }
+              - secret: { name: "rollcall-tls" }
         - name: tmp
           emptyDir: { medium: Memory, sizeLimit: 64Mi }
+  # Kubernetes refuses every change of these, also of their labels.
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

@@ -9,6 +9,8 @@ import { join } from 'node:path'
 import { ROOT } from '@rollcall/runtime/testing'
 import { loadConfig } from '@rollcall/server'
 import { expect, test } from 'vitest'
+import { parse } from 'yaml'
+import { withHeader } from '../../scripts/chart/manifest.ts'
 import {
   alertRules,
   dashboardQueries,
@@ -64,16 +66,15 @@ test('each deployment waits for the delay of a stop, and for the stop itself', (
   for (const limit of limits) expect(limit).toBeGreaterThan(delay + 10)
 })
 
-test('the Services and the disruption budget of the nodes select no pod of the fetchers', () => {
-  const names = (file: string) => new Set(deployed(file).match(/(?<=kubernetes.io\/name: )[\w-]+/g))
-  expect(names('kubernetes/rollcall.yaml')).toEqual(new Set(['rollcall']))
-  expect(names('kubernetes/sentinel-fetchers.yaml')).toEqual(
-    new Set(['sentinel-fetchers', 'sentinel-scaler']),
-  )
+test('the manifest and the alerts of the chart are those that "npm run chart" writes', () => {
+  const manifest = deployed('kubernetes/rollcall.yaml')
+  expect(manifest).toBe(withHeader(manifest))
+  const copy = deployed('helm/rollcall/files/alerts.yaml')
+  expect(copy.replace(/^#.*\n/, '')).toBe(deployed('prometheus/alerts.yaml'))
 })
 
 test('the quota of etcd is as large as the memory of a pod', () => {
-  const gib = Number(/limits: { memory: (\d+)Gi/.exec(deployed('kubernetes/rollcall.yaml'))?.[1])
+  const gib = Number(/limits: { memory: (\d+)Gi/.exec(deployed('helm/rollcall/values.yaml'))?.[1])
   expect(deployed('rollcall.yaml')).toContain(`\netcdQuotaBytes: ${gib * 1_024 ** 3}\n`)
 })
 
@@ -106,10 +107,13 @@ test('the files and their manual name the version of the package', () => {
   const files = ['docker/Dockerfile', 'docker/compose.yaml', 'kubernetes/rollcall.yaml']
   for (const text of [
     ...files.map(deployed),
-    deployed('kubernetes/sentinel-fetchers.yaml'),
     ...GUIDES.map(read),
     read('docs/operate/upgrading.md'),
   ]) {
     expect(new Set(text.match(/(?<=rollcall[:-])\d+\.\d+\.\d+/g))).toEqual(new Set([version]))
   }
+  expect(parse(deployed('helm/rollcall/Chart.yaml'))).toMatchObject({
+    version,
+    appVersion: version,
+  })
 })

@@ -33,6 +33,8 @@ const PROGRAMS = {
     packageName: 'kubernetes-server',
     comesWith: 'kube-apiserver',
   },
+  helm: { version: '4.2.0', asks: 'version', packageName: 'kubernetes-helm' },
+  coredns: { version: '1.8.4', asks: '-version' },
 } satisfies Record<string, Source>
 
 export type ProgramName = keyof typeof PROGRAMS

@@ -36,9 +36,15 @@ interface Container {
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[]
 }
 
-interface StatefulSet {
+/** The fields that tests read. Each kind has only some of `spec`. */
+export interface KubernetesObject {
+  readonly apiVersion: string
   readonly kind: string
-  readonly metadata: { readonly name: string }
+  readonly metadata: {
+    readonly name: string
+    readonly namespace?: string
+    readonly labels: Env
+  }
   readonly spec: {
     readonly replicas: number
     readonly serviceName: string
@@ -47,16 +53,12 @@ interface StatefulSet {
   }
 }
 
-interface KubernetesObject {
-  readonly apiVersion: string
-  readonly kind: string
-  readonly metadata: { readonly name: string }
-  /** Only a Deployment has it. */
-  readonly spec?: Pick<StatefulSet['spec'], 'template'>
-}
-
 export const DEPLOY = join(ROOT, 'deploy')
-export const DEPLOYMENTS = { systemd: systemdNodes, compose: composeNodes, kubernetes: podNodes }
+export const DEPLOYMENTS = {
+  systemd: systemdNodes,
+  compose: composeNodes,
+  kubernetes: () => podNodes(objectsOf(deployed('kubernetes/rollcall.yaml'))),
+}
 export const GUIDES = ['docs/operate/production.md', 'docs/operate/containers.md']
 /** That of the manual. */
 const NAMESPACE = 'rollcall'
@@ -80,15 +82,28 @@ export function unitSetting(unit: string, name: string): readonly string[] {
   return line?.[1]?.split(' ') ?? []
 }
 
-export function fetcherManifest(): readonly KubernetesObject[] {
-  return objectsIn('kubernetes/sentinel-fetchers.yaml') as readonly KubernetesObject[]
+export function objectsOf(manifest: string): readonly KubernetesObject[] {
+  return parseAllDocuments(manifest).map((document) => document.toJS() as KubernetesObject)
 }
 
-/** Returns how a Deployment in the manifest of the fetchers starts its container. */
-export function fetcherPod(name: string): Pick<DeployedNode, 'args' | 'env'> {
-  const { spec } = fetcherManifest().find((one) => one.spec && one.metadata.name === name) ?? {}
-  if (!spec) throw new Error(`The manifest has no Deployment "${name}".`)
-  const [container] = spec.template.spec.containers
+export function objectIn(
+  objects: readonly KubernetesObject[],
+  kind: string,
+  name?: string,
+): KubernetesObject {
+  const found = objects.find(
+    (one) => one.kind === kind && one.metadata.name === (name ?? one.metadata.name),
+  )
+  if (!found) throw new Error(`The manifest has no ${kind} ${name ?? ''}.`)
+  return found
+}
+
+/** Returns how a Deployment starts its container. */
+export function deploymentPod(
+  objects: readonly KubernetesObject[],
+  name: string,
+): Pick<DeployedNode, 'args' | 'env'> {
+  const [container] = objectIn(objects, 'Deployment', name).spec.template.spec.containers
   return { args: container.args, env: variablesOf(container) }
 }
 
@@ -130,20 +145,14 @@ function composeNodes(): readonly DeployedNode[] {
   }))
 }
 
-function objectsIn(manifest: string): readonly unknown[] {
-  return parseAllDocuments(deployed(manifest)).map((document) => document.toJS() as unknown)
-}
-
 function variablesOf({ env }: Container): Env {
   return Object.fromEntries(
     env.map(({ name, value = NAMESPACE }) => [name, value.replaceAll('$(NAMESPACE)', NAMESPACE)]),
   )
 }
 
-function podNodes(): readonly DeployedNode[] {
-  const objects = objectsIn('kubernetes/rollcall.yaml') as readonly StatefulSet[]
-  const set = objects.find(({ kind }) => kind === 'StatefulSet')
-  if (!set) throw new Error('The manifest has no StatefulSet.')
+export function podNodes(objects: readonly KubernetesObject[]): readonly DeployedNode[] {
+  const set = objectIn(objects, 'StatefulSet')
   const { replicas, serviceName, template, volumeClaimTemplates } = set.spec
   const [container] = template.spec.containers
   const { args, volumeMounts } = container

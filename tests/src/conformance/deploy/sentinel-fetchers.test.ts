@@ -1,5 +1,5 @@
 /**
- * The unit and the manifest of the fetchers run with their own arguments and variables, and with the
+ * The unit and the pods of the fetchers run with their own arguments and variables, and with the
  * rights of the manual. Only their paths and addresses are replaced.
  *
  * @module
@@ -10,24 +10,22 @@ import { join } from 'node:path'
 import type { SentinelHistory } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { Child, freePort, ROOT, StandIn, until } from '@rollcall/runtime/testing'
-import { EtcdMembers } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { findProgram } from '../../../../bench/src/tools/conda.ts'
-import { fetcherManifest, fetcherPod, unitSetting } from '../../support/deployments.ts'
+import { deploymentPod, unitSetting, type DeployedNode } from '../../support/deployments.ts'
 import { runCliJson, startCli } from '../../support/run-cli.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
-import { startApiServer, type ApiServer } from '../kubernetes/api-server.ts'
+import { START_WITHIN_MS, startControlPlane } from '../kubernetes/control-plane.ts'
 import { run } from '../programs.ts'
 import { startSecuredNode, type AccessEntries } from '../secured-node.ts'
+import { installChart, renderChart } from './chart.ts'
 
 const UNIT = 'rollcall-sentinel-fetch.service'
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
 const DEPLOYMENTS = '/apis/apps/v1/namespaces/rollcall/deployments'
 /** Each try starts a process. */
 const SLOWLY = { everyMs: 500 }
-/** It may have to download `kube-apiserver`. */
-const WITHIN_MS = 600_000
 
 /** Starts a node, and a machine that has passed 7 calls a minute ago. */
 async function setUp(folder: string) {
@@ -56,11 +54,14 @@ async function setUp(folder: string) {
     config,
     beat: () => run(['curl', '--silent', '--fail', '--noproxy', '*', '--cacert', node.ca, beat]),
     /** Starts the container of a Deployment. `local` has further replacements. */
-    startPod(name: string, local: Record<string, string>, more = {}): Child {
+    startPod(
+      pod: Pick<DeployedNode, 'args' | 'env'>,
+      local: Record<string, string>,
+      more = {},
+    ): Child {
       const places = { '/etc/rollcall': config, 'rollcall.rollcall.svc:7070': node.address }
       const pairs = Object.entries({ ...places, ...local })
       const place = (text: string) => pairs.reduce((all, pair) => all.replaceAll(...pair), text)
-      const pod = fetcherPod(name)
       const env = Object.entries(pod.env).map(([key, value]) => [key, place(value)] as const)
       return startCli(pod.args.map(place), { ...Object.fromEntries(env), ...more })
     },
@@ -99,60 +100,53 @@ async function startPrometheus(folder: string, address: string): Promise<Child> 
   return new Child({ program, args })
 }
 
-/** Creates the objects of the manifest, and a pod of each Deployment, under the policy `restricted`. */
-async function apply(kubernetes: ApiServer): Promise<void> {
-  const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' }
-  await kubernetes.call('/api/v1/namespaces', { metadata: { name: 'rollcall', labels } })
-  const create = (apiVersion: string, kind: string, body: object) => {
-    const api = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`
-    const path = `${api}/namespaces/rollcall/${kind.toLowerCase()}s?fieldValidation=Strict`
-    return kubernetes.call(path, body)
-  }
-  // The controllers that would create this account and the pods do not run.
-  await create('v1', 'ServiceAccount', { metadata: { name: 'default' } })
-  for (const object of fetcherManifest()) {
-    const { apiVersion, kind, metadata, spec } = object
-    await create(apiVersion, kind, object)
-    if (spec) await create('v1', 'Pod', { metadata, spec: spec.template.spec })
-  }
-}
-
 test(
-  'the manifest sends the metrics, and scales its fetchers',
-  { timeout: WITHIN_MS },
+  'the chart sends the metrics, and scales its fetchers',
+  { timeout: START_WITHIN_MS },
   async () => {
     await using folder = await temporaryFolder()
     await using t = await setUp(folder.path)
-    await using etcd = await EtcdMembers.start({ release: 'trixie', members: 1 })
-    await using kubernetes = await startApiServer(folder.path, etcd.endpoints.join())
-    await apply(kubernetes)
+    await using plane = await startControlPlane()
+    const kubernetes = plane.api
+    await plane.addNamespace('rollcall')
     const address = `127.0.0.1:${await freePort()}`
+    const values = { fetchers: { enabled: true, remoteWrite: `http://${address}/api/v1/write` } }
+    await installChart(kubernetes, { values })
+    const objects = await renderChart({ values })
     await using _prometheus = await startPrometheus(folder.path, address)
-    await using _fetcher = t.startPod('sentinel-fetchers', {
-      'prometheus.example.org:9090': address,
-    })
+    await using _fetcher = t.startPod(deploymentPod(objects, 'rollcall-fetchers'), {})
     await t.beat()
     const query = `http://${address}/api/v1/query?query=sentinel_passed_total==7`
     const hasCalls = async () => /checkout/.exec(await (await fetch(query)).text()) ?? undefined
     await until('Prometheus has the calls', hasCalls)
 
     // The kubelet provides these files and variables.
-    const { status } = await kubernetes.call<{ status: { token: string } }>(
-      '/api/v1/namespaces/rollcall/serviceaccounts/sentinel-scaler/token',
-      { spec: {} },
-    )
     await copyFile(kubernetes.ca, join(folder.path, 'ca.crt'))
     await writeFile(join(folder.path, 'token'), 'not-its-token')
     const { hostname, port } = new URL(kubernetes.url)
     const service = { KUBERNETES_SERVICE_HOST: hostname, KUBERNETES_SERVICE_PORT: port }
-    await using scaler = t.startPod('sentinel-scaler', { [ACCOUNT]: folder.path }, service)
+    await using scaler = t.startPod(
+      deploymentPod(objects, 'rollcall-scaler'),
+      { [ACCOUNT]: folder.path },
+      service,
+    )
     await until('it shows the refusal', () => /Unauthorized/.exec(scaler.output) ?? undefined)
-    await writeFile(join(folder.path, 'token'), status.token)
+    await writeFile(
+      join(folder.path, 'token'),
+      await kubernetes.tokenOf('rollcall', 'rollcall-scaler'),
+    )
     await t.node.rollcall('group', 'set', 'sentinel-fetchers', '--min-members', '3')
-    await until('Kubernetes wants three fetchers', async () => {
+    const replicas = async () => {
       type Scale = { spec: { replicas: number } }
-      const { spec } = await kubernetes.call<Scale>(`${DEPLOYMENTS}/sentinel-fetchers/scale`)
-      return spec.replicas === 3 || undefined
-    })
+      return (await kubernetes.call<Scale>(`${DEPLOYMENTS}/rollcall-fetchers/scale`)).spec.replicas
+    }
+    await until(
+      'Kubernetes wants three fetchers',
+      async () => (await replicas()) === 3 || undefined,
+    )
+
+    await scaler.stop()
+    await installChart(kubernetes, { values: { ...values, pods: { labels: { team: 'shop' } } } })
+    expect(await replicas()).toBe(3)
   },
 )

@@ -1,0 +1,54 @@
+/**
+ * Runs the real Helm on the chart. Without an API server, it has no cluster to call.
+ *
+ * @module
+ */
+
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { Child } from '@rollcall/runtime/testing'
+import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { CHART } from '../../../../scripts/chart/manifest.ts'
+import { objectsOf, type KubernetesObject } from '../../support/deployments.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
+import type { ApiServer } from '../kubernetes/api-server.ts'
+
+export interface Release {
+  /** Default: `rollcall`. */
+  readonly name?: string
+  /** Default: `rollcall`. */
+  readonly namespace?: string
+  /** They need no image. */
+  readonly values?: object
+  /** Further options of Helm. */
+  readonly options?: readonly string[]
+}
+
+/** Returns the objects of a release. Rejects with the message of Helm. */
+export async function renderChart(release: Release = {}): Promise<readonly KubernetesObject[]> {
+  return objectsOf(await helm(['template', release.name ?? 'rollcall'], release))
+}
+
+/** Installs or upgrades a release in an existing namespace, and returns its notes. */
+export function installChart(api: ApiServer, release: Release = {}): Promise<string> {
+  return helm(['upgrade', '--install', release.name ?? 'rollcall'], release, api)
+}
+
+/** Returns the stdout of a command of Helm whose next argument is the chart. */
+export async function helm(
+  command: readonly string[],
+  { namespace = 'rollcall', values, options = [] }: Release,
+  api?: ApiServer,
+): Promise<string> {
+  await using folder = await temporaryFolder()
+  const file = join(folder.path, 'values.json')
+  const image = { repository: 'registry.example.org/rollcall' }
+  await writeFile(file, JSON.stringify({ image, ...values }))
+  await using child = new Child({
+    program: (await findProgram('helm')).path,
+    args: [...command, CHART, '--namespace', namespace, '--values', file, ...options],
+    env: { HOME: folder.path, KUBECONFIG: api?.kubeconfig ?? join(folder.path, 'none') },
+  })
+  await child.succeed()
+  return child.stdout.join('\n')
+}
