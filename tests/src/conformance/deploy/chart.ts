@@ -11,7 +11,7 @@ import { findProgram } from '../../../../bench/src/tools/conda.ts'
 import { CHART } from '../../../../scripts/chart/manifest.ts'
 import { objectsOf, type KubernetesObject } from '../../support/deployments.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
-import type { ApiServer } from '../kubernetes/api-server.ts'
+import type { ApiServer } from '../../../../bench/src/tools/kube-apiserver.ts'
 
 export interface Release {
   /** Default: `rollcall`. */

@@ -10,7 +10,7 @@ import { EtcdMembers } from '@rollcall/server/testing'
 import { findProgram } from '../../../../bench/src/tools/conda.ts'
 import { Leftovers } from '../../../../bench/src/tools/leftovers.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
-import { startApiServer, type ApiServer } from './api-server.ts'
+import { startApiServer, type ApiServer } from '../../../../bench/src/tools/kube-apiserver.ts'
 import { Kubelet } from './kubelet.ts'
 
 /** It may have to download the programs. */

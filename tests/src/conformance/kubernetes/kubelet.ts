@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { ApiServer } from './api-server.ts'
+import type { ApiServer } from '../../../../bench/src/tools/kube-apiserver.ts'
 
 export const NODES = [
   { name: 'node-a', zone: 'zone-a', address: '203.0.113.1' },

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runCli, runCliJson, startCli } from '../../support/run-cli.ts'
 import { startServer } from '../../support/spawn-server.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
-import { startApiServer, type ApiServer } from './api-server.ts'
+import { startApiServer, type ApiServer } from '../../../../bench/src/tools/kube-apiserver.ts'
 
 const ROOT_TOKEN = 'the-token-of-the-operator'
 const ACCOUNTS = '/api/v1/namespaces/pay/serviceaccounts'
