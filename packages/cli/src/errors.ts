@@ -6,7 +6,14 @@
 
 import { systemClock } from '@rollcall/runtime'
 import { CommanderError } from 'commander'
-import { capitalized, unlessCode, withShownNames, type RegistryError } from '@rollcall/protocol'
+import {
+  capitalized,
+  hasCode,
+  RegistryError,
+  unlessCode,
+  withShownNames,
+  type ErrorCode,
+} from '@rollcall/protocol'
 import { inCommandTerms } from './command-terms.ts'
 import { jsonLine } from './io/output.ts'
 
@@ -78,6 +85,17 @@ function bugText(error: unknown): string {
     return `This is a bug in rollcall. It threw a value that is not an error: ${String(error)}`
   if ('syscall' in error) return error.message
   return `This is a bug in rollcall. ${error.stack ?? error.message}`
+}
+
+export function keyNotFound(key: string): RegistryError {
+  return new RegistryError('key_not_found', `There is no key "${key}".`, { details: { key } })
+}
+
+/** Returns a handler of errors that explains a route which the node lacks, since it is older. */
+export function ifOlder(code: ErrorCode, message: string): (error: unknown) => never {
+  return (cause) => {
+    throw hasCode(cause, 'route_not_found') ? new RegistryError(code, message, { cause }) : cause
+  }
 }
 
 /** Runs `work`, and throws `interrupted` instead of its error if the signal has aborted. */

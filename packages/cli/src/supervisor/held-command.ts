@@ -7,7 +7,7 @@
 
 import type { Command } from 'commander'
 import { present } from '@rollcall/protocol'
-import { connect, type ClientFlags, type Connection } from '../client-options.ts'
+import { setAction, type Call } from '../action.ts'
 import type { CommandContext } from '../context.ts'
 import { durationOption } from '../options/durations.ts'
 import { Supervisor } from './supervisor.ts'
@@ -36,29 +36,27 @@ export function withHeldOptions(command: Command, ttl: string): Command {
   return withGrace(command)
 }
 
-export interface HeldJob<Flags> extends Pick<Connection, 'client' | 'log'> {
+export interface HeldJob<Flags> extends Call<Flags> {
   /** The name of the lock or the election. */
   readonly name: string
-  readonly words: readonly string[]
-  readonly flags: Flags
+  readonly command: readonly string[]
   readonly supervisor: Supervisor
   /** For the SDK, so that a signal to this process ends the wait. */
   readonly options: { readonly signal: AbortSignal; readonly ttlMs?: number }
 }
 
 /** Exits with the code that `run` returns, or with that of a signal that has made it fail. */
-export function setHeldAction<Flags>(
+export function setHeldAction<Flags extends HeldFlags>(
   command: Command,
   context: CommandContext,
-  run: (job: HeldJob<Flags>, context: CommandContext) => Promise<number>,
+  run: (job: HeldJob<Flags>) => Promise<number>,
 ): void {
-  command.action(async (name: string, words: string[], flags: Flags & ClientFlags & HeldFlags) => {
-    await using connection = await connect(flags, context)
-    const { client, log } = connection
+  setAction(command, context, async (call: Call<Flags>, name: string, words: string[]) => {
+    const { log, flags } = call
     using supervisor = new Supervisor(context, { log, graceMs: flags.grace, isInteractive: true })
     const options = { signal: supervisor.stopping, ...present({ ttlMs: flags.ttl }) }
     try {
-      context.exitWith(await run({ name, words, flags, client, log, supervisor, options }, context))
+      context.exitWith(await run({ ...call, name, command: words, supervisor, options }))
     } catch (error) {
       if (supervisor.stopCode === undefined) throw error
       context.exitWith(supervisor.stopCode)

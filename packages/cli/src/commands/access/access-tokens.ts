@@ -5,13 +5,14 @@
  */
 
 import type { Command } from 'commander'
-import { hasCode, invalidArgument, RegistryError, tokenDateText } from '@rollcall/protocol'
+import { invalidArgument, tokenDateText } from '@rollcall/protocol'
 import type { TokenView } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
+import { ifOlder } from '../../errors.ts'
 import { tableLines, timeText, withUsed } from '../../io/output.ts'
 
-interface Flags extends ClientFlags {
+interface Flags {
   readonly principal?: string
 }
 
@@ -19,6 +20,10 @@ type Listed = TokenView & { readonly principal: string }
 
 const HEADINGS = ['PRINCIPAL', 'NAME', 'HASH', 'EXPIRES', 'LAST USE', 'FROM', 'NODE']
 const REMARKS = { valid: '', expiring: ' (soon)', expired: ' (expired)' } as const
+const explain = ifOlder(
+  'unavailable',
+  'The node is older than this command, and notes no uses of tokens; update it.',
+)
 
 const HELP = `
 The node asks all others, and an open watch counts as a use now. "not since" is the time from which
@@ -31,9 +36,8 @@ export function addAccessTokens(access: Command, context: CommandContext): void 
     .description('list the tokens of the access file, with their last use in the cluster')
     .option('--principal <NAME>', 'only the tokens of this principal')
     .addHelpText('after', HELP)
-  withClientOptions(command).action(async (flags: Flags) => {
-    await using connection = await connect(flags, context)
-    const { principals, ...coverage } = await connection.client.principals().catch(explain)
+  setAction(command, context, async ({ client, flags, print, json }: Call<Flags>) => {
+    const { principals, ...coverage } = await client.principals().catch(explain)
     const chosen = principals.filter(({ name }) => name === (flags.principal ?? name))
     if (flags.principal !== undefined && chosen.length === 0) {
       throw invalidArgument(`The access file of the node has no principal "${flags.principal}".`)
@@ -41,12 +45,12 @@ export function addAccessTokens(access: Command, context: CommandContext): void 
     const tokens = chosen.flatMap(({ name: principal, tokens: own }) =>
       own.map((token) => ({ principal, ...token })),
     )
-    connection.print({ tokens, ...coverage }, () =>
+    print({ tokens, ...coverage }, () =>
       tokens.length === 0
         ? ['No token is listed in an access file of the node.']
         : tableLines(...withUsed(HEADINGS, ['LAST REFUSAL'], tokens.map(tokenRow)), context.io),
     )
-    if (!connection.json) for (const caveat of coverage.caveats) context.warn(caveat)
+    if (!json) for (const caveat of coverage.caveats) context.warn(caveat)
   })
 }
 
@@ -63,10 +67,4 @@ function tokenRow(token: Listed): string[] {
     lastUse?.node ?? '-',
     lastRefusal ? `${timeText(lastRefusal.at)} from ${lastRefusal.address ?? '-'}` : '-',
   ]
-}
-
-function explain(error: unknown): never {
-  if (!hasCode(error, 'route_not_found')) throw error
-  const message = 'The node is older than this command, and notes no uses of tokens; update it.'
-  throw new RegistryError('unavailable', message, { cause: error })
 }

@@ -13,12 +13,8 @@ import {
   type Identity,
   type LimitUse,
 } from '@rollcall/protocol'
-import {
-  connect,
-  registrySettings,
-  withClientOptions,
-  type ClientFlags,
-} from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
+import { registrySettings } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { isRegistryError } from '../../errors.ts'
 import { byteText, jsonLine, tableLines, timeText } from '../../io/output.ts'
@@ -32,17 +28,15 @@ export function addWhoami(program: Command, context: CommandContext): void {
   const command = program
     .command('whoami')
     .description('print the principal of this client, what has identified it, and its rules')
-  withClientOptions(command).action(async (flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
+  setAction(command, context, async ({ client, flags, json, io }: Call) => {
     const { token, tokenFile, clientCert } = registrySettings(flags, context.env)
     const byCertificate = clientCert !== undefined && (token ?? tokenFile) === undefined
-    const identity = await connection.client.whoami().catch((error: unknown) => {
+    const identity = await client.whoami().catch((error: unknown) => {
       if (byCertificate && hasCode(error, 'unauthenticated')) context.warn(UNKNOWN_CERTIFICATE)
       throw explained(error)
     })
     if (byCertificate && identity.by !== 'certificate') context.warn(UNKNOWN_CERTIFICATE)
-    const { io } = context
-    if (connection.json) return io.out(jsonLine(identity))
+    if (json) return io.out(jsonLine(identity))
     if (identity.subject !== undefined) io.out(subjectSentence(identity))
     else if (identity.expiresAt !== undefined)
       io.out(`The token expires at ${timeText(identity.expiresAt)}.`)

@@ -8,7 +8,8 @@ import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
 import { RegistryError, type Member, type ZoneView } from '@rollcall/protocol'
 import { pause, systemClock } from '@rollcall/runtime'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { openCall, setAction, type Call } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
 import { sectionLines, tableLines } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
@@ -42,25 +43,22 @@ export function addMembers(program: Command, context: CommandContext): void {
     .command('members')
     .description('list the nodes of the cluster, as the node that answers sees them')
     .addHelpText('after', COLUMNS)
-  withClientOptions(list).action(async (flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const { members, zones, sharedCatalog } = await connection.client.members()
-    connection.print({ members, zones, sharedCatalog }, () => [
+  setAction(list, context, async ({ client, print, log }: Call) => {
+    const { members, zones, sharedCatalog } = await client.members()
+    print({ members, zones, sharedCatalog }, () => [
       ...tableLines(...tableOf(members), context.io),
       ...zoneLines(zones ?? [], context.io),
     ])
-    if (sharedCatalog === false)
-      connection.log.warn({ reason: SEPARATE }, 'the nodes do not share a catalog')
+    if (sharedCatalog === false) log.warn({ reason: SEPARATE }, 'the nodes do not share a catalog')
   })
   const remove = list
     .command('remove')
     .description('remove a node that will not return to the cluster')
     .argument('<id>')
-  withClientOptions(remove).action(async (id: string, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const { planes } = await connection.client.removeMember(id)
+  setAction(remove, context, async ({ client, print }: Call, id: string) => {
+    const { planes } = await client.removeMember(id)
     const isLeaving = planes.length > 0
-    connection.print(
+    print(
       { removed: id, leaving: isLeaving },
       isLeaving ? `${id} is alive and was told to leave.` : `Removed ${id}.`,
     )
@@ -75,10 +73,9 @@ function addRemoveZone(list: Command, context: CommandContext): void {
     .command('remove-zone')
     .description('remove a zone that was shut down for good, with its instances')
     .argument('<zone>')
-  withClientOptions(remove).action(async (zone: string, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    await connection.client.removeZone(zone)
-    connection.print({ removed: zone }, `Removed zone ${zone}.`)
+  setAction(remove, context, async ({ client, print }: Call, zone: string) => {
+    await client.removeZone(zone)
+    print({ removed: zone }, `Removed zone ${zone}.`)
   })
 }
 
@@ -87,10 +84,9 @@ function addTransfer(list: Command, context: CommandContext): void {
     .command('transfer')
     .description('transfer the leadership of the catalog, for example before maintenance')
     .argument('[id]', 'the new leader; by default any other member')
-  withClientOptions(transfer).action(async (id: string | undefined, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const leader = await connection.client.transferLeadership(id)
-    connection.print({ leader }, `${leader} leads the catalog.`)
+  setAction(transfer, context, async ({ client, print }: Call, id: string | undefined) => {
+    const leader = await client.transferLeadership(id)
+    print({ leader }, `${leader} leads the catalog.`)
   })
 }
 
@@ -172,11 +168,11 @@ function addRecover(list: Command, context: CommandContext): void {
     .option('--force', 'do it; without this option, the command only prints the consequences')
   withClientOptions(recover).action(async (flags: ClientFlags & { readonly force?: true }) => {
     if (flags.force !== true) throw new RegistryError('invalid_argument', CONSEQUENCES.join('\n'))
-    await using connection = await connect(flags, context)
-    await connection.client.recoverCatalog()
-    await untilWritable(connection.client)
+    await using call = await openCall(flags, context)
+    await call.client.recoverCatalog()
+    await untilWritable(call.client)
     const done = 'The catalog accepts writes again. Other nodes join it when they run.'
-    connection.print({ recovering: true }, done)
+    call.print({ recovering: true }, done)
   })
 }
 

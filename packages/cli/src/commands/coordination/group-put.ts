@@ -17,12 +17,8 @@ import {
   type GroupSettings,
   type GroupView,
 } from '@rollcall/protocol'
-import {
-  connect,
-  registrySettings,
-  withClientOptions,
-  type ClientFlags,
-} from '../../client-options.ts'
+import { openCall } from '../../action.ts'
+import { registrySettings, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { durationOption } from '../../options/durations.ts'
 import {
@@ -56,20 +52,20 @@ export function addPut(group: Command, context: CommandContext): void {
     const { source, ...others } = givenIn(flags, context)
     if (!source) throw invalidArgument('Say what the shards are, for example with --count 6.')
     const settings = { source, ...others, ...present({ elastic: elasticOf(flags) }) }
-    await using connection = await connect(flags, context)
-    const { groups } = connection.client
+    await using call = await openCall(flags, context)
+    const { groups } = call.client
     const view = await untilWon(async () => {
       const before = await unlessCode('group_not_found', () => current(groups, name))
       const written = await groups.put(name, settings, { ifRevision: before?.revision ?? 0 })
       const dropped = before ? droppedSettings(before.settings, settings) : []
       if (dropped.length > 0) {
         const reason = `${dropped.join(', ')}. "rollcall group set" changes single settings, and keeps the others.`
-        connection.log.warn({ group: name, dropped, reason }, 'dropped settings of the group')
+        call.log.warn({ group: name, dropped, reason }, 'dropped settings of the group')
       }
       return written
     })
     const text = `Group ${name} has ${view.shards} shards. Start members with: rollcall work ${shellWord(name)} -- COMMAND {shard}`
-    connection.print(view, text)
+    call.print(view, text)
   })
 }
 
@@ -90,8 +86,8 @@ export function addSet(group: Command, context: CommandContext): void {
     if (Object.keys(given).length === 0 && !removes && !hasElastic(flags)) {
       throw invalidArgument('Say what to change, for example with --count 6 or --grace 30s.')
     }
-    await using connection = await connect(flags, context)
-    const { groups } = connection.client
+    await using call = await openCall(flags, context)
+    const { groups } = call.client
     const view = await untilWon(async () => {
       const { settings, revision } = await current(groups, name)
       const next = {
@@ -104,7 +100,7 @@ export function addSet(group: Command, context: CommandContext): void {
       return groups.put(name, next, { ifRevision: revision })
     })
     const text = `Group ${name} has ${view.shards} shards. Settings: ${settingTexts(view.settings).join(', ')}`
-    connection.print(view, text)
+    call.print(view, text)
   })
 }
 

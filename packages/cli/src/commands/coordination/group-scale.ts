@@ -15,12 +15,8 @@ import {
   withoutRepeats,
   type Logger,
 } from '@rollcall/runtime'
-import {
-  connect,
-  withClientOptions,
-  type ClientFlags,
-  type Connection,
-} from '../../client-options.ts'
+import { openCall, type Call } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { patiently } from '../../errors.ts'
 import { electionOf } from '../../group-election.ts'
@@ -33,11 +29,9 @@ interface Flags extends ClientFlags, HeldFlags {
   readonly runTimeout?: number
 }
 
-interface Job extends Connection {
+interface Job extends Call<Flags> {
   readonly group: string
-  readonly words: readonly string[]
-  readonly flags: Flags
-  readonly io: CommandContext['io']
+  readonly command: readonly string[]
   readonly supervisor: Supervisor
 }
 
@@ -74,10 +68,9 @@ export function addScale(group: Command, context: CommandContext): void {
           'Put {desired} where the command takes the number, as in: kubectl scale deployment/fetchers --replicas={desired}',
         )
       }
-      await using connection = await connect(flags, context)
-      using supervisor = new Supervisor(context, { log: connection.log, graceMs: flags.grace })
-      const job = { ...connection, group: name, words, flags, io: context.io, supervisor }
-      context.exitWith(await new Scaler(job).run())
+      await using call = await openCall(flags, context)
+      using supervisor = new Supervisor(context, { log: call.log, graceMs: flags.grace })
+      context.exitWith(await new Scaler({ ...call, group: name, command: words, supervisor }).run())
     },
   )
 }
@@ -158,13 +151,13 @@ class Scaler {
   }
 
   async #apply(desired: number, { signal, lost, marginMs, token }: OwnLead) {
-    const { words, flags, supervisor } = this.#job
+    const { command, flags, supervisor } = this.#job
     const { runTimeout = RUN_TIMEOUT_MS } = flags
     const late = `The command has not ended within ${formatDuration(runTimeout)}. --run-timeout sets this time.`
     using limited = new LinkedSignal(signal)
     limited.limit(systemClock, runTimeout, new Error(late))
     const { code, startError, isMissing } = await supervisor.run(
-      words.map((word) => word.replaceAll(PLACEHOLDER, String(desired))),
+      command.map((word) => word.replaceAll(PLACEHOLDER, String(desired))),
       {
         held: { signal: limited.signal, lost, marginMs },
         env: { ROLLCALL_LEADER_TOKEN: String(token) },

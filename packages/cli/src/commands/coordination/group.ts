@@ -12,18 +12,16 @@ import {
   type GroupView,
   type ShardView,
 } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, setRead, type Call, type Read } from '../../action.ts'
 import type { CommandContext, Io } from '../../context.ts'
 import { allOf } from '../../io/input-file.ts'
 import { sectionLines, tableLines, timeText } from '../../io/output.ts'
-import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { propertiesText } from '../../options/properties.ts'
 import { addPut, addSet } from './group-put.ts'
 import { addScale } from './group-scale.ts'
 
-interface GetFlags extends ClientFlags, FreshnessFlags {
-  readonly shards?: true
-}
+type GetFlags = { readonly shards?: true }
+type DrainFlags = { readonly undo?: true }
 
 const MEMBERS = ['MEMBER', 'STATE', 'SHARDS', 'STOPPING', 'WEIGHT', 'CAPACITY', 'LABELS']
 const SHARDS = ['SHARD', 'OWNER', 'TOKEN', 'PAYLOAD']
@@ -62,24 +60,22 @@ function addGet(group: Command, context: CommandContext): void {
     )
     .argument('<name>')
     .option('--shards', 'list all shards with their owners')
-  withClientOptions(withFreshness(command)).action(async (name: string, flags: GetFlags) => {
-    await using connection = await connect(flags, context)
-    const { groups } = connection.client
-    const view = await groups.get(name, freshnessOf(flags))
-    const shards = flags.shards ? await allOf(groups.everyShard(name, freshnessOf(flags))) : []
-    connection.print(flags.shards ? { ...view, allShards: shards } : view, () => [
-      ...groupLines(view, context.io),
-      ...(flags.shards ? ['', ...tableLines(SHARDS, shards.map(shardRow), context.io)] : []),
+  setRead(command, context, async (read: Read<GetFlags>, name: string) => {
+    const { groups } = read.client
+    const view = await groups.get(name, read.freshness)
+    const shards = read.flags.shards ? await allOf(groups.everyShard(name, read.freshness)) : []
+    read.print(read.flags.shards ? { ...view, allShards: shards } : view, () => [
+      ...groupLines(view, read.io),
+      ...(read.flags.shards ? ['', ...tableLines(SHARDS, shards.map(shardRow), read.io)] : []),
     ])
   })
 }
 
 function addList(group: Command, context: CommandContext): void {
   const command = group.command('list').description('list worker groups, by name')
-  withClientOptions(withFreshness(command)).action(async (flags: ClientFlags & FreshnessFlags) => {
-    await using connection = await connect(flags, context)
-    const groups = await allOf(connection.client.groups.every(freshnessOf(flags)))
-    connection.print({ groups }, () => tableLines(GROUPS, groups.map(groupRow), context.io))
+  setRead(command, context, async ({ client, freshness, print }: Read) => {
+    const groups = await allOf(client.groups.every(freshness))
+    print({ groups }, () => tableLines(GROUPS, groups.map(groupRow), context.io))
   })
 }
 
@@ -90,15 +86,11 @@ function addDrain(group: Command, context: CommandContext): void {
     .argument('<name>')
     .argument('<member>')
     .option('--undo', 'let it take shards again')
-  withClientOptions(command).action(
-    async (name: string, member: string, flags: ClientFlags & { readonly undo?: true }) => {
-      await using connection = await connect(flags, context)
-      const state = flags.undo ? 'active' : 'draining'
-      await connection.client.groups.edit({ group: name, member }, { state })
-      const text = `${member} is ${state}.`
-      connection.print({ name, member, state }, text)
-    },
-  )
+  setAction(command, context, async (call: Call<DrainFlags>, name: string, member: string) => {
+    const state = call.flags.undo ? 'active' : 'draining'
+    await call.client.groups.edit({ group: name, member }, { state })
+    call.print({ name, member, state }, `${member} is ${state}.`)
+  })
 }
 
 function addDelete(group: Command, context: CommandContext): void {
@@ -107,13 +99,10 @@ function addDelete(group: Command, context: CommandContext): void {
     .description('delete a group with its checkpoints')
     .argument('<name>')
     .option('--force', 'even if it has members, which then stop their work')
-  withClientOptions(command).action(
-    async (name: string, flags: ClientFlags & { readonly force?: true }) => {
-      await using connection = await connect(flags, context)
-      await connection.client.groups.delete(name, { force: flags.force === true })
-      connection.print({ deleted: name }, `Deleted group ${name}.`)
-    },
-  )
+  setAction(command, context, async (call: Call<{ readonly force?: true }>, name: string) => {
+    await call.client.groups.delete(name, { force: call.flags.force === true })
+    call.print({ deleted: name }, `Deleted group ${name}.`)
+  })
 }
 
 function groupLines(view: GroupView, io: Io): string[] {

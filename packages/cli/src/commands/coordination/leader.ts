@@ -9,15 +9,14 @@ import type { Command } from 'commander'
 import type { OwnLead } from '@rollcall/client'
 import { present, type ElectionSummary } from '@rollcall/protocol'
 import { Backoff, systemClock, systemRandom } from '@rollcall/runtime'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setRead, type Read } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines, timeText } from '../../io/output.ts'
-import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { setHeldAction, type HeldJob } from '../../supervisor/held-command.ts'
-import { HELD_HELP, withHeldOptions } from '../../supervisor/held-command.ts'
+import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-command.ts'
 
-interface Flags {
+interface Flags extends HeldFlags {
   readonly value?: string
 }
 
@@ -42,17 +41,17 @@ export function addLeader(program: Command, context: CommandContext): void {
     .option('--value <TEXT>', 'publish this while COMMAND runs, such as its address')
     .addHelpText('after', HELP)
   const ttl = 'how long the others wait if this machine fails'
-  setHeldAction(withClientOptions(withHeldOptions(command, ttl)), context, runWhileLeading)
+  setHeldAction(withHeldOptions(command, ttl), context, runWhileLeading)
 }
 
-async function runWhileLeading(job: HeldJob<Flags>, { io }: CommandContext): Promise<number> {
-  const { name, words, flags, client, log, supervisor } = job
+async function runWhileLeading(job: HeldJob<Flags>): Promise<number> {
+  const { name, command, flags, client, io, log, supervisor } = job
   const options = { ...job.options, ...present({ value: flags.value }) }
   const backoff = new Backoff({ ...RESTART, random: systemRandom })
   const term = async (held: OwnLead) => {
     const startedMs = systemClock.monotonicMs()
     const env = { ROLLCALL_LEADER_TOKEN: String(held.token) }
-    const exit = await supervisor.run(words, { held, env })
+    const exit = await supervisor.run(command, { held, env })
     if (systemClock.monotonicMs() - startedMs > RESTART.maxMs) backoff.reset()
     return exit
   }
@@ -66,7 +65,7 @@ async function runWhileLeading(job: HeldJob<Flags>, { io }: CommandContext): Pro
   }
 }
 
-interface ListFlags extends ClientFlags, FreshnessFlags {
+interface ListFlags {
   readonly prefix?: string
 }
 
@@ -82,13 +81,10 @@ export function addLeaders(program: Command, context: CommandContext): void {
     .description('list the leaders of elections, by name')
     .option('--prefix <TEXT>', 'only elections whose name starts with TEXT')
     .addHelpText('after', LIST_HELP)
-  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
-    await using connection = await connect(flags, context)
-    const query = { ...freshnessOf(flags), ...present({ prefix: flags.prefix }) }
-    const elections = await allOf(connection.client.elections.every(query))
-    connection.print({ elections }, () =>
-      tableLines(HEADINGS, elections.map(leaderRow), context.io),
-    )
+  setRead(command, context, async ({ client, flags, freshness, print }: Read<ListFlags>) => {
+    const query = { ...freshness, ...present({ prefix: flags.prefix }) }
+    const elections = await allOf(client.elections.every(query))
+    print({ elections }, () => tableLines(HEADINGS, elections.map(leaderRow), context.io))
   })
 }
 

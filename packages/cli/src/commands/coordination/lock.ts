@@ -7,16 +7,15 @@
 
 import type { Command } from 'commander'
 import { hasCode, present, type HeldKey, type LockSummary } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setRead, type Read } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines, timeText, withUsed } from '../../io/output.ts'
 import { durationOption } from '../../options/durations.ts'
-import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { setHeldAction, type HeldJob } from '../../supervisor/held-command.ts'
-import { HELD_HELP, withHeldOptions } from '../../supervisor/held-command.ts'
+import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-command.ts'
 
-interface Flags {
+interface Flags extends HeldFlags {
   readonly wait?: number
 }
 
@@ -42,21 +41,21 @@ export function addLock(program: Command, context: CommandContext): void {
     )
     .addHelpText('after', HELP)
   const ttl = 'how long the lock stays taken if this machine fails'
-  setHeldAction(withClientOptions(withHeldOptions(command, ttl)), context, runWithLock)
+  setHeldAction(withHeldOptions(command, ttl), context, runWithLock)
 }
 
-async function runWithLock(job: HeldJob<Flags>, { io }: CommandContext): Promise<number> {
-  const { name, words, flags, client, supervisor, options } = job
+async function runWithLock(job: HeldJob<Flags>): Promise<number> {
+  const { name, command, flags, client, io, supervisor, options } = job
   const { code, startError } = await client.withLock(
     name,
-    (held) => supervisor.run(words, { held, env: { ROLLCALL_LOCK_TOKEN: String(held.token) } }),
+    (held) => supervisor.run(command, { held, env: { ROLLCALL_LOCK_TOKEN: String(held.token) } }),
     { ...options, ...present({ waitMs: flags.wait }) },
   )
   if (startError !== undefined) io.err(startError)
   return code
 }
 
-interface ListFlags extends ClientFlags, FreshnessFlags {
+interface ListFlags {
   readonly prefix?: string
 }
 
@@ -75,10 +74,8 @@ export function addLocks(program: Command, context: CommandContext): void {
     .description('list the locks that are held, by name')
     .option('--prefix <TEXT>', 'only locks whose name starts with TEXT')
     .addHelpText('after', LIST_HELP)
-  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
-    await using connection = await connect(flags, context)
-    const query = { ...freshnessOf(flags), ...present({ prefix: flags.prefix }) }
-    const { client } = connection
+  setRead(command, context, async ({ client, flags, freshness, print }: Read<ListFlags>) => {
+    const query = { ...freshness, ...present({ prefix: flags.prefix }) }
     const keys = await allOf(client.holders.everyKey(query)).catch((error: unknown) =>
       withoutKeys(error, context),
     )
@@ -88,9 +85,7 @@ export function addLocks(program: Command, context: CommandContext): void {
       throw error
     })
     const table = withUsed(HEADINGS, ['SESSION'], [...locks.map(lockRow), ...keys.map(heldKeyRow)])
-    connection.print({ locks, ...(keys.length > 0 && { keys }) }, () =>
-      tableLines(...table, context.io),
-    )
+    print({ locks, ...(keys.length > 0 && { keys }) }, () => tableLines(...table, context.io))
   })
 }
 

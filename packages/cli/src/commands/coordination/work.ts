@@ -8,7 +8,7 @@ import type { Command } from 'commander'
 import type { OwnShard, WorkShard } from '@rollcall/client'
 import { invalidArgument, present, type GroupSettings } from '@rollcall/protocol'
 import { LinkedSignal, untilAborted } from '@rollcall/runtime'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext, Environment } from '../../context.ts'
 import { collect } from '../../options/filters.ts'
 import { numberOption } from '../../options/numbers.ts'
@@ -25,7 +25,7 @@ import {
   type SourceFlags,
 } from './group-settings.ts'
 
-interface Flags extends ClientFlags, HeldFlags, SourceFlags, ElasticFlags {
+interface Flags extends HeldFlags, SourceFlags, ElasticFlags {
   readonly member?: string
   readonly weight?: number
   readonly capacity?: number
@@ -60,22 +60,12 @@ export function addWork(program: Command, context: CommandContext): void {
     .option('--label <KEY=VALUE>', 'a label, for groups with an affinity; repeatable', collect)
     .addHelpText('after', HELP)
   const ttl = 'how long the shards have no owner if this machine fails'
-  withClientOptions(withHeldOptions(withElastic(withSource(command)), ttl)).action(
-    async (group: string, words: readonly string[], flags: Flags) => {
-      context.exitWith(await runWorker(group, words, { ...context, flags }))
-    },
-  )
+  setAction(withHeldOptions(withElastic(withSource(command)), ttl), context, runWorker)
 }
 
-async function runWorker(
-  group: string,
-  words: readonly string[],
-  context: CommandContext & { readonly flags: Flags },
-): Promise<number> {
-  const { flags } = context
-  await using connection = await connect(flags, context)
-  const { client, log } = connection
-  using supervisor = new Supervisor(context, { log, graceMs: flags.grace, stopsWith: 'SIGTERM' })
+async function runWorker(call: Call<Flags>, group: string, words: string[]): Promise<void> {
+  const { client, log, flags, io } = call
+  using supervisor = new Supervisor(call, { log, graceMs: flags.grace, stopsWith: 'SIGTERM' })
   using stop = new LinkedSignal(supervisor.stopping)
   const { member: name, weight, capacity, label } = flags
   const labels = label && propertiesOf(label)
@@ -91,7 +81,7 @@ async function runWorker(
       onStart: () => (mayBeMistyped = false),
     })
     if (isMissing && mayBeMistyped) {
-      if (!stop.signal.aborted) context.io.err(startError ?? '')
+      if (!stop.signal.aborted) io.err(startError ?? '')
       exitCode = code
       stop.abort()
     } else if (supervisor.stopCode !== undefined) await untilAborted(held.signal)
@@ -103,7 +93,7 @@ async function runWorker(
     signal: stop.signal,
     run,
   })
-  return supervisor.stopCode ?? exitCode
+  call.exitWith(supervisor.stopCode ?? exitCode)
 }
 
 function newGroupOf(flags: Flags): GroupSettings | undefined {

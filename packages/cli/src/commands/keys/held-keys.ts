@@ -7,7 +7,7 @@
 import type { RollcallClient } from '@rollcall/client'
 import { commonFolder } from '@rollcall/inventory/keys'
 import type { KeySession, HeldKey } from '@rollcall/protocol'
-import type { CommandContext } from '../../context.ts'
+import type { Call } from '../../action.ts'
 import { ifAnswered } from '../../errors.ts'
 
 /** A write that a command is about to make. With `deletePrefix`, `key` is a prefix. */
@@ -41,11 +41,8 @@ export async function heldKey(client: RollcallClient, key: string): Promise<Held
 }
 
 /** Call it before the writes, since a delete leaves no trace of the holder. */
-export async function warnOfHeldKeys(
-  client: RollcallClient,
-  writes: readonly KeyWrite[],
-  { warn }: Pick<CommandContext, 'warn'>,
-): Promise<void> {
+export async function warnOfHeldKeys(call: Call, writes: readonly KeyWrite[]): Promise<void> {
+  const { client, warn } = call
   const warnings = (await ifAnswered(warningsOf(client, writes))) ?? []
   for (const warning of warnings.slice(0, WARNINGS_MAX)) warn(warning)
   if (warnings.length > WARNINGS_MAX) warn('Sessions hold more of these keys; see: rollcall locks')

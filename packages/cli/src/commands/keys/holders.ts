@@ -7,17 +7,16 @@
 import type { Command } from 'commander'
 import { countText, hasCode, invalidArgument, present, RegistryError } from '@rollcall/protocol'
 import type { Holder, HolderKind, SessionView } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { openCall, setRead, type Call, type Read } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
+import { ifOlder } from '../../errors.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
-import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { sessionText } from './held-keys.ts'
 
-type ReadFlags = ClientFlags & FreshnessFlags
-
-type ListFlags = ReadFlags & { name?: string; owner?: string; count?: boolean }
+type ListFlags = { name?: string; owner?: string; count?: boolean }
 
 interface OwnerCount {
   readonly owner: string | null
@@ -48,6 +47,10 @@ const SESSIONS: Listing = {
     holdsOf(one),
   ],
 }
+const explainNoSessions = ifOlder(
+  'precondition_failed',
+  "This node runs a release before 0.4.0, which shows sessions only in Consul's API. Upgrade it, or name a newer node in --server.",
+)
 
 const END_HELP = `
 The keys of a session are released or deleted, as after Consul's session/destroy. Other clients can acquire them
@@ -75,20 +78,16 @@ function addListing(command: Command, listing: Listing, context: CommandContext)
     .option('--name <PREFIX>', 'only those whose name starts with PREFIX')
     .option('--owner <NAME>', 'only those of this principal, or subject of an issuer')
     .option('--count', 'print how many each owner has')
-  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
-    await using connection = await connect(flags, context)
-    const query = {
-      ...freshnessOf(flags),
-      ...present({ name: flags.name, owner: flags.owner, kind }),
-    }
-    const holders = await allOf(connection.client.holders.every(query)).catch(explainNoSessions)
+  setRead(command, context, async ({ client, flags, freshness, print }: Read<ListFlags>) => {
+    const query = { ...freshness, ...present({ name: flags.name, owner: flags.owner, kind }) }
+    const holders = await allOf(client.holders.every(query)).catch(explainNoSessions)
     if (flags.count) {
       const counts = countsOf(holders)
       const rows = counts.map((one) => [one.owner ?? '-', one.kind, String(one.count)])
-      connection.print({ counts }, () => tableLines(['OWNER', 'KIND', 'COUNT'], rows, context.io))
+      print({ counts }, () => tableLines(['OWNER', 'KIND', 'COUNT'], rows, context.io))
       return
     }
-    connection.print(kind ? { sessions: holders } : { holders }, () =>
+    print(kind ? { sessions: holders } : { holders }, () =>
       tableLines(headings, holders.map(rowOf), context.io),
     )
   })
@@ -99,14 +98,12 @@ function addGet(session: Command, context: CommandContext): void {
     .command('get')
     .description('show a session with all its keys')
     .argument('<id>')
-  withClientOptions(withFreshness(command)).action(async (id: string, flags: ReadFlags) => {
-    await using connection = await connect(flags, context)
-    const { holders } = connection.client
-    const view = await holders.session(id, freshnessOf(flags)).catch(explainNoSessions)
-    const keys = (await allOf(holders.everyKey({ session: id, ...freshnessOf(flags) }))).map(
-      ({ key }) => key,
-    )
-    connection.print({ ...view, keys }, () => [...sentencesOf(view), ...keys])
+  setRead(command, context, async ({ client, freshness, print }: Read, id: string) => {
+    const { holders } = client
+    const view = await holders.session(id, freshness).catch(explainNoSessions)
+    const held = await allOf(holders.everyKey({ session: id, ...freshness }))
+    const keys = held.map(({ key }) => key)
+    print({ ...view, keys }, () => [...sentencesOf(view), ...keys])
   })
 }
 
@@ -116,9 +113,9 @@ function addEnd(session: Command, context: CommandContext): void {
     .description('end sessions, which lose their locks')
     .argument('[id...]')
     .addHelpText('after', END_HELP)
-  const endOne: Ending<string>['endOne'] = async (connection, id) => {
-    await connection.client.holders.endSession(id).catch(explainNoSessions)
-    connection.print({ ended: id }, `Ended session ${id}.`)
+  const endOne: Ending<string>['endOne'] = async (call, id) => {
+    await call.client.holders.endSession(id).catch(explainNoSessions)
+    call.print({ ended: id }, `Ended session ${id}.`)
   }
   addEnding(command, { kind: 'session', endOne }, context)
 }
@@ -155,17 +152,10 @@ function holdsOf({ holds, holdsMore }: Holder): string {
   return `${names.join(', ') || '-'}${holdsMore ? ' and more' : ''}`
 }
 
-function explainNoSessions(error: unknown): never {
-  if (!hasCode(error, 'route_not_found')) throw error
-  const message =
-    "This node runs a release before 0.4.0, which shows sessions only in Consul's API. Upgrade it, or name a newer node in --server."
-  throw new RegistryError('precondition_failed', message)
-}
-
 export interface Ending<Id> {
   readonly kind: HolderKind
   /** Ends one holder, and prints that. */
-  readonly endOne: (connection: Awaited<ReturnType<typeof connect>>, id: Id) => Promise<void>
+  readonly endOne: (call: Call, id: Id) => Promise<void>
 }
 
 /**
@@ -181,15 +171,15 @@ export function addEnding<Id>(command: Command, ending: Ending<Id>, context: Com
       if ((owner === undefined) === (ids.length === 0)) {
         throw invalidArgument(`Name either the ids of ${kind}s, or their owner with --owner.`)
       }
-      await using connection = await connect(flags, context)
+      await using call = await openCall(flags, context)
       if (owner !== undefined) {
-        const count = await connection.client.holders.endAll({ owner, kind }).catch(explainNoOwners)
+        const count = await call.client.holders.endAll({ owner, kind }).catch(explainNoOwners)
         const text = `Ended ${countText(count, kind)} of ${owner}.`
-        connection.print({ owner, count }, text)
+        call.print({ owner, count }, text)
       }
       const missing: RegistryError[] = []
       for (const id of ids) {
-        await endOne(connection, id).catch((error: unknown) => {
+        await endOne(call, id).catch((error: unknown) => {
           if (!hasCode(error, `${kind}_not_found`)) throw error
           missing.push(error)
         })

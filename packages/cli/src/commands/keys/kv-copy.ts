@@ -8,23 +8,16 @@ import { Option, type Command } from 'commander'
 import { checkKeys, planKeys, writeKeys } from '@rollcall/inventory/keys'
 import type { KeyPair, KeyPlan, KeysWritten } from '@rollcall/inventory/keys'
 import { countText, RegistryError } from '@rollcall/protocol'
-import { connect, withClientOptions } from '../../client-options.ts'
-import type { ClientFlags, Connection } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { warnOfHeldKeys } from './held-keys.ts'
 import { noteOfLostValues } from './lost-values.ts'
 
-interface Flags extends ClientFlags {
+interface Flags {
   readonly prefix?: true
   readonly overwrite?: true
   readonly skipExisting?: true
   readonly dryRun?: true
-}
-
-interface Run {
-  readonly connection: Connection
-  readonly context: CommandContext
-  readonly dryRun: boolean | undefined
 }
 
 const KEYS_SHOWN = 20
@@ -48,17 +41,16 @@ function addOne(command: Command, kind: 'copy' | 'move', context: CommandContext
     .addOption(skip.conflicts('overwrite'))
     .option('--dry-run', 'list the keys that would be written, and write nothing')
     .addHelpText('after', HELP)
-  withClientOptions(command).action(async (from: string, to: string, flags: Flags) => {
-    const { prefix: isPrefix = false, skipExisting: skipsChanged = false, dryRun } = flags
-    await using connection = await connect(flags, context)
-    const plan = await planKeys(connection.client, { kind, from, to, isPrefix, skipsChanged })
+  setAction(command, context, async (call: Call<Flags>, from: string, to: string) => {
+    const { prefix: isPrefix = false, skipExisting: skipsChanged = false, dryRun } = call.flags
+    const plan = await planKeys(call.client, { kind, from, to, isPrefix, skipsChanged })
     const outcome = outcomeOf(plan)
     const { created, changed, unchanged } = outcome
-    const refusal = changed.length > 0 && !flags.overwrite ? existing(changed) : undefined
+    const refusal = changed.length > 0 && !call.flags.overwrite ? existing(changed) : undefined
     // A dry run first shows all that it has found.
     if (refusal && !dryRun) throw refusal
     const skipped = skipsChanged ? keysIn(plan.pairs, 'changed') : []
-    await carryOut(plan, { connection, context, dryRun }, (written) => {
+    await carryOut(plan, call, (written) => {
       const verb = dryRun ? `Would ${kind}` : { copy: 'Copied', move: 'Moved' }[kind]
       const parts = written.transactions > 1 ? ` in ${written.transactions} transactions` : ''
       const rest = `${unchanged} equal${skipsChanged ? `, ${skipped.length} skipped` : ''}`
@@ -74,22 +66,23 @@ function addOne(command: Command, kind: 'copy' | 'move', context: CommandContext
 /** Writes a plan, or in a dry run checks it and lists its keys. Then prints the `summary`. */
 export async function carryOut(
   plan: KeyPlan,
-  { connection, context, dryRun }: Run,
+  call: Call<{ readonly dryRun?: true }>,
   summary: (written: KeysWritten) => [json: object, text: string],
 ): Promise<void> {
-  const { client } = connection
-  for (const note of plan.notes) context.warn(note)
+  const { client } = call
+  const { dryRun } = call.flags
+  for (const note of plan.notes) call.warn(note)
   const puts = keysIn(plan.writes, 'changed').map((key) => ({ key, does: 'put' as const }))
-  if (plan.request.isUnguarded) await warnOfHeldKeys(client, puts, context)
-  const note = await noteOfLostValues(connection, dryRun ? [] : puts, context)
+  if (plan.request.isUnguarded) await warnOfHeldKeys(call, puts)
+  const note = await noteOfLostValues(call, dryRun ? [] : puts)
   let written: KeysWritten = { transactions: 0, revision: undefined }
   if (dryRun) await checkKeys(client, plan)
   else {
-    using lifetime = context.openLifetime()
+    using lifetime = call.openLifetime()
     written = await writeKeys(client, plan, { signal: lifetime.signal })
   }
   const [json, text] = summary(written)
-  connection.print(json, () => [...(dryRun ? plan.writes.flatMap(linesOf(plan)) : []), text])
+  call.print(json, () => [...(dryRun ? plan.writes.flatMap(linesOf(plan)) : []), text])
   note()
 }
 

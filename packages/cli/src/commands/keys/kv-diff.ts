@@ -7,13 +7,12 @@
 import { isUtf8 } from 'node:buffer'
 import type { Command } from 'commander'
 import { planKeys, typeChange, type KeyPair } from '@rollcall/inventory/keys'
-import { RegistryError } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
-import { EXIT } from '../../errors.ts'
+import { EXIT, keyNotFound } from '../../errors.ts'
 import { jsonLine } from '../../io/output.ts'
 
-interface Flags extends ClientFlags {
+interface Flags {
   readonly prefix?: true
   readonly brief?: true
 }
@@ -33,32 +32,27 @@ export function addKvDiff(kv: Command, context: CommandContext): void {
     .option('--prefix', 'compare two folders')
     .option('--brief', 'only name the keys that differ')
     .addHelpText('after', HELP)
-  withClientOptions(command).action(async (from: string, to: string, flags: Flags) => {
-    const { prefix: isPrefix = false } = flags
-    await using connection = await connect(flags, context)
-    const plan = await planKeys(connection.client, { kind: 'compare', from, to, isPrefix })
-    for (const note of plan.notes) context.warn(note)
+  setAction(command, context, async (call: Call<Flags>, from: string, to: string) => {
+    const { prefix: isPrefix = false } = call.flags
+    const plan = await planKeys(call.client, { kind: 'compare', from, to, isPrefix })
+    for (const note of plan.notes) call.warn(note)
     const pairs = plan.pairs.filter(({ state }) => state !== 'equal')
     const absent = isPrefix ? undefined : pairs.find(({ state }) => state !== 'changed')
-    if (absent) {
-      const key = absent.source ? absent.key : from
-      throw new RegistryError('key_not_found', `There is no key "${key}".`, { details: { key } })
-    }
+    if (absent) throw keyNotFound(absent.source ? absent.key : from)
     const differences = []
     for (const pair of pairs) {
       const [first = null, second = null] = [pair.source?.key, pair.stored?.key]
-      differences.push({ first, second, text: await textOf(pair, flags) })
+      differences.push({ first, second, text: await textOf(pair, call.flags) })
     }
-    const { io } = context
-    if (connection.json) io.out(jsonLine({ differences, equal: plan.pairs.length - pairs.length }))
+    if (call.json) call.io.out(jsonLine({ differences, equal: plan.pairs.length - pairs.length }))
     else {
       for (const { text } of differences) {
         // `out` escapes control characters, which would spoil a patch.
-        if (io.isTerminal) io.out(text.replaceAll('\t', '    '))
-        else await io.bytes(Buffer.from(`${text}\n`))
+        if (call.io.isTerminal) call.io.out(text.replaceAll('\t', '    '))
+        else await call.io.bytes(Buffer.from(`${text}\n`))
       }
     }
-    if (pairs.length > 0) context.exitWith(EXIT.failed)
+    if (pairs.length > 0) call.exitWith(EXIT.failed)
   })
 }
 

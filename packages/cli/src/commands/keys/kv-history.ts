@@ -15,22 +15,21 @@ import {
   type KvHistory,
   type KvVersion,
 } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, setRead, type Call, type Read } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered } from '../../errors.ts'
 import { jsonLine, tableLines, timeText } from '../../io/output.ts'
-import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { ifRevisionOption, numberOption } from '../../options/numbers.ts'
 import { localTime } from '../../options/times.ts'
 import { heldKey, warningOf } from './held-keys.ts'
 import { historyAdvice } from './lost-values.ts'
 import { printValue } from './value-text.ts'
 
-interface HistoryFlags extends ClientFlags, FreshnessFlags {
+interface HistoryFlags {
   readonly revision?: number
 }
 
-interface RollbackFlags extends ClientFlags {
+interface RollbackFlags {
   readonly to?: number
   readonly ifRevision?: number
 }
@@ -56,21 +55,19 @@ function addHistory(kv: Command, context: CommandContext): void {
     .addOption(
       numberOption('--revision <REVISION>', 'print the value of this version, byte for byte'),
     )
-  withClientOptions(withFreshness(command)).action(async (key: string, flags: HistoryFlags) => {
-    await using connection = await connect(flags, context)
-    const { client, json } = connection
-    const { io } = context
+  setRead(command, context, async (read: Read<HistoryFlags>, key: string) => {
+    const { client, json, flags } = read
     if (flags.revision === undefined) {
-      const history = await client.kv.history(key, freshnessOf(flags))
-      return connection.print(history, () => {
-        const table = tableLines(HEADINGS, versionRows(history), io)
+      const history = await client.kv.history(key, read.freshness)
+      return read.print(history, () => {
+        const table = tableLines(HEADINGS, versionRows(history), read.io)
         // A script gets one line for each version.
-        return io.isTerminal ? [...table, ...unrecordedChange(history)] : table
+        return read.io.isTerminal ? [...table, ...unrecordedChange(history)] : table
       })
     }
-    const { value, ...version } = await client.kv.version(key, flags.revision, freshnessOf(flags))
-    if (json) io.out(jsonLine({ ...version, valueBase64: value && base64Of(value) }))
-    else if (value) await printValue(value, io)
+    const { value, ...version } = await client.kv.version(key, flags.revision, read.freshness)
+    if (json) read.io.out(jsonLine({ ...version, valueBase64: value && base64Of(value) }))
+    else if (value) await printValue(value, read.io)
     else
       throw missing(
         `Revision ${version.revision} of "${key}" has no value: ${versionState(version)}.`,
@@ -124,16 +121,15 @@ function addRollback(kv: Command, context: CommandContext): void {
       ),
     )
     .addOption(ifRevisionOption('the key has this revision; 0: only if it does not exist'))
-  withClientOptions(command).action(async (key: string, flags: RollbackFlags) => {
-    await using connection = await connect(flags, context)
-    const { to, ifRevision } = flags
-    const held = await ifAnswered(heldKey(connection.client, key))
-    const answer = await connection.client.kv.rollback(key, present({ to, ifRevision }))
-    if (held) context.warn(warningOf(held, answer.deleted ? 'delete' : 'put'))
+  setAction(command, context, async (call: Call<RollbackFlags>, key: string) => {
+    const { to, ifRevision } = call.flags
+    const held = await ifAnswered(heldKey(call.client, key))
+    const answer = await call.client.kv.rollback(key, present({ to, ifRevision }))
+    if (held) call.warn(warningOf(held, answer.deleted ? 'delete' : 'put'))
     const done = answer.deleted
       ? `Deleted ${key}, as revision ${answer.to} did.`
       : `Set ${key} to its value of revision ${answer.to}. It is now at revision ${answer.revision}.`
-    connection.print(answer, done)
+    call.print(answer, done)
   })
 }
 
@@ -148,23 +144,18 @@ function addSet(retention: Command, context: CommandContext): void {
         'for each key, up to 100; 0 excludes the prefix from a shorter one',
       ).default(DEFAULT_VERSIONS),
     )
-  withClientOptions(command).action(
-    async (prefix: string, flags: ClientFlags & { readonly versions: number }) => {
-      await using connection = await connect(flags, context)
-      const rule = await connection.client.kv.retention.set(prefix, flags.versions)
-      const kept = countText(rule.versions, 'earlier version')
-      const done = `Each key that starts with "${prefix}" keeps ${kept}.`
-      connection.print(rule, done)
-    },
-  )
+  setAction(command, context, async (call: Call<{ readonly versions: number }>, prefix: string) => {
+    const rule = await call.client.kv.retention.set(prefix, call.flags.versions)
+    const kept = countText(rule.versions, 'earlier version')
+    const done = `Each key that starts with "${prefix}" keeps ${kept}.`
+    call.print(rule, done)
+  })
 }
 
 function addList(retention: Command, context: CommandContext): void {
   const command = retention.command('list').description('list the prefixes that have a history')
-  withClientOptions(command).action(async (flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const { io } = context
-    const answer = await connection.client.kv.retention.list()
+  setAction(command, context, async ({ client, print, io }: Call) => {
+    const answer = await client.kv.retention.list()
     const rows = answer.rules.map(({ prefix, versions }) => [prefix || "''", String(versions)])
     const size = `The history takes ${(answer.bytes / MIB).toFixed(1)} of ${answer.maxBytes / MIB} MiB.`
     const table = tableLines(['PREFIX', 'VERSIONS'], rows, io)
@@ -172,7 +163,7 @@ function addList(retention: Command, context: CommandContext): void {
       ({ prefix, versions }) =>
         `Without a rule, each key that starts with "${prefix}" keeps ${versions} earlier versions.`,
     )
-    connection.print(answer, () => [...table, ...defaults, size])
+    print(answer, () => [...table, ...defaults, size])
   })
 }
 
@@ -181,11 +172,10 @@ function addDelete(retention: Command, context: CommandContext): void {
     .command('delete')
     .description('remove the rule of a prefix, and the versions that it kept')
     .argument('<prefix>')
-  withClientOptions(command).action(async (prefix: string, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const answer = await connection.client.kv.retention.delete(prefix)
+  setAction(command, context, async ({ client, print }: Call, prefix: string) => {
+    const answer = await client.kv.retention.delete(prefix)
     if (!answer.deleted) throw missing(`"${prefix}" has no rule; see: rollcall kv retention list`)
-    connection.print(answer, `Removed the rule of "${prefix}".`)
+    print(answer, `Removed the rule of "${prefix}".`)
   })
 }
 

@@ -7,12 +7,8 @@
 import type { Command } from 'commander'
 import { parseKeyFile, planKeys } from '@rollcall/inventory/keys'
 import { countText, invalidArgument, present } from '@rollcall/protocol'
-import {
-  connect,
-  withClientOptions,
-  type ClientFlags,
-  type Connection,
-} from '../../client-options.ts'
+import { openCall, type Call } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { filePath, readInput, type Input } from '../../io/input-file.ts'
 import type { NacosExport } from '../../nacos-export/index.ts'
@@ -50,26 +46,24 @@ export function addKvImport(kv: Command, context: CommandContext): void {
     .option('--namespace <ID>', 'the namespace of an export of Nacos (default: public)')
     .option('--dry-run', 'list the keys that would be written, and write nothing')
     .addHelpText('after', HELP)
-  withClientOptions(command).action((flags: Flags) => runImport(flags, context))
-}
-
-async function runImport(flags: Flags, context: CommandContext): Promise<void> {
-  const input = await readInput(filePath(flags.file), INPUT_MAX_BYTES, context)
-  await using connection = await connect(flags, context)
-  const { client } = connection
-  const archive = isZip(input.bytes) ? await readArchive(input, flags, client) : undefined
-  const { keys, warnings } = archive ?? readKeyFile(input, flags)
-  for (const warning of warnings) context.warn(warning)
-  // Several replicas may import the same file at once, and none of them must fail.
-  const plan = await planKeys(client, { kind: 'import', keys, isUnguarded: true })
-  await carryOut(plan, { connection, context, dryRun: flags.dryRun }, ({ revision }) => {
-    const outcome = outcomeOf(plan)
-    const { created, changed, unchanged } = outcome
-    const [create, change] = flags.dryRun ? ['Would create', 'change'] : ['Created', 'changed']
-    return [
-      { ...outcome, ...present({ skipped: archive?.skipped, revision }) },
-      `${create} ${countText(created.length, 'key')} and ${change} ${changed.length}; ${unchanged} unchanged.`,
-    ]
+  withClientOptions(command).action(async (flags: Flags) => {
+    const input = await readInput(filePath(flags.file), INPUT_MAX_BYTES, context)
+    await using call = await openCall(flags, context)
+    const { client } = call
+    const archive = isZip(input.bytes) ? await readArchive(input, flags, client) : undefined
+    const { keys, warnings } = archive ?? readKeyFile(input, flags)
+    for (const warning of warnings) context.warn(warning)
+    // Several replicas may import the same file at once, and none of them must fail.
+    const plan = await planKeys(client, { kind: 'import', keys, isUnguarded: true })
+    await carryOut(plan, call, ({ revision }) => {
+      const outcome = outcomeOf(plan)
+      const { created, changed, unchanged } = outcome
+      const [create, change] = flags.dryRun ? ['Would create', 'change'] : ['Created', 'changed']
+      return [
+        { ...outcome, ...present({ skipped: archive?.skipped, revision }) },
+        `${create} ${countText(created.length, 'key')} and ${change} ${changed.length}; ${unchanged} unchanged.`,
+      ]
+    })
   })
 }
 
@@ -90,7 +84,7 @@ function readKeyFile(
 async function readArchive(
   { bytes, name }: Input,
   { prefix, stripPrefix, namespace = '' }: Flags,
-  client: Connection['client'],
+  client: Call['client'],
 ): Promise<NacosExport> {
   if (prefix !== undefined) {
     throw invalidArgument("Nacos' clients would not find keys below --prefix. Use --namespace.")

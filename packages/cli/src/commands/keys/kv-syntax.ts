@@ -6,12 +6,7 @@
 
 import type { Command } from 'commander'
 import { countText, faultText, keyFormatOf, RegistryError } from '@rollcall/protocol'
-import {
-  connect,
-  withClientOptions,
-  type ClientFlags,
-  type Connection,
-} from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered } from '../../errors.ts'
 
@@ -29,39 +24,36 @@ export function addKvSyntax(kv: Command, context: CommandContext): void {
     .command('set')
     .description('refuse JSON, YAML, properties, XML and TOML that is not valid, below a prefix')
     .argument('<prefix>', "'' for all keys")
-  withClientOptions(set).action(async (prefix: string, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    await connection.client.kv.syntax.set(prefix)
-    const broken = await ifAnswered(brokenBelow(connection.client, prefix))
+  setAction(set, context, async ({ client, print }: Call, prefix: string) => {
+    await client.kv.syntax.set(prefix)
+    const broken = await ifAnswered(brokenBelow(client, prefix))
     const done = `Each key that starts with "${prefix}" now refuses a value that is not valid in its format.`
-    connection.print({ prefix, broken }, done)
+    print({ prefix, broken }, done)
     if (!broken?.length) return
     const lines = broken.slice(0, BROKEN_SHOWN).map(({ key, problem }) => `${key}: ${problem}`)
     context.warn([`Correct ${countText(broken.length, 'stored value')}:`, ...lines].join('\n'))
   })
 
   const list = syntax.command('list').description('list the prefixes that refuse broken values')
-  withClientOptions(list).action(async (flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const answer = await connection.client.kv.syntax.list()
-    connection.print(answer, () => answer.prefixes.map((prefix) => prefix || "''"))
+  setAction(list, context, async ({ client, print }: Call) => {
+    const answer = await client.kv.syntax.list()
+    print(answer, () => answer.prefixes.map((prefix) => prefix || "''"))
   })
 
   const remove = syntax
     .command('delete')
     .description('remove the rule of a prefix')
     .argument('<prefix>')
-  withClientOptions(remove).action(async (prefix: string, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const answer = await connection.client.kv.syntax.delete(prefix)
+  setAction(remove, context, async ({ client, print }: Call, prefix: string) => {
+    const answer = await client.kv.syntax.delete(prefix)
     const missing = `"${prefix}" has no rule; see: rollcall kv syntax list`
     if (!answer.deleted) throw new RegistryError('key_not_found', missing)
-    connection.print(answer, `Removed the rule of "${prefix}".`)
+    print(answer, `Removed the rule of "${prefix}".`)
   })
 }
 
 /** A new rule leaves the stored values as they are, so its author should know the broken ones. */
-async function brokenBelow(client: Connection['client'], prefix: string): Promise<BrokenKey[]> {
+async function brokenBelow(client: Call['client'], prefix: string): Promise<BrokenKey[]> {
   const { syntaxFaultOf } = await import('@rollcall/protocol/syntax')
   const broken: BrokenKey[] = []
   for await (const { key, flags, value = '' } of client.kv.every({ prefix })) {

@@ -9,16 +9,11 @@ import type { ListedKey } from '@rollcall/client'
 import { countText, invalidArgument, keyFormatOf, LIMITS, present } from '@rollcall/protocol'
 import { RegistryError, signerText } from '@rollcall/protocol'
 import { planKeys, writeKeys } from '@rollcall/inventory/keys'
-import {
-  connect,
-  withClientOptions,
-  type ClientFlags,
-  type Connection,
-} from '../../client-options.ts'
+import { openCall, setRead, type Call, type Read } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { ifAnswered, isRegistryError } from '../../errors.ts'
+import { ifAnswered, isRegistryError, keyNotFound } from '../../errors.ts'
 import { byteText, jsonLine, tableLines, timeText, withUsed } from '../../io/output.ts'
-import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { ifRevisionOption, leaseId } from '../../options/numbers.ts'
 import { addKvWatchers } from '../services/consumers.ts'
 import { heldKey, heldSentence, warnOfHeldKeys, type KeyWrite } from './held-keys.ts'
@@ -46,7 +41,7 @@ interface DeleteFlags extends ClientFlags {
   readonly inParts?: true
 }
 
-interface ListFlags extends ClientFlags, FreshnessFlags {
+interface ListFlags {
   readonly prefix?: string
   readonly keysOnly?: true
   readonly long?: true
@@ -77,19 +72,16 @@ function addGet(kv: Command, context: CommandContext): void {
     .command('get')
     .description('print the value of a key, byte for byte')
     .argument('<key>')
-  withClientOptions(withFreshness(command)).action(
-    async (key: string, flags: ClientFlags & FreshnessFlags) => {
-      await using connection = await connect(flags, context)
-      const entry = await connection.client.kv.get(key, freshnessOf(flags))
-      if (!entry) throw keyNotFound(key)
-      const held = entry.session && (await ifAnswered(heldKey(connection.client, key)))
-      if (connection.json) context.io.out(jsonLine(withBase64({ ...entry, ...held })))
-      else {
-        if (held) context.io.err(heldSentence(held))
-        await printValue(entry.value, context.io)
-      }
-    },
-  )
+  setRead(command, context, async ({ client, freshness, json }: Read, key: string) => {
+    const entry = await client.kv.get(key, freshness)
+    if (!entry) throw keyNotFound(key)
+    const held = entry.session && (await ifAnswered(heldKey(client, key)))
+    if (json) context.io.out(jsonLine(withBase64({ ...entry, ...held })))
+    else {
+      if (held) context.io.err(heldSentence(held))
+      await printValue(entry.value, context.io)
+    }
+  })
 }
 
 function addPut(kv: Command, context: CommandContext): void {
@@ -103,12 +95,12 @@ function addPut(kv: Command, context: CommandContext): void {
   withClientOptions(command).action(
     async (key: string, text: string | undefined, flags: PutFlags) => {
       const value = text ?? (await context.readInput(LIMITS.kvValueMaxBytes))
-      await using connection = await connect(flags, context)
+      await using call = await openCall(flags, context)
       const { ifRevision, lease } = flags
-      const note = await beforeWrite(connection, { key, does: 'put' }, context)
-      const answer = await connection.client.kv.put(key, value, present({ ifRevision, lease }))
+      const note = await beforeWrite(call, { key, does: 'put' })
+      const answer = await call.client.kv.put(key, value, present({ ifRevision, lease }))
       const done = answer.created ? 'Created' : 'Changed'
-      connection.print(answer, `${done} ${key} at revision ${answer.modRevision}.`)
+      call.print(answer, `${done} ${key} at revision ${answer.modRevision}.`)
       note()
     },
   )
@@ -124,45 +116,44 @@ function addDelete(kv: Command, context: CommandContext): void {
     .option('--in-parts', 'with --prefix, delete more than 10,000 keys, in several writes')
   withClientOptions(command).action(async (key: string | undefined, flags: DeleteFlags) => {
     const { prefix, ifRevision } = flags
-    if (prefix !== undefined) {
-      if (key !== undefined || ifRevision !== undefined) throw wrongDelete()
-      await deletePrefix(prefix, flags, context)
-    } else if (key === undefined || flags.inParts) throw wrongDelete()
-    else await deleteKey(key, flags, context)
+    const isWrong =
+      prefix === undefined ? key === undefined || flags.inParts : (key ?? ifRevision) !== undefined
+    if (isWrong) {
+      throw invalidArgument(
+        'Name one key without --in-parts, or use --prefix without a key and without --if-revision.',
+      )
+    }
+    await using call = await openCall(flags, context)
+    if (prefix !== undefined) await deletePrefix(call, prefix)
+    if (key !== undefined) await deleteKey(call, key)
   })
 }
 
-async function deleteKey(key: string, flags: DeleteFlags, context: CommandContext): Promise<void> {
-  await using connection = await connect(flags, context)
-  const { ifRevision } = flags
-  const note = await beforeWrite(connection, { key, does: 'delete' }, context)
-  const { deleted, revision } = await connection.client.kv.delete(key, present({ ifRevision }))
+async function deleteKey(call: Call<DeleteFlags>, key: string): Promise<void> {
+  const { ifRevision } = call.flags
+  const note = await beforeWrite(call, { key, does: 'delete' })
+  const { deleted, revision } = await call.client.kv.delete(key, present({ ifRevision }))
   if (!deleted) throw keyNotFound(key)
-  connection.print({ deleted: 1, revision }, `Deleted ${key}.`)
+  call.print({ deleted: 1, revision }, `Deleted ${key}.`)
   note()
 }
 
-async function deletePrefix(
-  prefix: string,
-  flags: DeleteFlags,
-  context: CommandContext,
-): Promise<void> {
-  await using connection = await connect(flags, context)
-  const note = await beforeWrite(connection, { key: prefix, does: 'deletePrefix' }, context)
-  const answer = await connection.client.kv.deletePrefix(prefix).catch((error: unknown) => {
+async function deletePrefix(call: Call<DeleteFlags>, prefix: string): Promise<void> {
+  const note = await beforeWrite(call, { key: prefix, does: 'deletePrefix' })
+  const answer = await call.client.kv.deletePrefix(prefix).catch((error: unknown) => {
     const isTooMany = isRegistryError(error) && error.details?.['what'] === PREFIX_LIMIT
     if (!isTooMany) throw error
-    if (flags.inParts) return deleteInParts(connection.client, prefix)
+    if (call.flags.inParts) return deleteInParts(call.client, prefix)
     const message = `Too many keys start with "${prefix}" for one write; add --in-parts to delete them in several.`
     throw new RegistryError(error.code, message, present({ details: error.details }))
   })
-  connection.print(answer, `Deleted ${countText(answer.deleted, 'key')}.`)
+  call.print(answer, `Deleted ${countText(answer.deleted, 'key')}.`)
   note()
 }
 
 /** Lists the keys once, so keys that are added meanwhile remain. */
 async function deleteInParts(
-  client: Connection['client'],
+  client: Call['client'],
   prefix: string,
 ): Promise<{ readonly deleted: number; readonly revision: number | undefined }> {
   const plan = await planKeys(client, { kind: 'delete', prefix, isUnguarded: true })
@@ -170,13 +161,9 @@ async function deleteInParts(
 }
 
 /** Warns of keys that sessions hold. Call the result after the write: it warns of lost values. */
-async function beforeWrite(
-  connection: Connection,
-  write: KeyWrite,
-  context: CommandContext,
-): Promise<() => void> {
-  await warnOfHeldKeys(connection.client, [write], context)
-  return await noteOfLostValues(connection, [write], context)
+async function beforeWrite(call: Call, write: KeyWrite): Promise<() => void> {
+  await warnOfHeldKeys(call, [write])
+  return await noteOfLostValues(call, [write])
 }
 
 function addList(kv: Command, context: CommandContext): void {
@@ -191,13 +178,12 @@ function addList(kv: Command, context: CommandContext): void {
         'show format, size, last change and its author, in place of revisions',
       ).conflicts('keysOnly'),
     )
-  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
-    await using connection = await connect(flags, context)
+  setRead(command, context, async ({ client, flags, freshness, json }: Read<ListFlags>) => {
     const { prefix, long, keysOnly = long } = flags
-    const query = { ...freshnessOf(flags), ...present({ prefix, keysOnly, details: long }) }
-    const found = connection.client.kv.every(query)
+    const query = { ...freshness, ...present({ prefix, keysOnly, details: long }) }
+    const found = client.kv.every(query)
     const { out } = context.io
-    if (connection.json) {
+    if (json) {
       const entries: object[] = []
       for await (const entry of found) entries.push(withBase64(entry))
       out(jsonLine({ entries }))
@@ -230,14 +216,4 @@ function longRow({ key, flags, bytes = 0, changed }: ListedKey): string[] {
   const when = changed ? before + timeText(changed.at) : '-'
   const by = changed && signerText(changed)
   return [key, keyFormatOf(key, flags) ?? '-', byteText(bytes), when, by ?? '-']
-}
-
-function keyNotFound(key: string): RegistryError {
-  return new RegistryError('key_not_found', `There is no key "${key}".`, { details: { key } })
-}
-
-function wrongDelete(): RegistryError {
-  return invalidArgument(
-    'Name one key without --in-parts, or use --prefix without a key and without --if-revision.',
-  )
 }

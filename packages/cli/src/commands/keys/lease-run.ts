@@ -7,14 +7,14 @@
 import type { Command } from 'commander'
 import { present } from '@rollcall/protocol'
 import { start } from '@rollcall/runtime'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { durationOption } from '../../options/durations.ts'
 import { splitPair } from '../../options/properties.ts'
 import { HELD_HELP, withGrace } from '../../supervisor/held-command.ts'
 import { Supervisor } from '../../supervisor/supervisor.ts'
 
-interface Flags extends ClientFlags {
+interface Flags {
   readonly ttl: number
   readonly name?: string
   readonly put?: readonly Pair[]
@@ -49,32 +49,23 @@ export function addLeaseRun(lease: Command, context: CommandContext): void {
     )
     .passThroughOptions()
     .addHelpText('after', HELP)
-  withClientOptions(withGrace(command)).action(async (words: readonly string[], flags: Flags) => {
-    context.exitWith(await runWithLease(words, flags, context))
+  setAction(withGrace(command), context, async (call: Call<Flags>, words: readonly string[]) => {
+    const { client, log, flags } = call
+    using supervisor = new Supervisor(context, { log, graceMs: flags.grace, isInteractive: true })
+    const { LeaseKeeper } = await import('@rollcall/client')
+    const request = { ttlMs: flags.ttl, ...present({ name: flags.name }) }
+    const keeper = await LeaseKeeper.grant(request, { client, log })
+    await using _ = start(keeper)
+    const then = (flags.put ?? []).map((pair) => ({ put: { ...pair, lease: keeper.id } }))
+    if (then.length > 0) await client.txn({ then })
+    keeper.check()
+    keeper.lost.throwIfAborted()
+    const env = { ROLLCALL_LEASE: String(keeper.id) }
+    const { code, startError } = await supervisor.run(words, { held: keeper, env })
+    if (startError !== undefined) call.io.err(startError)
+    keeper.lost.throwIfAborted()
+    call.exitWith(code)
   })
-}
-
-async function runWithLease(
-  words: readonly string[],
-  flags: Flags,
-  context: CommandContext,
-): Promise<number> {
-  await using connection = await connect(flags, context)
-  const { client, log } = connection
-  using supervisor = new Supervisor(context, { log, graceMs: flags.grace, isInteractive: true })
-  const { LeaseKeeper } = await import('@rollcall/client')
-  const request = { ttlMs: flags.ttl, ...present({ name: flags.name }) }
-  const keeper = await LeaseKeeper.grant(request, { client, log })
-  await using _ = start(keeper)
-  const then = (flags.put ?? []).map((pair) => ({ put: { ...pair, lease: keeper.id } }))
-  if (then.length > 0) await client.txn({ then })
-  keeper.check()
-  keeper.lost.throwIfAborted()
-  const env = { ROLLCALL_LEASE: String(keeper.id) }
-  const { code, startError } = await supervisor.run(words, { held: keeper, env })
-  if (startError !== undefined) context.io.err(startError)
-  keeper.lost.throwIfAborted()
-  return code
 }
 
 function collectPair(text: string, before: readonly Pair[] = []): readonly Pair[] {

@@ -6,23 +6,22 @@
 
 import type { Command } from 'commander'
 import { present, RegistryError, type LeaseSummary, type LeaseView } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, setRead, type Call, type Read } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered } from '../../errors.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { durationOption, formatDuration } from '../../options/durations.ts'
-import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { leaseId } from '../../options/numbers.ts'
 import { addEnding, type Ending } from './holders.ts'
 import { addLeaseRun } from './lease-run.ts'
 
-interface GrantFlags extends ClientFlags {
+interface GrantFlags {
   readonly ttl: number
   readonly name?: string
 }
 
-interface ListFlags extends ClientFlags, FreshnessFlags {
+interface ListFlags {
   readonly name?: string
 }
 
@@ -49,17 +48,16 @@ function addGrant(lease: Command, context: CommandContext): void {
       durationOption('--ttl', 'how long the lease lives without a renewal').makeOptionMandatory(),
     )
     .option('--name <NAME>', 'a name to find the lease by')
-  withClientOptions(command).action(async (flags: GrantFlags) => {
-    await using connection = await connect(flags, context)
+  setAction(command, context, async ({ client, flags, print }: Call<GrantFlags>) => {
     const { ttl, name } = flags
-    const granted = await connection.client.leases.grant({ ttlMs: ttl, ...present({ name }) })
+    const granted = await client.leases.grant({ ttlMs: ttl, ...present({ name }) })
     if (granted.ttlMs !== ttl) {
       context.warn(
         `The lease has a ttl of ${formatDuration(granted.ttlMs)}, since the registry rounds --ttl up.`,
       )
     }
     // Only the id, so that a script can use the output as it is.
-    connection.print(granted, String(granted.id))
+    print(granted, String(granted.id))
   })
 }
 
@@ -68,13 +66,10 @@ function addGet(lease: Command, context: CommandContext): void {
     .command('get')
     .description('show a lease with its keys')
     .argument('<id>', '', leaseId)
-  withClientOptions(withFreshness(command)).action(
-    async (id: number, flags: ClientFlags & FreshnessFlags) => {
-      await using connection = await connect(flags, context)
-      const view = await connection.client.leases.get(id, freshnessOf(flags))
-      connection.print(view, () => leaseLines(view))
-    },
-  )
+  setRead(command, context, async ({ client, freshness, print }: Read, id: number) => {
+    const view = await client.leases.get(id, freshness)
+    print(view, () => leaseLines(view))
+  })
 }
 
 function addList(lease: Command, context: CommandContext): void {
@@ -82,13 +77,12 @@ function addList(lease: Command, context: CommandContext): void {
     .command('list')
     .description('list leases, by name')
     .option('--name <PREFIX>', 'only leases whose name starts with PREFIX')
-  withClientOptions(withFreshness(command)).action(async (flags: ListFlags) => {
-    await using connection = await connect(flags, context)
-    const query = { ...freshnessOf(flags), ...present({ name: flags.name }) }
-    const leases = await allOf(connection.client.leases.every(query))
-    connection.print({ leases }, () => tableLines(HEADINGS, leases.map(leaseRow), context.io))
-    if (connection.json) return
-    const read = connection.client.holders.list({ ...query, kind: 'session', limit: 1 })
+  setRead(command, context, async ({ client, flags, freshness, print, json }: Read<ListFlags>) => {
+    const query = { ...freshness, ...present({ name: flags.name }) }
+    const leases = await allOf(client.leases.every(query))
+    print({ leases }, () => tableLines(HEADINGS, leases.map(leaseRow), context.io))
+    if (json) return
+    const read = client.holders.list({ ...query, kind: 'session', limit: 1 })
     if ((await ifAnswered(read))?.holders.length) context.io.err(SESSIONS_TOO)
   })
 }
@@ -98,10 +92,9 @@ function addKeepAlive(lease: Command, context: CommandContext): void {
     .command('keepalive')
     .description('renew leases once, for their full ttl')
     .argument('<id...>', '', collectIds)
-  withClientOptions(command).action(async (ids: readonly number[], flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const answer = await connection.client.leases.keepAliveMany(ids)
-    connection.print(answer, () =>
+  setAction(command, context, async ({ client, print }: Call, ids: readonly number[]) => {
+    const answer = await client.leases.keepAliveMany(ids)
+    print(answer, () =>
       answer.renewed.map(
         ({ id, ttlMs }) => `Lease ${id} lives for another ${formatDuration(ttlMs)}.`,
       ),
@@ -115,9 +108,9 @@ function addRevoke(lease: Command, context: CommandContext): void {
     .command('revoke')
     .description('end leases and delete their keys')
     .argument('[id...]', '', collectIds)
-  const endOne: Ending<number>['endOne'] = async (connection, id) => {
-    await connection.client.leases.revoke(id)
-    connection.print({ revoked: id }, `Revoked lease ${id}.`)
+  const endOne: Ending<number>['endOne'] = async (call, id) => {
+    await call.client.leases.revoke(id)
+    call.print({ revoked: id }, `Revoked lease ${id}.`)
   }
   addEnding(command, { kind: 'lease', endOne }, context)
 }

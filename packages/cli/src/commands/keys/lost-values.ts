@@ -5,8 +5,7 @@
  */
 
 import { shellWord } from '@rollcall/protocol'
-import type { Connection } from '../../client-options.ts'
-import type { CommandContext } from '../../context.ts'
+import type { Call } from '../../action.ts'
 import { ifAnswered } from '../../errors.ts'
 import { type KeyWrite } from './held-keys.ts'
 
@@ -15,9 +14,8 @@ const CHECKED_MAX = 5
 
 /** Call it before the writes, and call its result when they are done. */
 export async function noteOfLostValues(
-  { client, json }: Connection,
+  { client, json, io, warn }: Call,
   writes: readonly KeyWrite[],
-  { io, warn }: Pick<CommandContext, 'io' | 'warn'>,
 ): Promise<() => void> {
   const key = json || !io.isTerminal ? undefined : await ifAnswered(unsavedKey(client, writes))
   return () => {
@@ -33,7 +31,7 @@ export function historyAdvice(key: string): string {
 }
 
 async function unsavedKey(
-  { kv }: Connection['client'],
+  { kv }: Call['client'],
   writes: readonly KeyWrite[],
 ): Promise<string | undefined> {
   for (const { key, does } of writes.slice(0, CHECKED_MAX)) {

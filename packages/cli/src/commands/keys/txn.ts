@@ -14,7 +14,8 @@ import {
   LIMITS,
   parseJsonText,
 } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { openCall } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import { readInput } from '../../io/input-file.ts'
@@ -49,14 +50,14 @@ export function addTxn(program: Command, context: CommandContext): void {
   withClientOptions(command).action(async (flags: Flags) => {
     const { bytes } = await readInput(flags.file, LIMITS.catalogBodyMaxBytes, context)
     const txn = parseTxn(decodeText(bytes, { name: 'The transaction' }))
-    await using connection = await connect(flags, context)
+    await using call = await openCall(flags, context)
     const operations = [...(txn.then ?? []), ...(txn.otherwise ?? [])]
-    await warnOfHeldKeys(connection.client, operations.flatMap(writeOf), context)
+    await warnOfHeldKeys(call, operations.flatMap(writeOf))
     const noteOf = (branch: readonly TxnOperation[] = []) =>
-      noteOfLostValues(connection, branch.flatMap(writeOf), context)
+      noteOfLostValues(call, branch.flatMap(writeOf))
     const [ifDone, ifNot] = [await noteOf(txn.then), await noteOf(txn.otherwise)]
-    const answer = await connection.client.txn(txn)
-    connection.print({ ...answer, results: answer.results.map(wireOf) }, () => answerLines(answer))
+    const answer = await call.client.txn(txn)
+    call.print({ ...answer, results: answer.results.map(wireOf) }, () => answerLines(answer))
     if (answer.succeeded) return ifDone()
     ifNot()
     context.exitWith(EXIT.failed)

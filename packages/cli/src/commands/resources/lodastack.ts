@@ -7,7 +7,7 @@
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
 import { RegistryError, type NamespaceTree } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { splitPath } from '../../options/namespace-path.ts'
 import { MONITOR_NAMESPACES, STANDARD_COLLECTS } from './lodastack-content.ts'
@@ -29,9 +29,7 @@ export function addLodastack(program: Command, context: CommandContext): void {
     .description('prepare the registry for the agents and services of lodastack')
     .command('init')
     .description('add the monitor namespaces and the standard collects; overwrites nothing')
-  withClientOptions(command).action(async (flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const { client, print } = connection
+  setAction(command, context, async ({ client, print }: Call) => {
     const root = await client.namespaces.get('', { depth: WHOLE_TREE })
     const existing = root ? flattened(root) : []
     const missing = missingIn(existing)

@@ -7,13 +7,13 @@
 import type { Command } from 'commander'
 import type { NamespaceChange, NamespaceWatchEvent } from '@rollcall/client'
 import { KIND_WORDS, present, type Namespace, type Resource } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
 import { numberOption } from '../../options/numbers.ts'
 import { contentText } from '../../options/properties.ts'
 
-interface Flags extends ClientFlags {
+interface Flags {
   readonly from?: number
 }
 
@@ -23,13 +23,12 @@ export function addNsWatch(ns: Command, context: CommandContext): void {
     .description('print a namespace and all below it, then each change, until interrupted')
     .argument('[path]', 'such as shop/db; default: the root', '/')
     .addOption(numberOption('--from <REVISION>', 'only changes after this revision'))
-  withClientOptions(command).action(async (path: string, flags: Flags) => {
-    await using connection = await connect(flags, context)
+  setAction(command, context, async ({ client, flags, print }: Call<Flags>, path: string) => {
     using lifetime = context.openLifetime()
     const { from } = flags
     const query = { path: pathOf(path), ...present({ from }), signal: lifetime.signal }
-    for await (const event of connection.client.namespaces.watch(query)) {
-      connection.print(event, () => eventLines(event))
+    for await (const event of client.namespaces.watch(query)) {
+      print(event, () => eventLines(event))
     }
   })
 }

@@ -14,15 +14,15 @@ import {
   type NamespacePatch,
   type NamespaceTree,
 } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { openCall, setAction, setRead, type Call, type Read } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { tableLines } from '../../io/output.ts'
-import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { pathOf, pathText, splitPath } from '../../options/namespace-path.ts'
 import { ifRevisionOption, numberOption } from '../../options/numbers.ts'
 import { addNsWatch } from './ns-watch.ts'
 
-interface TreeFlags extends ClientFlags, FreshnessFlags {
+interface TreeFlags {
   readonly depth: number
 }
 
@@ -79,18 +79,17 @@ function addListing(ns: Command, kind: keyof typeof LISTINGS, context: CommandCo
         WHOLE_TREE,
       ),
     )
-  withClientOptions(withFreshness(command)).action(async (path: string, flags: TreeFlags) => {
-    await using connection = await connect(flags, context)
-    const options = { depth: flags.depth, ...freshnessOf(flags) }
-    const tree = await connection.client.namespaces.get(pathOf(path), options)
+  setRead(command, context, async (read: Read<TreeFlags>, path: string) => {
+    const options = { depth: read.flags.depth, ...read.freshness }
+    const tree = await read.client.namespaces.get(pathOf(path), options)
     if (!tree) throw namespaceNotFound(path)
     const isTree = kind === 'tree'
     const namespaces = allBelow(tree)
-    connection.print(isTree ? tree : { namespaces }, () => {
+    read.print(isTree ? tree : { namespaces }, () => {
       const rows = isTree
         ? treeRows(tree, '')
         : namespaces.map((one) => namespaceRow(one.path, one))
-      return tableLines(HEADINGS, rows, context.io)
+      return tableLines(HEADINGS, rows, read.io)
     })
   })
 }
@@ -100,15 +99,12 @@ function addGet(ns: Command, context: CommandContext): void {
     .command('get')
     .description('show one namespace')
     .argument('<path>', 'such as shop/db; / is the root')
-  withClientOptions(withFreshness(command)).action(
-    async (path: string, flags: ClientFlags & FreshnessFlags) => {
-      await using connection = await connect(flags, context)
-      const { namespaces } = connection.client
-      const found = await namespaces.get(pathOf(path), { depth: 1, ...freshnessOf(flags) })
-      if (!found) throw namespaceNotFound(path)
-      connection.print(found, () => detailLines(found))
-    },
-  )
+  setRead(command, context, async ({ client, freshness, print }: Read, path: string) => {
+    const { namespaces } = client
+    const found = await namespaces.get(pathOf(path), { depth: 1, ...freshness })
+    if (!found) throw namespaceNotFound(path)
+    print(found, () => detailLines(found))
+  })
 }
 
 function addCreate(ns: Command, context: CommandContext): void {
@@ -121,15 +117,15 @@ function addCreate(ns: Command, context: CommandContext): void {
     .option('--comment <TEXT>', 'a note for people')
   withClientOptions(command).action(async (path: string, flags: CreateFlags) => {
     const { parent, name } = splitPath(path)
-    await using connection = await connect(flags, context)
+    await using call = await openCall(flags, context)
     const { kind, match, comment } = flags
-    const created = await connection.client.namespaces.create(parent, {
+    const created = await call.client.namespaces.create(parent, {
       name,
       kind: KINDS[kind],
       ...present({ match, comment }),
     })
     const done = `Created ${created.path} (${KIND_WORDS[created.kind]}) at revision ${created.revision}.`
-    connection.print(created, done)
+    call.print(created, done)
   })
 }
 
@@ -157,7 +153,8 @@ function addSet(ns: Command, context: CommandContext): void {
     if (kind === undefined && match === undefined && comment === undefined) {
       throw invalidArgument('Give at least one of --kind, --match, --no-match and --comment.')
     }
-    await change({ path, patch: present({ kind, match, comment, ifRevision }), flags, context })
+    await using call = await openCall(flags, context)
+    await change(call, path, present({ kind, match, comment, ifRevision }))
   })
 }
 
@@ -174,23 +171,16 @@ function addMove(ns: Command, context: CommandContext): void {
       ...(to.name !== from.name && { name: to.name }),
       ...(to.parent !== from.parent && { parent: to.parent }),
     }
-    await change({ path, patch, flags, context })
+    await using call = await openCall(flags, context)
+    await change(call, path, patch)
   })
 }
 
-interface Change {
-  readonly path: string
-  readonly patch: NamespacePatch
-  readonly flags: ClientFlags
-  readonly context: CommandContext
-}
-
-async function change({ path, patch, flags, context }: Change): Promise<void> {
-  await using connection = await connect(flags, context)
-  const changed = await connection.client.namespaces.change(pathOf(path), patch)
+async function change(call: Call, path: string, patch: NamespacePatch): Promise<void> {
+  const changed = await call.client.namespaces.change(pathOf(path), patch)
   const isElsewhere = changed.path !== pathOf(path)
   const done = isElsewhere ? `Moved ${pathOf(path)} to ${changed.path}` : `Changed ${changed.path}`
-  connection.print(changed, `${done} at revision ${changed.revision}.`)
+  call.print(changed, `${done} at revision ${changed.revision}.`)
 }
 
 function addDelete(ns: Command, context: CommandContext): void {
@@ -198,12 +188,11 @@ function addDelete(ns: Command, context: CommandContext): void {
     .command('delete')
     .description('delete a namespace that holds neither namespaces nor machines')
     .argument('<path>')
-  withClientOptions(command).action(async (path: string, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const { deleted, revision } = await connection.client.namespaces.delete(pathOf(path))
+  setAction(command, context, async ({ client, print }: Call, path: string) => {
+    const { deleted, revision } = await client.namespaces.delete(pathOf(path))
     if (!deleted) throw namespaceNotFound(path)
     const done = `Deleted ${pathOf(path)}.`
-    connection.print({ deleted: pathOf(path), revision }, done)
+    print({ deleted: pathOf(path), revision }, done)
   })
 }
 

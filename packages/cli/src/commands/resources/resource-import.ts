@@ -7,12 +7,8 @@
 import { Option, type Command } from 'commander'
 import type { Format, ImportPlan, ImportProgress, ImportResult } from '@rollcall/inventory'
 import { countText, invalidArgument, present } from '@rollcall/protocol'
-import {
-  connect,
-  withClientOptions,
-  type ClientFlags,
-  type Connection,
-} from '../../client-options.ts'
+import { openCall, type Call } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { readInput } from '../../io/input-file.ts'
 import { jsonLine } from '../../io/output.ts'
@@ -89,8 +85,8 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
   const options = { type, ns, key, update, place, prune, pruneMax, replace }
   inventory.checkImportOptions(options)
   const { bytes, name } = await readInput(file, INPUT_MAX_BYTES, context)
-  await using connection = await connect(flags, context)
-  const { client, json } = connection
+  await using call = await openCall(flags, context)
+  const { client } = call
   const known = await inventory.knownProperties(client, type)
   const rows = inventory.readRows(bytes, {
     name,
@@ -100,37 +96,30 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
   const plan = await inventory.planImport(client, {
     ...options,
     rows,
-    onProgress: progressPrinter(context, json),
+    onProgress: progressPrinter(call),
   })
   for (const note of plan.notes) context.warn(note)
   if (flags.dryRun !== true) {
-    await write(plan, connection, context)
+    await write(plan, call)
     return
   }
   const refusal = inventory.refusalOf(plan.problems)
   const { adds, updates, moves, removals, unchanged, incomplete, problems } = plan
   const preview = { adds, updates, moves, removals, unchanged, problems }
-  connection.print({ ...preview, ...(incomplete.length > 0 && { incomplete }) }, () =>
-    previewLines(plan),
-  )
+  call.print({ ...preview, ...(incomplete.length > 0 && { incomplete }) }, () => previewLines(plan))
   if (refusal) throw refusal
 }
 
-async function write(
-  plan: ImportPlan,
-  connection: Connection,
-  context: CommandContext,
-): Promise<void> {
+async function write(plan: ImportPlan, call: Call): Promise<void> {
   const { applyImport } = await import('@rollcall/inventory')
-  const { client, json } = connection
-  const print = progressPrinter(context, json)
+  const print = progressPrinter(call)
   let written: ImportProgress | undefined
   const onProgress = (progress: ImportProgress): void => {
     written = progress
     print(progress)
   }
   try {
-    printResult(plan, await applyImport(client, plan, { onProgress }), connection)
+    printResult(plan, await applyImport(call.client, plan, { onProgress }), call)
   } catch (error) {
     if (written) {
       const { done, total } = written
@@ -138,17 +127,13 @@ async function write(
         total === plan.adds.length
           ? `Added ${countText(done, 'resource')}`
           : `Made ${done} of ${total} writes`
-      context.warn(`${part} before this failed. Repeat the command to continue.`)
+      call.warn(`${part} before this failed. Repeat the command to continue.`)
     }
     throw error
   }
 }
 
-function printResult(
-  plan: ImportPlan,
-  { ids, revision }: ImportResult,
-  { print }: Connection,
-): void {
+function printResult(plan: ImportPlan, { ids, revision }: ImportResult, { print }: Call): void {
   const { type, adds, updates, moves, removals, unchanged, work } = plan
   if (work.replaces !== undefined) {
     const sentence = `${pathText(work.replaces)} has ${countText(ids.length, 'resource')} of type ${type} at revision ${revision}.`
@@ -164,10 +149,7 @@ function printResult(
   print({ ids, ...present({ revision }), ...counts }, summaryText(plan, 'done'))
 }
 
-function progressPrinter(
-  { io }: CommandContext,
-  json: boolean,
-): (progress: ImportProgress) => void {
+function progressPrinter({ io, json }: Call): (progress: ImportProgress) => void {
   const textOf = progressTexts()
   return (progress) => {
     const message = textOf(progress)

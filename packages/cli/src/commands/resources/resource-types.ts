@@ -15,7 +15,8 @@ import {
   type ResourceType,
   type TypeBody,
 } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { openCall, setAction, type Call } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { allOf, readInputFile } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
@@ -36,18 +37,16 @@ export function addTypes(resource: Command, context: CommandContext): void {
     .command('types')
     .description('list the types that have a description, including the built-in ones')
     .argument('[type]', 'show only this type, with its fields')
-  withClientOptions(command).action(async (type: string | undefined, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const all = await allOf(connection.client.types.every())
+  setAction(command, context, async ({ client, print, io }: Call, type: string | undefined) => {
+    const all = await allOf(client.types.every())
     const types = all.filter((each) => type === undefined || each.type === type)
     if (type !== undefined && types.length === 0) throw typeNotFound(type)
-    const { io } = context
     const fields = type === undefined ? undefined : types[0]?.fields
     const lines = [
       ...tableLines(HEADINGS, types.map(typeRow), io),
       ...(fields ? ['', ...tableLines(FIELD_HEADINGS, fields.map(fieldRow), io)] : []),
     ]
-    connection.print({ types }, () => lines)
+    print({ types }, () => lines)
   })
 }
 
@@ -70,17 +69,17 @@ export function addDescribe(resource: Command, context: CommandContext): void {
       ...present({ primaryKey }),
       ...(schema === undefined ? {} : { schema: await readSchema(schema) }),
     }
-    await using connection = await connect(flags, context)
-    const { types } = connection.client
+    await using call = await openCall(flags, context)
+    const { types } = call.client
     if (forget === true) {
       const answer = await types.delete(type)
       if (!answer.deleted) throw typeNotFound(type)
-      connection.print(answer, `Removed the description of type ${type}.`)
+      call.print(answer, `Removed the description of type ${type}.`)
       return
     }
     const { created, described } = await types.put(type, description)
     const done = `${created ? 'Described' : 'Changed'} ${type} at revision ${described.revision}.`
-    connection.print(described, done)
+    call.print(described, done)
   })
 }
 

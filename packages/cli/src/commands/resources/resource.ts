@@ -13,17 +13,12 @@ import {
   RegistryError,
   type Resource,
 } from '@rollcall/protocol'
-import {
-  connect,
-  withClientOptions,
-  type ClientFlags,
-  type Connection,
-} from '../../client-options.ts'
+import { openCall, setAction, setRead, type Call, type Read } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { collect } from '../../options/filters.ts'
-import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
 import { ifRevisionOption } from '../../options/numbers.ts'
 import { contentText, propertiesOf } from '../../options/properties.ts'
@@ -74,14 +69,11 @@ function addList(resource: Command, context: CommandContext): void {
     .argument('<type>', 'such as machine')
     .option('--ns <PATH>', 'the path of a namespace; default: the root', '/')
     .option('--template', 'the templates that a branch copies to new namespaces')
-  withClientOptions(withFreshness(command)).action(
-    async (type: string, flags: PlaceFlags & FreshnessFlags) => {
-      await using connection = await connect(flags, context)
-      const query = { ...placeOf(type, flags), ...freshnessOf(flags) }
-      const resources = await allOf(connection.client.resources.every(query))
-      show(resources, connection, context)
-    },
-  )
+  setRead(command, context, async (read: Read<PlaceFlags>, type: string) => {
+    const query = { ...placeOf(type, read.flags), ...read.freshness }
+    const resources = await allOf(read.client.resources.every(query))
+    show(resources, read)
+  })
 }
 
 function addGet(resource: Command, context: CommandContext): void {
@@ -92,17 +84,11 @@ function addGet(resource: Command, context: CommandContext): void {
     .argument('<id>')
     .option('--ns <PATH>', EVERYWHERE)
     .option('--template', 'the templates that a branch copies to new namespaces')
-  withClientOptions(withFreshness(command)).action(
-    async (type: string, id: string, flags: PlaceFlags & FreshnessFlags) => {
-      await using connection = await connect(flags, context)
-      const rows = await connection.client.resources.rows(
-        atOf({ type, id, flags }),
-        freshnessOf(flags),
-      )
-      if (rows.length === 0) throw resourceNotFound(type, id)
-      show(rows, connection, context)
-    },
-  )
+  setRead(command, context, async (read: Read<PlaceFlags>, type: string, id: string) => {
+    const rows = await read.client.resources.rows(atOf(type, id, read.flags), read.freshness)
+    if (rows.length === 0) throw resourceNotFound(type, id)
+    show(rows, read)
+  })
 }
 
 function addAdd(resource: Command, context: CommandContext): void {
@@ -117,16 +103,16 @@ function addAdd(resource: Command, context: CommandContext): void {
   withClientOptions(command).action(
     async (type: string, pairs: readonly string[], flags: AddFlags) => {
       const properties = propertiesOf(pairs)
-      await using connection = await connect(flags, context)
+      await using call = await openCall(flags, context)
       const resource = { properties, ...present({ id: flags.id }) }
-      const added = await connection.client.resources.add(placeOf(type, flags), resource)
+      const added = await call.client.resources.add(placeOf(type, flags), resource)
       if (added.incomplete) {
         context.warn(
           `The ${type} is stored, but not sent to lodastack's services: ${faultsText(added.incomplete)}. "rollcall resource types ${type}" lists its fields.`,
         )
       }
       // Only the id, so that a script can use the output as it is.
-      connection.print(added, added.id)
+      call.print(added, added.id)
     },
   )
 }
@@ -153,11 +139,11 @@ function addSet(resource: Command, context: CommandContext): void {
     if (Object.keys(properties).length === 0) {
       throw invalidArgument('Give at least one name=value or --unset.')
     }
-    await using connection = await connect(flags, context)
-    const { resources } = connection.client
+    await using call = await openCall(flags, context)
+    const { resources } = call.client
     const options = present({ ifRevision })
-    const rows = await resources.merge(atOf({ type, id, flags }), properties, options)
-    show(rows, connection, context)
+    const rows = await resources.merge(atOf(type, id, flags), properties, options)
+    show(rows, call)
   })
 }
 
@@ -169,12 +155,11 @@ function addDelete(resource: Command, context: CommandContext): void {
     .argument('<id>')
     .option('--ns <PATH>', EVERYWHERE)
     .option('--template', 'the templates that a branch copies to new namespaces')
-  withClientOptions(command).action(async (type: string, id: string, flags: PlaceFlags) => {
-    await using connection = await connect(flags, context)
-    const { resources } = connection.client
-    const { deleted, revision } = await resources.delete(atOf({ type, id, flags }))
+  setAction(command, context, async (call: Call<PlaceFlags>, type: string, id: string) => {
+    const { resources } = call.client
+    const { deleted, revision } = await resources.delete(atOf(type, id, call.flags))
     if (!deleted) throw resourceNotFound(type, id)
-    connection.print({ deleted: id, revision }, `Deleted ${type} ${id}.`)
+    call.print({ deleted: id, revision }, `Deleted ${type} ${id}.`)
   })
 }
 
@@ -182,17 +167,11 @@ function placeOf(type: string, { ns = '/', template }: PlaceFlags) {
   return { type, ns: pathOf(ns), ...present({ template }) }
 }
 
-interface NamedResource {
-  readonly type: string
-  readonly id: string
-  readonly flags: PlaceFlags
-}
-
-function atOf({ type, id, flags: { ns, template } }: NamedResource) {
+function atOf(type: string, id: string, { ns, template }: PlaceFlags) {
   return { type, id, ...present({ ns: ns === undefined ? undefined : pathOf(ns), template }) }
 }
 
-function show(rows: readonly Resource[], { print }: Connection, { io }: CommandContext): void {
+function show(rows: readonly Resource[], { print, io }: Call): void {
   print({ resources: rows }, () => tableLines(HEADINGS, rows.map(resourceRow), io))
 }
 
@@ -227,15 +206,12 @@ function addTransfer(
     .argument('<id...>')
     .requiredOption('--from <PATH>', 'the source namespace')
     .requiredOption('--to <PATH>', 'the target namespace')
-  withClientOptions(command).action(
-    async (type: string, ids: readonly string[], flags: TransferFlags) => {
-      await using connection = await connect(flags, context)
-      const transfer = { from: pathOf(flags.from), to: pathOf(flags.to), ids: [...ids] }
-      const answer = await connection.client.resources[kind](type, transfer)
-      const count = answer.resources.length
-      const what = countText(count, 'resource')
-      const done = `${TRANSFERS[kind].done} ${what} to ${pathText(transfer.to)}`
-      connection.print(answer, `${done} at revision ${answer.revision}.`)
-    },
-  )
+  setAction(command, context, async (call: Call<TransferFlags>, type: string, ids: string[]) => {
+    const transfer = { from: pathOf(call.flags.from), to: pathOf(call.flags.to), ids }
+    const answer = await call.client.resources[kind](type, transfer)
+    const count = answer.resources.length
+    const what = countText(count, 'resource')
+    const done = `${TRANSFERS[kind].done} ${what} to ${pathText(transfer.to)}`
+    call.print(answer, `${done} at revision ${answer.revision}.`)
+  })
 }

@@ -5,47 +5,60 @@
  */
 
 import type { Command } from 'commander'
+import type { Sentinel } from '@rollcall/client'
 import {
   countText,
   present,
+  RegistryError,
   shellWord,
   type SentinelHistory,
   type SentinelMetrics,
   type SentinelPoint,
   type SentinelResources,
 } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { pause, systemClock } from '@rollcall/runtime'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext, Io } from '../../context.ts'
+import { ifOlder } from '../../errors.ts'
 import { jsonLine, sectionLines, tableLines, timeText } from '../../io/output.ts'
 import { durationOption } from '../../options/durations.ts'
 import { numberOption } from '../../options/numbers.ts'
 import { demandKnown } from './sentinel-delivery.ts'
-import { changeText, wholeHistory } from './sentinel-history.ts'
 
-interface Flags extends ClientFlags {
+interface Flags {
   readonly search?: string
   readonly limit?: number
   readonly resource?: string
   readonly since?: number
 }
 
+type Query = Parameters<Sentinel['metricsHistory']>[1]
+
 const CALLS = ['PASSED', 'BLOCKED', 'FAILED', 'RESPONSE MS']
 const MISSING_SHOWN = 10
+/** Enough for a node to read a full folder. */
+const WAIT_MS = 300_000
+/** The node holds each request for some seconds itself. */
+const POLL_MS = 100
+const NAMES_SHOWN = 5
+const explainNoHistory = ifOlder(
+  'precondition_failed',
+  'This node runs a release before 0.5.0, which has only the last five minutes. Omit --since, upgrade the node, or name a newer one in --server.',
+)
 
 export function addSentinelMetrics(sentinel: Command, context: CommandContext): void {
   const { io } = context
   const resources = listing(sentinel, 'resources').description(
     'list the resources of an application',
   )
-  withClientOptions(resources).action(async (app: string, flags: Flags) => {
-    await using connection = await connect(flags, context)
+  setAction(resources, context, async ({ client, flags, json }: Call<Flags>, app: string) => {
     const { search, limit } = flags
-    const answer = await connection.client.sentinel.resources(app, present({ search, limit }))
-    if (answer.total === 0) demandKnown(await connection.client.sentinel.get(app))
+    const answer = await client.sentinel.resources(app, present({ search, limit }))
+    if (answer.total === 0) demandKnown(await client.sentinel.get(app))
     const rows = answer.resources.map(({ resource, machines }) => [resource, String(machines)])
-    if (connection.json) io.out(jsonLine(answer))
+    if (json) io.out(jsonLine(answer))
     else print(answer, tableLines(['RESOURCE', 'MACHINES'], rows, io), context)
-    if (!connection.json && isEmpty(answer)) {
+    if (!json && isEmpty(answer)) {
       context.warn(
         'No healthy machine has such a resource. A machine knows a resource after its first call.',
       )
@@ -55,37 +68,35 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
     .description('show the calls of the last five minutes or of --since, summed over the machines')
     .option('--resource <NAME>', 'only this resource, second by second or step by step')
     .addOption(durationOption('--since', 'what fetchers have stored for this time: 1h, 1d or 1w'))
-  withClientOptions(metrics).action(async (app: string, flags: Flags) => {
-    if (flags.since !== undefined) return showHistory(app, flags, context)
-    await using connection = await connect(flags, context)
-    const { search, limit, resource } = flags
+  setAction(metrics, context, async (call: Call<Flags>, app: string) => {
+    if (call.flags.since !== undefined) return showHistory(call, app)
+    const { search, limit, resource } = call.flags
     const query = present({ search, limit, resource })
-    const answer = await connection.client.sentinel.metrics(app, query)
-    if (answer.total === 0) demandKnown(await connection.client.sentinel.get(app))
+    const answer = await call.client.sentinel.metrics(app, query)
+    if (answer.total === 0) demandKnown(await call.client.sentinel.get(app))
     const [first, rows] =
       resource === undefined ? ['RESOURCE', sumsOf(answer)] : ['TIME', secondsOf(answer)]
-    if (connection.json) io.out(jsonLine(answer))
+    if (call.json) io.out(jsonLine(answer))
     else print(answer, tableLines([first, ...CALLS], rows, io), context)
-    if (!connection.json && isEmpty(answer)) {
-      context.warn(
+    if (!call.json && isEmpty(answer)) {
+      call.warn(
         `No such calls in the last five minutes. For the names, see: rollcall sentinel resources ${shellWord(app)}`,
       )
     }
   })
 }
 
-async function showHistory(app: string, flags: Flags, context: CommandContext): Promise<void> {
-  const { io, warn } = context
-  const { since: sinceMs, search, limit, resource } = flags
-  await using connection = await connect(flags, context)
-  const { sentinel } = connection.client
+async function showHistory(call: Call<Flags>, app: string): Promise<void> {
+  const { io, warn } = call
+  const { since: sinceMs, search, limit, resource } = call.flags
+  const { sentinel } = call.client
   const query = present({ sinceMs, search, limit, resource })
-  const answer = await wholeHistory(sentinel, { app, query }, context)
+  const answer = await wholeHistory(call, app, query)
   const isWithoutCalls = answer.total === 0 && answer.incomplete === undefined
   if (isWithoutCalls) demandKnown(await sentinel.get(app))
-  if (connection.json) return io.out(jsonLine(answer))
+  if (call.json) return io.out(jsonLine(answer))
   const lines = resource === undefined ? resourceLines(answer, io) : stepLines(answer, io)
-  print({ ...answer, missing: [] }, lines, context)
+  print({ ...answer, missing: [] }, lines, call)
   if (isWithoutCalls) {
     warn(
       `No such calls are stored since ${timeText(answer.from)}. Check that "rollcall sentinel fetch" runs, and writes to where the node reads.`,
@@ -95,6 +106,41 @@ async function showHistory(app: string, flags: Flags, context: CommandContext): 
     const lost = countText(answer.lostSeconds, 'second')
     warn(`The sums lack ${lost} of machines; the log of the fetchers has the reasons.`)
   }
+}
+
+/** Asks until the sums are whole. Sets the exit code 1 if they are not after some minutes. */
+async function wholeHistory(
+  { client, warn, exitWith }: Call,
+  app: string,
+  query: Query,
+): Promise<SentinelHistory> {
+  const ask = (): Promise<SentinelHistory> =>
+    client.sentinel.metricsHistory(app, query).catch(explainNoHistory)
+  const endsAtMs = systemClock.monotonicMs() + WAIT_MS
+  let answer = await ask()
+  if (answer.source === 'none') {
+    const message =
+      'The node has no source for --since. Run "rollcall sentinel fetch --store DIR" and start the node with --sentinel-store DIR, or use --remote-write URL and --sentinel-query URL.'
+    throw new RegistryError('precondition_failed', message)
+  }
+  if (answer.incomplete !== undefined) warn(`${answer.incomplete} Waiting for the whole sums.`)
+  while (answer.incomplete !== undefined && systemClock.monotonicMs() < endsAtMs) {
+    await pause(systemClock, POLL_MS)
+    answer = await ask()
+  }
+  if (answer.incomplete !== undefined) {
+    warn(`The sums are not whole. ${answer.incomplete} Run the command again.`)
+    exitWith(1)
+  }
+  return answer
+}
+
+function changeText(change: SentinelHistory['changes'][number]): string {
+  const { kind, revision, principal, resources } = change
+  const more = resources.length > NAMES_SHOWN ? ` and ${resources.length - NAMES_SHOWN} more` : ''
+  const names = resources.length === 0 ? '' : ` of ${resources.slice(0, NAMES_SHOWN).join(', ')}`
+  const by = principal === undefined ? '' : ` by ${principal}`
+  return `${kind} rules${names}${more}, revision ${revision}${by}`
 }
 
 function resourceLines(answer: SentinelHistory, io: Io): string[] {

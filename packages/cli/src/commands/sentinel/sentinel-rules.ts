@@ -19,7 +19,8 @@ import {
   type SentinelRules,
   type SentinelRulesHistory,
 } from '@rollcall/protocol'
-import { connect, withClientOptions, type Connection } from '../../client-options.ts'
+import { openCall, setAction, type Call } from '../../action.ts'
+import { withClientOptions } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import { filePath, readInput } from '../../io/input-file.ts'
@@ -41,8 +42,6 @@ interface Flags extends WaitFlags {
   readonly file?: string
   readonly encoding?: string
 }
-
-type Action = (app: string, kind: SentinelRuleKind, flags: Flags) => Promise<void>
 
 const HEADINGS = ['REVISION', 'TIME', 'PRINCIPAL', 'RULES']
 const SEE_LIST = 'For the applications and their kinds of rules, see: rollcall sentinel list'
@@ -75,21 +74,32 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
     'a version from "sentinel rules history"',
     revisionOf('--revision'),
   )
-  withClientOptions(get).action(getRules(context))
+  setAction(get, context, getRules)
   const set = add('set', 'replace the rules of one kind, and send them to the machines')
     .option('--file <FILE>', 'read this file instead of standard input')
     .option('--encoding <NAME>', 'of a file that is not Unicode, such as gbk')
     .addHelpText('after', HELP)
-  withClientOptions(withWait(withIfRevision(set))).action(setRules(context))
+  withClientOptions(withWait(withIfRevision(set)))
+  set.action(async (app: string, kind: SentinelRuleKind, flags: Flags) => {
+    const { encoding, ifRevision } = flags
+    const file = filePath(flags.file)
+    const { bytes, name } = await readInput(file, LIMITS.catalogBodyMaxBytes, context)
+    const rules = await parseRules(bytes, { name, kind, encoding })
+    await using call = await openCall(flags, context)
+    const { sentinel } = call.client
+    const written = await sentinel.putRules({ app, kind }, rules, present({ ifRevision }))
+    warnOfSpaces(written, context)
+    await report(call, written)
+  })
   const remove = add('delete', 'delete the stored rules of one kind; machines keep what they have')
-  withClientOptions(withIfRevision(remove)).action(deleteRules(context))
-  withClientOptions(add('history', 'list the last versions of the rules')).action(history(context))
+  setAction(withIfRevision(remove), context, deleteRules)
+  setAction(add('history', 'list the last versions of the rules'), context, history)
   const back = add('rollback', 'bring back an earlier version, as a new write').option(
     '--to <REVISION>',
     'a version from "sentinel rules history"; default: the one before the last change',
     revisionOf('--to'),
   )
-  withClientOptions(withWait(withIfRevision(back))).action(rollback(context))
+  setAction(withWait(withIfRevision(back)), context, rollback)
 }
 
 function withIfRevision(command: Command): Command {
@@ -107,19 +117,16 @@ function revisionOf(option: string): (text: string) => number {
   }
 }
 
-function getRules(context: CommandContext): Action {
-  return async (app, kind, flags) => {
-    await using connection = await connect(flags, context)
-    const { sentinel } = connection.client
-    const { revision } = flags
-    const found =
-      revision === undefined
-        ? await sentinel.rules({ app, kind })
-        : versionIn(await sentinel.history({ app, kind }), revision)
-    // An empty list, passed on to "set", would remove the rules that the machines have from code.
-    demandStored(found)
-    connection.print(found, JSON.stringify(found.rules, undefined, 2))
-  }
+async function getRules(call: Call<Flags>, app: string, kind: SentinelRuleKind): Promise<void> {
+  const { sentinel } = call.client
+  const { revision } = call.flags
+  const found =
+    revision === undefined
+      ? await sentinel.rules({ app, kind })
+      : versionIn(await sentinel.history({ app, kind }), revision)
+  // An empty list, passed on to "set", would remove the rules that the machines have from code.
+  demandStored(found)
+  call.print(found, JSON.stringify(found.rules, undefined, 2))
 }
 
 function versionIn({ app, kind, versions }: SentinelRulesHistory, revision: number): SentinelRules {
@@ -129,23 +136,6 @@ function versionIn({ app, kind, versions }: SentinelRulesHistory, revision: numb
   throw missing(
     `The history has no ${subjectOf({ app, kind })} at revision ${revision}; see: ${see}`,
   )
-}
-
-function setRules(context: CommandContext): Action {
-  return async (app, kind, flags) => {
-    const { encoding, ifRevision } = flags
-    const { bytes, name } = await readInput(
-      filePath(flags.file),
-      LIMITS.catalogBodyMaxBytes,
-      context,
-    )
-    const rules = await parseRules(bytes, { name, kind, encoding })
-    await using connection = await connect(flags, context)
-    const { sentinel } = connection.client
-    const written = await sentinel.putRules({ app, kind }, rules, present({ ifRevision }))
-    warnOfSpaces(written, context)
-    await report(written, { connection, waitMs: flags.wait }, context)
-  }
 }
 
 /** A space around the name of a resource is no error, since an SQL statement may have one. */
@@ -159,54 +149,41 @@ function warnOfSpaces({ rules }: SentinelRules, { warn }: CommandContext): void 
   )
 }
 
-function deleteRules(context: CommandContext): Action {
-  return async (app, kind, flags) => {
-    await using connection = await connect(flags, context)
-    const { sentinel } = connection.client
-    const { ifRevision } = flags
-    if (ifRevision === undefined || ifRevision === 0) {
-      demandStored(await sentinel.rules({ app, kind }, { consistency: 'linearizable' }))
-    }
-    const answer = await sentinel.deleteRules({ app, kind }, present({ ifRevision }))
-    connection.print(answer, deletionOf(answer))
+async function deleteRules(call: Call<Flags>, app: string, kind: SentinelRuleKind): Promise<void> {
+  const { sentinel } = call.client
+  const { ifRevision } = call.flags
+  if (ifRevision === undefined || ifRevision === 0) {
+    demandStored(await sentinel.rules({ app, kind }, { consistency: 'linearizable' }))
   }
+  const answer = await sentinel.deleteRules({ app, kind }, present({ ifRevision }))
+  call.print(answer, deletionOf(answer))
 }
 
-function history(context: CommandContext): Action {
-  return async (app, kind, flags) => {
-    await using connection = await connect(flags, context)
-    const answer = await connection.client.sentinel.history({ app, kind })
-    if (answer.versions.length === 0) {
-      throw missing(`The ${subjectOf(answer)} have no history. ${SEE_LIST}`)
-    }
-    const rows = answer.versions.map(({ revision, at, rules, ...signer }) => [
-      String(revision),
-      timeText(at),
-      signerText(signer) ?? '-',
-      rules ? String(rules.length) : 'deleted',
-    ])
-    const { io } = context
-    connection.print(answer, () => tableLines(HEADINGS, rows, io))
+async function history(call: Call<Flags>, app: string, kind: SentinelRuleKind): Promise<void> {
+  const answer = await call.client.sentinel.history({ app, kind })
+  if (answer.versions.length === 0) {
+    throw missing(`The ${subjectOf(answer)} have no history. ${SEE_LIST}`)
   }
+  const rows = answer.versions.map(({ revision, at, rules, ...signer }) => [
+    String(revision),
+    timeText(at),
+    signerText(signer) ?? '-',
+    rules ? String(rules.length) : 'deleted',
+  ])
+  call.print(answer, () => tableLines(HEADINGS, rows, call.io))
 }
 
-function rollback(context: CommandContext): Action {
-  return async (app, kind, flags) => {
-    await using connection = await connect(flags, context)
-    const options = present({ to: flags.to, ifRevision: flags.ifRevision })
-    const written = await connection.client.sentinel.rollback({ app, kind }, options)
-    await report(written, { connection, waitMs: flags.wait }, context)
-  }
+async function rollback(call: Call<Flags>, app: string, kind: SentinelRuleKind): Promise<void> {
+  const options = present({ to: call.flags.to, ifRevision: call.flags.ifRevision })
+  const written = await call.client.sentinel.rollback({ app, kind }, options)
+  await report(call, written)
 }
 
 /** Prints a write. Text is printed before the wait, JSON after it and with the machines. */
-async function report(
-  written: SentinelRules,
-  { connection, waitMs }: { readonly connection: Connection; readonly waitMs: number | undefined },
-  { io, warn, exitWith }: CommandContext,
-): Promise<void> {
+async function report(call: Call<Flags>, written: SentinelRules): Promise<void> {
   const { app, kind, rules, revision } = written
-  const { client, json } = connection
+  const { client, json, io, warn } = call
+  const { wait: waitMs } = call.flags
   const stored = `Stored ${countText(rules.length, `${kind} rule`)} of ${shownName(app)} at revision ${revision}.`
   if (!json) io.out(revision === 0 ? deletionOf(written) : stored)
   if (waitMs === undefined) {
@@ -228,7 +205,7 @@ async function report(
   for (const line of json ? [jsonLine({ ...written, machines })] : lines) io.out(line)
   if (problem === undefined) return
   warn(`${problem} The rules stay stored.`)
-  exitWith(EXIT.failed)
+  call.exitWith(EXIT.failed)
 }
 
 function demandStored(found: SentinelRules): void {

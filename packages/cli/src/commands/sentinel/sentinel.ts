@@ -8,7 +8,7 @@ import type { Command } from 'commander'
 import { countText, invalidArgument, present, SENTINEL_RULE_KINDS } from '@rollcall/protocol'
 import { shownName } from '@rollcall/protocol'
 import type { SentinelApp, SentinelAppList, SentinelRuleKind } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import { inCommandTerms } from '../../command-terms.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
@@ -46,14 +46,12 @@ function addList(sentinel: Command, context: CommandContext): void {
     .command('list')
     .description('list the applications')
     .option('--search <TEXT>', 'words in the name, or in the address or hostname of a machine')
-  withClientOptions(command).action(async (flags: ClientFlags & { readonly search?: string }) => {
-    await using connection = await connect(flags, context)
-    const { search } = flags
-    const apps = await allOf(connection.client.sentinel.every(present({ search })))
-    const { io } = context
+  setAction(command, context, async (call: Call<{ readonly search?: string }>) => {
+    const { search } = call.flags
+    const apps = await allOf(call.client.sentinel.every(present({ search })))
     const columns = HEADINGS.length - (search === undefined ? 1 : 0)
     const rows = apps.map((app) => appRow(app).slice(0, columns))
-    connection.print({ apps }, () => tableLines(HEADINGS.slice(0, columns), rows, io))
+    call.print({ apps }, () => tableLines(HEADINGS.slice(0, columns), rows, call.io))
   })
 }
 
@@ -67,17 +65,15 @@ function addGet(sentinel: Command, context: CommandContext): void {
     .command('get')
     .description('show the machines of an application, and whether each has its rules')
     .argument('<app>')
-  withClientOptions(withWait(command)).action(async (app: string, flags: WaitFlags) => {
-    await using connection = await connect(flags, context)
-    const awaited = { app, waitMs: flags.wait ?? 0 }
-    const { state, problem } = await untilCurrent(connection.client.sentinel, awaited)
+  setAction(withWait(command), context, async (call: Call<WaitFlags>, app: string) => {
+    const awaited = { app, waitMs: call.flags.wait ?? 0 }
+    const { state, problem } = await untilCurrent(call.client.sentinel, awaited)
     demandKnown(state)
-    const { io } = context
-    const lines = [...summaryOf(state), ...machineLines(state.machines, io)]
-    connection.print(state, () => lines)
-    if (flags.wait === undefined || problem === undefined) return
-    context.warn(problem)
-    context.exitWith(EXIT.failed)
+    const lines = [...summaryOf(state), ...machineLines(state.machines, call.io)]
+    call.print(state, () => lines)
+    if (call.flags.wait === undefined || problem === undefined) return
+    call.warn(problem)
+    call.exitWith(EXIT.failed)
   })
 }
 
@@ -90,7 +86,7 @@ function summaryOf({ app, rules, machines }: SentinelApp): string[] {
   ]
 }
 
-interface AdoptFlags extends ClientFlags {
+interface AdoptFlags {
   readonly machine?: string
   readonly kinds?: SentinelRuleKind[]
   readonly replace?: true
@@ -104,10 +100,9 @@ function addSentinelAdopt(sentinel: Command, context: CommandContext): void {
     .option('--machine <IP:PORT>', 'default: a healthy machine')
     .option('--kinds <KIND,…>', 'default: the kinds of which the machine has rules', kindsOf)
     .option('--replace', 'also the kinds that are already stored')
-  withClientOptions(command).action(async (app: string, flags: AdoptFlags) => {
-    await using connection = await connect(flags, context)
+  setAction(command, context, async ({ client, flags, print }: Call<AdoptFlags>, app: string) => {
     const { machine, kinds, replace } = flags
-    const answer = await connection.client.sentinel.adopt(app, present({ machine, kinds, replace }))
+    const answer = await client.sentinel.adopt(app, present({ machine, kinds, replace }))
     const adopted = answer.adopted.map(
       ({ kind, rules, revision }) =>
         `Adopted ${countText(rules.length, `${kind} rule`)} of ${answer.machine} at revision ${revision}.`,
@@ -116,7 +111,7 @@ function addSentinelAdopt(sentinel: Command, context: CommandContext): void {
       ...(adopted.length === 0 ? [`Adopted no rules of ${answer.machine}.`] : adopted),
       ...answer.skipped.map(({ kind, reason }) => `Skipped ${kind}: ${inCommandTerms(reason)}`),
     ]
-    connection.print(answer, () => lines)
+    print(answer, () => lines)
     // A script must not go on to replace rules that it believes are stored.
     if (answer.skipped.some(({ failed }) => failed)) context.exitWith(EXIT.failed)
   })

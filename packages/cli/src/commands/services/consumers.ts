@@ -9,12 +9,12 @@ import type { Command } from 'commander'
 import { consumersText, present, shownName, storedName, withShownNames } from '@rollcall/protocol'
 import type { Consumer, Coverage, KeyWatchers, ServiceConsumers } from '@rollcall/protocol'
 import type { ServiceDependencies } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext, Io } from '../../context.ts'
 import { tableLines, timeText, withUsed } from '../../io/output.ts'
 import { numberOption } from '../../options/numbers.ts'
 
-type Flags = ClientFlags & { readonly limit?: number }
+type Flags = { readonly limit?: number }
 
 const HEADINGS = ['SERVICE', 'KNOWN BY', 'ADDRESS', 'PRINCIPAL', 'PROTOCOL', 'LAST']
 
@@ -29,10 +29,9 @@ export function addConsumers(program: Command, context: CommandContext): void {
     .description('list who watches a service, or has looked it up in the last day')
     .argument('<service>', '', storedName)
     .addHelpText('after', HELP)
-  withClientOptions(withLimit(command)).action(async (service: string, flags: Flags) => {
-    await using connection = await connect(flags, context)
-    const answer = await connection.client.consumers(service, present({ limit: flags.limit }))
-    connection.print(answer, () => consumerLines(answer, context.io))
+  setAction(withLimit(command), context, async (call: Call<Flags>, service: string) => {
+    const answer = await call.client.consumers(service, present({ limit: call.flags.limit }))
+    call.print(answer, () => consumerLines(answer, call.io))
   })
 }
 
@@ -41,10 +40,9 @@ export function addDependencies(program: Command, context: CommandContext): void
     .command('dependencies')
     .description('list what a service watches, or has looked up in the last day')
     .argument('<service>', '', storedName)
-  withClientOptions(command).action(async (service: string, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    const answer = await connection.client.dependencies(service)
-    connection.print(answer, () => dependencyLines(answer, context.io))
+  setAction(command, context, async ({ client, print }: Call, service: string) => {
+    const answer = await client.dependencies(service)
+    print(answer, () => dependencyLines(answer, context.io))
   })
 }
 
@@ -55,10 +53,9 @@ export function addKvWatchers(kv: Command, context: CommandContext): void {
       'list who watches a key, or has done so in the last day, and which version each was sent',
     )
     .argument('<key>')
-  withClientOptions(withLimit(command)).action(async (key: string, flags: Flags) => {
-    await using connection = await connect(flags, context)
-    const answer = await connection.client.kv.watchers(key, present({ limit: flags.limit }))
-    connection.print(answer, () => watcherLines(answer, context.io))
+  setAction(withLimit(command), context, async (call: Call<Flags>, key: string) => {
+    const answer = await call.client.kv.watchers(key, present({ limit: call.flags.limit }))
+    call.print(answer, () => watcherLines(answer, call.io))
   })
 }
 

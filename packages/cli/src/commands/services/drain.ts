@@ -7,8 +7,7 @@
 import type { Command } from 'commander'
 import { consumersText, shownName, storedName, withShownNames } from '@rollcall/protocol'
 import type { Instance } from '@rollcall/protocol'
-import { connect, withClientOptions } from '../../client-options.ts'
-import type { ClientFlags, Connection } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { isRegistryError } from '../../errors.ts'
 import { withSuggestion } from './similar-names.ts'
@@ -35,16 +34,13 @@ function addKind(program: Command, kind: keyof typeof KINDS, context: CommandCon
     .description(description)
     .argument('<service>', '', storedName)
     .argument('<id>', '', storedName)
-  return withClientOptions(command).action(
-    async (service: string, id: string, flags: ClientFlags) => {
-      await using connection = await connect(flags, context)
-      const instance = await connection.client
-        .patch({ service, id }, { statusOverride })
-        .catch(withSuggestion(connection, { service, id }))
-      connection.print(instance, withShownNames(sentence(instance)))
-      if (kind === 'drain') await warnIfLast(connection, service, context)
-    },
-  )
+  return setAction(command, context, async (call: Call, service: string, id: string) => {
+    const instance = await call.client
+      .patch({ service, id }, { statusOverride })
+      .catch(withSuggestion(call, { service, id }))
+    call.print(instance, withShownNames(sentence(instance)))
+    if (kind === 'drain') await warnIfLast(call, service)
+  })
 }
 
 function sentence({ service, id, env, zone, status, statusOverride }: Instance): string {
@@ -56,11 +52,7 @@ function sentence({ service, id, env, zone, status, statusOverride }: Instance):
  * Names the consumers of a service that has no instance up any more. The command has succeeded, so a
  * node that cannot answer this causes no error.
  */
-export async function warnIfLast(
-  { client }: Connection,
-  service: string,
-  { warn }: Pick<CommandContext, 'warn'>,
-): Promise<void> {
+export async function warnIfLast({ client, warn }: Call, service: string): Promise<void> {
   try {
     const [first] = (await client.services({ prefix: service, limit: 1 })).services
     if (first?.service === service && first.upCount > 0) return
@@ -91,15 +83,9 @@ export function addCancel(program: Command, context: CommandContext): void {
     .argument('<service>', '', storedName)
     .argument('<id>', '', storedName)
     .addHelpText('after', CANCEL_HELP)
-  withClientOptions(command).action(async (service: string, id: string, flags: ClientFlags) => {
-    await using connection = await connect(flags, context)
-    await connection.client
-      .cancel({ service, id })
-      .catch(withSuggestion(connection, { service, id }))
-    connection.print(
-      { cancelled: { service, id } },
-      `Cancelled ${shownName(service)} ${shownName(id)}.`,
-    )
-    await warnIfLast(connection, service, context)
+  setAction(command, context, async (call: Call, service: string, id: string) => {
+    await call.client.cancel({ service, id }).catch(withSuggestion(call, { service, id }))
+    call.print({ cancelled: { service, id } }, `Cancelled ${shownName(service)} ${shownName(id)}.`)
+    await warnIfLast(call, service)
   })
 }

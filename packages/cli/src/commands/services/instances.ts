@@ -6,16 +6,12 @@
 
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
-import { countText, hasCode, shellWord, shownName, storedName } from '@rollcall/protocol'
+import { countText, hasCode, present, shellWord, shownName, storedName } from '@rollcall/protocol'
 import { shareText, sharesOf } from '@rollcall/protocol'
 import type { Instance, OverdueInstance, OverdueList, ServiceView } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
-import {
-  connect,
-  registrySettings,
-  withClientOptions,
-  type ClientFlags,
-} from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
+import { registrySettings } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
 import { jsonLine, sectionLines, tableLines, timeText, withUsed } from '../../io/output.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../../options/filters.ts'
@@ -23,7 +19,7 @@ import { checkLines, checksCell } from './check-lines.ts'
 import { protectedText } from './protection.ts'
 import { withSuggestion } from './similar-names.ts'
 
-type Flags = ClientFlags & FilterFlags & { readonly near?: string }
+type Flags = FilterFlags & { readonly near?: string }
 
 const HEADINGS = [
   'ID',
@@ -49,24 +45,20 @@ export function addInstances(program: Command, context: CommandContext): void {
     .argument('<service>', '', storedName)
     .option('--near <ZONE>', 'list the instances of ZONE first', storedName)
     .addHelpText('after', HELP)
-  withClientOptions(withFilters(command)).action(async (service: string, flags: Flags) => {
-    await using connection = await connect(flags, context)
-    const { near } = flags
-    if (near !== undefined && registrySettings(flags, context.env).zone !== undefined) {
-      context.warn('--near has no effect, since --zone or ROLLCALL_ZONE selects only one zone.')
+  setAction(withFilters(command), context, async (call: Call<Flags>, service: string) => {
+    const { near } = call.flags
+    if (near !== undefined && registrySettings(call.flags, context.env).zone !== undefined) {
+      call.warn('--near has no effect, since --zone or ROLLCALL_ZONE selects only one zone.')
     }
-    const view = await connection.client
-      .service(service, {
-        ...filtersOf(flags),
-        ...(near !== undefined && { near }),
-      })
-      .catch(withSuggestion(connection, { service }))
+    const view = await call.client
+      .service(service, { ...filtersOf(call.flags), ...present({ near }) })
+      .catch(withSuggestion(call, { service }))
     invariant(view !== undefined, 'a read that does not wait for a change returns a view')
-    const { out } = context.io
-    if (connection.json) return out(jsonLine(view))
-    const overdue = await overdueIn(view, connection.client)
-    for (const line of instanceLines(view.instances, overdue.instances, context.io)) out(line)
-    for (const warning of warningsOf(overdue, service)) context.warn(warning)
+    const { out } = call.io
+    if (call.json) return out(jsonLine(view))
+    const overdue = await overdueIn(view, call.client)
+    for (const line of instanceLines(view.instances, overdue.instances, call.io)) out(line)
+    for (const warning of warningsOf(overdue, service)) call.warn(warning)
     const protection = protectedText(view.protected)
     if (protection !== undefined) out(protection)
   })

@@ -8,7 +8,7 @@
 import { Argument, type Command } from 'commander'
 import { countText, PROTECTION_ACTIONS, shownName, storedName } from '@rollcall/protocol'
 import type { Protected, ProtectionAction } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { timeText } from '../../io/output.ts'
 import { withSuggestion } from './similar-names.ts'
@@ -24,19 +24,16 @@ export function addProtection(program: Command, context: CommandContext): void {
     .argument('<service>', '', storedName)
     .addArgument(new Argument('<action>').choices(PROTECTION_ACTIONS))
     .addHelpText('after', HELP)
-  withClientOptions(command).action(
-    async (service: string, action: ProtectionAction, flags: ClientFlags) => {
-      await using connection = await connect(flags, context)
-      const answer = await connection.client
-        .protect(service, action)
-        .catch(withSuggestion(connection, { service }))
-      const may = answer.forbidden ? 'forbidden' : 'allowed'
-      connection.print(
-        answer,
-        `Protection of ${shownName(service)} is ${may}. ${protectedText(answer.protected) ?? 'It keeps no instance now.'}`,
-      )
-    },
-  )
+  setAction(command, context, async (call: Call, service: string, action: ProtectionAction) => {
+    const answer = await call.client
+      .protect(service, action)
+      .catch(withSuggestion(call, { service }))
+    const may = answer.forbidden ? 'forbidden' : 'allowed'
+    call.print(
+      answer,
+      `Protection of ${shownName(service)} is ${may}. ${protectedText(answer.protected) ?? 'It keeps no instance now.'}`,
+    )
+  })
 }
 
 export const PROTECTION_REASONS: Readonly<Record<NonNullable<Protected>['reason'], string>> = {

@@ -6,14 +6,14 @@
 
 import type { Command } from 'commander'
 import { present, shownName, storedName, type ServiceSummary } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../../options/filters.ts'
 import { PROTECTION_REASONS } from './protection.ts'
 
-interface Flags extends ClientFlags, FilterFlags {
+interface Flags extends FilterFlags {
   readonly prefix?: string
 }
 
@@ -28,11 +28,10 @@ export function addServices(program: Command, context: CommandContext): void {
     .description('list services')
     .option('--prefix <TEXT>', 'only services whose name starts with TEXT', storedName)
     .addHelpText('after', HELP)
-  withClientOptions(withFilters(command)).action(async (flags: Flags) => {
-    await using connection = await connect(flags, context)
+  setAction(withFilters(command), context, async ({ client, flags, print }: Call<Flags>) => {
     const query = { ...filtersOf(flags), ...present({ prefix: flags.prefix }) }
-    const services = await allOf(connection.client.everyService(query))
-    connection.print({ services }, () => tableLines(HEADINGS, services.map(serviceRow), context.io))
+    const services = await allOf(client.everyService(query))
+    print({ services }, () => tableLines(HEADINGS, services.map(serviceRow), context.io))
   })
 }
 

@@ -7,34 +7,31 @@
 import type { Command } from 'commander'
 import type { WatchEvent } from '@rollcall/client'
 import { countText, shownName, storedName, withShownNames, type Instance } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../../options/filters.ts'
 import { protectedText } from './protection.ts'
 import { suggestionFor } from './similar-names.ts'
-
-type Flags = ClientFlags & FilterFlags
 
 export function addWatch(program: Command, context: CommandContext): void {
   const command = program
     .command('watch')
     .description('print the instances of services, then each change, until interrupted')
     .argument('<service...>')
-  withClientOptions(withFilters(command)).action(async (services: string[], flags: Flags) => {
-    await using connection = await connect(flags, context)
-    using lifetime = context.openLifetime()
+  setAction(withFilters(command), context, async (call: Call<FilterFlags>, names: string[]) => {
+    using lifetime = call.openLifetime()
     const query = {
-      ...filtersOf(flags),
-      services: services.map(storedName),
+      ...filtersOf(call.flags),
+      services: names.map(storedName),
       signal: lifetime.signal,
     }
     const unseen = new Set(query.services)
-    for await (const event of connection.client.watch(query)) {
-      connection.print(event, () => eventLines(event))
+    for await (const event of call.client.watch(query)) {
+      call.print(event, () => eventLines(event))
       if (event.kind !== 'snapshot' || event.data.known || !unseen.delete(event.data.service))
         continue
-      const found = await suggestionFor(connection, { service: event.data.service })
-      if (found) context.warn(withShownNames(found.sentence))
+      const found = await suggestionFor(call, { service: event.data.service })
+      if (found) call.warn(withShownNames(found.sentence))
     }
   })
 }

@@ -7,7 +7,8 @@
 import type { Command } from 'commander'
 import { hasCode, invalidArgument, LIMITS, shareText, sharesOf } from '@rollcall/protocol'
 import { storedName, withShownNames, type Instance } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
+import { openCall } from '../../action.ts'
+import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { warnIfLast } from './drain.ts'
 import { withSuggestion } from './similar-names.ts'
@@ -34,11 +35,11 @@ export function addWeight(program: Command, context: CommandContext): void {
     const [weight, flags] = rest as [number | undefined, Flags]
     if (weight !== undefined && flags.reset)
       throw invalidArgument('Give either a weight or --reset, not both.')
-    await using connection = await connect(flags, context)
-    const { client } = connection
+    await using call = await openCall(flags, context)
+    const { client } = call
     const before = await client
       .instance({ service, id })
-      .catch(withSuggestion(connection, { service, id }))
+      .catch(withSuggestion(call, { service, id }))
     const field = Number.isInteger(weight) ? 'weight' : 'exactWeight'
     const patch = flags.reset ? { resetWeight: true } : { [field]: weight }
     const isIdle = flags.reset ? before.clientValues?.weight === undefined : weight === undefined
@@ -47,8 +48,8 @@ export function addWeight(program: Command, context: CommandContext): void {
       ? before
       : await client.patch(before, patch).catch(withFractionAdvice(weight))
     const all = (await client.service(service, { env: instance.env }))?.instances ?? []
-    connection.print(instance, withShownNames(sentences(instance, all) + idle))
-    if (weight === 0) await warnIfLast(connection, service, context)
+    call.print(instance, withShownNames(sentences(instance, all) + idle))
+    if (weight === 0) await warnIfLast(call, service)
   })
 }
 
