@@ -35,6 +35,12 @@ type Settings = Readonly<Record<string, string | undefined>>
 
 export type Files = Readonly<Record<string, string>>
 
+/** Not in the shipped configuration, which also goes to nodes of releases that refuse this setting. */
+const SITES = `
+# With linked zones, clients get the instances of another site only while their own has no usable one.
+sites: own-first
+`
+
 export function clusterFiles(plan: ClusterPlan): Files {
   const { folder, tokens, nodes, isTrial, shipped } = plan
   const servers = nodes.map((node) => `https://${addressOf(node)}`).join(',')
@@ -107,7 +113,7 @@ function configuration(plan: ClusterPlan, settings: Settings): string {
         line.slice(0, -old.length) + (/^[\w/.:-]+$/.test(value) ? value : JSON.stringify(value))
       )
     })
-  return plan.hasOwnAuthority ? text.replace(/^# (?=tlsClientCa:)/m, '') : text
+  return (plan.hasOwnAuthority ? text.replace(/^# (?=tlsClientCa:)/m, '') : text) + SITES
 }
 
 function accessFile({ admin, agents, prometheus }: ClusterPlan['tokens']): string {

@@ -40,6 +40,7 @@ test('starts with the defaults and the name of the machine', () => {
     env: 'default',
     zone: 'default',
     peers: [],
+    sites: 'all',
     zoneServices: [],
     zoneHideAfterMs: 7_200_000,
     insecure: false,

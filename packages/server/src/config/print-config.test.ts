@@ -13,13 +13,14 @@ test('prints every value with its origin', () => {
     ROLLCALL_PEERS: 'a:1,[::1]:2',
   }
   const text = printConfig(load({ http: '[::1]:0' }, env))
-  expect(text.split('\n').slice(0, 45)).toEqual([
+  expect(text.split('\n').slice(0, 46)).toEqual([
     'id: "web-1" # default',
     'http: "[::1]:0" # flag',
     'data: "./.rollcall" # default',
     'env: "default" # default',
     'zone: "default" # default',
     'peers: ["a:1","[::1]:2"] # env',
+    'sites: "all" # default',
     'zoneServices: [] # default',
     'zoneHideAfterMs: 7200000 # default',
     '# advertise: not set (default)',

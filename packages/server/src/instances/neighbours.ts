@@ -66,6 +66,7 @@ export const NO_PEERS: Neighbours = {
 /** What the plane needs from the copies of other zones. */
 interface OtherZones {
   changed(entry: Entry): void
+  names(): string[]
   views(service?: ServiceKey): ZoneView[]
   readonly writes: {
     set(remote: RemoteEntry, patch: Patch, principal?: string): Promise<void>

@@ -30,6 +30,8 @@ export interface PlaneOptions {
   readonly node: string
   readonly env: string
   readonly zone: string
+  /** Which sites a caller gets, if its protocol cannot prefer one. */
+  readonly sites: 'all' | 'own-first' | 'own'
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger

@@ -43,6 +43,7 @@ import {
 import { renew, renewLive, renewMany, type BatchRenewal, type Expected } from './writes/renew.ts'
 import { resume, tokenOf, type Resumption } from './changes/resume.ts'
 import { rollOf, type Roll } from './reads/roll.ts'
+import type { SiteScope } from './reads/sites.ts'
 import { protect, set } from './writes/set.ts'
 import { lookBack, type TimelineQuery } from './timeline/look-back.ts'
 import { Timeline } from './timeline/timeline.ts'
@@ -89,8 +90,8 @@ export class InstancePlane implements Actor {
     return this.#core
   }
 
-  /** The id of the node, its default env and its zone. */
-  get place(): { readonly node: string; readonly env: string; readonly zone: string } {
+  /** The id of the node, its default env, its zone, and its policy for other sites. */
+  get place(): Pick<PlaneOptions, 'node' | 'env' | 'zone' | 'sites'> {
     return this.#core.options
   }
 
@@ -248,6 +249,11 @@ export class InstancePlane implements Actor {
     return this.#core.neighbours.zones?.views(key) ?? []
   }
 
+  /** The zone of this node, and then the linked zones by name. */
+  siteNames(): string[] {
+    return [this.place.zone, ...(this.#core.neighbours.zones?.names() ?? [])]
+  }
+
   /** Ends, forbids or allows protection of a service. Throws `service_not_found`. */
   protect(
     key: ServiceKey,
@@ -293,8 +299,8 @@ export class InstancePlane implements Actor {
     return completeness.hasBegunEmpty && !neighbours.isolation.isCutOff ? undefined : this.gap
   }
 
-  snapshot(key: ServiceKey) {
-    return snapshot(this.#core, key)
+  snapshot(key: ServiceKey, scope?: SiteScope) {
+    return snapshot(this.#core, key, scope)
   }
 
   list(query: ListQuery) {

@@ -35,7 +35,7 @@ import {
 import { diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
-import { clockRisks, peerRisks, versionRisks, zoneRisks } from './checks/peers.ts'
+import { clockRisks, peerRisks, sitePolicyRisks, versionRisks, zoneRisks } from './checks/peers.ts'
 import { findInPrograms, type ProgramParts } from './checks/programs.ts'
 import type { MemberCatalog } from './members/index.ts'
 import { MEMBER_FOLDER } from './members/records.ts'
@@ -137,6 +137,7 @@ function findInCluster(
   const { hasOthers } = cluster
   const zones = cluster.zones()
   const status = catalog.status()
+  const policies = ofNodes(instances, ({ metadata }) => metadata['sites'] ?? 'all')
   const hasPeers = hasOthers || members.some(({ isStopped }) => isStopped)
   return {
     access: differentAccessRisks(ofNodes(instances, ({ metadata }) => publishedAccess(metadata))),
@@ -151,7 +152,11 @@ function findInCluster(
       ],
     }),
     ...((hasPeers || peers.length + zones.length > 0) && {
-      peers: [...peerRisks({ members, peers: zones.length > 0 ? [] : peers }), ...zoneRisks(zones)],
+      peers: [
+        ...peerRisks({ members, peers: zones.length > 0 ? [] : peers }),
+        ...zoneRisks(zones),
+        ...(zones.length > 0 ? sitePolicyRisks(policies) : []),
+      ],
     }),
     ...(hasOthers && {
       clocks: clockRisks(members),

@@ -20,6 +20,7 @@ export function createPlane(parts: NodeParts & { readonly catalog: Catalog }): I
     node: config.id,
     env: config.env,
     zone: config.zone,
+    sites: config.sites,
     clock,
     random,
     log,

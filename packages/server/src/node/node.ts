@@ -232,6 +232,7 @@ export class RegistryNode implements Actor {
     const version = serverVersion()
     const register = (): void => {
       const metadata = { ...accessMetadata(this.#access), ...callers.metadata, ...memory.metadata }
+      if (config.sites !== 'all') metadata['sites'] = config.sites
       if (!signal.aborted) instances.registerSelf({ addresses: cluster.urls, version, metadata })
     }
     register()

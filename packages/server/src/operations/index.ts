@@ -130,6 +130,7 @@ export type {
   ServiceSnapshot,
   ServiceSummary,
   ShownInstance,
+  SiteScope,
   WriteContext,
 } from '../instances/index.ts'
 export {

@@ -27,6 +27,8 @@ export interface PlaneSetUp {
   readonly limits?: Partial<PlaneLimits>
   readonly seed?: number
   readonly node?: string
+  readonly zone?: string
+  readonly sites?: InstancePlane['place']['sites']
   readonly wallStartMs?: number
   readonly metrics?: Partial<Metrics>
   readonly log?: Logger
@@ -78,7 +80,8 @@ export function setUpPlane(setUp: PlaneSetUp = {}): PlaneHarness {
     aliases: ALIASES,
     node,
     env: 'default',
-    zone: 'z1',
+    zone: setUp.zone ?? 'z1',
+    sites: setUp.sites ?? 'all',
     clock,
     random: seededRandom(seed),
     log,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { present } from '@rollcall/protocol'
 import { silentLog, type Logger } from '@rollcall/runtime'
 import { secondFamilyOf } from '../bridges/consul/index.ts'
 import {
@@ -36,13 +37,13 @@ import { TokenUses, type Caller } from '../security/index.ts'
 import { createMetrics, type NodeMetrics } from '../telemetry/index.ts'
 import { ChangingAccess } from './access.ts'
 import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
-import { setUpPlane, type PlaneHarness } from './plane-harness.ts'
+import { setUpPlane, type PlaneHarness, type PlaneSetUp } from './plane-harness.ts'
 import { LinkedShares } from './linked-shares.ts'
 import { createPersistent } from './persistent-harness.ts'
 import { createDelivery, createDirectory, createTraffic } from './sentinel-harness.ts'
 import { threeMembers, type ThreeMembers } from './three-members.ts'
 
-export interface PlanesSetUp {
+export interface PlanesSetUp extends Pick<PlaneSetUp, 'node' | 'zone' | 'sites'> {
   /** The text of an access file. `accessText` writes one. */
   readonly access?: string
   readonly auditLog?: AuditWriter
@@ -98,6 +99,7 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
   const harness = setUpPlane({
     definitions: served.definitions,
     metrics,
+    ...present({ node: setUp.node, zone: setUp.zone, sites: setUp.sites }),
     ...(limits && { limits: planeLimitsOf(limits) }),
   })
   const { plane, clock } = harness

@@ -244,6 +244,7 @@ function startNode({
     node: name,
     env: 'default',
     zone,
+    sites: 'all',
     clock,
     random: seededRandom(1),
     log: silentLog,

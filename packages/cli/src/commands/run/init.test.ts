@@ -41,6 +41,7 @@ test('writes files that only their owner reads, which a node accepts, and overwr
     advertise: 'node2:7070',
     raft: '0.0.0.0:7071',
     tlsClientCa: '/etc/rollcall/ca.crt',
+    sites: 'own-first',
   })
   expect(server.certifiedHostsOf(certificate('config/tls.crt'))).toEqual([
     'node1',

@@ -27,7 +27,7 @@ function setUp({ isShared = true } = {}) {
     heap,
     limitBytes: 100 * MIB,
     instances: {
-      place: { node: 'n1', env: 'default', zone: 'z1' },
+      place: { node: 'n1', env: 'default', zone: 'z1', sites: 'all' },
       metadataOfNode: (node) => others.get(node)?.metadata ?? {},
     },
     catalog: { isShared },

@@ -5,11 +5,18 @@
  */
 
 import { isName } from '@rollcall/protocol'
-import { limit, list } from '../field-notes.ts'
+import { choice, limit, list } from '../field-notes.ts'
 
 const RULES_MAX = 1_024
 
 export const ZONE_FIELDS = {
+  sites: choice(['all', 'own-first', 'own'], {
+    default: 'all',
+    description:
+      'Which linked sites the clients of Consul, DNS, Eureka and Nacos get. `own-first`: only the site of this node, and one other while a service has no usable instance here. `own`: never another. Use the same value on all nodes of a zone.',
+    placeholder: 'POLICY',
+    changing: 'With `all`, these clients also call the instances of other sites.',
+  }),
   zoneServices: list({
     maxItems: RULES_MAX,
     description:

@@ -111,7 +111,7 @@ function addReadRoutes(api: FastifyInstance, clock: Clock): void {
     const encode = (shown: ShownInstance, latest: bigint) =>
       encodeInstance(shown, { latest, renewedAtMs: undefined })
     return asJson(reply).send(
-      streamByName(instances, { clock, before: BEFORE, after: AFTER, encode }),
+      streamByName(instances, { clock, scope: 'chosen', before: BEFORE, after: AFTER, encode }),
     )
   })
 
@@ -126,12 +126,12 @@ function addReadRoutes(api: FastifyInstance, clock: Clock): void {
   })
 }
 
-/** Returns the instances of all zones in one list. Throws `service_not_found` if none has one of these statuses. */
+/** Returns the instances in one list. Throws `service_not_found` if none has one of these statuses. */
 function* fetched(instances: Instances, key: ServiceKey, status: number): Steps<Buffer> {
   // The registry nodes are visible in every env.
   const isRegistry = key.service === DISCOVERY_SERVICE
   const source = isRegistry ? { ...key, env: instances.place.env } : key
-  const snapshot = instances.snapshot(source)
+  const snapshot = instances.snapshot(source, 'chosen')
   const latest = lastChangeOf(snapshot)
   const found = new LongText().add(`${BEFORE}{"instances":[`)
   for (const shown of snapshot.instances) {

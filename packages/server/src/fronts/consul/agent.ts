@@ -9,6 +9,7 @@ import { hostname } from 'node:os'
 import type { PlainRequest } from '../../http/frequent-calls.ts'
 import { nodeOfAgent, PROXY, type Agent, type NodeFields } from '../../bridges/consul/index.ts'
 import { directAddress } from '../../operations/index.ts'
+import { isMirror } from '../shared/readers.ts'
 import { serverNamed } from '../shared/servers.ts'
 
 type Asking = Pick<PlainRequest, 'operations' | 'socket' | 'headers'>
@@ -18,8 +19,7 @@ let here: Agent | undefined
 export function agentOf(request: Asking): Agent {
   const { operations, socket, headers } = request
   // Mirrors on all machines share their copies.
-  const isMirror = headers.via?.includes('rollcall-mirror') === true
-  const forwarded = isMirror ? undefined : operations.caller.forwardedMachine
+  const forwarded = isMirror(request) ? undefined : operations.caller.forwardedMachine
   const known = forwarded ?? directAddress(socket.remoteAddress, headers)
   const address = known?.replace(/^::ffff:(?=.*\.)|%.*/, '')
   if (address !== '127.0.0.1' && address !== '::1') return { name: address ?? PROXY, address }

@@ -95,7 +95,10 @@ const NO_SERVICE: ConsulService = {
   EnableTagOverride: false,
 }
 
-export function consulEntryOf(instance: ShownInstance): ConsulEntry {
+export function consulEntryOf(
+  instance: ShownInstance,
+  datacenter: string = DATACENTER,
+): ConsulEntry {
   const registration = registrationOf(instance.id, instance.record.content)
   const service = serviceOf(instance, registration)
   const own = statesOf(instance, registration, service.Service)
@@ -114,13 +117,13 @@ export function consulEntryOf(instance: ShownInstance): ConsulEntry {
     Definition: {},
     ...state,
   }))
-  return { Node: nodeOf(registration), Service: service, Checks: checks }
+  return { Node: nodeOf(registration, datacenter), Service: service, Checks: checks }
 }
 
 /** The entry of a node that has no registration, but that `agent/self` names. */
-export function entryOfAgent(node: NodeFields): ConsulEntry {
+export function entryOfAgent(node: NodeFields, datacenter: string): ConsulEntry {
   const Checks = [{ Node: node.node, Notes: '', Type: '', Definition: {}, ...SERF_HEALTH }]
-  return { Node: nodeOf({ id: NODE_ID, ...node }), Service: NO_SERVICE, Checks }
+  return { Node: nodeOf({ id: NODE_ID, ...node }, datacenter), Service: NO_SERVICE, Checks }
 }
 
 /** Returns the registration of an instance, or the one that an instance of another protocol would have. */
@@ -133,7 +136,7 @@ export function registrationOf(storedId: string, content: Content): Registration
   return { id, node: address || id, nodeAddress: address, address, port, checks }
 }
 
-function nodeOf(registration: Registration): ConsulNode {
+function nodeOf(registration: Registration, datacenter: string): ConsulNode {
   const { node, nodeAddress: address = node, nodeId = '', nodeTagged, nodeMeta } = registration
   const isAgent = registration.via !== 'catalog'
   const tagged = taggedAs(address, address)
@@ -141,7 +144,7 @@ function nodeOf(registration: Registration): ConsulNode {
     ID: nodeId,
     Node: node,
     Address: address,
-    Datacenter: DATACENTER,
+    Datacenter: datacenter,
     TaggedAddresses: isAgent ? { lan: address, wan: address, ...tagged } : (nodeTagged ?? null),
     Meta: isAgent ? {} : (nodeMeta ?? null),
   }

@@ -16,22 +16,27 @@ const TRUE = /^(?:|1|t|T|true|True|TRUE)$/
 const FALSE = /^(?:0|f|F|false|False|FALSE)$/
 
 type Asking = Pick<PlainRequest, 'url' | 'operations'>
+/** Only instances cross sites, so only their lists take the name of another site. */
+type Sites = 'own' | 'linked'
 
 export class Query {
   /** The index that the client has; 0 if the request does not block. */
   readonly index: number
   readonly waitMs: number
+  /** The linked site, or the own one, that `dc` names. */
+  readonly site: string | undefined
   readonly #values: URLSearchParams | undefined
 
-  /** Throws `invalid_argument`, also for another data centre, namespace, partition or peer. */
-  constructor({ url, operations }: Asking) {
+  /** Throws `invalid_argument`, also for another namespace, partition or peer, and a site beyond `sites`. */
+  constructor({ url, operations }: Asking, sites: Sites = 'own') {
     const at = url.indexOf('?')
     this.#values = at === -1 ? undefined : new URLSearchParams(url.slice(at + 1))
     this.index = indexIn(this.text('index'))
     const wait = this.text('wait')
     const waitMs = wait === '' ? 0 : durationMsOf('wait', wait)
     this.waitMs = waitMs === 0 ? WAIT_DEFAULT_MS : Math.min(waitMs, WAIT_MAX_MS)
-    if (this.#values) this.#check(operations)
+    this.site = checkDatacenter(this.text('dc'), operations, sites)
+    if (this.#values) this.#check()
   }
 
   /** Whether the name is present, with any value. Consul reads `recurse`, `keys` and `raw` so. */
@@ -55,8 +60,7 @@ export class Query {
     throw invalidArgument(`Invalid value for ?${name}; use true or false.`, { field: name })
   }
 
-  #check(operations: Asking['operations']): void {
-    checkDatacenter(this.text('dc'), operations)
+  #check(): void {
     for (const name of ['ns', 'partition']) {
       if (['', 'default'].includes(this.text(name))) continue
       throw unsupported("Consul's namespaces and partitions", `omit ?${name}`)
@@ -70,10 +74,25 @@ export class Query {
   }
 }
 
-/** Accepts no name, `dc1`, and the zone of the node. Throws `invalid_argument`. */
-export function checkDatacenter(name: string, { instances }: Asking['operations']): void {
-  if (name === '' || name === DATACENTER || name === instances.place.zone) return
-  throw unsupported('other data centres', `omit the data centre, or use "${DATACENTER}"`)
+/** Returns the site that a data centre stands for; undefined if it means the same as none. Throws `invalid_argument`. */
+export function checkDatacenter(
+  name: string,
+  { instances }: Asking['operations'],
+  sites: Sites,
+): string | undefined {
+  if (name === '') return undefined
+  const { place } = instances
+  const names = instances.siteNames()
+  if (name === DATACENTER && (place.sites === 'all' || !names.includes(name))) return undefined
+  if (name === place.zone) return names.length > 1 ? name : undefined
+  if (!names.includes(name)) {
+    const wayOut = 'omit the data centre, or use one of /v1/catalog/datacenters'
+    throw unsupported('other data centres than its linked zones', wayOut)
+  }
+  if (sites === 'linked') return name
+  throw invalidArgument(
+    `Only lists of instances cross data centres. "${name}" has its own keys, sessions and registrations; send this request to one of its nodes.`,
+  )
 }
 
 /** An index above 2^53 is none of ours, so its exact value does not matter. */

@@ -8,7 +8,7 @@ import type { FastifyInstance } from 'fastify'
 import { inBrackets } from '@rollcall/protocol'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
 import { toReadSome, type Operations } from '../../operations/index.ts'
-import { DATACENTER, serversOf, type Server } from '../shared/servers.ts'
+import { DATACENTER, ownDatacenter, serversOf, type Server } from '../shared/servers.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
 import { ownNodeName } from './agent.ts'
 import { unsupported } from './answers.ts'
@@ -38,12 +38,14 @@ export function addStatusRoutes(api: FastifyInstance, { version }: ConsulOptions
   add('/status/peers', ({ operations }) => serversOf(operations).map(addressOf))
   add('/catalog/datacenters', ({ operations }) => {
     operations.demand('catalog.datacenters', [toList(operations)])
-    return [DATACENTER]
+    const sites = operations.instances.siteNames()
+    return sites.length > 1 ? sites : [DATACENTER]
   })
   add('/agent/members', ({ operations }, query) => {
     if (query.text('filter') !== '') throw unsupported('a filter of members', 'omit it')
-    const suffix = query.flag('wan') ? `.${DATACENTER}` : ''
-    return serversOf(operations).map((one) => memberOf({ ...one, name: one.name + suffix }))
+    const dc = ownDatacenter(operations)
+    const suffix = query.flag('wan') ? `.${dc}` : ''
+    return serversOf(operations).map((one) => memberOf({ ...one, name: one.name + suffix }, dc))
   })
   add('/agent/self', (request) => selfOf(request, version))
 }
@@ -56,10 +58,10 @@ function addressOf({ host, port }: Server): string {
   return `${inBrackets(host)}:${port}`
 }
 
-function memberOf({ name, host, port }: Server): object {
+function memberOf({ name, host, port }: Server, dc: string): object {
   const Tags = {
     role: 'consul',
-    dc: DATACENTER,
+    dc,
     build: `${CONSUL_VERSION}:rollcall`,
     port: String(port),
     vsn: '2',
@@ -74,10 +76,11 @@ function selfOf(request: PlainRequest, version: string): object {
   const servers = serversOf(operations)
   const own = servers.find(({ name }) => name === node)
   const leader = servers[0] ? addressOf(servers[0]) : UNNAMED_LEADER
+  const dc = ownDatacenter(operations)
   return {
     Config: {
-      Datacenter: DATACENTER,
-      PrimaryDatacenter: DATACENTER,
+      Datacenter: dc,
+      PrimaryDatacenter: dc,
       NodeName: ownNodeName(request),
       NodeID: '',
       Revision: `rollcall-${version}`,
@@ -85,7 +88,7 @@ function selfOf(request: PlainRequest, version: string): object {
       Version: CONSUL_VERSION,
     },
     DebugConfig: {},
-    Member: memberOf(own ?? { name: node, host: '', port: 0 }),
+    Member: memberOf(own ?? { name: node, host: '', port: 0 }, dc),
     Stats: { consul: { server: 'true', leader: String(own === servers[0]), leader_addr: leader } },
     Meta: {},
   }

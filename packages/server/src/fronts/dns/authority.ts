@@ -173,11 +173,13 @@ export class Authority {
       return isOwnZone ? this.#inCatalog(kind, head, operations) : 'missing'
     }
     const missing = gapToPeers === undefined ? 'missing' : 'unsure'
+    const site = siteNamed(name, operations)
+    const isPlace = isDatacenter || site !== undefined
     if (kind === 'bare-zone')
-      return isDatacenter || this.#isZone(name, operations) ? NO_RECORDS : missing
-    // Consul's data centre has all zones, unless a zone has its name.
-    const wanted =
-      isDatacenter && !this.#isZone(name, operations) ? { ...name, zone: undefined } : name
+      return isPlace || this.#isZone(name, operations) ? NO_RECORDS : missing
+    // `dc1` means the same as no data centre, unless a zone has that name.
+    const isZone = site === undefined && (!isDatacenter || this.#isZone(name, operations))
+    const wanted = isZone ? name : { ...name, zone: undefined, site }
     return this.#services.find(wanted, { operations, domain: domain.name }) ?? missing
   }
 
@@ -220,6 +222,14 @@ function domainOf(name: string, { domains, ttl }: AuthorityOptions): Domain {
     soa: encodeRecord({ name: '.', type: 'SOA', ttl, data }),
     ns: encodeRecord({ name: '.', type: 'NS', ttl, data: server }),
   }
+}
+
+/** On a node without links and with the policy `all`, a data centre is a zone that instances declare. */
+function siteNamed({ zone, mayBeDatacenter }: Name, { instances }: Operations): string | undefined {
+  if (zone === undefined || !mayBeDatacenter) return undefined
+  const sites = instances.siteNames()
+  const hasSites = sites.length > 1 || instances.place.sites !== 'all'
+  return hasSites ? sites.find((site) => spells(zone, site)) : undefined
 }
 
 /** The folded zones in which the caller can see an instance. */

@@ -12,6 +12,7 @@ import {
   type Operations,
   type ServiceKey,
   type ShownInstance,
+  type SiteScope,
 } from '../../operations/index.ts'
 import { fixedInstance } from '../shared/answers/present-instance.ts'
 import { StillBuilding } from './building.ts'
@@ -35,13 +36,17 @@ export interface Asking {
   readonly domain: string
 }
 
-interface AskedService extends Pick<ServiceLabels, 'selector'> {
+/** A query names a site, or a zone that instances declare, or neither. */
+interface Place extends Pick<Name, 'zone'> {
+  readonly site?: string | undefined
+}
+
+interface AskedService extends Place, Pick<ServiceLabels, 'selector'> {
   /** The service with the name, if there is one. */
   readonly key: ServiceKey | undefined
   /** The services with instances that have the name as an alias. */
   readonly aliased: readonly ServiceKey[]
   readonly name: string
-  readonly zone: string | undefined
 }
 
 interface Found {
@@ -64,21 +69,22 @@ export class ServiceRecords {
   }
 
   /** Returns undefined if the name does not exist for the caller. Throws `StillBuilding`. */
-  find(name: Pick<Name, 'head' | 'env' | 'zone'>, asking: Asking): RecordSet | undefined {
-    const { head, zone, env = asking.operations.instances.place.env } = name
+  find(name: Pick<Name, 'head' | 'env'> & Place, asking: Asking): RecordSet | undefined {
+    const { head, zone, site, env = asking.operations.instances.place.env } = name
     if (head.length === 0 || (head.length === 1 && head[0]?.startsWith('_'))) return NO_RECORDS
-    const { records, service } = this.#search({ head, env, zone }, asking)
+    const { records, service } = this.#search({ head, env, zone, site }, asking)
     if (service !== undefined) asking.operations.lookUps('dns').service({ env, service })
     return records
   }
 
   #search(
-    { head, env, zone }: Pick<Name, 'head' | 'zone'> & Pick<ServiceKey, 'env'>,
+    { head, env, zone, site }: Pick<Name, 'head'> & Place & Pick<ServiceKey, 'env'>,
     asking: Asking,
   ): Found {
     const { names } = asking.operations.instances
     const exists = (key: ServiceKey): boolean =>
-      this.#read({ key, aliased: [], name: '', selector: undefined, zone }, asking) !== undefined
+      this.#read({ key, aliased: [], name: '', selector: undefined, zone, site }, asking) !==
+      undefined
     let isAbove = false
     let respelled: Found | undefined
     let whole: string | undefined
@@ -90,7 +96,7 @@ export class ServiceRecords {
       if (keys.length > 0) known ??= name
       // A tag that one service lacks must not lead to another one with a similar name.
       const key = keys.length > 1 ? keys.find(exists) : keys[0]
-      const wanted = { key, aliased: names.withAlias(asked), name, selector, zone }
+      const wanted = { key, aliased: names.withAlias(asked), name, selector, zone, site }
       const records = this.#read(wanted, asking)
       // The service `v2-orders` must not hide the instances of `orders` with the tag `v2`.
       const isExact = !name.includes('.') || hasSameDots(wanted, asking.operations)
@@ -110,7 +116,7 @@ export class ServiceRecords {
   }
 
   #read(wanted: AskedService, asking: Asking): RecordSet | undefined {
-    const { key, aliased, name, selector, zone } = wanted
+    const { key, aliased, name, selector, zone, site } = wanted
     const { operations, domain } = asking
     const revisions = [key ?? [], aliased]
       .flat()
@@ -118,7 +124,14 @@ export class ServiceRecords {
     const revision = Math.max(0, ...revisions)
     // Revision 0: no instance has ever been visible.
     if (revision === 0) return undefined
-    const id = JSON.stringify([key, aliased.length > 0 && [name, aliased], domain, selector, zone])
+    const id = JSON.stringify([
+      key,
+      aliased.length > 0 && [name, aliased],
+      domain,
+      selector,
+      zone,
+      site,
+    ])
     const shared = this.#cached({ id, revision }, () => this.#ofAll(wanted, asking))
     const { local } = shared
     if (!local) return shared.records
@@ -209,12 +222,14 @@ function hasSameDots({ key, aliased, name }: AskedService, { instances }: Operat
 }
 
 function* instancesOf(
-  { key, aliased, name }: AskedService,
+  { key, aliased, name, zone, site }: AskedService,
   { instances }: Operations,
 ): Steps<ShownInstance[]> {
+  const unnamed: SiteScope | undefined = zone === undefined ? 'chosen' : undefined
+  const scope = site === undefined ? unnamed : { site }
   const found: ShownInstance[] = []
   for (const [at, service] of [key, ...aliased].entries()) {
-    for (const one of service ? instances.snapshot(service).instances : []) {
+    for (const one of service ? instances.snapshot(service, scope).instances : []) {
       if (at === 0 || hasAlias(one, name)) found.push(fixedInstance(one))
       yield 1
     }

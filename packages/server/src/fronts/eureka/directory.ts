@@ -67,6 +67,7 @@ export interface RowChange {
 export interface DirectoryOptions {
   /** With all rights, since callers share the rows. Each answer has those that its caller may read. */
   readonly all: Operations
+  readonly scope: 'chosen' | 'own-and-chosen'
   readonly clock: Clock
 }
 
@@ -163,7 +164,7 @@ export class Directory implements Disposable {
   }
 
   *#read(app: string, { service, atMs }: Changed): Steps {
-    const { all, clock } = this.#options
+    const { all, scope, clock } = this.#options
     const { instances } = all
     const before = this.apps.get(app)?.rows
     const rows = new Map<string, Row>()
@@ -171,7 +172,7 @@ export class Directory implements Disposable {
     const changed = new Map<string, Row>()
     for (const key of instances.names.inAnyCase({ env: instances.place.env, service })) {
       // Sorted, so that all nodes give an id that is used twice to the same instance.
-      for (const shown of yield* byZone(instances.snapshot(key).instances)) {
+      for (const shown of yield* byZone(instances.snapshot(key, scope).instances)) {
         const row = this.#rowOf(app, shown, rows)
         yield 1
         if (!row) continue

@@ -15,7 +15,7 @@ import { CALLERS } from '../../security/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAnyBody } from '../shared/requests/body-parsers.ts'
 import type { Routes } from '../shared/front.ts'
-import { addReadRoutes, EurekaReads } from './read-routes.ts'
+import { addReadRoutes, EurekaReads, type Scope } from './read-routes.ts'
 import { addWriteRoutes } from './write-routes.ts'
 
 const BEARER_HINT = /send the header "Authorization: Bearer <token>"/
@@ -36,10 +36,16 @@ const REFUSED: readonly (readonly [RegExp, string])[] = [
 const NO_ROUTE = 'Eureka has no such path. The service URL of a client ends with /eureka/.'
 
 export const eurekaRoutes: Routes = async (app, options) => {
-  let reader: EurekaReads | undefined
-  const readerOf = (): EurekaReads =>
-    (reader ??= new EurekaReads({ ...options, all: options.operationsOf(CALLERS.node) }))
-  app.addHook('onClose', async () => reader?.[Symbol.dispose]())
+  const readers: Partial<Record<Scope, EurekaReads>> = {}
+  const readerOf = (scope: Scope): EurekaReads =>
+    (readers[scope] ??= new EurekaReads({
+      ...options,
+      scope,
+      all: options.operationsOf(CALLERS.node),
+    }))
+  app.addHook('onClose', async () => {
+    for (const reader of Object.values(readers)) reader[Symbol.dispose]()
+  })
   takeAnyBody(app, 'text')
   answerFailures(app, options.readiness, (reply, { failure }) => sendEurekaError(reply, failure))
   const addRoutes = async (api: FastifyInstance): Promise<void> => {

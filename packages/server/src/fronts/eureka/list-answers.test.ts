@@ -11,7 +11,11 @@ import { rowsOf } from './read-routes.ts'
 test('a long list lets other work run, and has the state of its request or a later one', async () => {
   await using t = await setUpApp()
   t.registerMany(1_000, 'i')
-  using directory = new Directory({ all: t.operationsOf(CALLERS.node), clock: t.clock })
+  using directory = new Directory({
+    scope: 'chosen',
+    all: t.operationsOf(CALLERS.node),
+    clock: t.clock,
+  })
   const clock = new FakeClock()
   let nowMs = 0
   vi.spyOn(clock, 'monotonicMs').mockImplementation(() => (nowMs += 100))

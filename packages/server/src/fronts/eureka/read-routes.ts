@@ -11,7 +11,7 @@ import { LRUCache } from 'lru-cache'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { checkComplete, checkStarted, inCapitals, toReadSome } from '../../operations/index.ts'
 import type { AnswerCache } from '../shared/answers/answer-cache.ts'
-import { lookUpsOf } from '../shared/readers.ts'
+import { isMirror, lookUpsOf } from '../shared/readers.ts'
 import {
   Directory,
   FAR,
@@ -27,6 +27,7 @@ import { presentEurekaRow, type Row } from './rows.ts'
 import { STATUSES } from './names.ts'
 import { NOT_FOUND } from './write-routes.ts'
 
+export type Scope = DirectoryOptions['scope']
 type Fits = (row: Row) => boolean
 
 type Params = { readonly app: string; readonly id: string; readonly vip: string }
@@ -60,7 +61,7 @@ const READS: readonly (readonly [string, Read])[] = [
 export function addReadRoutes(
   api: FastifyInstance,
   end: string,
-  readerOf: () => EurekaReads,
+  readerOf: (scope: Scope) => EurekaReads,
 ): void {
   for (const [path, read] of READS) {
     declareFrequent<{ Params: Params }>(api, {
@@ -69,11 +70,13 @@ export function addReadRoutes(
       ...(path === '/apps/delta' && { config: { sharesPathWith: `/apps/:app${end}` } }),
       handle(request) {
         const { operations } = request
-        const { env } = operations.instances.place
+        const { env, sites } = operations.instances.place
         // In Node 20, a spread that is followed by new fields is much slower than this.
         operations.demand('instances.list', [Object.assign({ env }, toReadSome('services'))])
         note(request, path, env)
-        const reader = readerOf()
+        // During a fall-back, a tool that asks for a drained instance of this site must still find it.
+        const needsOwn = sites !== 'all' && (path.endsWith(':id') || isMirror(request))
+        const reader = readerOf(needsOwn ? 'own-and-chosen' : 'chosen')
         return andThen(reader.update(), () => read(reader, request, reader.viewOf(request)))
       },
     })
@@ -119,11 +122,11 @@ export class EurekaReads implements Disposable {
     const isNear = !this.#directory.hasAudiences || isWithNode(address, socket.localAddress)
     const audience = isNear ? NEAR : FAR
     const isReadable = operations.instances.readable(env)
-    if (!isReadable)
-      return { id: String(audience), sees: ({ audiences }) => (audiences & audience) !== 0 }
+    const id = `${this.#options.scope} ${audience}`
+    if (!isReadable) return { id, sees: ({ audiences }) => (audiences & audience) !== 0 }
     const allowed = new Map<string, boolean>()
     return {
-      id: `${audience}${rights.digest}`,
+      id: id + rights.digest,
       sees({ service, audiences }) {
         if (!allowed.has(service)) allowed.set(service, isReadable(service))
         return allowed.get(service) === true && (audiences & audience) !== 0

@@ -17,3 +17,8 @@ export function viewerOf({ caller }: Operations): string {
   const { rights } = caller
   return rights.isAll ? 'all' : JSON.stringify([rights.digest, ownerOf(caller)])
 }
+
+/** Whether `rollcall mirror` has sent the request. */
+export function isMirror({ headers }: Pick<PlainRequest, 'headers'>): boolean {
+  return headers.via?.includes('rollcall-mirror') === true
+}

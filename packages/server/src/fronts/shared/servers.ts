@@ -7,8 +7,17 @@
 import { DISCOVERY_SERVICE, originalName } from '@rollcall/protocol'
 import { hostAndPortOf, type Operations } from '../../operations/index.ts'
 
-/** The name of Consul's only data centre. It is the same on all nodes, since clients change nodes. */
+/** The data centre of a caller that names no site. It is the same on all nodes, since clients change nodes. */
 export const DATACENTER = 'dc1'
+
+/** Whether each site is a data centre with the name of its zone, also for callers that name none. */
+export function hasSiteNames({ instances }: Operations): boolean {
+  return instances.place.sites !== 'all' && instances.siteNames().length > 1
+}
+
+export function ownDatacenter(operations: Operations): string {
+  return hasSiteNames(operations) ? operations.instances.place.zone : DATACENTER
+}
 
 export interface Server {
   readonly name: string

@@ -34,6 +34,7 @@ import { registrantOf } from '../record/registrant.ts'
 import { OverdueText } from './overdue-text.ts'
 import { editsText, stateOf, trafficOf, trafficText, type Traffic } from './traffic-text.ts'
 import { similarNames } from './similar.ts'
+import { siteText } from './sites.ts'
 import { inEnvOrder } from '../table/table.ts'
 import { whyAbsent } from '../zones/remote.ts'
 import { whereToAsk } from '../zones/selection.ts'
@@ -106,7 +107,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
     : verdictOfAbsent(query, { elsewhere, similar, zones, gap: gapOf(core), aliasFor })
   return {
     verdict,
-    sentence: `${subject(query)} ${because}${more}`,
+    sentence: `${subject(query)} ${because}${more}${siteText(core, core.table.service(query))}`,
     instance: entry?.isShown() === true ? entry : undefined,
     traffic,
     overdue,

@@ -11,9 +11,10 @@ import type { PlaneCore } from '../plane-core.ts'
 import type { ProtectionState } from '../protection/protection.ts'
 import { tokenOf } from '../changes/resume.ts'
 import { inEnvOrder } from '../table/table.ts'
+import { siteView, type SiteScope, type SiteView } from './sites.ts'
 
 /** One service. `instances` reads the live table: consume it before you await. */
-export interface ServiceSnapshot extends ServiceKey {
+export interface ServiceSnapshot extends ServiceKey, SiteView {
   /** True when the node has a record of it, including tombstones. */
   readonly known: boolean
   /** The revision of its last visible change on this node, or 0. */
@@ -24,7 +25,6 @@ export interface ServiceSnapshot extends ServiceKey {
   /** The resume token for this snapshot. */
   readonly token: string
   readonly protected: ProtectionState | null
-  readonly instances: Iterable<ShownInstance>
   /** Only those that the nodes of this zone hold. Use them for the catalog, which belongs to one zone. */
   readonly own: Iterable<ShownInstance>
 }
@@ -41,12 +41,13 @@ export interface ServiceSummary extends ServiceKey {
 }
 
 /** Returns the current state of a service. An unknown service is empty, with a token to wait for it. */
-export function snapshot(core: PlaneCore, key: ServiceKey): ServiceSnapshot {
+export function snapshot(core: PlaneCore, key: ServiceKey, scope?: SiteScope): ServiceSnapshot {
   // First, because this call may detect a stall, which changes the state.
   const nowMs = core.time.nowMs()
   const service = core.table.service(key)
   const { env } = key
   const revision = service?.revision ?? 0
+  const view = service && siteView(core, service, scope)
   return {
     env,
     service: key.service,
@@ -58,7 +59,8 @@ export function snapshot(core: PlaneCore, key: ServiceKey): ServiceSnapshot {
     // created.
     token: tokenOf(core, service ? Math.max(revision, service.createRevision) : core.feed.revision),
     protected: service ? core.protection.stateOf(service, nowMs) : null,
-    instances: service?.shown() ?? [],
+    instances: view?.instances ?? [],
+    chosenAt: view?.chosenAt ?? 0,
     own: service?.shown(service.entries()) ?? [],
   }
 }

@@ -24,6 +24,7 @@ import {
   type InstanceRecord,
   type LiveRecord,
 } from '../record/record.ts'
+import type { SiteTally } from './site-tally.ts'
 import { NOT_DUE, type Timed } from '../liveness/timing-wheel.ts'
 
 /** The part of a visible entry that readers of the plane use. */
@@ -181,6 +182,8 @@ export class ServiceTable {
   ownCount = 0
   /** The instances of other zones, by id. Only readers use them. Undefined while there are none. */
   remotes: Map<string, readonly RemoteEntry[]> | undefined
+  /** Created when a site is first chosen for a service that other zones have. */
+  tally: SiteTally | undefined
   /** The state of protection. Created at the first registration. */
   losses: LossSet<Entry> | undefined
   /** Entries that are visible only because this node is cut off, the oldest first. Created when that happens. */
@@ -308,7 +311,9 @@ export class ServiceTable {
     if (!entry.isShown()) return
     this.shownCount += by
     if (!entry.homeZone) this.ownCount += by
-    this.states[trafficStateOf(trafficFactsOf(entry))] += by
+    const facts = trafficFactsOf(entry)
+    this.states[trafficStateOf(facts)] += by
+    this.tally?.count(facts, entry.record.content, by)
     const inZone = (this.#shownByZone.get(entry.zone) ?? 0) + by
     if (inZone === 0) this.#shownByZone.delete(entry.zone)
     else this.#shownByZone.set(entry.zone, inZone)

@@ -80,6 +80,12 @@ export class Zones {
     this.#source.changed(core.options.zone, entry)
   }
 
+  names(): string[] {
+    return this.#linked()
+      .map(({ zone }) => zone)
+      .sort()
+  }
+
   /** The zones that are not removed, by name. With `service`: those that have it, if it is not selected. */
   views(service?: ServiceKey): ZoneView[] {
     const found = this.#linked().filter(({ replica }) => !service || replica.has(service))

@@ -7,7 +7,7 @@ import { catalogRisks, etcdRisks, quotaRisks, sessionRisks } from './catalog.ts'
 import { certificateRisks } from './certificates.ts'
 import { diskRisks, readDisk } from './disk.ts'
 import { memberRisks, releaseRisks } from './members.ts'
-import { clockRisks, peerRisks, versionRisks } from './peers.ts'
+import { clockRisks, peerRisks, sitePolicyRisks, versionRisks } from './peers.ts'
 
 const GIB = 1_024 ** 3
 const DISK = { folder: '/data', freeBytes: 50 * GIB, sizeBytes: 100 * GIB, type: 0xef53 }
@@ -198,4 +198,10 @@ test('names the five oldest sessions that nothing ends', () => {
       .match(/s\d|\d more/g)
       ?.join(),
   ).toBe('s1,s2,s3,s4,s5,3 more')
+})
+
+test('nodes must agree on the policy for other sites', () => {
+  const risksWith = (n2: string) => sitePolicyRisks(new Map(Object.entries({ n1: 'all', n2 })))
+  expect(risksWith('all')).toEqual([])
+  expect(risksWith('own')).toEqual([expect.stringContaining('--sites (n1 has all, n2 has own)')])
 })

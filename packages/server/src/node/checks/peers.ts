@@ -63,6 +63,15 @@ export function clockRisks(members: readonly MemberStatus[]): string[] {
   })
 }
 
+/** `policies`: the value of `--sites`, by the id of the node. */
+export function sitePolicyRisks(policies: ReadonlyMap<string, string>): string[] {
+  if (new Set(policies.values()).size <= 1) return []
+  const list = [...policies].map(([id, policy]) => `${id} has ${policy}`).join(', ')
+  return [
+    `The nodes differ in --sites (${list}), so the sites that a client gets depend on the node; give all the same value.`,
+  ]
+}
+
 /** `versions`: by the id of the node. */
 export function versionRisks(versions: ReadonlyMap<string, string>): string[] {
   if (new Set(versions.values()).size <= 1) return []

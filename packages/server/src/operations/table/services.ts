@@ -92,6 +92,7 @@ export const instances = {
   gap: OPEN_PROPERTY,
   gapToPeers: OPEN_PROPERTY,
   token: OPEN_METHOD,
+  siteNames: OPEN_METHOD,
   deliveredToken: OPEN_METHOD,
   register: writes(({ ref }) => service(ref), {
     forLimitedRights: (scope, request) =>

@@ -128,6 +128,7 @@ export class NodeProcess {
     this.version = node.version
     this.sim = new SimProcess({ queue, random, wallMs: () => node.wallMs(), onDone })
     this.plane = new InstancePlane({
+      sites: 'all',
       aliases: ALIASES,
       node: node.options.id,
       env: 'default',

@@ -47,9 +47,16 @@ export class InstanceRows {
   }
 
   /** `record` is a current or an earlier one of the instance. */
-  static of(instance: ShownInstance, record: ShownInstance['record']): InstanceRows {
+  static of(
+    instance: ShownInstance,
+    record: ShownInstance['record'],
+    datacenter: string,
+  ): InstanceRows {
     const { zone, id, service } = instance
-    const entry = consulEntryOf({ service, zone, id, record, revision: 0, heldSinceMs: 0 })
+    const entry = consulEntryOf(
+      { service, zone, id, record, revision: 0, heldSinceMs: 0 },
+      datacenter,
+    )
     const { registeredAtMs, contentVersion } = record.content
     const overriddenAtMs = record.override ? wallMsOf(record.override.over) : 0
     const indexes = {
@@ -62,9 +69,9 @@ export class InstanceRows {
   }
 
   /** A node that has no registration. Any registration on it decides in its place. */
-  static ofAgent(node: NodeFields, zone: string): InstanceRows {
+  static ofAgent(node: NodeFields, zone: string, datacenter: string): InstanceRows {
     const placement = { zone, rank: Number.MAX_SAFE_INTEGER, key: '', indexes: NODE_INDEXES }
-    return new InstanceRows(entryOfAgent(node), placement)
+    return new InstanceRows(entryOfAgent(node, datacenter), placement)
   }
 
   get isNode(): boolean {

@@ -6,6 +6,8 @@
 
 import { CHECK_STATUSES, invalidArgument } from '@rollcall/protocol'
 import type { NodeFields } from '../../../bridges/consul/index.ts'
+import type { SiteScope } from '../../../operations/index.ts'
+import { DATACENTER } from '../../shared/servers.ts'
 import type { ConsulCheck } from '../entry.ts'
 import { compileFilter, type Filter, type Shape } from '../filter.ts'
 import { InstanceRows, type ListRow } from './instance-rows.ts'
@@ -29,6 +31,9 @@ export interface Selection {
   readonly nodeMeta: readonly string[]
   readonly filter: string
   readonly near: string
+  readonly scope: SiteScope
+  /** Whether the data centre of an instance has the name of its site. */
+  readonly hasSiteNames: boolean
   /** The node of a list of one node, if it exists without a registration: a server, or the caller's. */
   readonly agent?: NodeFields | undefined
 }
@@ -184,7 +189,11 @@ export class ListForm {
 
   rowsOfAgent(): ListRow[] {
     const { agent } = this.#selection
-    return agent ? this.rowsOf(InstanceRows.ofAgent(agent, this.#zone)) : []
+    return agent ? this.rowsOf(InstanceRows.ofAgent(agent, this.#zone, this.datacenterOf())) : []
+  }
+
+  datacenterOf(site: string = this.#zone): string {
+    return this.#selection.hasSiteNames ? site : DATACENTER
   }
 
   /** Returns what a list must keep of a row. */

@@ -89,7 +89,7 @@ export class ListMembers {
   /** Returns the changes since the last call. */
   *changesIn(source: ListSource, admit: Admit): Steps<MemberChange[]> {
     const { instances: plane } = source.operations
-    const { path, name } = source.selection
+    const { path, name, scope } = source.selection
     const node = LIST_KINDS[path].names === 'node' ? hashOf(name.toLowerCase()) : undefined
     const [since, services] = [this.#revision, this.#servicesToRead(source)]
     this.#revision = plane.revision
@@ -103,14 +103,16 @@ export class ListMembers {
       // A service that was dropped and created again may have no revision yet.
       if (revision === undefined || revision === 0 ? !members : revision <= since) continue
       // Each service is read at one moment, so a list never lacks both an instance and its successor.
-      const instances = revision === undefined ? [] : instancesOf(source, key)
+      const view = revision === undefined ? undefined : plane.snapshot(key, scope)
+      const instances = instancesOf(source, key, [...(view?.instances ?? [])])
+      const isOtherSite = (view?.chosenAt ?? 0) > since
       const records = instances.map(({ record }) => record)
       let stayed = 0
       for (let at = 0; at < instances.length; at += 1) {
         const instance = instances[at] as ShownInstance
         const isMember = members?.has(instance) === true
         stayed += Number(isMember)
-        if (instance.revision > since) {
+        if (isOtherSite || instance.revision > since) {
           const record = records[at] as LiveRecord
           if (isMember || mayBeOn(node, instance, record)) changes.push({ instance, record })
         }
@@ -155,8 +157,11 @@ export function isLocal({ content }: LiveRecord): boolean {
   return !hasRegistration(content) && content.addresses.some(isLoopbackAddress)
 }
 
-function instancesOf({ operations, service: asked }: ListSource, key: ServiceKey): ShownInstance[] {
-  const all = [...operations.instances.snapshot(key).instances]
+function instancesOf(
+  { service: asked }: ListSource,
+  key: ServiceKey,
+  all: ShownInstance[],
+): ShownInstance[] {
   const isWhole = asked === undefined || inCapitals(asked) === inCapitals(key.service)
   return isWhole ? all : all.filter((one) => hasAlias(one, asked))
 }

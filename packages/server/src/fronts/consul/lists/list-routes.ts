@@ -13,10 +13,16 @@ import {
   type PlainRequest,
 } from '../../../http/frequent-calls.ts'
 import type { Waiting } from '../../../http/waiting.ts'
-import type { ServiceKey } from '../../../operations/index.ts'
+import {
+  whereToAsk,
+  type Operations,
+  type ServiceKey,
+  type SiteScope,
+} from '../../../operations/index.ts'
 import { nameIn } from '../../shared/requests/foreign-names.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
-import { lookUpsOf } from '../../shared/readers.ts'
+import { isMirror, lookUpsOf } from '../../shared/readers.ts'
+import { hasSiteNames } from '../../shared/servers.ts'
 import { agentNamed } from '../agent.ts'
 import { indexedAnswer } from '../answers.ts'
 import { answerBlocking } from '../blocking.ts'
@@ -80,10 +86,13 @@ function isBlind({ selection, operations }: ListQuery): boolean {
 
 /** As in Consul, only the lists of the instances of a service know `tag`, and one of them `passing`. */
 function askedIn(request: PlainRequest<Named>, path: ListPath): ListQuery {
-  const query = new Query(request)
+  const query = new Query(request, 'linked')
+  const { operations } = request
+  const { site } = query
   const { names } = LIST_KINDS[path]
   const name = request.params['*'] ?? ''
   if (names && name === '') throw invalidArgument(`Missing ${names} name; add it to the path.`)
+  const isHere = site === undefined || site === operations.instances.place.zone
   const selection = {
     path,
     name,
@@ -92,12 +101,26 @@ function askedIn(request: PlainRequest<Named>, path: ListPath): ListQuery {
     nodeMeta: names === 'node' ? [] : query.all('node-meta'),
     filter: query.text('filter'),
     near: query.text('near'),
-    agent: names === 'node' ? agentNamed(request, name) : undefined,
+    scope: site === undefined ? scopeOf(request, path) : { site },
+    hasSiteNames: site !== undefined || hasSiteNames(operations),
+    agent: names === 'node' && isHere ? agentNamed(request, name) : undefined,
   }
   const service = names === 'service' ? nameIn('The name of the service', name) : undefined
-  const { operations } = request
+  if (site !== undefined && service !== undefined) checkCopied(operations, service, site)
   const id = `consul ${operations.caller.rights.digest}${JSON.stringify(selection)}`
   return { id, operations, selection, service, query, takesGzip: acceptsGzip(request) }
+}
+
+/** During a fall-back, alerts and the mirror must still see the failed instances of this site. */
+function scopeOf(request: PlainRequest<Named>, path: ListPath): SiteScope {
+  return LIST_KINDS[path].names === 'service' && !isMirror(request) ? 'chosen' : 'own-and-chosen'
+}
+
+/** An empty list would tell the client that the site has no instance. */
+function checkCopied({ instances }: Operations, service: string, site: string): void {
+  const zones = instances.zonesWith({ env: instances.place.env, service })
+  const omitted = zones.filter(({ zone }) => zone === site)
+  if (omitted.length > 0) throw invalidArgument(`This node has no copy; ${whereToAsk(omitted)}.`)
 }
 
 /** The lists that name no service have no addresses of instances, or only those of one node. */

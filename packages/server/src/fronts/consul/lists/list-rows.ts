@@ -158,7 +158,8 @@ export class ListRows {
   #rowsOf(instance: ShownInstance, record: LiveRecord): ListRow[] {
     if (this.#filtered % INSTANCES_PER_FILTER_LIMIT === 0) this.form.begin()
     this.#filtered += 1
-    return this.form.rowsOf(InstanceRows.of(instance, record))
+    const datacenter = this.form.datacenterOf(instance.homeZone?.zone)
+    return this.form.rowsOf(InstanceRows.of(instance, record, datacenter))
   }
 
   #edit(rows: readonly ListRow[], count: number): void {

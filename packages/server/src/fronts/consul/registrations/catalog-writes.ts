@@ -35,7 +35,7 @@ export function addCatalogWrites(api: FastifyInstance, { consul }: ConsulOptions
       handle: async (request) => {
         const fields = new BodyFields(jsonIn(request.body))
         const datacenter = textIn(fields, 'Datacenter') ?? new Query(request).text('dc')
-        checkDatacenter(datacenter, request.operations)
+        checkDatacenter(datacenter, request.operations, 'own')
         refuseNamespaces(fields)
         const node = textIn(fields, 'Node')
         if (node === undefined || node.length > LIMITS.hostnameMaxLength) {

@@ -40,7 +40,7 @@ function* piecesOf(operations: Operations, services: Iterable<ServiceKey>): Iter
     const service = serviceAt(instances, key)
     if (!service) continue
     const clusters = new Map<string, string[]>()
-    for (const instance of instances.snapshot(key).instances) {
+    for (const instance of instances.snapshot(key, 'own-and-chosen').instances) {
       yield ''
       const host = hostOf(service, instance, offer)
       if (!host) continue

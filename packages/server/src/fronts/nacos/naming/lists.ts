@@ -111,6 +111,7 @@ export class NacosLists {
     if (isCurrent(known, instances.revisionOf(key) ?? 0)) return known
     const form = {
       id,
+      scope: 'chosen' as const,
       encode: (snapshot: ServiceSnapshot, slot: Slot) => encode(snapshot, slot, { query, offer }),
     }
     return andThen(this.#bodies.inForm(instances, key, form), (encoded) => {

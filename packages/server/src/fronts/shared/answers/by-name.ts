@@ -12,6 +12,7 @@ import {
   type Instances,
   type ServiceKey,
   type ShownInstance,
+  type SiteScope,
 } from '../../../operations/index.ts'
 import { nameAsJson } from '../requests/foreign-names.ts'
 import { jsonListPieces, streamOf } from './long-text.ts'
@@ -19,6 +20,7 @@ import { lastChangeOf } from '../discovery-instances.ts'
 
 export interface ByName {
   readonly clock: Clock
+  readonly scope?: SiteScope
   /** The text before and after the object of lists. */
   readonly before: string
   readonly after: string
@@ -39,7 +41,7 @@ export function streamByName(instances: Instances, byName: ByName): Readable {
 function* piecesOf(
   instances: Instances,
   services: Iterable<ServiceKey>,
-  { before, after, encode }: ByName,
+  { before, after, encode, scope }: ByName,
 ): Iterable<string> {
   const named = new Map<string, ServiceKey[]>()
   for (const { env, service } of services) {
@@ -50,7 +52,7 @@ function* piecesOf(
   let latest = 0n
   function* inServices(keys: readonly ServiceKey[]): Iterable<ShownInstance> {
     for (const key of keys) {
-      const snapshot = instances.snapshot(key)
+      const snapshot = instances.snapshot(key, scope)
       latest = lastChangeOf(snapshot)
       yield* snapshot.instances
     }

@@ -8,7 +8,12 @@
 import { HEADERS } from '@rollcall/protocol'
 import type { Later, Steps } from '@rollcall/runtime'
 import type { PlainAnswer } from '../../../http/frequent-calls.ts'
-import type { Instances, ServiceKey, ServiceSnapshot } from '../../../operations/index.ts'
+import type {
+  Instances,
+  ServiceKey,
+  ServiceSnapshot,
+  SiteScope,
+} from '../../../operations/index.ts'
 import type { AnswerCache } from './answer-cache.ts'
 import { VARY } from './gzip.ts'
 import type { InstanceFilter } from '../requests/instance-filter.ts'
@@ -44,6 +49,7 @@ export interface ServiceBody extends Encoded {
 export interface Form<Body extends Encoded> {
   /** Starts with the name of the front, and contains all that the body depends on except the snapshot. */
   readonly id: string
+  readonly scope?: SiteScope
   encode(snapshot: ServiceSnapshot, slot: Slot): Steps<Body>
 }
 
@@ -72,7 +78,7 @@ export class ServiceBodies {
       id: `service ${key.env} ${key.service} ${form.id}`,
       // Revision 0 does not identify a state.
       version: () => instances.revisionOf(key) || undefined,
-      make: (slot) => form.encode(instances.snapshot(key), slot),
+      make: (slot) => form.encode(instances.snapshot(key, form.scope), slot),
     })
   }
 }

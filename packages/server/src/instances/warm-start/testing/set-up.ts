@@ -65,6 +65,7 @@ function newNode(folder: string, fake: FakeClock, options: NodeSetUp) {
   const { stopWithinMs = HOUR_MS, journalLimits } = options
   const { log, lines } = recordingLog()
   const plane = new InstancePlane({
+    sites: 'all',
     aliases: ALIASES,
     node,
     env: 'default',

@@ -1,0 +1,111 @@
+import { DISCOVERY_SERVICE } from '@rollcall/protocol'
+import { expect, test } from 'vitest'
+import { linkSites, type Site } from '../../testing/linked-sites.ts'
+import type { SiteScope } from './sites.ts'
+
+const DB = { env: 'default', service: 'db' }
+const OWN_FIRST = { sites: 'own-first' } as const
+const DOWN = { status: 'down' } as const
+
+function idsAt({ plane }: Site, scope: SiteScope = 'chosen'): string {
+  return Array.from(plane.snapshot(DB, scope).instances, ({ id }) => id).join()
+}
+
+function whyAt({ plane }: Site): string {
+  return plane.explain(DB).sentence.replace(/.*?( At the site|$)/, '$1')
+}
+
+test('takes the site with the best state: the own among equals, and then the first by name', async () => {
+  await using t = await linkSites(['west', 'north', 'south'], OWN_FIRST)
+  t.south.put('s')
+  t.west.put('w')
+  t.north.put('n')
+  expect([t.west, t.north, t.south].map((site) => idsAt(site))).toEqual(['w', 'n', 's'])
+  t.west.put('w', { weight: 0 })
+  expect([idsAt(t.west), idsAt(t.west, 'own-and-chosen')]).toEqual(['n', 'w,n'])
+  t.links.cut('west', 'north')
+  t.links.cut('north', 'west')
+  t.run(15_000)
+  expect(idsAt(t.west)).toBe('s')
+  t.south.put('s', DOWN)
+  expect(idsAt(t.west)).toBe('w')
+  t.west.put('w', DOWN)
+  expect([idsAt(t.west), idsAt(t.west, { site: 'south' })]).toEqual(['n', 's'])
+})
+
+test('stays at the own site while one instance there is usable, or none anywhere', async () => {
+  await using t = await linkSites(['east', 'west'], OWN_FIRST)
+  t.west.put('w')
+  t.east.put('a')
+  t.east.put('b')
+  expect(idsAt(t.east)).toBe('a,b')
+  t.east.put('a', DOWN)
+  expect(idsAt(t.east, 'own-and-chosen')).toBe('a,b')
+  t.east.put('b', DOWN)
+  expect(idsAt(t.east)).toBe('w')
+  t.west.put('w', DOWN)
+  expect(idsAt(t.east)).toBe('a,b')
+})
+
+test('a view has the revision of the last flip of its choice', async () => {
+  await using t = await linkSites(['east', 'west'], OWN_FIRST)
+  const view = () => t.east.plane.snapshot(DB, 'chosen')
+  t.east.put('e')
+  t.west.put('w')
+  expect(view().chosenAt).toBe(0)
+  t.east.remove('e')
+  const { revision, chosenAt } = view()
+  t.west.put('w2')
+  expect([chosenAt, view().chosenAt]).toEqual([revision, revision])
+  t.west.remove('w2')
+  expect(idsAt(t.east)).toBe('w')
+})
+
+test('any visible instance forbids the fall-back, by a tag or by its metadata', async () => {
+  await using t = await linkSites(['east', 'west'], OWN_FIRST)
+  t.east.put('e', { ...DOWN, tags: ['rollcall-no-fallback'] })
+  t.west.put('w')
+  expect(idsAt(t.east)).toBe('e')
+  expect(whyAt(t.east)).toContain(
+    'no usable instance: an instance forbids the fall-back with "rollcall-no-fallback".',
+  )
+  t.east.remove('e')
+  const offeredWith = (value: string): string => {
+    t.west.put('w', { metadata: { 'rollcall-no-fallback': value } })
+    return idsAt(t.east)
+  }
+  expect(['true', '', 'false'].map(offeredWith)).toEqual(['', '', 'w'])
+})
+
+test('the policy "own" and the services of the registry never fall back', async () => {
+  await using own = await linkSites(['east', 'west'], { sites: 'own' })
+  own.west.put('w')
+  expect(idsAt(own.east)).toBe('')
+  expect(whyAt(own.east)).toContain('no usable instance: this node runs with --sites own.')
+  await using t = await linkSites(['east', 'west'], OWN_FIRST)
+  t.east.plane.registerSelf({ addresses: ['http://east.test:7400'], ...DOWN })
+  const nodes = { ...DB, service: DISCOVERY_SERVICE }
+  expect([...t.east.plane.snapshot(nodes, 'chosen').instances]).toMatchObject([{ id: 'east' }])
+  expect(t.east.plane.explain(nodes).sentence).toContain('the registry never fall back')
+})
+
+test('explain says which site a caller gets, once another site has the service', async () => {
+  await using t = await linkSites(['east', 'west'], OWN_FIRST)
+  const gets = ' At the site "east", clients of other registries and of DNS get'
+  expect(whyAt(t.east)).toBe('')
+  t.east.put('e')
+  expect(whyAt(t.east)).toBe('')
+  t.west.put('w')
+  expect(whyAt(t.east)).toBe(
+    `${gets} only their own site, because no other has an instance in a better state.`,
+  )
+  t.east.put('e', DOWN)
+  expect(whyAt(t.east)).toBe(`${gets} the site "west", because their own has no usable instance.`)
+  await using mixed = await linkSites(['east', 'west'])
+  mixed.east.put('e')
+  mixed.west.put('w')
+  expect(idsAt(mixed.east)).toBe('e,w')
+  expect(whyAt(mixed.east)).toBe(
+    `${gets} the instances of all sites; --sites own-first keeps them apart.`,
+  )
+})

@@ -1,0 +1,50 @@
+/**
+ * Counts the instances of one service by site and rank, so that choosing a site visits no instance.
+ *
+ * @module
+ */
+
+import { trafficRankOf, type TrafficFacts } from '@rollcall/protocol'
+import { getOrAdd } from '@rollcall/runtime'
+import type { Facts } from '../record/facts.ts'
+
+/** The tag, or the key of metadata, with which any instance forbids the fall-back of its service. */
+export const NO_FALLBACK = 'rollcall-no-fallback'
+/** Stands for the site of this node. It sorts before every name, and so wins among equal sites. */
+const OWN = ''
+
+export class SiteTally {
+  /** The other site that readers last got, and the revision of the service at that choice. */
+  fallback: string | undefined
+  chosenAt = 0
+  /** The number of instances at each site, by their rank. */
+  readonly #byRank = new Map<number, Map<string, number>>()
+  #marked = 0
+
+  get isMarked(): boolean {
+    return this.#marked > 0
+  }
+
+  /** Adds (1) or subtracts (-1) a visible instance. */
+  count(
+    facts: TrafficFacts,
+    { tags, metadata }: Pick<Facts, 'tags' | 'metadata'>,
+    by: 1 | -1,
+  ): void {
+    const isMarked = tags.includes(NO_FALLBACK) || (metadata[NO_FALLBACK] ?? 'false') !== 'false'
+    if (isMarked) this.#marked += by
+    const [rank, site] = [trafficRankOf(facts), facts.homeZone ?? OWN]
+    if (rank === Infinity) return
+    const sites = getOrAdd(this.#byRank, rank, () => new Map())
+    const count = (sites.get(site) ?? 0) + by
+    if (count > 0) sites.set(site, count)
+    else if (sites.delete(site) && sites.size === 0) this.#byRank.delete(rank)
+  }
+
+  /** Returns the first by name of the sites with the best rank; undefined if no site is better than the own. */
+  betterSite(): string | undefined {
+    const best = this.#byRank.get(Math.min(...this.#byRank.keys()))
+    const [first = OWN] = [...(best?.keys() ?? [])].sort()
+    return first === OWN ? undefined : first
+  }
+}
