@@ -122,6 +122,18 @@ export function unlessCode(code: Expected, act: () => unknown): unknown {
 /** `any` stands for all codes, but never for a bug. */
 type Expected = ErrorCode | 'any'
 
+/** Returns a `RegistryError`, and throws any other error, which is a bug. */
+export function unlessBug(error: unknown): RegistryError {
+  if (error instanceof RegistryError) return error
+  throw error
+}
+
+/** The fields of a log line about an expected failure. Throws any other error. */
+export function failureFacts(error: unknown): { readonly code: string; readonly reason: string } {
+  const { code, message } = unlessBug(error)
+  return { code, reason: message }
+}
+
 /** The error for a value of the wrong form. */
 export function invalidArgument(message: string, details: ErrorDetails = {}): RegistryError {
   return new RegistryError('invalid_argument', message, { details })

@@ -7,6 +7,7 @@
 export {
   checkLimit,
   ERROR_CODES,
+  failureFacts,
   hasCode,
   invalidArgument,
   isRefusalCode,
@@ -14,6 +15,7 @@ export {
   REFUSAL_CODES,
   RegistryError,
   settingExceeded,
+  unlessBug,
   unlessCode,
   type ErrorCode,
   type ErrorDetails,

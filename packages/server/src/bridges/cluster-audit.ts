@@ -7,18 +7,24 @@
 
 import {
   hasCode,
-  RegistryError,
-  storedName,
   invalidArgument,
   isName,
+  RegistryError,
+  storedName,
+  unlessBug,
   type AuditLine,
   type AuditPage,
   type ClusterAuditQuery,
 } from '@rollcall/protocol'
 import { compareText, tryJson, within, type Clock } from '@rollcall/runtime'
 import type { MemberStatus } from '../instances/index.ts'
-import { AUDIT_DEFAULT_LIMIT } from '../security/index.ts'
-import type { Audit, AuditPlace, AuditSearch, FoundLine } from '../security/index.ts'
+import {
+  AUDIT_DEFAULT_LIMIT,
+  type Audit,
+  type AuditPlace,
+  type AuditSearch,
+  type FoundLine,
+} from '../security/index.ts'
 import type { NodeShares, Topic } from './calls/node-shares.ts'
 
 interface ClusterAuditOptions {
@@ -100,12 +106,8 @@ export class ClusterAudit {
       const state = member.state === 'lost' ? 'is not reachable' : 'has stopped'
       return new RegistryError('unavailable', `The node ${id} ${state}.`)
     }
-    try {
-      return await (search.refused === true ? this.#refusals : this.#topic).ask(id, search)
-    } catch (error) {
-      if (error instanceof RegistryError) return error
-      throw error
-    }
+    const topic = search.refused === true ? this.#refusals : this.#topic
+    return await topic.ask(id, search).catch(unlessBug)
   }
 
   async #share(search: AuditSearch): Promise<Share> {

@@ -1,7 +1,6 @@
-import type { Actor } from '@rollcall/runtime'
+import { allOf, type Actor } from '@rollcall/runtime'
 import { Backups } from './backup/backups.ts'
-import { CatalogCore } from './catalog-core.ts'
-import type { CatalogOptions, ReadPoint, ReadQuery } from './catalog-core.ts'
+import { CatalogCore, type CatalogOptions, type ReadPoint, type ReadQuery } from './catalog-core.ts'
 import { Definitions } from './definitions/definitions.ts'
 import { Elections } from './elections/elections.ts'
 import { Leaders, Locks } from './elections/queues.ts'
@@ -193,12 +192,9 @@ export class Catalog implements Actor {
   /** Calls `listener` with the part of the view that has changed. */
   subscribe(listener: (part: (typeof PARTS)[number][1]) => void): () => void {
     const { keyFeed } = this.#core.view
-    const ends = PARTS.map(([family, part]) =>
-      keyFeed.subscribe(`${family}/`, () => listener(part)),
-    )
-    return () => {
-      for (const end of ends) end()
-    }
+    const follow = ([family, part]: (typeof PARTS)[number]) =>
+      keyFeed.subscribe(`${family}/`, () => listener(part))
+    return allOf(...PARTS.map(follow))
   }
 
   /** Returns the state of the view; undefined before the first view exists. */

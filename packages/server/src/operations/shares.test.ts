@@ -3,11 +3,20 @@ import { chunksOf, start } from '@rollcall/runtime'
 import { byRun, inLongRun, until } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import type { Operation } from '../catalog/engine.ts'
+import { putRecord } from '../catalog/json-record.ts'
 import { groupSpecKey, ownerKey, sentinelRulesKey } from '../catalog/key-schema.ts'
-import { aliveKey, putRecord, sessionKey } from '../catalog/sessions/records.ts'
+import { aliveKey, sessionKey } from '../catalog/sessions/records.ts'
 import { CALLERS } from '../security/index.ts'
-import { accessText, as, memoryAudit, openWatch, setUpApp, withLimits } from '../testing/index.ts'
-import type { Answer, AppSetUp } from '../testing/index.ts'
+import {
+  accessText,
+  as,
+  memoryAudit,
+  openWatch,
+  setUpApp,
+  withLimits,
+  type Answer,
+  type AppSetUp,
+} from '../testing/index.ts'
 import { TestIssuer } from '../testing/issuer.ts'
 
 // The long run fills limits of 100,000 records.

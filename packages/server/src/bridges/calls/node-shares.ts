@@ -6,7 +6,7 @@
  * @module
  */
 
-import { RegistryError, type ErrorCode, type ErrorDetails } from '@rollcall/protocol'
+import { RegistryError, unlessBug, type ErrorCode, type ErrorDetails } from '@rollcall/protocol'
 import type { MemberStatus } from '../../instances/index.ts'
 import type { CallingNodes } from './calling-nodes.ts'
 
@@ -105,14 +105,11 @@ async function gather<Answer>(
 ): Promise<Shares<Answer>> {
   const answers = new Map<string, Answer>()
   const failures = new Map<string, string>()
-  const askOne = async (node: string) => {
-    try {
-      answers.set(node, await ask(node))
-    } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
-      failures.set(node, error.message)
-    }
-  }
+  const askOne = (node: string) =>
+    ask(node).then(
+      (answer) => answers.set(node, answer),
+      (error: unknown) => failures.set(node, unlessBug(error).message),
+    )
   await Promise.all([...new Set(nodes)].map(askOne))
   return { answers, failures }
 }

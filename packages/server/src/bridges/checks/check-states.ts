@@ -44,15 +44,10 @@ export function reportedIn(record: InstanceRecord, { reported = [] }: Definition
 export function calledIn(record: InstanceRecord, { checks }: Definition): Health | undefined {
   if (checks?.[0]?.key === undefined) return undefined
   const before = statesIn(record).filter((state) => !isReported(state) && !state.ofNode)
-  const parts = checks.map(({ key = '', firstStatus }) =>
-    healthOf(
-      before.find((old) => old.key === key) ?? {
-        key,
-        status: initialStatus(firstStatus),
-        output: '',
-      },
-    ),
-  )
+  const parts = checks.map(({ key = '', firstStatus }) => {
+    const first = { key, status: initialStatus(firstStatus), output: '' }
+    return healthOf(before.find((old) => old.key === key) ?? first)
+  })
   return { ...worstOf(parts), parts }
 }
 

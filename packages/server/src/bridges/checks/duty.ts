@@ -6,7 +6,7 @@
  */
 
 import { UNCHECKED } from '@rollcall/checks'
-import { RegistryError } from '@rollcall/protocol'
+import { failureFacts } from '@rollcall/protocol'
 import type { ClockAndLog, Logger } from '@rollcall/runtime'
 import type { Catalog, StoredDefinition } from '../../catalog/index.ts'
 import {
@@ -199,11 +199,12 @@ export class Duty {
   }
 
   #failed(error: unknown): void {
-    if (!(error instanceof RegistryError)) throw error
     const { failureLog, clock } = this.#parts
-    const { code, message: reason } = error
     const { env, service } = this.key
-    failureLog.warn({ env, service, code, reason }, 'failed to update a persistent instance')
+    failureLog.warn(
+      { env, service, ...failureFacts(error) },
+      'failed to update a persistent instance',
+    )
     this.#reviewBy(clock.monotonicMs() + RETRY_MS)
   }
 

@@ -99,28 +99,19 @@ export class PersistentInstances implements Actor {
    * `body.foreign`, so it must not repeat the headers, body or query of a check.
    */
   async register(request: PersistentRequest): Promise<Registered> {
-    const key = this.#options.instances.resolve(request.ref)
-    return this.#queue.run({ exclusive: [instanceKeyText(key)] }, () =>
-      this.#register(key, request),
-    )
+    return this.#inTurn(request.ref, (key) => this.#register(key, request))
   }
 
   /** Also removes the checks of the instance, which would undo the status. Rejects as `register` does. */
   async setHealth(request: HealthRequest): Promise<HealthOutcome> {
-    const { instances } = this.#options
-    const key = instances.resolve(request.ref)
-    return this.#queue.run(
-      { exclusive: [instanceKeyText(key)] },
-      async (): Promise<HealthOutcome> => {
-        const [body, { content }] = [this.bodyOf(key), instances.persistent.recordOf(key)]
-        if (!body || !content || protocolOf(content) !== request.registeredWith) return 'unknown'
-        if (body.status === 'out_of_service') return 'drained'
-        return this.#register(key, {
-          ...request,
-          body: { ...body, checks: [], status: request.status },
-        })
-      },
-    )
+    const { persistent } = this.#options.instances
+    return this.#inTurn(request.ref, async (key): Promise<HealthOutcome> => {
+      const [body, { content }] = [this.bodyOf(key), persistent.recordOf(key)]
+      if (!body || !content || protocolOf(content) !== request.registeredWith) return 'unknown'
+      if (body.status === 'out_of_service') return 'drained'
+      const withoutChecks = { ...body, checks: [], status: request.status }
+      return this.#register(key, { ...request, body: withoutChecks })
+    })
   }
 
   /** Rejects as `register` would for the content of the request, and changes nothing. */
@@ -179,6 +170,12 @@ export class PersistentInstances implements Actor {
     await definitions.replace(stored, definition)
     const [now, record] = [definitions.get(key), instances.persistent.recordOf(key)]
     if (now && isLive(record)) publish(this.#options, now, verdictIn(record, now))
+  }
+
+  /** The writes of one instance run one after another. */
+  #inTurn<Answer>(ref: InstanceRef, act: (key: InstanceKey) => Promise<Answer>): Promise<Answer> {
+    const key = this.#options.instances.resolve(ref)
+    return this.#queue.run({ exclusive: [instanceKeyText(key)] }, () => act(key))
   }
 
   async #register(key: InstanceKey, request: PersistentRequest): Promise<Registered> {

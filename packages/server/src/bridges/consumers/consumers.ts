@@ -5,13 +5,13 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
-import type {
-  ConsumerSummary,
-  Coverage,
-  KeyWatchers,
-  ServiceConsumers,
-  ServiceDependencies,
+import {
+  RegistryError,
+  type ConsumerSummary,
+  type Coverage,
+  type KeyWatchers,
+  type ServiceConsumers,
+  type ServiceDependencies,
 } from '@rollcall/protocol'
 import { stepwise, type Actor, type Clock, type Steps } from '@rollcall/runtime'
 import type { InstancePlane, MemberStatus, ServiceKey } from '../../instances/index.ts'
@@ -102,15 +102,8 @@ export class Consumers implements Actor {
 
   async of({ env, service }: ServiceKey, query: ConsumersQuery = {}): Promise<ServiceConsumers> {
     const shares = await this.#askAll(this.#consumers, { env, service })
-    const all = [...shares.answers.values()]
-    const named = await this.#list(
-      all.flatMap((share) => share.named),
-      query,
-    )
-    const readAll = await this.#list(
-      all.flatMap((share) => share.readAll),
-      query,
-    )
+    const listOf = (part: 'named' | 'readAll') => this.#list(groupsIn(shares, part), query)
+    const [named, readAll] = [await listOf('named'), await listOf('readAll')]
     const { services, total, unnamed, callers, protocols } = named
     const coverage = this.#coverage(shares, {
       readAll: readAll.total > 0,
@@ -148,7 +141,7 @@ export class Consumers implements Actor {
 
   async watchersOf(key: string, query: ConsumersQuery = {}): Promise<KeyWatchers> {
     const shares = await this.#askAll(this.#watchers, key)
-    const groups = [...shares.answers.values()].flatMap((share) => share.named)
+    const groups = groupsIn(shares, 'named')
     const { catalog } = this.#options
     // The view of another node may lack the last change.
     const changedAt = catalog?.readNow() && catalog.marked.changedAt(key)
@@ -268,4 +261,8 @@ export class Consumers implements Actor {
     const general = Object.entries(CAVEATS).flatMap(([name, text]) => (applies[name] ? text : []))
     return coverageOf(shares, { nowMs: clock.wallMs(), general })
   }
+}
+
+function groupsIn({ answers }: Shares<CallersShare>, part: 'named' | 'readAll'): CallerGroup[] {
+  return [...answers.values()].flatMap((share) => share[part])
 }

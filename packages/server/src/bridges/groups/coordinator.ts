@@ -11,8 +11,15 @@
  * @module
  */
 
-import { hasCode, RegistryError } from '@rollcall/protocol'
-import { together, withoutRepeats, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { failureFacts, hasCode } from '@rollcall/protocol'
+import {
+  getOrAdd,
+  together,
+  withoutRepeats,
+  type Actor,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import {
   fixedCount,
   keptByOthers,
@@ -155,8 +162,7 @@ export class GroupCoordinator implements Actor {
     const { clock, catalog, limits } = this.#options
     // The group may have been deleted while an earlier one was planned.
     if (!group.spec) return 0
-    const schedule = this.#schedules.get(group) ?? new GroupSchedule(catalog.groups)
-    this.#schedules.set(group, schedule)
+    const schedule = getOrAdd(this.#schedules, group, () => new GroupSchedule(catalog.groups))
     try {
       const list = this.#listOf(group)
       const next = schedule.next(group, list, clock.monotonicMs())
@@ -169,11 +175,9 @@ export class GroupCoordinator implements Actor {
       await this.#publish(name, group, { ...planned, members, forgotten })
       return next.total
     } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
       if (hasCode(error, 'group_not_found')) return 0
+      this.#log.warn({ group: name, ...failureFacts(error) }, 'could not assign shards, retrying')
       schedule.retry(clock.monotonicMs())
-      const { code, message } = error
-      this.#log.warn({ group: name, code, reason: message }, 'could not assign shards, retrying')
       return 0
     }
   }
@@ -208,7 +212,6 @@ function count({ total, unassigned }: GroupPlan): ShardCounts {
   return { total, unassigned: unassigned.size, idle }
 }
 
-function isEmpty(items: Iterable<unknown>): boolean {
-  for (const _ of items) return false
-  return true
+function isEmpty([first]: Iterable<unknown>): boolean {
+  return first === undefined
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { RegistryError, unlessCode } from '@rollcall/protocol'
+import { failureFacts, unlessCode } from '@rollcall/protocol'
 import { withoutRepeats, type Actor, type ClockAndLog, type Logger } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 
@@ -54,13 +54,9 @@ export class Seat implements Actor {
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
     while (await clock.sleep(LOOK_EVERY_MS, signal)) {
-      try {
-        await this.#look()
-      } catch (error) {
-        if (!(error instanceof RegistryError)) throw error
-        const { code, message } = error
-        this.#log.warn({ code, reason: message }, 'could not renew the coordination of groups')
-      }
+      await this.#look().catch((error: unknown) => {
+        this.#log.warn(failureFacts(error), 'could not renew the coordination of groups')
+      })
     }
     await this.#leave().catch(() => {})
   }

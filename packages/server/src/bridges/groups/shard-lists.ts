@@ -24,7 +24,7 @@ export interface ShardListsOptions {
   readonly catalog: Pick<Catalog, 'readNow'> & {
     readonly resources: Pick<Catalog['resources'], 'list'>
   }
-  readonly sentinel: Pick<SentinelDirectory, 'live' | 'isCertain' | 'subscribe'>
+  readonly sentinel: Pick<SentinelDirectory, 'live' | 'isCertain' | 'version'>
   readonly clock: Pick<Clock, 'monotonicMs'>
 }
 
@@ -53,13 +53,9 @@ export class ShardLists {
   #machines = { version: 0, sinceMs: -Infinity }
   /** Whether a namespace exists, at one revision. */
   #namespaces = { revision: 0, exists: new Map<string, boolean>() }
-  #sentinelChanges = 0
 
   constructor(options: ShardListsOptions) {
     this.#options = options
-    options.sentinel.subscribe(() => {
-      this.#sentinelChanges += 1
-    })
   }
 
   of({ source, affinity }: Pick<GroupSpec, 'source' | 'affinity'>): ShardList {
@@ -69,7 +65,7 @@ export class ShardLists {
     if ('machines' in source) return this.#machinesOf(source.machines, affinity)
     if ('sentinel' in source) {
       const shards = sentinelShards(sentinel.live(), source.sentinel)
-      return { version: this.#sentinelChanges, isComplete: sentinel.isCertain, shards }
+      return { version: sentinel.version, isComplete: sentinel.isCertain, shards }
     }
     const { service, env = instances.place.env } = source
     const { revision, own: shown } = instances.snapshot({ env, service })

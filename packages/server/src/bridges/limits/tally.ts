@@ -9,6 +9,7 @@
  */
 
 import type { Area } from '@rollcall/protocol'
+import { getOrAdd } from '@rollcall/runtime'
 import type { Rights } from '../../security/index.ts'
 
 interface Sum {
@@ -71,13 +72,11 @@ export class Tally {
 
   #cellAt(prefix: string): Cell {
     const key = this.#keyOf(prefix)
-    const cell: Cell = this.#cells.get(key) ?? { prefix, writers: [], sums: new Map() }
-    this.#cells.set(key, cell)
     if (!this.#lengths.includes(key.length)) {
       this.#lengths.push(key.length)
       this.#lengths.sort((left, right) => right - left)
     }
-    return cell
+    return getOrAdd(this.#cells, key, () => ({ prefix, writers: [], sums: new Map() }))
   }
 
   #cellOf(name: string): Cell | undefined {

@@ -22,13 +22,12 @@ import {
   type MachineChange,
   type AgentReport,
 } from './machine-changes.ts'
+import { MACHINES_OF_NO_ENV } from './sightings.ts'
 import { PLACED_AT, REPORT_TAG, unlessGone } from './unplaced.ts'
 
 const SEPARATOR = ','
 /** The limit of the old and of the new addresses in an instance. The catalog receives all of them. */
 const IPS_CHARACTERS = 1_500
-/** A name that no env has, so `elsewhere` returns all envs. */
-const NO_ENV = ''
 
 export interface MachineReportsOptions {
   readonly instances: InstancePlane
@@ -83,7 +82,7 @@ export class MachineReports {
 
   /** Returns the envs in which agents run. Undefined stands for a caller that may not know them. */
   envs(): readonly { readonly env: string }[] | undefined {
-    return this.#options.instances.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })
+    return this.#options.instances.elsewhere(MACHINES_OF_NO_ENV)
   }
 
   #change(report: AgentReport, { hosts }: Claiming): Promise<ChangedMachine | undefined> {

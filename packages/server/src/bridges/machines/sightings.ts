@@ -4,7 +4,12 @@
  * @module
  */
 
-import type { InstancePlane, ServiceChanges, ShownInstance } from '../../instances/index.ts'
+import type {
+  InstancePlane,
+  ServiceChanges,
+  ServiceKey,
+  ShownInstance,
+} from '../../instances/index.ts'
 import { MACHINE_SERVICE } from '@rollcall/protocol'
 import { Serial } from '@rollcall/runtime'
 
@@ -23,8 +28,8 @@ export interface Sighting {
   readonly isHeld: boolean
 }
 
-/** A name that no env has, so `elsewhere` returns all envs. */
-const NO_ENV = ''
+/** No env has this name, so `elsewhere` returns all envs. */
+export const MACHINES_OF_NO_ENV: ServiceKey = { env: '', service: MACHINE_SERVICE }
 /** Takes a few milliseconds. */
 const SLICE = 5_000
 
@@ -50,7 +55,7 @@ export class Sightings {
 
   async #follow(yieldTurn: () => Promise<unknown>): Promise<void> {
     const { plane } = this.#options
-    for (const { env } of plane.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })) {
+    for (const { env } of plane.elsewhere(MACHINES_OF_NO_ENV)) {
       if (this.#subscriptions.has(env)) continue
       const key = { env, service: MACHINE_SERVICE }
       const stop = plane.subscribe(key, (changes) => {

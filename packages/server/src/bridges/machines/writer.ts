@@ -5,7 +5,7 @@
  * @module
  */
 
-import { RegistryError, type ErrorCode } from '@rollcall/protocol/errors'
+import { unlessBug, type ErrorCode, type RegistryError } from '@rollcall/protocol/errors'
 import { chunksOf, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import type { ShownInstance } from '../../instances/index.ts'
 import type { Absences } from './absences.ts'
@@ -62,43 +62,30 @@ export class PresenceWriter {
     const done: Record<string, number> = {}
     const failures: RegistryError[] = []
     for (const some of chunksOf(tasks, AT_ONCE)) {
-      const ends = await Promise.all(some.map((task) => this.#tryTo(task)))
-      ends.forEach((end, index) => {
-        const verdict = some[index]?.verdict ?? ''
-        if (end === 'done') done[verdict] = (done[verdict] ?? 0) + 1
-        else if (end !== 'late') failures.push(end)
-      })
+      const ends = await Promise.all(some.map((task) => this.#do(task).catch(unlessBug)))
+      for (const end of ends) {
+        if (typeof end === 'string') done[end] = (done[end] ?? 0) + 1
+        else if (!LATE.has(end.code)) failures.push(end)
+      }
       if (failures.some(({ code }) => NOT_NOW.has(code))) break
     }
     this.#log(done, failures)
   }
 
-  async #tryTo(task: Task | NewMachine): Promise<'done' | 'late' | RegistryError> {
-    try {
-      await this.#do(task)
-      this.#options.log.debug(
-        { machine: task.hostname, verdict: task.verdict },
-        'updated a machine',
-      )
-      return 'done'
-    } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
-      return LATE.has(error.code) ? 'late' : error
-    }
-  }
-
-  async #do(task: Task | NewMachine): Promise<void> {
-    const { machines, absences, clock } = this.#options
+  /** Returns the verdict that it has written. */
+  async #do(task: Task | NewMachine): Promise<string> {
+    const { machines, absences, clock, log } = this.#options
     const { hostname, verdict } = task
-    if (verdict === 'register') {
-      await machines.register(hostname, propertiesOf(task.shown))
-      return
+    if (verdict === 'register') await machines.register(hostname, propertiesOf(task.shown))
+    else {
+      const unlessNewer = { ns: task.ns, ifRevision: task.revision }
+      if (verdict === 'remove') await machines.remove(hostname, unlessNewer)
+      else await machines.merge(hostname, writtenBy(verdict, clock.wallMs()), unlessNewer)
+      // After its sleep, the machine gets a grace period, however long it was absent.
+      if (verdict === 'wake') absences.forget(subjectOf(task))
     }
-    const unlessNewer = { ns: task.ns, ifRevision: task.revision }
-    if (verdict === 'remove') await machines.remove(hostname, unlessNewer)
-    else await machines.merge(hostname, writtenBy(verdict, clock.wallMs()), unlessNewer)
-    // After its sleep, the machine gets a grace period, however long it was absent.
-    if (verdict === 'wake') absences.forget(subjectOf(task))
+    log.debug({ machine: hostname, verdict }, 'updated a machine')
+    return verdict
   }
 
   #log(done: Readonly<Record<string, number>>, failures: readonly RegistryError[]): void {

@@ -91,8 +91,7 @@ export class OverdueHeartbeats {
     const services = new Map<string, OverdueService>()
     for (const { env, service, count, instances } of [own, ...answers.values()].flat()) {
       const text = serviceKeyText({ env, service })
-      const sum = services.get(text) ?? { env, service, count: 0, instances: [] }
-      services.set(text, sum)
+      const sum = getOrAdd(services, text, () => ({ env, service, count: 0, instances: [] }))
       sum.count += count
       const room = limitOf(question) - sum.instances.length
       sum.instances.push(...instances.slice(0, room).map((one) => atWallTime(one, wallMs)))

@@ -112,36 +112,34 @@ describe('live machines', () => {
   })
 })
 
-describe('a subscription', () => {
-  test('reports machines that appear, change and disappear, also of new applications', async () => {
+describe('the version', () => {
+  test('grows when machines appear, change and disappear, also of new applications', async () => {
     const s = await setUp()
     s.beat('shop')
-    const seen: string[][] = []
-    const stop = s.directory.subscribe(() => seen.push(s.live()))
+    let last = s.directory.version
+    const hasGrown = (): boolean => {
+      const before = last
+      last = s.directory.version
+      return last > before
+    }
     await s.clock.advance(2_000)
-    expect(seen).toEqual([])
+    expect(hasGrown()).toBe(false)
     s.beat('shop', '10.0.0.2')
-    await s.clock.advance(100)
-    expect(seen.at(-1)).toEqual(['shop 10.0.0.1:8719', 'shop 10.0.0.2:8719'])
+    expect([hasGrown(), s.live()]).toEqual([true, ['shop 10.0.0.1:8719', 'shop 10.0.0.2:8719']])
     s.beat('cart')
-    await s.clock.advance(1_100)
-    expect(seen.at(-1)).toContain('cart 10.0.0.1:8719')
-    await s.clock.advance(65_000)
-    expect(seen.at(-1)).toEqual([])
-    stop()
-    const count = seen.length
-    s.beat('shop')
-    await s.clock.advance(2_000)
-    expect(seen).toHaveLength(count)
+    expect(hasGrown()).toBe(true)
+    expect(s.live()).toContain('cart 10.0.0.1:8719')
+    await s.clock.advance(66_200)
+    expect([hasGrown(), s.live()]).toEqual([true, []])
   })
 
-  test('reports nothing for a heartbeat without news', async () => {
+  test('stays for a heartbeat without news, and for an instance that is no machine', async () => {
     const s = await setUp()
     s.beat('shop')
-    let calls = 0
-    s.directory.subscribe(() => (calls += 1))
+    const { version } = s.directory
     await s.pass(30_000, '10.0.0.1')
-    expect(calls).toBe(0)
+    s.plane.register({ ref: { env: 'prod', service: 'shop', id: 'a' }, facts: { addresses: [] } })
+    expect(s.directory.version).toBe(version)
   })
 })
 

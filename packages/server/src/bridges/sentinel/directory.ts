@@ -3,8 +3,7 @@
  *
  * ```
  *   heartbeats ──▶ instances ──┬──▶ Listing ──▶ pages of the dashboard
- *                              ├──▶ AppChanges ──▶ subscribers
- *                              └──▶ MachineKeeper ⇄ catalog     unhealthy machines
+ *                              └──▶ review ⇄ catalog     unhealthy machines
  * ```
  *
  * The instance plane shows each machine on every node, and forgets it when its heartbeats end. The
@@ -13,7 +12,16 @@
  * @module
  */
 
-import { Listeners, together, type Actor, type ClockAndLog } from '@rollcall/runtime'
+import { failureFacts } from '@rollcall/protocol'
+import {
+  chunksOf,
+  Listeners,
+  together,
+  withoutRepeats,
+  type Actor,
+  type ClockAndLog,
+  type Logger,
+} from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import type {
   InstancePlane,
@@ -21,7 +29,6 @@ import type {
   ShownInstance,
   WriteContext,
 } from '../../instances/index.ts'
-import { AppChanges } from './app-changes.ts'
 import {
   silentSinceMs,
   machineAddressOf,
@@ -40,7 +47,7 @@ import {
   type AppSummary,
   type ListedMachine,
 } from './listing.ts'
-import { MachineKeeper } from './review.ts'
+import { review, type RecordChange } from './review.ts'
 import { ORIGIN_KEY, type Origins } from './origin.ts'
 
 export interface SentinelSettings {
@@ -84,28 +91,32 @@ const LOOK_EVERY_MS = 1_000
 const REVIEW_EVERY_MS = 5_000
 /** Limit for the share of time that reviews take. */
 const REVIEW_SHARE = 0.05
+/** Commits that are sent together share a write to the disk. */
+const WRITES_AT_ONCE = 32
 
 export class SentinelDirectory implements Actor {
   /** The heartbeats that this node has accepted. */
   readonly beats = new Listeners<[app: string, id: string]>()
   readonly #options: SentinelDirectoryOptions
   readonly #settings: SentinelSettings
-  readonly #changes: AppChanges
   readonly #listing: AppListing
-  readonly #keeper: MachineKeeper
+  readonly #log: Logger
+  #version = 0
   /** Monotonic time since which `isCertain` is true. */
   #certainSinceMs: number | undefined
 
   constructor(options: SentinelDirectoryOptions) {
-    const parts = { ...options, stored: options.catalog.sentinel }
     this.#options = options
     this.#settings = withMinimums(options.settings)
-    this.#changes = new AppChanges(options.instances)
-    this.#keeper = new MachineKeeper(parts)
+    this.#log = withoutRepeats(options.log, options.clock)
     this.#listing = new AppListing({
-      ...parts,
+      ...options,
+      stored: options.catalog.sentinel,
       health: () => this.#health,
       hasListened: () => this.#hasListened,
+    })
+    options.instances.subscribeAll(({ env }) => {
+      if (env === SENTINEL_ENV) this.#version += 1
     })
   }
 
@@ -132,12 +143,9 @@ export class SentinelDirectory implements Actor {
     }
   }
 
-  /**
-   * Calls `listener` after changes of `live`, within about a second, and sometimes without a
-   * change. Returns a function that removes the listener.
-   */
-  subscribe(listener: () => void): () => void {
-    return this.#changes.subscribe(listener)
+  /** Grows with each change of `live`, and sometimes without one. */
+  get version(): number {
+    return this.#version
   }
 
   /** The instances of the healthy machines of an application. */
@@ -222,27 +230,47 @@ export class SentinelDirectory implements Actor {
   async #look(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
     do {
-      this.#changes.look()
       if (!this.isCertain) this.#certainSinceMs = undefined
       else this.#certainSinceMs ??= clock.monotonicMs()
     } while (await clock.sleep(LOOK_EVERY_MS, signal))
   }
 
+  /** Each review compares the current states. So the next one corrects whatever could not be written. */
   async #review(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options
+    const { catalog, clock } = this.#options
     let pauseMs = REVIEW_EVERY_MS
     while (await clock.sleep(pauseMs, signal)) {
       const startedMs = clock.monotonicMs()
       const removeAfterMs = this.#removeAfterMs
-      const options = () => ({
-        ...this.#settings,
-        removeAfterMs,
-        ...this.#health,
-        hasListened: this.#hasListened,
-        wallMs: clock.wallMs(),
-      })
-      await this.#keeper.review(this.names(), options, signal)
+      for (const app of this.names()) {
+        const changes = review(this.#shown(app), catalog.sentinel.apps.get(app) ?? new Map(), {
+          ...this.#settings,
+          removeAfterMs,
+          ...this.#health,
+          hasListened: this.#hasListened,
+          wallMs: clock.wallMs(),
+        })
+        if (!(await this.#write(app, changes)) || !(await clock.sleep(0, signal))) break
+      }
       pauseMs = Math.max(REVIEW_EVERY_MS, (clock.monotonicMs() - startedMs) / REVIEW_SHARE)
+    }
+  }
+
+  /** Returns false if the catalog is not writable. */
+  async #write(app: string, changes: readonly RecordChange[]): Promise<boolean> {
+    const { sentinel } = this.#options.catalog
+    try {
+      for (const some of chunksOf(changes, WRITES_AT_ONCE)) {
+        await Promise.all(
+          some.map(({ id, record, ifRevision }) => sentinel.put({ app, id }, record, ifRevision)),
+        )
+      }
+      return true
+    } catch (error) {
+      const message =
+        'failed to write the machines of Sentinel clients; the next review tries again'
+      this.#log.warn(failureFacts(error), message)
+      return false
     }
   }
 

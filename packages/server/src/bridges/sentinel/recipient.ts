@@ -179,30 +179,22 @@ export class Recipient {
 
   #note(kind: SentinelRuleKind, stored: StoredRules, found: Comparison): DeliveryState | undefined {
     const last = this.#resultOf(kind, stored)
-    if (found.outcome === 'same') this.#results.set(kind, { stored, state: CURRENT })
+    const keep = (result: Omit<Result, 'stored'>) => this.#results.set(kind, { stored, ...result })
+    const { version, reportsGateway } = this.machine
+    if (found.outcome === 'same') keep({ state: CURRENT })
     else if (found.outcome === 'different') {
       const { digest } = found
-      const reason = `after accepting the rules, it ${found.reason}; check that Sentinel ${this.machine.version} supports them, and that nothing else sets rules`
+      const reason = `after accepting the rules, it ${found.reason}; check that Sentinel ${version} supports them, and that nothing else sets rules`
       const futileUntilMs =
         digest === last?.digest ? this.#parts.clock.monotonicMs() + FUTILE_MS : 0
-      this.#results.set(kind, {
-        stored,
-        state: { delivery: 'failed', reason },
-        digest,
-        futileUntilMs,
-      })
-    } else if (
-      isGatewayKind(kind) &&
-      found.isUnknownCommand === true &&
-      !this.machine.reportsGateway
-    ) {
-      this.#results.set(kind, { stored, state: NO_GATEWAY })
+      keep({ state: { delivery: 'failed', reason }, digest, futileUntilMs })
+    } else if (isGatewayKind(kind) && found.isUnknownCommand === true && !reportsGateway) {
+      keep({ state: NO_GATEWAY })
     } else {
       const delivery = found.outcome === 'not_called' ? 'not_called' : 'failed'
       const state: DeliveryState = { delivery, reason: failureText(kind, found) }
       const isReached = found.outcome === 'rejected'
-      if (isReached || last?.state.delivery !== 'current')
-        this.#results.set(kind, { stored, state })
+      if (isReached || last?.state.delivery !== 'current') keep({ state })
       if (!isReached) return state
     }
     return undefined

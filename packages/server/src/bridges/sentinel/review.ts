@@ -5,16 +5,13 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
-import { chunksOf, withoutRepeats, type ClockAndLog, type Logger } from '@rollcall/runtime'
-import type { SentinelRecord, StoredMachine, SentinelMachines } from '../../catalog/index.ts'
-import type { ShownInstance, InstancePlane } from '../../instances/index.ts'
+import type { SentinelRecord, StoredMachine } from '../../catalog/index.ts'
+import type { ShownInstance } from '../../instances/index.ts'
 import {
   decides,
-  silentSinceMs,
   machineAddressOf,
   recordOf,
-  SENTINEL_ENV,
+  silentSinceMs,
   type HealthOptions,
 } from './machine.ts'
 
@@ -90,62 +87,4 @@ function isSame(left: SentinelRecord, right: SentinelRecord): boolean {
     left.version === right.version &&
     left.seenAtMs === right.seenAtMs
   )
-}
-
-export interface MachineKeeperOptions extends ClockAndLog {
-  readonly instances: Pick<InstancePlane, 'snapshot'>
-  readonly stored: Pick<SentinelMachines, 'apps' | 'put'>
-}
-
-/** Commits that are sent together share a write to the disk. */
-const AT_ONCE = 32
-
-/**
- * Writes the machines to the catalog, which remembers those that the instance plane forgets.
- *
- * Each review compares the current states. So the next one corrects whatever could not be written.
- */
-export class MachineKeeper {
-  readonly #options: MachineKeeperOptions
-  readonly #log: Logger
-
-  constructor(options: MachineKeeperOptions) {
-    this.#options = options
-    this.#log = withoutRepeats(options.log, options.clock)
-  }
-
-  /** Reviews these applications, and yields to other work between them. Rejects only for bugs. */
-  async review(
-    apps: readonly string[],
-    options: () => AppReviewOptions,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { instances, stored, clock } = this.#options
-    for (const app of apps) {
-      const { own: shown } = instances.snapshot({ env: SENTINEL_ENV, service: app })
-      const changes = review(shown, stored.apps.get(app) ?? new Map(), options())
-      if (!(await this.#write(app, changes)) || !(await clock.sleep(0, signal))) return
-    }
-  }
-
-  /** Returns false if the catalog is not writable. */
-  async #write(app: string, changes: readonly RecordChange[]): Promise<boolean> {
-    const { stored } = this.#options
-    try {
-      for (const some of chunksOf(changes, AT_ONCE)) {
-        await Promise.all(
-          some.map(({ id, record, ifRevision }) => stored.put({ app, id }, record, ifRevision)),
-        )
-      }
-      return true
-    } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
-      const { code, message: reason } = error
-      this.#log.warn(
-        { code, reason },
-        'failed to write the machines of Sentinel clients; the next review tries again',
-      )
-      return false
-    }
-  }
 }

@@ -7,6 +7,7 @@
 
 import { createHash } from 'node:crypto'
 import { hasCode } from '@rollcall/protocol/errors'
+import { getOrAdd } from '@rollcall/runtime'
 import type { SelfRegistrationOf } from '../definitions/definition-record.ts'
 import { checkStoredKey } from '../engine/check-key.ts'
 import {
@@ -20,9 +21,9 @@ import { compareKeys } from '../engine/key-order.ts'
 import { faultOf, type EntryFault } from './check-entry.ts'
 import { TreeCheck } from './check-tree.ts'
 import { isData } from './data-records.ts'
-import { invalidBackup } from './faults.ts'
 import {
   endLine,
+  invalidBackup,
   isKept,
   LEASES_MAX,
   STALE_GENERATION,
@@ -133,15 +134,10 @@ export class BackupReader {
       return undefined
     }
     const parsed = parseLine(bytes, line)
-    if (parsed.kind === 'end') {
-      this.#takeEnd(parsed.end, { bytes, line })
-      return undefined
-    }
-    this.#hashLine(bytes)
-    if (parsed.kind === 'lease') {
-      this.#takeLease(parsed.lease, line)
-      return undefined
-    }
+    if (parsed.kind === 'end') this.#takeEnd(parsed.end, { bytes, line })
+    else this.#hashLine(bytes)
+    if (parsed.kind === 'lease') this.#takeLease(parsed.lease, line)
+    if (parsed.kind !== 'entry') return undefined
     this.#takeEntry(parsed.entry, line)
     return parsed.entry
   }
@@ -170,9 +166,8 @@ export class BackupReader {
   }
 
   #use(lease: number, line: number): void {
-    const use = this.#uses.get(lease) ?? { line, keys: 0 }
+    const use = getOrAdd(this.#uses, lease, () => ({ line, keys: 0 }))
     use.keys += 1
-    this.#uses.set(lease, use)
     if (use.keys > LEASE_KEYS_LIMIT) {
       throw invalidBackup(
         line,

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { fileOf, gathered, inPieces } from '../../testing/backup-files.ts'
 import { setUpCatalog, type CatalogHarness } from '../../testing/catalog-harness.ts'
 import type { RestoreStatus } from './backups.ts'
-import type { Resource } from '../resources/present-row.ts'
+import type { Resource } from '../resources/resource-record.ts'
 import { BACKUPS_AT_ONCE } from '../limits.ts'
 
 const WAIT = { everyMs: 2 }

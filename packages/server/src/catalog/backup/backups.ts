@@ -1,6 +1,6 @@
 import { hasCode, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
-import type { Replaced, Snapshot } from '../engine.ts'
+import type { Snapshot } from '../engine.ts'
 import { BACKUPS_AT_ONCE, RESTORE_WAIT_MS } from '../limits.ts'
 import { restoreInProgress, unavailable } from '../refusals.ts'
 import { countData } from './data-records.ts'
@@ -198,22 +198,16 @@ export class Backups {
         this.#step = step
       },
     })
-    if (!replaced) return { ...this.#unchanged(), ...counts, replacedWrites: 0, tookMs: tookMs() }
-    const isBehind = !(await this.#waitForView(replaced))
+    if (!replaced) {
+      const present = { revision: this.#core.view.revision, generation: engine.status().generation }
+      return { ...present, isBehind: false, ...counts, replacedWrites: 0, tookMs: tookMs() }
+    }
+
     const { revision, generation, lostRevisions: replacedWrites } = replaced
-    return { revision, generation, isBehind, ...counts, replacedWrites, tookMs: tookMs() }
-  }
-
-  #unchanged() {
-    const { view, options } = this.#core
-    const { generation } = options.engine.status()
-    return { revision: view.revision, generation, isBehind: false }
-  }
-
-  async #waitForView({ revision }: Replaced): Promise<boolean> {
     this.#core.learn(revision)
     this.#step = { state: 'cleaning', progress: undefined }
-    return this.#core.waitForView(revision, RESTORE_WAIT_MS)
+    const isBehind = !(await this.#core.waitForView(revision, RESTORE_WAIT_MS))
+    return { revision, generation, isBehind, ...counts, replacedWrites, tookMs: tookMs() }
   }
 }
 

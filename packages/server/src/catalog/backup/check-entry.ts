@@ -7,6 +7,10 @@
  * @module
  */
 
+import type { TSchema } from 'typebox'
+import { DEFINITION_PARTS, isPlace } from '../definitions/definition-record.ts'
+import { DrainRecord } from '../groups/drains.ts'
+import { decodeRecord } from '../json-record.ts'
 import {
   FAMILY,
   KV_PREFIX,
@@ -23,14 +27,12 @@ import {
   parseTypeKey,
   sentinelKey,
 } from '../key-schema.ts'
-import { isDefinitionRecord, isPlace } from '../definitions/definition-record.ts'
-import { isDrainRecord } from '../groups/drains.ts'
 import { isGroupRecord } from '../groups/group-checks.ts'
-import { isMeta } from '../leases/lease-meta.ts'
+import { StoredMeta } from '../leases/lease-meta.ts'
 import { isType } from '../resource-types/type-table.ts'
 import { decodeRules } from '../sentinel/rule-table.ts'
-import { isSentinelRecord } from '../sentinel/sentinel-table.ts'
-import { isMarkRecord, isSessionRecord } from '../sessions/records.ts'
+import { SentinelRecord } from '../sentinel/sentinel-table.ts'
+import { MARKS, parseMarkKey, parseSessionKey, SessionRecord } from '../sessions/records.ts'
 import { KV_LIMITS } from '../limits.ts'
 import type { BackupEntry } from './parse-line.ts'
 
@@ -49,8 +51,8 @@ const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
   [FAMILY.sentinel, checkSentinel],
   [FAMILY.sentinelRules, checkSentinelRules],
   [FAMILY.definition, checkDefinition],
-  [FAMILY.mark, ({ key, value }) => (isMarkRecord(key, value) ? undefined : 'value')],
-  [FAMILY.session, ({ key, value }) => (isSessionRecord(key, value) ? undefined : 'value')],
+  [FAMILY.mark, checkMark],
+  [FAMILY.session, checkSession],
 ])
 
 const ANY_FAMILY = /^[a-z]\//
@@ -77,7 +79,7 @@ function checkLease({ key, value, lease }: BackupEntry): EntryFault | undefined 
   if (!isPlain) return 'key'
   if (place.kind === 'inner') return lease === 0 ? 'lease' : undefined
   if (lease !== id) return 'lease'
-  return isMeta(value) ? undefined : 'value'
+  return checkRecord(StoredMeta, value)
 }
 
 function checkOwner({ key, value, lease }: BackupEntry): EntryFault | undefined {
@@ -94,7 +96,7 @@ function checkType({ key, value }: BackupEntry): EntryFault | undefined {
 function checkSentinel({ key, value }: BackupEntry): EntryFault | undefined {
   const place = parseSentinelKey(key)
   if (!place || place.app === '' || sentinelKey(place) !== key) return 'key'
-  return isSentinelRecord(value) ? undefined : 'value'
+  return checkRecord(SentinelRecord, value)
 }
 
 function checkSentinelRules({ key, value }: BackupEntry): EntryFault | undefined {
@@ -105,7 +107,7 @@ function checkSentinelRules({ key, value }: BackupEntry): EntryFault | undefined
 function checkDefinition({ key, value }: BackupEntry): EntryFault | undefined {
   const parsed = parseDefinitionKey(key)
   if (!parsed || !isPlace(parsed.place)) return 'key'
-  return isDefinitionRecord(parsed.part, value) ? undefined : 'value'
+  return checkRecord(DEFINITION_PARTS[parsed.part], value)
 }
 
 function checkGroup({ key, value }: BackupEntry): EntryFault | undefined {
@@ -113,6 +115,18 @@ function checkGroup({ key, value }: BackupEntry): EntryFault | undefined {
 }
 
 function checkDrain({ key, value }: BackupEntry): EntryFault | undefined {
-  if (!parseDrainKey(key)) return 'key'
-  return isDrainRecord(value) ? undefined : 'value'
+  return parseDrainKey(key) ? checkRecord(DrainRecord, value) : 'key'
+}
+
+function checkMark({ key, value }: BackupEntry): EntryFault | undefined {
+  const kind = parseMarkKey(key)?.kind
+  return kind && checkRecord(MARKS[kind], value)
+}
+
+function checkSession({ key, value }: BackupEntry): EntryFault | undefined {
+  return parseSessionKey(key).isAlive ? undefined : checkRecord(SessionRecord, value)
+}
+
+function checkRecord(schema: TSchema, value: Uint8Array): EntryFault | undefined {
+  return decodeRecord(schema, value) === undefined ? 'value' : undefined
 }

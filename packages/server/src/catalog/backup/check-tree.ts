@@ -5,10 +5,11 @@
  * @module
  */
 
+import { decodeRecord } from '../json-record.ts'
 import { FAMILY, parseListKey, parseNamespaceKey, siblingKey } from '../key-schema.ts'
-import { BUILT_IN, isNamespace, ROOT_ID, decodeNamespace } from '../namespaces/namespace-record.ts'
+import { BUILT_IN, NamespaceRecord, ROOT_ID } from '../namespaces/namespace-record.ts'
 import { isResource } from '../resources/resource-record.ts'
-import { invalidBackup } from './faults.ts'
+import { invalidBackup } from './format.ts'
 import type { BackupEntry } from './parse-line.ts'
 
 /** Far more than a view can hold. The limit keeps a large file from filling the memory. */
@@ -56,10 +57,9 @@ export class TreeCheck {
 
   #takeNamespace({ key, value }: BackupEntry, line: number): void {
     const id = parseNamespaceKey(key)
-    if (id === '' || !isNamespace(value)) {
-      throw invalidBackup(line, 'value', 'this namespace is not valid.')
-    }
-    const { parent, name } = decodeNamespace(value)
+    const record = id !== '' && decodeRecord(NamespaceRecord, value)
+    if (!record) throw invalidBackup(line, 'value', 'this namespace is not valid.')
+    const { parent, name } = record
     const builtIn = BUILT_IN.get(id)
     if (builtIn && (builtIn.parent !== parent || builtIn.name !== name)) {
       throw fault(line, 'a built-in namespace is not at its place.')

@@ -39,18 +39,16 @@ export function isData(
   return selfRegistrationOf?.(decodeJson(value) as Definition) === undefined
 }
 
-interface CountedCatalog {
-  readonly engine: Pick<Engine, 'snapshot'>
+/** A catalog whose content is read beside its view. */
+export interface CountedCatalog {
+  readonly engine: Pick<Engine, 'snapshot' | 'range'>
   readonly clock: Clock
   readonly selfRegistrationOf?: SelfRegistrationOf | undefined
 }
 
 /** Reads the whole content of the engine. */
-export async function countData({
-  engine,
-  clock,
-  selfRegistrationOf,
-}: CountedCatalog): Promise<number> {
+export async function countData(catalog: CountedCatalog): Promise<number> {
+  const { engine, clock, selfRegistrationOf } = catalog
   await using snapshot = await engine.snapshot()
   const slices = new Slices(clock)
   let count = 0

@@ -14,6 +14,7 @@
  * @module
  */
 
+import { RegistryError } from '@rollcall/protocol/errors'
 import { FAMILY, GROUP_PART } from '../key-schema.ts'
 import type { LeaseKind } from '../leases/lease-meta.ts'
 import type { KeyValue, Lease } from '../engine.ts'
@@ -115,4 +116,31 @@ export function viewBytesOf(key: string, valueBytes: number): number {
   if (family === FAMILY.kv) return bytes + KEY_BYTES
   if (family === FAMILY.history) return bytes + RECORD.bytes
   return RECORD.factor * bytes + (family === FAMILY.definition ? INSTANCE_BYTES : RECORD.bytes)
+}
+
+/** Errors in the file of a backup. `docs/reference/errors.md` describes them. */
+export type BackupFault =
+  | 'header'
+  | 'newer_version'
+  | 'line_too_long'
+  | 'not_utf8'
+  | 'not_json'
+  | 'line'
+  | 'key'
+  | 'key_order'
+  | 'ephemeral'
+  | 'value'
+  | 'lease'
+  | 'namespace'
+  | 'count'
+  | 'checksum'
+  | 'revision'
+  | 'truncated'
+  | 'after_end'
+
+/** `line` counts from 1. `message` is a sentence that follows it. */
+export function invalidBackup(line: number, reason: BackupFault, message: string): RegistryError {
+  return new RegistryError('invalid_backup', `Line ${line}: ${message}`, {
+    details: { line, reason },
+  })
 }

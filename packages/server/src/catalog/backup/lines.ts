@@ -1,26 +1,15 @@
 import { LINE_FEED } from '../engine/json-value.ts'
-import { invalidBackup } from './faults.ts'
-import { LINE_MAX_BYTES } from './format.ts'
+import { invalidBackup, LINE_MAX_BYTES } from './format.ts'
 
 /** Splits bytes into lines, and keeps one line in memory at most. */
 export class Lines {
-  readonly #max: number
   #held: Uint8Array[] = []
   #heldBytes = 0
   #count = 0
 
-  constructor(max = LINE_MAX_BYTES) {
-    this.#max = max
-  }
-
   /** The number of complete lines. */
   get count(): number {
     return this.#count
-  }
-
-  /** Whether the last line has no end. */
-  get isTorn(): boolean {
-    return this.#heldBytes > 0
   }
 
   /** Returns the lines that end in this chunk. Throws `invalid_backup` if a line is too long. */
@@ -38,15 +27,15 @@ export class Lines {
 
   /** Returns the last line if it has no end. */
   rest(): Buffer | undefined {
-    return this.isTorn ? this.#take() : undefined
+    return this.#heldBytes > 0 ? this.#take() : undefined
   }
 
   #hold(part: Uint8Array): void {
     if (part.length === 0) return
     this.#held.push(part)
     this.#heldBytes += part.length
-    if (this.#heldBytes <= this.#max) return
-    const message = `it is longer than ${this.#max} bytes, the limit for a line.`
+    if (this.#heldBytes <= LINE_MAX_BYTES) return
+    const message = `it is longer than ${LINE_MAX_BYTES} bytes, the limit for a line.`
     throw invalidBackup(this.#count + 1, 'line_too_long', message)
   }
 

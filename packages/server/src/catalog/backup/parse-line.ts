@@ -9,8 +9,15 @@ import { tryJson } from '@rollcall/runtime'
 import { isObject } from '../engine/json-value.ts'
 import { TTL_MAX_MS } from '../engine/lease-terms.ts'
 import { LEASE_LIMITS } from '../limits.ts'
-import { invalidBackup, type BackupFault } from './faults.ts'
-import { FORMAT, VERSION, type BackupEnd, type BackupHeader, type BackupLease } from './format.ts'
+import {
+  FORMAT,
+  invalidBackup,
+  VERSION,
+  type BackupEnd,
+  type BackupFault,
+  type BackupHeader,
+  type BackupLease,
+} from './format.ts'
 
 export interface BackupEntry {
   readonly key: string

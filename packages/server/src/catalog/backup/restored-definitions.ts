@@ -6,17 +6,14 @@
  * @module
  */
 
-import { inSlices, type Clock } from '@rollcall/runtime'
-import type {
-  Definition,
-  SelfRegistration,
-  SelfRegistrationOf,
-} from '../definitions/definition-record.ts'
+import { inSlices } from '@rollcall/runtime'
+import type { Definition, SelfRegistration } from '../definitions/definition-record.ts'
 import type { Engine, KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { definitionKey, FAMILY, parseDefinitionKey } from '../key-schema.ts'
 import type { RestoredEntry } from '../engine/restore-check.ts'
+import type { CountedCatalog } from './data-records.ts'
 
 export const DEFINITIONS_PREFIX: string = `${FAMILY.definition}/`
 const PAGE_ENTRIES = 1_000
@@ -40,10 +37,7 @@ export interface RestoredDefinitions {
   readonly deleted: number
 }
 
-export interface DefinitionChoice {
-  readonly engine: Pick<Engine, 'range'>
-  readonly clock: Clock
-  readonly selfRegistrationOf?: SelfRegistrationOf | undefined
+export interface DefinitionChoice extends CountedCatalog {
   /** Adds the registrations of the backup even if the registry has some. */
   readonly withSelfRegistered: boolean
 }

@@ -6,7 +6,7 @@
 
 import { createHash } from 'node:crypto'
 import { chunksOf, invariant, Slices, type Clock } from '@rollcall/runtime'
-import type { KeyValue, Lease, Snapshot } from '../engine.ts'
+import type { KeyValue, Snapshot } from '../engine.ts'
 import { withOwnRevision } from '../history/history-record.ts'
 import { LEASE_PREFIX, parseLeaseKey } from '../key-schema.ts'
 import { readMeta } from '../leases/lease-meta.ts'
@@ -24,6 +24,8 @@ import {
 const ENTRIES_PER_PIECE = 256
 /** Leases in one chunk. */
 const LEASES_PER_PIECE = 1_000
+
+type LeaseUse = Pick<BackupLease, 'name' | 'kind'>
 
 export interface WriteBackupOptions {
   readonly clock: Clock
@@ -47,7 +49,8 @@ export async function* writeBackup(
     hash.update(bytes)
     return bytes
   }
-  const used = new UsedLeases(snapshot.leases)
+  // This omits the leases of idempotent requests and of candidacies.
+  const used = new Map<number, LeaseUse>()
   let count = 0
   yield hashed(headerLine({ generation, revision, createdAt: createdMs }))
   for await (const page of snapshot.pages()) {
@@ -55,49 +58,30 @@ export async function* writeBackup(
       // Reading the page may have used up the slice.
       if (slices.isOver(ENTRIES_PER_PIECE)) await slices.pause()
       const kept = piece.filter(({ key }) => isKept(key)).map(withOwnRevision)
-      for (const entry of kept) used.note(entry)
+      for (const entry of kept) noteLease(used, entry)
       count += kept.length
       if (kept.length > 0) yield hashed(kept.map(entryLine).join(''))
     }
   }
-  for (const leases of used.inPieces()) {
-    yield hashed(leases.map(leaseLine).join(''))
+  const ttls = new Map(snapshot.leases.map(({ id, ttlMs }) => [id, ttlMs]))
+  const lineOf = (id: number): string => {
+    const [ttlMs, use] = [ttls.get(id), used.get(id)]
+    invariant(ttlMs !== undefined && use !== undefined, 'a snapshot has the leases of its keys')
+    return leaseLine({ id, ttlMs, name: use.name, kind: use.kind })
+  }
+  const sorted = [...used.keys()].sort((left, right) => left - right)
+  for (const leases of chunksOf(sorted, LEASES_PER_PIECE)) {
+    yield hashed(leases.map(lineOf).join(''))
     if (slices.isOver(leases.length)) await slices.pause()
   }
   yield Buffer.from(endLine({ count, sha256: hash.digest('hex'), revision }))
 }
 
-/** Leases with keys in the backup. This omits those of idempotent requests and of candidacies. */
-class UsedLeases {
-  readonly #ttls: ReadonlyMap<number, number>
-  readonly #used = new Map<number, Pick<BackupLease, 'name' | 'kind'>>()
-
-  constructor(leases: readonly Lease[]) {
-    this.#ttls = new Map(leases.map(({ id, ttlMs }) => [id, ttlMs]))
-  }
-
-  note(entry: KeyValue): void {
-    const { key, lease } = entry
-    if (lease === 0) return
-    const place = key.startsWith(LEASE_PREFIX) ? parseLeaseKey(key) : undefined
-    if (place?.kind === 'meta') this.#used.set(lease, readMeta(lease, entry))
-    else if (place) this.#used.set(lease, { name: '', kind: 'raftd' })
-    else if (!this.#used.has(lease)) this.#used.set(lease, { name: '', kind: 'native' })
-  }
-
-  *inPieces(): Generator<readonly BackupLease[], void, undefined> {
-    const ids = [...this.#used.keys()].sort((left, right) => left - right)
-    for (const piece of chunksOf(ids, LEASES_PER_PIECE)) yield piece.map((id) => this.#lease(id))
-  }
-
-  #lease(id: number): BackupLease {
-    const ttlMs = this.#ttls.get(id)
-    const used = this.#used.get(id)
-    invariant(
-      ttlMs !== undefined && used !== undefined,
-      'the leases of all keys are in the snapshot',
-    )
-    const { name, kind } = used
-    return { id, ttlMs, name, kind }
-  }
+function noteLease(used: Map<number, LeaseUse>, entry: KeyValue): void {
+  const { key, lease } = entry
+  if (lease === 0) return
+  const place = key.startsWith(LEASE_PREFIX) ? parseLeaseKey(key) : undefined
+  if (place?.kind === 'meta') used.set(lease, readMeta(lease, entry))
+  else if (place) used.set(lease, { name: '', kind: 'raftd' })
+  else if (!used.has(lease)) used.set(lease, { name: '', kind: 'native' })
 }

@@ -9,7 +9,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
+import { failureFacts, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
@@ -53,13 +53,8 @@ export class Holds {
   }
 
   /** Waits until the type is free in the view. */
-  async free(type: string): Promise<void> {
-    const { view, waiters } = this.#core
-    while (this.#core.tables.types.hold(type).isHeld) {
-      const end = await waiters.wait(view.revision + 1, READ_WAIT_MS)
-      if (end === 'stopped') throw shuttingDown()
-      if (end === 'late') throw held(type)
-    }
+  free(type: string): Promise<void> {
+    return untilReleased(this.#core, type, () => held(type))
   }
 
   /**
@@ -103,12 +98,24 @@ export class Holds {
     try {
       await this.#core.write([release], [compare])
     } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
       this.#core.failureLog.warn(
-        { code: error.code, reason: error.message },
+        failureFacts(error),
         'failed to release a type; its lease will end soon',
       )
     }
+  }
+}
+
+/** Waits until a hold has ended in the view. Rejects with `late()` if the view stops changing before. */
+export async function untilReleased(
+  core: CatalogCore,
+  name: string,
+  late: () => RegistryError,
+): Promise<void> {
+  while (core.tables.types.hold(name).isHeld) {
+    const end = await core.waiters.wait(core.view.revision + 1, READ_WAIT_MS)
+    if (end === 'stopped') throw shuttingDown()
+    if (end === 'late') throw late()
   }
 }
 

@@ -5,10 +5,7 @@
  */
 
 import { Check as NativeCheck, isName, PatchBody, RegisterBody } from '@rollcall/protocol'
-import { tryOr } from '@rollcall/runtime'
 import { Type, type Static } from 'typebox'
-import { Check } from 'typebox/value'
-import { decodeJson } from '../engine/json-value.ts'
 import type { DefinedPlace } from '../key-schema.ts'
 
 const { session: _session, persistent: _persistent, ...REGISTERED } = RegisterBody.properties
@@ -79,18 +76,12 @@ export type SelfRegistrationOf = (definition: Definition) => SelfRegistration | 
 /** One patch for all changes of operators. */
 export type Edits = PatchBody
 
-export type DefinitionPart = 'definition' | 'edits'
-
 export function isPlace({ env, service, zone, id }: DefinedPlace): boolean {
   return [env, service, zone, id].every(isName)
 }
 
-/** Whether bytes have the format of such a record. Check this before reading foreign data. */
-export function isDefinitionRecord(part: DefinitionPart, value: Uint8Array): boolean {
-  return tryOr(false, () =>
-    Check(part === 'definition' ? Definition : PatchBody, decodeJson(value)),
-  )
-}
+/** The schemas of the two records. */
+export const DEFINITION_PARTS = { definition: Definition, edits: PatchBody }
 
 /** Omits the edits of values that a new definition changes, since it is the later decision. */
 export function lastingEdits(edits: Edits, before: Definition, after: Definition): Edits {

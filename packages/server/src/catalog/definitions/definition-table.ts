@@ -1,7 +1,7 @@
 import { Listeners } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
-import { definitionKey, FAMILY, parseDefinitionKey, type DefinedPlace } from '../key-schema.ts'
+import { definitionKey, parseDefinitionKey, type DefinedPlace } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
 import type { Definition, Edits } from './definition-record.ts'
 
@@ -16,7 +16,6 @@ export interface StoredDefinition {
 
 /** Definitions and their edits, both by the key of the definition. */
 export class DefinitionTable implements Reducer {
-  readonly family = FAMILY.definition
   readonly definitions = new Map<string, StoredDefinition>()
   readonly edits = new Map<string, Edits>()
   readonly changes = new Listeners<[DefinedPlace]>()

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import { settingExceeded } from '@rollcall/protocol/errors'
+import { allOf } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
-import { encodeJson } from '../engine/json-value.ts'
+import { putRecord } from '../json-record.ts'
 import { definitionKey, editsKey, FAMILY, type DefinedPlace } from '../key-schema.ts'
 import { Lost, untilWon } from '../concurrency/lost-races.ts'
 import { lastingEdits, type Definition, type Edits } from './definition-record.ts'
@@ -66,10 +67,7 @@ export class Definitions {
     }
     look()
     const unsubscribe = this.#core.view.keyFeed.subscribe(`${FAMILY.definition}/`, look)
-    return () => {
-      unsubscribe()
-      unfollow?.()
-    }
+    return allOf(unsubscribe, () => unfollow?.())
   }
 
   /** Rejects with `limit_exceeded` for a new definition beyond `countMax`. */
@@ -152,7 +150,7 @@ export class Definitions {
     const isEdited = before && edits !== NO_EDITS
     const lasting = isEdited ? lastingEdits(edits, before.definition, definition) : NO_EDITS
     return [
-      { kind: 'put', key: definitionKey(place), value: encodeJson(definition) },
+      putRecord(definitionKey(place), definition),
       ...(isDeepStrictEqual(edits, lasting) ? [] : [editsWrite(place, lasting)]),
     ]
   }
@@ -187,5 +185,5 @@ export class Definitions {
 function editsWrite(place: DefinedPlace, edits: Edits): Operation {
   const key = editsKey(place)
   const isEmpty = Object.keys(edits).length === 0
-  return isEmpty ? { kind: 'delete', key } : { kind: 'put', key, value: encodeJson(edits) }
+  return isEmpty ? { kind: 'delete', key } : putRecord(key, edits)
 }

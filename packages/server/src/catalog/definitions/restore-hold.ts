@@ -11,11 +11,12 @@
 import { hasCode, unlessCode } from '@rollcall/protocol/errors'
 import { start, type Clock } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
+import { untilReleased } from '../concurrency/holds.ts'
 import type { Commit, Compare, Engine } from '../engine.ts'
 import { holdKey } from '../key-schema.ts'
-import { HOLD_MS, READ_WAIT_MS } from '../limits.ts'
+import { HOLD_MS } from '../limits.ts'
 import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
-import { shuttingDown, unavailable } from '../refusals.ts'
+import { unavailable } from '../refusals.ts'
 
 /** No type begins with `!`. */
 const NAME = '!definitions'
@@ -58,8 +59,7 @@ export async function holdDefinitions(
  * restore, or rejects with `unavailable` if that takes long.
  */
 export async function commitUnlessHeld(core: CatalogCore, commit: Commit): Promise<number | Lost> {
-  const { view, waiters } = core
-  const next = view.revision + 1
+  const next = core.view.revision + 1
   const compares = [...commit.compares, IS_FREE]
   const result = await commitOrLose(core, { ...commit, compares }).catch((error: unknown) => {
     if (hasCode(error, 'generation_changed')) return new Lost(next)
@@ -67,10 +67,8 @@ export async function commitUnlessHeld(core: CatalogCore, commit: Commit): Promi
   })
   if (!(result instanceof Lost)) return result
   await core.waitForView(result.revision)
-  while (core.tables.types.hold(NAME).isHeld) {
-    const end = await waiters.wait(view.revision + 1, READ_WAIT_MS)
-    if (end === 'stopped') throw shuttingDown()
-    if (end === 'late') throw unavailable('A backup is being restored; try again in a moment.')
-  }
+  await untilReleased(core, NAME, () =>
+    unavailable('A backup is being restored; try again in a moment.'),
+  )
   return result
 }

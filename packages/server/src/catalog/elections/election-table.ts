@@ -2,7 +2,7 @@ import { removeFrom } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { LINE_FEED } from '../engine/json-value.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import { FAMILY, parseCandidacyKey } from '../key-schema.ts'
+import { parseCandidacyKey } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
 
@@ -35,7 +35,6 @@ function decodeCandidacy(stored: Uint8Array): Pick<Candidacy, 'sinceMs' | 'value
 
 /** The candidates of each election, sorted by token. The first one is the leader. */
 export class ElectionTable implements Reducer {
-  readonly family = FAMILY.election
   readonly #queues = new OrderedMap<string, Queue>(undefined, compareKeys)
   /** The stored keys of the candidacies under each lease. */
   readonly #byLease = new Map<number, Set<string>>()

@@ -68,8 +68,7 @@ export class Elections {
    */
   async campaign(request: CampaignRequest): Promise<CampaignAnswer> {
     const { name, candidate, lease, value, idempotency, unlessLed } = request
-    checkElection(name)
-    checkCandidateName(candidate)
+    checkNames(name, candidate)
     checkValue(value)
     const key = candidacyKey(name, candidate)
     const serial = electionPrefix(name)
@@ -193,20 +192,16 @@ export class Elections {
 }
 
 function checkCandidate({ name, candidate, token }: ResignRequest): void {
-  checkElection(name)
-  checkCandidateName(candidate)
+  checkNames(name, candidate)
   checkRevision('token', token)
 }
 
-function checkCandidateName(candidate: string): void {
-  checkKey(candidate, ELECTION_LIMITS.candidateBytes)
-}
-
-function checkElection(name: string): void {
+function checkNames(name: string, candidate: string): void {
   if (name === '')
     throw invalidArgument('The name of an election must not be empty.', { field: 'name' })
   checkText('election name', name, ELECTION_LIMITS.nameBytes)
   checkText('escaped election name', electionPrefix(name), ELECTION_LIMITS.escapedNameBytes)
+  checkKey(candidate, ELECTION_LIMITS.candidateBytes)
 }
 
 function alreadyCandidate(candidate: string): RegistryError {

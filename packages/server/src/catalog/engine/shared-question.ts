@@ -21,7 +21,7 @@ interface Waiting<Answer> {
 export class SharedQuestion<Answer> {
   readonly #ask: () => Promise<Answer>
   readonly #clock: Pick<Clock, 'after' | 'monotonicMs'>
-  #waiting: Waiting<Answer>[] = []
+  readonly #waiting: Waiting<Answer>[] = []
   readonly #gathering: Gathering
   #isAsking = false
 
@@ -46,23 +46,17 @@ export class SharedQuestion<Answer> {
     while (this.#waiting.length > 0) {
       // The callers of the last question return one after another.
       if (this.#gathering.isOfMany) await this.#gathering.gather()
-      const asking = this.#take()
+      const asking = this.#waiting.splice(0)
       const startedMs = this.#clock.monotonicMs()
       try {
         const answer = await this.#ask()
         for (const { resolve } of asking) resolve(answer)
       } catch (error) {
-        for (const { reject } of [...asking, ...this.#take()]) reject(error)
+        for (const { reject } of [...asking, ...this.#waiting.splice(0)]) reject(error)
       }
       const tookMs = this.#clock.monotonicMs() - startedMs
       this.#gathering.ended(asking.length, tookMs)
     }
     this.#isAsking = false
-  }
-
-  #take(): readonly Waiting<Answer>[] {
-    const waiting = this.#waiting
-    this.#waiting = []
-    return waiting
   }
 }

@@ -16,10 +16,9 @@ import { groupPartKey } from '../key-schema.ts'
 import { GROUP_LIMITS } from '../limits.ts'
 import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import type { WorkerMembership } from './group-members.ts'
-import { AWAY, type Checkpoint } from './group-records.ts'
+import { ackOf, AWAY, unreleased, type Checkpoint } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
 import { groupOf, put, writeGroup, type GroupWriteParts } from './group-writes.ts'
-import { ackOf, unreleased } from './release.ts'
 
 export interface CheckpointRequest extends WorkerMembership {
   readonly shard: string

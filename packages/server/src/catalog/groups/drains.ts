@@ -7,25 +7,25 @@
  * @module
  */
 
-import { getOrAdd, removeFrom, tryOr } from '@rollcall/runtime'
+import { getOrAdd, removeFrom } from '@rollcall/runtime'
+import { Type, type Static } from 'typebox'
 import type { KeyValue, Operation } from '../engine.ts'
-import { decodeJson, encodeJson } from '../engine/json-value.ts'
-import { drainKey, FAMILY, parseDrainKey } from '../key-schema.ts'
+import { decodeJson } from '../engine/json-value.ts'
+import { putRecord } from '../json-record.ts'
+import { drainKey, parseDrainKey } from '../key-schema.ts'
 import { GROUP_LIMITS } from '../limits.ts'
 import type { Reducer } from '../view/reducer.ts'
 import type { WorkerState } from './group-records.ts'
 import type { At } from './group-table.ts'
 
-interface DrainRecord {
-  readonly state: WorkerState
-}
+export const DrainRecord = Type.Object({ state: Type.Enum(['draining', 'disabled']) })
+type DrainRecord = Static<typeof DrainRecord>
 
 export type Drains = ReadonlyMap<string, At<DrainRecord>>
 
 const NONE: Drains = new Map()
 
 export class DrainTable implements Reducer {
-  readonly family = FAMILY.drain
   readonly #groups = new Map<string, Map<string, At<DrainRecord>>>()
 
   put({ key, value, modRevision: revision }: KeyValue): void {
@@ -64,15 +64,7 @@ export function remember({ group, member, state, drains, present }: DrainChange)
     .sort(([, left], [, right]) => left.revision - right.revision)
     .slice(0, Math.max(0, excess))
   return [
-    { kind: 'put', key, value: encodeJson({ state } satisfies DrainRecord) },
+    putRecord(key, { state } satisfies DrainRecord),
     ...forgotten.map(([name]) => ({ kind: 'delete', key: drainKey(group, name) }) as const),
   ]
-}
-
-/** Whether bytes can be read as the state of a drained member. */
-export function isDrainRecord(value: Uint8Array): boolean {
-  return tryOr(false, () => {
-    const { state } = decodeJson(value) as DrainRecord
-    return state === 'draining' || state === 'disabled'
-  })
 }

@@ -20,6 +20,7 @@ import { alreadyExists } from '../refusals.ts'
 import { remember } from './drains.ts'
 import { checkMember, checkGroupName } from './group-checks.ts'
 import {
+  ackOf,
   AWAY,
   LEFT,
   type Ack,
@@ -29,7 +30,6 @@ import {
 } from './group-records.ts'
 import type { WorkerEntry } from './group-table.ts'
 import { groupOf, put, writeGroup, type GroupWriteParts, type SourceCheck } from './group-writes.ts'
-import { ackOf } from './release.ts'
 
 export interface WorkerPlace {
   readonly group: string

@@ -3,9 +3,8 @@ import type { KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import {
-  FAMILY,
-  GROUP_PUBLICATION,
   GROUP_PART,
+  GROUP_PUBLICATION,
   GROUP_SPEC,
   parseGroupKey,
   type GroupKey,
@@ -13,18 +12,18 @@ import {
 import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
 import {
+  ackOf,
   decodeAssignment,
   fixedCount,
   type Ack,
   type Assignment,
   type Checkpoint,
-  type PublicationRecord,
   type GroupSpec,
+  type PublicationRecord,
   type WorkerRecord,
   type WorkerReport,
 } from './group-records.ts'
 import type { Member } from './plan.ts'
-import { ackOf } from './release.ts'
 
 /** A record with the revision of its last change. */
 export type At<Stored> = Stored & { readonly revision: number }
@@ -104,7 +103,6 @@ export class GroupEntry {
 
 /** Worker groups by name. */
 export class GroupTable implements Reducer {
-  readonly family = FAMILY.group
   readonly #groups = new OrderedMap<string, GroupEntry>(undefined, compareKeys)
   /** The keys of the members under each lease. */
   readonly #byLease = new Map<number, Set<string>>()

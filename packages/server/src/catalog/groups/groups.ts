@@ -26,12 +26,11 @@ import { saveCheckpoint, type CheckpointRequest } from './checkpoints.ts'
 import type { Drains } from './drains.ts'
 import { checkGroupName, encodeSpec } from './group-checks.ts'
 import { GroupMembers } from './group-members.ts'
-import type { PublicationRecord, GroupSpec } from './group-records.ts'
+import { ackOf, type GroupSpec, type PublicationRecord } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
 import { groupOf, put, writeGroup, type GroupWriteParts, type SourceCheck } from './group-writes.ts'
 import { WorkerReports } from './member-reports.ts'
 import { publicationOf, type Publication } from './publication.ts'
-import { ackOf } from './release.ts'
 import { ShardBudget } from './shard-budget.ts'
 
 /** Checkpoints that one commit deletes. */

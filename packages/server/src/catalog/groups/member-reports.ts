@@ -11,9 +11,8 @@ import { groupPartKey } from '../key-schema.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { checkShardIds } from './group-checks.ts'
 import type { GroupMembers, WorkerMembership } from './group-members.ts'
-import type { Ack, Failure, WorkerReport } from './group-records.ts'
+import { ackOf, type Ack, type Failure, type WorkerReport } from './group-records.ts'
 import { groupOf, put } from './group-writes.ts'
-import { ackOf } from './release.ts'
 
 export interface ReportRequest extends Pick<WorkerReport, 'sequence' | 'generation' | 'stopping'> {
   readonly leaving?: boolean | undefined

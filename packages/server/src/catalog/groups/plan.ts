@@ -18,16 +18,17 @@
 import { appendTo } from '@rollcall/runtime'
 import { assign, type Idle, type Worker } from './assign.ts'
 import {
+  ackOf,
   AWAY,
   LEFT,
   NEW,
+  unreleased,
   type Ack,
   type Assignment,
   type GroupSpec,
-  type WorkerRecord,
   type Shard,
+  type WorkerRecord,
 } from './group-records.ts'
-import { ackOf, unreleased } from './release.ts'
 
 export interface Member extends WorkerRecord {
   /** The revision that created the membership. */

@@ -1,6 +1,6 @@
 import { getOrAdd, removeFrom } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
-import { FAMILY, kvKey, parseHistoryKey, SENTINEL_RULES_PREFIX } from '../key-schema.ts'
+import { kvKey, parseHistoryKey, SENTINEL_RULES_PREFIX } from '../key-schema.ts'
 import { HISTORY_LIMITS, SENTINEL_RULE_LIMITS } from '../limits.ts'
 import { packValue } from '../view/packed-value.ts'
 import type { Reducer } from '../view/reducer.ts'
@@ -20,7 +20,6 @@ type Rules = ReadonlyMap<string, number>
  * family. Records of an unknown format are skipped, so a damaged history cannot stop the node.
  */
 export class HistoryTable implements Reducer {
-  readonly family = FAMILY.history
   /** The number of earlier versions to keep, by prefix of stored keys. */
   readonly rules = new Map<string, number>()
   /** Like `rules`, for the subjects that no rule covers. They are not stored. */

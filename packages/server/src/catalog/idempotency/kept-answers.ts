@@ -5,7 +5,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
+import { failureFacts } from '@rollcall/protocol/errors'
 import { batchesOf } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
@@ -23,7 +23,7 @@ interface Waiting {
 
 export class KeptAnswers {
   readonly #core: CatalogCore
-  #waiting: Waiting[] = []
+  readonly #waiting: Waiting[] = []
   readonly #underWay = new Set<Promise<void>>()
 
   constructor(core: CatalogCore) {
@@ -50,8 +50,7 @@ export class KeptAnswers {
   }
 
   #flush(): void {
-    const waiting = this.#waiting
-    this.#waiting = []
+    const waiting = this.#waiting.splice(0)
     for (const together of batchesOf(waiting, TOGETHER, ({ record }) => record.value.length)) {
       const keeping = this.#keepAll(together).finally(() => this.#underWay.delete(keeping))
       this.#underWay.add(keeping)
@@ -73,11 +72,8 @@ export class KeptAnswers {
       const { succeeded } = await this.#core.commit({ compares, then: records })
       return succeeded
     } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
-      this.#core.failureLog.warn(
-        { code: error.code, reason: error.message },
-        'failed to store the answer of an idempotent request',
-      )
+      const message = 'failed to store the answer of an idempotent request'
+      this.#core.failureLog.warn(failureFacts(error), message)
       return false
     }
   }

@@ -7,7 +7,7 @@
 import { isUtf8 } from 'node:buffer'
 import { createHash } from 'node:crypto'
 import { unlessCode } from '@rollcall/protocol/errors'
-import { within, type Later } from '@rollcall/runtime'
+import { getOrAdd, within, type Later } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Signed } from '../history/history.ts'
 import { kvKey } from '../key-schema.ts'
@@ -128,10 +128,9 @@ export class KeyTexts {
     if (md5 === '') return kv.get(stored)?.value.length ? 'older' : 'usable'
     if (md5 === this.get(key)?.md5) return 'usable'
     for (const version of history.of(stored).reverse()) {
-      if (version.value === undefined) continue
-      const known = this.#md5OfVersions.get(version) ?? md5Of(version.value)
-      this.#md5OfVersions.set(version, known)
-      if (known === md5) return 'older'
+      const { value } = version
+      if (value === undefined) continue
+      if (getOrAdd(this.#md5OfVersions, version, () => md5Of(value)) === md5) return 'older'
     }
     return undefined
   }

@@ -5,15 +5,16 @@
  * @module
  */
 
-import { checkLimit, RegistryError } from '@rollcall/protocol/errors'
+import { checkLimit, unlessBug, type RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Commit, CommitResult, Operation } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import type { History, Signed } from '../history/history.ts'
+import { decodeRecord, putRecord } from '../json-record.ts'
 import { KV_PREFIX, SYNTAX_PREFIX, userKey } from '../key-schema.ts'
 import { KV_LIMITS } from '../limits.ts'
 import { checkText } from '../refusals.ts'
-import { decode, markKey, MARKS, putRecord } from '../sessions/records.ts'
+import { markKey, MARKS } from '../sessions/records.ts'
 import type { SyntaxTable } from './syntax-table.ts'
 
 export class KvSyntax {
@@ -78,7 +79,7 @@ export class KvSyntax {
     const written = new Map(branch.map((one) => ['key' in one ? one.key : '', one]))
     const flagsOf = (stored: string): string | undefined => {
       const mark = written.get(markKey('f', userKey(stored)))
-      if (mark?.kind === 'put') return decode(MARKS.f, mark.value)?.flags
+      if (mark?.kind === 'put') return decodeRecord(MARKS.f, mark.value)?.flags
       const held = mark ? undefined : kv.get(stored)
       return held && marks.flagsOf(userKey(stored), held)
     }
@@ -91,8 +92,7 @@ export class KvSyntax {
       await this.#core.options.checkSyntax?.(values)
       return undefined
     } catch (error) {
-      if (error instanceof RegistryError) return error
-      throw error
+      return unlessBug(error)
     }
   }
 

@@ -294,8 +294,7 @@ function deleteCommit(stored: string, ifRevision: number | undefined): Commit {
 }
 
 function compareOf(stored: string, ifRevision: number | undefined): Compare[] {
-  if (ifRevision === undefined) return []
-  return [unchanged(stored, ifRevision)]
+  return ifRevision === undefined ? [] : [unchanged(stored, ifRevision)]
 }
 
 function conflict(key: string, ifRevision = 0, entry?: KeyValue): RegistryError {

@@ -1,5 +1,5 @@
 import type { KeyValue } from '../engine.ts'
-import { FAMILY, SYNTAX_PREFIX } from '../key-schema.ts'
+import { SYNTAX_PREFIX } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
 
 /** A value that a caller wants to write below a prefix with a rule of syntax. */
@@ -12,7 +12,6 @@ export interface CheckedValue {
 
 /** The prefixes of users' keys that have a rule of syntax. */
 export class SyntaxTable implements Reducer {
-  readonly family = FAMILY.syntax
   readonly prefixes = new Set<string>()
 
   covers(key: string): boolean {

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
+import { unlessBug } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import { leaseNotFound } from '../engine/lease-terms.ts'
 import { leaseMetaKey, leasePrefix } from '../key-schema.ts'
@@ -68,10 +68,6 @@ export async function endKeyedLease(core: CatalogCore, id: number): Promise<{ re
 
 /** Revokes engine leases without keys. If that fails, they expire. */
 export async function revokeUnused(core: CatalogCore, leases: readonly number[]): Promise<void> {
-  const ends = await Promise.allSettled(
-    leases.map((lease) => core.options.engine.leases.revoke(lease)),
-  )
-  for (const end of ends) {
-    if (end.status === 'rejected' && !(end.reason instanceof RegistryError)) throw end.reason
-  }
+  const { engine } = core.options
+  await Promise.all(leases.map((lease) => engine.leases.revoke(lease).catch(unlessBug)))
 }

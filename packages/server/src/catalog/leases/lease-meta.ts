@@ -5,9 +5,10 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol/errors'
-import { tryOr } from '@rollcall/runtime'
+import { Type, type Static } from 'typebox'
 import type { KeyValue, Operation } from '../engine.ts'
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
+import { SafeInteger } from '../json-record.ts'
 import { leaseMetaKey } from '../key-schema.ts'
 import { LEASE_LIMITS } from '../limits.ts'
 
@@ -37,15 +38,19 @@ export interface LeaseMeta extends LeaseSummary {
 }
 
 /** The stored format. */
-interface Stored extends Omit<LeaseSummary, 'id'> {
-  readonly created: number
-}
+export const StoredMeta = Type.Object({
+  name: Type.String(),
+  ttlMs: SafeInteger,
+  state: Type.Enum(['CREATE', 'ALIVE']),
+  kind: Type.Enum(['native', 'raftd']),
+  created: SafeInteger,
+})
+type StoredMeta = Static<typeof StoredMeta>
 
 export function putMeta(meta: LeaseMeta): Operation {
   const { id, name, ttlMs, state, kind, createdMs } = meta
-  const stored: Stored = { name, ttlMs, state, kind, created: createdMs }
-  const value = encodeJson(stored)
-  return { kind: 'put', key: leaseMetaKey(id), value, lease: id }
+  const stored: StoredMeta = { name, ttlMs, state, kind, created: createdMs }
+  return { kind: 'put', key: leaseMetaKey(id), value: encodeJson(stored), lease: id }
 }
 
 /** Marks a lease as `ALIVE`. */
@@ -54,28 +59,13 @@ export function putUsed(meta: LeaseMeta): Operation {
 }
 
 export function readMeta(id: number, { value }: KeyValue): LeaseMeta {
-  const { name, ttlMs, state, kind, created } = decodeJson(value) as Stored
+  const { name, ttlMs, state, kind, created } = decodeJson(value) as StoredMeta
   return { id, name, ttlMs, state, kind, createdMs: created }
 }
 
 /** Converts a record to what callers see. */
 export function summarize({ id, name, kind, ttlMs, state }: LeaseSummary): LeaseSummary {
   return { id, name, kind, ttlMs, state }
-}
-
-/** Whether bytes have the format of such a record. Check this before reading foreign data. */
-export function isMeta(value: Uint8Array): boolean {
-  return tryOr(false, () => {
-    const stored = decodeJson(value) as Partial<Stored> | null
-    const { name, ttlMs, state, kind, created } = stored ?? {}
-    return (
-      typeof name === 'string' &&
-      Number.isSafeInteger(ttlMs) &&
-      Number.isSafeInteger(created) &&
-      (state === 'CREATE' || state === 'ALIVE') &&
-      (kind === 'native' || kind === 'raftd')
-    )
-  })
 }
 
 /** Throws `invalid_argument`. */

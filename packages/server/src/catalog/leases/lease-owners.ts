@@ -7,7 +7,7 @@
  */
 
 import type { KeyValue, Operation } from '../engine.ts'
-import { bearerKey, ownerKey, parseOwnerKey, type FAMILY } from '../key-schema.ts'
+import { bearerKey, ownerKey, parseOwnerKey } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
 
 export interface Owned {
@@ -39,12 +39,7 @@ export function putOwner(
 }
 
 export class OwnerTable implements Reducer {
-  readonly family: string
   readonly #owners = new Map<number, string>()
-
-  constructor(family: typeof FAMILY.owner | typeof FAMILY.bearer) {
-    this.family = family
-  }
 
   listOf(id: number): readonly string[] {
     return this.get(id)?.split(SEPARATOR) ?? []

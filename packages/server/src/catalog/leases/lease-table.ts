@@ -1,7 +1,7 @@
 import { getOrAdd, Listeners, removeFrom } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import { FAMILY, parseLeaseKey } from '../key-schema.ts'
+import { parseLeaseKey } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
 import { readMeta, type LeaseMeta } from './lease-meta.ts'
@@ -10,7 +10,6 @@ type LeasePlace = Pick<LeaseMeta, 'name' | 'id'>
 
 /** Leases by id and sorted by name, then id, with the keys inside raftd leases. */
 export class LeaseTable implements Reducer {
-  readonly family = FAMILY.lease
   /** Gets each difference in `innerBytes` of the leases that have their record. */
   readonly resizes = new Listeners<[meta: LeaseMeta, bytes: number]>()
   readonly #metas = new Map<number, LeaseMeta>()

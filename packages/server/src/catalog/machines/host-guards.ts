@@ -17,7 +17,7 @@ import type { Compare, Operation } from '../engine.ts'
 import type { CommitPart } from '../engine/commit-parts.ts'
 import { hostKey, MATCH_RULES_KEY } from '../key-schema.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
-import type { ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceRow } from '../resources/resource-record.ts'
 import type { RowChange } from '../resources/row-draft.ts'
 import { hostnameOf } from './host-index.ts'
 

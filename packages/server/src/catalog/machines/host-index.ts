@@ -1,5 +1,5 @@
 import { keyOfPrimary } from '../key-schema.ts'
-import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceIndex, ResourceRow } from '../resources/resource-record.ts'
 import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
 import { ShardedMap } from '../collections/sharded-map.ts'
 

@@ -1,6 +1,6 @@
 import { isIP, SocketAddress } from 'node:net'
 import { MACHINE } from '../resource-types/known-types.ts'
-import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceIndex, ResourceRow } from '../resources/resource-record.ts'
 import { ShardedMap } from '../collections/sharded-map.ts'
 
 /** Limits the memory for a row with a long list. */

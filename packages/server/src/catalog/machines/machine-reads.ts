@@ -9,9 +9,8 @@ import { checkLimit } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { AmongPaths, NamespaceReads } from '../namespaces/namespace-reads.ts'
 import { AGENT_RULE } from '../resource-types/known-types.ts'
-import { presentRow, type Resource } from '../resources/present-row.ts'
+import { presentRow, type Resource, type ResourceRow } from '../resources/resource-record.ts'
 import { mergeProperties } from '../resources/resource-checks.ts'
-import type { ResourceRow } from '../resources/resource-index.ts'
 import { hostnameOf } from './host-index.ts'
 
 /** The most rules for one machine. Its agent reads them in one answer. */

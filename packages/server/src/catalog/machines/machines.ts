@@ -12,12 +12,10 @@ import {
   resourceNotFound,
   revisionConflict,
 } from '../refusals.ts'
-import type { Properties } from '../resources/resource-record.ts'
-import type { Resource } from '../resources/present-row.ts'
+import type { Properties, Resource, ResourceRow } from '../resources/resource-record.ts'
 import type { ResourceWritten, RowParts } from '../resources/row-writer.ts'
 import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
 import { mergeProperties } from '../resources/resource-checks.ts'
-import type { ResourceRow } from '../resources/resource-index.ts'
 import type { Patch } from '../resources/resource-writes.ts'
 import type { RowWrite } from '../resources/row-attempt.ts'
 import { drawUuid } from '../uuid.ts'

@@ -22,9 +22,8 @@ import {
   checkMatch,
   checkNamespaceName,
 } from './namespace-checks.ts'
-import { presentNode } from './present-node.ts'
+import { presentNode, type NamespaceNode } from './namespace-table.ts'
 import { ROOT_ID, type NamespaceKind, type NamespaceRecord } from './namespace-record.ts'
-import type { NamespaceNode } from './namespace-table.ts'
 
 /** Absent fields stay as they are. */
 export interface NamespacePatch {

@@ -18,7 +18,7 @@ import {
   checkMatch,
   checkNamespaceName,
 } from './namespace-checks.ts'
-import { presentNode } from './present-node.ts'
+import { presentNode } from './namespace-table.ts'
 import { TemplateCopies, type FirstContent } from './template-copies.ts'
 import type { NamespaceRecord, NamespaceKind } from './namespace-record.ts'
 

@@ -7,12 +7,20 @@
 
 import type { Batch } from '../engine.ts'
 import { FAMILY, namespaceKey, parseNamespaceKey } from '../key-schema.ts'
-import type { Properties } from '../resources/resource-record.ts'
-import { presentRow, type Resource } from '../resources/present-row.ts'
+import {
+  presentRow,
+  type Properties,
+  type Resource,
+  type ResourceRow,
+} from '../resources/resource-record.ts'
 import type { ChangedList } from '../resources/changed-rows.ts'
-import type { ResourceRow } from '../resources/resource-index.ts'
-import type { NamespaceNode, NamespacePlace, NamespaceTable } from './namespace-table.ts'
-import { presentNode, type Namespace } from './present-node.ts'
+import {
+  presentNode,
+  type Namespace,
+  type NamespaceNode,
+  type NamespacePlace,
+  type NamespaceTable,
+} from './namespace-table.ts'
 
 /** A namespace and its place. */
 interface PlacedNode {

@@ -3,8 +3,7 @@ import { NAMESPACE_LIMITS } from '../limits.ts'
 import { invariant } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import { invalidParent, namespaceNotFound, placeName } from '../refusals.ts'
-import type { NamespaceNode } from './namespace-table.ts'
-import { presentNode, type Namespace } from './present-node.ts'
+import { presentNode, type Namespace, type NamespaceNode } from './namespace-table.ts'
 
 /** Limits a call to some namespaces, as if the others did not exist. */
 export type AmongPaths = (path: string) => boolean

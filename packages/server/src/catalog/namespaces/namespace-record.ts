@@ -6,8 +6,8 @@ export type NamespaceKind = 'leaf' | 'inner'
  * @module
  */
 
-import { tryOr } from '@rollcall/runtime'
-import { decodeJson, encodeJson } from '../engine/json-value.ts'
+import { Type } from 'typebox'
+import { decodeJson } from '../engine/json-value.ts'
 
 /** The value of `i/<id>`. */
 export interface NamespaceRecord {
@@ -42,24 +42,15 @@ export const BUILT_IN: ReadonlyMap<string, NamespaceRecord> = new Map([
   [POOL_ID, { ...ROOT, parent: ROOT_ID, name: POOL_NAME, kind: 'leaf' }],
 ])
 
-export function encodeNamespace(record: NamespaceRecord): Uint8Array {
-  return encodeJson(record)
-}
-
 export function decodeNamespace(value: Uint8Array): NamespaceRecord {
   const stored = decodeJson(value) as NamespaceRecord
   return { ...stored, match: stored.match }
 }
 
-/** Whether bytes have the format of such a record. Check this before reading foreign data. */
-export function isNamespace(value: Uint8Array): boolean {
-  return tryOr(false, () => {
-    const stored = decodeNamespace(value) as Partial<NamespaceRecord>
-    const { parent, name, kind, match, comment } = stored
-    return (
-      [parent, name, comment].every((text) => typeof text === 'string') &&
-      (kind === 'leaf' || kind === 'inner') &&
-      (match === undefined || typeof match === 'string')
-    )
-  })
-}
+export const NamespaceRecord = Type.Object({
+  parent: Type.String(),
+  name: Type.String(),
+  kind: Type.Enum(['leaf', 'inner']),
+  match: Type.Optional(Type.String()),
+  comment: Type.String(),
+})

@@ -1,9 +1,15 @@
 import { getOrAdd } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
-import { FAMILY, parseNamespaceKey } from '../key-schema.ts'
+import { parseNamespaceKey } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
-import { BUILT_IN, decodeNamespace, ROOT_ID, type NamespaceRecord } from './namespace-record.ts'
+import {
+  BUILT_IN,
+  decodeNamespace,
+  ROOT_ID,
+  type NamespaceKind,
+  type NamespaceRecord,
+} from './namespace-record.ts'
 
 /** A namespace in the view. The object is immutable. */
 export interface NamespaceNode extends NamespaceRecord {
@@ -23,7 +29,6 @@ export interface NamespacePlace {
  * names unique among siblings.
  */
 export class NamespaceTable implements Reducer {
-  readonly family = FAMILY.namespace
   readonly #onMove: ((id: string) => void) | undefined
   readonly #nodes = new Map<string, NamespaceNode>()
   readonly #children = new Map<string, OrderedMap<string, string>>()
@@ -169,4 +174,26 @@ export class NamespaceTable implements Reducer {
     if (siblings?.get(node.name) === id) siblings.delete(node.name)
     if (siblings?.size === 0) this.#children.delete(node.parent)
   }
+}
+
+export interface Namespace {
+  readonly id: string
+  readonly path: string
+  readonly name: string
+  readonly kind: NamespaceKind
+  /**
+   * An RE2 pattern, found anywhere in a hostname. Machines whose hostname matches register here
+   * automatically.
+   */
+  readonly match: string | undefined
+  readonly comment: string
+  /** The last change of the namespace itself, not of its content. */
+  readonly revision: number
+}
+
+/** Converts a namespace to what callers see. */
+export function presentNode(node: NamespaceNode, path: string, rootName: string): Namespace {
+  const { id, kind, match, comment, revision } = node
+  const name = id === ROOT_ID ? rootName : node.name
+  return { id, path, name, kind, match, comment, revision }
 }

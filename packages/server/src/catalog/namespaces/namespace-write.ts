@@ -7,13 +7,13 @@
 import type { Written } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import { unchanged, type CommitPart } from '../engine/commit-parts.ts'
+import { putRecord } from '../json-record.ts'
 import { namespaceKey, siblingKey } from '../key-schema.ts'
 import { claimsOf, type Claiming } from '../machines/host-claims.ts'
 import { PUT_RULES_GUARD } from '../machines/host-guards.ts'
 import { alreadyExists, forbidden, placeName } from '../refusals.ts'
-import { BUILT_IN, encodeNamespace, type NamespaceRecord } from './namespace-record.ts'
-import type { NamespaceNode } from './namespace-table.ts'
-import type { Namespace } from './present-node.ts'
+import { BUILT_IN, type NamespaceRecord } from './namespace-record.ts'
+import type { Namespace, NamespaceNode } from './namespace-table.ts'
 import type { TreeParts } from './tree-parts.ts'
 
 export interface NamespaceWritten extends Written {
@@ -48,7 +48,7 @@ export function isFree(parentId: string, name: string): Compare {
 }
 
 export function putNode(id: string, record: NamespaceRecord): Operation {
-  return { kind: 'put', key: namespaceKey(id), value: encodeNamespace(record) }
+  return putRecord(namespaceKey(id), record)
 }
 
 export function putName(id: string, { parent, name }: NamespaceRecord): Operation {

@@ -21,7 +21,7 @@ import {
   type Branching,
   type NamespaceWritten,
 } from './namespace-write.ts'
-import type { Namespace } from './present-node.ts'
+import type { Namespace } from './namespace-table.ts'
 import type { NamespaceChanges } from './namespace-feed.ts'
 import { changeNamespace, type NamespacePatch } from './change-namespace.ts'
 import { createNamespace, type NewNamespace } from './create-namespace.ts'

@@ -9,16 +9,15 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
 import type { Operation } from '../engine.ts'
 import type { Hold } from '../concurrency/holds.ts'
-import { encodeJson } from '../engine/json-value.ts'
+import { putRecord } from '../json-record.ts'
 import { FAMILY, typeKey, type ListFamily } from '../key-schema.ts'
 import { HOLD_MS, RESOURCE_LIMITS } from '../limits.ts'
 import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import type { TreeParts } from '../namespaces/tree-parts.ts'
-import type { ResourceType, TypeRecord } from './type-table.ts'
-import type { ResourceRow } from '../resources/resource-index.ts'
+import { undescribed, type ResourceType, type TypeRecord } from './type-table.ts'
+import type { ResourceRow } from '../resources/resource-record.ts'
 import { planRows } from '../resources/row-commit.ts'
 import { RowDraft } from '../resources/row-draft.ts'
-import { KNOWN_TYPES } from './known-types.ts'
 import { SchemaChecks } from './schema-checks.ts'
 import { violationSentence } from './schema-words.ts'
 
@@ -55,17 +54,11 @@ export class DescribeType {
   async run(record: TypeRecord | undefined, receipt: readonly Operation[]): Promise<number | Lost> {
     const { core, hold } = this.#options
     const { type, compare, release } = hold
-    const become: ResourceType = {
-      type,
-      ...(record ?? { primaryKey: KNOWN_TYPES.get(type), schema: undefined }),
-      revision: 0,
-    }
+    const become: ResourceType = record ? { type, ...record, revision: 0 } : undescribed(type)
     await this.#checkFits(become)
     const plans = await this.#moveKeys(become)
     const key = typeKey(type)
-    const describe: Operation = record
-      ? { kind: 'put', key, value: encodeJson(record) }
-      : { kind: 'delete', key }
+    const describe: Operation = record ? putRecord(key, record) : { kind: 'delete', key }
     const places = plans.map((plan) => plan.places(core.tables.namespaces))
     if (places.includes(undefined)) return new Lost(core.view.revision)
     return await commitOrLose(core, {
@@ -160,9 +153,6 @@ function tooManyToRekey(type: string, actual: number): RegistryError {
 
 function firstOf<Item>(items: Iterable<Item>, count: number): readonly Item[] {
   const first: Item[] = []
-  for (const item of items) {
-    first.push(item)
-    if (first.length === count) break
-  }
+  for (const item of items) if (first.push(item) === count) break
   return first
 }

@@ -1,7 +1,7 @@
 import { tryOr } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
-import { FAMILY, parseTypeKey } from '../key-schema.ts'
+import { parseTypeKey } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
 import { KNOWN_TYPES } from './known-types.ts'
 
@@ -46,7 +46,6 @@ const NOT_HELD: HoldState = { revision: 0, isHeld: false }
 
 /** The descriptions of types, and their holds. */
 export class TypeTable implements Reducer {
-  readonly family = FAMILY.type
   readonly #described = new Map<string, ResourceType>()
   readonly #holds = new Map<string, HoldState>()
 
@@ -85,6 +84,6 @@ export class TypeTable implements Reducer {
   }
 }
 
-function undescribed(type: string): ResourceType {
+export function undescribed(type: string): ResourceType {
   return { type, primaryKey: KNOWN_TYPES.get(type), schema: undefined, revision: 0 }
 }

@@ -1,6 +1,6 @@
 import { getOrAdd } from '@rollcall/runtime'
 import type { ListFamily } from '../key-schema.ts'
-import type { ResourceIndex, ResourceRow } from './resource-index.ts'
+import type { ResourceIndex, ResourceRow } from './resource-record.ts'
 
 /** The changes of a batch in one list. */
 export interface ChangedList {

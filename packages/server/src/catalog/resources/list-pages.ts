@@ -8,7 +8,7 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode, NamespaceTable } from '../namespaces/namespace-table.ts'
-import { presentRow, type Resource } from './present-row.ts'
+import { presentRow, type Resource } from './resource-record.ts'
 import type { ResourceTable } from './resource-table.ts'
 
 export interface ResourcePageQuery {

@@ -1,3 +1,9 @@
+/**
+ * The forms of a resource: as it is stored, as a row of the view, and as callers see it.
+ *
+ * @module
+ */
+
 import { tryOr } from '@rollcall/runtime'
 import { decodeJson, encodeJson, isObject } from '../engine/json-value.ts'
 
@@ -45,4 +51,40 @@ export function isResource(value: Uint8Array): boolean {
       Object.values(properties).every((text) => typeof text === 'string')
     )
   })
+}
+
+/** A resource in the view. The object is immutable. */
+export interface ResourceRow {
+  readonly nsId: string
+  readonly type: string
+  /** As stored. Unique for its namespace and type. */
+  readonly key: string
+  readonly id: string
+  readonly properties: Properties
+  readonly revision: number
+}
+
+/** Is notified of every change of a row, also while a view is being built. */
+export interface ResourceIndex {
+  /** `before` is the row that had the same key. It is not in the table any more. */
+  put(row: ResourceRow, before: ResourceRow | undefined): void
+  delete(row: ResourceRow): void
+}
+
+export interface Resource {
+  readonly id: string
+  /** Path of the namespace that holds it. */
+  readonly ns: string
+  readonly type: string
+  readonly properties: Properties
+  readonly revision: number
+}
+
+/** Converts a row to what callers see. */
+export function presentRow(
+  { id, type, properties }: Omit<ResourceRow, 'revision'>,
+  path: string,
+  revision: number,
+): Resource {
+  return { id, ns: path, type, properties, revision }
 }

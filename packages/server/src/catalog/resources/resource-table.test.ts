@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { FAMILY, listVersionKey, rowKey } from '../key-schema.ts'
-import type { ResourceRow } from './resource-index.ts'
-import { encodeResource } from './resource-record.ts'
+import { encodeResource, type ResourceRow } from './resource-record.ts'
 import { ResourceTable } from './resource-table.ts'
 
 const keyOf = (nsId: string, type: string, key: string) =>

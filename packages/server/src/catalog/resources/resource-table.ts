@@ -2,10 +2,15 @@ import { compareText, getOrAdd, ownText, removeFrom } from '@rollcall/runtime'
 import type { Change, KeyValue } from '../engine.ts'
 import { parseListKey, type ListFamily } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
-import { decodeResource, type Properties, type ResourceRecord } from './resource-record.ts'
+import {
+  decodeResource,
+  type Properties,
+  type ResourceIndex,
+  type ResourceRecord,
+  type ResourceRow,
+} from './resource-record.ts'
 import { ShardedMap } from '../collections/sharded-map.ts'
 import type { Reducer } from '../view/reducer.ts'
-import type { ResourceIndex, ResourceRow } from './resource-index.ts'
 
 /** The rows of one type in one namespace. */
 interface List {
@@ -105,8 +110,7 @@ export class ResourceTable implements Reducer {
     const name = parseListKey(stored)
     const list = name && this.#types.get(name.type)?.get(name.nsId)
     if (!list) return
-    const gone = this.#gone.get(list) ?? []
-    this.#gone.set(list, gone)
+    const gone = getOrAdd(this.#gone, list, () => [])
     if (name.kind === 'version') list.isVersioned = false
     const row = name.kind === 'row' ? list.rows.get(name.key) : undefined
     if (!row) return
@@ -187,8 +191,7 @@ export class ResourceTable implements Reducer {
   }
 
   #learnId(row: ResourceRow): void {
-    const ids = this.#ids.get(row.type) ?? new ShardedMap<ResourceRow | readonly ResourceRow[]>()
-    this.#ids.set(row.type, ids)
+    const ids = getOrAdd(this.#ids, row.type, () => new ShardedMap())
     const known = ids.getOrAdd(row.id, row)
     if (known !== row) ids.set(row.id, isOne(known) ? [known, row] : [...known, row])
   }

@@ -5,7 +5,12 @@
  * @module
  */
 
-import { checkLimit, invalidArgument, RegistryError } from '@rollcall/protocol/errors'
+import {
+  checkLimit,
+  invalidArgument,
+  unlessBug,
+  type RegistryError,
+} from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { ListFamily } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
@@ -14,10 +19,9 @@ import type { NamespaceNode } from '../namespaces/namespace-table.ts'
 import { resourceNotFound, revisionConflict } from '../refusals.ts'
 import { drawUuid } from '../uuid.ts'
 import { mergeProperties } from './resource-checks.ts'
-import type { ResourceRow } from './resource-index.ts'
+import type { Properties, ResourceRow } from './resource-record.ts'
 import type { DraftRow, RowDraft } from './row-draft.ts'
 import type { RowWrite, SeenPaths } from './row-attempt.ts'
-import type { Properties } from './resource-record.ts'
 
 export interface NewResource {
   /** Generated if absent. A resource has the same id in every namespace that contains it. */
@@ -127,7 +131,10 @@ export function mergeResource(
   const { id, properties, ifRevision } = change
   return (draft) => {
     const rows = rowsOf(place, draft, id)
-    checkRows(rows, id, ifRevision)
+    const actual = Math.max(...rows.map(({ revision }) => revision))
+    if (ifRevision !== undefined && actual !== ifRevision) {
+      throw revisionConflict({ key: id, expected: ifRevision, actual })
+    }
     return rows.map((row) => draft.change(row, mergeProperties(row.properties, properties)))
   }
 }
@@ -163,8 +170,7 @@ export function checkResources(
         admit?.(operation)
         applyOne(place, { draft, paths }, operation)
       } catch (error) {
-        if (!(error instanceof RegistryError)) throw error
-        report({ index, error })
+        report({ index, error: unlessBug(error) })
       }
       yield
     }
@@ -249,12 +255,6 @@ function found(
   const row = draft.byId(node.id, id)
   if (!row) throw resourceNotFound({ type: draft.type.type, id, ns })
   return row
-}
-
-function checkRows(rows: readonly ResourceRow[], key: string, expected: number | undefined): void {
-  if (expected === undefined) return
-  const actual = Math.max(...rows.map(({ revision }) => revision))
-  if (actual !== expected) throw revisionConflict({ key, expected, actual })
 }
 
 function checkCount(count: number): void {

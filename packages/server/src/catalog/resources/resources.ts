@@ -20,10 +20,9 @@ import {
   type Patch,
   type WritePlace,
 } from './resource-writes.ts'
-import { presentRow, type Resource } from './present-row.ts'
+import { presentRow, type Resource } from './resource-record.ts'
 import type { ResourceWritten, RowParts } from './row-writer.ts'
 import { leavesFrom, resourcePageOf, type ResourcePage } from './list-pages.ts'
-import type { ResourceRow } from './resource-index.ts'
 import type { RowWrite } from './row-attempt.ts'
 
 /** Resources of a type in a namespace, or its templates. */
@@ -94,15 +93,15 @@ export class Resources {
       .rowsOf(familyOf(template))
       .byId(type, id)
       .filter(({ nsId }) => !only || nsId === only.id)
-      .map((row) => this.#present(row))
+      .map((row) => presentRow(row, reads.pathOf(row.nsId), row.revision))
   }
 
   async add(
-    { type, ns, template }: ResourcePlace,
+    place: ResourcePlace,
     resource: NewResource,
     options?: RowOptions,
   ): Promise<ResourceWritten> {
-    return this.#write({ type, template, options }, addResource(this.#at(ns, template), resource))
+    return this.#write(place, options, (at) => addResource(at, resource))
   }
 
   /**
@@ -110,16 +109,13 @@ export class Resources {
    * the order of the list.
    */
   async replace(
-    { type, ns, template }: ResourcePlace,
+    place: ResourcePlace,
     resources: readonly NewResource[],
     options: RowOptions & IfRevision = {},
   ): Promise<ResourceWritten> {
     const { ifRevision } = options
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
-    return this.#write(
-      { type, template, options },
-      replaceResources(this.#at(ns, template), { resources, ifRevision }),
-    )
+    return this.#write(place, options, (at) => replaceResources(at, { resources, ifRevision }))
   }
 
   async merge(
@@ -127,24 +123,16 @@ export class Resources {
     properties: Patch,
     options: RowOptions & IfRevision = {},
   ): Promise<ResourceWritten> {
-    const { type, id, template } = target
+    const { id } = target
     const { ifRevision } = options
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
-    return this.#write(
-      { type, template, options, ids: [id] },
-      mergeResource(
-        { ...this.#at(target.ns, template), among: target.among },
-        { id, properties, ifRevision },
-      ),
-    )
+    const change = { id, properties, ifRevision }
+    return this.#write({ ...target, ids: [id] }, options, (at) => mergeResource(at, change))
   }
 
   async delete(target: ResourceTarget, options?: RowOptions): Promise<ResourceWritten> {
-    const { type, id, template } = target
-    return this.#write(
-      { type, template, options, ids: [id] },
-      deleteResource({ ...this.#at(target.ns, template), among: target.among }, id),
-    )
+    const { id } = target
+    return this.#write({ ...target, ids: [id] }, options, (at) => deleteResource(at, id))
   }
 
   /**
@@ -158,8 +146,7 @@ export class Resources {
   ): Promise<ResourceWritten> {
     const { template } = options
     const ids = operations.flatMap((operation) => idOf(operation) ?? [])
-    const decide = batchResources(this.#at(undefined, template), operations)
-    return this.#write({ type, template, options, ids }, decide)
+    return this.#write({ type, template, ids }, options, (at) => batchResources(at, operations))
   }
 
   /** Returns why `batch` would reject each operation, and writes nothing. */
@@ -170,7 +157,7 @@ export class Resources {
   ): Promise<readonly OperationProblem[]> {
     const problems: OperationProblem[] = []
     const report = (problem: OperationProblem): void => void problems.push(problem)
-    const decide = checkResources(this.#at(), operations, { admit, report })
+    const decide = checkResources(this.#at({}), operations, { admit, report })
     const write = { type, family: FAMILY.resource, objects: [], receipt: [], decide, hosts }
     await this.#parts.writer.rehearse(write)
     return problems
@@ -188,32 +175,28 @@ export class Resources {
 
   #transfer(how: 'move' | 'copy', transfer: Transfer, options?: RowOptions) {
     const { type, ids } = transfer
-    return this.#write({ type, options, ids }, transferResources(this.#at(), how, transfer))
+    return this.#write({ type, ids }, options, (at) => transferResources(at, how, transfer))
   }
 
-  #write(write: Write, decide: RowWrite['decide']): Promise<ResourceWritten> {
+  #write(
+    target: Target,
+    options: RowOptions | undefined,
+    decideAt: (at: WritePlace) => RowWrite['decide'],
+  ): Promise<ResourceWritten> {
     const { idempotent, writer } = this.#parts
-    const { type, template, options, ids = [] } = write
-    const family = familyOf(template)
-    return idempotent.once(options?.idempotency, (receipt) =>
-      writer.write({ type, family, objects: ids, receipt, decide, hosts: options?.hosts }),
-    )
+    const { type, ids: objects = [] } = target
+    const at = this.#at(target)
+    const write = { type, family: at.family, objects, decide: decideAt(at), hosts: options?.hosts }
+    return idempotent.once(options?.idempotency, (receipt) => writer.write({ receipt, ...write }))
   }
 
-  #at(ns?: string, template?: boolean): WritePlace {
+  #at({ ns, template, among }: Partial<Target>): WritePlace {
     const { core, reads } = this.#parts
-    return { core, reads, ns, family: familyOf(template) }
-  }
-
-  #present(row: ResourceRow): Resource {
-    return presentRow(row, this.#parts.reads.pathOf(row.nsId), row.revision)
+    return { core, reads, ns, among, family: familyOf(template) }
   }
 }
 
-interface Write {
-  readonly type: string
-  readonly template?: boolean | undefined
-  readonly options?: RowOptions | undefined
+interface Target extends Omit<ResourceTarget, 'id'> {
   /** Ids of the resources that change. Writes of the same id on one node run one after another. */
   readonly ids?: readonly string[]
 }

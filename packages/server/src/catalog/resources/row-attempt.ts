@@ -7,7 +7,7 @@ import type { NamespaceNode } from '../namespaces/namespace-table.ts'
 import type { TreeParts } from '../namespaces/tree-parts.ts'
 import { agentRuleCheck } from '../resource-types/schema-checks.ts'
 import type { ViewTables } from '../view/tables.ts'
-import type { ResourceRow } from './resource-index.ts'
+import type { ResourceRow } from './resource-record.ts'
 import { RowPlan } from './row-commit.ts'
 import { RowDraft, type DraftRow } from './row-draft.ts'
 

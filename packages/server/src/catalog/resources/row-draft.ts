@@ -1,10 +1,9 @@
 import type { RegistryError } from '@rollcall/protocol/errors'
 import { hostnameOf } from '../machines/host-index.ts'
 import { alreadyExists } from '../refusals.ts'
-import type { Properties } from './resource-record.ts'
+import type { Properties, ResourceRow } from './resource-record.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
 import type { ResourceType } from '../resource-types/type-table.ts'
-import type { ResourceRow } from './resource-index.ts'
 import { checkId, checkProperties, sameProperties, storedKey } from './resource-checks.ts'
 import type { ResourceTable } from './resource-table.ts'
 

@@ -8,7 +8,7 @@ import { FAMILY } from '../key-schema.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { guardHosts } from '../machines/host-guards.ts'
 import type { TreeParts } from '../namespaces/tree-parts.ts'
-import { presentRow, type Resource } from './present-row.ts'
+import { presentRow, type Resource } from './resource-record.ts'
 import { checkType } from './resource-checks.ts'
 import { RowAttempt, type RowWrite } from './row-attempt.ts'
 

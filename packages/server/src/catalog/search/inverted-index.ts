@@ -1,6 +1,5 @@
 import { getOrAdd, Listeners } from '@rollcall/runtime'
-import type { Properties } from '../resources/resource-record.ts'
-import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
+import type { Properties, ResourceIndex, ResourceRow } from '../resources/resource-record.ts'
 import { RowOrder } from './row-order.ts'
 import { ValueTable } from './value-table.ts'
 
@@ -97,7 +96,7 @@ export class InvertedIndex implements ResourceIndex {
 }
 
 /** Omits a property with the name of the id, which always means the id. */
-function keysOf(properties: Properties): readonly string[] {
+export function keysOf(properties: Properties): readonly string[] {
   const keys = Object.keys(properties)
   return keys.includes(ID_KEY) ? keys.filter((key) => key !== ID_KEY) : keys
 }

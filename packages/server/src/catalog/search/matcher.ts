@@ -1,6 +1,6 @@
-import type { ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceRow } from '../resources/resource-record.ts'
 import { compilePattern } from '../patterns/patterns.ts'
-import { ID_KEY } from './inverted-index.ts'
+import { ID_KEY, keysOf } from './inverted-index.ts'
 
 export type SearchMode = 'exact' | 'prefix' | 'contains' | 'regex'
 
@@ -49,10 +49,7 @@ export function namesOf(
   { properties }: ResourceRow,
   asked: readonly string[] | undefined,
 ): readonly string[] {
-  if (asked === undefined) {
-    const names = Object.keys(properties)
-    return [ID_KEY, ...(names.includes(ID_KEY) ? names.filter((name) => name !== ID_KEY) : names)]
-  }
+  if (asked === undefined) return [ID_KEY, ...keysOf(properties)]
   return asked.every((key) => key === ID_KEY || Object.hasOwn(properties, key)) ? asked : NONE
 }
 

@@ -1,4 +1,4 @@
-import type { ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceRow } from '../resources/resource-record.ts'
 import { numbersBelow } from './lower-bound.ts'
 
 /**

@@ -2,8 +2,9 @@ import { systemClock } from '@rollcall/runtime'
 import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { encodeJson } from '../engine/json-value.ts'
 import { FAMILY, namespaceKey, rowKey } from '../key-schema.ts'
-import { encodeNamespace, ROOT_ID } from '../namespaces/namespace-record.ts'
+import { ROOT_ID } from '../namespaces/namespace-record.ts'
 import type { SearchMode } from './matcher.ts'
 import { encodeResource } from '../resources/resource-record.ts'
 import { ViewTables } from '../view/tables.ts'
@@ -43,7 +44,7 @@ class Hosts {
 
   constructor(count: number) {
     const record = { parent: ROOT_ID, name: 'ns', kind: 'leaf' as const }
-    this.#put(namespaceKey('ns'), encodeNamespace({ ...record, match: undefined, comment: '' }))
+    this.#put(namespaceKey('ns'), encodeJson({ ...record, match: undefined, comment: '' }))
     for (let id = 0; id < count; id += 1) this.take({ id, os: SYSTEMS[id % SYSTEMS.length] })
   }
 

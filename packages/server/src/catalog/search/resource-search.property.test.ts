@@ -2,14 +2,14 @@ import { systemClock } from '@rollcall/runtime'
 import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { encodeJson } from '../engine/json-value.ts'
 import { FAMILY, namespaceKey, rowKey } from '../key-schema.ts'
-import { encodeNamespace, ROOT_ID } from '../namespaces/namespace-record.ts'
+import { ROOT_ID } from '../namespaces/namespace-record.ts'
 import { NamespaceTable } from '../namespaces/namespace-table.ts'
 import type { SearchMode } from './matcher.ts'
 import type { SearchPage } from './search-run.ts'
 import { ResourceSearch, type SearchQuery } from './resource-search.ts'
-import type { ResourceRow } from '../resources/resource-index.ts'
-import { encodeResource } from '../resources/resource-record.ts'
+import { encodeResource, type ResourceRow } from '../resources/resource-record.ts'
 import { ResourceTable } from '../resources/resource-table.ts'
 import { InvertedIndex } from './inverted-index.ts'
 import { RowOrder, rowNumber } from './row-order.ts'
@@ -163,7 +163,7 @@ class World {
     if (this.#namespaces.child(parent, name)) return
     this.#parents.set(id, parent)
     const kind = 'inner' as const
-    const value = encodeNamespace({ parent, name, kind, match: undefined, comment: '' })
+    const value = encodeJson({ parent, name, kind, match: undefined, comment: '' })
     const modRevision = this.#revision
     const key = namespaceKey(id)
     this.#namespaces.put({ key, value, createRevision: 1, modRevision, lease: 0 })

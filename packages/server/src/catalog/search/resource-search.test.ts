@@ -1,8 +1,9 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { encodeJson } from '../engine/json-value.ts'
 import { FAMILY, namespaceKey, rowKey } from '../key-schema.ts'
 import { PATTERN_LIMITS, SEARCH_LIMITS } from '../limits.ts'
-import { encodeNamespace, ROOT_ID } from '../namespaces/namespace-record.ts'
+import { ROOT_ID } from '../namespaces/namespace-record.ts'
 import { ResourceSearch, type SearchQuery } from './resource-search.ts'
 import { encodeResource } from '../resources/resource-record.ts'
 import { ViewTables } from '../view/tables.ts'
@@ -18,7 +19,7 @@ function setUp({ hosts = 100 } = {}) {
   }
   const place = (id: string, parent: string, kind: 'inner' | 'leaf') => {
     const record = { parent, name: id, kind, match: undefined, comment: '' }
-    put(namespaceKey(id), encodeNamespace(record))
+    put(namespaceKey(id), encodeJson(record))
   }
   place('shop', ROOT_ID, 'inner')
   place('web', 'shop', 'leaf')
@@ -98,7 +99,7 @@ test('each page continues the previous one, despite renames, deletes and adds', 
       tables.apply([{ kind: 'delete', key }])
     }
     const renamed = { parent: ROOT_ID, name: `shop-${page}`, kind: 'inner' as const }
-    const value = encodeNamespace({ ...renamed, match: undefined, comment: '' })
+    const value = encodeJson({ ...renamed, match: undefined, comment: '' })
     const key = namespaceKey('shop')
     tables.put({ key, value, createRevision: 1, modRevision: page, lease: 0 })
   }

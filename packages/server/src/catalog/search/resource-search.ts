@@ -11,7 +11,7 @@ import {
 } from './search-run.ts'
 import { Gate, Work, type Ending, type SearchWork } from './work.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
-import type { ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceRow } from '../resources/resource-record.ts'
 import type { ViewTables } from '../view/tables.ts'
 import { valueMatcher, type Condition, type SearchMode } from './matcher.ts'
 import { HitCollector } from './page.ts'

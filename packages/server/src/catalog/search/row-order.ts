@@ -10,7 +10,7 @@
  * @module
  */
 
-import type { ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceRow } from '../resources/resource-record.ts'
 import { ChunkedMap, type Entries } from './chunked-map.ts'
 import { numbersBelow } from './lower-bound.ts'
 

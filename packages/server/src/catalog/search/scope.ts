@@ -1,6 +1,6 @@
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode, NamespaceTable } from '../namespaces/namespace-table.ts'
-import type { ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceRow } from '../resources/resource-record.ts'
 import type { ResourceTable } from '../resources/resource-table.ts'
 
 export interface ScopeOptions {

@@ -1,6 +1,6 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import type { ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceRow } from '../resources/resource-record.ts'
 import { InvertedIndex } from './inverted-index.ts'
 import { SearchIndex } from './search-index.ts'
 

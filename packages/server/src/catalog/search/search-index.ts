@@ -1,5 +1,5 @@
 import { inLine, Slices, type Clock } from '@rollcall/runtime'
-import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceIndex, ResourceRow } from '../resources/resource-record.ts'
 import { InvertedIndex } from './inverted-index.ts'
 
 /** The cost of indexing a change, in steps of a search. */

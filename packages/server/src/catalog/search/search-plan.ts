@@ -73,13 +73,11 @@ export async function lookUp(run: SearchRun, limit: number): Promise<void> {
 
 /** The cost of using the index, in values. */
 function costOf(tables: readonly ValueTable[], { mode, value }: ValueMatcher): number {
-  const costs = {
-    exact: (table: ValueTable) => table.countOf(value),
-    prefix: (table: ValueTable) => table.countOfPrefix(value),
-    contains: (table: ValueTable) => table.size,
-    regex: (table: ValueTable) => table.size,
+  const costOfTable = (table: ValueTable): number => {
+    if (mode === 'exact') return table.countOf(value)
+    return mode === 'prefix' ? table.countOfPrefix(value) : table.size
   }
-  return tables.reduce((sum, table) => sum + costs[mode](table), 0)
+  return tables.reduce((sum, table) => sum + costOfTable(table), 0)
 }
 
 /** Returns false if there are so many rows that another way is cheaper. */

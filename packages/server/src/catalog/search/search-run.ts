@@ -1,11 +1,10 @@
-import type { ResourceRow } from '../resources/resource-index.ts'
+import type { Resource, ResourceRow } from '../resources/resource-record.ts'
 import { namesOf, stepsOf, searchedValueOf, type Condition } from './matcher.ts'
 import type { HitCollector } from './page.ts'
 import type { PlaceSet } from './place-set.ts'
 import type { Scope } from './scope.ts'
 import { STEPS_PER_CHANGE, type SearchIndex } from './search-index.ts'
 import type { SearchWork } from './work.ts'
-import type { Resource } from '../resources/present-row.ts'
 
 /** The relative costs of the ways to answer a search, measured with half a million resources. */
 export interface SearchTuning {
@@ -52,7 +51,7 @@ export interface SearchRunOptions {
 export class SearchRun {
   readonly options: SearchRunOptions
   /** Rows to test: those that changed during a pause, or that fulfil one of several conditions. */
-  #came: ResourceRow[] = []
+  readonly #came: ResourceRow[] = []
   /** The properties that match in every hit, if each condition names one. */
   readonly #asked: readonly string[] | undefined
   readonly #patterns: readonly Condition[]
@@ -172,9 +171,7 @@ export class SearchRun {
   }
 
   #judgeCame(): Promise<void> {
-    const came = this.#came
-    this.#came = []
-    return this.judge(came)
+    return this.judge(this.#came.splice(0))
   }
 
   /** Returns how many places the page accepts. They are sorted, so these are the first ones. */

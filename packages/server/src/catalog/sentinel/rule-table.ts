@@ -1,7 +1,7 @@
 import { tryJson } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { isObject } from '../engine/json-value.ts'
-import { FAMILY, parseSentinelRulesKey } from '../key-schema.ts'
+import { parseSentinelRulesKey } from '../key-schema.ts'
 import { KvTable } from '../view/kv-table.ts'
 import type { Reducer } from '../view/reducer.ts'
 
@@ -30,7 +30,6 @@ export function decodeRules(value: Uint8Array): Rules | undefined {
  * may write them, and release 0.2.0 restores them without a check.
  */
 export class RuleTable implements Reducer {
-  readonly family = FAMILY.sentinelRules
   /** The records as they are stored, which the history compares and copies. */
   readonly held = new KvTable()
   /** The applications that have changed since the reader of this set has emptied it. */

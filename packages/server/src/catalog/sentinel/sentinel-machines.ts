@@ -1,8 +1,9 @@
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
+import { putRecord } from '../json-record.ts'
 import { sentinelKey, type SentinelPlace } from '../key-schema.ts'
-import { encodeSentinelRecord, type SentinelRecord, type StoredMachine } from './sentinel-table.ts'
+import type { SentinelRecord, StoredMachine } from './sentinel-table.ts'
 
 type Apps = ReadonlyMap<string, ReadonlyMap<string, StoredMachine>>
 
@@ -31,8 +32,9 @@ export class SentinelMachines {
     ifRevision?: number,
   ): Promise<void> {
     const key = sentinelKey(place)
+    const { hostname, appType, version, seenAtMs } = record ?? {}
     const write: Operation = record
-      ? { kind: 'put', key, value: encodeSentinelRecord(record) }
+      ? putRecord(key, { hostname, appType, version, seenAtMs })
       : { kind: 'delete', key }
     const compares = ifRevision === undefined ? [] : [unchanged(key, ifRevision)]
     await this.#core.write([write], compares)

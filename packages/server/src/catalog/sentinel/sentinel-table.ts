@@ -5,10 +5,12 @@
  * @module
  */
 
-import { getOrAdd, removeFrom, tryOr } from '@rollcall/runtime'
+import { getOrAdd, removeFrom } from '@rollcall/runtime'
+import { Type } from 'typebox'
 import type { KeyValue } from '../engine.ts'
-import { decodeJson, encodeJson } from '../engine/json-value.ts'
-import { FAMILY, parseSentinelKey } from '../key-schema.ts'
+import { decodeJson } from '../engine/json-value.ts'
+import { SafeInteger } from '../json-record.ts'
+import { parseSentinelKey } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
 
 export interface SentinelRecord {
@@ -21,28 +23,12 @@ export interface SentinelRecord {
   readonly seenAtMs?: number | undefined
 }
 
-export function encodeSentinelRecord({
-  hostname,
-  appType,
-  version,
-  seenAtMs,
-}: SentinelRecord): Uint8Array {
-  return encodeJson({ hostname, appType, version, seenAtMs })
-}
-
-/** Whether bytes have the format of such a record. Check this before reading foreign data. */
-export function isSentinelRecord(value: Uint8Array): boolean {
-  return tryOr(false, () => {
-    const record = decodeJson(value) as Partial<SentinelRecord> | null
-    const { hostname, appType, version, seenAtMs } = record ?? {}
-    return (
-      typeof hostname === 'string' &&
-      typeof version === 'string' &&
-      Number.isSafeInteger(appType) &&
-      (seenAtMs === undefined || Number.isSafeInteger(seenAtMs))
-    )
-  })
-}
+export const SentinelRecord = Type.Object({
+  hostname: Type.String(),
+  appType: SafeInteger,
+  version: Type.String(),
+  seenAtMs: Type.Optional(SafeInteger),
+})
 
 export interface StoredMachine extends SentinelRecord {
   /** The revision of its last change. */
@@ -51,7 +37,6 @@ export interface StoredMachine extends SentinelRecord {
 
 /** Machines by application and `IP:PORT`. */
 export class SentinelTable implements Reducer {
-  readonly family = FAMILY.sentinel
   readonly #apps = new Map<string, Map<string, StoredMachine>>()
 
   put({ key, value, modRevision }: KeyValue): void {

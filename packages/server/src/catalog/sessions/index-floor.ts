@@ -1,8 +1,9 @@
 import { unlessCode } from '@rollcall/protocol/errors'
 import { LinkedSignal } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
+import { putRecord } from '../json-record.ts'
 import { WRITE_WAIT_MS } from '../limits.ts'
-import { INDEX_FLOOR_KEY, putRecord } from './records.ts'
+import { INDEX_FLOOR_KEY } from './records.ts'
 
 const RETRY_MS = 10_000
 

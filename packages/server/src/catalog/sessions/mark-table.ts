@@ -1,11 +1,12 @@
 import { compareText, removeFrom, type Clock } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import { FAMILY, KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
+import { decodeRecord } from '../json-record.ts'
+import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import { presentHeld, type HeldKey, type KvTable } from '../view/kv-table.ts'
 import type { Reducer } from '../view/reducer.ts'
-import { decode, INDEX_FLOOR_KEY, markKey, MARKS, parseMarkKey, type Mark } from './records.ts'
+import { INDEX_FLOOR_KEY, markKey, MARKS, parseMarkKey, type Mark } from './records.ts'
 import type { SessionTable } from './session-table.ts'
 
 export interface MarkedKey extends KeyValue {
@@ -38,7 +39,6 @@ export interface Delay extends Revised {
  * older than the creation of the key. So any delete of a key ends its marks in the same revision.
  */
 export class MarkTable implements Reducer {
-  readonly family = FAMILY.mark
   /** Keys that may have been deleted while their marks remain. The sweeper empties this set. */
   readonly toSweep = new Set<string>()
   readonly delays = new Map<string, Delay>()
@@ -121,14 +121,14 @@ export class MarkTable implements Reducer {
     this.delete(stored)
     const { kind, key } = place
     if (kind === 'w') {
-      const { delayMs = 0 } = decode(MARKS.w, value) ?? {}
+      const { delayMs = 0 } = decodeRecord(MARKS.w, value) ?? {}
       this.delays.set(key, { modRevision, untilMs: (this.#clock?.monotonicMs() ?? 0) + delayMs })
       this.hasNewDelay = true
       return
     }
-    const flags = kind === 'f' && decode(MARKS.f, value)
+    const flags = kind === 'f' && decodeRecord(MARKS.f, value)
     if (flags) this.#flags.set(key, { ...flags, modRevision })
-    const hold = kind === 'h' && decode(MARKS.h, value)
+    const hold = kind === 'h' && decodeRecord(MARKS.h, value)
     if (hold) this.#putHold(key, { ...hold, modRevision })
     if (!ifCurrent({ modRevision }, this.#kv.get(kvKey(key)))) this.toSweep.add(key)
   }

@@ -13,11 +13,9 @@
  * @module
  */
 
-import { tryOr } from '@rollcall/runtime'
-import { Type, type Static, type TSchema } from 'typebox'
-import { Check } from 'typebox/value'
+import { Type, type Static } from 'typebox'
 import type { Operation } from '../engine.ts'
-import { decodeJson, encodeJson } from '../engine/json-value.ts'
+import { putRecord } from '../json-record.ts'
 import { FAMILY } from '../key-schema.ts'
 import { SESSION_LIMITS } from '../limits.ts'
 
@@ -75,10 +73,6 @@ export function parseSessionKey(stored: string): { id: string; isAlive: boolean 
   return { id: stored.slice(SESSION_PREFIX.length, isAlive ? -ALIVE.length : undefined), isAlive }
 }
 
-export function putRecord(key: string, record: object): Extract<Operation, { kind: 'put' }> {
-  return { kind: 'put', key, value: encodeJson(record) }
-}
-
 /** Puts a mark, or deletes it. */
 export function writeMark<Kind extends MarkKind>(
   kind: Kind,
@@ -91,22 +85,4 @@ export function writeMark<Kind extends MarkKind>(
 
 export function writeFlags(key: string, flags: string): Operation {
   return writeMark('f', key, flags === '0' ? undefined : { flags })
-}
-
-/** Returns undefined for another format. */
-export function decode<Schema extends TSchema>(
-  schema: Schema,
-  value: Uint8Array,
-): Static<Schema> | undefined {
-  const record = tryOr(undefined, () => decodeJson(value))
-  return Check(schema, record) ? record : undefined
-}
-
-export function isMarkRecord(stored: string, value: Uint8Array): boolean {
-  const kind = parseMarkKey(stored)?.kind
-  return kind === undefined || decode(MARKS[kind], value) !== undefined
-}
-
-export function isSessionRecord(stored: string, value: Uint8Array): boolean {
-  return parseSessionKey(stored).isAlive || decode(SessionRecord, value) !== undefined
 }

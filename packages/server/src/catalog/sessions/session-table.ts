@@ -1,11 +1,11 @@
 import { removeFrom } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import { FAMILY } from '../key-schema.ts'
+import { decodeRecord } from '../json-record.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
 import { describedBy, type Described } from './note.ts'
-import { decode, parseSessionKey, SessionRecord } from './records.ts'
+import { parseSessionKey, SessionRecord } from './records.ts'
 
 export interface Session extends SessionRecord, Described {
   readonly id: string
@@ -15,7 +15,6 @@ export interface Session extends SessionRecord, Described {
 type SessionSortKey = Pick<Session, 'name' | 'id'>
 
 export class SessionTable implements Reducer {
-  readonly family = FAMILY.session
   /**
    * Sessions that may have ended while their record or locks remain. The sweeper empties this set.
    */
@@ -79,7 +78,7 @@ export class SessionTable implements Reducer {
       this.#leases.set(id, lease)
       this.#hasChanged = true
     } else {
-      const record = decode(SessionRecord, value)
+      const record = decodeRecord(SessionRecord, value)
       if (record) this.#putRecord({ ...record, ...describedBy(record.note), id, createRevision })
     }
     const session = this.living(id)

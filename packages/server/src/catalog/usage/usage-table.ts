@@ -8,13 +8,20 @@
 import type { DefinitionTable } from '../definitions/definition-table.ts'
 import type { ElectionTable } from '../elections/election-table.ts'
 import type { GroupTable } from '../groups/group-table.ts'
-import { FAMILY, GROUP_PART, parseCandidacyKey, parseGroupKey } from '../key-schema.ts'
-import { parseNamespaceKey, parseOwnerKey, parseSentinelRulesKey } from '../key-schema.ts'
-import { QUEUE_PREFIXES } from '../key-schema.ts'
+import {
+  FAMILY,
+  GROUP_PART,
+  parseCandidacyKey,
+  parseGroupKey,
+  parseNamespaceKey,
+  parseOwnerKey,
+  parseSentinelRulesKey,
+  QUEUE_PREFIXES,
+} from '../key-schema.ts'
 import type { OwnerTable } from '../leases/lease-owners.ts'
 import { RECORD_BYTES } from '../limits.ts'
 import type { NamespaceTable } from '../namespaces/namespace-table.ts'
-import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
+import type { ResourceIndex, ResourceRow } from '../resources/resource-record.ts'
 import type { RuleTable } from '../sentinel/rule-table.ts'
 import { parseSessionKey } from '../sessions/records.ts'
 import type { SessionTable } from '../sessions/session-table.ts'

@@ -6,13 +6,13 @@
  * @module
  */
 
-import { hasCode, RegistryError } from '@rollcall/protocol/errors'
+import { failureFacts, hasCode, RegistryError } from '@rollcall/protocol/errors'
 import { Backoff, LinkedSignal, Slices, type Actor } from '@rollcall/runtime'
 import type { CatalogOptions } from '../catalog-core.ts'
 import type { Batch } from '../engine.ts'
 import type { Freshness } from './freshness.ts'
 import { ViewTables } from './tables.ts'
-import { type RestartReason, type View } from './view.ts'
+import type { RestartReason, View } from './view.ts'
 
 const RETRY_FIRST_MS = 100
 const RETRY_MAX_MS = 5_000
@@ -70,8 +70,7 @@ export class ViewFollower implements Actor {
     this.#options.onLooked?.()
     if (this.#brokenSinceMs !== undefined) return
     this.#brokenSinceMs = clock.monotonicMs()
-    const facts = { code: error.code, reason: error.message }
-    log.warn(facts, 'the catalog does not receive changes; reads may be outdated')
+    log.warn(failureFacts(error), 'the catalog does not receive changes; reads may be outdated')
   }
 
   async #build(why: RestartReason | 'start', signal: AbortSignal): Promise<void> {

@@ -1,7 +1,7 @@
-import { compareText, Listeners } from '@rollcall/runtime'
+import { compareText, getOrAdd, Listeners, removeFrom } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import { FAMILY, KV_PREFIX, userKey } from '../key-schema.ts'
+import { KV_PREFIX, userKey } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import { ShardedMap } from '../collections/sharded-map.ts'
 import { isSameValue, packValue, unpackValue, type PackedValue } from './packed-value.ts'
@@ -32,7 +32,6 @@ export function sizeOfHeld({ key, value }: HeldKey): number {
 
 /** The users' keys, by name, sorted, and by lease. The names have their family in front. */
 export class KvTable implements Reducer {
-  readonly family = FAMILY.kv
   /** Gets each difference in `sizeOfHeld`. */
   readonly resizes = new Listeners<[stored: string, bytes: number]>()
   /** While a view is built: the table that it replaces. Equal keys and values are in memory once. */
@@ -73,10 +72,7 @@ export class KvTable implements Reducer {
     this.#order.set(key, held)
     if (!this.resizes.isEmpty)
       this.resizes.notify(key, sizeOfHeld(held) - (before ? sizeOfHeld(before) : 0))
-    if (lease === 0) return
-    const keys = this.#ofLease.get(lease)
-    if (keys) keys.add(key)
-    else this.#ofLease.set(lease, new Set([key]))
+    if (lease !== 0) getOrAdd(this.#ofLease, lease, () => new Set()).add(key)
   }
 
   delete(key: string): void {
@@ -115,9 +111,6 @@ export class KvTable implements Reducer {
   }
 
   #unlink({ key, lease }: HeldKey): void {
-    if (lease === 0) return
-    const keys = this.#ofLease.get(lease)
-    keys?.delete(key)
-    if (keys?.size === 0) this.#ofLease.delete(lease)
+    if (lease !== 0) removeFrom(this.#ofLease, lease, key)
   }
 }

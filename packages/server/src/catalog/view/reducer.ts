@@ -9,8 +9,6 @@ import type { KeyValue } from '../engine.ts'
 
 /** The data of one family. A new view gets new reducers, so there is no reset. */
 export interface Reducer {
-  /** The letter before the first slash of its keys. */
-  readonly family: string
   /** Sets a key. Called in the order of revisions, or of keys while a view is being built. */
   put(entry: KeyValue): void
   /** Deletes a key. Sorted reads may still return it until `settle`. */

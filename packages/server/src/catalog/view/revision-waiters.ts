@@ -1,4 +1,4 @@
-import type { Clock } from '@rollcall/runtime'
+import { getOrAdd, removeFrom, type Clock } from '@rollcall/runtime'
 import { OrderedMap } from '../collections/ordered-map.ts'
 
 export type WaitEnd = 'reached' | 'late' | 'stopped'
@@ -35,9 +35,7 @@ export class RevisionWaiters {
       const deadlineMs = this.#clock.monotonicMs() + withinMs
       const waiter = { revision, deadlineMs, end }
       this.#enqueue(withinMs, waiter)
-      const bucket = this.#buckets.get(revision)
-      if (bucket) bucket.add(waiter)
-      else this.#buckets.set(revision, new Set([waiter]))
+      getOrAdd(this.#buckets, revision, () => new Set()).add(waiter)
     })
   }
 
@@ -62,9 +60,7 @@ export class RevisionWaiters {
   }
 
   #end(waiter: Waiter, end: WaitEnd): void {
-    const bucket = this.#buckets.get(waiter.revision)
-    bucket?.delete(waiter)
-    if (bucket?.size === 0) this.#buckets.delete(waiter.revision)
+    removeFrom(this.#buckets, waiter.revision, waiter)
     for (const queue of this.#queues.values()) queue.delete(waiter)
     waiter.end(end)
   }

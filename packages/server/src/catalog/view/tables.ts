@@ -14,6 +14,7 @@ import { IpIndex } from '../machines/ip-index.ts'
 import { NamespaceTable } from '../namespaces/namespace-table.ts'
 import { TypeTable } from '../resource-types/type-table.ts'
 import { ChangedRows, type ChangedList } from '../resources/changed-rows.ts'
+import type { ResourceIndex } from '../resources/resource-record.ts'
 import { ResourceTable } from '../resources/resource-table.ts'
 import { SearchIndex } from '../search/search-index.ts'
 import { RuleTable } from '../sentinel/rule-table.ts'
@@ -26,31 +27,34 @@ import type { Reducer } from './reducer.ts'
 
 /** The content of a view: a table for each family. */
 export class ViewTables {
-  readonly kv = new KvTable()
-  readonly leases = new LeaseTable()
-  readonly owners = new OwnerTable(FAMILY.owner)
-  readonly bearers = new OwnerTable(FAMILY.bearer)
-  readonly elections = new ElectionTable()
-  readonly groups = new GroupTable()
-  readonly drains = new DrainTable()
-  readonly namespaces = new NamespaceTable((id) => this.usage.noteMove(id))
+  readonly #byFamily = new Map<string, Reducer>()
+  readonly kv = this.#add(FAMILY.kv, new KvTable())
+  readonly leases = this.#add(FAMILY.lease, new LeaseTable())
+  readonly owners = this.#add(FAMILY.owner, new OwnerTable())
+  readonly bearers = this.#add(FAMILY.bearer, new OwnerTable())
+  readonly elections = this.#add(FAMILY.election, new ElectionTable())
+  readonly groups = this.#add(FAMILY.group, new GroupTable())
+  readonly drains = this.#add(FAMILY.drain, new DrainTable())
+  readonly namespaces = this.#add(
+    FAMILY.namespace,
+    new NamespaceTable((id) => this.usage.noteMove(id)),
+  )
   readonly hosts: HostIndex
   readonly ips = new IpIndex()
   /** The index for searches. */
   readonly search: SearchIndex
   readonly resources: ResourceTable
   readonly templates: ResourceTable
-  readonly types = new TypeTable()
-  readonly sentinel = new SentinelTable()
-  readonly sentinelRules = new RuleTable()
-  readonly definitions = new DefinitionTable()
+  readonly types = this.#add(FAMILY.type, new TypeTable())
+  readonly sentinel = this.#add(FAMILY.sentinel, new SentinelTable())
+  readonly sentinelRules = this.#add(FAMILY.sentinelRules, new RuleTable())
+  readonly definitions = this.#add(FAMILY.definition, new DefinitionTable())
   readonly history: HistoryTable
-  readonly syntax = new SyntaxTable()
-  readonly sessions = new SessionTable()
+  readonly syntax = this.#add(FAMILY.syntax, new SyntaxTable())
+  readonly sessions = this.#add(FAMILY.session, new SessionTable())
   readonly marks: MarkTable
   readonly usage: UsageTable = new UsageTable(this)
   readonly #changed = new ChangedRows()
-  readonly #byFamily: ReadonlyMap<string, Reducer>
 
   /**
    * With a clock, the index of searches updates itself in the background after `openSearch`.
@@ -61,42 +65,17 @@ export class ViewTables {
     foldName: FoldName = (name) => name,
     defaultHistory: readonly RetentionRule[] = [],
   ) {
-    this.history = new HistoryTable(defaultHistory)
+    this.history = this.#add(FAMILY.history, new HistoryTable(defaultHistory))
     this.hosts = new HostIndex(foldName)
     this.search = new SearchIndex(clock)
-    this.marks = new MarkTable(this.kv, this.sessions, clock)
-    const heard = (family: ListFamily) => this.#changed.listener(family)
-    this.resources = new ResourceTable(FAMILY.resource, [
-      this.hosts,
-      this.ips,
-      this.usage,
-      heard(FAMILY.resource),
-    ])
-    this.templates = new ResourceTable(FAMILY.template, [this.usage, heard(FAMILY.template)])
+    this.marks = this.#add(FAMILY.mark, new MarkTable(this.kv, this.sessions, clock))
+    const rows = (family: ListFamily, ...indexes: ResourceIndex[]): ResourceTable => {
+      const all = [...indexes, this.usage, this.#changed.listener(family)]
+      return this.#add(family, new ResourceTable(family, all))
+    }
+    this.resources = rows(FAMILY.resource, this.hosts, this.ips)
+    this.templates = rows(FAMILY.template)
     if (!clock) this.resources.addIndex(this.search)
-    const { kv, leases, elections, groups, namespaces, resources, templates, types } = this
-    const { sentinel, drains, owners } = this
-    const tables = [
-      kv,
-      leases,
-      owners,
-      this.bearers,
-      elections,
-      groups,
-      drains,
-      namespaces,
-      resources,
-      templates,
-      types,
-      sentinel,
-      this.sentinelRules,
-      this.definitions,
-      this.history,
-      this.syntax,
-      this.sessions,
-      this.marks,
-    ]
-    this.#byFamily = new Map(tables.map((table): [string, Reducer] => [table.family, table]))
   }
 
   /**
@@ -142,6 +121,11 @@ export class ViewTables {
       for (const table of this.#byFamily.values()) table.settle?.()
       this.usage.settle()
     })
+  }
+
+  #add<Table extends Reducer>(family: string, table: Table): Table {
+    this.#byFamily.set(family, table)
+    return table
   }
 
   #delete(key: string): void {

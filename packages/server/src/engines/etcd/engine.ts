@@ -10,6 +10,7 @@ import {
   repeating,
   together,
   untilAborted,
+  within,
   withoutRepeats,
   type Actor,
   type Random,
@@ -132,40 +133,32 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     const keyspace = new Keyspace(prefix)
     const client = new EtcdClient({ ...access, clock, log })
     const { startRevision = 0, own } = options
-    const parts = { client, keyspace, clock, log }
-    const local = new LocalState({ ...parts, node, incarnation, startRevision })
-    const closing = this.#closing.signal
+    const lock = { client, keyspace, node, incarnation, clock, random }
+    const local = new LocalState({ ...lock, log, startRevision })
+    const parts = { client, local, clock, random, log }
     this.#client = client
     this.#local = local
     this.#keyLimit = new LeaseKeyLimit(client)
-    this.#committer = new Committer({
-      client,
-      local,
-      clock,
-      random,
-      log: withoutRepeats(log, clock),
-      metrics,
-    })
-    this.#reader = new Reader({ client, local })
+    this.#committer = new Committer({ ...parts, log: withoutRepeats(log, clock), metrics })
+    this.#reader = new Reader(parts)
     this.#delivered = new Delivered(clock)
-    this.#watcher = new Watcher({ client, local, delivered: this.#delivered, clock, closing })
-    this.#health = new Health({ client, local, ...own, clock, log })
+    this.#watcher = new Watcher({
+      ...parts,
+      delivered: this.#delivered,
+      closing: this.#closing.signal,
+    })
+    this.#health = new Health({ ...own, ...parts })
     const members = () => this.#health.seen?.members ?? own?.remembered() ?? []
     this.#probes = own
       ? new RaftProbes({ ...own, clock, members })
       : new MemberProbes({ ...access, clock, members })
-    this.#lock = { client, keyspace, node, incarnation, clock, random }
-    this.#sweeper = new Sweeper({ client, local, lock: this.#lock, log })
+    this.#lock = lock
+    this.#sweeper = new Sweeper({ ...parts, lock })
     this.leases = new EtcdLeases({
-      client,
-      local,
+      ...parts,
       committer: this.#committer,
       keyLimit: this.#keyLimit,
-      clock,
-      random,
-      checkReached: () => {
-        this.#checkReached()
-      },
+      checkReached: () => this.#checkReached(),
     })
   }
 
@@ -294,21 +287,12 @@ export class EtcdEngine implements Engine, AsyncDisposable {
 
   /** Commits an empty batch. Its outcome does not matter, so a time-out is safe. */
   async #fence(): Promise<number> {
-    const { clock } = this.#options
-    const answered = new AbortController()
-    const late = async (): Promise<never> => {
-      await clock.sleep(FENCE_MS, answered.signal)
-      throw unavailable('etcd does not answer; try again later.', 'no_answer')
-    }
-    const fence = this.#committer.commit({ compares: [], then: [] }, 0)
-    try {
-      return (await Promise.race([fence, late()])).revision
-    } catch (error) {
-      if (!hasCode(error, 'outcome_unknown')) throw error
-      throw unavailable('etcd does not answer; try again later.', 'no_answer')
-    } finally {
-      answered.abort()
-    }
+    const fence = unlessCode('outcome_unknown', () =>
+      this.#committer.commit({ compares: [], then: [] }, 0),
+    )
+    const result = await within(fence, { clock: this.#options.clock, ms: FENCE_MS })
+    if (result) return result.revision
+    throw unavailable('etcd does not answer; try again later.', 'no_answer')
   }
 
   /** Fails fast while etcd is known to be unreachable. */

@@ -5,14 +5,13 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { Listeners, type ClockAndLog } from '@rollcall/runtime'
+import { Listeners } from '@rollcall/runtime'
 import type { EngineCluster } from '../../catalog/engine.ts'
-import type { EtcdClient } from './client/etcd-client.ts'
 import { asRefusal, engineFull, EtcdFailure } from './client/etcd-failure.ts'
 import type { EtcdMember, MemberStatus } from './client/messages.ts'
+import type { EtcdParts } from './local-state.ts'
 import { formatMemberId } from './member-probes.ts'
 import { METHODS } from './client/methods.ts'
-import type { LocalState } from './local-state.ts'
 
 /** Before this release of etcd, progress notifications can overtake events, and a stalled leader can end leases. */
 export const SOUND_VERSION = '3.5.8'
@@ -23,9 +22,7 @@ const LOOK_MS = 1_000
 /** One failed check can be an election. After two, etcd counts as unavailable. */
 const FAILS = 2
 
-export interface HealthOptions extends ClockAndLog {
-  readonly client: EtcdClient
-  readonly local: LocalState
+export interface HealthOptions extends EtcdParts {
   /** Returns why the catalog must not change, although etcd is writable. */
   readonly refusal?: () => string | undefined
   /** Returns why etcd cannot be reached, if the reason is known. */
@@ -89,7 +86,8 @@ export class Health {
       await local.ensure()
       const status = await this.#see(Number(header?.raft_term))
       this.#fails = 0
-      this.#set(isFull(status?.errors) ? NO_SPACE : refuse?.())
+      const isFull = status?.errors.some((error) => error.includes('NOSPACE')) === true
+      this.#set(isFull ? NO_SPACE : refuse?.())
     } catch (error) {
       const refusal = asRefusal(error)
       if (!(refusal instanceof RegistryError)) throw error
@@ -151,10 +149,6 @@ function shownBy(status: MemberStatus | undefined): Omit<MemberReport, 'members'
 }
 
 const NO_SPACE = engineFull().message
-
-function isFull(errors: readonly string[] = []): boolean {
-  return errors.some((error) => error.includes('NOSPACE'))
-}
 
 export function isSoundVersion(version: string): boolean {
   return version.localeCompare(SOUND_VERSION, 'en', { numeric: true }) >= 0

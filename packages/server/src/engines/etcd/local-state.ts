@@ -9,7 +9,7 @@
  */
 
 import type { RegistryError } from '@rollcall/protocol/errors'
-import { invariant, Listeners, type ClockAndLog } from '@rollcall/runtime'
+import { invariant, Listeners, type ClockAndLog, type Surroundings } from '@rollcall/runtime'
 import { unavailable } from '../../catalog/engine/refusals.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { asRefusal, EtcdFailure, outcomeUnknown } from './client/etcd-failure.ts'
@@ -38,6 +38,12 @@ export interface LocalStateOptions extends ClockAndLog {
   readonly incarnation: string
   /** Added to the revisions of etcd in a new catalog. */
   readonly startRevision: number
+}
+
+/** What most parts of the engine get. */
+export interface EtcdParts extends Surroundings {
+  readonly client: EtcdClient
+  readonly local: LocalState
 }
 
 export class LocalState {

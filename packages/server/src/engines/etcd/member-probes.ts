@@ -15,10 +15,8 @@ import { EtcdFailure } from './client/etcd-failure.ts'
 import type { EtcdMember } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
 
-const ASK_EVERY_MS = 1_000
-const ANSWER_WITHIN_MS = 1_000
-/** One missing answer can be a short stall. */
-const FAILS = 2
+/** A member has failed after `fails` missing answers, since a single one can be a short stall. */
+export const PROBES = { everyMs: 1_000, withinMs: 1_000, fails: 2 } as const
 
 export interface MemberProbesOptions {
   /** The configured endpoints. */
@@ -50,7 +48,7 @@ export class MemberProbes implements Actor {
       do {
         this.#follow()
         await Promise.all(Array.from(this.#probes.values(), ask))
-      } while (await this.#options.clock.sleep(ASK_EVERY_MS, signal))
+      } while (await this.#options.clock.sleep(PROBES.everyMs, signal))
     } finally {
       for (const { endpoint } of this.#probes.values()) endpoint.close()
       this.#probes.clear()
@@ -65,7 +63,7 @@ export class MemberProbes implements Actor {
   #stateOf(member: EtcdMember): EngineMember['state'] {
     const own = Array.from(this.#probes.values()).filter((probe) => this.#isOf(probe, member))
     if (own.length === 0) return 'unknown'
-    return own.some(({ fails }) => fails < FAILS) ? 'running' : 'failed'
+    return own.some(({ fails }) => fails < PROBES.fails) ? 'running' : 'failed'
   }
 
   #isOf({ endpoint: { url }, memberId }: Probe, { ID, clientURLs }: EtcdMember): boolean {
@@ -75,7 +73,7 @@ export class MemberProbes implements Actor {
 
   /** Adds the addresses of new members, and closes those of removed members. */
   #follow(): void {
-    const { endpoints, tls = {}, clock, members } = this.#options
+    const { endpoints, tls, clock, members } = this.#options
     const advertised = members().flatMap(({ clientURLs }) => clientURLs)
     const urls = new Set([...endpoints, ...advertised.filter(isUsable)])
     for (const [url, { endpoint }] of this.#probes) {
@@ -102,8 +100,7 @@ export function presentMember(
 /** Sends no token, since the address may belong to another process. A rejection is an answer too. */
 async function ask(probe: Probe): Promise<void> {
   try {
-    const options = { timeoutMs: ANSWER_WITHIN_MS, token: undefined }
-    const { header } = await probe.endpoint.call(METHODS.status, {}, options)
+    const { header } = await probe.endpoint.call(METHODS.status, {}, { timeoutMs: PROBES.withinMs })
     probe.memberId = header?.member_id
     probe.fails = 0
   } catch (error) {

@@ -6,7 +6,7 @@
  */
 
 import { unlessCode } from '@rollcall/protocol/errors'
-import { invariant, pause, type Random } from '@rollcall/runtime'
+import { invariant, pause, tryJson, type Random } from '@rollcall/runtime'
 import { drawLeaseId } from '../../catalog/engine/lease-terms.ts'
 import { restoring } from '../../catalog/engine/refusals.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
@@ -78,7 +78,8 @@ export class RestoreLock implements AsyncDisposable {
   ): Promise<RestoreLock | Owner> {
     const { client, keyspace, node, incarnation, random } = options
     const lease = drawLeaseId(random)
-    await grantOnce(client, lease)
+    // The id is random, so an existing lease comes from an attempt whose answer was lost.
+    await unlessCode('already_exists', () => client.read(METHODS.grant, { ID: lease, TTL: TTL_S }))
     const key = keyspace.restore
     const own: Owner = { purpose, node, incarnation, lease }
     const owner = Buffer.from(JSON.stringify(own))
@@ -92,7 +93,9 @@ export class RestoreLock implements AsyncDisposable {
     if (succeeded || held?.equals(owner) === true) return new RestoreLock(options, { lease, owner })
     await endLease(client, lease)
     invariant(held !== undefined, 'a lock that is not free has an owner')
-    return ownerOf(held)
+    const other = tryJson(held.toString()) as Owner | undefined
+    if (other === undefined) throw restoring()
+    return other
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -122,21 +125,7 @@ export class RestoreLock implements AsyncDisposable {
   }
 }
 
-/** Throws `unavailable` if the value has an unknown format. */
-function ownerOf(held: Buffer): Owner {
-  try {
-    return JSON.parse(held.toString()) as Owner
-  } catch {
-    throw restoring()
-  }
-}
-
 /** Revokes a lease, which may have ended already. Rejects with a `RegistryError`. */
 export async function endLease(client: EtcdClient, ID: Int64): Promise<void> {
   await unlessCode('lease_not_found', () => client.read(METHODS.revoke, { ID }))
-}
-
-/** The id is random, so an existing lease comes from an attempt whose answer was lost. */
-async function grantOnce(client: EtcdClient, ID: number): Promise<void> {
-  await unlessCode('already_exists', () => client.read(METHODS.grant, { ID, TTL: TTL_S }))
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
+import { unlessCode } from '@rollcall/protocol/errors'
 import type { Snapshot } from '../../catalog/engine.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { decodeGeneration, toLogical, type ContentLocation } from './generation.ts'
@@ -26,9 +26,10 @@ export async function staleSnapshot(
   client: Pick<EtcdClient, 'members'>,
   local: LocalState,
 ): Promise<Snapshot | undefined> {
-  const copies = await Promise.all(client.members().map((one) => copyOf(alone(one), local)))
+  const asked = client.members().map((one) => unlessCode('any', () => copyOf(alone(one), local)))
+  const copies = (await Promise.all(asked)).filter((copy) => copy !== undefined)
   const logical = ({ place, revision }: Copy): number => toLogical(place.generation, revision)
-  const [newest] = copies.flat().sort((left, right) => logical(right) - logical(left))
+  const [newest] = copies.sort((left, right) => logical(right) - logical(left))
   if (!newest) return undefined
   const { member, place, revision } = newest
   return await new Reader({ client: member, local }).snapshotAt(place, revision)
@@ -42,16 +43,8 @@ function alone(member: Member): Member {
   }
 }
 
-async function copyOf(member: Member, { keyspace }: LocalState): Promise<Copy[]> {
-  try {
-    const { header, kvs } = await member.read(METHODS.range, { key: keyspace.generation })
-    return kvs.map((stored) => ({
-      member,
-      place: { keyspace, generation: decodeGeneration(stored) },
-      revision: Number(header?.revision),
-    }))
-  } catch (error) {
-    if (!(error instanceof RegistryError)) throw error
-    return []
-  }
+async function copyOf(member: Member, { keyspace }: LocalState): Promise<Copy | undefined> {
+  const { header, kvs } = await member.read(METHODS.range, { key: keyspace.generation })
+  const place = kvs[0] && { keyspace, generation: decodeGeneration(kvs[0]) }
+  return place && { member, place, revision: Number(header?.revision) }
 }

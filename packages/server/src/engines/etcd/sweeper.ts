@@ -6,24 +6,18 @@
  */
 
 import { hasCode } from '@rollcall/protocol/errors'
-import type { Logger } from '@rollcall/runtime'
 import { restoring } from '../../catalog/engine/refusals.ts'
-import type { EtcdClient } from './client/etcd-client.ts'
 import { decodeGeneration } from './generation.ts'
-import type { Keyspace } from './keyspace.ts'
-import { etcdLease } from './keyspace.ts'
+import { etcdLease, type Keyspace } from './keyspace.ts'
 import type { KeySpan } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
+import { contentGone, type EtcdParts } from './local-state.ts'
 import { endLease, RestoreLock, type RestoreLockOptions } from './restore-lock.ts'
-import { contentGone, type LocalState } from './local-state.ts'
 
 const SLICE = 1_000
 
-export interface SweeperOptions {
-  readonly client: EtcdClient
-  readonly local: LocalState
+export interface SweeperOptions extends EtcdParts {
   readonly lock: RestoreLockOptions
-  readonly log: Logger
 }
 
 export class Sweeper {

@@ -10,11 +10,9 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { Clock } from '@rollcall/runtime'
 import type { Batch, Change } from '../../catalog/engine.ts'
 import { shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Delivered } from './delivered.ts'
-import type { EtcdClient } from './client/etcd-client.ts'
 import { cancellationOf, EtcdFailure, failureOf } from './client/etcd-failure.ts'
 import {
   decodeGeneration,
@@ -25,17 +23,14 @@ import {
 } from './generation.ts'
 import { EVENT, type WatchResponse } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
-import type { LocalState } from './local-state.ts'
+import type { EtcdParts } from './local-state.ts'
 
 /** Failures in a row before the watch ends with an error. */
 const TRIES = 3
 const RETRY_AFTER_MS = 100
 
-export interface WatcherOptions {
-  readonly client: EtcdClient
-  readonly local: LocalState
+export interface WatcherOptions extends EtcdParts {
   readonly delivered: Delivered
-  readonly clock: Clock
   /** Aborts when the engine closes. */
   readonly closing: AbortSignal
 }

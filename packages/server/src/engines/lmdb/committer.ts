@@ -13,11 +13,10 @@ import { Gathering } from '../../catalog/engine/gathering.ts'
 import type { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
-import { StoredContent } from './content.ts'
+import { readAhead, StoredContent } from './content.ts'
 import { WriteGroup } from './group.ts'
 import type { Health } from './health.ts'
 import { JobQueue, tooBusy, type Decided } from './job-queue.ts'
-import { readAhead } from './read-ahead.ts'
 import { growthOf, type SpaceReserve } from './space-reserve.ts'
 import type { StoredState } from './state.ts'
 import type { Store, StoreWrite } from './store.ts'
@@ -198,7 +197,7 @@ export class Committer {
     const { health } = this.#options
     const isSilent = () => health.broken?.reason === 'not_responding'
     this.#isClosed = true
-    this.#queue.rejectAll(shuttingDown())
+    this.#queue.reject(shuttingDown())
     const silence = new Promise<void>((resolve) => {
       const listen = () => {
         if (isSilent()) resolve()
@@ -214,9 +213,7 @@ export class Committer {
   rejectWaiting(): void {
     const { health } = this.#options
     const refusal = health.refusal()
-    if (!refusal) return
-    if (health.isFull) this.#queue.rejectFilling(refusal)
-    else this.#queue.rejectAll(refusal)
+    if (refusal) this.#queue.reject(refusal, (job) => !health.isFull || !job.isFreeing)
   }
 
   #refusal(bytes: number, isFreeing: boolean): RegistryError | undefined {

@@ -4,8 +4,10 @@
  * @module
  */
 
+import { pause, type Clock } from '@rollcall/runtime'
 import type { KeyHead } from '../../catalog/engine/decide.ts'
-import type { KeyValue, Lease, RangeQuery } from '../../catalog/engine.ts'
+import type { KeyValue, Lease } from '../../catalog/engine.ts'
+import { COMMIT_LIMITS } from '../../catalog/engine/limits.ts'
 import {
   after,
   decodeEntry,
@@ -18,13 +20,11 @@ import {
   leaseKey,
   readNumber,
 } from './records.ts'
+import type { StoredState } from './state.ts'
 import type { ReadTransaction, Store } from './store.ts'
 
-export interface Generation {
-  readonly generation: number
-  /** The revision at which it became active. */
-  readonly base: number
-}
+/** Keys that are read ahead in one turn. */
+const PAGE = 1_000
 
 export class StoredContent {
   readonly generation: number
@@ -33,7 +33,7 @@ export class StoredContent {
   /** The number of keys on each lease that was counted. */
   readonly #leaseKeys = new Map<number, number>()
 
-  constructor(store: Store, { generation, base }: Generation) {
+  constructor(store: Store, { generation, base }: Pick<StoredState, 'generation' | 'base'>) {
     this.#store = store
     this.generation = generation
     this.#base = base
@@ -59,13 +59,17 @@ export class StoredContent {
     }
   }
 
-  *range({ prefix, after: afterKey }: Omit<RangeQuery, 'limit'>): Iterable<KeyValue> {
-    yield* this.#entries(prefix, afterKey)
-  }
-
-  /** All entries of a read transaction after a key, at most `limit`. */
-  page(transaction: ReadTransaction, afterKey: string | undefined, limit: number) {
-    return this.#entries('', afterKey, { transaction, limit })
+  /** With a transaction, it reads the entries as they were at its start. */
+  *range(
+    { prefix, after: afterKey }: { readonly prefix: string; readonly after?: string | undefined },
+    options: { readonly transaction?: ReadTransaction; readonly limit?: number } = {},
+  ): Iterable<KeyValue> {
+    const first = entryKey(this.generation, prefix)
+    const next = afterKey === undefined ? first : after(entryKey(this.generation, afterKey))
+    const start = Buffer.compare(first, next) < 0 ? next : first
+    const table = options.transaction ? this.#store.pooledKv : this.#store.kv
+    const range = table.getRange({ start, end: keyAfterPrefix(first), ...options })
+    for (const { key, value } of range) yield decodeEntry(keyOfEntry(key), value, this.#base)
   }
 
   *leases(): Iterable<Lease> {
@@ -102,17 +106,31 @@ export class StoredContent {
   forgetLease(lease: number): void {
     this.#leaseKeys.delete(lease)
   }
+}
 
-  *#entries(
-    prefix: string,
-    afterKey: string | undefined,
-    options: { readonly transaction?: ReadTransaction; readonly limit?: number } = {},
-  ): Iterable<KeyValue> {
-    const first = entryKey(this.generation, prefix)
-    const next = afterKey === undefined ? first : after(entryKey(this.generation, afterKey))
-    const start = Buffer.compare(first, next) < 0 ? next : first
-    const table = options.transaction ? this.#store.pooledKv : this.#store.kv
-    const range = table.getRange({ start, end: keyAfterPrefix(first), ...options })
-    for (const { key, value } of range) yield decodeEntry(keyOfEntry(key), value, this.#base)
+/**
+ * Reads the keys below a prefix before a group is decided. Ten thousand keys take too long for one
+ * turn of the event loop, but deciding needs a single turn. Nothing is written meanwhile, so the
+ * result is still valid.
+ *
+ * Returns all keys, or undefined if there are more than a commit may use. The commit is then
+ * rejected later.
+ */
+export async function readAhead(
+  content: StoredContent,
+  prefix: string,
+  io: Pick<Clock, 'after'>,
+): Promise<readonly KeyHead[] | undefined> {
+  const heads: KeyHead[] = []
+  for (;;) {
+    const before = heads.length
+    // Each page searches its start again, so that no cursor stays open between turns.
+    for (const head of content.below(prefix, heads.at(-1)?.key)) {
+      heads.push(head)
+      if (heads.length - before === PAGE) break
+    }
+    if (heads.length - before < PAGE) return heads
+    if (heads.length > COMMIT_LIMITS.prefixKeys) return undefined
+    await pause(io, 0)
   }
 }

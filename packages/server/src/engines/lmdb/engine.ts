@@ -45,7 +45,7 @@ import { LmdbLeases } from './leases.ts'
 import { forgetFolder, openFolder, OWNER_BYTES, type Opened } from './open.ts'
 import { checkSpaceFor, restoreInto } from './restore.ts'
 import type { SpaceReserve } from './space-reserve.ts'
-import { LmdbSnapshot } from './snapshot.ts'
+import { lmdbSnapshot } from './snapshot.ts'
 import type { Store } from './store.ts'
 import { Sweeper } from './sweeper.ts'
 
@@ -194,7 +194,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
     this.#committer.checkOpen()
     return await this.#committer.between(() => {
       const { content, state } = this.#committer
-      const snapshot = new LmdbSnapshot({
+      const snapshot = lmdbSnapshot({
         revision: state.revision,
         leases: this.#book.list(),
         content,

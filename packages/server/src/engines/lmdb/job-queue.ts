@@ -49,21 +49,12 @@ export class JobQueue {
     this.#bytes += job.bytes
   }
 
-  rejectAll(error: RegistryError): void {
-    this.#reject(error, () => true)
-  }
-
-  /** Keeps the jobs that free space. */
-  rejectFilling(error: RegistryError): void {
-    this.#reject(error, (job) => !job.isFreeing)
-  }
-
   /** The prefixes of the jobs that may be in the next group. */
   get prefixes(): readonly string[] {
     return this.#jobs.slice(0, GROUP.jobs).flatMap(({ prefixes }) => prefixes)
   }
 
-  #reject(error: RegistryError, isRejected: (job: Job) => boolean): void {
+  reject(error: RegistryError, isRejected: (job: Job) => boolean = () => true): void {
     const rejected = this.#jobs.filter(isRejected)
     this.#jobs = this.#jobs.filter((job) => !isRejected(job))
     for (const job of rejected) {

@@ -77,23 +77,14 @@ export class LmdbLeases implements Leases {
 
   /** Ends the leases that are still due. Resolves to false if the file is not writable. */
   async endDue(due: readonly Due[]): Promise<boolean> {
-    const { metrics } = this.#options
+    const { book, metrics } = this.#options
     const ends = await Promise.allSettled(due.map((one) => this.#endOne(one)))
-    let canEnd = true
-    let ended = 0
-    for (const [at, outcome] of ends.entries()) {
-      const one = due[at]
-      if (outcome.status === 'fulfilled' && outcome.value) {
-        ended += 1
-        continue
-      }
-      if (one) this.#options.book.again(one)
-      if (outcome.status === 'fulfilled') continue
-      if (!isRefusal(outcome.reason)) throw outcome.reason
-      canEnd = false
-    }
-    if (ended > 0) metrics?.leasesExpired.inc(ended)
-    return canEnd
+    const left = due.filter((_, at) => ends[at]?.status !== 'fulfilled' || !ends[at].value)
+    for (const one of left) book.again(one)
+    const failures = ends.filter((end) => end.status === 'rejected')
+    for (const { reason } of failures) if (!isRefusal(reason)) throw reason
+    if (left.length < due.length) metrics?.leasesExpired.inc(due.length - left.length)
+    return failures.length === 0
   }
 
   async #endOne(due: Due): Promise<boolean> {

@@ -8,7 +8,6 @@ import { join, resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Clock } from '@rollcall/runtime'
 import { checkFolder, foreign } from './file-check.ts'
-import { isAlive, thisProcess } from './owner.ts'
 import { SpaceReserve } from './space-reserve.ts'
 import { firstState, FORMAT, type StoredState } from './state.ts'
 import { Store } from './store.ts'
@@ -64,9 +63,7 @@ async function openChecked(folder: string, { io, startRevision }: OpenOptions): 
     const reserve = new SpaceReserve(folder, store)
     // On a full disk, the lock of the data folder must suffice.
     const canWrite = isNew || (await reserve.provide(OWNER_BYTES, true))
-    const holder = canWrite
-      ? store.takeOwnership(thisProcess(), isAlive)
-      : store.livingOwner(isAlive)
+    const holder = canWrite ? store.takeOwnership() : store.livingOwner()
     if (holder) throw inUse(folder, holder.pid)
     return { folder, store, reserve, state }
   } catch (error) {

@@ -23,40 +23,32 @@ export interface LmdbSnapshotOptions {
   readonly onDispose: () => void
 }
 
-export class LmdbSnapshot implements Snapshot {
-  readonly revision: number
-  readonly generation: number
-  readonly leases: readonly Lease[]
-  readonly #options: LmdbSnapshotOptions
-  #isDisposed = false
-
-  constructor(options: LmdbSnapshotOptions) {
-    this.#options = options
-    this.revision = options.revision
-    this.generation = options.content.generation
-    this.leases = options.leases
-  }
-
-  async *pages(): AsyncIterable<readonly KeyValue[]> {
-    const { content, transaction, io } = this.#options
-    let after: string | undefined
-    for (;;) {
-      if (this.#isDisposed) throw new Error('The snapshot was disposed of while it was being read.')
-      // Each page searches its start again, so that no cursor stays open between turns.
-      const [page] = snapshotPages(forOneSlice(content.page(transaction, after, PAGE), io))
-      if (!page) return
-      after = page.at(-1)?.key
-      yield page
-      await pause(io, 0)
-    }
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#isDisposed) return
-    this.#isDisposed = true
-    this.#options.transaction.done()
-    this.#options.onDispose()
-    await Promise.resolve()
+export function lmdbSnapshot(options: LmdbSnapshotOptions): Snapshot {
+  const { revision, leases, content, transaction, io, onDispose } = options
+  let isDisposed = false
+  return {
+    revision,
+    generation: content.generation,
+    leases,
+    async *pages(): AsyncIterable<readonly KeyValue[]> {
+      let after: string | undefined
+      for (;;) {
+        if (isDisposed) throw new Error('The snapshot was disposed of while it was being read.')
+        // Each page searches its start again, so that no cursor stays open between turns.
+        const entries = content.range({ prefix: '', after }, { transaction, limit: PAGE })
+        const [page] = snapshotPages(forOneSlice(entries, io))
+        if (!page) return
+        after = page.at(-1)?.key
+        yield page
+        await pause(io, 0)
+      }
+    },
+    async [Symbol.asyncDispose](): Promise<void> {
+      if (isDisposed) return
+      isDisposed = true
+      transaction.done()
+      onDispose()
+    },
   }
 }
 

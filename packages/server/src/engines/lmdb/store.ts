@@ -7,7 +7,7 @@
 
 import { open, type Database, type RootDatabase } from 'lmdb'
 import { encodeJson } from '../../catalog/engine/json-value.ts'
-import { decodeOwner, type Owner } from './owner.ts'
+import { decodeOwner, isAlive, thisProcess, type Owner } from './owner.ts'
 import { decodeState, type StoredState } from './state.ts'
 
 export type Table = Database<Buffer, Buffer>
@@ -160,17 +160,16 @@ export class Store {
    * Makes this process the owner, in one transaction. Returns the current owner if its process
    * still runs.
    */
-  takeOwnership(self: Owner, isAlive: (owner: Owner) => boolean): Owner | undefined {
+  takeOwnership(): Owner | undefined {
     return this.#meta.transactionSync(() => {
-      const holder = this.livingOwner(isAlive)
-      if (holder) return holder
-      this.#meta.putSync(OWNER, Buffer.from(JSON.stringify(self)))
-      return undefined
+      const holder = this.livingOwner()
+      if (!holder) this.#meta.putSync(OWNER, encodeJson(thisProcess()))
+      return holder
     })
   }
 
   /** Returns the owner if its process still runs. */
-  livingOwner(isAlive: (owner: Owner) => boolean): Owner | undefined {
+  livingOwner(): Owner | undefined {
     const bytes = this.#meta.getBinary(OWNER)
     const holder = bytes && decodeOwner(bytes)
     return holder && isAlive(holder) ? holder : undefined

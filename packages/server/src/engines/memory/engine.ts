@@ -37,11 +37,6 @@ import { expireLeases } from '../../catalog/engine/lease-expiry.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { MemoryContent } from './content.ts'
 
-interface ReadSource {
-  readonly check: RestoreCheck
-  readonly entries: readonly RestoredEntry[]
-}
-
 /** The history for watchers. It is short, because a view in memory can be rebuilt quickly. */
 const HISTORY = { keepBytes: 64 * 1_024 * 1_024, keepRevisions: 100_000 }
 const STATUS = {
@@ -171,11 +166,12 @@ class MemoryEngine implements Engine {
     const begunAt = this.#content.revision
     try {
       const { clock, log } = this.#options
-      const restored = await readRestorable(source, { clock, signal })
+      const check = new RestoreCheck(source)
+      const entries = await readEntries(check, clock, signal)
       this.#checkOpen()
-      const revision = restored.check.revisionAfter(this.#content.revision)
+      const revision = check.revisionAfter(this.#content.revision)
       const content = this.#emptyContent(revision)
-      await inSlices(clock, restored.entries, (entry) => {
+      await inSlices(clock, entries, (entry) => {
         content.set({ ...entry, createRevision: revision, modRevision: revision })
       })
       invariant(
@@ -185,7 +181,7 @@ class MemoryEngine implements Engine {
       const lostRevisions = this.#content.revision - begunAt
       this.#content = content
       this.#generation += 1
-      this.#book.replace(restored.check.leases)
+      this.#book.replace(check.leases)
       this.#feed.restart(revision)
       log.info({ revision, keys: content.size }, 'restored the catalog')
       return { revision, generation: this.#generation, lostRevisions }
@@ -230,11 +226,11 @@ class MemoryEngine implements Engine {
 }
 
 /** Reads a whole source into memory, beside the current content. */
-async function readRestorable(
-  source: Restorable,
-  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
-): Promise<ReadSource> {
-  const check = new RestoreCheck(source)
+async function readEntries(
+  check: RestoreCheck,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<RestoredEntry[]> {
   const entries: RestoredEntry[] = []
   for (const part of check.parts()) {
     for await (const page of part.pages()) {
@@ -246,5 +242,5 @@ async function readRestorable(
     }
   }
   if (signal.aborted) throw restoreCancelled()
-  return { check, entries }
+  return entries
 }

@@ -5,9 +5,9 @@
  */
 
 import { RegistryError, type SentinelHistory, type SentinelPoint } from '@rollcall/protocol'
-import { compareText } from '@rollcall/runtime'
 import { COUNTS } from '@rollcall/sentinel'
 import type { MetricQuery } from '../traffic/sentinel-metrics.ts'
+import { busiestFirst } from '../traffic/share.ts'
 
 export interface ChartQuery extends MetricQuery {
   readonly sinceMs: number
@@ -66,12 +66,9 @@ export function pointsOf(row: Float64Array, { from, stepMs }: Range): SentinelPo
   return points
 }
 
-/** Returns the resources that have calls. */
-export function busiestFirst(calls: ReadonlyMap<string, number>): string[] {
-  return [...calls]
-    .filter(([, count]) => count > 0)
-    .sort(([a, ofA], [b, ofB]) => ofB - ofA || compareText(a, b))
-    .map(([name]) => name)
+/** Returns the resources that have calls, the busiest first. */
+export function rankedBy(calls: ReadonlyMap<string, number>): string[] {
+  return busiestFirst([...calls].filter(([, count]) => count > 0))
 }
 
 /** Not `unavailable`, after which a client would leave a node that works. */

@@ -1,8 +1,8 @@
 import { isSystemError, within, type Clock } from '@rollcall/runtime'
+import { Kept } from '../kept.ts'
 import { matcherOf } from '../traffic/share.ts'
 import { storeFailed, WAIT_MS, type Chart, type ChartQuery, type ChartSource } from './chart.ts'
 import { FolderView, VIEW_BLOCKS_MAX } from './folder-view.ts'
-import { Kept } from './kept.ts'
 
 const VIEWS = { countMax: 64, sizeMax: 2 * VIEW_BLOCKS_MAX, forgetAfterMs: 600_000 }
 

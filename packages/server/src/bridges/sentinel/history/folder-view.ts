@@ -1,8 +1,16 @@
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { compareText, inSlices, Serial, Slices, unlessMissing, type Clock } from '@rollcall/runtime'
+import {
+  compareText,
+  getOrAdd,
+  inSlices,
+  Serial,
+  Slices,
+  unlessMissing,
+  type Clock,
+} from '@rollcall/runtime'
 import { dayFileOf, dayOf, OTHER_RESOURCES } from '@rollcall/sentinel'
-import { busiestFirst, emptyRow, pointsOf, rangeOf, type Chart, type Range } from './chart.ts'
+import { rankedBy, emptyRow, pointsOf, rangeOf, type Chart, type Range } from './chart.ts'
 import { linesOf } from './day-lines.ts'
 import { FileSums } from './file-sums.ts'
 
@@ -76,7 +84,7 @@ export class FolderView {
           calls.set(name, (calls.get(name) ?? 0) + file.addTo(all, name, range))
       }
     }
-    const ranked = busiestFirst(calls)
+    const ranked = rankedBy(calls)
     const resources: Chart['resources'] = []
     for (const resource of ranked.slice(0, limit)) {
       if (slices.isOver(RESOURCE_STEPS * files.length)) await slices.pause()
@@ -106,8 +114,7 @@ export class FolderView {
     const slices = new Slices(clock)
     for (const name of sizes.keys()) {
       if (this.stop.signal.aborted) return
-      const file = this.#files.get(name) ?? new FileSums(range.stepMs)
-      this.#files.set(name, file)
+      const file = getOrAdd(this.#files, name, () => new FileSums(range.stepMs))
       await unlessMissing(this.#readFile(file, join(folder, name), { ...range, slices }))
     }
   }

@@ -1,8 +1,14 @@
 import { Serial, within, type Clock } from '@rollcall/runtime'
 import type { SeriesStore } from '@rollcall/sentinel'
-import { emptyChart, rangeOf, WAIT_MS } from './chart.ts'
-import type { Chart, ChartQuery, ChartSource } from './chart.ts'
-import { Kept } from './kept.ts'
+import { Kept } from '../kept.ts'
+import {
+  emptyChart,
+  rangeOf,
+  WAIT_MS,
+  type Chart,
+  type ChartQuery,
+  type ChartSource,
+} from './chart.ts'
 import { StoreQueries } from './store-queries.ts'
 
 /** The requests for one chart. */

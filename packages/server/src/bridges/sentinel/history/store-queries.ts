@@ -1,10 +1,26 @@
 import { hasCode } from '@rollcall/protocol'
-import { fieldOf, itemsOf, Slices, tryJson, type Clock } from '@rollcall/runtime'
+import { fieldOf, getOrAdd, itemsOf, Slices, tryJson, type Clock } from '@rollcall/runtime'
 import { COUNTS, FINE, LOST_SECONDS, type SeriesStore } from '@rollcall/sentinel'
-import { busiestFirst, emptyRow, pointsOf, rangeOf, storeFailed, WIDTH } from './chart.ts'
-import type { Chart, ChartQuery, Range } from './chart.ts'
-import { daysOf, growthOf, labelsOf, patternsOf, segmentsOf, sumsOf } from './promql.ts'
-import type { Segment } from './promql.ts'
+import {
+  emptyRow,
+  pointsOf,
+  rangeOf,
+  rankedBy,
+  storeFailed,
+  WIDTH,
+  type Chart,
+  type ChartQuery,
+  type Range,
+} from './chart.ts'
+import {
+  daysOf,
+  growthOf,
+  labelsOf,
+  patternsOf,
+  segmentsOf,
+  sumsOf,
+  type Segment,
+} from './promql.ts'
 
 export interface StoreQueriesOptions {
   readonly store: Pick<SeriesStore, 'post' | 'shownUrl'>
@@ -70,7 +86,7 @@ export class StoreQueries {
         }
       }
     }
-    return busiestFirst(calls)
+    return rankedBy(calls)
   }
 
   /** Returns a row for each name that `pattern` matches, and under the empty name one for the rest. */
@@ -85,8 +101,7 @@ export class StoreQueries {
         const query = sumsOf(growthOf(series.names[count] + labels, stepMs, series), pattern)
         for (const { name, samples } of await this.#askSteps(query, segment)) {
           if (this.#slices.isOver(samples.length)) await this.#slices.pause()
-          const row = rows.get(name) ?? emptyRow(range)
-          rows.set(name, row)
+          const row = getOrAdd(rows, name, () => emptyRow(range))
           for (const sample of samples) {
             const startMs = Number(fieldOf(sample, '0')) * 1_000 - stepMs
             if (startMs < from || startMs >= to) continue

@@ -17,16 +17,19 @@ import { compareText } from '@rollcall/runtime'
 import { loggedName, secondOf } from '@rollcall/sentinel'
 import type { Shares, Topic } from '../../calls/node-shares.ts'
 import type { CalledMachine } from '../callers.ts'
+import { Kept } from '../kept.ts'
 import { WINDOW_MS, KEEP_MS, MetricFeed } from './metric-feed.ts'
 import {
+  busiestFirst,
   matcherOf,
   missingOf,
-  SHARE_WITHIN_MS,
-  ViewedApps,
   nodeCoverageOf,
+  SHARE_WITHIN_MS,
+  sumsByName,
+  VIEWED_APPS,
+  type NodeCoverage,
   type ResourceQuery,
   type TrafficOptions,
-  type NodeCoverage,
 } from './share.ts'
 import { addPoint, Sums, type Point, type Window } from './sums.ts'
 import { Polls } from './polls.ts'
@@ -50,14 +53,14 @@ const DELAY_MS = 2_000
 
 export class SentinelMetricSums {
   readonly #options: TrafficOptions
-  readonly #apps: ViewedApps<AppMetrics>
+  readonly #apps: Kept<AppMetrics>
   readonly #totals: Topic<TotalsQuestion, readonly [string, number][]>
   readonly #points: Topic<PointsQuestion, PointsShare>
 
   constructor(options: TrafficOptions) {
     const { shares, clock } = options
     this.#options = options
-    this.#apps = new ViewedApps(clock)
+    this.#apps = new Kept(clock, VIEWED_APPS)
     this.#totals = shares.topic('sentinel.totals', SHARE_WITHIN_MS, this.#ownTotals.bind(this))
     this.#points = shares.topic('sentinel.points', SHARE_WITHIN_MS, this.#ownPoints.bind(this))
   }
@@ -68,7 +71,7 @@ export class SentinelMetricSums {
     const window = { app, from: to - WINDOW_MS, to }
     const machines = callers.all(app)
     const totals = await this.#totals.askAll({ ...window, ...filter })
-    const ranked = busiestFirst([...totals.answers.values()].flat())
+    const ranked = busiestFirst(sumsByName([...totals.answers.values()].flat()))
     const names = ranked.slice(0, limit)
     const asked = await this.#points.askAll({ ...window, resources: names }, totals.answers.keys())
     const answers = withoutOverlap(asked, machines)
@@ -96,9 +99,9 @@ export class SentinelMetricSums {
     if (!known && own.length === 0) return []
     // Another node now sums that machine, and sums cannot be taken apart.
     const hasLost = machines.some((machine) => machine.node !== node && known?.has(machine.id))
+    if (hasLost) this.#apps.forget(app)
     const room = () => NODE_POINTS_MAX - this.#apps.size
-    const metrics = known && !hasLost ? known : new AppMetrics(this.#options, room)
-    this.#apps.keep(app, metrics)
+    const metrics = this.#apps.use(app, () => new AppMetrics(this.#options, room))
     await metrics.refresh(own)
     const hasWords = matcherOf(loggedName(search))
     const wanted = resource === undefined ? undefined : loggedName(resource)
@@ -111,14 +114,6 @@ export class SentinelMetricSums {
     const points = question.resources.map((resource) => metrics.sums.points(resource, question))
     return { ...metrics.coverage(question.from), points }
   }
-}
-
-function busiestFirst(totals: readonly [string, number][]): string[] {
-  const sums = new Map<string, number>()
-  for (const [resource, calls] of totals) sums.set(resource, (sums.get(resource) ?? 0) + calls)
-  return [...sums]
-    .sort(([a, ofA], [b, ofB]) => ofB - ofA || compareText(a, b))
-    .map(([name]) => name)
 }
 
 /**

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { LinkedShares } from '../../../testing/linked-shares.ts'
 import { createCommandPort } from '../../../testing/sentinel-harness.ts'
 import { SentinelTraffic } from './sentinel-traffic.ts'
-import { FORGET_AFTER_MS } from './share.ts'
+import { VIEWED_APPS } from './share.ts'
 
 const ALL = { limit: 100 }
 
@@ -129,7 +129,7 @@ test('calls machines only for requests, once for many, and forgets the applicati
   log(0, pay(-9, 1))
   await Promise.all([a, b, a, b].map((node) => node.metrics('shop', ALL)))
   await b.metrics('shop', ALL)
-  await clock.advance(FORGET_AFTER_MS)
+  await clock.advance(VIEWED_APPS.forgetAfterMs)
   expect(machine(0).commands).toEqual(['clusterNode', 'metric'])
   machine(0).seconds = []
   expect(passed(await a.metrics('shop', ALL))).toEqual([])

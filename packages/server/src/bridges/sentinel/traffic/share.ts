@@ -8,6 +8,7 @@ import { compareText, type Clock } from '@rollcall/runtime'
 import type { SentinelMetrics } from '@rollcall/protocol'
 import type { NodeShares, Shares } from '../../calls/node-shares.ts'
 import type { CalledMachine, MachinePort, SentinelCallers } from '../callers.ts'
+import type { KeptLimits } from '../kept.ts'
 import { WAIT_MS } from './polls.ts'
 
 export interface TrafficOptions {
@@ -42,6 +43,18 @@ export function matcherOf(search: string = ''): (resource: string) => boolean {
   }
 }
 
+export function sumsByName(counts: Iterable<readonly [string, number]>): Map<string, number> {
+  const sums = new Map<string, number>()
+  for (const [name, count] of counts) sums.set(name, (sums.get(name) ?? 0) + count)
+  return sums
+}
+
+export function busiestFirst(calls: Iterable<readonly [string, number]>): string[] {
+  return [...calls]
+    .sort(([a, ofA], [b, ofB]) => ofB - ofA || compareText(a, b))
+    .map(([name]) => name)
+}
+
 export function nodeCoverageOf(problems: ReadonlyMap<string, string | undefined>): NodeCoverage {
   const all = [...problems]
   return {
@@ -72,41 +85,9 @@ export function missingOf(
     )
 }
 
-const VIEWED_APPS_MAX = 1_000
-/** Shorter than a machine stays healthy, so a node that was cut off has forgotten a lost machine. */
-export const FORGET_AFTER_MS = 30_000
-
-/** What a node keeps for each application while requests ask for it. */
-export class ViewedApps<View extends { readonly size: number }> {
-  readonly #clock: Pick<Clock, 'after'>
-  readonly #views = new Map<string, { readonly view: View; readonly cancel: () => void }>()
-
-  constructor(clock: Pick<Clock, 'after'>) {
-    this.#clock = clock
-  }
-
-  /** The sum of the sizes of all views. */
-  get size(): number {
-    let size = 0
-    for (const { view } of this.#views.values()) size += view.size
-    return size
-  }
-
-  get(app: string): View | undefined {
-    return this.#views.get(app)?.view
-  }
-
-  /** Keeps a view for another `FORGET_AFTER_MS`. A full node forgets the view that was asked for longest ago. */
-  keep(app: string, view: View): void {
-    this.#forget(app)
-    const [oldest = ''] = this.#views.keys()
-    if (this.#views.size >= VIEWED_APPS_MAX) this.#forget(oldest)
-    const cancel = this.#clock.after(FORGET_AFTER_MS, () => this.#views.delete(app), 'background')
-    this.#views.set(app, { view, cancel })
-  }
-
-  #forget(app: string): void {
-    this.#views.get(app)?.cancel()
-    this.#views.delete(app)
-  }
+/** What a node keeps of applications while requests ask for them. */
+export const VIEWED_APPS: KeptLimits = {
+  countMax: 1_000,
+  /** Shorter than a machine stays healthy, so a node that was cut off has forgotten a lost machine. */
+  forgetAfterMs: 30_000,
 }

@@ -22,14 +22,14 @@ export type { EtcdTls }
 export interface EndpointOptions {
   /** `http://host:port`, `https://host:port` or `unix:/path`. */
   readonly url: string
-  readonly tls: EtcdTls
+  readonly tls?: EtcdTls | undefined
   readonly clock: Pick<Clock, 'wallMs' | 'after'>
 }
 
 /** Options of one call. */
 export interface CallOptions {
   readonly timeoutMs: number
-  readonly token: string | undefined
+  readonly token?: string | undefined
 }
 
 const CHANNEL = {
@@ -52,7 +52,7 @@ export class Endpoint {
   readonly #clock: Pick<Clock, 'wallMs'>
   readonly #client: Client
 
-  constructor({ url, tls, clock }: EndpointOptions) {
+  constructor({ url, tls = {}, clock }: EndpointOptions) {
     this.url = url
     this.#clock = clock
     const access = url.startsWith('https:')

@@ -51,7 +51,7 @@ export class EtcdClient {
   #token: Promise<string | undefined> | undefined
 
   constructor(options: EtcdClientOptions) {
-    const { endpoints, tls = {}, clock, log } = options
+    const { endpoints, tls, clock, log } = options
     invariant(endpoints.length > 0, 'an etcd has at least one endpoint')
     this.#options = options
     this.#moveLog = withoutRepeats(log, clock)
@@ -217,9 +217,8 @@ export class EtcdClient {
 
   /** Continues without a token if etcd has no authentication, as etcd's own client does. */
   async #authenticate(user: NonNullable<EtcdAccess['user']>): Promise<string | undefined> {
-    const options = { timeoutMs: CALL_MS, token: undefined }
     try {
-      const { token } = await this.#ask(METHODS.authenticate, user, options)
+      const { token } = await this.#ask(METHODS.authenticate, user, { timeoutMs: CALL_MS })
       if (/^[!-~]+$/.test(token)) return token
       throw new EtcdFailure('rejected', 'etcd returned a token that is not valid in a header')
     } catch (error) {

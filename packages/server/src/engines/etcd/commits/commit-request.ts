@@ -17,22 +17,23 @@
  */
 
 import { limitExceeded } from '@rollcall/protocol/errors'
-import { leaseNotFound } from '../../../catalog/engine/lease-terms.ts'
-import { COMMIT_LIMITS } from '../../../catalog/engine/limits.ts'
 import { invariant } from '@rollcall/runtime'
 import type { Commit, CommitResult, Operation, OperationResult } from '../../../catalog/engine.ts'
-import { comparesOf } from './compare-request.ts'
-import type { ContentLocation } from '../generation.ts'
-import type {
-  CompareRequest,
-  RequestOp,
-  ResponseOp,
-  TxnRequest,
-  TxnResponse,
+import { leaseNotFound } from '../../../catalog/engine/lease-terms.ts'
+import { COMMIT_LIMITS } from '../../../catalog/engine/limits.ts'
+import {
+  RESULT,
+  TARGET,
+  type CompareRequest,
+  type RequestOp,
+  type ResponseOp,
+  type TxnRequest,
+  type TxnResponse,
 } from '../client/messages.ts'
-import { RESULT, TARGET } from '../client/messages.ts'
+import { toEntry, type ContentLocation } from '../generation.ts'
+import { etcdLease } from '../keyspace.ts'
+import { comparesOf } from './compare-request.ts'
 import { nest, unnest } from './nest.ts'
-import { operationRequests } from './operation-request.ts'
 import { WIDTH_LIMIT, type BatchPart } from './cut-batch.ts'
 
 /** The greatest width of a commit that is alone in a batch with the lane. */
@@ -157,4 +158,74 @@ function recordOf({ keyspace, generation }: ContentLocation, id: number): Buffer
 function isThere(place: ContentLocation, id: number): CompareRequest {
   const key = recordOf(place, id)
   return { key, result: RESULT.greater, target: TARGET.create, create_revision: 0 }
+}
+
+/** Operations of a commit as requests to etcd, and their answers as results. */
+interface OperationRequests {
+  readonly requests: readonly RequestOp[]
+  /** Reads the responses to `requests`, in the same order. */
+  readonly decode: (responses: readonly ResponseOp[]) => readonly OperationResult[]
+}
+
+function operationRequests(
+  place: ContentLocation,
+  operations: readonly Operation[],
+): OperationRequests {
+  const known = knownValues(operations)
+  return {
+    requests: operations.map((operation, at) => toRequest(place, operation, known[at])),
+    decode: (responses) =>
+      operations.map((operation, at) => {
+        const response = responses[at]
+        invariant(response !== undefined, 'etcd answers each operation in its place')
+        return toResult(place, { operation, response, known: known[at] })
+      }),
+  }
+}
+
+/** For each get after a put of the same key: the value of that put, which etcd need not return. */
+function knownValues(operations: readonly Operation[]): readonly (Uint8Array | undefined)[] {
+  const puts = new Map<string, Uint8Array>()
+  return operations.map((operation) => {
+    if (operation.kind === 'put') puts.set(operation.key, operation.value)
+    return operation.kind === 'get' ? puts.get(operation.key) : undefined
+  })
+}
+
+function toRequest(
+  { keyspace, generation: { number } }: ContentLocation,
+  operation: Operation,
+  known: Uint8Array | undefined,
+): RequestOp {
+  if (operation.kind === 'delete_prefix') {
+    return { request_delete_range: keyspace.below(number, operation.prefix) }
+  }
+  const key = keyspace.entry(number, operation.key)
+  if (operation.kind === 'get') return { request_range: known ? { key, keys_only: true } : { key } }
+  if (operation.kind === 'delete') return { request_delete_range: { key } }
+  const { value, lease } = operation
+  if (lease === undefined) return { request_put: { key, value } }
+  return { request_put: { key, value, lease: etcdLease(number, lease) } }
+}
+
+function toResult(
+  { generation }: ContentLocation,
+  {
+    operation,
+    response,
+    known,
+  }: {
+    readonly operation: Operation
+    readonly response: ResponseOp
+    readonly known: Uint8Array | undefined
+  },
+): OperationResult {
+  if (response.response_put) return { kind: 'put' }
+  const { response_delete_range: deleted, response_range: range } = response
+  if (deleted) return { kind: 'deleted', count: Number(deleted.deleted) }
+  invariant(range !== undefined && operation.kind === 'get', 'etcd answers each operation in kind')
+  const [stored] = range.kvs
+  if (!stored) return { kind: 'got', entry: undefined }
+  const entry = toEntry(generation, operation.key, stored)
+  return { kind: 'got', entry: known ? { ...entry, value: known } : entry }
 }

@@ -6,22 +6,21 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { Backoff, type Surroundings } from '@rollcall/runtime'
+import { Backoff } from '@rollcall/runtime'
 import { Gathering } from '../../../catalog/engine/gathering.ts'
 import { leaseNotFound } from '../../../catalog/engine/lease-terms.ts'
 import type { Commit, CommitResult } from '../../../catalog/engine.ts'
 import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
+import { decodeState, type EtcdParts, type State } from '../local-state.ts'
 import { batchRequest, type BatchRequest } from './batch-request.ts'
 import { commitRequest, leasesOf } from './commit-request.ts'
 import { cutBatch, type BatchPart } from './cut-batch.ts'
-import type { EtcdClient } from '../client/etcd-client.ts'
 import { asRefusal, engineFull, EtcdFailure, outcomeUnknown } from '../client/etcd-failure.ts'
 import { footprintOf, type Footprint } from './footprint.ts'
 import { generationChanged } from '../generation.ts'
 import type { ResponseOp, TxnResponse } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
-import { decodeState, type LocalState, type State } from '../local-state.ts'
 import { done, settleAnswered, settleUnanswered, type Job } from './settling.ts'
 
 /** Limits of the queue. */
@@ -34,9 +33,7 @@ const NOTHING: Footprint = {
   writes: { keys: new Set(), prefixes: [] },
 }
 
-export interface CommitterOptions extends Surroundings {
-  readonly client: EtcdClient
-  readonly local: LocalState
+export interface CommitterOptions extends EtcdParts {
   readonly metrics: Metrics | undefined
 }
 
@@ -282,10 +279,8 @@ export class Committer {
   }
 
   #rejectQueue(error: unknown): void {
-    const jobs = this.#queue
-    this.#queue = []
     this.#bytes = 0
-    for (const job of jobs) job.reject(error)
+    for (const job of this.#queue.splice(0)) job.reject(error)
   }
 }
 

@@ -7,12 +7,12 @@
  */
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
-import { appendTo, type Clock } from '@rollcall/runtime'
+import { appendTo } from '@rollcall/runtime'
 import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
-import type { EtcdClient } from '../client/etcd-client.ts'
 import { EtcdFailure, failureOf } from '../client/etcd-failure.ts'
 import type { LeaseId, LeaseRenewed } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
+import type { EtcdParts } from '../local-state.ts'
 
 const SILENT_FOR_MS = 1_000
 const LOOK_EVERY_MS = 200
@@ -36,13 +36,8 @@ interface Renewal {
   readonly reject: (error: unknown) => void
 }
 
-export interface KeepAliveStreamOptions {
-  readonly client: EtcdClient
-  readonly clock: Clock
-}
-
 export class KeepAliveStream {
-  readonly #options: KeepAliveStreamOptions
+  readonly #options: EtcdParts
   /** By lease, in the order of the requests. */
   readonly #pending = new Map<string, Renewal[]>()
   #open: { readonly stream: Stream; readonly url: string } | undefined
@@ -51,7 +46,7 @@ export class KeepAliveStream {
   #stopLooking: (() => void) | undefined
   #isClosed = false
 
-  constructor(options: KeepAliveStreamOptions) {
+  constructor(options: EtcdParts) {
     this.#options = options
   }
 

@@ -8,10 +8,11 @@
  * @module
  */
 
-import { chunksOf, invariant, type Clock } from '@rollcall/runtime'
+import { chunksOf, invariant } from '@rollcall/runtime'
 import { SharedQuestion } from '../../../catalog/engine/shared-question.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
 import { METHODS } from '../client/methods.ts'
+import type { EtcdParts } from '../local-state.ts'
 
 /** Keys in one request. */
 const TOGETHER = 100
@@ -24,11 +25,6 @@ export interface LeaseSeen {
   readonly term: string
 }
 
-export interface LeaseReaderOptions {
-  readonly client: EtcdClient
-  readonly clock: Clock
-}
-
 type Lookup = (record: Buffer) => LeaseSeen
 
 /** Concurrent callers share one read. */
@@ -38,7 +34,7 @@ export class LeaseReader {
   /** The records for the next read. */
   #records = new Map<string, Buffer>()
 
-  constructor({ client, clock }: LeaseReaderOptions) {
+  constructor({ client, clock }: EtcdParts) {
     this.#client = client
     this.#question = new SharedQuestion(() => this.#ask(), clock)
   }

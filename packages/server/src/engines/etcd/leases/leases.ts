@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invariant, pause, type Clock, type Random } from '@rollcall/runtime'
+import { invariant, pause } from '@rollcall/runtime'
 import {
   checkLeaseId,
   drawLeaseId,
@@ -16,16 +16,15 @@ import {
 import type { Lease, Leases, LeaseState } from '../../../catalog/engine.ts'
 import { unavailable } from '../../../catalog/engine/refusals.ts'
 import type { Committer } from '../commits/committer.ts'
-import type { EtcdClient } from '../client/etcd-client.ts'
 import { EtcdFailure, outcomeUnknown } from '../client/etcd-failure.ts'
 import { isAbsent } from '../commits/compare-request.ts'
 import { toLogical, type ContentLocation } from '../generation.ts'
+import type { EtcdParts } from '../local-state.ts'
 import { KeepAliveStream, type Renewed } from './keep-alive-stream.ts'
 import { etcdLease } from '../keyspace.ts'
 import { LeaseReader } from './lease-reader.ts'
 import type { LeaseKeyLimit } from './lease-key-limit.ts'
 import { METHODS } from '../client/methods.ts'
-import type { LocalState } from '../local-state.ts'
 
 /** Several streams, because a stuck renewal delays all later ones on its stream. */
 const STREAMS = 4
@@ -34,13 +33,9 @@ const RETRY_AFTER_MS = 100
 const SECOND_MS = 1_000
 const RECORD_BYTES = 200
 
-export interface EtcdLeasesOptions {
-  readonly client: EtcdClient
-  readonly local: LocalState
+export interface EtcdLeasesOptions extends EtcdParts {
   readonly committer: Committer
   readonly keyLimit: LeaseKeyLimit
-  readonly clock: Clock
-  readonly random: Random
   /** Throws `unavailable` while etcd is known to be unreachable. */
   readonly checkReached: () => void
 }
@@ -153,13 +148,18 @@ export class EtcdLeases implements Leases {
 
   /** Returns undefined if the id is in use. */
   async #grant(place: ContentLocation, id: number, seconds: number): Promise<Lease | undefined> {
-    const { keyLimit } = this.#options
-    const ID = etcdLease(place.generation.number, id)
+    const { keyLimit, committer } = this.#options
+    const lease = etcdLease(place.generation.number, id)
     const granted = await this.#grantOnce(place, id, seconds)
     if (granted === undefined) return undefined
-    keyLimit.granted(ID)
-    await this.#record(place, { id, seconds: granted, ID })
-    return { id, ttlMs: granted * SECOND_MS }
+    keyLimit.granted(lease)
+
+    const ttlMs = granted * SECOND_MS
+    const key = place.keyspace.lease(place.generation.number, id)
+    const record = { request_put: { key, value: Buffer.from(String(ttlMs)), lease } }
+    const requests = [{ request_txn: { compare: [isAbsent(key)], success: [record] } }]
+    await committer.own({ requests, width: 2, bytes: RECORD_BYTES, serial: `!lease/${id}` })
+    return { id, ttlMs }
   }
 
   async #grantOnce(
@@ -184,27 +184,6 @@ export class EtcdLeases implements Leases {
         await this.#pause()
       }
     }
-  }
-
-  async #record(
-    { keyspace, generation }: ContentLocation,
-    { id, seconds, ID }: { readonly id: number; readonly seconds: number; readonly ID: string },
-  ): Promise<void> {
-    const key = keyspace.lease(generation.number, id)
-    const value = Buffer.from(String(seconds * SECOND_MS))
-    await this.#options.committer.own({
-      requests: [
-        {
-          request_txn: {
-            compare: [isAbsent(key)],
-            success: [{ request_put: { key, value, lease: ID } }],
-          },
-        },
-      ],
-      width: 2,
-      bytes: RECORD_BYTES,
-      serial: `!lease/${id}`,
-    })
   }
 
   async #isRecorded({ keyspace, generation }: ContentLocation, id: number): Promise<boolean> {

@@ -18,7 +18,7 @@ export class AnyMember implements Disposable {
 
   /** `urls` are sockets, in the order in which they are tried. */
   constructor(urls: readonly string[], clock: Clock) {
-    this.#endpoints = urls.map((url) => new Endpoint({ url, tls: {}, clock }))
+    this.#endpoints = urls.map((url) => new Endpoint({ url, clock }))
   }
 
   /** Tries the next member if one does not answer or cannot do it. Rejects with an `EtcdFailure`. */
@@ -30,8 +30,7 @@ export class AnyMember implements Disposable {
     for (const endpoint of this.#endpoints) {
       if (endpoint.isMissing) continue
       try {
-        const options = { timeoutMs: ANSWERS_WITHIN_MS, token: undefined }
-        return await endpoint.call(method, request, options)
+        return await endpoint.call(method, request, { timeoutMs: ANSWERS_WITHIN_MS })
       } catch (error) {
         if (!(error instanceof EtcdFailure) || !error.isPassing) throw error
         last = error

@@ -68,7 +68,7 @@ export class Maintenance implements Actor {
   constructor(options: MaintenanceOptions) {
     this.#options = options
     this.#budget = new HistoryBudget(options.quotaBytes)
-    this.#endpoint = new Endpoint({ url: options.url, tls: {}, clock: options.clock })
+    this.#endpoint = new Endpoint({ url: options.url, clock: options.clock })
   }
 
   /** Undefined until the member has answered. */
@@ -211,6 +211,6 @@ export class Maintenance implements Actor {
     request: Request,
     timeoutMs: number = CALL_MS,
   ): Promise<Response> {
-    return this.#endpoint.call(method, request, { timeoutMs, token: undefined })
+    return this.#endpoint.call(method, request, { timeoutMs })
   }
 }

@@ -10,7 +10,14 @@ import { chmod, mkdir, readdir, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import type { RegistryError } from '@rollcall/protocol/errors'
-import { invariant, isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import {
+  invariant,
+  isSystemError,
+  within,
+  type Actor,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
 import { Endpoint } from '../client/endpoint.ts'
 import { unlessFailed } from '../client/etcd-failure.ts'
@@ -130,11 +137,8 @@ export class OwnMember implements Actor, AsyncDisposable {
    */
   async begin(start: MemberStart, prepare?: Prepare): Promise<void> {
     const launched = await this.#launch(start)
-    if (
-      start.kind === 'restart' &&
-      !prepare &&
-      (await this.#isLate(launched, MAJORITY_WITHIN_MS))
-    ) {
+    const mayWait = start.kind === 'restart' && !prepare
+    if (mayWait && (await this.#isLate(launched, MAJORITY_WITHIN_MS))) {
       this.#options.log.info({}, 'the member of etcd waits for a majority of its cluster')
       void this.#publishLater(launched)
       return
@@ -194,12 +198,8 @@ export class OwnMember implements Actor, AsyncDisposable {
     }
   }
 
-  async #isLate({ answered }: Launched, withinMs: number): Promise<boolean> {
-    const timer = new AbortController()
-    const late = this.#options.clock.sleep(withinMs, timer.signal)
-    const isLate = await Promise.race([late, answered.then(() => false)])
-    timer.abort()
-    return isLate
+  async #isLate({ answered }: Launched, ms: number): Promise<boolean> {
+    return (await within(answered, { clock: this.#options.clock, ms })) === undefined
   }
 
   async #launch(start: MemberStart): Promise<Launched> {
@@ -296,10 +296,10 @@ function noCluster(): RegistryError {
 
 /** Resolves true when the member at `url` answers, or false when `signal` aborts. */
 async function untilAnswers(url: string, clock: Clock, signal: AbortSignal): Promise<boolean> {
-  const endpoint = new Endpoint({ url, tls: {}, clock })
+  const endpoint = new Endpoint({ url, clock })
   try {
     while (await clock.sleep(ASK_EVERY_MS, signal)) {
-      const options = { timeoutMs: ANSWER_WITHIN_MS, token: undefined }
+      const options = { timeoutMs: ANSWER_WITHIN_MS }
       if (await unlessFailed(endpoint.call(METHODS.status, {}, options))) return true
     }
     return false

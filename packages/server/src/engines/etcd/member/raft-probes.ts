@@ -9,14 +9,9 @@ import { Agent as PlainAgent } from 'node:http'
 import { Agent as SecureAgent } from 'node:https'
 import { LinkedSignal, type Actor, type Clock } from '@rollcall/runtime'
 import type { EngineMember } from '../../../catalog/engine.ts'
-import { presentMember } from '../member-probes.ts'
+import { presentMember, PROBES } from '../member-probes.ts'
 import type { EtcdMember } from '../client/messages.ts'
 import { isRunningAt, type RaftTls } from './raft-api.ts'
-
-const ASK_EVERY_MS = 1_000
-const ANSWER_WITHIN_MS = 1_000
-/** One missing answer can be a short stall. */
-const FAILS = 2
 
 export interface RaftProbesOptions {
   /** Undefined if the members do not use TLS. */
@@ -48,7 +43,7 @@ export class RaftProbes implements Actor {
         for (const [at, { ID }] of asked.entries()) {
           this.#fails.set(ID, answers[at] === true ? 0 : (before.get(ID) ?? 0) + 1)
         }
-      } while (await clock.sleep(ASK_EVERY_MS, signal))
+      } while (await clock.sleep(PROBES.everyMs, signal))
     } finally {
       this.#agent.destroy()
     }
@@ -62,13 +57,13 @@ export class RaftProbes implements Actor {
   async #answers(member: EtcdMember, stop: AbortSignal): Promise<boolean> {
     const { tls, clock } = this.#options
     using limited = new LinkedSignal(stop)
-    limited.limit(clock, ANSWER_WITHIN_MS, new Error('The member did not answer.'))
+    limited.limit(clock, PROBES.withinMs, new Error('The member did not answer.'))
     return await isRunningAt(member, { tls, agent: this.#agent, signal: limited.signal })
   }
 
   #stateOf({ ID }: EtcdMember): EngineMember['state'] {
     const fails = this.#fails.get(ID)
     if (fails === undefined) return 'unknown'
-    return fails < FAILS ? 'running' : 'failed'
+    return fails < PROBES.fails ? 'running' : 'failed'
   }
 }

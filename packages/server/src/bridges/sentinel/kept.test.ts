@@ -4,7 +4,11 @@ import { Kept } from './kept.ts'
 
 test('stops the work that was used longest ago when the sizes exceed the limit', () => {
   const clock = new FakeClock()
-  const kept = new Kept(clock, { countMax: 9, sizeMax: 6, forgetAfterMs: 1 })
+  const kept = new Kept<{ size: number; stop: AbortController }>(clock, {
+    countMax: 9,
+    sizeMax: 6,
+    forgetAfterMs: 1,
+  })
   const use = (key: string) => kept.use(key, () => ({ size: 2, stop: new AbortController() }))
   const works = ['a', 'b', 'c'].map(use)
   const stopped = () => works.map(({ stop }) => stop.signal.aborted)

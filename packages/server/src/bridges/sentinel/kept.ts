@@ -3,17 +3,17 @@ import type { Clock } from '@rollcall/runtime'
 export interface KeptLimits {
   readonly countMax: number
   /** For the sum of the sizes. */
-  readonly sizeMax: number
+  readonly sizeMax?: number
   readonly forgetAfterMs: number
 }
 
 interface Work {
   readonly size: number
   /** Is aborted when the work is forgotten. */
-  readonly stop: AbortController
+  readonly stop?: AbortController
 }
 
-/** The work for the charts that were asked for last. */
+/** The work for the charts and applications that were asked for last. */
 export class Kept<T extends Work> implements Disposable {
   readonly #clock: Pick<Clock, 'after'>
   readonly #limits: KeptLimits
@@ -22,6 +22,17 @@ export class Kept<T extends Work> implements Disposable {
   constructor(clock: Pick<Clock, 'after'>, limits: KeptLimits) {
     this.#clock = clock
     this.#limits = limits
+  }
+
+  /** The sum of the sizes of all work. */
+  get size(): number {
+    let size = 0
+    for (const { work } of this.#entries.values()) size += work.size
+    return size
+  }
+
+  get(key: string): T | undefined {
+    return this.#entries.get(key)?.work
   }
 
   /** Returns the work of a key, which is then the last to be forgotten. */
@@ -38,9 +49,8 @@ export class Kept<T extends Work> implements Disposable {
 
   /** Forgets the oldest work until the rest is within the limits. Call it when a size has grown. */
   trim(): void {
-    const { countMax, sizeMax } = this.#limits
-    let size = 0
-    for (const { work } of this.#entries.values()) size += work.size
+    const { countMax, sizeMax = Infinity } = this.#limits
+    let { size } = this
     for (const [key, { work }] of this.#entries) {
       if (this.#entries.size <= countMax && size <= sizeMax) return
       size -= work.size
@@ -52,7 +62,7 @@ export class Kept<T extends Work> implements Disposable {
     const entry = this.#entries.get(key)
     this.#entries.delete(key)
     entry?.cancel()
-    entry?.work.stop.abort()
+    entry?.work.stop?.abort()
   }
 
   [Symbol.dispose](): void {
