@@ -21,6 +21,11 @@ export function matcher<Row>(typed: string, textsOf: (row: Row) => Texts): (row:
   }
 }
 
+/** Returns `NAME=VALUE` for each property. */
+export function pairsOf(properties: Readonly<Record<string, string>>): string[] {
+  return Object.entries(properties).map((pair) => pair.join('='))
+}
+
 function inBothForms(text: Texts[number]): Texts[number] {
   const original = typeof text === 'string' ? originalName(text) : text
   return original === text ? text : `${text}\n${original}`

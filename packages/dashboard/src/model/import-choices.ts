@@ -4,8 +4,9 @@
  * @module
  */
 
-import type { ImportPlan, ImportRequest } from '@rollcall/inventory'
+import type { ImportPlan, ImportRequest, PropertyChanges } from '@rollcall/inventory'
 import { faultsText } from '@rollcall/protocol'
+import { pairsOf } from './filter.ts'
 
 export interface Choices {
   readonly update: boolean
@@ -19,7 +20,6 @@ export const KINDS = ['problem', 'incomplete', 'remove', 'move', 'change', 'add'
 export type ChangeKind = (typeof KINDS)[number]
 
 export interface PlanLine {
-  readonly index: number
   readonly kind: ChangeKind
   readonly rows: readonly number[]
   readonly name: string
@@ -74,55 +74,22 @@ export function optionsOf(
 /** What needs attention comes first. */
 export function planLines(plan: Omit<ImportPlan, 'work'>): PlanLine[] {
   const shown = (value: string | null): string => (value === null ? 'none' : `“${value}”`)
-  const lines: Omit<PlanLine, 'index'>[] = [
+  const line = (
+    kind: ChangeKind,
+    { row, name, ns }: { readonly row?: number; readonly name: string; readonly ns: string },
+    details: readonly string[],
+  ): PlanLine => ({ kind, rows: row === undefined ? [] : [row], name, ns, details })
+  const changesOf = (changes: PropertyChanges): string[] =>
+    Object.entries(changes).map(([name, { from, to }]) => `${name}: ${shown(from)} → ${shown(to)}`)
+  return [
     ...plan.problems.map(({ rows, message }) => ({
-      kind: 'problem' as const,
+      ...line('problem', { name: '', ns: '' }, [inWordsOfPage(message)]),
       rows,
-      name: '',
-      ns: '',
-      details: [inWordsOfPage(message)],
     })),
-    ...plan.incomplete.map(({ row, name, ns, faults }) => ({
-      kind: 'incomplete' as const,
-      rows: [row],
-      name,
-      ns,
-      details: [faultsText(faults)],
-    })),
-    ...plan.removals.map(({ name, ns }) => ({
-      kind: 'remove' as const,
-      rows: [],
-      name,
-      ns,
-      details: [],
-    })),
-    ...plan.moves.map(({ row, name, from, to }) => ({
-      kind: 'move' as const,
-      rows: [row],
-      name,
-      ns: from,
-      details: [`${from} → ${to}`],
-    })),
-    ...plan.updates.map(({ row, name, ns, changes }) => ({
-      kind: 'change' as const,
-      rows: [row],
-      name,
-      ns,
-      details: Object.entries(changes).map(
-        ([property, { from, to }]) => `${property}: ${shown(from)} → ${shown(to)}`,
-      ),
-    })),
-    ...plan.adds.map(({ row, name, ns, properties }) => ({
-      kind: 'add' as const,
-      rows: [row],
-      name,
-      ns,
-      details: [
-        Object.entries(properties)
-          .map((pair) => pair.join('='))
-          .join('  '),
-      ],
-    })),
+    ...plan.incomplete.map((one) => line('incomplete', one, [faultsText(one.faults)])),
+    ...plan.removals.map((one) => line('remove', one, [])),
+    ...plan.moves.map((one) => line('move', { ...one, ns: one.from }, [`${one.from} → ${one.to}`])),
+    ...plan.updates.map((one) => line('change', one, changesOf(one.changes))),
+    ...plan.adds.map((one) => line('add', one, [pairsOf(one.properties).join('  ')])),
   ]
-  return lines.map((line, index) => ({ ...line, index }))
 }

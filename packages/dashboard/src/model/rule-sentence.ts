@@ -16,6 +16,12 @@ import { itemsOf, pathsOf, percent, resourceOf, ruleForm, ruleText } from './rul
 type Known = Readonly<Partial<Record<string, string | number | boolean>>>
 type Parts = readonly (string | false)[]
 
+export interface RulesChange {
+  readonly kind: SentinelRuleKind
+  readonly before: readonly SentinelRule[]
+  readonly after: readonly SentinelRule[]
+}
+
 export const KIND_NAMES: Readonly<Record<SentinelRuleKind, string>> = {
   flow: 'flow rule',
   degrade: 'circuit breaker',
@@ -97,15 +103,7 @@ export function ruleSentence(kind: SentinelRuleKind, rule: SentinelRule): string
  * Two lists as texts to compare, with a line for each rule. A changed rule whose words are in both
  * lists also has its fields, so that no change is invisible.
  */
-export function rulesText({
-  kind,
-  before,
-  after,
-}: {
-  readonly kind: SentinelRuleKind
-  readonly before: readonly SentinelRule[]
-  readonly after: readonly SentinelRule[]
-}): [before: string, after: string] {
+export function rulesText({ kind, before, after }: RulesChange): [before: string, after: string] {
   const lineOf = (rule: SentinelRule): string =>
     [resourceOf(rule), ruleSentence(kind, rule)].filter(Boolean).join(': ')
   const textOf = (own: readonly SentinelRule[], other: readonly SentinelRule[]): string => {

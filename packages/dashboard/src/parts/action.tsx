@@ -10,6 +10,7 @@ import { useState, type ReactNode } from 'react'
 import { useMay } from '../live/identity.ts'
 import { Store } from '../live/store.ts'
 import { closeDialog, openDialog, type DialogOptions } from './dialog.tsx'
+import { optionsOf, submitting, VERBATIM } from './fields.tsx'
 import { Failure } from './page.tsx'
 import { route } from './route.ts'
 
@@ -20,17 +21,22 @@ export interface Field {
   readonly example?: string
   readonly isRequired?: boolean
   /** Default: one line of text. A list gives the choices. */
-  readonly kind?: 'number' | 'fraction' | 'lines' | readonly string[]
+  readonly kind?: 'number' | 'fraction' | readonly string[]
 }
 
-export interface Plan {
+/** `run` receives the values of the fields. Without `done`, it resolves with what has happened. */
+type Work =
+  | { readonly run: (...values: string[]) => Promise<string>; readonly done?: undefined }
+  | { readonly run: (...values: string[]) => Promise<unknown>; readonly done: string }
+
+export type Plan = Work & {
   readonly label: string
   readonly effect: string
   /** A harm that the action causes in the present state. */
   readonly warning?: string | undefined
   readonly fields?: readonly Field[]
-  /** Receives the values of the fields. Resolves with what has happened. */
-  readonly run: (...values: string[]) => Promise<string>
+  /** The page to open afterwards. */
+  readonly next?: string
   readonly progress?: ReactNode
   /** Shown above the buttons: further facts, or fields that keep their own state. */
   readonly children?: ReactNode
@@ -87,14 +93,16 @@ export function Outcome(): ReactNode {
 }
 
 export function Form(plan: Plan): ReactNode {
-  const { label, effect, warning, fields = [], run, progress, children } = plan
+  const { label, effect, warning, fields = [], run, done, next, progress, children } = plan
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
   const submit = async (form: HTMLFormElement): Promise<void> => {
     const inputs = form.querySelectorAll<HTMLInputElement>('input, textarea, select')
     setRunning(true)
     try {
-      outcome.set(await run(...Array.from(inputs, ({ value }) => value)))
+      const result = await run(...Array.from(inputs, ({ value }) => value))
+      if (next) location.assign(next)
+      outcome.set(done ?? (result as string))
       if (form.isConnected) closeDialog()
     } catch (thrown) {
       const failure = hasCode(thrown, 'revision_conflict') ? new Error(CONFLICT) : (thrown as Error)
@@ -104,12 +112,7 @@ export function Form(plan: Plan): ReactNode {
     setRunning(false)
   }
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault()
-        if (!isRunning) void submit(event.currentTarget)
-      }}
-    >
+    <form onSubmit={submitting((form) => isRunning || submit(form))}>
       <p>{effect}</p>
       <Failure error={warning ? { message: warning } : undefined} />
       <div className={fields.length > 3 ? 'pairs' : undefined}>
@@ -135,26 +138,10 @@ export function Form(plan: Plan): ReactNode {
 }
 
 function Input({ value, kind, example, isRequired }: Field): ReactNode {
-  if (kind === 'lines') return <textarea rows={10} spellCheck={false} defaultValue={value} />
   if (kind === 'number' || kind === 'fraction') {
     const step = kind === 'number' ? 1 : 'any'
     return <input type="number" min={0} step={step} required defaultValue={value} />
   }
-  if (kind === undefined)
-    return (
-      <input
-        spellCheck={false}
-        autoCapitalize="none"
-        required={isRequired}
-        placeholder={example}
-        defaultValue={value}
-      />
-    )
-  return (
-    <select>
-      {kind.map((choice) => (
-        <option key={choice}>{choice}</option>
-      ))}
-    </select>
-  )
+  if (kind) return <select>{optionsOf(kind)}</select>
+  return <input {...VERBATIM} required={isRequired} placeholder={example} defaultValue={value} />
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { InstanceCheck, OverdueInstance } from '@rollcall/protocol'
+import type { OverdueInstance } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { now } from '../live/use-read.ts'
 import { badgesOf, shownStateOf, type ShownInstance } from '../model/health.ts'
@@ -17,11 +17,6 @@ interface Props {
 
 /** The page of the instance has the whole note. */
 const NOTE_LENGTH = 100
-const CHECK_STATES = { passing: 'up', warning: 'warning', critical: 'down' } as const
-
-export function CheckState({ status }: Pick<InstanceCheck, 'status'>): ReactNode {
-  return <State state={CHECK_STATES[status]}>{status}</State>
-}
 
 export function overdueText(instances: number): string {
   return `${count(instances, 'heartbeat')} ${instances === 1 ? 'is' : 'are'} overdue`

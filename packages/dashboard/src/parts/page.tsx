@@ -5,8 +5,9 @@
  */
 
 import { originalName } from '@rollcall/protocol'
-import { Fragment, useEffect, useRef, type ReactNode } from 'react'
+import { Fragment, useEffect, useRef, type ComponentProps, type ReactNode } from 'react'
 import { withOriginalNames } from '../model/names.ts'
+import { Select } from './fields.tsx'
 import { refine, route, type Params } from './route.ts'
 
 interface PageProps {
@@ -79,6 +80,16 @@ function showInDialog(element: HTMLElement | null): void {
   if (element?.closest('dialog')) element.scrollIntoView({ block: 'center' })
 }
 
+/** `children` say what is running. Without a `value`, the bar has no end. */
+export function Progress({ children, ...bar }: ComponentProps<'progress'>): ReactNode {
+  return (
+    <label className="progress">
+      {children}
+      <progress {...bar} />
+    </label>
+  )
+}
+
 export function Card({
   title,
   children,
@@ -140,16 +151,11 @@ interface ChoiceProps {
 export function Choice({ label, param, value, options, all }: ChoiceProps): ReactNode {
   const values = [...new Set([value, ...options, ...(all ? [''] : [])])].sort()
   return (
-    <select
+    <Select
       aria-label={label}
+      options={values.map((option) => [option, originalName(option) || all])}
       value={value}
-      onChange={({ target }) => refine({ [param]: target.value })}
-    >
-      {values.map((option) => (
-        <option key={option} value={option}>
-          {originalName(option) || all}
-        </option>
-      ))}
-    </select>
+      onChange={(chosen) => refine({ [param]: chosen })}
+    />
   )
 }

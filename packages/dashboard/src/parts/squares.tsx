@@ -28,40 +28,33 @@ export function Squares({
 }: {
   readonly roll: ServiceRoll
 }): ReactNode {
-  const states = STATES.filter((state) => total(groups, state) > 0)
+  const states = statesIn(groups)
   const doubts = new Map<string, Doubt>([
     ...warnings.map(({ zone, id }) => [`${zone} ${id}`, 'warning'] as const),
     ...(overdue?.instances ?? []).map(({ zone, id }) => [`${zone} ${id}`, 'overdue'] as const),
   ])
   const squaresOf = (state: RollState): ReactNode[] => {
-    const known = groups.flatMap(({ zone, ids, ...group }) =>
-      group.state === state
-        ? ids.map((id) => ({
-            zone,
-            id,
-            shown: FAILING.includes(state) ? state : (doubts.get(`${zone} ${id}`) ?? state),
-          }))
-        : [],
+    const known = groups.flatMap((group) =>
+      group.state === state ? group.ids.map((id) => ({ zone: group.zone, id })) : [],
     )
-    const squares = known
-      .slice(0, SQUARES_MAX)
-      .map(({ zone, id, shown }) => (
+    const squares = known.slice(0, SQUARES_MAX).map(({ zone, id }) => {
+      const shown = FAILING.includes(state) ? state : (doubts.get(`${zone} ${id}`) ?? state)
+      return (
         <i
           key={`${zone} ${id}`}
           className={`square ${shown}`}
           title={`${originalName(id)} in ${zone}: ${STATE_NAMES[shown]}`}
           onClick={() => location.assign(toInstance({ env, service, zone, id }))}
         />
-      ))
+      )
+    })
     const more = total(groups, state) - squares.length
-    return more === 0
-      ? squares
-      : [
-          ...squares,
-          <small key={state} onClick={() => location.assign(to('service', { env, service }))}>
-            +{number(more)}
-          </small>,
-        ]
+    const rest = (
+      <small key={state} onClick={() => location.assign(to('service', { env, service }))}>
+        +{number(more)}
+      </small>
+    )
+    return more === 0 ? squares : [...squares, rest]
   }
   return (
     <div
@@ -72,6 +65,10 @@ export function Squares({
       {states.flatMap(squaresOf)}
     </div>
   )
+}
+
+function statesIn(groups: readonly RollGroup[]): RollState[] {
+  return STATES.filter((state) => total(groups, state) > 0)
 }
 
 export function State({
@@ -99,15 +96,12 @@ export function Legend({
   readonly doubts: readonly Doubt[]
   readonly href: (state: ShownState) => string
 }): ReactNode {
-  const totals = STATES.map((state) => [state, total(groups, state)] as const).filter(
-    ([, sum]) => sum > 0,
-  )
   return (
     <p className="legend">
-      {totals.map(([state, sum]) => (
+      {statesIn(groups).map((state) => (
         <a key={state} href={href(state)}>
           <State state={state}>
-            {number(sum)} {STATE_NAMES[state]}
+            {number(total(groups, state))} {STATE_NAMES[state]}
           </State>
         </a>
       ))}

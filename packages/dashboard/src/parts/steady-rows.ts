@@ -27,7 +27,7 @@ interface Anchor {
 /** A changed filter sorts the rows at once. */
 export function useSteadyRows<Row>(
   latest: readonly Row[],
-  keyOf: (row: Row) => string | number,
+  keyOf?: (row: Row) => string | number,
 ): SteadyRows<Row> {
   const [held, setHeld] = useState<{ readonly rows: readonly Row[]; readonly at: Route }>()
   const timer = useRef<ReturnType<typeof setTimeout>>(undefined)
@@ -46,7 +46,10 @@ export function useSteadyRows<Row>(
     if (isHeld) observer.observe(document.body)
     return () => observer.disconnect()
   }, [isHeld])
-  const all = useMemo(() => inOrderOf(earlier ?? latest, latest, keyOf), [earlier, latest])
+  const all = useMemo(
+    () => (earlier && keyOf ? inOrderOf(earlier, latest, keyOf) : latest),
+    [earlier, latest],
+  )
   const release = (): void => {
     anchor.current = undefined
     setHeld(undefined)

@@ -14,18 +14,21 @@ import { number } from './text.tsx'
 export interface Column<Row> {
   readonly title: string
   readonly cell: (row: Row) => ReactNode
+  /** A second line in small type. */
+  readonly note?: (row: Row) => ReactNode
   readonly width?: string
   /** `end`: aligned to the right. `wide`: omitted on narrow screens. */
   readonly look?: 'end' | 'wide' | 'end wide'
 }
 
-interface TableProps<Row> {
+export interface TableProps<Row> {
   readonly label: string
   readonly rows: ListRead<Row>
   readonly columns: readonly Column<Row>[]
-  readonly keyOf: (row: Row) => string | number
+  /** Without it, a row is known by its place, and the order is fixed. */
+  readonly keyOf?: (row: Row) => string | number
   /** Shown if there are no rows. */
-  readonly empty: ReactNode
+  readonly empty?: ReactNode
   /** For rows whose place has a meaning, which the pointer must not hold. */
   readonly isOrderFixed?: boolean
 }
@@ -72,7 +75,7 @@ function Body<Row>({
   latest,
   columns,
   keyOf,
-  isOrderFixed,
+  isOrderFixed = !keyOf,
 }: TableProps<Row> & { readonly latest: readonly Row[] }): ReactNode {
   const { all, hold, release } = useSteadyRows(latest, keyOf)
   const body = useRef<HTMLTableSectionElement>(null)
@@ -99,7 +102,7 @@ function Body<Row>({
         const row = all[index] as Row
         return (
           <tr
-            key={keyOf(row)}
+            key={keyOf?.(row) ?? index}
             ref={list.measureElement}
             data-index={index}
             aria-rowindex={index + 2}
@@ -116,13 +119,11 @@ function Body<Row>({
 function Cells<Row>({
   row,
   columns,
-}: {
-  readonly row: Row
-  readonly columns: readonly Column<Row>[]
-}): ReactNode {
-  return columns.map(({ title, cell, look }) => (
+}: Pick<TableProps<Row>, 'columns'> & { readonly row: Row }): ReactNode {
+  return columns.map(({ title, cell, note, look }) => (
     <td key={title} className={look}>
       {cell(row)}
+      {note && <small>{note(row)}</small>}
     </td>
   ))
 }

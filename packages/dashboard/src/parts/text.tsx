@@ -88,12 +88,3 @@ export function Command({
     </code>
   )
 }
-
-/** Returns the options of a `select`, from their texts by value. */
-export function optionsOf(texts: Readonly<Record<string, string>> = {}): ReactNode {
-  return Object.entries(texts).map(([value, text]) => (
-    <option key={value} value={value}>
-      {text}
-    </option>
-  ))
-}

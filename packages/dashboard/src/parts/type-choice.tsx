@@ -6,46 +6,26 @@
 
 import { useState, type ReactNode } from 'react'
 import type { Described } from '../model/resource-fields.ts'
+import { SelectField, TextField, type Controlled } from './fields.tsx'
 
 export function TypeChoice({
   types,
   value,
   onChange,
-}: {
-  readonly types: readonly Described[]
-  readonly value: string
-  readonly onChange: (type: string) => void
-}): ReactNode {
+}: Controlled<string> & { readonly types: readonly Described[] }): ReactNode {
   const [isNew, setNew] = useState(!types.some(({ type }) => type === value))
   return (
     <>
-      <label>
-        Type
-        <select
-          value={isNew ? '' : value}
-          onChange={({ target }) => {
-            setNew(target.value === '')
-            onChange(target.value)
-          }}
-        >
-          {types.map(({ type }) => (
-            <option key={type}>{type}</option>
-          ))}
-          <option value="">a new type…</option>
-        </select>
-      </label>
-      {isNew && (
-        <label>
-          Name of the new type
-          <input
-            required
-            spellCheck={false}
-            autoCapitalize="none"
-            value={value}
-            onChange={({ target }) => onChange(target.value)}
-          />
-        </label>
-      )}
+      <SelectField
+        label="Type"
+        options={[...types.map(({ type }) => type), ['', 'a new type…']]}
+        value={isNew ? '' : value}
+        onChange={(type) => {
+          setNew(type === '')
+          onChange(type)
+        }}
+      />
+      {isNew && <TextField label="Name of the new type" required {...{ value, onChange }} />}
     </>
   )
 }

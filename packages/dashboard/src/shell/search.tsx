@@ -17,6 +17,7 @@ import { everyBelow } from '../model/tree.ts'
 import { nameOf } from '../pages/resources/resource-form.tsx'
 import { toResource } from '../pages/resources/resources.tsx'
 import { closeDialog, openDialog } from '../parts/dialog.tsx'
+import { submitting } from '../parts/fields.tsx'
 import { Failure } from '../parts/page.tsx'
 import { to, toInstance } from '../parts/route.ts'
 
@@ -62,17 +63,14 @@ function Search(): ReactNode {
     ),
     ...(answer?.hits ?? []),
   ]
+  const openFirst = (): void => {
+    if (!hits[0]) return
+    closeDialog()
+    location.assign(hits[0].href)
+  }
   return (
     <>
-      <form
-        data-index
-        onSubmit={(event) => {
-          event.preventDefault()
-          if (!hits[0]) return
-          closeDialog()
-          location.assign(hits[0].href)
-        }}
-      >
+      <form data-index onSubmit={submitting(openFirst)}>
         <input
           aria-label="Find"
           placeholder="A name, an address, or a part of a key"

@@ -6,6 +6,7 @@ import { loginFailure, trouble } from '../live/roll.ts'
 import { beginSignIn, readSignIn, signInFailure, signOut } from '../live/sign-in.ts'
 import { Store } from '../live/store.ts'
 import { focus } from '../parts/dom.ts'
+import { submitting } from '../parts/fields.tsx'
 import { Failure } from '../parts/page.tsx'
 
 interface SignInProps {
@@ -26,7 +27,7 @@ export function Account(): ReactNode {
   return (
     <>
       {!isOpen && (
-        <span className="account">
+        <span>
           <b>{user ?? principal}</b> <small>{user ? `as ${principals.join(', ')}` : how}</small>
         </span>
       )}
@@ -92,12 +93,7 @@ function TokenForm(props: { readonly isOnlyWay: boolean; readonly canSkip: boole
   const { isOnlyWay, canSkip } = props
   const [token, setTyped] = useState('')
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault()
-        setCredentials(token)
-      }}
-    >
+    <form onSubmit={submitting(() => setCredentials(token))}>
       <label>
         {isOnlyWay ? 'Token' : 'Or paste a token'}
         <input

@@ -6,35 +6,55 @@
  */
 
 import { Fragment, useState, type ReactNode } from 'react'
-import { hasCode, isRefusalCode, originalName, type AuditLine } from '@rollcall/protocol'
+import {
+  hasCode,
+  isRefusalCode,
+  originalName,
+  type AuditArea,
+  type AuditLine,
+} from '@rollcall/protocol'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
-import { detailsOf, localTime, queryOf, shownIn, type AuditParams } from '../../model/audit.ts'
+import {
+  detailsOf,
+  localTime,
+  queryOf,
+  shownIn,
+  universalTime,
+  type AuditParams,
+} from '../../model/audit.ts'
+import { optionsOf, submitting } from '../../parts/fields.tsx'
 import { Failure, Page } from '../../parts/page.tsx'
-import { route, to } from '../../parts/route.ts'
+import { refine, route, to } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number, quoted, words } from '../../parts/text.tsx'
-import { AuditForm } from './audit-form.tsx'
 
-/** Equal lines are separate requests, so a row has its position. */
-type Row = AuditLine & { readonly at: number }
+interface AuditFormProps {
+  readonly params: AuditParams
+  readonly onSearch: () => void
+}
 
-const COLUMNS: readonly Column<Row>[] = [
+const KINDS: Readonly<Record<AuditArea | '', string>> = {
+  '': 'start of any name',
+  services: 'one service',
+  keys: 'one key',
+  namespaces: 'one namespace',
+}
+
+const COLUMNS: readonly Column<AuditLine>[] = [
   {
     title: 'Time',
     width: '11.5rem',
-    cell: ({ time, node }) => (
-      <>
-        <time dateTime={time} title={time}>
-          {localTime(time).replace('T', ' ')}
-        </time>
-        <small>on {node}</small>
-      </>
+    cell: ({ time }) => (
+      <time dateTime={time} title={time}>
+        {localTime(time).replace('T', ' ')}
+      </time>
     ),
+    note: ({ node }) => `on ${node}`,
   },
-  { title: 'Who', width: '30%', cell: (line) => <Who line={line} /> },
-  { title: 'What', cell: (line) => <What line={line} /> },
+  { title: 'Who', width: '30%', cell: whoIn, note: credentialsIn },
+  { title: 'What', cell: whatIn, note: (line) => pairsOf(detailsOf(line)) },
   { title: 'Result', width: '10.5rem', cell: (line) => <Result line={line} /> },
 ]
 
@@ -43,16 +63,16 @@ export function AuditPage(): ReactNode {
   const { params } = route.use()
   const [searches, setSearches] = useState(0)
   const asked = `${searches} ${to('audit', params)}`
-  const { value: page, error } = useRead(async () => {
-    const { lines, ...rest } = await api().clusterAudit(queryOf(params))
-    return { ...rest, asked, rows: lines.map((line, at) => ({ ...line, at })) }
-  }, [asked])
+  const { value: page, error } = useRead(
+    async () => ({ ...(await api().clusterAudit(queryOf(params))), asked }),
+    [asked],
+  )
   if (hasCode(error, 'precondition_failed')) return <NoLog advice={error.message} />
   const { cursor, ...filters } = params
   const isFiltered = Object.values(filters).some(Boolean)
   const isCurrent = page?.asked === asked
   const failures = page?.nodes.flatMap(({ failure }) => failure ?? []) ?? []
-  const found = isCurrent ? `${count(page.rows.length, cursor ? 'older line' : 'line')}.` : ''
+  const found = isCurrent ? `${count(page.lines.length, cursor ? 'older line' : 'line')}.` : ''
   const links = (
     <>
       {cursor && <a href={to('audit', filters)}>Newest lines</a>}
@@ -80,15 +100,80 @@ export function AuditPage(): ReactNode {
       <div className="stacked" aria-busy={!error && !isCurrent}>
         <Table
           label="Lines"
-          rows={{ value: page?.rows, error }}
+          rows={{ value: page?.lines, error }}
           columns={COLUMNS}
-          keyOf={({ at }) => at}
           empty={isFiltered ? 'No line matches. Try fewer filters.' : 'There are no lines.'}
-          isOrderFixed
         />
       </div>
       <div className="actions pages">{links}</div>
     </Page>
+  )
+}
+
+/** The filters apply on Enter, since each search reads the files of all nodes. */
+function AuditForm({ params, onSearch }: AuditFormProps): ReactNode {
+  const { person, name = '', area = '', env = '', since = '', until = '', refused = '' } = params
+  const search = (element: HTMLFormElement): void => {
+    const form = new FormData(element)
+    const typed = (field: keyof AuditParams): string => form.get(field) as string
+    refine({
+      person: typed('person').trim(),
+      name: typed('name'),
+      area: typed('area'),
+      env: typed('area') === area ? env : '',
+      since: universalTime(typed('since')),
+      until: universalTime(typed('until')),
+      refused: typed('refused'),
+      cursor: '',
+    })
+    onSearch()
+  }
+  return (
+    <form className="search-form" role="search" onSubmit={submitting(search)}>
+      <label>
+        Person
+        <input name="person" defaultValue={person} placeholder="user, principal, token" />
+      </label>
+      <label>
+        Name
+        <input name="name" defaultValue={area === 'services' ? originalName(name) : name} />
+      </label>
+      <label>
+        Match
+        <select name="area" defaultValue={area}>
+          {optionsOf(Object.entries(KINDS))}
+        </select>
+      </label>
+      <Time label="From" name="since" time={since} />
+      <Time label="To" name="until" time={until} />
+      <label>
+        Result
+        <select name="refused" defaultValue={refused}>
+          <option value="">any</option>
+          <option value="true">only refusals</option>
+        </select>
+      </label>
+      <button className="primary">Search</button>
+    </form>
+  )
+}
+
+function Time({
+  label,
+  name,
+  time,
+}: Readonly<Record<'label' | 'name' | 'time', string>>): ReactNode {
+  return (
+    <label>
+      {label}
+      <input
+        type="datetime-local"
+        step={1}
+        max="9999-01-01T00:00:00"
+        name={name}
+        defaultValue={localTime(time)}
+      />
+    </label>
   )
 }
 
@@ -108,30 +193,23 @@ function subjectOf({ principal, env, refused }: AuditParams): string {
   return `${refused === 'true' ? 'Refusals' : 'Changes and refusals'}${by}${within} on all nodes`
 }
 
-function Who({ line }: { readonly line: AuditLine }): ReactNode {
-  const { principal, by, subject, user, token, address } = line
+function whoIn({ principal, subject, user }: AuditLine): ReactNode {
   const person = user ?? subject
-  return (
-    <>
-      <a href={to('audit', person === undefined ? { principal } : { person })}>
-        {person ?? principal}
-      </a>
-      <small>
-        <Pairs
-          of={[
-            ['as', person && principal],
-            ['by', (subject ?? token) || by === 'nothing' ? undefined : by],
-            ['by token', token],
-            ['subject', user && subject],
-            ['from', address],
-          ]}
-        />
-      </small>
-    </>
-  )
+  const filter = person === undefined ? { principal } : { person }
+  return <a href={to('audit', filter)}>{person ?? principal}</a>
 }
 
-function What({ line }: { readonly line: AuditLine }): ReactNode {
+function credentialsIn({ principal, by, subject, user, token, address }: AuditLine): ReactNode {
+  return pairsOf([
+    ['as', (user ?? subject) && principal],
+    ['by', (subject ?? token) || by === 'nothing' ? undefined : by],
+    ['by token', token],
+    ['subject', user && subject],
+    ['from', address],
+  ])
+}
+
+function whatIn(line: AuditLine): ReactNode {
   const { operation, name, env } = line
   return (
     <>
@@ -141,9 +219,6 @@ function What({ line }: { readonly line: AuditLine }): ReactNode {
           {shownIn(line, name)}
         </a>
       )}
-      <small>
-        <Pairs of={detailsOf(line)} />
-      </small>
     </>
   )
 }
@@ -160,12 +235,10 @@ function Result({ line: { result, needs, repeated } }: { readonly line: AuditLin
 }
 
 /** Omits the pairs without a text. */
-function Pairs({
-  of,
-}: {
-  readonly of: readonly (readonly [label: string, text: string | undefined])[]
-}): ReactNode {
-  return of
+function pairsOf(
+  pairs: readonly (readonly [label: string, text?: string | undefined])[],
+): ReactNode {
+  return pairs
     .filter(([, text]) => text)
     .map(([label, text], at) => (
       <Fragment key={label}>

@@ -16,38 +16,27 @@ import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count } from '../../parts/text.tsx'
 import { Caveats, limitText, usePrincipals } from './principals.tsx'
 
-type Rule = PrincipalView['rules'][number] & { readonly at: number }
-
 const TOKEN_STATES = { valid: 'up', expiring: 'warning', expired: 'down' } as const
 
 const TOKENS: readonly Column<TokenView>[] = [
   {
     title: 'Token',
     width: '28%',
-    cell: ({ name, id }) => (
-      <>
-        {name !== undefined && <b>{name}</b>}
-        <small>sha256:{id}…</small>
-      </>
-    ),
+    cell: ({ name }) => name !== undefined && <b>{name}</b>,
+    note: ({ id }) => `sha256:${id}…`,
   },
   {
     title: 'State',
-    cell: ({ state, expiresAt }) => (
-      <>
-        <State state={TOKEN_STATES[state]}>{state}</State>
-        <small>
-          {expiresAt === undefined
-            ? 'does not expire'
-            : `${state === 'expired' ? 'since' : 'until'} ${dateText(expiresAt)}`}
-        </small>
-      </>
-    ),
+    cell: ({ state }) => <State state={TOKEN_STATES[state]}>{state}</State>,
+    note: ({ state, expiresAt }) =>
+      expiresAt === undefined
+        ? 'does not expire'
+        : `${state === 'expired' ? 'since' : 'until'} ${dateText(expiresAt)}`,
   },
   { title: 'Last use', width: '40%', cell: (token) => <LastUse token={token} /> },
 ]
 
-const RULES: readonly Column<Rule>[] = [
+const RULES: readonly Column<PrincipalView['rules'][number]>[] = [
   { title: 'May', width: '4.5rem', cell: ({ may }) => may },
   { title: 'Area', width: '7.5rem', cell: ({ area }) => area },
   {
@@ -92,19 +81,15 @@ export function PrincipalPage({ name = '' }: Params): ReactNode {
               label="Tokens"
               rows={{ value: principal.tokens }}
               columns={TOKENS}
-              keyOf={(token) => principal.tokens.indexOf(token)}
               empty="The access file has no token for it."
-              isOrderFixed
             />
           </div>
           <h2>Rules</h2>
           <Table
             label="Rules"
-            rows={{ value: principal.rules.map((rule, at) => ({ ...rule, at })) }}
+            rows={{ value: principal.rules }}
             columns={RULES}
-            keyOf={({ at }) => at}
             empty="It has no rules, so it may do nothing."
-            isOrderFixed
           />
         </>
       )}

@@ -47,12 +47,8 @@ const LIMIT_WORDS: Readonly<Record<LimitUse['limit'], string>> = {
 const COLUMNS: readonly Column<PrincipalView>[] = [
   {
     title: 'Principal',
-    cell: (principal) => (
-      <>
-        <a href={to('principal', { name: principal.name })}>{principal.name}</a>
-        <small>{credentialsOf(principal)}</small>
-      </>
-    ),
+    cell: ({ name }) => <a href={to('principal', { name })}>{name}</a>,
+    note: credentialsOf,
   },
   { title: 'Policies', cell: (principal) => <bdi>{some(policiesOf(principal))}</bdi> },
   { title: 'State', cell: (principal) => <Summary principal={principal} /> },

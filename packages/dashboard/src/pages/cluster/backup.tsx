@@ -12,7 +12,8 @@ import { status } from '../../live/roll.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
 import { ask, outcome } from '../../parts/action.tsx'
 import { saveFile } from '../../parts/dom.ts'
-import { Card, Page } from '../../parts/page.tsx'
+import { Checkbox } from '../../parts/fields.tsx'
+import { Card, Page, Progress } from '../../parts/page.tsx'
 import { route } from '../../parts/route.ts'
 import { Command, count, quoted, size } from '../../parts/text.tsx'
 
@@ -70,26 +71,16 @@ export function BackupPage(): ReactNode {
         <>
           <h2>Restore</h2>
           <p>The node checks the file first. Nothing changes before you confirm.</p>
-          <label className="box">
-            <input
-              type="checkbox"
-              checked={consulServices}
-              onChange={({ target }) => setConsulServices(target.checked)}
-            />
-            <span>Also add the backup's services of Consul's agent API to the present ones</span>
-          </label>
+          <Checkbox value={consulServices} onChange={setConsulServices}>
+            Also add the backup's services of Consul's agent API to the present ones
+          </Checkbox>
           <label>
             Backup file
             <input type="file" onChange={({ target }) => choose(target)} />
           </label>
         </>
       )}
-      {doing && (
-        <label className="progress">
-          {doing}
-          <progress />
-        </label>
-      )}
+      {doing && <Progress>{doing}</Progress>}
     </Page>
   )
 }
@@ -110,7 +101,7 @@ async function askToRestore(file: File, consulServices: boolean): Promise<void> 
       label: 'Restore',
       effect: `This replaces the whole catalog, with ${count(status.value?.keys ?? 0, 'key')} and all namespaces, by ${count(checked.count, 'record')} from ${quoted(file.name)}. ${restoreEffects(checked).join(' ')} All leaders, locks and workers begin again. Only another backup can undo it.`,
       warning: restoreWarnings(checked).join(' '),
-      progress: <Progress />,
+      progress: <Restoring />,
       async run() {
         const { count: records, replacedWrites } = await api().backups.restore(file, {
           consulServices,
@@ -122,12 +113,7 @@ async function askToRestore(file: File, consulServices: boolean): Promise<void> 
   )
 }
 
-function Progress(): ReactNode {
+function Restoring(): ReactNode {
   const { value } = useRead(() => api().backups.status(), [useEvery(1_000)])
-  return (
-    <label className="progress">
-      {STEPS[value?.state ?? 'idle']}
-      <progress value={value?.progress ?? undefined} />
-    </label>
-  )
+  return <Progress value={value?.progress ?? undefined}>{STEPS[value?.state ?? 'idle']}</Progress>
 }

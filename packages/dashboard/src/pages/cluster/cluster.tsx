@@ -21,15 +21,7 @@ const LAGS_MS = 10_000
 const LOOKS = { alive: 'up', lost: 'gone', stopped: 'down', removed: 'out_of_service' } as const
 
 const NODES: readonly Column<Member>[] = [
-  {
-    title: 'Node',
-    cell: ({ id, http }) => (
-      <>
-        <b>{id}</b>
-        <small>{http}</small>
-      </>
-    ),
-  },
+  { title: 'Node', cell: ({ id }) => <b>{id}</b>, note: ({ http }) => http },
   {
     title: 'State',
     cell: ({ stopped, planes }) => {
@@ -55,12 +47,8 @@ const NODES: readonly Column<Member>[] = [
 const ZONES: readonly Column<ZoneView>[] = [
   {
     title: 'Other zone',
-    cell: ({ zone, nodes }) => (
-      <>
-        <b>{zone}</b>
-        <small>{count(nodes.length, 'node')}</small>
-      </>
-    ),
+    cell: ({ zone }) => <b>{zone}</b>,
+    note: ({ nodes }) => count(nodes.length, 'node'),
   },
   {
     title: 'State',
@@ -71,12 +59,8 @@ const ZONES: readonly Column<ZoneView>[] = [
   {
     title: 'Replication',
     look: 'wide',
-    cell: ({ lagMs, via }) => (
-      <>
-        {lagMs !== null && `under ${span(lagMs + 1_000)} behind`}
-        <small>{via && `from ${via}`}</small>
-      </>
-    ),
+    cell: ({ lagMs }) => lagMs !== null && `under ${span(lagMs + 1_000)} behind`,
+    note: ({ via }) => via && `from ${via}`,
   },
   { title: 'Instances', look: 'wide', cell: ({ instances }) => number(instances) },
   {
@@ -190,10 +174,8 @@ function RemoveMember({ id, stopped, planes }: Member): ReactNode {
       needs={writing('operator', '')}
       label="Remove"
       effect={`${id} no longer counts as a member, on any node.${catalog} Remove it only if it will not return.`}
-      run={async () => {
-        await api().removeMember(id)
-        return `Removed ${id}.`
-      }}
+      run={() => api().removeMember(id)}
+      done={`Removed ${id}.`}
     />
   )
 }
@@ -204,10 +186,8 @@ function RemoveZone({ zone, instances }: ZoneView): ReactNode {
       needs={writing('operator', '')}
       label="Remove"
       effect={`This removes zone ${zone} and ${count(instances, 'instance')} from all nodes of this zone. It returns if its nodes connect again.`}
-      run={async () => {
-        await api().removeZone(zone)
-        return `Removed zone ${zone}.`
-      }}
+      run={() => api().removeZone(zone)}
+      done={`Removed zone ${zone}.`}
     />
   )
 }

@@ -4,14 +4,7 @@
  * @module
  */
 
-import {
-  originalName,
-  TRAFFIC_STATES,
-  type Consumer,
-  type ServiceConsumers,
-  type ServiceDependencies,
-  type ServiceRoll,
-} from '@rollcall/protocol'
+import { originalName, TRAFFIC_STATES, type Consumer, type ServiceRoll } from '@rollcall/protocol'
 import { useMemo, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
@@ -22,14 +15,9 @@ import { Card, Failure } from '../../parts/page.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Command, count, number, some } from '../../parts/text.tsx'
 import { CALLERS_MS, Caveats, keyed, LastSeen, ServicesOf } from './callers.tsx'
-import { Neighbourhood } from './neighbourhood.tsx'
+import { Neighbourhood, type Usage } from './neighbourhood.tsx'
 
 type Named = Pick<ServiceRoll, 'env' | 'service'>
-
-interface Usage {
-  readonly consumers: ServiceConsumers
-  readonly uses: ServiceDependencies
-}
 
 /** The value is null for a principal without the right. */
 type UsageRead = Read<Usage | null>

@@ -21,6 +21,11 @@ import { LastSeen, ServiceLink } from './callers.tsx'
 type Dependency = ServiceDependencies['dependencies'][number]
 type Counts = Pick<Dependency, 'up' | 'total' | 'notUp'>
 
+export interface Usage {
+  readonly consumers: ServiceConsumers
+  readonly uses: ServiceDependencies
+}
+
 interface Box {
   readonly key: string
   /** The classes of the box and of its line. */
@@ -35,11 +40,7 @@ export function Neighbourhood({
   consumers: { env, service, services, unnamed, readAllTotal },
   uses: { dependencies, readsAll },
   health,
-}: {
-  readonly consumers: ServiceConsumers
-  readonly uses: ServiceDependencies
-  readonly health: Counts
-}): ReactNode {
+}: Usage & { readonly health: Counts }): ReactNode {
   const left = [
     ...services.slice(0, DRAWN_MAX).map((one) => boxOf(one, env)),
     ...restOf(services),

@@ -47,12 +47,8 @@ const FAILURES: readonly Column<ShardFailure>[] = [
   {
     title: 'Failing shard',
     width: '22%',
-    cell: ({ shard, member }) => (
-      <>
-        <code>{originalName(shard)}</code>
-        <small>{member}</small>
-      </>
-    ),
+    cell: ({ shard }) => <code>{originalName(shard)}</code>,
+    note: ({ member }) => member,
   },
   { title: 'Last error', cell: ({ error }) => <bdi>{error}</bdi> },
   { title: 'Since', width: '7rem', look: 'end wide', cell: ({ since }) => <Ago at={since} /> },
@@ -97,22 +93,17 @@ export function GroupPage({ name = '' }: Params): ReactNode {
     {
       title: 'Worker',
       width: '28%',
-      cell: ({ id, lease, state, leaving, weight, labels }) => (
-        <>
-          <a href={to('lease', { id: String(lease) })}>{id}</a>
-          <small>
-            {[leaving ? 'leaving' : state, `weight ${weight}`, ...Object.values(labels)].join(', ')}
-          </small>
-        </>
-      ),
+      cell: ({ id, lease }) => <a href={to('lease', { id: String(lease) })}>{id}</a>,
+      note: ({ state, leaving, weight, labels }) =>
+        [leaving ? 'leaving' : state, `weight ${weight}`, ...Object.values(labels)].join(', '),
     },
-    { title: 'Shards', cell: ({ id }) => <Shards member={id} shards={shards} /> },
+    { title: 'Shards', cell: ({ id }) => shards.flatMap((shard) => shardOf(id, shard) ?? []) },
     { title: 'Count', width: '4rem', look: 'end wide', cell: (member) => number(member.shards) },
     {
       title: 'Action',
       width: '6.5rem',
       look: 'end',
-      cell: (member) => <Drain group={name} member={member} />,
+      cell: (member) => <Drain group={name} {...member} />,
     },
   ]
   const idle = shards.filter(({ owner }) => owner === null)
@@ -121,7 +112,7 @@ export function GroupPage({ name = '' }: Params): ReactNode {
       title={name}
       above={<a href={to('groups')}>Worker groups</a>}
       lead={group && <Lead group={group} />}
-      aside={group && <Generations group={group} />}
+      aside={group && <Generations {...group} />}
     >
       <p className="legend">
         <code className="shard">working on it</code>
@@ -136,14 +127,13 @@ export function GroupPage({ name = '' }: Params): ReactNode {
         keyOf={({ id }) => id}
         empty="No worker has joined."
       />
-      {group && <Failures group={group} />}
+      {group && <Failures {...group} />}
       {idle.length > 0 && (
         <Table
           label="Shards without an owner"
           rows={{ value: idle }}
           columns={IDLE}
           keyOf={({ id }) => id}
-          empty=""
         />
       )}
       {more && <button onClick={more}>Show more than {count(shards.length, 'shard')}</button>}
@@ -163,11 +153,7 @@ function Lead({ group }: { readonly group: GroupView }): ReactNode {
   )
 }
 
-function Failures({
-  group: { failing = 0, failures = [] },
-}: {
-  readonly group: GroupView
-}): ReactNode {
+function Failures({ failing = 0, failures = [] }: GroupView): ReactNode {
   if (failures.length === 0) return undefined
   return (
     <>
@@ -176,7 +162,6 @@ function Failures({
         rows={{ value: failures }}
         columns={FAILURES}
         keyOf={({ member, shard }) => `${member} ${shard}`}
-        empty=""
       />
       {failing > failures.length && <p>And {count(failing - failures.length, 'other shard')}.</p>}
     </>
@@ -191,73 +176,47 @@ function sourceOf({ settings: { source } }: GroupView): string {
     : ''
 }
 
-function Shards({
-  member,
-  shards,
-}: {
-  readonly member: string
-  readonly shards: readonly ShardView[]
-}): ReactNode {
-  return shards.flatMap(({ id, owner, token, error, from, to: next }) => {
-    if (owner === member)
-      return (
-        <code
-          key={id}
-          className={error === undefined ? 'shard' : 'shard failing'}
-          title={error ?? `fencing token ${token}`}
-        >
-          {originalName(id)}
-        </code>
-      )
-    if (from === member)
-      return (
-        <code key={id} className="shard leaving">
-          <bdi>{originalName(id)}</bdi> →
-        </code>
-      )
-    return next === member ? (
-      <code key={id} className="shard coming">
-        → <bdi>{originalName(id)}</bdi>
+/** Undefined unless the member has the shard, hands it over, or gets it. */
+function shardOf(member: string, { id, owner, token, error, ...move }: ShardView): ReactNode {
+  const name = originalName(id)
+  if (owner === member) {
+    const look = error === undefined ? 'shard' : 'shard failing'
+    return (
+      <code key={id} className={look} title={error ?? `fencing token ${token}`}>
+        {name}
       </code>
-    ) : (
-      []
     )
-  })
+  }
+  const isLeaving = move.from === member
+  if (!isLeaving && move.to !== member) return undefined
+  return (
+    <code key={id} className={isLeaving ? 'shard leaving' : 'shard coming'}>
+      {!isLeaving && '→ '}
+      <bdi>{name}</bdi>
+      {isLeaving && ' →'}
+    </code>
+  )
 }
 
-function Drain({
-  group,
-  member: { id, state, shards },
-}: {
-  readonly group: string
-  readonly member: GroupMember
-}): ReactNode {
-  const set = async (next: GroupMember['state']): Promise<string> => {
-    await api().groups.edit({ group, member: id }, { state: next })
-    return `${quoted(id)} is now ${next}.`
-  }
-  return state === 'active' ? (
+function Drain({ group, id, state, shards }: GroupMember & { readonly group: string }): ReactNode {
+  const next = state === 'active' ? 'draining' : 'active'
+  const [label, effect] =
+    state === 'active'
+      ? ['Drain', `hands over ${count(shards, 'shard')}, as far as other workers can take them`]
+      : ['Activate', 'gets its share of the shards again']
+  return (
     <Action
       needs={writing('coordination', group)}
-      label="Drain"
-      effect={`${quoted(id)} hands over ${count(shards, 'shard')}, as far as other workers can take them.`}
-      run={() => set('draining')}
-    />
-  ) : (
-    <Action
-      needs={writing('coordination', group)}
-      label="Activate"
-      effect={`${quoted(id)} gets its share of the shards again.`}
-      run={() => set('active')}
+      label={label}
+      effect={`${quoted(id)} ${effect}.`}
+      run={() => api().groups.edit({ group, member: id }, { state: next })}
+      done={`${quoted(id)} is now ${next}.`}
     />
   )
 }
 
-function Generations({
-  group: { generation, coordinator, desiredMembers, settings, recent, drained = [] },
-}: {
-  readonly group: GroupView
-}): ReactNode {
+function Generations(group: GroupView): ReactNode {
+  const { generation, coordinator, desiredMembers, settings, recent, drained = [] } = group
   return (
     <Card title="Assignment of shards">
       <Facts

@@ -81,7 +81,6 @@ export function LeadersPage(): ReactNode {
           rows={keys}
           columns={KEY_COLUMNS}
           keyOf={({ key }) => key}
-          empty=""
         />
       )}
     </Page>

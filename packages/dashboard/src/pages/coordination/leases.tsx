@@ -14,7 +14,7 @@ import { Filter, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, span } from '../../parts/text.tsx'
-import { REMAINING_MS, ttlText, useEnding } from './sessions.tsx'
+import { HELD_KEY, REMAINING_MS, ttlText, useEnding } from './sessions.tsx'
 
 const PAGE_OF = { key: 'key', lock: 'leaders', election: 'leaders', group: 'group' } as const
 const HOLDS_SHOWN = 2
@@ -37,9 +37,6 @@ const COLUMNS: readonly Column<Holder>[] = [
   { title: 'Owner', width: '8rem', look: 'wide', cell: ({ owner }) => owner },
   { title: 'Holds', cell: (holder) => <Holds {...holder} /> },
   { title: 'Time to live', width: '6rem', look: 'end', cell: ttlText },
-]
-const KEYS: readonly Column<string>[] = [
-  { title: 'Key', cell: (name) => <a href={to('key', { name })}>{name}</a> },
 ]
 
 export function LeaseLink({ id }: { readonly id: number }): ReactNode {
@@ -126,20 +123,18 @@ export function LeasePage({ id = '' }: Params): ReactNode {
             needs={revoking}
             label="Revoke"
             effect={`This ends the lease and deletes ${count(lease.keys.length, 'key')}. Its locks, leaderships and shards go to other processes, possibly before its holder has stopped.`}
-            run={async () => {
-              await api().leases.revoke(lease.id)
-              location.assign(to('leases'))
-              return `Revoked lease ${id}.`
-            }}
+            run={() => api().leases.revoke(lease.id)}
+            done={`Revoked lease ${id}.`}
+            next={to('leases')}
           />
         )
       }
     >
       <Table
         label="Keys"
-        rows={{ value: lease?.keys, error }}
-        columns={KEYS}
-        keyOf={(key) => key}
+        rows={{ value: lease?.keys.map((key) => ({ key })), error }}
+        columns={[HELD_KEY]}
+        keyOf={({ key }) => key}
         empty="It has no keys."
       />
     </Page>

@@ -86,11 +86,9 @@ export function SessionPage({ id = '' }: Params): ReactNode {
             needs={ending}
             label="End session"
             effect={`This ends the session, and ${session.atEnd}s ${held}. After ${span(session.lockDelayMs)}, other clients can lock them, possibly before its own client has stopped.`}
-            run={async () => {
-              await api().holders.endSession(id)
-              location.assign(to('leases'))
-              return `Ended session ${quoted(session.name || id)}.`
-            }}
+            run={() => api().holders.endSession(id)}
+            done={`Ended session ${quoted(session.name || id)}.`}
+            next={to('leases')}
           />
         )
       }

@@ -18,6 +18,7 @@ import { foldersAbove } from '../../model/key-text.ts'
 import { outcome } from '../../parts/action.tsx'
 import { openDialog } from '../../parts/dialog.tsx'
 import { useDraft } from '../../parts/drafts.ts'
+import { SelectField, submitting, TextField } from '../../parts/fields.tsx'
 import { Failure, Page } from '../../parts/page.tsx'
 import { refine, to } from '../../parts/route.ts'
 import { useCode, type Code } from './code/use-code.ts'
@@ -72,10 +73,7 @@ export function KeyEditor(props: EditorProps): ReactNode {
   return (
     <form
       className={isEditing ? 'key-editor editing' : 'key-editor'}
-      onSubmit={(event) => {
-        event.preventDefault()
-        review()
-      }}
+      onSubmit={submitting(review)}
       onKeyDown={(event) => {
         if (event.key !== 's' || !(event.ctrlKey || event.metaKey) || event.altKey) return
         event.preventDefault()
@@ -86,17 +84,12 @@ export function KeyEditor(props: EditorProps): ReactNode {
         <div className="fields">
           {children}
           {isConfig && (
-            <label>
-              Type
-              <select
-                value={nacosTypeOf(name, flags)}
-                onChange={({ target }) => setType(target.value)}
-              >
-                {NACOS_TYPES.map((one) => (
-                  <option key={one}>{one}</option>
-                ))}
-              </select>
-            </label>
+            <SelectField
+              label="Type"
+              options={NACOS_TYPES}
+              value={nacosTypeOf(name, flags)}
+              onChange={setType}
+            />
           )}
         </div>
       )}
@@ -157,16 +150,7 @@ export function NewKeyPage({ start }: { readonly start: string }): ReactNode {
       }
     >
       <KeyEditor name={name} text="" isEditing onEnd={onEnd}>
-        <label>
-          Key
-          <input
-            spellCheck={false}
-            autoCapitalize="none"
-            required
-            value={name}
-            onChange={({ target }) => setName(target.value)}
-          />
-        </label>
+        <TextField label="Key" required value={name} onChange={setName} />
       </KeyEditor>
     </Page>
   )

@@ -11,6 +11,7 @@ import { api } from '../../live/connection.ts'
 import { writing } from '../../live/identity.ts'
 import { now, useRead } from '../../live/use-read.ts'
 import { LoadedAction } from '../../parts/action.tsx'
+import { SelectField } from '../../parts/fields.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { refine } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
@@ -90,16 +91,12 @@ function VersionChoice({ label, param, rows, chosen }: ChoiceProps): ReactNode {
       .filter(Boolean)
       .join(', ')
   return (
-    <label>
-      {label}
-      <select value={chosen.revision} onChange={({ target }) => refine({ [param]: target.value })}>
-        {rows.map((row) => (
-          <option key={row.revision} value={row.revision}>
-            {textOf(row)}
-          </option>
-        ))}
-      </select>
-    </label>
+    <SelectField
+      label={label}
+      options={rows.map((row) => [row.revision, textOf(row)])}
+      value={String(chosen.revision)}
+      onChange={(revision) => refine({ [param]: revision })}
+    />
   )
 }
 

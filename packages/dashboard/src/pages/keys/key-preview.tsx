@@ -9,11 +9,12 @@ import { checkKeys, planKeys, typeChange, writeKeys } from '@rollcall/inventory/
 import type { KeyPair, KeyPlan, KeyRequest } from '@rollcall/inventory/keys'
 import { api } from '../../live/connection.ts'
 import { foldersAbove } from '../../model/key-text.ts'
+import { Checkbox } from '../../parts/fields.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { to } from '../../parts/route.ts'
-import { Table, type Column } from '../../parts/table.tsx'
+import type { Column } from '../../parts/table.tsx'
 import { count, number, size } from '../../parts/text.tsx'
-import { Preview, useKinds, type Work } from '../transfer/preview.tsx'
+import { KindTable, Preview, type Planned, type Work } from '../transfer/preview.tsx'
 import { ValueDifference } from './key-difference.tsx'
 
 type Kind = KeyRequest['kind']
@@ -59,20 +60,16 @@ export function KeyPreview({
   return (
     <>
       {kind !== 'compare' && kind !== 'delete' && (
-        <label className="box">
-          <input type="checkbox" onChange={({ target }) => setOverwrites(target.checked)} />
-          <span>
-            <b>Overwrite</b> keys that differ in the target
-          </span>
-        </label>
+        <Checkbox value={overwrites} onChange={setOverwrites}>
+          <b>Overwrite</b> keys that differ in the target
+        </Checkbox>
       )}
       <Preview
         key={`${overwrites} ${version}`}
         {...{ noun: kind, isDraft: false, makePlan, apply, doneHref }}
         inWords={(message) => message.replace(/^Name two keys.*/, 'Name the target key.')}
-      >
-        {(plan, onApply) => <Changes plan={plan} onApply={onApply} />}
-      </Preview>
+        View={Changes}
+      />
     </>
   )
 }
@@ -83,16 +80,10 @@ function doneHref({ request, target: { name, isPrefix } }: KeyPlan): string {
   return to('keys', { name: isFolder ? name : (foldersAbove(name).at(-1)?.path ?? '') })
 }
 
-function Changes({
-  plan: { request, pairs, writes, problems, notes },
-  onApply,
-}: {
-  readonly plan: KeyPlan
-  readonly onApply: () => void
-}): ReactNode {
+function Changes({ plan, onApply }: Planned<KeyPlan>): ReactNode {
+  const { request, pairs, writes, problems, notes } = plan
   const [label, , states] = WORDS[request.kind]
   const wordOf = ({ state }: KeyPair): string => states[state] ?? state
-  const [rows, tabs] = useKinds(pairs, Object.values(states), wordOf)
   const changed = pairs.filter(({ state }) => state === 'changed').length
   const more = problems.length - PROBLEMS_SHOWN
   const columns: readonly Column<KeyPair>[] = [
@@ -128,14 +119,13 @@ function Changes({
           {note}
         </p>
       ))}
-      {tabs}
-      <Table
+      <KindTable
         label="Keys"
-        rows={{ value: rows }}
+        all={pairs}
+        kinds={Object.values(states)}
+        kindOf={wordOf}
         columns={columns}
         keyOf={({ key }) => key}
-        empty=""
-        isOrderFixed
       />
     </>
   )

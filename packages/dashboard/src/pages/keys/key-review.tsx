@@ -21,7 +21,7 @@ import { editableText } from '../../model/key-text.ts'
 import { outcome } from '../../parts/action.tsx'
 import { closeDialog } from '../../parts/dialog.tsx'
 import { focus } from '../../parts/dom.ts'
-import { Failure } from '../../parts/page.tsx'
+import { Failure, Progress } from '../../parts/page.tsx'
 import { quoted } from '../../parts/text.tsx'
 import { heldSentence, useHolder } from '../coordination/sessions.tsx'
 import { checkSyntax } from './code/check-syntax.ts'
@@ -97,10 +97,7 @@ export function Review({ draft: first, edit }: ReviewProps): ReactNode {
       {foreseen ? (
         <ValueDifference before={read?.entry?.value} after={value} />
       ) : (
-        <label className="progress">
-          Checking the syntax
-          <progress />
-        </label>
+        <Progress>Checking the syntax</Progress>
       )}
       {read?.entry && !isRefused && (
         <UndoWarning entry={read.entry} hasHistory={read.history.keeps > 0} />

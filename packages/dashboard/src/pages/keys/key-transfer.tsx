@@ -9,6 +9,7 @@ import { exportKeys, parseKeyFile, type KeyRequest } from '@rollcall/inventory/k
 import { api } from '../../live/connection.ts'
 import { outcome } from '../../parts/action.tsx'
 import { saveFile } from '../../parts/dom.ts'
+import { TextField } from '../../parts/fields.tsx'
 import { Failure, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { count, size } from '../../parts/text.tsx'
@@ -58,18 +59,7 @@ export function TransferPage({ name = '', mode }: Params): ReactNode {
 
 function useText(label: string, first: string): readonly [string, ReactNode] {
   const [text, setText] = useState(first)
-  const field = (
-    <label>
-      {label}
-      <input
-        spellCheck={false}
-        autoCapitalize="none"
-        value={text}
-        onChange={({ target }) => setText(target.value)}
-      />
-    </label>
-  )
-  return [text.trim(), field]
+  return [text.trim(), <TextField label={label} value={text} onChange={setText} />]
 }
 
 function Between({

@@ -166,10 +166,8 @@ function Actions({
           holder &&
           `${heldSentence(holder)} A delete frees the lock at once, possibly before its client has stopped.`
         }
-        run={async () => {
-          await api().kv.delete(key, { ifRevision })
-          return `Deleted ${quoted(key)}.`
-        }}
+        run={() => api().kv.delete(key, { ifRevision })}
+        done={`Deleted ${quoted(key)}.`}
       >
         <UndoWarning entry={entry} hasHistory={history.keeps > 0} />
       </Action>

@@ -13,6 +13,7 @@ import { useTotal, useVersion } from '../../live/roll.ts'
 import { useList } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
 import { SEPARATOR } from '../../model/key-text.ts'
+import { Select } from '../../parts/fields.tsx'
 import { Filter, Page } from '../../parts/page.tsx'
 import { refine, to, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
@@ -110,14 +111,12 @@ export function KeysPage({ name: prefix = '', q = '', mode }: Params): ReactNode
       actions={
         <>
           <Filter label={isInValues ? 'Search in values' : 'Filter keys'} />
-          <select
+          <Select
             aria-label="Where to search"
+            options={Object.entries({ '': 'in names', values: 'in values' })}
             value={isInValues ? mode : ''}
-            onChange={({ target }) => refine({ mode: target.value })}
-          >
-            <option value="">in names</option>
-            <option value="values">in values</option>
-          </select>
+            onChange={(chosen) => refine({ mode: chosen })}
+          />
           {mayAdd && <button onClick={add}>Add key</button>}
         </>
       }

@@ -82,7 +82,6 @@ export function ValueSearch({ prefix, text }: SearchProps): ReactNode {
         rows={{ value: rows }}
         columns={columns}
         keyOf={({ key, line }) => `${line} ${key}`}
-        empty=""
       />
     </>
   )

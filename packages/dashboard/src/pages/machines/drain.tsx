@@ -52,13 +52,8 @@ export function DrainActions({
   const askToDrain = (): void => {
     const own = drain.filter(mayChange)
     const emptied = emptiedBy(own, roll.value?.values() ?? [])
-    const warning =
-      emptied.length > 0
-        ? ` No instance is then up in ${some(
-            emptied.map(({ service }) => originalName(service)),
-            NAMES_MAX,
-          )}.`
-        : ''
+    const names = emptied.map(({ service }) => originalName(service))
+    const warning = names.length > 0 ? ` No instance is then up in ${some(names, NAMES_MAX)}.` : ''
     ask({
       label: 'Drain all',
       effect: `Clients stop sending requests to ${count(own.length, 'instance')} on ${hostname}: ${namesOf(own)}.${warning}${denied(drain)}`,

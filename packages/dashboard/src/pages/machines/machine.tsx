@@ -60,12 +60,8 @@ const COLUMNS: readonly Column<ShownInstance>[] = [
   {
     title: 'Status and checks',
     width: 'clamp(12rem, 22vw, 28rem)',
-    cell: (instance) => (
-      <>
-        <Status instance={instance} />
-        <small>{checksText(instance)}</small>
-      </>
-    ),
+    cell: (instance) => <Status instance={instance} />,
+    note: checksText,
   },
   { title: 'Address', look: 'wide', cell: ({ addresses }) => <code>{addresses[0]}</code> },
 ]

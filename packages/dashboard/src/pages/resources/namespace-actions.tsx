@@ -43,11 +43,9 @@ export function NamespaceActions({ tree }: { readonly tree: Subtree }): ReactNod
           needs={whole}
           label="Delete"
           effect={`This deletes ${path} with ${contentOf(tree)}. It is refused while it contains namespaces or machines.`}
-          run={async () => {
-            await api().namespaces.delete(path)
-            location.assign(to('namespaces', { ns: parentOf(path) }))
-            return `Deleted ${path}.`
-          }}
+          run={() => api().namespaces.delete(path)}
+          done={`Deleted ${path}.`}
+          next={to('namespaces', { ns: parentOf(path) })}
         />
       )}
     </>
@@ -92,10 +90,8 @@ function ChangeKind({ tree }: { readonly tree: NamespaceTree }): ReactNode {
       warning={
         match ? 'Its hostname pattern is removed, since a branch has no machines.' : undefined
       }
-      run={async () => {
-        await api().namespaces.change(path, { kind, ifRevision, ...(match && { match: null }) })
-        return `${path} is now a ${word}.`
-      }}
+      run={() => api().namespaces.change(path, { kind, ifRevision, ...(match && { match: null }) })}
+      done={`${path} is now a ${word}.`}
     />
   )
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { SearchQuery } from '@rollcall/client/browser'
 import { KIND_WORDS, type NamespaceTree, type Resource, type SearchMode } from '@rollcall/protocol'
 import { Fragment, type ReactNode } from 'react'
 import { readTree, type Subtree } from '../../live/catalog.ts'
@@ -136,19 +137,9 @@ async function* everyResource(
     yield* api().resources.every({ type, ...place })
 }
 
-function Hits(query: {
-  readonly ns: string
-  readonly value: string
-  readonly mode: SearchMode
-}): ReactNode {
-  return (
-    <Resources
-      rows={useList(
-        () => api().everyHit(query),
-        [query.value, query.mode, useVersion('namespaces')],
-      )}
-    />
-  )
+function Hits(query: SearchQuery): ReactNode {
+  const versions = [query.value, query.mode, useVersion('namespaces')]
+  return <Resources rows={useList(() => api().everyHit(query), versions)} />
 }
 
 /** What a namespace shows without a search: its tree, its templates, or the resources of a type. */

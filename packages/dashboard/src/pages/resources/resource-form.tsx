@@ -23,6 +23,14 @@ import {
 import { leavesOf, MACHINE } from '../../model/tree.ts'
 import { Form, LoadedAction } from '../../parts/action.tsx'
 import { focus } from '../../parts/dom.ts'
+import {
+  optionsOf,
+  Suggestions,
+  TextField,
+  TextInput,
+  VERBATIM,
+  type Controlled,
+} from '../../parts/fields.tsx'
 import { quoted, some } from '../../parts/text.tsx'
 import { TypeChoice } from '../../parts/type-choice.tsx'
 
@@ -93,7 +101,7 @@ function AddForm({
         <TypeChoice types={types} value={type} onChange={setType} />
         {!isFixed && <Leaf tree={tree} isOptional={type === MACHINE} value={ns} onChange={setNs} />}
       </div>
-      <Properties fields={fields} draft={draft} onChange={setDraft} />
+      <Properties fields={fields} value={draft} onChange={setDraft} />
     </Form>
   )
 }
@@ -101,36 +109,21 @@ function AddForm({
 function Leaf({
   tree,
   isOptional,
-  value,
-  onChange,
-}: {
-  readonly tree: NamespaceTree
-  readonly isOptional: boolean
-  readonly value: string
-  readonly onChange: (path: string) => void
-}): ReactNode {
+  ...field
+}: Controlled<string> & { readonly tree: NamespaceTree; readonly isOptional: boolean }): ReactNode {
   const may = useMay()
-  const paths = leavesOf(tree).map(({ path }) => path)
+  const paths = leavesOf(tree).flatMap(({ path }) => (may(writing('namespaces', path)) ? path : []))
+  const placeholder = isOptional ? 'by the hostname patterns' : undefined
   return (
-    <label>
-      Namespace
-      <input
-        required={!isOptional}
-        list="leaves"
-        spellCheck={false}
-        autoCapitalize="none"
-        placeholder={isOptional ? 'by the hostname patterns' : undefined}
-        value={value}
-        onChange={({ target }) => onChange(target.value)}
-      />
-      <datalist id="leaves">
-        {paths
-          .filter((path) => may(writing('namespaces', path)))
-          .map((path) => (
-            <option key={path} value={path} />
-          ))}
-      </datalist>
-    </label>
+    <TextField
+      label="Namespace"
+      required={!isOptional}
+      list="leaves"
+      placeholder={placeholder}
+      {...field}
+    >
+      <Suggestions id="leaves" of={paths} />
+    </TextField>
   )
 }
 
@@ -174,23 +167,18 @@ function EditForm({
         return `Saved ${name}.`
       }}
     >
-      <Properties fields={fields} faults={resource.incomplete} draft={draft} onChange={setDraft} />
+      <Properties fields={fields} faults={resource.incomplete} value={draft} onChange={setDraft} />
     </Form>
   )
 }
 
-function Properties({
-  fields,
-  faults = [],
-  draft,
-  onChange,
-}: {
+interface PropertiesProps extends Controlled<ResourceDraft> {
   readonly fields: readonly PropertyField[]
   /** Those of the stored resource. */
   readonly faults?: readonly FieldFault[] | undefined
-  readonly draft: ResourceDraft
-  readonly onChange: (draft: ResourceDraft) => void
-}): ReactNode {
+}
+
+function Properties({ fields, faults = [], value: draft, onChange }: PropertiesProps): ReactNode {
   const { values, pairs } = draft
   return (
     <>
@@ -209,24 +197,20 @@ function Properties({
       </div>
       <fieldset>
         <legend>{fields.length > 0 ? 'Further properties' : 'Properties'}</legend>
-        <Pairs pairs={pairs} onChange={(next) => onChange({ values, pairs: next })} />
+        <Pairs value={pairs} onChange={(next) => onChange({ values, pairs: next })} />
       </fieldset>
     </>
   )
 }
 
-function Value({
-  field: { name, isRequired, hint, example, choices },
-  mayStayEmpty,
-  value,
-  onChange,
-}: {
+interface ValueProps extends Controlled<string> {
   readonly field: PropertyField
   /** An incomplete resource can be repaired in steps. */
   readonly mayStayEmpty: boolean
-  readonly value: string
-  readonly onChange: (value: string) => void
-}): ReactNode {
+}
+
+function Value({ field, mayStayEmpty, value, onChange }: ValueProps): ReactNode {
+  const { name, isRequired, hint, example, choices } = field
   // A field for one line would drop the line ends.
   const [Text] = useState<'textarea' | 'input'>(/[\r\n]/.test(value) ? 'textarea' : 'input')
   const common = {
@@ -242,44 +226,30 @@ function Value({
         {isRequired && mayStayEmpty && value === '' && <span className="reason">(missing)</span>}
       </span>
       {choices ? (
-        <select {...common}>
-          {[...new Set(['', ...choices, value])].map((choice) => (
-            <option key={choice} value={choice}>
-              {choice}
-            </option>
-          ))}
-        </select>
+        <select {...common}>{optionsOf(new Set(['', ...choices, value]))}</select>
       ) : (
-        <Text {...common} spellCheck={false} autoCapitalize="none" placeholder={example} />
+        <Text {...common} {...VERBATIM} placeholder={example} />
       )}
       {hint && <small>{hint}</small>}
     </label>
   )
 }
 
-function Pairs({
-  pairs,
-  onChange,
-}: {
-  readonly pairs: readonly Pair[]
-  readonly onChange: (pairs: readonly Pair[]) => void
-}): ReactNode {
+function Pairs({ value: pairs, onChange }: Controlled<readonly Pair[]>): ReactNode {
   const [added, setAdded] = useState<number>()
-  const text = { spellCheck: false, autoCapitalize: 'none' }
   return (
     <>
       {pairs.map(([name, value], at) => (
         <div key={at} className="pair">
-          <input
-            {...text}
+          <TextInput
             aria-label={`Name ${at + 1}`}
             placeholder="name"
             ref={at === added ? focus : undefined}
             value={name}
-            onChange={({ target }) => onChange(pairs.with(at, [target.value, value]))}
+            onChange={(typed) => onChange(pairs.with(at, [typed, value]))}
           />
           <textarea
-            {...text}
+            {...VERBATIM}
             aria-label={`Value ${at + 1}`}
             placeholder="value"
             rows={Math.min(value.split('\n').length, 6)}

@@ -10,7 +10,7 @@ import { writing } from '../../live/identity.ts'
 import { useVersion } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { useRead, type ListRead } from '../../live/use-read.ts'
-import type { Texts } from '../../model/filter.ts'
+import { pairsOf, type Texts } from '../../model/filter.ts'
 import { Action } from '../../parts/action.tsx'
 import { Card, Facts, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
@@ -25,8 +25,7 @@ export function toResource({ type, ns, id, template }: Placed): string {
 }
 
 export function textsOfResource({ type, ns, properties, incomplete }: Resource): Texts {
-  const pairs = Object.entries(properties).map((pair) => pair.join('='))
-  return [`${incomplete ? 'incomplete ' : ''}${type} in ${ns}`, ...pairs]
+  return [`${incomplete ? 'incomplete ' : ''}${type} in ${ns}`, ...pairsOf(properties)]
 }
 
 export function Resources({
@@ -40,24 +39,14 @@ export function Resources({
     {
       title: 'Name',
       width: '35%',
-      cell: (row) => (
-        <>
-          <a href={toResource({ ...row, template })}>{nameOf(row)}</a>
-          <small>
-            {row.type} in {row.ns || 'the root'}
-          </small>
-        </>
-      ),
+      cell: (row) => <a href={toResource({ ...row, template })}>{nameOf(row)}</a>,
+      note: ({ type, ns }) => `${type} in ${ns || 'the root'}`,
     },
     {
       title: 'Properties',
       cell: ({ properties, incomplete }) => (
         <>
-          <code className="clipped">
-            {Object.entries(properties)
-              .map((pair) => pair.join('='))
-              .join('  ')}
-          </code>
+          <code className="clipped">{pairsOf(properties).join('  ')}</code>
           {incomplete && <small className="reason">Incomplete: {faultsText(incomplete)}</small>}
         </>
       ),
@@ -143,11 +132,9 @@ function Actions(resource: Placed): ReactNode {
         needs={writing('namespaces', ns)}
         label="Delete"
         effect={`This deletes ${name} from ${ns || 'the root'}. Other namespaces keep theirs.`}
-        run={async () => {
-          await api().resources.delete(resource)
-          location.assign(to('namespaces', { ns }))
-          return `Deleted ${name}.`
-        }}
+        run={() => api().resources.delete(resource)}
+        done={`Deleted ${name}.`}
+        next={to('namespaces', { ns })}
       />
     </>
   )

@@ -27,12 +27,8 @@ const RULES_MS = 30_000
 const COLUMNS: readonly Column<ListedApp>[] = [
   {
     title: 'Application',
-    cell: ({ app, matches }) => (
-      <>
-        <a href={to('application', { name: app })}>{originalName(app)}</a>
-        {matches && <small>{some(matches.map(({ id, hostname }) => `${hostname} ${id}`))}</small>}
-      </>
-    ),
+    cell: ({ app }) => <a href={to('application', { name: app })}>{originalName(app)}</a>,
+    note: ({ matches = [] }) => some(matches.map(({ id, hostname }) => `${hostname} ${id}`)),
   },
   {
     title: 'Machines',

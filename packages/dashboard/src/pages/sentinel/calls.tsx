@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { SentinelMetrics, SentinelResources, SentinelRules } from '@rollcall/protocol'
+import type { SentinelMetrics, SentinelResources } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
 import { readKeptMetrics, readMetrics, readResources } from '../../live/sentinel.ts'
@@ -13,16 +13,9 @@ import { Failure } from '../../parts/page.tsx'
 import { to } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number, some } from '../../parts/text.tsx'
-import { CHARTS, ResourceCards, rulesOn, type CallsProps } from './cards.tsx'
+import { CHARTS, ResourceCards, rulesOn, type CallsProps, type TabProps } from './cards.tsx'
 import { AddRule } from './editor.tsx'
 import { KeptCalls } from './kept-calls.tsx'
-
-export interface TabProps {
-  readonly app: string
-  /** The text in the filter. */
-  readonly q: string
-  readonly stored: readonly SentinelRules[]
-}
 
 const METRICS_MS = 2_000
 const RESOURCES_MS = 10_000

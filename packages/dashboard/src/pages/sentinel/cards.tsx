@@ -18,10 +18,14 @@ import { count, some } from '../../parts/text.tsx'
 import { AddRule } from './editor.tsx'
 import { openHistory } from './history.tsx'
 
-export interface CallsProps {
+export interface TabProps {
   readonly app: string
+  /** The text in the filter. */
   readonly q: string
   readonly stored: readonly SentinelRules[]
+}
+
+export interface CallsProps extends TabProps {
   /** Empty for the busiest ones. */
   readonly resource: string
   readonly since: string

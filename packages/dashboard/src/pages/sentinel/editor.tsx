@@ -110,12 +110,12 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
       <RuleInputs fields={fields.filter(({ isRare }) => !isRare)} onType={onType} />
       {kind === 'param' && (
         <Items
-          items={itemsOf(rule)}
+          value={itemsOf(rule)}
           onChange={(paramFlowItemList) => setLists({ paramFlowItemList })}
         />
       )}
       {kind === 'api' && (
-        <Paths paths={pathsOf(rule)} onChange={(predicateItems) => setLists({ predicateItems })} />
+        <Paths value={pathsOf(rule)} onChange={(predicateItems) => setLists({ predicateItems })} />
       )}
       {kind !== 'system' && !isGatewayKind(kind) && (
         <details open={first.rule['clusterMode'] === true || undefined}>

@@ -5,11 +5,11 @@
  */
 
 import { useState, type ReactNode } from 'react'
-import { signerText, type SentinelRule, type SentinelRulesHistory } from '@rollcall/protocol'
+import { signerText, type SentinelRulesHistory } from '@rollcall/protocol'
 import { writing } from '../../live/identity.ts'
 import { readHistory, readLatest, rollBackRules, type RulesAt } from '../../live/sentinel.ts'
 import { useRead } from '../../live/use-read.ts'
-import { KIND_NAMES, rulesText } from '../../model/rule-sentence.ts'
+import { KIND_NAMES, rulesText, type RulesChange } from '../../model/rule-sentence.ts'
 import { Form, LoadedAction } from '../../parts/action.tsx'
 import { closeDialog, openDialog } from '../../parts/dialog.tsx'
 import { Failure } from '../../parts/page.tsx'
@@ -38,11 +38,7 @@ function RulesHistory(at: RulesAt): ReactNode {
   )
 }
 
-export function RulesDifference(props: {
-  readonly kind: RulesAt['kind']
-  readonly before: readonly SentinelRule[]
-  readonly after: readonly SentinelRule[]
-}): ReactNode {
+export function RulesDifference(props: RulesChange): ReactNode {
   const [before, after] = rulesText(props)
   return <Difference before={before} after={after} />
 }
@@ -93,10 +89,8 @@ function RollBack({
           <Form
             label="Roll back"
             effect={`This replaces the ${name}s on all machines with those of revision ${revision}.`}
-            run={async () => {
-              await rollBackRules(base, revision)
-              return `Rolled back to ${count(rules.length, name)}.`
-            }}
+            run={() => rollBackRules(base, revision)}
+            done={`Rolled back to ${count(rules.length, name)}.`}
           >
             <RulesDifference kind={at.kind} before={base.rules} after={rules} />
           </Form>

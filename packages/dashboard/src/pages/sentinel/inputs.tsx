@@ -7,7 +7,7 @@
 import { SENTINEL_RULE_FIELDS } from '@rollcall/protocol'
 import { useId, type ReactNode } from 'react'
 import { NO_LIMIT, type FormField, type ParamItem, type PathItem } from '../../model/rule-form.ts'
-import { optionsOf } from '../../parts/text.tsx'
+import { Select, TextInput, type Controlled } from '../../parts/fields.tsx'
 
 const STRING = 'java.lang.String'
 const JAVA_TYPES = [STRING, 'int', 'long', 'double', 'float', 'boolean', 'char', 'byte', 'short']
@@ -15,15 +15,12 @@ const JAVA_TYPES = [STRING, 'int', 'long', 'double', 'float', 'boolean', 'char',
 const PATH_MATCHES = SENTINEL_RULE_FIELDS.api['predicateItems']?.fields?.['matchStrategy']?.choices
 const SWITCH = { false: 'no', true: 'yes' }
 
-type OnType = (key: string, text: string) => void
-
-export function RuleInputs({
-  fields,
-  onType,
-}: {
+interface InputsProps {
   readonly fields: readonly FormField[]
-  readonly onType: OnType
-}): ReactNode {
+  readonly onType: (key: string, text: string) => void
+}
+
+export function RuleInputs({ fields, onType }: InputsProps): ReactNode {
   return (
     <div className="pairs rule-form">
       {fields.map((field) => (
@@ -36,38 +33,25 @@ export function RuleInputs({
 function RuleInput({
   field,
   onType,
-}: {
-  readonly field: FormField
-  readonly onType: OnType
-}): ReactNode {
+}: Pick<InputsProps, 'onType'> & { readonly field: FormField }): ReactNode {
   const { key, label, type, text, min, max, isRequired } = field
   const id = useId()
   const choices = type === 'boolean' ? SWITCH : field.choices
   const isThreshold = field.default === NO_LIMIT
   const meaning = !isThreshold && field.meaning
-  const common = {
-    id,
-    value: text,
-    'aria-describedby': meaning ? `${id}-meaning` : undefined,
-    onChange: ({ target }: { target: { value: string } }) => onType(key, target.value),
-  }
-  const range = {
-    type: 'number',
-    step: type === 'number' ? 'any' : 1,
-    min: isThreshold ? 0 : min,
-    max,
-  }
+  const onChange = (typed: string): void => onType(key, typed)
+  const common = { id, onChange, 'aria-describedby': meaning ? `${id}-meaning` : undefined }
+  const step = type === 'number' ? 'any' : 1
   return (
     <div>
       <label htmlFor={id}>{label}</label>
       {choices ? (
-        <select {...common}>{optionsOf(choices)}</select>
+        <Select {...common} value={text} options={Object.entries(choices)} />
       ) : (
-        <input
+        <TextInput
           {...common}
-          {...(type !== 'text' && range)}
-          spellCheck={false}
-          autoCapitalize="none"
+          {...(type !== 'text' && { type: 'number', step, min: isThreshold ? 0 : min, max })}
+          value={text}
           required={isRequired}
           placeholder={isThreshold ? 'no limit' : field.default?.toString()}
         />
@@ -78,13 +62,7 @@ function RuleInput({
 }
 
 /** The values of a parameter that have limits of their own. */
-export function Items({
-  items,
-  onChange,
-}: {
-  readonly items: readonly ParamItem[]
-  readonly onChange: (items: readonly ParamItem[]) => void
-}): ReactNode {
+export function Items({ value: items, onChange }: Controlled<readonly ParamItem[]>): ReactNode {
   return (
     <fieldset className="items">
       <legend>Exceptions: a value, its Java type, and its own limit</legend>
@@ -99,15 +77,12 @@ export function Items({
               value={object}
               onChange={({ target }) => change({ object: target.value })}
             />
-            <select
+            <Select
               aria-label={`Type ${at + 1}`}
+              options={new Set([...JAVA_TYPES, classType])}
               value={classType}
-              onChange={({ target }) => change({ classType: target.value })}
-            >
-              {Array.from(new Set([...JAVA_TYPES, classType]), (one) => (
-                <option key={one}>{one}</option>
-              ))}
-            </select>
+              onChange={(chosen) => change({ classType: chosen })}
+            />
             <input
               aria-label={`Limit ${at + 1}`}
               type="number"
@@ -132,13 +107,7 @@ export function Items({
 }
 
 /** The paths of an API group. A new group starts with an empty one. */
-export function Paths({
-  paths: given,
-  onChange,
-}: {
-  readonly paths: readonly PathItem[]
-  readonly onChange: (paths: readonly PathItem[]) => void
-}): ReactNode {
+export function Paths({ value: given, onChange }: Controlled<readonly PathItem[]>): ReactNode {
   const paths = given.length === 0 ? [{}] : given
   return (
     <fieldset className="items paths">
@@ -147,21 +116,18 @@ export function Paths({
         const change = (part: PathItem): void => onChange(paths.with(at, { ...path, ...part }))
         return (
           <div key={at} className="pair">
-            <input
+            <TextInput
               aria-label={`Path ${at + 1}`}
               required
-              spellCheck={false}
-              autoCapitalize="none"
               value={path.pattern ?? ''}
-              onChange={({ target }) => change({ pattern: target.value })}
+              onChange={(pattern) => change({ pattern })}
             />
-            <select
+            <Select
               aria-label={`Match ${at + 1}`}
-              value={path.matchStrategy ?? 0}
-              onChange={({ target }) => change({ matchStrategy: Number(target.value) })}
-            >
-              {optionsOf(PATH_MATCHES)}
-            </select>
+              options={Object.entries(PATH_MATCHES ?? {})}
+              value={String(path.matchStrategy ?? 0)}
+              onChange={(chosen) => change({ matchStrategy: Number(chosen) })}
+            />
             <button type="button" onClick={() => onChange(paths.toSpliced(at, 1))}>
               Remove
             </button>

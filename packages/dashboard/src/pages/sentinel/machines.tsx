@@ -22,24 +22,12 @@ const STATES: Readonly<Record<DeliveryState, readonly [text: string, look: RollS
 const ORDER = Object.keys(STATES)
 
 const COLUMNS: readonly Column<SentinelMachine>[] = [
-  {
-    title: 'Machine',
-    cell: ({ id, hostname }) => (
-      <>
-        <b>{id}</b>
-        <small>{hostname}</small>
-      </>
-    ),
-  },
+  { title: 'Machine', cell: ({ id }) => <b>{id}</b>, note: ({ hostname }) => hostname },
   {
     title: 'Rules',
     width: '40%',
-    cell: ({ delivery, reason }) => (
-      <>
-        <State state={STATES[delivery][1]}>{STATES[delivery][0]}</State>
-        <small>{reason}</small>
-      </>
-    ),
+    cell: ({ delivery }) => <State state={STATES[delivery][1]}>{STATES[delivery][0]}</State>,
+    note: ({ reason }) => reason,
   },
   { title: 'Sentinel', look: 'wide', cell: ({ version }) => version },
   { title: 'Node that calls it', look: 'wide', cell: ({ node }) => node },

@@ -21,7 +21,7 @@ import { Action } from '../../parts/action.tsx'
 import { to } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, quoted } from '../../parts/text.tsx'
-import type { TabProps } from './calls.tsx'
+import type { TabProps } from './cards.tsx'
 import { AddRule, editRule } from './editor.tsx'
 import { openHistory } from './history.tsx'
 
@@ -86,10 +86,8 @@ function Kind({ base, q }: { readonly base: SentinelRules; readonly q: string })
             needs={writing('sentinel', app)}
             label="Stop managing"
             effect={`This deletes ${count(rules.length, `stored ${name}`)}. Running machines keep what they have, and a restarted one has only its own.`}
-            run={async () => {
-              await deleteRules(base)
-              return `Rollcall no longer sends ${name}s.`
-            }}
+            run={() => deleteRules(base)}
+            done={`Rollcall no longer sends ${name}s.`}
           />
         )}
         <AddRule {...{ app, kind }} label={`Add ${name}`} />
@@ -130,10 +128,8 @@ function columnsOf(base: SentinelRules): Column<Row>[] {
             needs={writing('sentinel', app)}
             label="Delete"
             effect={`This removes ${kind === 'api' ? 'the API group' : `a ${KIND_NAMES[kind]} of`} ${resourceOf(rule) ? quoted(resourceOf(rule)) : 'the application'} from all machines: ${ruleSentence(kind, rule)}.`}
-            run={async () => {
-              await putRules(base, rules.toSpliced(index, 1))
-              return `Deleted the ${KIND_NAMES[kind]}.`
-            }}
+            run={() => putRules(base, rules.toSpliced(index, 1))}
+            done={`Deleted the ${KIND_NAMES[kind]}.`}
           />
         </div>
       ),

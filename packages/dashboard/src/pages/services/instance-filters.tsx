@@ -6,6 +6,7 @@
 
 import type { ReactNode } from 'react'
 import { wordsOf, type TypedFilters } from '../../model/filter.ts'
+import { Suggestions } from '../../parts/fields.tsx'
 import { refine, route } from '../../parts/route.ts'
 
 const FIELDS = [
@@ -36,11 +37,10 @@ export function InstanceFilters({
             value={params[param] ?? ''}
             onChange={({ target }) => refine({ [param]: target.value })}
           />
-          <datalist id={`known-${param}`}>
-            {[...new Set(known[param])].slice(0, SUGGESTIONS_MAX).map((value) => (
-              <option key={value} value={value} />
-            ))}
-          </datalist>
+          <Suggestions
+            id={`known-${param}`}
+            of={[...new Set(known[param])].slice(0, SUGGESTIONS_MAX)}
+          />
         </label>
       ))}
       <small role="status">

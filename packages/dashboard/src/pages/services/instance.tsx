@@ -20,7 +20,7 @@ import { useEvery, useRead } from '../../live/use-read.ts'
 import { checksOf, isOnLoopback, ON_LOOPBACK, shownStateOf, upCountOf } from '../../model/health.ts'
 import { withOriginalNames } from '../../model/names.ts'
 import { Action } from '../../parts/action.tsx'
-import { CheckState, SetByOperator, Silence } from '../../parts/instance.tsx'
+import { SetByOperator, Silence } from '../../parts/instance.tsx'
 import { Card, Facts, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
@@ -32,34 +32,25 @@ import { needOf, Weight, weightPlans, type InstanceWithShare } from './weight.ts
 /** Heartbeats are no changes, so the time of the last one is read at this interval. */
 const RENEWALS_MS = 10_000
 
+const CHECK_STATES = { passing: 'up', warning: 'warning', critical: 'down' } as const
 const HOW_CHECKED = { called: 'run by the nodes', reported: 'valid until the next report' }
 
 const CHECK_COLUMNS: readonly Column<InstanceCheck>[] = [
-  {
-    title: 'Check',
-    cell: ({ id, kind, ttlMs, reportedBy, ofNode }) => (
-      <>
-        <bdi>{id}</bdi>
-        <small>
-          {ttlMs === undefined ? HOW_CHECKED[kind] : `needs a report every ${span(ttlMs)}`}
-          {ofNode && `, for all services of ${ofNode}`}
-          {reportedBy && `, reported by ${reportedBy}`}
-        </small>
-      </>
-    ),
-  },
+  { title: 'Check', cell: ({ id }) => <bdi>{id}</bdi>, note: howChecked },
   {
     title: 'State',
     width: '7rem',
-    cell: ({ status, since }) => (
-      <>
-        <CheckState status={status} />
-        <small>{since !== undefined && <Ago at={since} />}</small>
-      </>
-    ),
+    cell: ({ status }) => <State state={CHECK_STATES[status]}>{status}</State>,
+    note: ({ since }) => since !== undefined && <Ago at={since} />,
   },
   { title: 'Note', cell: ({ note }) => <bdi>{note}</bdi> },
 ]
+
+function howChecked({ kind, ttlMs, reportedBy, ofNode }: InstanceCheck): string {
+  const how = ttlMs === undefined ? HOW_CHECKED[kind] : `needs a report every ${span(ttlMs)}`
+  const scope = ofNode && `for all services of ${ofNode}`
+  return [how, scope, reportedBy && `reported by ${reportedBy}`].filter(Boolean).join(', ')
+}
 
 export function InstancePage({ env = '', service = '', zone, id = '' }: Params): ReactNode {
   const roll = useRollOf({ env, service })
@@ -97,21 +88,17 @@ export function InstancePage({ env = '', service = '', zone, id = '' }: Params):
       {value && value.history.length > 0 && (
         <>
           <h2>History at node {value.node}</h2>
-          <InstanceHistory events={value.history} />
+          <InstanceHistory history={value.history} />
         </>
       )}
     </Page>
   )
 }
 
-export function InstanceHistory({
-  events,
-}: {
-  readonly events: Explanation['history']
-}): ReactNode {
+export function InstanceHistory({ history }: Pick<Explanation, 'history'>): ReactNode {
   return (
     <ol className="events">
-      {events
+      {history
         .map(({ at, event, detail }, index) => (
           <li key={index}>
             <Ago at={at} />
@@ -185,7 +172,6 @@ function Details({ instance, share }: InstanceWithShare): ReactNode {
             rows={{ value: checkStates }}
             columns={CHECK_COLUMNS}
             keyOf={({ id }) => id}
-            empty=""
           />
         </>
       )}
@@ -261,10 +247,8 @@ function Actions({
         needs={needs}
         label={persistent ? 'Cancel registration' : 'Delete'}
         effect={`This cancels ${id}. ${left} ${persistent ? 'Its checks end, and it does not return by itself.' : 'If its client still runs, it may register again.'}`}
-        run={async () => {
-          await api().cancel(instance)
-          return `Cancelled ${id}.`
-        }}
+        run={() => api().cancel(instance)}
+        done={`Cancelled ${id}.`}
       >
         {affected}
       </Action>

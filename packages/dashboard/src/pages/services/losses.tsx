@@ -77,10 +77,8 @@ export function Protection({
           needs={writing('services', service, { env })}
           label="Let them go"
           effect={`This ends the protection of ${originalName(service)}, and removes ${held}. Those that still run return when their clients register again.`}
-          run={async () => {
-            await api().protect(service, 'end', { env })
-            return `Ended the protection of ${originalName(service)}.`
-          }}
+          run={() => api().protect(service, 'end', { env })}
+          done={`Ended the protection of ${originalName(service)}.`}
         >
           {upCountOf({ groups }) === 0 && <Affected env={env} service={service} />}
         </Action>

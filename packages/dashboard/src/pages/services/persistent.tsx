@@ -4,8 +4,7 @@
  * @module
  */
 
-import { storedName, originalName } from '@rollcall/protocol'
-import { hasCode } from '@rollcall/client/browser'
+import { storedName, originalName, unlessCode } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { writing } from '../../live/identity.ts'
 import { status } from '../../live/roll.ts'
@@ -37,26 +36,18 @@ export function RegisterPersistent({
         { label: 'Check (optional)', value: 'tcp' },
         { label: 'Seconds between checks', kind: 'number', value: 10 },
       ]}
-      run={(...values) =>
-        register(
-          env,
-          values.map((value) => value.trim()),
-        )
-      }
+      run={(...values) => register(env, values)}
     />
   )
 }
 
 async function register(env: string, values: readonly string[]): Promise<string> {
-  const [name = '', typedId = '', address = '', hostname, target, seconds] = values
+  const [name = '', typedId = '', address = '', hostname, target, seconds] = values.map((value) =>
+    value.trim(),
+  )
   const [service, id] = [storedName(name), storedName(typedId)]
   const at = { env, service, id, ...(status.value && { zone: status.value.zone }) }
-  const existing = await api()
-    .instance(at)
-    .catch((error: unknown) => {
-      if (!hasCode(error, 'instance_not_found')) throw error
-    })
-  if (existing)
+  if (await unlessCode('instance_not_found', () => api().instance(at)))
     throw new Error(
       `${service} already has an instance ${id}. Choose another id, or cancel that instance first.`,
     )

@@ -102,7 +102,14 @@ export function ServicePage({ env = '', service = '', q = '', tab }: Params): Re
         ) : (
           <>
             {roll && <LastLoss roll={roll} />}
-            <UseIt env={env} service={service} isKnown={roll !== undefined} />
+            <Card title="Use it">
+              <Command verb="instances" args={[service]} env={env} />
+              {roll && (
+                <code className="command">
+                  curl '{SERVER}/registry/v1/services/{encodeURIComponent(service)}?env={env}'
+                </code>
+              )}
+            </Card>
             {roll?.gone[0] && <GoneLately services={[roll]} limit={100} />}
           </>
         )
@@ -195,29 +202,8 @@ function LastLoss({ roll: { env, service, gone } }: { readonly roll: ServiceRoll
     why && (
       <Card title={`Why is ${originalName(why.id)} not here?`}>
         <p>{withOriginalNames(why.sentence)}</p>
-        <InstanceHistory events={why.history.slice(-5)} />
+        <InstanceHistory history={why.history.slice(-5)} />
       </Card>
     )
-  )
-}
-
-function UseIt({
-  env,
-  service,
-  isKnown,
-}: {
-  readonly env: string
-  readonly service: string
-  readonly isKnown: boolean
-}): ReactNode {
-  return (
-    <Card title="Use it">
-      <Command verb="instances" args={[service]} env={env} />
-      {isKnown && (
-        <code className="command">
-          curl '{SERVER}/registry/v1/services/{encodeURIComponent(service)}?env={env}'
-        </code>
-      )}
-    </Card>
   )
 }

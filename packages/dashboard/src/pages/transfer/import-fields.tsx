@@ -7,7 +7,14 @@
 import type { ReactNode } from 'react'
 import { FORMATS, type Rows } from '@rollcall/inventory'
 import type { Choices } from '../../model/import-choices.ts'
-import { optionsOf } from '../../parts/text.tsx'
+import {
+  Checkbox,
+  SelectField,
+  Suggestions,
+  TextField,
+  TextInput,
+  type Controlled,
+} from '../../parts/fields.tsx'
 
 /** The rows in which an example for a column is sought. */
 const EXAMPLE_ROWS = 50
@@ -28,79 +35,44 @@ const DELIMITERS = { '': 'automatic', ',': 'comma', ';': 'semicolon', tab: 'tab'
 
 type How = Readonly<Record<'encoding' | 'format' | 'delimiter' | 'omitted', string>>
 
+/** `rows` is undefined if the file is refused. */
 export function FileOptions({
-  how,
   rows,
+  value: how,
   onChange,
-}: {
-  readonly how: How
-  /** Undefined if the file is refused. */
-  readonly rows: Rows | undefined
-  readonly onChange: (how: How) => void
-}): ReactNode {
-  const field = (name: keyof How): { value: string; onChange: (value: string) => void } => ({
+}: Controlled<How> & { readonly rows: Rows | undefined }): ReactNode {
+  const field = (name: keyof How): Controlled<string> => ({
     value: how[name],
     onChange: (value) => onChange({ ...how, [name]: value }),
   })
   return (
     <>
-      <Menu label="Encoding" texts={ENCODINGS} {...field('encoding')} />
-      <Menu label="Format" texts={textsOf('automatic', FORMATS)} {...field('format')} />
+      <SelectField label="Encoding" options={Object.entries(ENCODINGS)} {...field('encoding')} />
+      <SelectField label="Format" options={[['', 'automatic'], ...FORMATS]} {...field('format')} />
       {/^[ct]sv$/.test(rows?.format ?? 'csv') && (
-        <Menu label="Separator" texts={DELIMITERS} {...field('delimiter')} />
+        <SelectField
+          label="Separator"
+          options={Object.entries(DELIMITERS)}
+          {...field('delimiter')}
+        />
       )}
       {(!rows || how.omitted !== '') && (
-        <label>
-          Omitted columns
-          <input
-            placeholder="#3, Notes"
-            value={how.omitted}
-            onChange={({ target }) => onChange({ ...how, omitted: target.value })}
-          />
-        </label>
+        <TextField label="Omitted columns" placeholder="#3, Notes" {...field('omitted')} />
       )}
     </>
   )
 }
 
-function Menu({
-  label,
-  texts,
-  value,
-  onChange,
-}: {
-  readonly label: string
-  readonly texts: Readonly<Record<string, string>>
-  readonly value: string
-  readonly onChange: (value: string) => void
-}): ReactNode {
-  return (
-    <label>
-      {label}
-      <select value={value} onChange={({ target }) => onChange(target.value)}>
-        {optionsOf(texts)}
-      </select>
-    </label>
-  )
-}
-
-function textsOf(none: string, names: readonly string[]): Record<string, string> {
-  return { '': none, ...Object.fromEntries(names.map((name) => [name, name])) }
-}
-
-export function Columns({
-  rows: { columns, rows },
-  known,
-  primaryKey,
-  mapping,
-  onChange,
-}: {
+interface ColumnsProps extends Controlled<ReadonlyMap<string, string>> {
   readonly rows: Rows
   readonly known: readonly string[]
   readonly primaryKey: string | undefined
-  readonly mapping: ReadonlyMap<string, string>
-  readonly onChange: (mapping: ReadonlyMap<string, string>) => void
-}): ReactNode {
+}
+
+/** The value has the property of each column that the user has renamed. */
+export function Columns(props: ColumnsProps): ReactNode {
+  const { known, primaryKey, value: mapping, onChange } = props
+  const { columns, rows } = props.rows
   const nameOf = (column: string): string => mapping.get(column) ?? column
   const exampleOf = (column: string): string | undefined =>
     rows.slice(0, EXAMPLE_ROWS).find(({ properties }) => Object.hasOwn(properties, column))
@@ -113,9 +85,9 @@ export function Columns({
     <>
       {primaryKey && columns.length > 0 && !columns.includes(primaryKey) && (
         <div className="pairs">
-          <Menu
+          <SelectField
             label={`Column with the ${primaryKey}`}
-            texts={textsOf('choose one', columns)}
+            options={[['', 'choose one'], ...columns]}
             value={columns.find((column) => nameOf(column) === primaryKey) ?? ''}
             onChange={(column) => chooseKey(primaryKey, column)}
           />
@@ -127,50 +99,32 @@ export function Columns({
             <span className="clipped">
               <bdi>{column}</bdi> <bdi className="soft">{exampleOf(column)}</bdi>
             </span>
-            <input
+            <TextInput
               list="known"
-              spellCheck={false}
-              autoCapitalize="none"
               placeholder="omitted"
               value={nameOf(column)}
-              onChange={({ target }) => onChange(new Map(mapping).set(column, target.value))}
+              onChange={(name) => onChange(new Map(mapping).set(column, name))}
             />
           </label>
         ))}
       </div>
-      <datalist id="known">
-        {[...new Set([...known, 'ns', 'id'])].map((name) => (
-          <option key={name} value={name} />
-        ))}
-      </datalist>
+      <Suggestions id="known" of={new Set([...known, 'ns', 'id'])} />
     </>
   )
 }
 
-export function Options({
-  ns,
-  choices,
-  properties,
-  mayPlace,
-  onChange,
-}: {
+interface OptionsProps extends Controlled<Choices> {
   readonly ns: string
-  readonly choices: Choices
   readonly properties: readonly string[]
   readonly mayPlace: boolean
-  readonly onChange: (choices: Choices) => void
-}): ReactNode {
+}
+
+export function Options(props: OptionsProps): ReactNode {
+  const { ns, properties, mayPlace, value: choices, onChange } = props
   const box = (name: 'update' | 'place' | 'prune', verb: string, rest: string): ReactNode => (
-    <label className="box">
-      <input
-        type="checkbox"
-        checked={choices[name]}
-        onChange={({ target }) => onChange({ ...choices, [name]: target.checked })}
-      />
-      <span>
-        <b>{verb}</b> {rest}
-      </span>
-    </label>
+    <Checkbox value={choices[name]} onChange={(isOn) => onChange({ ...choices, [name]: isOn })}>
+      <b>{verb}</b> {rest}
+    </Checkbox>
   )
   return (
     <>
@@ -182,9 +136,9 @@ export function Options({
         `the resources of this type in ${ns || 'the whole tree'} that the file lacks`,
       )}
       <div className="pairs">
-        <Menu
+        <SelectField
           label="Identify by"
-          texts={textsOf('id, or else primary key', properties)}
+          options={[['', 'id, or else primary key'], ...properties]}
           value={properties.includes(choices.key) ? choices.key : ''}
           onChange={(key) => onChange({ ...choices, key })}
         />

@@ -19,9 +19,9 @@ import {
   type ChangeKind,
   type PlanLine,
 } from '../../model/import-choices.ts'
-import { Table, type Column } from '../../parts/table.tsx'
+import type { Column } from '../../parts/table.tsx'
 import { count, number, some } from '../../parts/text.tsx'
-import { Preview, RESUME, useKinds, type Work } from './preview.tsx'
+import { KindTable, Preview, RESUME, type Planned, type Work } from './preview.tsx'
 
 const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
   reading: 'Reading the resources that exist',
@@ -36,16 +36,10 @@ const COLUMNS: readonly Column<PlanLine>[] = [
   {
     title: 'What',
     width: 'clamp(5rem, 9vw, 12rem)',
-    cell: ({ kind, rows }) => (
-      <>
-        <b className={STRESSED.has(kind) ? 'reason' : undefined}>{kind}</b>
-        {rows.length > 0 && (
-          <small>
-            {rows.length === 1 ? 'row' : 'rows'} {some(rows.map(String), ROWS_SHOWN)}
-          </small>
-        )}
-      </>
-    ),
+    cell: ({ kind }) => <b className={STRESSED.has(kind) ? 'reason' : undefined}>{kind}</b>,
+    note: ({ rows }) =>
+      rows.length > 0 &&
+      `${rows.length === 1 ? 'row' : 'rows'} ${some(rows.map(String), ROWS_SHOWN)}`,
   },
   {
     title: 'Details',
@@ -87,9 +81,8 @@ export function ImportPreview({
       apply={apply}
       doneHref={() => doneHref}
       inWords={inWordsOfPage}
-    >
-      {(plan, onImport) => <Changes plan={plan} onImport={onImport} />}
-    </Preview>
+      View={Changes}
+    />
   )
 }
 
@@ -103,16 +96,9 @@ function sumsOf({ adds, updates, moves, removals }: ImportPlan, words: readonly 
     .join(', ')
 }
 
-function Changes({
-  plan,
-  onImport,
-}: {
-  readonly plan: ImportPlan
-  readonly onImport: () => void
-}): ReactNode {
+function Changes({ plan, onApply }: Planned<ImportPlan>): ReactNode {
   const { problems, removals, unchanged, notes } = plan
   const all = useMemo(() => planLines(plan), [plan])
-  const [rows, tabs] = useKinds(all, KINDS, ({ kind }) => kind)
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
     heading.current?.scrollIntoView()
@@ -130,7 +116,7 @@ function Changes({
           {unchanged > 0 && `${count(unchanged, 'row')} without a change.`}
         </p>
         {problems.length === 0 && sums && (
-          <button className="primary" onClick={onImport}>
+          <button className="primary" onClick={onApply}>
             {removals.length > 0 ? `Import and remove ${number(removals.length)}` : 'Import'}
           </button>
         )}
@@ -141,17 +127,13 @@ function Changes({
         </p>
       ))}
       {all.length > 0 && (
-        <>
-          {tabs}
-          <Table
-            label="Changes"
-            rows={{ value: rows }}
-            columns={COLUMNS}
-            keyOf={({ index }) => index}
-            empty=""
-            isOrderFixed
-          />
-        </>
+        <KindTable
+          label="Changes"
+          all={all}
+          kinds={KINDS}
+          kindOf={({ kind }) => kind}
+          columns={COLUMNS}
+        />
       )}
     </>
   )

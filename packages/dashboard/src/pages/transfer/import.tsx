@@ -92,7 +92,7 @@ function Source({
       <div className="pairs">
         {fileField}
         <TypeChoice types={types} value={type} onChange={setType} />
-        {file && <FileOptions how={how} rows={rows} onChange={setHow} />}
+        {file && <FileOptions value={how} rows={rows} onChange={setHow} />}
       </div>
       <Failure error={error ?? refusal} />
       {file && read && rows && known && type && (
@@ -162,9 +162,9 @@ function Steps(props: StepsProps): ReactNode {
         {quoted(fileName)} has {count(rows.rows.length, 'row')}. Each column becomes a property.
         Clear a name to omit its column.
       </p>
-      <Columns {...{ rows, known, primaryKey, mapping }} onChange={setMapping} />
+      <Columns {...{ rows, known, primaryKey }} value={mapping} onChange={setMapping} />
       <h2>Options</h2>
-      <Options {...{ choices, properties, mayPlace }} ns={tree.path} onChange={setChoices} />
+      <Options {...{ properties, mayPlace }} ns={tree.path} value={choices} onChange={setChoices} />
       <ImportPreview
         key={JSON.stringify([source, columns, options])}
         doneHref={to('namespaces', { ns: options.ns ?? '', type })}

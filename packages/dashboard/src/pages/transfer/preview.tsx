@@ -9,7 +9,8 @@ import { useEffect, useRef, useState, type ReactNode } from 'react'
 import type { Read } from '../../live/use-read.ts'
 import { outcome } from '../../parts/action.tsx'
 import { useDraft } from '../../parts/drafts.ts'
-import { Failure } from '../../parts/page.tsx'
+import { Failure, Progress } from '../../parts/page.tsx'
+import { Table, type TableProps } from '../../parts/table.tsx'
 import { number, size } from '../../parts/text.tsx'
 
 interface Chosen {
@@ -19,7 +20,7 @@ interface Chosen {
   readonly serial: number
 }
 
-interface Progress {
+interface Status {
   readonly text: string
   readonly done?: number
   readonly total?: number | undefined
@@ -27,7 +28,12 @@ interface Progress {
 
 export interface Work {
   readonly signal: AbortSignal
-  readonly onProgress: (progress: Progress) => void
+  readonly onProgress: (progress: Status) => void
+}
+
+export interface Planned<Plan> {
+  readonly plan: Plan
+  readonly onApply: () => void
 }
 
 interface PreviewProps<Plan> {
@@ -40,7 +46,7 @@ interface PreviewProps<Plan> {
   readonly apply: (plan: Plan, work: Work) => Promise<string>
   readonly doneHref: (plan: Plan) => string
   readonly inWords: (message: string) => string
-  readonly children: (plan: Plan, onApply: () => void) => ReactNode
+  readonly View: (planned: Planned<Plan>) => ReactNode
 }
 
 /** The browser keeps the file, its content and the plan in memory. */
@@ -83,7 +89,7 @@ export function useFile(command: string): readonly [Read<Chosen>, ReactNode] {
 /** Give it another `key` when the request changes, so that no outdated plan can be applied. */
 export function Preview<Plan>(props: PreviewProps<Plan>): ReactNode {
   const [plan, setPlan] = useState<Plan>()
-  const [progress, setProgress] = useState<Progress>()
+  const [progress, setProgress] = useState<Status>()
   const [error, setError] = useState<Error>()
   const running = useRef<AbortController>(undefined)
   useEffect(() => () => running.current?.abort(), [])
@@ -123,38 +129,41 @@ export function Preview<Plan>(props: PreviewProps<Plan>): ReactNode {
         </button>
       </div>
       {progress && (
-        <label className="progress">
+        <Progress max={progress.total} value={progress.total && progress.done}>
           {progress.text}
           {progress.done ? `: ${number(progress.done)}` : ''}
           {progress.total !== undefined && ` of ${number(progress.total)}`}
-          <progress max={progress.total} value={progress.total && progress.done} />
-        </label>
+        </Progress>
       )}
       <Failure error={error} />
-      {plan && props.children(plan, () => apply(plan))}
+      {plan && <props.View plan={plan} onApply={() => apply(plan)} />}
     </>
   )
 }
 
-/** Returns the rows of the chosen kind, and the tabs that choose one. */
-export function useKinds<Row>(
-  all: readonly Row[],
-  kinds: readonly string[],
-  kindOf: (row: Row) => string,
-): readonly [rows: Row[], tabs: ReactNode] {
+interface KindTableProps<Row> extends Pick<TableProps<Row>, 'label' | 'columns' | 'keyOf'> {
+  readonly all: readonly Row[]
+  readonly kinds: readonly string[]
+  readonly kindOf: (row: Row) => string
+}
+
+/** The rows of a plan, with tabs that show only one kind. */
+export function KindTable<Row>({ all, kinds, kindOf, ...table }: KindTableProps<Row>): ReactNode {
   const [only, setOnly] = useState<string>()
   const ofKind = (kind: string | undefined): Row[] =>
     all.filter((one) => !kind || kindOf(one) === kind)
-  const tabs = (
-    <div className="tabs">
-      {[undefined, ...kinds]
-        .filter((kind) => ofKind(kind).length > 0)
-        .map((kind) => (
-          <button key={kind ?? ''} aria-current={kind === only} onClick={() => setOnly(kind)}>
-            {kind ?? 'all'} <b>{number(ofKind(kind).length)}</b>
-          </button>
-        ))}
-    </div>
+  return (
+    <>
+      <div className="tabs">
+        {[undefined, ...kinds]
+          .filter((kind) => ofKind(kind).length > 0)
+          .map((kind) => (
+            <button key={kind ?? ''} aria-current={kind === only} onClick={() => setOnly(kind)}>
+              {kind ?? 'all'} <b>{number(ofKind(kind).length)}</b>
+            </button>
+          ))}
+      </div>
+      <Table {...table} rows={{ value: ofKind(only) }} isOrderFixed />
+    </>
   )
-  return [ofKind(only), tabs]
 }

@@ -9,6 +9,7 @@ import type { Format } from '@rollcall/inventory'
 import { useMay, writing } from '../../live/identity.ts'
 import { ask } from '../../parts/action.tsx'
 import { saveFile } from '../../parts/dom.ts'
+import { Progress } from '../../parts/page.tsx'
 import { to } from '../../parts/route.ts'
 import { count, size } from '../../parts/text.tsx'
 
@@ -51,12 +52,7 @@ function askToExport(ns: string, types: readonly string[]): void {
         { label: 'Type', kind: types },
         { label: 'Format', kind: [...FORMATS.keys()] },
       ],
-      progress: (
-        <label className="progress">
-          Reading the resources
-          <progress />
-        </label>
-      ),
+      progress: <Progress>Reading the resources</Progress>,
       async run(type, chosen) {
         const [format, ending] = FORMATS.get(chosen) ?? ['csv', 'csv']
         const { exportResources } = await import('./with-inventory.ts')
