@@ -108,9 +108,9 @@ function Legend({ title, when, series, values }: LegendProps): ReactNode {
       <small>{title}</small>
       <span className="soft">{when}:</span>
       {series.map((name, at) => (
-        <span key={name} className={name}>
+        <span key={name}>
           <svg viewBox="0 0 16 8" aria-hidden>
-            <path d={name === 'passed' ? 'M0 8V1H16V8' : 'M0 4H16'} />
+            <path className={name} d={name === 'passed' ? 'M0 8V1H16V8' : 'M0 4H16'} />
           </svg>
           {values[at]}
         </span>
