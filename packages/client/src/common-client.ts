@@ -50,7 +50,7 @@ import { Kv } from './kv/kv.ts'
 import { sendTxn, type Txn, type TxnAnswer } from './kv/txn.ts'
 import { Namespaces } from './resources/namespaces.ts'
 import { ResourceTypes } from './resources/resource-types.ts'
-import { everyHit, Resources, search, type SearchQuery } from './resources/resources.ts'
+import { Resources, search, type SearchQuery } from './resources/resources.ts'
 import { OVERVIEW, type OverviewEvent } from './services/overview.ts'
 import { ServiceViews } from './services/service-views.ts'
 import { ServiceFeed, type WatchEvent, type WatchQuery } from './services/watch.ts'
@@ -276,7 +276,7 @@ export class CommonClient implements AsyncDisposable {
   everyHit(
     query: Omit<SearchQuery, 'limit' | 'cursor'>,
   ): AsyncGenerator<SearchHit, void, undefined> {
-    return everyHit(this.#calls, query)
+    return everyItem('hits', (page) => search(this.#calls, { ...query, ...page }))
   }
 
   /** Reads the principal of this client, and its rules. */

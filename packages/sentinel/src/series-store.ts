@@ -38,12 +38,16 @@ export interface StoreAnswer {
 
 const HEADER = /^([\w-]+):\s*(.*)$/
 
+interface Parts {
+  readonly url: URL
+  readonly headersFile: string | undefined
+  readonly agent: Agent
+  readonly clock: Clock
+}
+
 export class SeriesStore implements Disposable {
   readonly shownUrl: string
-  readonly #url: URL
-  readonly #headersFile: string | undefined
-  readonly #agent: Agent
-  readonly #clock: Clock
+  readonly #parts: Parts
 
   /** Rejects with `invalid_argument`. `option` names the source of the URL in that error. */
   static async open(
@@ -65,18 +69,12 @@ export class SeriesStore implements Disposable {
     }
     const options = { keepAlive: true, ...(ca !== undefined && { ca }) }
     const agent = url.protocol === 'https:' ? new TlsAgent(options) : new Agent(options)
-    return new SeriesStore({ url, headersFile, agent }, clock)
+    return new SeriesStore({ url, headersFile, agent, clock })
   }
 
-  private constructor(
-    { url, headersFile, agent }: { url: URL; headersFile: string | undefined; agent: Agent },
-    clock: Clock,
-  ) {
-    this.shownUrl = url.origin + url.pathname
-    this.#url = url
-    this.#headersFile = headersFile
-    this.#agent = agent
-    this.#clock = clock
+  private constructor(parts: Parts) {
+    this.shownUrl = parts.url.origin + parts.url.pathname
+    this.#parts = parts
   }
 
   /**
@@ -86,7 +84,7 @@ export class SeriesStore implements Disposable {
   async post(call: StoreRequest): Promise<StoreAnswer> {
     using limited = new LinkedSignal(call.signal)
     const late = (): Error => new Error(`no answer within ${call.timeoutMs / 1_000} s`)
-    limited.limit(this.#clock, call.timeoutMs, late)
+    limited.limit(this.#parts.clock, call.timeoutMs, late)
     try {
       const response = await this.#send(call, limited.signal)
       return { status: response.statusCode ?? 0, text: await bodyOf(response, call.maxBytes) }
@@ -99,18 +97,18 @@ export class SeriesStore implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#agent.destroy()
+    this.#parts.agent.destroy()
   }
 
   async #send(
     { path, body, ...call }: StoreRequest,
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
-    const url = new URL(this.#url)
+    const url = new URL(this.#parts.url)
     if (path !== undefined) url.pathname = url.pathname.replace(/\/+$/, '') + path
-    const own = await headersIn(this.#headersFile)
+    const own = await headersIn(this.#parts.headersFile)
     const headers = { 'user-agent': 'rollcall', ...own, ...call.headers }
-    const options = { method: 'POST', headers, agent: this.#agent, signal }
+    const options = { method: 'POST', headers, agent: this.#parts.agent, signal }
     return new Promise((resolve, reject) => {
       const send = url.protocol === 'https:' ? tlsRequest : request
       send(url, options, resolve).on('error', reject).end(body)

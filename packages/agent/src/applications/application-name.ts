@@ -12,12 +12,13 @@ import { nameOfJava } from './java.ts'
 import { nameOfBunOrDeno, nameOfNode } from './javascript.ts'
 import { bounded, findExisting } from './operands.ts'
 import {
+  DOTNET,
   nameOfBeam,
-  nameOfDotnet,
-  nameOfPerl,
   nameOfPhp,
+  nameOfPlain,
   nameOfRuby,
-  nameOfShell,
+  PERL,
+  SHELL,
 } from './other-languages.ts'
 import type { ProcessFiles } from './process-files.ts'
 import { nameOfProject, type Launch } from './projects.ts'
@@ -56,10 +57,10 @@ const LANGUAGES: readonly Language[] = [
   { program: /^ruby[\d.]*$/, name: nameOfRuby },
   // `composer.json` mostly keeps the name of the template, such as `laravel/laravel`.
   { program: /^php[\d.]*$/, name: nameOfPhp },
-  { program: /^perl[\d.]*$/, name: nameOfPerl },
-  { program: /^(?:dotnet|mono(?:-sgen)?)$/, name: nameOfDotnet },
+  { program: /^perl[\d.]*$/, name: (launch) => nameOfPlain(launch, PERL) },
+  { program: /^(?:dotnet|mono(?:-sgen)?)$/, name: (launch) => nameOfPlain(launch, DOTNET) },
   { program: /^beam(?:\.smp)?$/, name: nameOfBeam },
-  { program: /^(?:ba|da|a|z|k)?sh$/, name: nameOfShell },
+  { program: /^(?:ba|da|a|z|k)?sh$/, name: (launch) => nameOfPlain(launch, SHELL) },
 ]
 
 /** Units that start unrelated programs, and transient units with generated names. */

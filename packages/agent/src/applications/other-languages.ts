@@ -22,14 +22,14 @@ const PHP: Syntax = {
   script: /\.(?:php|phar)$/,
 }
 
-const PERL: Syntax = {
+export const PERL: Syntax = {
   flags: /^-(?:[wWXtTsSU]+|[wWXtT]*[IMmC].+)$/,
   valued: /^-I$/,
   final: /^-[wWXtTnpla]*[eE]/,
   script: /\.(?:pl|psgi)$/,
 }
 
-const DOTNET: Syntax = {
+export const DOTNET: Syntax = {
   flags: /^exec$/,
   valued:
     /^--(?:runtimeconfig|depsfile|additionalprobingpath|additional-deps|fx-version|roll-forward)$/,
@@ -37,7 +37,7 @@ const DOTNET: Syntax = {
   script: /\.(?:dll|exe)$/,
 }
 
-const SHELL: Syntax = {
+export const SHELL: Syntax = {
   flags: /^(?:[-+][abefhlmnuvxBCEHPT]+|--(?:login|norc|noprofile|posix))$/,
   valued: /^(?:[-+][a-zA-Z]*[oO]|--rcfile|--init-file)$/,
   final: /^-[a-zA-Z]*[cs][a-zA-Z]*$/,
@@ -61,18 +61,6 @@ export function nameOfPhp(launch: Launch): string | undefined {
   return nameOfProject(optionValue(launch.args, '-t') ?? '.', launch)
 }
 
-export function nameOfPerl(launch: Launch): string | undefined {
-  return nameOfPlain(launch, PERL)
-}
-
-export function nameOfDotnet(launch: Launch): string | undefined {
-  return nameOfPlain(launch, DOTNET)
-}
-
-export function nameOfShell(launch: Launch): string | undefined {
-  return nameOfPlain(launch, SHELL)
-}
-
 /** Returns the name of the release, of the node, or of the module that is started. */
 export function nameOfBeam(launch: Launch): string | undefined {
   const end = launch.args.indexOf('-extra')
@@ -89,7 +77,8 @@ export function nameOfBeam(launch: Launch): string | undefined {
   )
 }
 
-function nameOfPlain(launch: Launch, syntax: Syntax): string | undefined {
+/** For an interpreter that has no rules beyond its syntax. */
+export function nameOfPlain(launch: Launch, syntax: Syntax): string | undefined {
   const operand = findOperand(launch, syntax)
   return operand?.isOption === false ? nameOfScript(operand.word, launch) : undefined
 }

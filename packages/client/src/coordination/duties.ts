@@ -5,7 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
+import { LinkedSignal, type ClockAndLog } from '@rollcall/runtime'
 
 const DEFAULT_GRACE_MS = 30_000
 
@@ -21,12 +21,12 @@ interface Duty {
 }
 
 export class Duties {
-  readonly #parts: { readonly clock: Clock; readonly log: Logger }
+  readonly #parts: ClockAndLog
   #ending = new AbortController()
   readonly #running = new Set<Duty>()
   #isClosed = false
 
-  constructor(parts: { readonly clock: Clock; readonly log: Logger }) {
+  constructor(parts: ClockAndLog) {
     this.#parts = parts
   }
 

@@ -140,11 +140,9 @@ export class Elections {
   }
 }
 
-const KINDS: ReadonlySet<string> = new Set(['leader'])
-
 /** Omits older states, which a node may send after a reconnect if it is behind. */
 class LeaderFeed implements Feed<Election> {
-  readonly kinds = KINDS
+  readonly kinds: ReadonlySet<string> = new Set(['leader'])
   readonly #name: string
   #newest = { token: 0, revision: 0 }
   lastEventId: string | undefined

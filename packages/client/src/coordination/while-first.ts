@@ -16,9 +16,8 @@ import {
   LinkedSignal,
   reasonOf,
   start,
-  type Clock,
-  type Logger,
   type Random,
+  type Surroundings,
 } from '@rollcall/runtime'
 import { drawDigits } from '../catalog/idempotency-key.ts'
 import type { CommonClient } from '../common-client.ts'
@@ -47,11 +46,8 @@ interface WhileFirstOptions extends PlaceOptions {
   readonly waitMs?: number
 }
 
-export interface WhileFirstParts {
+export interface WhileFirstParts extends Surroundings {
   readonly client: Pick<CommonClient, 'leases'>
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 /** One request that enters the queue, or waits in it. */

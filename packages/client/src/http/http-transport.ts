@@ -9,7 +9,7 @@
  */
 
 import { HEADERS, RegistryError, hasCode, invalidArgument } from '@rollcall/protocol'
-import { LinkedSignal, reasonOf, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { LinkedSignal, reasonOf, type Surroundings } from '@rollcall/runtime'
 import { BYTES_TYPE, answerOf, unexpectedResponse, type Answer, type Received } from './answers.ts'
 import { askAgain } from './lost-answers.ts'
 import {
@@ -25,7 +25,7 @@ import { adviceIn, noServer, unreachable, type Failure } from './unanswered.ts'
 
 const EVENTS = 'text/event-stream'
 
-export interface HttpTransportOptions {
+export interface HttpTransportOptions extends Surroundings {
   /** Closed with the transport. */
   readonly sender: Sender
   readonly servers: readonly string[]
@@ -34,9 +34,6 @@ export interface HttpTransportOptions {
   /** Whether the next token may come late, so that a refusal of the present one may pass. */
   readonly isTokenRotated: boolean
   readonly timeoutMs: number
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 /** A request to any of the servers. */

@@ -6,23 +6,13 @@
 
 import type { EventSourceMessage } from 'eventsource-parser'
 import { HEADERS, RegistryError, hasCode } from '@rollcall/protocol'
-import {
-  Backoff,
-  LinkedSignal,
-  messageOf,
-  type Clock,
-  type Logger,
-  type Random,
-} from '@rollcall/runtime'
+import { Backoff, LinkedSignal, messageOf, type Surroundings } from '@rollcall/runtime'
 import { readEvents } from './event-stream.ts'
 import type { HttpTransport, OpenStream } from './http-transport.ts'
 import { mayPass, retryAfterMs } from './problems.ts'
 
-export interface WatchOptions {
+export interface WatchOptions extends Surroundings {
   readonly transport: HttpTransport
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 /** The state of one watch: what to request, and where to resume. No I/O. */

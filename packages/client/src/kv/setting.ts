@@ -5,7 +5,7 @@
  */
 
 import { RegistryError, invalidArgument, parseJsonText } from '@rollcall/protocol'
-import { LinkedSignal, messageOf, type Clock, type Logger } from '@rollcall/runtime'
+import { LinkedSignal, messageOf, type ClockAndLog } from '@rollcall/runtime'
 import { isRegistryError } from '../http/problems.ts'
 import type { KvPutEvent, KvWatchEvent } from './kv-watch.ts'
 import type { Kv } from './kv.ts'
@@ -22,10 +22,8 @@ export interface SettingOptions<T> {
   readonly parse?: (json: unknown) => T
 }
 
-export interface SettingParts {
+export interface SettingParts extends ClockAndLog {
   readonly kv: Pick<Kv, 'watch' | 'history' | 'version'>
-  readonly clock: Clock
-  readonly log: Logger
   /** How long the first value may take. */
   readonly timeoutMs: number
   /** Ends the watch. */

@@ -6,7 +6,7 @@
  */
 
 import { reachableAddresses, RegistryError, statedMachine, type Instance } from '@rollcall/protocol'
-import { isError, LinkedSignal, messageOf, type Clock, type Logger } from '@rollcall/runtime'
+import { isError, LinkedSignal, messageOf, type ClockAndLog } from '@rollcall/runtime'
 import { shortReason } from '../http/unanswered.ts'
 import { placeOf } from '../services/missing-instances.ts'
 import type { Balancer } from './balancer.ts'
@@ -28,11 +28,9 @@ export interface Picked {
 
 export type ChangeListener = (instances: readonly Instance[]) => void
 
-export interface ServiceOptions {
+export interface ServiceOptions extends ClockAndLog {
   readonly watches: SharedWatches
   readonly balancer: Balancer
-  readonly clock: Clock
-  readonly log: Logger
   /** How long the first list may take. */
   readonly timeoutMs: number
   /** The hostname of this machine. Undefined in a browser, which gets all addresses. */

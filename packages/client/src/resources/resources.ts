@@ -8,7 +8,7 @@ import { formatCondition, RegistryError } from '@rollcall/protocol'
 import type { AgentRuleList, BatchAnswer, BatchCheck, NewResource } from '@rollcall/protocol'
 import type { PlacementAnswer, ReplaceAnswer, Resource, ResourceList } from '@rollcall/protocol'
 import type { ResourceOperation, ResourceRows, SearchAnswer } from '@rollcall/protocol'
-import type { SearchCondition, SearchHit, SearchMode, TransferAnswer } from '@rollcall/protocol'
+import type { SearchCondition, SearchMode, TransferAnswer } from '@rollcall/protocol'
 import type { TransferBody } from '@rollcall/protocol'
 import { deletion, unlessAbsent } from '../catalog/catalog-calls.ts'
 import type { Deleted, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
@@ -236,12 +236,4 @@ export async function search(calls: Calls, query: SearchQuery): Promise<SearchAn
   const where = query.where?.map(formatCondition)
   const request = { query: { ...sought, mode, where, type, ns, limit, cursor } }
   return (await calls.read('GET /search', request, query)).body
-}
-
-/** Iterates over all results and fetches pages on demand. */
-export function everyHit(
-  calls: Calls,
-  query: Omit<SearchQuery, 'limit' | 'cursor'>,
-): AsyncGenerator<SearchHit, void, undefined> {
-  return everyItem('hits', (page) => search(calls, { ...query, ...page }))
 }

@@ -10,7 +10,7 @@
  */
 
 import type { Instance, RegistryError } from '@rollcall/protocol'
-import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
+import { LinkedSignal, type ClockAndLog } from '@rollcall/runtime'
 import { unlessAbsent } from '../catalog/catalog-calls.ts'
 import type { RollcallClient } from '../client.ts'
 import { defined, type InstanceAt, type Where } from '../http/paths.ts'
@@ -43,11 +43,9 @@ export interface IdClaimOptions extends Where {
   onRefused?(sent: Body, error: RegistryError): void
 }
 
-interface Parts {
+interface Parts extends ClockAndLog {
   readonly client: RollcallClient
   readonly registrar: Registrar
-  readonly clock: Clock
-  readonly log: Logger
   readonly places: Map<string, IdClaim>
   readonly stopping: AbortSignal
 }

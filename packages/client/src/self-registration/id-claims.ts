@@ -4,18 +4,15 @@
  * @module
  */
 
-import type { Actor, Clock, Logger, Random } from '@rollcall/runtime'
+import type { Actor, Surroundings } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'
 import { instanceKey, SESSION_SPREAD_MS, type Uncancelled } from '../registrar/registrar-state.ts'
 import { Registrar } from '../registrar/registrar.ts'
 import { IdClaim, type IdClaimOptions } from './id-claim.ts'
 
-export interface IdClaimsOptions {
+export interface IdClaimsOptions extends Surroundings {
   readonly client: RollcallClient
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 export class IdClaims implements Actor {

@@ -29,11 +29,9 @@ export interface WatchQuery extends Filters {
   readonly signal: AbortSignal
 }
 
-const KINDS: ReadonlySet<string> = new Set(['snapshot', 'change', 'resync'])
-
 /** Delivers the snapshots and changes of services, and remembers where to resume. */
 export class ServiceFeed implements Feed<WatchEvent> {
-  readonly kinds = KINDS
+  readonly kinds: ReadonlySet<string> = new Set(['snapshot', 'change', 'resync'])
   readonly #query: WatchQuery
   readonly #resume: ResumePoint
   readonly #instances: WatchedInstances

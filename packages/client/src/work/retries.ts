@@ -4,14 +4,11 @@
  * @module
  */
 
-import { Backoff, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { Backoff, type Random, type Surroundings } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
 
-export interface WorkParts {
+export interface WorkParts extends Surroundings {
   readonly client: Pick<CommonClient, 'leases' | 'groups'>
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
 }
 
 export function retryBackoff(random: Random, maxMs = 10_000): Backoff {

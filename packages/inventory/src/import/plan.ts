@@ -45,11 +45,14 @@ export interface ImportProgress {
   readonly total: number | undefined
 }
 
-export interface PlannedAdd {
+interface PlannedRow {
   readonly row: number
   readonly ns: string
   /** The primary key or `key`, else the id, else empty. */
   readonly name: string
+}
+
+export interface PlannedAdd extends PlannedRow {
   readonly id: string | undefined
   readonly properties: Properties
 }
@@ -59,10 +62,7 @@ export type PropertyChanges = Readonly<
   Record<string, { readonly from: string | null; readonly to: string | null }>
 >
 
-export interface PlannedUpdate {
-  readonly row: number
-  readonly ns: string
-  readonly name: string
+export interface PlannedUpdate extends PlannedRow {
   readonly id: string
   readonly changes: PropertyChanges
 }
@@ -82,10 +82,7 @@ export interface PlannedRemoval {
 }
 
 /** A row whose resource does not fit the fields of its type after the import. It is stored anyway. */
-export interface IncompleteRow {
-  readonly row: number
-  readonly ns: string
-  readonly name: string
+export interface IncompleteRow extends PlannedRow {
   readonly faults: readonly FieldFault[]
 }
 
