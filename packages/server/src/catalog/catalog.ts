@@ -14,7 +14,7 @@ import { IdempotentWrites } from './idempotency/idempotency.ts'
 import { FAMILY } from './key-schema.ts'
 import { KeySizes } from './kv/key-sizes.ts'
 import { KeyTexts } from './kv/key-texts.ts'
-import { Kv } from './kv/kv.ts'
+import { Kv, type KvParts } from './kv/kv.ts'
 import { KvSyntax } from './kv/kv-syntax.ts'
 import { KeyedLeases } from './leases/keyed-leases.ts'
 import { NativeLeases } from './leases/native-leases.ts'
@@ -33,7 +33,7 @@ import { MarkedKeys } from './sessions/marked-keys.ts'
 import { Sessions } from './sessions/sessions.ts'
 import { Sweeper } from './sessions/sweeper.ts'
 import { Subtrees } from './subtree/subtrees.ts'
-import { TxnRunner, type Txn, type TxnAnswer, type TxnOptions } from './kv/txn.ts'
+import { runTxn, type Txn, type TxnAnswer, type TxnOptions } from './kv/txn.ts'
 import { Usage } from './usage/usage.ts'
 import { ViewFollower } from './view/follower.ts'
 import { WriteQueue } from './concurrency/write-queue.ts'
@@ -106,21 +106,20 @@ export class Catalog implements Actor {
   readonly definitions: Definitions
   readonly search: ResourceSearch['search']
   readonly #core: CatalogCore
-  readonly #idempotent: IdempotentWrites
   readonly #history: History
   readonly #ruleHistory: History
-  readonly #txns: TxnRunner
+  readonly #kvParts: KvParts
   readonly #sweeper: Sweeper
 
   constructor(options: CatalogOptions) {
     const core = new CatalogCore(options)
     const idempotent = new IdempotentWrites(core)
     this.#core = core
-    this.#idempotent = idempotent
     this.#history = new History(core, ({ kv }) => kv)
     this.kvHistory = new KvHistory(core, this.#history)
     this.kvSyntax = new KvSyntax(core, this.#history)
-    this.kv = new Kv({ core, idempotent, syntax: this.kvSyntax, history: this.kvHistory })
+    this.#kvParts = { core, idempotent, syntax: this.kvSyntax, history: this.kvHistory }
+    this.kv = new Kv(this.#kvParts)
     this.keySizes = new KeySizes(core)
     this.usage = new Usage(core)
     const indexFloor = new IndexFloor(core)
@@ -155,7 +154,6 @@ export class Catalog implements Actor {
     this.sentinelRules = new SentinelRuleSets(core, idempotent, this.#ruleHistory)
     this.definitions = new Definitions(core)
     this.search = new ResourceSearch(core).search
-    this.#txns = new TxnRunner(core, idempotent, this.kvSyntax)
   }
 
   /** Builds the view and updates it until `signal` aborts. Pending reads and writes then reject. */
@@ -177,7 +175,7 @@ export class Catalog implements Actor {
       waiters.stop()
       this.#core.stopping.abort()
       await this.#sweeper.stop()
-      await this.#idempotent.settled()
+      await this.#kvParts.idempotent.settled()
       await this.#history.settled()
       await this.#ruleHistory.settled()
       await this.backups.stop()
@@ -186,7 +184,7 @@ export class Catalog implements Actor {
 
   /** Checks several conditions on the users' keys and applies several operations, as one commit. */
   txn(txn: Txn, options?: TxnOptions): Promise<TxnAnswer> {
-    return this.#txns.run(txn, options)
+    return runTxn(this.#kvParts, txn, options)
   }
 
   /** Calls `listener` with the part of the view that has changed. */

@@ -15,7 +15,13 @@ import { HISTORY_LIMITS } from '../limits.ts'
 
 /** The bearer of a token of an issuer. */
 const Bearer = Type.Object({ subject: Type.String(), user: Type.Optional(Type.String()) })
-export type Bearer = Static<typeof Bearer>
+type Bearer = Static<typeof Bearer>
+
+/** The writer that a version names. */
+export interface Signed {
+  readonly principal?: string | undefined
+  readonly bearer?: Bearer | undefined
+}
 
 const VersionHead = Type.Object({
   /** Absent: that of the commit that wrote the record. */

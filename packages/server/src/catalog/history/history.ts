@@ -6,17 +6,10 @@ import { HISTORY_LIMITS } from '../limits.ts'
 import { unavailable } from '../refusals.ts'
 import { drawUuid } from '../uuid.ts'
 import type { ViewTables } from '../view/tables.ts'
-import { encodeHistoryRecord } from './history-record.ts'
+import { encodeHistoryRecord, type Signed } from './history-record.ts'
 import { editsOf, planVersions, type Edit, type Known, type Subjects } from './plan-versions.ts'
 import { Trimmer } from './trimmer.ts'
 import { historyOf, type Version } from './versions.ts'
-import type { Bearer } from './history-record.ts'
-
-/** The writer that a version names. */
-export interface Signed {
-  readonly principal?: string | undefined
-  readonly bearer?: Bearer | undefined
-}
 
 /**
  * The last versions of the records of one family, by their stored keys. A family gets a history by

@@ -4,18 +4,16 @@ import { compareKeys } from '../engine/key-order.ts'
 import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
 import { HISTORY_LIMITS, KV_LIMITS } from '../limits.ts'
 import { checkKey, checkText } from '../refusals.ts'
+import type { Signed } from './history-record.ts'
 import type { History } from './history.ts'
 import { keptBy, type RetentionRule } from './history-table.ts'
 import type { Version } from './versions.ts'
-import type { Bearer } from './history-record.ts'
 
-export interface LastChange {
+export interface LastChange extends Signed {
   /** Epoch milliseconds. */
   readonly atMs: number
   /** `node`: when this node received the write. `unknown`: the write was before `atMs`. */
   readonly source: 'history' | 'node' | 'unknown'
-  readonly principal?: string | undefined
-  readonly bearer?: Bearer | undefined
 }
 
 export interface KeyHistory {

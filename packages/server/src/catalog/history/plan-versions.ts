@@ -12,7 +12,7 @@ import { versionKey } from '../key-schema.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import type { HeldKey } from '../view/kv-table.ts'
 import { unpackValue } from '../view/packed-value.ts'
-import { encodeHistoryRecord, type Bearer } from './history-record.ts'
+import { encodeHistoryRecord, type Signed } from './history-record.ts'
 import type { HistoryTable } from './history-table.ts'
 import { changesOf, describes } from './versions.ts'
 
@@ -38,12 +38,10 @@ export interface Edit {
   readonly isVersion: boolean
 }
 
-export interface Writing {
+export interface Writing extends Signed {
   /** The newest revision that this node knows. */
   readonly after: number
   readonly atMs: number
-  readonly principal: string | undefined
-  readonly bearer?: Bearer | undefined
   /** Unique for this commit. */
   readonly id: string
 }

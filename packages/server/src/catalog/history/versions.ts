@@ -6,14 +6,12 @@
 
 import type { HeldKey } from '../view/kv-table.ts'
 import { isSameValue, type PackedValue } from '../view/packed-value.ts'
-import type { Bearer } from './history-record.ts'
+import type { Signed } from './history-record.ts'
 
-export interface Version {
+export interface Version extends Signed {
   readonly revision: number
   /** Epoch milliseconds; undefined if the write was not recorded. */
   readonly atMs?: number | undefined
-  readonly principal?: string | undefined
-  readonly bearer?: Bearer | undefined
   /** The length of the value; undefined for a delete. */
   readonly bytes: number | undefined
   /** Undefined for a delete, and if the value was not kept. */

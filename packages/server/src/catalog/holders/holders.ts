@@ -86,12 +86,18 @@ export class Holders {
     )
   }
 
-  /** Ends up to `HOLDERS_ENDED` holders of an owner, and returns them. */
+  /**
+   * Ends up to `HOLDERS_ENDED` holders of an owner, and returns those that this call has ended. Rejects
+   * only if it has ended none, so that the audit log gets every end.
+   */
   async end(query: OwnerQuery): Promise<HolderPage<HolderPlace>> {
     await this.#core.readable({ consistency: 'linearizable' })
     const { items, more } = await this.list({ ...query, namePrefix: '', limit: HOLDERS_ENDED })
-    const { ended, hasFailed } = await endEach(this.#enders, items, query)
-    return { items: ended, more: more || hasFailed }
+    const results = await Promise.allSettled(items.map((one) => this.#end(one, query)))
+    const ended = results.flatMap((one) => (one.status === 'fulfilled' && one.value) || [])
+    const failure = results.find((one) => one.status === 'rejected')
+    if (failure && ended.length === 0) throw failure.reason
+    return { items: ended, more: more || failure !== undefined }
   }
 
   /** Returns the keys that sessions hold, sorted. */
@@ -119,6 +125,16 @@ export class Holders {
     const state = await options.engine.leases.timeToLive(lease)
     if (!state) throw sessionNotFound(id)
     return { ...detail, remainingMs: state.remainingMs }
+  }
+
+  /** Returns undefined for a holder that had ended. */
+  async #end(holder: Holder, { among }: AmongLeases): Promise<Holder | undefined> {
+    const { leases, sessions } = this.#enders
+    if (holder.kind === 'session') {
+      return (await sessions.destroy(holder.id, { among })) ? holder : undefined
+    }
+    const revoke = () => leases.revoke(Number(holder.id), { among }).then(() => holder)
+    return await unlessCode('lease_not_found', revoke)
   }
 
   #isOf(name: string, one: LeaseMeta | Session): boolean {
@@ -186,33 +202,4 @@ function isSession(one: LeaseMeta | Session): one is Session {
 
 function placeOf(one: LeaseMeta | Session): HolderPlace {
   return { name: one.name, kind: isSession(one) ? 'session' : 'lease', id: String(one.id) }
-}
-
-/**
- * Ends leases and sessions, and returns those that this call has ended. Rejects only if it has ended
- * none, so that the audit log gets every end. `hasFailed` says that others are left.
- */
-async function endEach(
-  enders: Enders,
-  holders: readonly Holder[],
-  how: AmongLeases,
-): Promise<{ readonly ended: HolderPlace[]; readonly hasFailed: boolean }> {
-  const results = await Promise.allSettled(holders.map((one) => end(enders, one, how)))
-  const ended = results.flatMap((one) => (one.status === 'fulfilled' && one.value) || [])
-  const failure = results.find((one) => one.status === 'rejected')
-  if (failure && ended.length === 0) throw failure.reason
-  return { ended, hasFailed: failure !== undefined }
-}
-
-/** Returns undefined for a holder that had ended. */
-async function end(
-  { leases, sessions }: Enders,
-  holder: Holder,
-  { among }: AmongLeases,
-): Promise<Holder | undefined> {
-  if (holder.kind === 'session') {
-    return (await sessions.destroy(holder.id, { among })) ? holder : undefined
-  }
-  const revoke = () => leases.revoke(Number(holder.id), { among }).then(() => holder)
-  return await unlessCode('lease_not_found', revoke)
 }

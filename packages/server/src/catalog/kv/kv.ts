@@ -1,5 +1,6 @@
 import { RegistryError, unlessCode } from '@rollcall/protocol/errors'
 import { entryOf, unchanged } from '../engine/commit-parts.ts'
+import type { Signed } from '../history/history-record.ts'
 import { presentHeld, type HeldKey } from '../view/kv-table.ts'
 import type { RestartReason } from '../view/view.ts'
 import type { KvChanges, KvListener } from './kv-feed.ts'
@@ -11,7 +12,6 @@ import type {
 } from '../idempotency/idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import type { Commit, CommitResult, Compare, KeyValue, Operation } from '../engine.ts'
-import type { Signed } from '../history/history.ts'
 import type { KvHistory } from '../history/kv-history.ts'
 import type { KvSyntax } from './kv-syntax.ts'
 import { kvKey } from '../key-schema.ts'
@@ -48,7 +48,7 @@ export interface KvPutAnswer extends Written {
   readonly created: boolean
 }
 
-interface KvParts {
+export interface KvParts {
   readonly core: CatalogCore
   readonly idempotent: IdempotentWrites
   readonly syntax: KvSyntax

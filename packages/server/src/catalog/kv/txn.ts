@@ -6,12 +6,11 @@
 
 import { checkLimit, invalidArgument, type RegistryError } from '@rollcall/protocol/errors'
 import { invariant } from '@rollcall/runtime'
-import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
+import type { Signed } from '../history/history-record.ts'
+import type { WriteOptions } from '../idempotency/idempotency.ts'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Compare, Operation, OperationResult, KeyValue } from '../engine.ts'
 import { firstBelow } from '../engine/key-order.ts'
-import type { Signed } from '../history/history.ts'
-import type { KvSyntax } from './kv-syntax.ts'
 import { kvKey, userKey } from '../key-schema.ts'
 import { toUserEntry } from './kv-feed.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
@@ -26,6 +25,7 @@ import {
   checkValue,
 } from '../refusals.ts'
 import { writeFlags } from '../sessions/records.ts'
+import type { KvParts } from './kv.ts'
 
 /** A condition on the users' keys. */
 export type TxnCompare =
@@ -68,53 +68,46 @@ export interface TxnAnswer extends Written {
   readonly results: readonly TxnResult[]
 }
 
-export class TxnRunner {
-  readonly #core: CatalogCore
-  readonly #idempotent: IdempotentWrites
-  readonly #syntax: KvSyntax
+export async function runTxn(
+  { core, idempotent, syntax }: KvParts,
+  txn: Txn,
+  options: TxnOptions = {},
+): Promise<TxnAnswer> {
+  const [thenFlags, otherFlags] = [flagWrites(txn.then), flagWrites(txn.otherwise)]
+  const count = txn.then.length + txn.otherwise.length + thenFlags.length + otherFlags.length
+  checkLimit('operations in one commit', TXN_LIMITS.operations, count)
+  const compares = txn.compares.map(toCompare)
+  const then = toBranch(txn.then)
+  const otherwise = toBranch(txn.otherwise)
+  return idempotent.once(options.idempotency, async (receipt) => {
+    const commit = {
+      compares,
+      then: [...then, ...thenFlags, ...(await usedBy(core, txn.then, options)), ...receipt],
+      otherwise: [
+        ...otherwise,
+        ...otherFlags,
+        ...(await usedBy(core, txn.otherwise, options)),
+        ...receipt,
+      ],
+    }
+    const result = await syntax.commit(commit, options)
+    const { revision, succeeded } = result
+    // The results of added operations come last.
+    const asked = succeeded ? then : otherwise
+    const results = asked.map((_, at) => presentResult(result.results[at], revision))
+    return { succeeded, results, revision, isBehind: !(await core.waitForView(revision)) }
+  })
+}
 
-  constructor(core: CatalogCore, idempotent: IdempotentWrites, syntax: KvSyntax) {
-    this.#syntax = syntax
-    this.#core = core
-    this.#idempotent = idempotent
-  }
-
-  async run(txn: Txn, options: TxnOptions = {}): Promise<TxnAnswer> {
-    const [thenFlags, otherFlags] = [flagWrites(txn.then), flagWrites(txn.otherwise)]
-    const count = txn.then.length + txn.otherwise.length + thenFlags.length + otherFlags.length
-    checkLimit('operations in one commit', TXN_LIMITS.operations, count)
-    const compares = txn.compares.map(toCompare)
-    const then = toBranch(txn.then)
-    const otherwise = toBranch(txn.otherwise)
-    return this.#idempotent.once(options.idempotency, async (receipt) => {
-      const commit = {
-        compares,
-        then: [...then, ...thenFlags, ...(await this.#usedBy(txn.then, options)), ...receipt],
-        otherwise: [
-          ...otherwise,
-          ...otherFlags,
-          ...(await this.#usedBy(txn.otherwise, options)),
-          ...receipt,
-        ],
-      }
-      const result = await this.#syntax.commit(commit, options)
-      const { revision, succeeded } = result
-      // The results of added operations come last.
-      const asked = succeeded ? then : otherwise
-      const results = asked.map((_, at) => presentResult(result.results[at], revision))
-      return { succeeded, results, revision, isBehind: !(await this.#core.waitForView(revision)) }
-    })
-  }
-
-  async #usedBy(
-    operations: readonly TxnOperation[],
-    how: AmongLeases,
-  ): Promise<readonly Operation[]> {
-    const leases = operations.flatMap((operation) =>
-      'put' in operation && operation.put.lease !== undefined ? [operation.put.lease] : [],
-    )
-    return leases.length === 0 ? [] : useLeases(this.#core, leases, how)
-  }
+async function usedBy(
+  core: CatalogCore,
+  operations: readonly TxnOperation[],
+  how: AmongLeases,
+): Promise<readonly Operation[]> {
+  const leases = operations.flatMap((operation) =>
+    'put' in operation && operation.put.lease !== undefined ? [operation.put.lease] : [],
+  )
+  return leases.length === 0 ? [] : useLeases(core, leases, how)
 }
 
 function flagWrites(operations: readonly TxnOperation[]): readonly Operation[] {

@@ -19,7 +19,7 @@ import {
   checkNamespaceName,
 } from './namespace-checks.ts'
 import { presentNode } from './namespace-table.ts'
-import { TemplateCopies, type FirstContent } from './template-copies.ts'
+import { freeCopies, planCopies, type FirstContent } from './template-copies.ts'
 import type { NamespaceRecord, NamespaceKind } from './namespace-record.ts'
 
 export interface NewNamespace extends Omit<FirstContent, 'hosts'> {
@@ -35,7 +35,6 @@ export async function createNamespace(
   { name: given, kind, match, comment = '', ...content }: NewNamespace,
 ): Promise<NamespaceWritten> {
   const { core, reads } = write
-  const templates = new TemplateCopies(write)
   const name = checkNamespaceName(core, given)
   checkKind(kind)
   checkComment(comment)
@@ -43,7 +42,7 @@ export async function createNamespace(
   const path = parentPath === '' ? name : `${parentPath.normalize()}/${name}`
   return untilWon(core, path, async () => {
     const claim = await claimMatch(write, fields)
-    await templates.free(reads.get(parentPath), content)
+    await freeCopies(write, reads.get(parentPath), content)
     await freeContent(write, reads.get(parentPath))
     const parent = reads.get(parentPath)
     const branch = asParent(write, parent)
@@ -51,7 +50,7 @@ export async function createNamespace(
     checkDepth(core.tables.namespaces.place(parent).line.length)
     const id = drawUuid(core.options.random)
     const record: NamespaceRecord = { parent: parent.id, ...fields }
-    const copies = templates.plan(parent, { id, kind }, { ...content, hosts: write.hosts })
+    const copies = planCopies(write, parent, { ...content, id, kind, hosts: write.hosts })
     const revision = await commitOrLose(core, {
       compares: [
         ...isThere(parent),

@@ -1,10 +1,11 @@
 import type { Compare, Operation } from '../engine.ts'
 import type { CommitPart } from '../engine/commit-parts.ts'
-import { FAMILY, heldPrefix, type ListFamily } from '../key-schema.ts'
+import { FAMILY, heldPrefix } from '../key-schema.ts'
 import { claimsOf, type Claiming } from '../machines/host-claims.ts'
 import { guardHosts } from '../machines/host-guards.ts'
 import { OWN_TYPES } from '../resource-types/known-types.ts'
 import type { Properties } from '../resources/resource-record.ts'
+import type { ResourceTable } from '../resources/resource-table.ts'
 import { planRows } from '../resources/row-commit.ts'
 import { RowDraft } from '../resources/row-draft.ts'
 import { drawUuid } from '../uuid.ts'
@@ -22,78 +23,65 @@ export interface FirstContent extends Claiming {
 
 const NOT_COPIED: ReadonlySet<string> = new Set(Object.values(OWN_TYPES))
 
+/** Waits until no type that a new child gets is held. */
+export async function freeCopies(
+  { core, holds }: TreeParts,
+  parent: NamespaceNode,
+  content: FirstContent,
+): Promise<void> {
+  for (const type of typesOf(contentOf(core.tables, parent), parent, content))
+    await holds.free(type)
+}
+
 /**
  * Copies the templates of a namespace to a new child: to a leaf as resources, to an inner namespace
  * as templates. Later changes of the templates do not affect existing children. A parent that is
  * still a leaf becomes a branch in the same commit, so its resources are the templates.
+ *
+ * Throws the same errors as a write of resources.
  */
-export class TemplateCopies {
-  readonly #parts: TreeParts
-
-  constructor(parts: TreeParts) {
-    this.#parts = parts
-  }
-
-  /** Waits until no type that a new child gets is held. */
-  async free(parent: NamespaceNode, content: FirstContent): Promise<void> {
-    for (const type of this.#types(parent, content)) await this.#parts.holds.free(type)
-  }
-
-  /** Throws the same errors as a write of resources. */
-  plan(
-    parent: NamespaceNode,
-    child: Pick<NamespaceNode, 'id' | 'kind'>,
-    content: FirstContent,
-  ): CommitPart {
-    const { core, holds } = this.#parts
-    const family = child.kind === 'leaf' ? FAMILY.resource : FAMILY.template
-    const revision = core.view.revision
-    const prefix = heldPrefix(FAMILY.template, parent.id)
-    const compares: Compare[] = [{ kind: 'unchanged_since', prefix, revision }]
-    const operations: Operation[] = []
-    for (const type of this.#types(parent, content)) {
-      const draft = this.#draft(type, family, content)
-      for (const properties of this.#rows(type, parent, content)) {
-        draft.add(child.id, { id: drawUuid(core.options.random), properties })
-      }
-      const changes = Array.from(draft.changes())
-      const hosts = guardHosts(core, family === FAMILY.resource ? changes : [], {
-        isClaimChecked: content.hosts !== undefined,
-      })
-      compares.push(holds.isAsSeen(type), ...hosts.compares)
-      operations.push(...planRows(family, changes).operations, ...hosts.operations)
-    }
-    return { compares, operations }
-  }
-
-  #types(parent: NamespaceNode, { resources }: FirstContent): ReadonlySet<string> {
-    const types = [...contentOf(this.#parts.core.tables, parent).counts(parent.id).keys()]
-    return new Set([...types.filter((type) => !NOT_COPIED.has(type)), ...(resources?.keys() ?? [])])
-  }
-
-  *#rows(
-    type: string,
-    parent: NamespaceNode,
-    { resources, copyOf }: FirstContent,
-  ): Iterable<Properties> {
-    yield* resources?.get(type) ?? []
-    if (NOT_COPIED.has(type)) return
-    const table = contentOf(this.#parts.core.tables, parent)
-    for (const { properties } of table.rows(type, parent.id)) {
-      yield copyOf?.(type, properties) ?? properties
-    }
-  }
-
-  #draft(name: string, family: ListFamily, claiming: Claiming): RowDraft {
-    const { core, schemas } = this.#parts
+export function planCopies(
+  { core, holds, schemas }: TreeParts,
+  parent: NamespaceNode,
+  child: Pick<NamespaceNode, 'id' | 'kind'> & FirstContent,
+): CommitPart {
+  const { resources, copyOf } = child
+  const family = child.kind === 'leaf' ? FAMILY.resource : FAMILY.template
+  const templates = contentOf(core.tables, parent)
+  const revision = core.view.revision
+  const prefix = heldPrefix(FAMILY.template, parent.id)
+  const compares: Compare[] = [{ kind: 'unchanged_since', prefix, revision }]
+  const operations: Operation[] = []
+  for (const name of typesOf(templates, parent, child)) {
     const type = core.tables.types.get(name)
-    return new RowDraft({
+    const draft = new RowDraft({
       table: core.tables.rowsOf(family),
       type,
-      claims: claimsOf(core, claiming),
-      checkSchema: (properties) => {
-        schemas.check(type, properties)
-      },
+      claims: claimsOf(core, child),
+      checkSchema: (properties) => schemas.check(type, properties),
     })
+    const add = (properties: Properties) =>
+      draft.add(child.id, { id: drawUuid(core.options.random), properties })
+    for (const properties of resources?.get(name) ?? []) add(properties)
+    for (const { properties } of NOT_COPIED.has(name) ? [] : templates.rows(name, parent.id)) {
+      add(copyOf?.(name, properties) ?? properties)
+    }
+
+    const changes = Array.from(draft.changes())
+    const hosts = guardHosts(core, family === FAMILY.resource ? changes : [], {
+      isClaimChecked: child.hosts !== undefined,
+    })
+    compares.push(holds.isAsSeen(name), ...hosts.compares)
+    operations.push(...planRows(family, changes).operations, ...hosts.operations)
   }
+  return { compares, operations }
+}
+
+function typesOf(
+  templates: ResourceTable,
+  parent: NamespaceNode,
+  { resources }: FirstContent,
+): ReadonlySet<string> {
+  const types = [...templates.counts(parent.id).keys()]
+  return new Set([...types.filter((type) => !NOT_COPIED.has(type)), ...(resources?.keys() ?? [])])
 }

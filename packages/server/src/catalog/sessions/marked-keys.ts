@@ -1,6 +1,6 @@
 import { checkLimit } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
-import type { Signed } from '../history/history.ts'
+import type { Signed } from '../history/history-record.ts'
 import type { KvSyntax } from '../kv/kv-syntax.ts'
 import { kvKey } from '../key-schema.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
@@ -18,8 +18,14 @@ import {
   type StepFailure,
 } from './key-draft.ts'
 import type { MarkedKey } from './mark-table.ts'
-import { listMarked, listNames, sharedStart, storedRanges, visitBelow } from './marked-list.ts'
-import type { Below } from './marked-list.ts'
+import {
+  listMarked,
+  listNames,
+  sharedStart,
+  storedRanges,
+  visitBelow,
+  type Below,
+} from './marked-list.ts'
 import { writeFlags } from './records.ts'
 import { knownSession } from './sessions.ts'
 

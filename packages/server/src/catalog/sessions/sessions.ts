@@ -1,7 +1,7 @@
 import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import { getOrAdd, inSlices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
-import type { Signed } from '../history/history.ts'
+import type { Signed } from '../history/history-record.ts'
 import { putRecord } from '../json-record.ts'
 import type { AmongLeases, Holding } from '../leases/find-lease.ts'
 import type { Owned } from '../leases/lease-owners.ts'

@@ -255,7 +255,8 @@ export class LocalState {
   }
 
   async #tryToOpen(): Promise<boolean> {
-    const { generation, lane } = await this.#readState()
+    const reads = { compare: [], success: this.stateReads() }
+    const { generation, lane } = decodeState(await this.#options.client.read(METHODS.txn, reads))
     if (!generation) {
       if (this.#generation) throw contentGone()
       return await this.#begin()
@@ -285,12 +286,6 @@ export class LocalState {
       if (!(error instanceof EtcdFailure) || error.kind !== 'full') throw error
       return (await this.hasDone(id)) ? 'put' : 'full'
     }
-  }
-
-  async #readState(): Promise<State> {
-    const { client } = this.#options
-    const response = await client.read(METHODS.txn, { compare: [], success: this.stateReads() })
-    return decodeState(response)
   }
 
   /** The operations whose response `decodeState` decodes. */

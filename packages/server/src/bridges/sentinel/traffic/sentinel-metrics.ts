@@ -13,7 +13,7 @@
  */
 
 import type { SentinelMetrics, SentinelPoint } from '@rollcall/protocol'
-import { compareText } from '@rollcall/runtime'
+import { compareText, getOrAdd } from '@rollcall/runtime'
 import { loggedName, secondOf } from '@rollcall/sentinel'
 import type { Shares, Topic } from '../../calls/node-shares.ts'
 import type { CalledMachine } from '../callers.ts'
@@ -167,12 +167,9 @@ class AppMetrics {
   /** `roomOfNode` returns by how much the sums of all applications may grow. */
   constructor({ port, clock }: TrafficOptions, roomOfNode: () => number) {
     const room = () => Math.min(APP_POINTS_MAX - this.size, roomOfNode())
-    const fetch = (machine: CalledMachine) => {
-      const feed =
-        this.#feeds.get(machine.id) ?? new MetricFeed({ port, clock, sums: this.sums, room })
-      this.#feeds.set(machine.id, feed)
-      return feed.fetch(machine)
-    }
+    const newFeed = () => new MetricFeed({ port, clock, sums: this.sums, room })
+    const fetch = (machine: CalledMachine) =>
+      getOrAdd(this.#feeds, machine.id, newFeed).fetch(machine)
     this.#clock = clock
     this.#polls = new Polls({ fetch, everyMs: FETCH_EVERY_MS, clock })
   }
