@@ -11,15 +11,13 @@ import { Identity } from './whoami.ts'
 const time = (description: string) => Field.Integer(`${description}, in epoch milliseconds.`)
 
 const sighting = (description: string) =>
-  Type.Optional(
-    Type.Object(
-      {
-        at: time('By the clock of that node'),
-        node: Type.String(),
-        address: Optional.String('The IP address of the client.'),
-      },
-      { description },
-    ),
+  Optional.Object(
+    {
+      at: time('By the clock of that node'),
+      node: Type.String(),
+      address: Optional.String('The IP address of the client.'),
+    },
+    description,
   )
 
 export const TokenView = Type.Object({
@@ -61,9 +59,7 @@ export const PrincipalList = Type.Object({
     }),
   ),
   complete: Field.Boolean('Whether `caveats` is empty.'),
-  caveats: Type.Array(Type.String(), {
-    description: 'Sentences that say which tokens or uses may be missing.',
-  }),
+  caveats: Field.Array(Type.String(), 'Sentences that say which tokens or uses may be missing.'),
 })
 export type PrincipalList = Static<typeof PrincipalList>
 

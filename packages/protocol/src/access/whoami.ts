@@ -21,17 +21,13 @@ const Rule = Type.Object({
 
 export const Identity = Type.Object({
   principal: Type.String(),
-  principals: Optional.Array(Type.String(), {
-    description: 'All that the token of an issuer matches.',
-  }),
+  principals: Optional.Array(Type.String(), 'All that the token of an issuer matches.'),
   ...SUBJECT_FIELDS,
   expiresAt: Optional.Integer('When the credentials expire, in epoch milliseconds.'),
   by: Type.Enum(['token', 'certificate', 'network', 'secret', 'nothing'], {
     description: 'What has identified the principal; `secret` is another node.',
   }),
-  address: nullable(Type.String(), {
-    description: 'The IP address of the client, as the node sees it.',
-  }),
+  address: nullable(Type.String(), 'The IP address of the client, as the node sees it.'),
   env: Optional.String('The default env of requests to this node.'),
   allRights: Field.Boolean('Whether every call is allowed.'),
   rules: Type.Array(Rule),

@@ -5,17 +5,14 @@ import { CatalogAdmission, Cluster, ClusterLeader, MemberList } from '../cluster
 import { MemberRemoval, NewLeader } from '../cluster/cluster.ts'
 import { Diagnosis } from '../cluster/diagnosis.ts'
 import { Health, NotReady } from '../problem.ts'
-import { closedObject, Optional } from '../schemas.ts'
+import { closedObject, Field, Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { AUDIT_ROUTES } from './audit.ts'
 import { PAGING } from './parameters.ts'
 import { media, type Routes } from './route.ts'
 
 const Address = Type.String({ minLength: 1, maxLength: 512, description: '`host:port`.' })
-const Successor = Type.String({
-  ...Name,
-  description: 'The new leader. Default: any other member.',
-})
+const Successor = Field.Like(Name, 'The new leader. Default: any other member.')
 
 export const CLUSTER_ROUTES = {
   'GET /cluster': {

@@ -39,10 +39,7 @@ The id of an event is its \`revision\`. A client that reconnects with it in \`La
     needs: 'read coordination',
     params,
     query: {
-      after: Optional.Integer({
-        ...Revision,
-        description: 'The `revision` that the client already has.',
-      }),
+      after: Optional.Like(Revision, 'The `revision` that the client already has.'),
       wait: waitFor('another leader or value'),
       ...FRESHNESS,
     },

@@ -14,11 +14,10 @@ const Tag = Type.String({ minLength: 1, maxLength: LIMITS.tagMaxLength })
 
 export const FILTERS = {
   zone: Type.Optional(Name),
-  near: Optional.String({
-    ...Name,
-    description:
-      'Lists the instances of this zone first. Default: the header `X-Rollcall-Zone`, or else the site of the node.',
-  }),
+  near: Optional.Like(
+    Name,
+    'Lists the instances of this zone first. Default: the header `X-Rollcall-Zone`, or else the site of the node.',
+  ),
   status: Type.Optional(InstanceStatus),
   tag: several(Tag, 'Repeat it to require several.'),
   version: Optional.String({ maxLength: LIMITS.versionMaxLength }),

@@ -190,9 +190,7 @@ With a growing number in the header \`X-Rollcall-Sequence\`, a request that arri
     isKeyed: true,
     params: OF_GROUP,
     query: {
-      force: Optional.Enum(['true'], {
-        description: 'Also if it has members, which lose their shards.',
-      }),
+      force: Optional.Enum(['true'], 'Also if it has members, which lose their shards.'),
     },
     answers: { 204: null },
     errors: ['not_empty', 'group_not_found'],

@@ -47,10 +47,7 @@ export const HOLDER_ROUTES = {
     orIn,
     query: {
       prefix: Optional.String('Default: every key.'),
-      session: Optional.String({
-        ...Name,
-        description: 'Only the keys of the session with this id.',
-      }),
+      session: Optional.Like(Name, 'Only the keys of the session with this id.'),
       ...PAGING,
       ...FRESHNESS,
     },

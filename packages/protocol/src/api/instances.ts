@@ -13,10 +13,7 @@ const path = { service: 'web', id: 'web-1' }
 
 const PLACE = {
   env: Type.Optional(Name),
-  zone: Optional.String({
-    ...Name,
-    description: 'Required only if the instance is registered in several zones.',
-  }),
+  zone: Optional.Like(Name, 'Required only if the instance is registered in several zones.'),
 }
 const session = Type.Optional(Session)
 const sought = (maxLength: number, description: string) =>

@@ -18,10 +18,7 @@ const Bytes = media<Uint8Array | undefined>(
 
 const READING = {
   ...FRESHNESS,
-  after: Optional.Integer({
-    ...Revision,
-    description: 'The revision that the client already has.',
-  }),
+  after: Optional.Like(Revision, 'The revision that the client already has.'),
   wait: waitFor('a change'),
 }
 
@@ -132,10 +129,7 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
     needs: 'read keys',
     ...OF_KEY,
     query: {
-      revision: Optional.Integer({
-        ...Revision,
-        description: 'Return only this version, with its value.',
-      }),
+      revision: Optional.Like(Revision, 'Return only this version, with its value.'),
       ...FRESHNESS,
     },
     answers: { 200: KvHistory },

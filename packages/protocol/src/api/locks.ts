@@ -18,9 +18,7 @@ The same owner with the same lease keeps its place and its token, and gets \`alr
     params,
     query: {
       wait: waitFor('the lock'),
-      queue: Optional.Enum(['keep'], {
-        description: 'Stay in the queue if the lock is not free in time.',
-      }),
+      queue: Optional.Enum(['keep'], 'Stay in the queue if the lock is not free in time.'),
     },
     body: AcquireBody,
     answers: { 200: HeldLock, 202: QueuedLock },

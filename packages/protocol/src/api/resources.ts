@@ -1,4 +1,4 @@
-import { Type, type TString } from 'typebox'
+import { Type } from 'typebox'
 import { ResourceType, ResourceTypeList, TypeBody } from '../resources/resource-type.ts'
 import { AgentRuleList, BatchAnswer, BatchBody, BatchCheck } from '../resources/resource.ts'
 import { NewResource, PlacementAnswer, PlacementBody } from '../resources/resource.ts'
@@ -11,8 +11,6 @@ import { Name } from '../services/instance.ts'
 import { FRESHNESS, PAGING, switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 
-const text = (description: string): TString => Field.String(description)
-
 const params = {
   type: Type.String({
     minLength: 1,
@@ -24,14 +22,12 @@ const withId = { ...params, id: Type.String({ minLength: 1 }) }
 const template = switchFor(
   'the templates that a branch copies to new namespaces, instead of resources',
 )
-const IN_ONE = { ns: text('The path of the namespace. Required.'), template }
+const IN_ONE = { ns: Field.String('The path of the namespace. Required.'), template }
 const IN_ONE_OR_ALL = {
-  ns: Type.Optional(
-    text('Only this namespace, not those below. Default: all that contain the id.'),
-  ),
+  ns: Optional.String('Only this namespace, not those below. Default: all that contain the id.'),
   template,
 }
-const SUBTREE = Type.Optional(text('This namespace and those below it. Default: the root.'))
+const SUBTREE = Optional.String('This namespace and those below it. Default: the root.')
 
 /** One resource if the request names a namespace. Otherwise a list, since several may contain the same id. */
 const OneOrAll = Type.Union([Resource, ResourceRows])
@@ -227,12 +223,12 @@ An expression skips values that are too long for it: those with more characters 
     query: {
       type: Optional.String({ minLength: 1, description: 'Default: all types.' }),
       ns: SUBTREE,
-      q: Type.Optional(text('The text to search for in every property and in the id.')),
+      q: Optional.String('The text to search for in every property and in the id.'),
       key: Optional.String({
         minLength: 1,
         description: 'The property to search in; `_id` is the id.',
       }),
-      value: Type.Optional(text('The text to search for in the property `key`.')),
+      value: Optional.String('The text to search for in the property `key`.'),
       mode: Optional.Enum([...SEARCH_MODES], {
         description: 'Default exact. regex: an RE2 expression that matches anywhere in the value.',
       }),

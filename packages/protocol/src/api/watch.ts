@@ -28,11 +28,10 @@ The stream lasts until one side closes the connection, and errors come only befo
         maxLength: 256,
         description: 'The last event id, to resume. The header `Last-Event-ID` overrides it.',
       }),
-      from: Optional.Integer({
-        ...Revision,
-        description:
-          'A revision of the catalog, after which the stream starts, without a snapshot. An event id overrides it.',
-      }),
+      from: Optional.Like(
+        Revision,
+        'A revision of the catalog, after which the stream starts, without a snapshot. An event id overrides it.',
+      ),
     }),
     answers: { 200: media('text/event-stream', Type.String()) },
     errors: ['too_many_watchers', 'shutting_down', 'unavailable', 'namespace_not_found'],

@@ -86,14 +86,10 @@ export const RestoreStatus = Type.Object({
       '`verifying`: receives and checks the file. `writing`: writes the new content. `flipping`: activates it. `cleaning`: reads it, and deletes the old content.',
   }),
   generation: Generation,
-  progress: nullable(Type.Number(), {
-    description: 'Progress of this state, 0 to 1; null if unknown.',
-  }),
-  error: Type.Optional(
-    Type.Object(
-      { code: Type.String(), detail: Type.String() },
-      { description: 'Why the last restore failed, which then changed nothing.' },
-    ),
+  progress: nullable(Type.Number(), 'Progress of this state, 0 to 1; null if unknown.'),
+  error: Optional.Object(
+    { code: Type.String(), detail: Type.String() },
+    'Why the last restore failed, which then changed nothing.',
   ),
 })
 export type RestoreStatus = Static<typeof RestoreStatus>

@@ -21,9 +21,7 @@ export const ZoneView = Type.Object({
       'This node has all changes of the zone that are older than this, which is up to 3,000 in normal operation; null before the first copy.',
   }),
   instances: Field.Integer('Its instances that this node shows, without its nodes.'),
-  services: Type.Array(Type.String(), {
-    description: 'The services that this node copies; `*` matches any text.',
-  }),
+  services: Field.Array(Type.String(), 'The services that this node copies; `*` matches any text.'),
   via: nullable(Type.String(), {
     description: 'The node that sends the changes: a peer, or `ZONE/NODE` in the other zone.',
   }),
@@ -103,11 +101,7 @@ export const CatalogView = Type.Object({
   }),
   clusterToken: Optional.String('Identifies the cluster of nodes that stores the catalog.'),
   foundedAt: Optional.Integer('Epoch milliseconds; when that cluster was founded.'),
-  member: Type.Optional(
-    Type.Object(OwnMemberView.properties, {
-      description: 'Only with `--raft`: that of this node.',
-    }),
-  ),
+  member: Optional.Object(OwnMemberView.properties, 'Only with `--raft`: that of this node.'),
   etcdVersion: Optional.String('Only with etcd: that of the queried member.'),
   etcdMembers: Optional.Array(EtcdMemberView, {
     description: 'Only with etcd. Absent, like `etcdVersion`, if its user may not read the status.',
@@ -128,9 +122,7 @@ export type CatalogMember = Static<typeof CatalogMember>
 
 const unlessUnknown = (description: string) => nullable(Type.Integer(), { description })
 
-const zones = Optional.Array(ZoneView, {
-  description: 'The other zones; absent if there are none.',
-})
+const zones = Optional.Array(ZoneView, 'The other zones; absent if there are none.')
 
 export const Cluster = Type.Object({
   node: Field.String('The node that answers.'),
@@ -158,9 +150,7 @@ export const Cluster = Type.Object({
     records: Field.Integer('Number of records, including tombstones.'),
     root: Field.String('Hexadecimal digest of all records, equal on nodes with the same records.'),
   }),
-  catalog: nullable(CatalogView, {
-    description: 'Null on a node without a catalog.',
-  }),
+  catalog: nullable(CatalogView, 'Null on a node without a catalog.'),
   zones,
 })
 export type Cluster = Static<typeof Cluster>
@@ -203,9 +193,7 @@ export const Member = Type.Object({
         'Milliseconds by which its wall clock is ahead of that of this node; null if unknown.',
       ),
     }),
-    catalog: nullable(CatalogMember, {
-      description: 'Null for a node without `--raft`.',
-    }),
+    catalog: nullable(CatalogMember, 'Null for a node without `--raft`.'),
   }),
 })
 export type Member = Static<typeof Member>
@@ -220,16 +208,12 @@ export const MemberList = Type.Object({
 export type MemberList = Static<typeof MemberList>
 
 export const MemberRemoval = Type.Object({
-  planes: Type.Array(Type.Enum(['instances', 'catalog']), {
-    description: 'The planes that the node is leaving.',
-  }),
+  planes: Field.Array(Type.Enum(['instances', 'catalog']), 'The planes that the node is leaving.'),
 })
 export type MemberRemoval = Static<typeof MemberRemoval>
 
 export const ClusterLeader = Type.Object({
-  leader: nullable(Type.String(), {
-    description: 'The node that leads the catalog; null for an external etcd.',
-  }),
+  leader: nullable(Type.String(), 'The node that leads the catalog; null for an external etcd.'),
   http: nullable(Type.String(), {
     description:
       'The address of the leader, `http://host:port` or `https://host:port`; null for an external etcd.',

@@ -6,7 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { LeaseId, Revision } from '../keys/kv.ts'
-import { closedObject, Field, nullable } from '../schemas.ts'
+import { closedObject, Field, nullable, pageOf } from '../schemas.ts'
 
 const Candidate = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
 const Token = Type.Integer({
@@ -41,7 +41,6 @@ export const CampaignAnswer = Type.Object({
   position: Field.Integer('How many candidates are ahead; 0 for the leader.'),
   leader: nullable(Leader),
 })
-export type CampaignAnswer = Static<typeof CampaignAnswer>
 
 export const ProclaimBody = closedObject({ candidate: Candidate, token: Token, valueBase64: Value })
 
@@ -69,8 +68,5 @@ export const ElectionSummary = Type.Object({
 })
 export type ElectionSummary = Static<typeof ElectionSummary>
 
-export const ElectionList = Type.Object({
-  elections: Type.Array(ElectionSummary),
-  next: nullable(Type.String()),
-})
+export const ElectionList = pageOf({ elections: Type.Array(ElectionSummary) })
 export type ElectionList = Static<typeof ElectionList>

@@ -7,7 +7,7 @@
 import { Type, type Static } from 'typebox'
 import { LeaseId, Revision } from '../keys/kv.ts'
 import { FAILURE_LIMITS } from '../limits.ts'
-import { closedObject, Field, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, nullable, Optional, pageOf } from '../schemas.ts'
 
 const Text = Type.String({ minLength: 1 })
 const Count = Type.Integer({ minimum: 0 })
@@ -106,10 +106,7 @@ const Token = Type.Integer({
   ...Revision,
   description: 'The fencing token. Each grant of a shard has a greater one than all before.',
 })
-export const Received = Type.Integer({
-  ...Revision,
-  description: 'The last generation that the member has received.',
-})
+export const Received = Field.Like(Revision, 'The last generation that the member has received.')
 const Generation = Field.Integer('The number of a change of the assignments.')
 
 export const JoinedMember = Type.Object({
@@ -225,10 +222,7 @@ const Summary = {
 export const GroupSummary = Type.Object(Summary)
 export type GroupSummary = Static<typeof GroupSummary>
 
-export const GroupList = Type.Object({
-  groups: Type.Array(GroupSummary),
-  next: nullable(Type.String()),
-})
+export const GroupList = pageOf({ groups: Type.Array(GroupSummary) })
 export type GroupList = Static<typeof GroupList>
 
 export const GroupView = Type.Object(
@@ -236,16 +230,12 @@ export const GroupView = Type.Object(
     ...Summary,
     settings: Type.Object(SETTINGS, { title: 'settings' }),
     revision: Type.Integer({ ...Revision, description: 'The revision of the settings.' }),
-    coordinator: nullable(Type.String(), {
-      description: 'The node that assigns the shards.',
-    }),
+    coordinator: nullable(Type.String(), 'The node that assigns the shards.'),
     members: Type.Array(GroupMember),
     drained: Optional.Array(Type.String(), {
       description: 'Members that are absent, and stay drained or disabled when they return.',
     }),
-    failures: Optional.Array(ShardFailure, {
-      description: 'Up to 100 of the failing shards, oldest first.',
-    }),
+    failures: Optional.Array(ShardFailure, 'Up to 100 of the failing shards, oldest first.'),
     idle: Type.Record(Type.String(), Type.Integer(), {
       description:
         'Unassigned shards by reason: `no_member`, `affinity` (no member has the label), `capacity` (all members are full), `awaiting_release` (the last owner has not stopped yet), `pending` (a node is about to assign them), `limit` (all groups together have too many shards).',
@@ -276,8 +266,5 @@ export const ShardView = Type.Object({
 })
 export type ShardView = Static<typeof ShardView>
 
-export const ShardList = Type.Object({
-  shards: Type.Array(ShardView),
-  next: nullable(Type.String()),
-})
+export const ShardList = pageOf({ shards: Type.Array(ShardView) })
 export type ShardList = Static<typeof ShardList>

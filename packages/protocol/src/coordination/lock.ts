@@ -6,7 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { LeaseId, Revision } from '../keys/kv.ts'
-import { closedObject, Field, nullable } from '../schemas.ts'
+import { closedObject, Field, nullable, pageOf } from '../schemas.ts'
 
 const Owner = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
 const Token = Type.Integer({
@@ -37,7 +37,6 @@ export const QueuedLock = Type.Object({
 export type QueuedLock = Static<typeof QueuedLock>
 
 export const ReleaseBody = closedObject({ owner: Owner, token: Token })
-export type ReleaseBody = Static<typeof ReleaseBody>
 
 export const LockView = Type.Object({
   name: Type.String(),
@@ -57,10 +56,7 @@ export const LockSummary = Type.Object({
 })
 export type LockSummary = Static<typeof LockSummary>
 
-export const LockList = Type.Object({
-  locks: Type.Array(LockSummary),
-  next: nullable(Type.String()),
-})
+export const LockList = pageOf({ locks: Type.Array(LockSummary) })
 export type LockList = Static<typeof LockList>
 
 export const CheckBody = closedObject({ token: Token })

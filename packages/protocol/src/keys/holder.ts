@@ -5,10 +5,8 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { Field, nullable, Optional } from '../schemas.ts'
+import { Field, Optional, pageOf } from '../schemas.ts'
 import { KeySession } from './kv.ts'
-
-const Next = nullable(Type.String())
 
 export const HolderKind = Type.Enum(['lease', 'session'])
 export type HolderKind = Static<typeof HolderKind>
@@ -19,7 +17,6 @@ const Held = Type.Object({
   }),
   name: Type.String(),
 })
-type Held = Static<typeof Held>
 
 export const Holder = Type.Object({
   kind: HolderKind,
@@ -39,7 +36,7 @@ export const Holder = Type.Object({
 })
 export type Holder = Static<typeof Holder>
 
-export const HolderList = Type.Object({ holders: Type.Array(Holder), next: Next })
+export const HolderList = pageOf({ holders: Type.Array(Holder) })
 export type HolderList = Static<typeof HolderList>
 
 export const EndedHolders = Type.Object({
@@ -57,5 +54,5 @@ export type SessionView = Static<typeof SessionView>
 export const HeldKey = Type.Object({ key: Type.String(), session: KeySession })
 export type HeldKey = Static<typeof HeldKey>
 
-export const HeldKeyList = Type.Object({ keys: Type.Array(HeldKey), next: Next })
+export const HeldKeyList = pageOf({ keys: Type.Array(HeldKey) })
 export type HeldKeyList = Static<typeof HeldKeyList>

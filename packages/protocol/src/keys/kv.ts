@@ -124,7 +124,6 @@ const Versions = Type.Integer({
 })
 
 export const KvRetentionBody = closedObject({ versions: Versions })
-export type KvRetentionBody = Static<typeof KvRetentionBody>
 
 export const KvRetentionRule = Type.Object({ prefix: Type.String(), versions: Type.Integer(KEPT) })
 export type KvRetentionRule = Static<typeof KvRetentionRule>

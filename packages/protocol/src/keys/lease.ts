@@ -6,16 +6,10 @@
 
 import { Type, type Static } from 'typebox'
 import { LIMITS } from '../limits.ts'
-import { closedObject, Field, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, Optional, pageOf } from '../schemas.ts'
 import { LeaseId } from './kv.ts'
 
-const LEASE_STATES = ['CREATE', 'ALIVE'] as const
-export type LeaseState = (typeof LEASE_STATES)[number]
-
-const LEASE_KINDS = ['native', 'raftd'] as const
-export type LeaseKind = (typeof LEASE_KINDS)[number]
-
-const State = Type.Enum([...LEASE_STATES], {
+const State = Type.Enum(['CREATE', 'ALIVE'], {
   description: '`CREATE` until the lease is used for the first time, then `ALIVE`.',
 })
 const GrantedTtl = Field.Integer('The granted ttl: whole seconds, at least 2,000.')
@@ -36,27 +30,24 @@ export const GrantAnswer = Type.Object({
   ttlMs: GrantedTtl,
   state: State,
 })
-export type GrantAnswer = { id: number; name: string; ttlMs: number; state: LeaseState }
+export type GrantAnswer = Static<typeof GrantAnswer>
 
-const Kind = Type.Enum([...LEASE_KINDS], {
+const Kind = Type.Enum(['native', 'raftd'], {
   description: 'The protocol that granted the lease: this API, or [raftd](raftd.md).',
 })
 
 export const LeaseSummary = Type.Object({ ...GrantAnswer.properties, kind: Kind })
-export type LeaseSummary = GrantAnswer & { kind: LeaseKind }
+export type LeaseSummary = Static<typeof LeaseSummary>
 
-export const LeaseList = Type.Object({
-  leases: Type.Array(LeaseSummary),
-  next: nullable(Type.String()),
-})
-export type LeaseList = { leases: LeaseSummary[]; next: string | null }
+export const LeaseList = pageOf({ leases: Type.Array(LeaseSummary) })
+export type LeaseList = Static<typeof LeaseList>
 
 export const LeaseView = Type.Object({
   ...LeaseSummary.properties,
   remainingMs: Field.Integer('Time until the lease ends if it is not renewed.'),
   keys: Type.Array(Type.String(), { description: 'The keys that end with the lease.' }),
 })
-export type LeaseView = LeaseSummary & { remainingMs: number; keys: string[] }
+export type LeaseView = Static<typeof LeaseView>
 
 export const RenewedLease = Type.Object({ id: Type.Integer(), ttlMs: GrantedTtl })
 export type RenewedLease = Static<typeof RenewedLease>
@@ -64,7 +55,6 @@ export type RenewedLease = Static<typeof RenewedLease>
 export const KeepAliveBody = closedObject({
   ids: Type.Array(LeaseId, { description: 'Up to 10,000.' }),
 })
-export type KeepAliveBody = Static<typeof KeepAliveBody>
 
 export const KeepAliveAnswer = Type.Object({
   renewed: Type.Array(RenewedLease),

@@ -8,10 +8,7 @@ import { Type, type Static } from 'typebox'
 import { closedObject, Field, Optional } from '../schemas.ts'
 import { Key, KeyFlags, LeaseId, Revision } from './kv.ts'
 
-const COMPARE_OPS = ['=', '<', '>'] as const
-export type CompareOp = (typeof COMPARE_OPS)[number]
-
-const op = Optional.Enum([...COMPARE_OPS], {
+const op = Optional.Enum(['=', '<', '>'], {
   description:
     'How the revision of the key must compare with the given one; default `=`. A missing key has 0.',
 })
@@ -20,11 +17,10 @@ const Prefix = Type.String()
 const Base64 = Field.String('The exact value, up to 1 MiB.')
 const exists = Field.Boolean('Whether the key must exist, or must not.')
 const empty = Type.Literal(true, { description: 'Always `true`: no key must have the prefix.' })
-const unchangedSince = Type.Integer({
-  ...Revision,
-  description:
-    'No existing key with the prefix must have been put after this revision. Deletes do not count.',
-})
+const unchangedSince = Field.Like(
+  Revision,
+  'No existing key with the prefix must have been put after this revision. Deletes do not count.',
+)
 
 export const TxnCompare = Type.Union(
   [
@@ -37,13 +33,7 @@ export const TxnCompare = Type.Union(
   ],
   { title: 'compare' },
 )
-export type TxnCompare =
-  | { key: string; exists: boolean }
-  | { key: string; modRevision: number; op?: CompareOp }
-  | { key: string; createRevision: number; op?: CompareOp }
-  | { key: string; valueBase64: string }
-  | { prefix: string; empty: true }
-  | { prefix: string; unchangedSince: number }
+export type TxnCompare = Static<typeof TxnCompare>
 
 const Put = closedObject({
   key: Key,
@@ -68,11 +58,7 @@ export const TxnBody = closedObject({
   then: Optional.Array(TxnOperation, { description: 'Run in order if all compares are true.' }),
   otherwise: Optional.Array(TxnOperation, { description: 'Run if a compare is false.' }),
 })
-export interface TxnBody {
-  compares?: TxnCompare[]
-  then?: TxnOperation[]
-  otherwise?: TxnOperation[]
-}
+export type TxnBody = Static<typeof TxnBody>
 
 export const TxnResult = Type.Union([
   Type.Object({ put: Type.Object({ modRevision: Type.Integer() }) }),

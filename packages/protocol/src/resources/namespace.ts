@@ -83,9 +83,6 @@ export const NamespacePatch = closedObject({
   }),
   match: Type.Optional(nullable(Type.String(), MATCH)),
   comment: Optional.String(),
-  ifRevision: Optional.Integer({
-    ...Revision,
-    description: 'Change it only if this is its revision.',
-  }),
+  ifRevision: Optional.Like(Revision, 'Change it only if this is its revision.'),
 })
 export type NamespacePatch = Static<typeof NamespacePatch>

@@ -5,7 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { closedObject, Field, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, nullable, Optional, pageOf } from '../schemas.ts'
 
 export const TypeBody = closedObject({
   primaryKey: Optional.String({
@@ -63,8 +63,5 @@ export const ResourceType = Type.Object(
 )
 export type ResourceType = Static<typeof ResourceType>
 
-export const ResourceTypeList = Type.Object({
-  types: Type.Array(ResourceType),
-  next: nullable(Type.String()),
-})
+export const ResourceTypeList = pageOf({ types: Type.Array(ResourceType) })
 export type ResourceTypeList = Static<typeof ResourceTypeList>

@@ -6,7 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { Revision } from '../keys/kv.ts'
-import { closedObject, Field, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, nullable, Optional, pageOf } from '../schemas.ts'
 
 const Properties = Type.Record(Type.String(), Type.String(), {
   description: 'Names and values, both strings.',
@@ -39,10 +39,7 @@ export const Resource = Type.Object(
 )
 export type Resource = Static<typeof Resource>
 
-export const ResourceList = Type.Object({
-  resources: Type.Array(Resource),
-  next: nullable(Type.String()),
-})
+export const ResourceList = pageOf({ resources: Type.Array(Resource) })
 export type ResourceList = Static<typeof ResourceList>
 
 /** All rows of one id, which may be in several namespaces. */
@@ -68,17 +65,11 @@ export type ReplaceAnswer = Static<typeof ReplaceAnswer>
 
 export const ResourcePatch = closedObject({
   properties: PropertiesPatch,
-  ifRevision: Optional.Integer({
-    ...Revision,
-    description: 'Change it only if this is its revision.',
-  }),
+  ifRevision: Optional.Like(Revision, 'Change it only if this is its revision.'),
 })
 
 const RowId = Type.String({ minLength: 1 })
-const ifRevision = Optional.Integer({
-  ...Revision,
-  description: 'Only if this was its revision before the batch.',
-})
+const ifRevision = Optional.Like(Revision, 'Only if this was its revision before the batch.')
 
 export const ResourceOperation = Type.Union([
   closedObject({
@@ -131,9 +122,7 @@ export type PlacementAnswer = Static<typeof PlacementAnswer>
 export const TransferBody = closedObject({
   from: Path,
   to: Path,
-  ids: Type.Array(RowId, {
-    description: 'Distinct ids: up to 2,000 for a move, and 4,000 for a copy.',
-  }),
+  ids: Field.Array(RowId, 'Distinct ids: up to 2,000 for a move, and 4,000 for a copy.'),
 })
 export type TransferBody = Static<typeof TransferBody>
 

@@ -7,7 +7,7 @@
 
 import { invalidArgument, limitExceeded, type RegistryError } from '../errors.ts'
 import { isObject } from '../text/mismatch.ts'
-import { closest } from '../text/words.ts'
+import { closest, shortened } from '../text/words.ts'
 import { conflictsIn, faultOf } from './faults.ts'
 import {
   appliesTo,
@@ -20,7 +20,6 @@ import { isGatewayKind, type SentinelRule, type SentinelRuleKind } from './senti
 const RULES_MAX = 10_000
 /** Resources can be SQL statements, or signatures of methods. */
 const TEXT_MAX = 16_384
-const SHOWN_MAX = 60
 
 /** The original dashboard adds these, and a number of its own as `id`. */
 const OF_DASHBOARD = ['app', 'ip', 'port', 'gmtCreate', 'gmtModified']
@@ -232,8 +231,4 @@ function refused({ index, path }: Place, reason: string): RegistryError {
   const subject = path === '' ? '' : `: ${JSON.stringify(path)}`
   const field = `body.rules[${index}]${path === '' ? '' : `.${path}`}`
   return invalidArgument(`Rule ${index + 1}${subject} ${reason}.`, { field, index, reason })
-}
-
-function shortened(text: string): string {
-  return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text
 }

@@ -6,7 +6,7 @@
 
 import { Type, type Static } from 'typebox'
 import { SUBJECT_FIELDS } from '../access/subject.ts'
-import { closedObject, Field, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, Optional, pageOf } from '../schemas.ts'
 
 export const SENTINEL_RULE_KINDS = [
   'flow',
@@ -34,9 +34,7 @@ const Kind = Type.Enum([...SENTINEL_RULE_KINDS])
 const Rule = Type.Record(Type.String(), Type.Unknown(), {
   examples: [{ resource: 'checkout', count: 5 }],
 })
-const Rules = Type.Array(Rule, {
-  description: "In Sentinel's own format.",
-})
+const Rules = Field.Array(Rule, "In Sentinel's own format.")
 const IfRevision = Optional.Integer({
   minimum: 0,
   maximum: Number.MAX_SAFE_INTEGER,
@@ -106,7 +104,7 @@ export const SentinelAdoption = Type.Object({
 })
 export type SentinelAdoption = Static<typeof SentinelAdoption>
 
-export const SentinelAppList = Type.Object({
+export const SentinelAppList = pageOf({
   apps: Type.Array(
     Type.Object({
       app: Type.String(),
@@ -118,7 +116,6 @@ export const SentinelAppList = Type.Object({
       }),
     }),
   ),
-  next: nullable(Type.String()),
 })
 export type SentinelAppList = Static<typeof SentinelAppList>
 

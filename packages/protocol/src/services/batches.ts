@@ -39,9 +39,7 @@ export type InstanceRef = Static<typeof InstanceRef>
 export const HeartbeatsAnswer = Type.Object({
   renewed: Field.Integer('The number of renewed instances.'),
   missing: Type.Array(InstanceRef, { description: 'Register these again.' }),
-  superseded: Type.Array(InstanceRef, {
-    description: 'A newer process has registered these; stop renewing them.',
-  }),
+  superseded: Field.Array(InstanceRef, 'A newer process has registered these; stop renewing them.'),
   homes: Type.Optional(
     Type.Record(Type.String(), Type.Array(Type.Integer()), {
       description: 'With `homes=1`: for each node id, the indexes of its instances in the request.',

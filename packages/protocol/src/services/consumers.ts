@@ -54,9 +54,7 @@ export const Coverage = Type.Object({
   complete: Field.Boolean(
     'Whether every node has answered, and has noted every caller for a whole day.',
   ),
-  caveats: Type.Array(Type.String(), {
-    description: 'Sentences that say what this answer cannot know.',
-  }),
+  caveats: Field.Array(Type.String(), 'Sentences that say what this answer cannot know.'),
 })
 export type Coverage = Static<typeof Coverage>
 

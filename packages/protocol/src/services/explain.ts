@@ -69,7 +69,6 @@ const HistoryEvent = Type.Object({
   node: Type.String(),
   detail: Optional.String(),
 })
-type HistoryEvent = Static<typeof HistoryEvent>
 
 export const SimilarName = Type.Object({
   env: Type.String(),
@@ -83,27 +82,21 @@ export const Explanation = Type.Object({
   verdict: Type.Enum([...VERDICTS]),
   sentence: Field.String('The verdict as a sentence, with what to do about it.'),
   instance: Type.Optional(Instance),
-  traffic: Type.Optional(
-    Type.Object(
-      {
-        state: Type.Enum([...TRAFFIC_STATES], {
-          description:
-            '`up` gets traffic. `zero_weight`, `held` and `unreachable` get it only while no instance is in an earlier state.',
-        }),
-        share: Type.Optional(
-          Type.Number({
-            description:
-              'From 0 to 1, for the callers at the site of the node. Absent in a service of more than 2,000 instances.',
-          }),
-        ),
-      },
-      { description: 'Whether `instance` gets traffic.' },
-    ),
+  traffic: Optional.Object(
+    {
+      state: Type.Enum([...TRAFFIC_STATES], {
+        description:
+          '`up` gets traffic. `zero_weight`, `held` and `unreachable` get it only while no instance is in an earlier state.',
+      }),
+      share: Optional.Number(
+        'From 0 to 1, for the callers at the site of the node. Absent in a service of more than 2,000 instances.',
+      ),
+    },
+    'Whether `instance` gets traffic.',
   ),
-  overdue: Type.Optional(
-    Type.Object(OverdueInstance.properties, {
-      description: 'Only if the heartbeat of `instance` is overdue.',
-    }),
+  overdue: Optional.Object(
+    OverdueInstance.properties,
+    'Only if the heartbeat of `instance` is overdue.',
   ),
   elsewhere: Type.Array(
     Type.Object({ env: Type.String(), zone: Type.String(), id: Type.String() }),
@@ -112,10 +105,9 @@ export const Explanation = Type.Object({
     description:
       'For an unknown name: up to 5 visible ones that differ in letter case, in `-`, `_` and `.`, or by one typing error, the closest first.',
   }),
-  askedBy: Type.Optional(
-    Type.Object(ConsumerSummary.properties, {
-      description: 'The consumers of a service without an instance up, for those who may write it.',
-    }),
+  askedBy: Optional.Object(
+    ConsumerSummary.properties,
+    'The consumers of a service without an instance up, for those who may write it.',
   ),
   history: Type.Array(HistoryEvent, { description: 'Up to 64 events, oldest first.' }),
   node: Field.String('The node that answers.'),

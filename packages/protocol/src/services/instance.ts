@@ -73,9 +73,7 @@ export const RegisterBody = closedObject({
   persistent: Optional.Boolean(
     'The instance needs no renewals, and stays until a cancel without a session. `session` is ignored.',
   ),
-  checks: Optional.Array(Check, {
-    description: 'Up to 8, which the nodes run. Needs `persistent`.',
-  }),
+  checks: Optional.Array(Check, 'Up to 8, which the nodes run. Needs `persistent`.'),
   removeAfterDownMs: Optional.Integer({
     minimum: LIMITS.checkIntervalMinMs,
     maximum: Number.MAX_SAFE_INTEGER,
@@ -92,13 +90,11 @@ export const PatchBody = closedObject({
   statusOverride: Type.Optional(nullable(InstanceStatus)),
   metadata: Type.Optional(nullable(MetadataPatch)),
   weight: Type.Optional(nullable(Weight)),
-  exactWeight: Type.Optional(
-    Type.Number({
-      minimum: 0,
-      maximum: LIMITS.weightMax,
-      description: 'A weight with a fraction.',
-    }),
-  ),
+  exactWeight: Optional.Number({
+    minimum: 0,
+    maximum: LIMITS.weightMax,
+    description: 'A weight with a fraction.',
+  }),
   resetWeight: Optional.Boolean('If true, the instance gets the weight of its client again.'),
 })
 export type PatchBody = Static<typeof PatchBody>
@@ -148,30 +144,21 @@ export const Instance = Type.Object(
     addresses: Type.Array(Type.String()),
     version: Type.String(),
     weight: Field.Integer('The effective weight: that of an operator, if set.'),
-    exactWeight: Type.Optional(
-      Type.Number({ description: 'Only if the weight has a fraction, which `weight` rounds.' }),
-    ),
+    exactWeight: Optional.Number('Only if the weight has a fraction, which `weight` rounds.'),
     tags: Type.Array(Type.String()),
     metadata: Type.Record(Type.String(), Type.String()),
     status: Type.Enum([...INSTANCE_STATUSES], {
       description: 'The effective status: the override if there is one.',
     }),
     statusReason: Optional.String('From its client or a failed check; absent during an override.'),
-    statusOverride: Optional.Enum([...INSTANCE_STATUSES], {
-      description: 'Only if an operator has set it.',
-    }),
-    clientValues: Type.Optional(
-      Type.Object(
-        {
-          status: Optional.Enum([...INSTANCE_STATUSES]),
-          weight: Type.Optional(Type.Number()),
-          metadata: Type.Optional(MetadataPatch),
-        },
-        {
-          description:
-            'The fields that an operator has set, with the values of the client. Null is a key that the client has not registered.',
-        },
-      ),
+    statusOverride: Optional.Enum([...INSTANCE_STATUSES], 'Only if an operator has set it.'),
+    clientValues: Optional.Object(
+      {
+        status: Optional.Enum([...INSTANCE_STATUSES]),
+        weight: Type.Optional(Type.Number()),
+        metadata: Type.Optional(MetadataPatch),
+      },
+      'The fields that an operator has set, with the values of the client. Null is a key that the client has not registered.',
     ),
     persistent: Optional.Boolean('True if it stays without renewals; otherwise absent.'),
     connected: Optional.Boolean(
@@ -180,18 +167,13 @@ export const Instance = Type.Object(
     protocol: Optional.String(
       `The protocol that registered it, if known: ${PROTOCOLS.join(', ')}.`,
     ),
-    registeredBy: Type.Optional(
-      Type.Object(
-        {
-          principal: Optional.String(),
-          ...SUBJECT_FIELDS,
-          address: Optional.String(),
-        },
-        {
-          description:
-            'The caller that registered it, where known. Only in the read of one instance, and in `explain`.',
-        },
-      ),
+    registeredBy: Optional.Object(
+      {
+        principal: Optional.String(),
+        ...SUBJECT_FIELDS,
+        address: Optional.String(),
+      },
+      'The caller that registered it, where known. Only in the read of one instance, and in `explain`.',
     ),
     aliases: Optional.Array(Type.String(), {
       description:

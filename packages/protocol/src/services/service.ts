@@ -5,7 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { closedObject, Field, nullable, Optional } from '../schemas.ts'
+import { closedObject, Field, Optional, pageOf } from '../schemas.ts'
 import { Instance } from './instance.ts'
 
 const PROTECTION_REASONS = ['mass_lapse', 'node_mass_lapse', 'isolated'] as const
@@ -37,10 +37,7 @@ export const ServiceSummary = Type.Object({
 })
 export type ServiceSummary = Static<typeof ServiceSummary>
 
-export const ServiceList = Type.Object({
-  services: Type.Array(ServiceSummary),
-  next: nullable(Type.String()),
-})
+export const ServiceList = pageOf({ services: Type.Array(ServiceSummary) })
 export type ServiceList = Static<typeof ServiceList>
 
 export const ServiceView = Type.Object({

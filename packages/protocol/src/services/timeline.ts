@@ -43,9 +43,7 @@ export const ServiceTimeline = Type.Object({
       'The instances that were `up` at the peak, but not at `at`, each with the event that explains it. Up to 200.',
   }),
   missingCount: Type.Integer(),
-  events: Type.Array(TimelineEvent, {
-    description: 'The events closest to `at`, the oldest first. Up to 200.',
-  }),
+  events: Field.Array(TimelineEvent, 'The events closest to `at`, the oldest first. Up to 200.'),
   eventCount: Field.Integer('All events in the time of the query.'),
   completeSince: Field.Integer('Since when the node has recorded all events.'),
   node: Field.String('The node that answers.'),

@@ -22,14 +22,11 @@ export function parseJsonText(text: string, name: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    const scanner = new Scanner(text)
-    const expected = scanner.firstFault()
-    const { line, column } = placeOf(text, scanner.at)
-    const end = scanner.at === text.length ? ', but the text ends' : ''
-    throw invalidArgument(
-      `${name} is not JSON: expected ${expected} in line ${line}, column ${column}${end}.`,
-      { line, column },
-    )
+    const { offset, reason } = new Scanner(text).firstFault()
+    const { line, column } = placeOf(text, offset)
+    const end = offset === text.length ? ', but the text ends' : ''
+    const message = `${name} is not JSON: ${reason} in line ${line}, column ${column}${end}.`
+    throw invalidArgument(message, { line, column })
   }
 }
 
@@ -38,9 +35,7 @@ export function jsonFaultOf(text: string): TextFault | undefined {
     JSON.parse(text)
     return undefined
   } catch {
-    const scanner = new Scanner(text)
-    const reason = `expected ${scanner.firstFault()}`
-    return { offset: scanner.at, reason }
+    return new Scanner(text).firstFault()
   }
 }
 
@@ -51,7 +46,7 @@ export function placeOf(text: string, offset: number): { line: number; column: n
 }
 
 class Scanner {
-  at = 0
+  #at = 0
   readonly #text: string
   /** The closing bracket of each open object and list. */
   readonly #open: string[] = []
@@ -60,11 +55,11 @@ class Scanner {
     this.#text = text
   }
 
-  /** Moves to the first fault, and returns what should stand there. */
-  firstFault(): string {
+  /** Returns the place of the first fault, and what should stand there. */
+  firstFault(): TextFault {
     for (;;) {
       const fault = (this.#open.at(-1) === '}' ? this.#name() : undefined) ?? this.#value()
-      if (fault !== undefined) return fault
+      if (fault !== undefined) return { offset: this.#at, reason: `expected ${fault}` }
     }
   }
 
@@ -77,7 +72,7 @@ class Scanner {
   #value(): string | undefined {
     const first = this.#peek()
     if (first === '{' || first === '[') {
-      this.at += 1
+      this.#at += 1
       const close = first === '{' ? '}' : ']'
       if (this.#take(close)) return this.#afterValue()
       this.#open.push(close)
@@ -99,27 +94,27 @@ class Scanner {
 
   #string(): string | undefined {
     this.#skip(OPEN_STRING)
-    const next = this.#text[this.at]
+    const next = this.#text[this.#at]
     if (next !== '"') return next === '\\' ? 'a valid escape, such as \\\\,' : 'a closing quote'
-    this.at += 1
+    this.#at += 1
     return undefined
   }
 
   #take(character: string): boolean {
     const isThere = this.#peek() === character
-    if (isThere) this.at += 1
+    if (isThere) this.#at += 1
     return isThere
   }
 
   #peek(): string | undefined {
     this.#skip(SPACE)
-    return this.#text[this.at]
+    return this.#text[this.#at]
   }
 
   #skip(expression: RegExp): boolean {
-    expression.lastIndex = this.at
+    expression.lastIndex = this.#at
     const isThere = expression.test(this.#text)
-    if (isThere) this.at = expression.lastIndex
+    if (isThere) this.#at = expression.lastIndex
     return isThere
   }
 }

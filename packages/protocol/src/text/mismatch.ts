@@ -7,6 +7,7 @@
 
 import type { ErrorDetails } from '../errors.ts'
 import { choicesOf, fieldsOf, formOf, NOT_EMPTY, type Shape } from './forms.ts'
+import { shortened } from './words.ts'
 
 export interface Mismatch {
   /** The names and indexes that lead to the invalid part. */
@@ -23,8 +24,6 @@ export interface MismatchOptions {
 }
 
 type Fields = Readonly<Record<string, unknown>>
-
-const SHOWN_MAX_LENGTH = 60
 
 /** Returns the first mismatch; undefined if the value is valid. */
 export function mismatchOf(
@@ -163,10 +162,6 @@ function shown(shape: Shape, value: unknown): string {
 
 function quoted(text: string): string {
   return JSON.stringify(shortened(text))
-}
-
-function shortened(text: string): string {
-  return text.length > SHOWN_MAX_LENGTH ? `${text.slice(0, SHOWN_MAX_LENGTH)}…` : text
 }
 
 /** Whether a parsed value has fields: it is neither a list nor null. */

@@ -4,6 +4,8 @@
  * @module
  */
 
+const SHOWN_MAX_LENGTH = 60
+
 /** Returns `1 key` or `1500 keys`. */
 export function countText(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`
@@ -12,6 +14,10 @@ export function countText(count: number, noun: string): string {
 /** As `countText`, with separators in the number: `1,500 keys`. */
 export function groupedCountText(count: number, noun: string): string {
   return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`
+}
+
+export function shortened(text: string): string {
+  return text.length > SHOWN_MAX_LENGTH ? `${text.slice(0, SHOWN_MAX_LENGTH)}…` : text
 }
 
 export function capitalized(text: string): string {
