@@ -15,16 +15,13 @@ import { fitToMemory, ownMemoryLimit } from './memory.ts'
 const WRITE_WITHIN_MS = 5_500
 
 export function createPlane(parts: NodeParts & { readonly catalog: Catalog }): InstancePlane {
-  const { config, catalog, metrics, clock, random, log } = parts
+  const { config, catalog, metrics } = parts
   const instances = new InstancePlane({
+    ...parts,
     node: config.id,
     env: config.env,
     zone: config.zone,
     sites: config.sites,
-    clock,
-    random,
-    log,
-    metrics,
     limits: fitToMemory(config.limits, ownMemoryLimit(config)),
     aliases: ALIASES,
     definitions: catalog.definitions,
@@ -36,15 +33,12 @@ export function createPlane(parts: NodeParts & { readonly catalog: Catalog }): I
 export function createWarmStart(
   parts: NodeParts & { readonly instances: InstancePlane },
 ): WarmStart {
-  const { config, folder, instances, metrics, clock, random, log } = parts
+  const { config, instances, metrics } = parts
   const { timelineKeepMs, timelineMaxBytes } = config.limits
   return new WarmStart({
-    folder,
+    ...parts,
     plane: instances,
     timelineLimits: { keepMs: timelineKeepMs, maxBytes: timelineMaxBytes },
-    clock,
-    random,
-    log,
     stopWithinMs: WRITE_WITHIN_MS,
     onWrite: (outcome, bytes) => {
       metrics.warmStartWrites[outcome].inc()

@@ -37,8 +37,6 @@ export interface SentinelOptions extends Omit<SentinelDirectoryOptions, 'origins
 
 export interface SentinelParts {
   readonly directory: SentinelDirectory
-  readonly callers: SentinelCallers
-  readonly port: MachinePort
   readonly traffic: SentinelTraffic
   readonly delivery: RuleDelivery
   readonly machines: AppMachines
@@ -68,7 +66,7 @@ export function createSentinel(options: SentinelOptions): SentinelParts {
   const machines = new AppMachines({ ...parts, delivery })
   const closing: Actor = { run: (signal) => untilAborted(signal).then(() => port.close()) }
   const all = together(directory, delivery, closing)
-  return { directory, callers, port, traffic, delivery, machines, all }
+  return { directory, traffic, delivery, machines, all }
 }
 
 /** Without a cluster secret, a node with rights has no peers, and one without admits any peer. */

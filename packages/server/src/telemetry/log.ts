@@ -46,23 +46,12 @@ export function createLog({ level, fields = {}, sink = stderrSink() }: LogOption
       },
     },
   )
-  return {
-    setLevel: (next) => {
-      log.level = next
-    },
-    error: (facts, message) => {
-      log.error(facts, message)
-    },
-    warn: (facts, message) => {
-      log.warn(facts, message)
-    },
-    info: (facts, message) => {
-      log.info(facts, message)
-    },
-    debug: (facts, message) => {
-      log.debug(facts, message)
-    },
+  // A change of the level replaces the methods of pino, so each call looks its method up.
+  const at = (name: LogLevel) => (facts: LogFields, message: string) => log[name](facts, message)
+  const setLevel = (next: LogLevel): void => {
+    log.level = next
   }
+  return { setLevel, error: at('error'), warn: at('warn'), info: at('info'), debug: at('debug') }
 }
 
 /**

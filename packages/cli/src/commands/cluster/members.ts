@@ -63,23 +63,16 @@ export function addMembers(program: Command, context: CommandContext): void {
       isLeaving ? `${id} is alive and was told to leave.` : `Removed ${id}.`,
     )
   })
-  addRemoveZone(list, context)
-  addTransfer(list, context)
-  addRecover(list, context)
-}
 
-function addRemoveZone(list: Command, context: CommandContext): void {
-  const remove = list
+  const removeZone = list
     .command('remove-zone')
     .description('remove a zone that was shut down for good, with its instances')
     .argument('<zone>')
-  setAction(remove, context, async ({ client, print }: Call, zone: string) => {
+  setAction(removeZone, context, async ({ client, print }: Call, zone: string) => {
     await client.removeZone(zone)
     print({ removed: zone }, `Removed zone ${zone}.`)
   })
-}
 
-function addTransfer(list: Command, context: CommandContext): void {
   const transfer = list
     .command('transfer')
     .description('transfer the leadership of the catalog, for example before maintenance')
@@ -88,6 +81,7 @@ function addTransfer(list: Command, context: CommandContext): void {
     const leader = await client.transferLeadership(id)
     print({ leader }, `${leader} leads the catalog.`)
   })
+  addRecover(list, context)
 }
 
 function zoneLines(zones: readonly ZoneView[], io: Io): string[] {

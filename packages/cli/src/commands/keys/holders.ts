@@ -68,8 +68,29 @@ export function addSession(program: Command, context: CommandContext): void {
     .command('session')
     .description("show and end the sessions of Consul's clients")
   addListing(session.command('list').description('list sessions, by name'), SESSIONS, context)
-  addGet(session, context)
-  addEnd(session, context)
+
+  const get = session
+    .command('get')
+    .description('show a session with all its keys')
+    .argument('<id>')
+  setRead(get, context, async ({ client, freshness, print }: Read, id: string) => {
+    const { holders } = client
+    const view = await holders.session(id, freshness).catch(explainNoSessions)
+    const held = await allOf(holders.everyKey({ session: id, ...freshness }))
+    const keys = held.map(({ key }) => key)
+    print({ ...view, keys }, () => [...sentencesOf(view), ...keys])
+  })
+
+  const end = session
+    .command('end')
+    .description('end sessions, which lose their locks')
+    .argument('[id...]')
+    .addHelpText('after', END_HELP)
+  const endOne: Ending<string>['endOne'] = async (call, id) => {
+    await call.client.holders.endSession(id).catch(explainNoSessions)
+    call.print({ ended: id }, `Ended session ${id}.`)
+  }
+  addEnding(end, { kind: 'session', endOne }, context)
 }
 
 function addListing(command: Command, listing: Listing, context: CommandContext): void {
@@ -91,33 +112,6 @@ function addListing(command: Command, listing: Listing, context: CommandContext)
       tableLines(headings, holders.map(rowOf), context.io),
     )
   })
-}
-
-function addGet(session: Command, context: CommandContext): void {
-  const command = session
-    .command('get')
-    .description('show a session with all its keys')
-    .argument('<id>')
-  setRead(command, context, async ({ client, freshness, print }: Read, id: string) => {
-    const { holders } = client
-    const view = await holders.session(id, freshness).catch(explainNoSessions)
-    const held = await allOf(holders.everyKey({ session: id, ...freshness }))
-    const keys = held.map(({ key }) => key)
-    print({ ...view, keys }, () => [...sentencesOf(view), ...keys])
-  })
-}
-
-function addEnd(session: Command, context: CommandContext): void {
-  const command = session
-    .command('end')
-    .description('end sessions, which lose their locks')
-    .argument('[id...]')
-    .addHelpText('after', END_HELP)
-  const endOne: Ending<string>['endOne'] = async (call, id) => {
-    await call.client.holders.endSession(id).catch(explainNoSessions)
-    call.print({ ended: id }, `Ended session ${id}.`)
-  }
-  addEnding(command, { kind: 'session', endOne }, context)
 }
 
 /** The largest first. */

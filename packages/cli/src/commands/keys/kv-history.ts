@@ -42,9 +42,46 @@ export function addKvHistory(kv: Command, context: CommandContext): void {
   addHistory(kv, context)
   addRollback(kv, context)
   const retention = kv.command('retention').description('choose the keys that have a history')
-  addSet(retention, context)
-  addList(retention, context)
-  addDelete(retention, context)
+
+  const set = retention
+    .command('set')
+    .description('keep earlier versions of the keys with a prefix')
+    .argument('<prefix>', "'' for all keys")
+    .addOption(
+      numberOption(
+        '--versions <N>',
+        'for each key, up to 100; 0 excludes the prefix from a shorter one',
+      ).default(DEFAULT_VERSIONS),
+    )
+  setAction(set, context, async (call: Call<{ readonly versions: number }>, prefix: string) => {
+    const rule = await call.client.kv.retention.set(prefix, call.flags.versions)
+    const kept = countText(rule.versions, 'earlier version')
+    const done = `Each key that starts with "${prefix}" keeps ${kept}.`
+    call.print(rule, done)
+  })
+
+  const list = retention.command('list').description('list the prefixes that have a history')
+  setAction(list, context, async ({ client, print, io }: Call) => {
+    const answer = await client.kv.retention.list()
+    const rows = answer.rules.map(({ prefix, versions }) => [prefix || "''", String(versions)])
+    const size = `The history takes ${(answer.bytes / MIB).toFixed(1)} of ${answer.maxBytes / MIB} MiB.`
+    const table = tableLines(['PREFIX', 'VERSIONS'], rows, io)
+    const defaults = (answer.defaults ?? []).map(
+      ({ prefix, versions }) =>
+        `Without a rule, each key that starts with "${prefix}" keeps ${versions} earlier versions.`,
+    )
+    print(answer, () => [...table, ...defaults, size])
+  })
+
+  const remove = retention
+    .command('delete')
+    .description('remove the rule of a prefix, and the versions that it kept')
+    .argument('<prefix>')
+  setAction(remove, context, async ({ client, print }: Call, prefix: string) => {
+    const answer = await client.kv.retention.delete(prefix)
+    if (!answer.deleted) throw missing(`"${prefix}" has no rule; see: rollcall kv retention list`)
+    print(answer, `Removed the rule of "${prefix}".`)
+  })
 }
 
 function addHistory(kv: Command, context: CommandContext): void {
@@ -130,52 +167,6 @@ function addRollback(kv: Command, context: CommandContext): void {
       ? `Deleted ${key}, as revision ${answer.to} did.`
       : `Set ${key} to its value of revision ${answer.to}. It is now at revision ${answer.revision}.`
     call.print(answer, done)
-  })
-}
-
-function addSet(retention: Command, context: CommandContext): void {
-  const command = retention
-    .command('set')
-    .description('keep earlier versions of the keys with a prefix')
-    .argument('<prefix>', "'' for all keys")
-    .addOption(
-      numberOption(
-        '--versions <N>',
-        'for each key, up to 100; 0 excludes the prefix from a shorter one',
-      ).default(DEFAULT_VERSIONS),
-    )
-  setAction(command, context, async (call: Call<{ readonly versions: number }>, prefix: string) => {
-    const rule = await call.client.kv.retention.set(prefix, call.flags.versions)
-    const kept = countText(rule.versions, 'earlier version')
-    const done = `Each key that starts with "${prefix}" keeps ${kept}.`
-    call.print(rule, done)
-  })
-}
-
-function addList(retention: Command, context: CommandContext): void {
-  const command = retention.command('list').description('list the prefixes that have a history')
-  setAction(command, context, async ({ client, print, io }: Call) => {
-    const answer = await client.kv.retention.list()
-    const rows = answer.rules.map(({ prefix, versions }) => [prefix || "''", String(versions)])
-    const size = `The history takes ${(answer.bytes / MIB).toFixed(1)} of ${answer.maxBytes / MIB} MiB.`
-    const table = tableLines(['PREFIX', 'VERSIONS'], rows, io)
-    const defaults = (answer.defaults ?? []).map(
-      ({ prefix, versions }) =>
-        `Without a rule, each key that starts with "${prefix}" keeps ${versions} earlier versions.`,
-    )
-    print(answer, () => [...table, ...defaults, size])
-  })
-}
-
-function addDelete(retention: Command, context: CommandContext): void {
-  const command = retention
-    .command('delete')
-    .description('remove the rule of a prefix, and the versions that it kept')
-    .argument('<prefix>')
-  setAction(command, context, async ({ client, print }: Call, prefix: string) => {
-    const answer = await client.kv.retention.delete(prefix)
-    if (!answer.deleted) throw missing(`"${prefix}" has no rule; see: rollcall kv retention list`)
-    print(answer, `Removed the rule of "${prefix}".`)
   })
 }
 

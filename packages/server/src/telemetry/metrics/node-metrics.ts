@@ -6,18 +6,11 @@
  */
 
 import * as prometheus from 'prom-client'
-import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { monitorEventLoopDelay, type Histogram } from 'node:perf_hooks'
 import { createHandles } from './handles.ts'
 
 const SAMPLE_EVERY_MS = 10
 const NS_PER_SECOND = 1e9
-
-interface LoopDelay {
-  /** Returns the 99th percentile since the last call. */
-  takeP99Seconds(): number
-  /** Stops measuring. Idempotent. */
-  close(): void
-}
 
 export interface MetricsOptions {
   /**
@@ -36,9 +29,11 @@ export function createMetrics({ ofProcess = true }: MetricsOptions = {}) {
     const get = () => ({ name, help, type, values: read() })
     registry.registerMetric({ name, get } as unknown as prometheus.Metric)
   })
-  const loopDelay = ofProcess ? openLoopDelay() : undefined
+  const loopDelay = ofProcess ? monitorEventLoopDelay({ resolution: SAMPLE_EVERY_MS }) : undefined
   if (loopDelay !== undefined) {
-    handles.eventLoopDelay.collect(() => loopDelay.takeP99Seconds())
+    // It does not keep the process running.
+    loopDelay.enable()
+    handles.eventLoopDelay.collect(() => takeP99Seconds(loopDelay))
     prometheus.collectDefaultMetrics({ register: registry })
   }
   let prepare: (() => Promise<void>) | undefined
@@ -57,25 +52,16 @@ export function createMetrics({ ofProcess = true }: MetricsOptions = {}) {
     },
     /** Stops measuring the event loop and forgets every metric. */
     close(): void {
-      loopDelay?.close()
+      loopDelay?.disable()
       registry.clear()
     },
   }
 }
 
-/** Starts measuring how late the event loop runs its timers. Does not keep the process running. */
-function openLoopDelay(): LoopDelay {
-  const histogram = monitorEventLoopDelay({ resolution: SAMPLE_EVERY_MS })
-  histogram.enable()
-  return {
-    takeP99Seconds() {
-      // Node.js measures the time between two samples, which includes the sampling interval.
-      const lateNs = histogram.percentile(99) - SAMPLE_EVERY_MS * 1e6
-      histogram.reset()
-      return Math.max(0, lateNs) / NS_PER_SECOND
-    },
-    close() {
-      histogram.disable()
-    },
-  }
+/** Returns the 99th percentile of how late the event loop has run its timers since the last call. */
+function takeP99Seconds(delays: Histogram): number {
+  // Node.js measures the time between two samples, which includes the sampling interval.
+  const lateNs = delays.percentile(99) - SAMPLE_EVERY_MS * 1e6
+  delays.reset()
+  return Math.max(0, lateNs) / NS_PER_SECOND
 }
