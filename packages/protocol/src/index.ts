@@ -44,6 +44,7 @@ export {
   isName,
   isOpenToChanges,
   isReserved,
+  KUBERNETES_KEYS,
   LEASE_ID_PATTERN,
   MACHINE_SERVICE,
   MAINTENANCE_KEY,

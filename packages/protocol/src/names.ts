@@ -79,3 +79,10 @@ export function markedProtocol(metadata: object): 'consul' | 'nacos' | undefined
   if (MAINTENANCE_KEY in metadata || NODE_MAINTENANCE_KEY in metadata) return 'consul'
   return 'rollcall.enabled' in metadata ? 'nacos' : undefined
 }
+
+/** The metadata of an instance that the mirror has copied from Kubernetes. The last two are `NAMESPACE/NAME`. */
+export const KUBERNETES_KEYS = {
+  cluster: 'kubernetes-cluster',
+  service: 'kubernetes-service',
+  pod: 'kubernetes-pod',
+} as const

@@ -60,6 +60,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall mirror consul http://127.0.0.1:8500 --service orders,billing',
     'rollcall mirror consul http://127.0.0.1:8500 --remove',
     'rollcall mirror nacos http://10.0.0.9:8848 --namespace public,dev',
+    'rollcall mirror kubernetes http://127.0.0.1:8001 --name prod --export billing --into machines',
   ],
 
   lock: ['rollcall lock reindex -- ./reindex.sh', 'rollcall lock deploy --wait 0s -- ./deploy.sh'],

@@ -7,7 +7,7 @@
 
 import type { TlsOptions } from '@rollcall/client'
 import { followTokenFile, type ServerCheck } from '@rollcall/client/http'
-import { invalidArgument } from '@rollcall/protocol'
+import { inBrackets, invalidArgument } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import { setIn, type RegistrySettings } from '../client-options.ts'
 import type { Environment } from '../context.ts'
@@ -17,11 +17,17 @@ import type { EndpointOptions, Server } from './endpoint.ts'
 import type { Account } from './nacos-login.ts'
 
 const CREDENTIALS_MAX_BYTES = 4_096
+const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
 
-export type System = 'eureka' | 'consul' | 'nacos'
+export type System = 'eureka' | 'consul' | 'nacos' | 'kubernetes'
 
 /** The usual path of each API, which is also that of Rollcall's front. */
-const PATHS: Readonly<Record<System, string>> = { eureka: '/eureka', consul: '', nacos: '/nacos' }
+const PATHS: Readonly<Record<System, string>> = {
+  eureka: '/eureka',
+  consul: '',
+  nacos: '/nacos',
+  kubernetes: '',
+}
 
 export interface Address extends Pick<
   EndpointOptions,
@@ -63,6 +69,35 @@ export function rollcallAddress(settings: RegistrySettings, log: Logger, system?
   })
   const tlsAdvice = 'Check the scheme, --ca, --client-cert and --client-key.'
   return { servers, secrets, tls: settings, tlsAdvice }
+}
+
+/** Without a URL, it is the API server of this pod, with its service account. */
+export function clusterAddress(
+  { urls, flags }: { urls: string | undefined; flags: OtherFlags },
+  env: Environment,
+  log: Logger,
+): Address {
+  const host = setIn(env, 'KUBERNETES_SERVICE_HOST')
+  const ofPod =
+    host && `https://${inBrackets(host)}:${setIn(env, 'KUBERNETES_SERVICE_PORT') ?? 443}`
+  const given = urls ?? ofPod
+  if (given === undefined)
+    throw invalidArgument('Outside of a pod, give the URL of the API server.')
+  const fileOfPod = (name: string) =>
+    urls === undefined ? `${SERVICE_ACCOUNT}/${name}` : undefined
+  const tokenFile = flags.credentials ?? fileOfPod('token')
+  return {
+    servers: [{ url: baseOf(urlOf(given, 'The URL')), headers: {} }],
+    secrets: [],
+    // The kubelet replaces the token every hour.
+    token: tokenFile === undefined ? undefined : followTokenFile(tokenFile, log),
+    tls: {
+      ca: flags.otherCa ?? fileOfPod('ca.crt'),
+      clientCert: flags.otherCert,
+      clientKey: flags.otherKey,
+    },
+    tlsAdvice: 'Check the scheme, --other-ca, --other-cert and --other-key.',
+  }
 }
 
 /** `urls` is separated by commas, as in the settings of Eureka's clients. */

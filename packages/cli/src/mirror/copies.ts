@@ -13,6 +13,7 @@
 
 import { createHash } from 'node:crypto'
 import { RESERVED_PREFIX } from '@rollcall/protocol'
+import { getOrAdd } from '@rollcall/runtime'
 import { renamedKeys, type KeyRule } from './metadata-keys.ts'
 import {
   FINGERPRINT_KEY,
@@ -24,6 +25,8 @@ import {
 
 const ID_START_MAX_LENGTH = 64
 const HASH_LENGTH = 12
+/** Spares the hashes if a source lists the same objects again. */
+const COPIES = new WeakMap<CopyRoute, WeakMap<SideEntry, Copy>>()
 
 /** One direction of a mirror. */
 export interface CopyRoute {
@@ -44,16 +47,20 @@ export interface Copy extends SideEntry {
 }
 
 /** What the source of a route says about the copies, by their ids. */
-export interface DueCopies extends Pick<SideReading, 'epoch' | 'hides' | 'postponed'> {
+export interface DueCopies extends Pick<
+  SideReading,
+  'epoch' | 'hides' | 'isCertain' | 'postponed'
+> {
   readonly copies: ReadonlyMap<string, Copy>
   readonly ended: ReadonlySet<string>
 }
 
 export function dueCopiesOf(reading: SideReading, route: CopyRoute): DueCopies {
   const originals = reading.entries.filter((entry) => isOriginal(entry, route))
+  const known = getOrAdd(COPIES, route, () => new WeakMap())
   return {
     ...reading,
-    copies: byId(originals.map((original) => copyOf(original, route))),
+    copies: byId(originals.map((one) => getOrAdd(known, one, () => copyOf(one, route)))),
     ended: new Set(reading.ended.map((original) => copyIdOf(original, route))),
   }
 }
@@ -139,7 +146,7 @@ function labelIn({ metadata }: SideEntry): string | undefined {
   return metadata[FINGERPRINT_KEY]?.split(' ')[0]
 }
 
-function withState(entry: SideEntry): Copy {
+export function withState(entry: SideEntry): Copy {
   return { ...entry, state: `${entry.metadata[FINGERPRINT_KEY] ?? ''} ${entry.status}` }
 }
 

@@ -5,24 +5,31 @@
  */
 
 import { eachOf } from '@rollcall/client/http'
-import type { Clock } from '@rollcall/runtime'
+import { appendTo, type Clock } from '@rollcall/runtime'
 import { isRegistryError } from '../errors.ts'
-import { displacedIn, listedOf, dueCopiesOf, type Copy, type CopyRoute } from './copies.ts'
+import {
+  displacedIn,
+  listedOf,
+  dueCopiesOf,
+  withState,
+  type Copy,
+  type CopyRoute,
+} from './copies.ts'
 import type { StepFailure, MirrorLog } from './mirror-log.ts'
 import { Planner, type StepOutcome, type PlannerOptions, type CopyStep } from './planner.ts'
-import type { SideReading, Side } from './side.ts'
+import type { SideReading, Side, Source } from './side.ts'
 
 const WRITES_AT_ONCE = 8
 
-export interface NamedSide {
+export interface NamedSide<Kind extends Source = Source> {
   readonly name: string
-  readonly side: Side
+  readonly side: Kind
 }
 
 export interface DirectionOptions extends PlannerOptions {
   readonly route: CopyRoute
   readonly source: NamedSide
-  readonly target: NamedSide
+  readonly target: NamedSide<Side>
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly report: MirrorLog
 }
@@ -32,7 +39,7 @@ export type Readings = ReadonlyMap<NamedSide, SideReading>
 
 export class Direction {
   readonly source: NamedSide
-  readonly target: NamedSide
+  readonly target: NamedSide<Side>
   readonly planner: Planner
   readonly #options: DirectionOptions
   /** The copies in the last reading of the target; undefined if it has failed. */
@@ -62,10 +69,12 @@ export class Direction {
   planRemoval(readings: Readings, { unlisted }: { unlisted: boolean }): CopyStep[] {
     const { route } = this.#options
     const source = unlisted ? readings.get(this.source) : undefined
-    this.#note(readings.get(this.target))
+    const target = readings.get(this.target)
+    this.#note(target)
     if (!this.#listed) return []
     const copies = new Map([...(source ? dueCopiesOf(source, route).copies : []), ...this.#listed])
-    return [...copies.values()].map((copy) => ({ action: 'remove', copy }))
+    const containers = target?.containers?.map(withState) ?? []
+    return [...copies.values(), ...containers].map((copy) => ({ action: 'remove', copy }))
   }
 
   /** Starts no step after `untilMs`, or when the target is unavailable. True if all are done. */
@@ -74,9 +83,11 @@ export class Direction {
     const { name } = this.target
     let left = steps.length
     let failure: StepFailure | undefined
+    const byService = new Map<string, CopyStep[]>()
+    for (const step of steps) appendTo(byService, step.copy.service, step)
     await eachOf(steps, WRITES_AT_ONCE, async (step) => {
       try {
-        const outcome = await this.#carryOut(step)
+        const outcome = await this.#carryOut(step, byService.get(step.copy.service) ?? [])
         this.planner.record(step, outcome, clock.monotonicMs())
         if (outcome === 'done') report.step(step, name)
         left -= 1
@@ -101,11 +112,14 @@ export class Direction {
     if (target) this.#displaced = displacedIn(target, route)
   }
 
-  async #carryOut({ action, copy }: CopyStep): Promise<StepOutcome> {
+  async #carryOut(
+    { action, copy }: CopyStep,
+    ofService: readonly CopyStep[],
+  ): Promise<StepOutcome> {
     const { side } = this.target
-    const known = { isNew: action === 'add', listed: this.#listed?.get(copy.id) }
+    const known = { isNew: action === 'add', listed: this.#listed?.get(copy.id), ofService }
     if (this.#displaced.has(copy.id)) return 'unknown'
-    if (action === 'renew') return (await side.renew(copy)) ? 'done' : 'unknown'
+    if (action === 'renew') return (await side.renew(copy, known)) ? 'done' : 'unknown'
     if (action === 'remove') return (await side.remove(copy, known)) ? 'done' : 'unknown'
     await side.put(copy, known)
     return 'done'

@@ -6,14 +6,19 @@
 
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
-import { shortReason, type HttpRequest, type Sender } from '@rollcall/client/http'
+import {
+  shortReason,
+  type HttpRequest,
+  type HttpResponse,
+  type Sender,
+} from '@rollcall/client/http'
 import { HEADERS, invalidArgument, NO_CONSUMER, RegistryError } from '@rollcall/protocol'
-import { LinkedSignal, reasonOf, type Clock } from '@rollcall/runtime'
+import { fieldOf, LinkedSignal, reasonOf, tryJson, type Clock } from '@rollcall/runtime'
 import { inCommandTerms } from '../command-terms.ts'
 import { isRegistryError } from '../errors.ts'
 
 const ANSWER_MAX_BYTES = 256 * 1_024 * 1_024
-const REASON_MAX_LENGTH = 200
+const REASON_MAX_LENGTH = 300
 /** These say nothing about the request, and another server may do better. */
 const UNAVAILABLE: ReadonlySet<number> = new Set([401, 408, 429, 502, 503, 504])
 const TOO_MANY_REQUESTS = 429
@@ -52,6 +57,7 @@ interface Call {
   readonly path: string
   /** Sent as JSON, unless it is a form. */
   readonly body?: object | undefined
+  readonly isStreamed?: boolean
 }
 
 export class Endpoint {
@@ -83,6 +89,29 @@ export class Endpoint {
     return this.#call({ method: 'GET', path }, isFinal)
   }
 
+  /** Yields the lines of a stream that the server should end after `lastsMs`. Throws `unavailable`. */
+  async *lines(path: string, lastsMs: number): AsyncGenerator<string, void, undefined> {
+    const { servers, signal, clock, timeoutMs } = this.#options
+    const server = servers[this.#first] ?? { url: '', headers: {} }
+    using linked = new LinkedSignal(signal)
+    linked.limit(clock, lastsMs + timeoutMs, () => new Error('no answer in time'))
+    try {
+      const call = { method: 'GET', path, isStreamed: true } as const
+      const { response, answer } = await this.#open(server, call, linked.signal)
+      if (response.status !== 200) throw this.unavailable(await answer())
+      const decoder = new TextDecoder()
+      let rest = ''
+      for await (const chunk of response.chunks()) {
+        const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n')
+        rest = lines.pop() ?? ''
+        yield* lines
+      }
+    } catch (error) {
+      if (signal.aborted) throw reasonOf(signal)
+      throw isRegistryError(error) ? error : new RegistryError('unavailable', shortReason(error))
+    }
+  }
+
   /** Throws `invalid_argument` unless the answer is a success. */
   check(answer: Answer): void {
     if (answer.status >= 300) throw invalidArgument(this.#failureOf(answer))
@@ -90,7 +119,10 @@ export class Endpoint {
 
   /** Returns the error for an answer after which the side cannot be used. */
   unavailable(answer: Answer, advice?: string): RegistryError {
-    return new RegistryError('unavailable', withAdvice(this.#failureOf(answer), advice))
+    const details = { status: answer.status }
+    return new RegistryError('unavailable', withAdvice(this.#failureOf(answer), advice), {
+      details,
+    })
   }
 
   async #call(call: Call, isFinal: (answer: Answer) => boolean): Promise<Answer> {
@@ -112,6 +144,7 @@ export class Endpoint {
     const { servers, signal, tlsAdvice } = this.#options
     const failures: string[] = []
     let isLimited = true
+    let status = 0
     for (const server of [...servers.slice(this.#first), ...servers.slice(0, this.#first)]) {
       try {
         const answer = await this.#ask(server, call)
@@ -120,7 +153,8 @@ export class Endpoint {
           return answer
         }
         failures.push(this.#failureOf(answer))
-        isLimited &&= answer.status === TOO_MANY_REQUESTS
+        status = answer.status
+        isLimited &&= status === TOO_MANY_REQUESTS
       } catch (error) {
         if (signal.aborted) throw reasonOf(signal)
         isLimited = false
@@ -129,17 +163,26 @@ export class Endpoint {
         failures.push(`${server.url} failed (${reason}).${advice}`)
       }
     }
-    throw new RegistryError('unavailable', failures.join(' '), { details: { isLimited } })
+    throw new RegistryError('unavailable', failures.join(' '), { details: { isLimited, status } })
   }
 
-  async #ask({ url, headers }: Server, { method, path, body }: Call): Promise<Answer> {
-    const { sender, signal, clock, timeoutMs } = this.#options
+  async #ask(server: Server, call: Call): Promise<Answer> {
+    const { signal, clock, timeoutMs } = this.#options
+    using linked = new LinkedSignal(signal)
+    linked.limit(clock, timeoutMs, () => new Error('no answer in time'))
+    return await (await this.#open(server, call, linked.signal)).answer()
+  }
+
+  /** `answer` reads the whole response. */
+  async #open(
+    { url, headers }: Server,
+    { method, path, body, isStreamed = false }: Call,
+    signal: AbortSignal,
+  ): Promise<{ response: HttpResponse; answer: () => Promise<Answer> }> {
     const token = await this.#options.token?.()
     const { origin } = new URL(url)
     const content = body && contentOf(body)
-    using linked = new LinkedSignal(signal)
-    linked.limit(clock, timeoutMs, () => new Error('no answer in time'))
-    const response = await sender.send({
+    const response = await this.#options.sender.send({
       method,
       origin,
       path: url.slice(origin.length) + path,
@@ -147,32 +190,44 @@ export class Endpoint {
         ...headers,
         ...(token !== undefined && { authorization: `Bearer ${token}` }),
         accept: 'application/json',
-        'accept-encoding': 'gzip',
+        'accept-encoding': isStreamed ? 'identity' : 'gzip',
         [HEADERS.consumer]: NO_CONSUMER,
         ...(content && { 'content-type': content.type }),
       },
       body: content?.text ?? null,
-      signal: linked.signal,
-      isStreamed: false,
+      signal,
+      isStreamed,
     })
-    const header = (name: string) => response.header(name)
-    const sent = await response.bytes()
-    const isPacked = header('content-encoding') === 'gzip' && sent.length > 0
-    const limit = { maxOutputLength: ANSWER_MAX_BYTES }
-    const text = new TextDecoder().decode(isPacked ? await promisify(gunzip)(sent, limit) : sent)
-    // A server may repeat the token in an error.
-    const isSecret = token !== undefined && response.status >= 300
-    const shown = isSecret ? text.replaceAll(token, '***') : text
-    return { url, status: response.status, text: shown, header }
+    return { response, answer: () => answerOf(url, response, token) }
   }
 
   #failureOf({ url, status, text }: Answer): string {
-    let reason = text.trimStart().startsWith('<') ? '' : inCommandTerms(text)
+    const json = tryJson(text)
+    // Kubernetes and the native API have the sentence in a field.
+    const sentence = fieldOf(json, fieldOf(json, 'kind') === 'Status' ? 'message' : 'detail')
+    const said = typeof sentence === 'string' ? sentence : text
+    let reason = said.trimStart().startsWith('<') ? '' : inCommandTerms(said)
     for (const secret of this.#options.secrets) reason = reason.replaceAll(secret, '***')
     reason = reason.replace(/\s+/g, ' ').trim().slice(0, REASON_MAX_LENGTH).replace(/\.$/, '')
     const advice = status === 401 || status === 403 ? ' Check the credentials.' : ''
     return `${url} answered ${status}${reason && ` (${reason})`}.${advice}`
   }
+}
+
+async function answerOf(
+  url: string,
+  response: HttpResponse,
+  token: string | undefined,
+): Promise<Answer> {
+  const header = (name: string) => response.header(name)
+  const sent = await response.bytes()
+  const isPacked = header('content-encoding') === 'gzip' && sent.length > 0
+  const limit = { maxOutputLength: ANSWER_MAX_BYTES }
+  const text = new TextDecoder().decode(isPacked ? await promisify(gunzip)(sent, limit) : sent)
+  // A server may repeat the token in an error.
+  const isSecret = token !== undefined && response.status >= 300
+  const shown = isSecret ? text.replaceAll(token, '***') : text
+  return { url, status: response.status, text: shown, header }
 }
 
 /** Whether all servers have answered with 429. They are alive, and have lost no data. */

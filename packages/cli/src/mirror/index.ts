@@ -13,6 +13,7 @@ import type { Context } from '../context.ts'
 import { lineLog } from '../io/line-log.ts'
 import { loginToken } from '../login/login-token.ts'
 import {
+  clusterAddress,
   otherAddress,
   rollcallAddress,
   type Address,
@@ -22,8 +23,8 @@ import {
 import { serviceFilter } from './copies.ts'
 import { Endpoint } from './endpoint.ts'
 import { MirrorLog } from './mirror-log.ts'
-import { Mirror, type MirrorOptions } from './mirror.ts'
-import { sidesOf } from './sides.ts'
+import { Mirror } from './mirror.ts'
+import { pairingsOf, type SidesOptions } from './sides.ts'
 
 /**
  * Eureka expects one renewal in 30 s, and its self-preservation counts them. Some servers of Nacos'
@@ -33,15 +34,15 @@ const RENEW_MAX_MS: Readonly<Record<System, number>> = {
   eureka: 30_000,
   consul: Infinity,
   nacos: 10_000,
+  kubernetes: Infinity,
 }
 const TIMEOUT_MS = 10_000
 
-export interface MirrorFlags extends ClientFlags, OtherFlags {
+type Selection = Pick<SidesOptions, 'namespace' | 'group' | 'export' | 'into' | 'only'>
+
+export interface MirrorFlags extends ClientFlags, OtherFlags, Selection {
   readonly service?: readonly string[]
   readonly except?: readonly string[]
-  readonly namespace?: readonly string[]
-  readonly group?: readonly string[]
-  readonly only?: MirrorOptions['only']
   readonly name?: string
   readonly dryRun?: true
   readonly remove?: true
@@ -49,7 +50,7 @@ export interface MirrorFlags extends ClientFlags, OtherFlags {
 
 export interface MirrorCommand {
   readonly system: System
-  readonly urls: string
+  readonly urls: string | undefined
   readonly flags: MirrorFlags
   readonly times: { readonly intervalMs: number; readonly ttlMs: number; readonly keepMs: number }
   readonly signal: AbortSignal
@@ -68,7 +69,10 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
   const settings = registrySettings(flags, env)
   const token = loginToken(settings, env)
   const own = { ...rollcallAddress(settings, log, system), token }
-  const other = await otherAddress(command, flags, env)
+  const other =
+    system === 'kubernetes'
+      ? clusterAddress(command, env, log)
+      : await otherAddress({ system, urls: command.urls ?? '' }, flags, env)
   if (other.servers.some(({ url }) => own.servers.some((server) => server.url === url))) {
     throw invalidArgument('The URL is that of Rollcall. Give the URL of the other registry.')
   }
@@ -88,10 +92,16 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
     }
     const wants = serviceFilter(flags.service, flags.except ?? [])
     const native = () => connect({ ...rollcallAddress(settings, log), token })
-    const shared = { wants, renewMs, clock }
-    const pairs = await sidesOf(system, { ...flags, ...shared, ttlMs, own, other, connect, native })
-    const options = { ...shared, name: flags.name ?? system, only: flags.only, keepMs, report }
-    const mirrors = pairs.map((pair) => new Mirror({ ...pair, ...options }))
+    const shared = { name: flags.name ?? system, renewMs, clock, report }
+    const reach = { own, other, connect, native, signal }
+    const pairings = await pairingsOf(system, {
+      ...flags,
+      ...shared,
+      ...command.times,
+      ...reach,
+      wants,
+    })
+    const mirrors = pairings.map((pairing) => new Mirror({ ...pairing, ...shared, keepMs }))
     const inAll = async (work: (mirror: Mirror) => Promise<boolean>) =>
       (await Promise.all(mirrors.map(work))).every(Boolean)
     if (flags.dryRun) return await inAll((one) => one.dryRun({ isRemoval: flags.remove === true }))

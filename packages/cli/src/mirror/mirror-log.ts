@@ -34,7 +34,7 @@ export class MirrorLog {
   step({ action, copy: { service, id, status, renamed } }: CopyStep, side: string): void {
     if (action === 'renew') return
     for (const [key, name] of action === 'remove' ? [] : (renamed ?? [])) {
-      this.#once(`In ${side}, the key ${JSON.stringify(key)} of metadata becomes "${name}".`)
+      this.once(`In ${side}, the key ${JSON.stringify(key)} of metadata becomes "${name}".`)
     }
     const state = action === 'remove' ? '' : ` ${status}`
     const line = oneLine(`${side}: ${action} ${service} ${id}${state}`)
@@ -61,7 +61,7 @@ export class MirrorLog {
       this.#say('warn', `Skipping the service ${name} while ${side} fails to list it. ${reason}`)
     }
     if (postponed?.size) {
-      this.#once(
+      this.once(
         `${side} is slow or limits the rate of requests. Its services are read in turns, so their copies follow later.`,
       )
     }
@@ -82,6 +82,12 @@ export class MirrorLog {
     this.#say('info', sentence)
   }
 
+  once(message: string): void {
+    if (this.#notices.has(message) || this.#notices.size >= NOTICES_MAX) return
+    this.#notices.add(message)
+    this.#say('warn', message)
+  }
+
   /** Prints `begin` when the condition starts to hold, and `end` when it stops. */
   #condition(end: string, begin: string | undefined): void {
     if (begin === undefined) {
@@ -90,12 +96,6 @@ export class MirrorLog {
       this.#problems.add(end)
       this.#say('warn', begin)
     }
-  }
-
-  #once(message: string): void {
-    if (this.#notices.has(message) || this.#notices.size >= NOTICES_MAX) return
-    this.#notices.add(message)
-    this.#say('warn', message)
   }
 
   #say(level: 'info' | 'warn', message: string): void {

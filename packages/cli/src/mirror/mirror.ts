@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { Bell, pause, type Clock } from '@rollcall/runtime'
 import { isRegistryError } from '../errors.ts'
 import type { CopyRoute } from './copies.ts'
-import { Direction, type NamedSide, type Readings } from './direction.ts'
+import { Direction, type DirectionOptions, type NamedSide, type Readings } from './direction.ts'
 import type { MirrorLog } from './mirror-log.ts'
 import type { PlannerOptions, CopyStep } from './planner.ts'
 import type { SideReading } from './side.ts'
@@ -16,12 +16,18 @@ import type { SideReading } from './side.ts'
 const WRITING_MAX_MS = 5_000
 /** Nor must a slow reading delay the renewals. */
 const READING_MAX_MS = 5_000
+/** Changes that are closer than this share a round. */
+const PAUSE_MIN_MS = 100
 
-export interface MirrorOptions extends PlannerOptions, Pick<CopyRoute, 'name' | 'wants'> {
-  readonly rollcall: NamedSide
-  readonly other: NamedSide
-  /** Absent: both directions. */
-  readonly only: 'to-rollcall' | 'from-rollcall' | undefined
+/** Two sides, and the directions between them. */
+export interface Pairing {
+  readonly ways: readonly (Pick<DirectionOptions, 'source' | 'target'> &
+    Pick<CopyRoute, 'wants' | 'isToRollcall'>)[]
+  /** Rings when a side has changed, which starts the next round early. */
+  readonly bell?: Bell
+}
+
+export interface MirrorOptions extends Pairing, PlannerOptions, Pick<CopyRoute, 'name'> {
   readonly clock: Clock
   readonly report: MirrorLog
 }
@@ -31,24 +37,23 @@ export class Mirror {
   readonly #directions: readonly Direction[]
 
   constructor(options: MirrorOptions) {
-    const { rollcall, other, only, name, wants } = options
     this.#options = options
-    this.#directions = [true, false]
-      .filter((isToRollcall) => only === undefined || isToRollcall === (only === 'to-rollcall'))
-      .map((isToRollcall) => {
-        const [source, target] = isToRollcall ? [other, rollcall] : [rollcall, other]
-        const { keyRule, hasOnlyAddresses } = target.side
-        const route = { name, wants, isToRollcall, keyRule, hasOnlyAddresses }
-        return new Direction({ ...options, source, target, route })
-      })
+    this.#directions = options.ways.map(({ source, target, wants, isToRollcall }) => {
+      const { keyRule, hasOnlyAddresses } = target.side
+      const route = { name: options.name, wants, isToRollcall, keyRule, hasOnlyAddresses }
+      return new Direction({ ...options, source, target, route })
+    })
   }
 
   /** Leaves the copies when `signal` aborts, so that the next mirror can take them over. */
   async run({ intervalMs, signal }: { intervalMs: number; signal: AbortSignal }): Promise<void> {
+    const { clock, bell = new Bell() } = this.#options
     try {
       while (!signal.aborted) {
         const isBehind = await this.#round()
-        if (!isBehind) await this.#options.clock.sleep(intervalMs, signal)
+        if (isBehind) continue
+        await pause(clock, PAUSE_MIN_MS)
+        await bell.wait(clock, intervalMs - PAUSE_MIN_MS, signal)
       }
     } catch (error) {
       if (error !== signal.reason) throw error
@@ -89,26 +94,27 @@ export class Mirror {
   }
 
   async #read(untilMs: number): Promise<Readings> {
-    const { rollcall, other, report, clock } = this.#options
+    const { ways, report, clock } = this.#options
     const isLate = () => clock.monotonicMs() >= untilMs
     const readings = new Map<NamedSide, SideReading>()
     const read = async (named: NamedSide): Promise<void> => {
       const outgoing = this.#directions.find(({ source }) => source === named)
       const expected = outgoing?.planner.services() ?? new Set<string>()
-      const wants = outgoing ? this.#options.wants : () => false
+      const wants = ways.find(({ source }) => source === named)?.wants ?? (() => false)
       try {
         const reading = await named.side.read({ wants, expected, isLate })
         readings.set(named, reading)
         report.reads(named.name, undefined)
         report.gaps(named.name, reading)
         const isLacking = [...expected].some(reading.hides)
-        report.doubts(named.name, isLacking ? reading.doubt : undefined)
+        if (outgoing) report.doubts(named.name, isLacking ? reading.doubt : undefined)
       } catch (error) {
         if (!isRegistryError(error)) throw error
         report.reads(named.name, error.message)
       }
     }
-    await Promise.all([read(rollcall), read(other)])
+    const sides = new Set(ways.flatMap(({ source, target }) => [source, target]))
+    await Promise.all([...sides].map(read))
     return readings
   }
 }

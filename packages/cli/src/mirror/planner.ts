@@ -8,12 +8,15 @@
  */
 
 import { hasKeysOf, type Copy, type DueCopies } from './copies.ts'
+import type { SideStep } from './side.ts'
 
 /** Eureka's caches are up to 30 s behind, and so may be those of another mirror's server. */
 export const SETTLE_MS = 75_000
 
-export interface CopyStep {
-  readonly action: 'remove' | 'update' | 'renew' | 'add'
+/** At its start, a mirror may find a copy whose original is only in its next reading. */
+const CATCH_UP_MS = 3_000
+
+export interface CopyStep extends SideStep {
   readonly copy: Copy
 }
 
@@ -40,6 +43,8 @@ interface Tracked {
   renewAtMs: number
   /** The epoch in which the source last listed the original. */
   epoch?: number | undefined
+  /** For a copy that another mirror has written: until then, that one may know a new original. */
+  trustedUntilMs?: number
   hasEnded?: boolean
   isListed?: boolean
   missingSinceMs?: number | undefined
@@ -60,6 +65,7 @@ export class Planner {
   /** When each copy was removed. The target may still list it. */
   readonly #removedAtMs = new Map<string, number>()
   #wasListed = true
+  #trustMs = CATCH_UP_MS
 
   constructor(options: PlannerOptions) {
     this.#options = options
@@ -131,8 +137,14 @@ export class Planner {
     for (const [id, copy] of listed ?? []) {
       if (this.#tracked.has(id) || this.#removedAtMs.has(id)) continue
       const written = hasKeysOf(copy, wanted?.copies.get(id) ?? copy) ? copy.state : OUTDATED
-      this.#tracked.set(id, { copy, written, renewAtMs: nowMs })
+      this.#tracked.set(id, {
+        copy,
+        written,
+        renewAtMs: nowMs,
+        trustedUntilMs: nowMs + this.#trustMs,
+      })
     }
+    if (listed) this.#trustMs = SETTLE_MS
     for (const [id, copy] of wanted?.copies ?? []) {
       if (this.#tracked.has(id)) continue
       this.#tracked.set(id, { copy, written: undefined, renewAtMs: nowMs })
@@ -143,6 +155,7 @@ export class Planner {
     tracked.copy = copy
     tracked.epoch = wanted?.epoch
     tracked.hasEnded = false
+    tracked.trustedUntilMs = nowMs
     tracked.missingSinceMs = undefined
     // Another mirror may have removed the copy. If it was right, the next round will know.
     if (tracked.isListed && listed?.has(copy.id) === false) {
@@ -167,6 +180,7 @@ export class Planner {
     else if (!wanted?.postponed?.has(service.toLowerCase())) tracked.missingSinceMs = undefined
     tracked.hasEnded ||=
       wanted?.ended.has(id) === true ||
+      (nowMs >= (tracked.trustedUntilMs ?? nowMs) && wanted?.isCertain?.(tracked.copy) === true) ||
       (isMissing && wanted.epoch !== undefined && wanted.epoch === tracked.epoch) ||
       (isMissing && nowMs - (tracked.missingSinceMs ?? nowMs) >= this.#options.keepMs)
     const copy = listed?.get(id) ?? tracked.copy

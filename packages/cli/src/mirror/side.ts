@@ -1,6 +1,6 @@
 /**
- * A registry as the mirror sees it. Rollcall speaks the protocol of the other registry, so one
- * implementation serves both sides.
+ * A registry as the mirror sees it. Rollcall speaks the protocols of Eureka, Consul and Nacos, so one
+ * implementation serves both sides of their mirrors.
  *
  * @module
  */
@@ -30,12 +30,16 @@ export interface SideReading {
   readonly entries: readonly SideEntry[]
   /** Includes all entries that this mirror can have written. */
   readonly writable: readonly SideEntry[]
+  /** Objects that hold copies, and stay without them. Only `--remove` removes them. */
+  readonly containers?: readonly SideEntry[]
   /** Instances whose end the side has recorded. */
   readonly ended: readonly EntryId[]
   /** An instance has ended if a reading lacks it, and an earlier one of the same epoch had it. */
   readonly epoch?: number
   /** True if the absence of instances of this service means nothing. */
   readonly hides: (service: string) => boolean
+  /** True if the reading would list the original of this copy, unless it has ended. */
+  readonly isCertain?: (copy: SideEntry) => boolean
   /** Why the reading hides services, as a sentence. */
   readonly doubt?: string | undefined
   /** Why single services cannot be read, by their names. The reading hides them. */
@@ -58,19 +62,29 @@ export interface KnownCopy {
   readonly isNew: boolean
   /** The copy in the last reading of the side. */
   readonly listed?: SideEntry | undefined
+  /** All steps of its service in this round, for a side that carries them out together. */
+  readonly ofService: readonly SideStep[]
+}
+
+export interface SideStep {
+  readonly action: 'remove' | 'update' | 'renew' | 'add'
+  readonly copy: SideEntry
 }
 
 /** Calls throw `unavailable` if the side cannot work now, and `invalid_argument` if it refuses. */
-export interface Side {
+export interface Source {
+  read(question: Question): Promise<SideReading>
+}
+
+export interface Side extends Source {
   /** The keys of metadata that a copy may have here. */
   readonly keyRule: KeyRule
   /** The side knows an instance only by its address, so it cannot store the id of a copy. */
   readonly hasOnlyAddresses?: boolean
-  read(question: Question): Promise<SideReading>
   /** Creates or replaces a copy. */
   put(copy: SideEntry, known: KnownCopy): Promise<void>
   /** Returns false if the side does not know the copy. */
-  renew(copy: SideEntry): Promise<boolean>
+  renew(copy: SideEntry, known: KnownCopy): Promise<boolean>
   /** Returns false if the side says that it does not know the copy. */
   remove(copy: SideEntry, known: KnownCopy): Promise<boolean>
 }

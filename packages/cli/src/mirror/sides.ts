@@ -5,42 +5,52 @@
  */
 
 import { invalidArgument, NACOS_PUBLIC } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
 import type { Address, System } from './addresses.ts'
 import { ConsulSide } from './consul-side.ts'
+import type { NamedSide } from './direction.ts'
 import type { Endpoint } from './endpoint.ts'
 import { EurekaSide } from './eureka-side.ts'
-import type { MirrorOptions } from './mirror.ts'
+import { kubernetesPairings, type KubernetesOptions } from './kubernetes/index.ts'
+import type { Pairing } from './mirror.ts'
 import { NacosFrontSide } from './nacos-front-side.ts'
 import { NacosLogin } from './nacos-login.ts'
 import { NacosSide } from './nacos-side.ts'
 import { readNodes } from './rollcall-nodes.ts'
+import type { Side } from './side.ts'
 
-export interface SidesOptions extends Pick<MirrorOptions, 'wants' | 'renewMs'> {
+export interface SidesOptions extends KubernetesOptions {
   readonly own: Address
   readonly other: Address
   readonly connect: (address: Address) => Endpoint
   /** Connects to the native API of Rollcall. */
   readonly native: () => Endpoint
-  readonly namespace?: readonly string[]
   readonly group?: readonly string[]
-  readonly ttlMs: number
-  readonly clock: Clock
+  readonly renewMs: number
 }
 
-type Pair = Pick<MirrorOptions, 'rollcall' | 'other'>
+type Pair = Readonly<Record<'rollcall' | 'other', NamedSide<Side>>>
 
-/** Returns one pair, and for Nacos one for each namespace. */
-export async function sidesOf(system: System, options: SidesOptions): Promise<Pair[]> {
-  if (system === 'nacos') return await nacosSides(options)
-  const { own, other, connect, ttlMs, renewMs } = options
-  const [name, Side] =
+/** Returns one pairing; for Nacos one for each namespace, and for Kubernetes for each direction. */
+export async function pairingsOf(system: System, options: SidesOptions): Promise<Pairing[]> {
+  const { only, wants, other: address, connect } = options
+  if (system === 'kubernetes') {
+    return kubernetesPairings({ cluster: connect(address), native: options.native() }, options)
+  }
+  const pairs = system === 'nacos' ? await nacosSides(options) : [plainSides(system, options)]
+  return pairs.map(({ rollcall, other }) => ({
+    ways: [
+      { source: other, target: rollcall, wants, isToRollcall: true },
+      { source: rollcall, target: other, wants, isToRollcall: false },
+    ].filter(({ isToRollcall }) => only === undefined || isToRollcall === (only === 'to-rollcall')),
+  }))
+}
+
+function plainSides(system: System, { own, other, connect, ttlMs, renewMs }: SidesOptions): Pair {
+  const [name, Kind] =
     system === 'eureka' ? (['Eureka', EurekaSide] as const) : (['Consul', ConsulSide] as const)
   const sideAt = (address: Address) =>
-    new Side(connect(address), { ttlMs, renewMs, isRollcall: address === own })
-  return [
-    { rollcall: { name: 'Rollcall', side: sideAt(own) }, other: { name, side: sideAt(other) } },
-  ]
+    new Kind(connect(address), { ttlMs, renewMs, isRollcall: address === own })
+  return { rollcall: { name: 'Rollcall', side: sideAt(own) }, other: { name, side: sideAt(other) } }
 }
 
 async function nacosSides(options: SidesOptions): Promise<Pair[]> {

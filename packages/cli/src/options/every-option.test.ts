@@ -54,6 +54,8 @@ const LATER: readonly RegExp[] = [
   /^mirror --(interval|keep)$/,
   // `mirror-nacos.test.ts`.
   /^mirror --(namespace|group)$/,
+  // `mirror-kubernetes.test.ts`.
+  /^mirror --(export|into)$/,
 ]
 
 const PRELUDE: readonly (readonly [RegExp, Answer])[] = [

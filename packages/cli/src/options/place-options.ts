@@ -19,7 +19,8 @@ const OF_INSTANCES = 'agent register cancel drain undrain weight instances watch
 /** They use `--env` only for the service whose instances are the shards of a group. */
 const OF_SOURCES = ['work', 'group put', 'group set']
 
-const OF_MIRRORS = 'it uses the env and the zone of the node, or the --namespace of Nacos'
+const OF_MIRRORS =
+  'it uses the env and the zone of the node, the --namespace of Nacos, or what Kubernetes says'
 
 const PLACE_OPTIONS: Readonly<Record<string, PlaceOption>> = {
   env: {

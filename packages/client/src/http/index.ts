@@ -5,7 +5,7 @@
  */
 
 export { eachOf } from './each-of.ts'
-export type { HttpRequest, Sender } from './sender.ts'
+export type { HttpRequest, HttpResponse, Sender } from './sender.ts'
 export type { ServerCheck } from './tls-connector.ts'
 export { followTokenFile } from './token-file.ts'
 export { shortReason } from './unanswered.ts'

@@ -173,7 +173,7 @@ test.each([
 })
 
 test.each([
-  ['http://me:s3cret@127.0.0.1:1 eureka', 'must be eureka, consul or nacos'],
+  ['http://me:s3cret@127.0.0.1:1 eureka', 'must be eureka, consul, nacos or kubernetes'],
   ['eureka me:s3cret@127.0.0.1:1', 'must look like http://'],
   ['eureka http://127.0.0.1:1/s3cret@127.0.0.1:1', 'write "/"'],
   ['eureka http://me:s3cret%@127.0.0.1:1', 'write "%"'],

@@ -1,5 +1,5 @@
 /**
- * `rollcall mirror`: copies instances between Rollcall and Eureka, Consul or Nacos, until interrupted.
+ * `rollcall mirror`: copies instances between Rollcall and another registry, until interrupted.
  *
  * @module
  */
@@ -12,6 +12,8 @@ import { EXIT } from '../../errors.ts'
 import type { MirrorCommand, MirrorFlags } from '../../mirror/index.ts'
 import { checkDuration, durationOption } from '../../options/durations.ts'
 
+const SYSTEMS = ['eureka', 'consul', 'nacos', 'kubernetes'] as const
+const NAMESPACE = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/
 const INTERVAL_MS = 3_000
 const INTERVAL_MIN_MS = 100
 const INTERVAL_MAX_MS = 30_000
@@ -27,18 +29,20 @@ interface Flags extends MirrorFlags {
 export function addMirror(program: Command, context: CommandContext): void {
   const command = program
     .command('mirror')
-    .description('copy instances between Rollcall and Eureka, Consul or Nacos, until interrupted')
+    .description('copy instances between Rollcall and Eureka, Consul, Nacos or Kubernetes')
     // The error of `choices` would repeat a URL in this place, with its password.
-    .argument('<system>', 'eureka, consul or nacos')
+    .argument('<system>', 'eureka, consul, nacos or kubernetes')
     .argument(
-      '<url>',
-      'one agent of Consul, or the servers of Eureka or Nacos, separated by commas',
+      '[url]',
+      'one agent of Consul, or the servers of Eureka or Nacos, separated by commas; or the API server of Kubernetes (default: that of this pod)',
     )
   withClientOptions(withMirrorOptions(command)).action(
-    async (system: string, urls: string, flags: Flags) => {
-      if (system !== 'eureka' && system !== 'consul' && system !== 'nacos') {
-        throw invalidArgument('The first argument must be eureka, consul or nacos.')
-      }
+    async (word: string, urls: string | undefined, flags: Flags) => {
+      const system = SYSTEMS.find((one) => one === word)
+      if (!system)
+        throw invalidArgument('The first argument must be eureka, consul, nacos or kubernetes.')
+      if (system === 'kubernetes') checkKubernetes(flags)
+      else if (urls === undefined) throw invalidArgument(`Give the URL after "${system}".`)
       if (flags.name !== undefined && !/^[\w-]{1,32}$/.test(flags.name)) {
         throw invalidArgument('--name must have 1 to 32 letters, digits, "_" or "-".')
       }
@@ -57,12 +61,21 @@ function withMirrorOptions(command: Command): Command {
   return command
     .option('--service <NAME,…>', 'only these services, in any case; * matches any text', names)
     .option('--except <NAME,…>', 'skip these services', names)
-    .option('--namespace <ID,…>', 'these namespaces of Nacos (default: public)', names)
+    .option(
+      '--namespace <ID,…>',
+      'these namespaces of Nacos (default: public) or Kubernetes (default: all)',
+      names,
+    )
     .option('--group <NAME,…>', "only these groups of Nacos; needs only its clients' API", names)
+    .option('--export <NAME,…>', 'the services that Kubernetes gets; * matches any text', names)
+    .option('--into <NAMESPACE>', 'the namespace of Kubernetes for --export')
     .addOption(only.choices(['to-rollcall', 'from-rollcall']))
     .option('--dry-run', 'print the changes that are due now; write nothing')
     .option('--remove', 'remove all copies and exit; stop the mirrors first')
-    .option('--name <NAME>', 'mirrors with one name share their copies (default: the system)')
+    .option(
+      '--name <NAME>',
+      'mirrors with one name share their copies (default: the system; Kubernetes needs one)',
+    )
     .addOption(durationOption('--interval', 'pause between two readings (default: 3s)'))
     .addOption(durationOption('--ttl', 'how long copies stay up without a mirror (default: 5m)'))
     .addOption(
@@ -70,7 +83,7 @@ function withMirrorOptions(command: Command): Command {
     )
     .option(
       '--credentials <FILE>',
-      "contains USER:PASSWORD of Eureka or Nacos, or Consul's token (env: CONSUL_HTTP_TOKEN_FILE, or the token in CONSUL_HTTP_TOKEN)",
+      'contains USER:PASSWORD of Eureka or Nacos, or the token of Kubernetes or Consul (env: CONSUL_HTTP_TOKEN_FILE, or the token in CONSUL_HTTP_TOKEN)',
     )
     .option(
       '--other-ca <FILE>',
@@ -86,6 +99,22 @@ function names(text: string, before: readonly string[] = []): readonly string[] 
   return [...before, ...given]
 }
 
+function checkKubernetes({ name = '', namespace = [], into, only, remove, ...flags }: Flags): void {
+  // It is the value of a label.
+  if (!/^[a-z\d](?:.*[a-z\d])?$/i.test(name)) {
+    throw invalidArgument(
+      'Give each cluster a --name of its own, with a letter or digit at both ends. Mirrors with one name share their copies.',
+    )
+  }
+  if (![...namespace, into ?? 'default'].every((one) => NAMESPACE.test(one))) {
+    throw invalidArgument('A namespace of Kubernetes has up to 63 small letters, digits and "-".')
+  }
+  const isExport = (flags.export ?? into) !== undefined || only === 'from-rollcall'
+  if (isExport && (into === undefined || (!flags.export && !remove))) {
+    throw invalidArgument('To copy services into Kubernetes, give both --export and --into.')
+  }
+}
+
 function timesOf({ interval, ttl = TTL_MS, keep = KEEP_MS }: Flags): MirrorCommand['times'] {
   checkDuration('--ttl', ttl, [LIMITS.ttlMinMs, LIMITS.ttlMaxMs])
   checkDuration('--keep', keep, [0, LIMITS.ttlMaxMs])
@@ -97,11 +126,17 @@ function timesOf({ interval, ttl = TTL_MS, keep = KEEP_MS }: Flags): MirrorComma
 function warnAboutUnused(system: string, flags: Flags, { env, warn }: CommandContext): void {
   if (setIn(env, 'ROLLCALL_ENV') !== undefined) {
     warn(
-      'ROLLCALL_ENV has no effect on "mirror": it uses the env of the node, or the --namespace of Nacos.',
+      'ROLLCALL_ENV has no effect on "mirror": it uses the env of the node, the --namespace of Nacos, or the annotation rollcall/env.',
     )
   }
-  for (const name of system === 'nacos' ? [] : (['namespace', 'group'] as const)) {
-    if (flags[name] !== undefined) warn(`--${name} has no effect with ${system}.`)
+  const ofSystem = {
+    namespace: 'nacos kubernetes',
+    group: 'nacos',
+    export: 'kubernetes',
+    into: 'kubernetes',
+  }
+  for (const [name, systems] of Object.entries(ofSystem)) {
+    if (name in flags && !systems.includes(system)) warn(`--${name} has no effect with ${system}.`)
   }
   const once = flags.dryRun ? '--dry-run' : flags.remove && '--remove'
   for (const name of ['interval', 'ttl', 'keep'] as const) {

@@ -5,7 +5,7 @@
  */
 
 import type { ServiceKey } from '../record/instance-key.ts'
-import { trafficRankOf } from '@rollcall/protocol'
+import { KUBERNETES_KEYS, trafficRankOf } from '@rollcall/protocol'
 import type {
   OverdueInstance,
   OverdueList,
@@ -89,6 +89,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
         trafficText(entry, traffic, query.id !== undefined) +
         (query.id === undefined ? '' : editsText(entry)) +
         originText(query, entry) +
+        podText(entry) +
         omissionText(core, entry) +
         persistenceText(entry.record) +
         connectionText(entry) +
@@ -209,6 +210,14 @@ function originText({ id }: ExplainQuery, { record }: ShownInstance): string {
   const by = principal === undefined ? '' : ` ${byPrincipal(principal)}`
   const from = address === undefined ? '' : ` from ${address}`
   return ` It was registered${by}${from} with the protocol "${protocol}".`
+}
+
+function podText({ id, record: { content } }: ShownInstance): string {
+  const { cluster, service, pod } = KUBERNETES_KEYS
+  const quoted = (key: string): string => JSON.stringify(content.metadata[key] ?? '')
+  if (!(cluster in content.metadata)) return ''
+  const what = pod in content.metadata ? `the pod ${quoted(pod)}` : `the Service ${quoted(service)}`
+  return ` "${id}" is a copy of ${what} in the Kubernetes cluster ${quoted(cluster)}.`
 }
 
 function omissionText(core: PlaneCore, { id, record }: ShownInstance): string {

@@ -1,0 +1,415 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { RollcallClient } from '@rollcall/client'
+import { until } from '@rollcall/runtime/testing'
+import type { Service, Slice } from '../../mirror/kubernetes/objects.ts'
+import { ApiServer, recorded, recordedStatus } from '../../testing/kubernetes/api-server.ts'
+import { openRegistry } from '../../testing/registry.ts'
+import { run, type Run } from '../../testing/run.ts'
+
+const EXPORT = ['--only', 'from-rollcall', '--export', 'billing,pay*', '--into', 'machines']
+
+const withoutHash = (line: string) => line.replace(/-mirror-\w+/, '')
+
+async function setUp({ isComplete = true } = {}) {
+  const api = await ApiServer.open()
+  const registry = await openRegistry()
+  const client = new RollcallClient({ servers: [registry.url] })
+  const runs: Run[] = []
+  // Long answers of the node wait for turns of its clock.
+  const turns = setInterval(() => void registry.t.clock.advance(0), 5)
+  onTestFinished(async () => {
+    for (const one of runs) one.stop()
+    const codes = await Promise.all(runs.map(({ code }) => code))
+    await Promise.all([client.close(), api[Symbol.asyncDispose]()])
+    clearInterval(turns)
+    await registry[Symbol.asyncDispose]()
+    expect(codes.filter((code) => code !== 0)).toEqual([])
+  })
+  if (isComplete) await registry.t.clock.advance(90_000)
+  const words = ['mirror', 'kubernetes', api.http.url, '--name', 'east']
+  const start = (...options: readonly string[]) => {
+    const running = registry.begin([...words, '--interval', '100ms', ...options])
+    runs.push(running)
+    return running
+  }
+  const once = async (...options: readonly string[]) => {
+    const { code, out, err } = registry.begin([...words, ...options])
+    return { code: await code, out: out.map(withoutHash).sort(), err }
+  }
+  const instances = async (service: string, env?: string) => {
+    const view = await client.service(service, env ? { env } : {}).catch(() => undefined)
+    return view?.instances.toSorted((a, b) => a.id.localeCompare(b.id)) ?? []
+  }
+  const states = async (service: string, env?: string) =>
+    (await instances(service, env)).map(({ id, status }) => `${withoutHash(id)} ${status}`)
+  const register = (service: string, id: string, ...addresses: readonly string[]) =>
+    client.register({ service, id }, { addresses: [...addresses] })
+  const slices = (service: string) =>
+    api.objects.endpointslices.filter(
+      ({ metadata }) =>
+        metadata.namespace === 'machines' && metadata.name.startsWith(`${service}-`),
+    )
+  const endpoints = (service: string) =>
+    slices(service)
+      .flatMap((slice) => slice.endpoints ?? [])
+      .map(({ addresses, conditions }) => `${addresses[0]} ${conditions?.ready}`)
+      .sort()
+  return { api, registry, client, start, once, instances, states, register, slices, endpoints }
+}
+
+function becomes(read: () => unknown) {
+  return expect.poll(read, { timeout: 20_000, interval: 10 })
+}
+
+function said({ err }: Run, pattern: RegExp) {
+  return until(`the mirror says ${pattern}`, () => err.find((line) => pattern.test(line)))
+}
+
+describe('into Rollcall', () => {
+  test('a dry run names each pod of the annotated Services and namespaces, and writes nothing', async () => {
+    const { api, once, instances } = await setUp()
+
+    const { code, out, err } = await once('--dry-run')
+
+    expect(out.map((line) => line.replace('Rollcall: add ', ''))).toEqual([
+      'api api-6fb448c895-d7snz up',
+      'api api-6fb448c895-gtpl7 up',
+      'db db-0 up',
+      'db db-1 starting',
+      'db db-2 out_of_service',
+      'dual dual-1 up',
+      'gateway gateway-1 up',
+      'legacy 198.51.100.200 up',
+      'orders orders-other-port up',
+      'orders orders-ready up',
+      'orders orders-terminating out_of_service',
+      'orders orders-unready starting',
+      'search search-1 up',
+    ])
+    expect(err).toEqual([
+      'Ignoring the annotations of the Service shop/mail. An ExternalName has no instances.',
+    ])
+    expect([code, api.writes, await instances('orders')]).toEqual([0, [], []])
+  })
+
+  test('a pod has the ports of its slice, its zone and the annotations, and explain names it', async () => {
+    const { api, registry, start, instances } = await setUp()
+    const annotations = { 'rollcall/name': 'shop.orders', 'rollcall/tags': 'a, b' }
+    api.annotate('shop/orders', { ...annotations, 'rollcall/meta-team': 'pay' })
+
+    start('--ttl', '47s')
+    await becomes(() => instances('shop.orders')).toHaveLength(4)
+
+    const [pod] = await instances('shop.orders')
+    expect(pod).toMatchObject({
+      addresses: ['http://198.51.100.2:8081', 'grpc://198.51.100.2:9090'],
+      zone: 'zone-b',
+      tags: ['a', 'b'],
+      ttlMs: 47_000,
+      metadata: { team: 'pay', 'port-grpc': '9090', 'kubernetes-service': 'shop/orders' },
+    })
+    const { text } = await registry.run(['explain', 'shop.orders', pod?.id ?? ''])
+    expect(text).toContain('the pod "shop/orders-other-port" in the Kubernetes cluster "east".')
+  })
+
+  test('follows a rollout by its watch alone, and always has two pods that are up', async () => {
+    const { api, start, states } = await setUp()
+    start('--interval', '30s')
+    await becomes(() => states('api', 'prod')).toHaveLength(2)
+
+    for (const line of recorded('rollout-watch.jsonl').trim().split('\n').slice(0, -1)) {
+      const { object } = JSON.parse(line) as { object: Slice }
+      api.put('endpointslices', object)
+      const due = object.endpoints?.map(({ targetRef, conditions: is }) => {
+        const notUp = is?.terminating ? 'out_of_service' : 'starting'
+        return `${targetRef?.name} ${is?.ready ? 'up' : notUp}`
+      })
+      await becomes(() => states('api', 'prod')).toEqual(due)
+    }
+    api.remove('services', 'pay/api')
+
+    await becomes(() => states('api', 'prod')).toEqual([])
+  })
+
+  test('an annotation chooses the load balancer or the node ports, and a wrong one changes nothing', async () => {
+    const { api, start, instances } = await setUp()
+    const addresses = async (name: string) =>
+      (await instances(name)).flatMap((one) => one.addresses)
+    const mirror = start('--namespace', 'shop')
+    await becomes(() => addresses('search')).toEqual(['http://198.51.100.6:8080'])
+    expect(api.http.asked('GET', '/api/v1/nodes')).toEqual([])
+
+    api.annotate('shop/search', { 'rollcall/address': 'nodes' })
+    await said(mirror, /shop\/search\. Set rollcall\/address to one of/)
+    api.annotate('shop/gateway', { 'rollcall/address': 'load-balancer' })
+    await becomes(() => addresses('gateway')).toEqual([
+      'https://192.0.2.10:443',
+      'https://lb.example.com:443',
+    ])
+    expect(await addresses('search')).toEqual(['http://198.51.100.6:8080'])
+    api.annotate('shop/search', { 'rollcall/address': 'node-ports' })
+
+    await becomes(() => addresses('search')).toEqual(['http://203.0.113.2:30080'])
+    expect(await instances('api', 'prod')).toEqual([])
+  })
+
+  test('a Service with copies keeps its name against an older one, unless that asks for it', async () => {
+    const { api, start, states } = await setUp()
+    const mirror = start()
+    await becomes(() => states('search')).toEqual(['search-1 up'])
+    const service = api.find('services', 'shop/search') as Service
+    const slice = api.find('endpointslices', 'shop/private-9wf87') as Slice
+    const place = {
+      name: 'search',
+      namespace: 'default',
+      creationTimestamp: '2020-01-01T00:00:00Z',
+    }
+    const labels = { 'kubernetes.io/service-name': 'search' }
+    // The mirror has read its own copies when it has followed a later change.
+    await becomes(() => states('db')).toHaveLength(3)
+
+    api.put('endpointslices', { ...slice, metadata: { ...place, labels } })
+    api.put('services', { ...service, metadata: { ...service.metadata, ...place } })
+    await said(mirror, /^Skipping the Service default\/search\. shop\/search has the same name/)
+    expect(await states('search')).toEqual(['search-1 up'])
+    api.annotate('default/search', { 'rollcall/name': 'search' })
+
+    await becomes(() => states('search')).toEqual(['private-1 up', 'search-1 up'])
+  })
+
+  test('a pod that has registered itself has no copy', async () => {
+    const { start, once, states, register } = await setUp()
+    await register('db', 'own', 'postgres://198.51.100.7:5432')
+    expect((await once('--dry-run', '--service', 'db')).out.join()).not.toContain('db-0')
+    start()
+    await becomes(() => states('search')).toEqual(['search-1 up'])
+
+    await register('search', 'own', 'http://198.51.100.6:8080')
+
+    await becomes(() => states('search')).toEqual(['own up'])
+  })
+
+  test('removes nothing after 410, 403 or a part of a list, and then catches up', async () => {
+    const { api, start, states } = await setUp()
+    const mirror = start('--keep', '0s', '--service', 'db,search')
+    await becomes(() => mirror.out).toHaveLength(4)
+
+    api.interfere = ({ query }) => (query['continue'] ? recordedStatus('403') : undefined)
+    api.expire()
+    await said(mirror, /^Cannot read Kubernetes; .* 403 \(services is forbidden: User/)
+    const slice = api.find('endpointslices', 'shop/search-br5g9') as Slice
+    api.put('endpointslices', { ...slice, endpoints: null })
+    expect(mirror.out).toHaveLength(4)
+    api.interfere = () => undefined
+
+    await becomes(() => states('search')).toEqual([])
+    expect(mirror.out.slice(4).map(withoutHash)).toEqual(['Rollcall: remove search search-1'])
+  })
+
+  test('keeps the copies of a Service that a new list lacks, but not those of its former pods', async () => {
+    const { api, start, states } = await setUp()
+    start()
+    await becomes(() => Promise.all([states('db'), states('search')])).toMatchObject([
+      { length: 3 },
+      { length: 1 },
+    ])
+
+    api.objects.services = api.objects.services.filter(({ metadata }) => metadata.name !== 'db')
+    api.interfere = () => ({ status: 503 })
+    api.expire()
+    const slice = api.find('endpointslices', 'shop/search-br5g9') as Slice
+    api.put('endpointslices', { ...slice, endpoints: null })
+    api.interfere = () => undefined
+
+    await becomes(() => states('search')).toEqual([])
+    expect(await states('db')).toHaveLength(3)
+  })
+
+  test('follows one namespace while another is refused, and needs no right for namespaces', async () => {
+    const { api, start, states } = await setUp()
+    const mirror = start('--namespace', 'shop,pay', '--keep', '0s')
+    await becomes(() => states('api', 'prod')).toHaveLength(2)
+    mirror.stop()
+    api.interfere = ({ path }) => (/\/pay|\/shop$/.test(path) ? recordedStatus('403') : undefined)
+
+    const next = start('--namespace', 'shop,pay', '--keep', '0s')
+    await said(next, /^Skipping a namespace for now/)
+    await becomes(() => states('search')).toHaveLength(1)
+    api.annotate('shop/db', { 'rollcall/tags': 'seen' })
+    await becomes(() => next.out.join()).toContain('update db')
+    api.remove('services', 'shop/search')
+
+    await becomes(() => states('search')).toEqual([])
+    expect(await states('api', 'prod')).toHaveLength(2)
+  })
+
+  test('writes a copy again that Rollcall has lost, and reads the token for each request', async () => {
+    const { api, client, start, instances } = await setUp()
+    const folder = mkdtempSync(join(tmpdir(), 'rollcall-mirror-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    writeFileSync(join(folder, 'token'), 'first\n')
+    const mirror = start('--credentials', join(folder, 'token'), '--service', 'db', '--ttl', '9s')
+    await becomes(() => instances('db')).toHaveLength(3)
+    const id = (await instances('db'))[0]?.id ?? ''
+
+    writeFileSync(join(folder, 'token'), 'second\n')
+    api.expire()
+    await client.cancel({ service: 'db', id })
+
+    await becomes(() => mirror.out.slice(3)).toEqual([`Rollcall: add db ${id} up`])
+    await becomes(() => api.http.seen.at(-1)?.headers.authorization).toBe('Bearer second')
+  })
+
+  test('--remove takes away only the copies of its cluster', async () => {
+    const { start, once, states } = await setUp()
+    const mirrors = [start('--service', 'search'), start('--service', 'search', '--name', 'west')]
+    await becomes(() => states('search')).toHaveLength(2)
+    for (const mirror of mirrors) mirror.stop()
+    await Promise.all(mirrors.map(({ code }) => code))
+
+    const { code, out } = await once('--remove')
+
+    expect({ code, out }).toEqual({ code: 0, out: ['Rollcall: remove search search-1'] })
+    expect(await states('search')).toHaveLength(1)
+  })
+})
+
+describe('into Kubernetes', () => {
+  test('keeps a Service with slices, which stays when it is empty, until --remove', async () => {
+    const { api, client, start, once, register, slices, endpoints } = await setUp()
+    await register('billing', 'a', 'http://198.51.100.101:8080')
+    await register('billing', 'b', 'http://198.51.100.102:8081')
+    await register('unchosen', 'a', 'http://198.51.100.103:8080')
+    const mirror = start(...EXPORT)
+    await becomes(() => endpoints('billing')).toEqual([
+      '198.51.100.101 true',
+      '198.51.100.102 true',
+    ])
+    const { uid } = api.find('services', 'machines/billing')?.metadata ?? {}
+    expect(slices('billing')).toMatchObject(
+      [1, 2].map(() => ({ metadata: { ownerReferences: [{ uid }] } })),
+    )
+
+    await client.patch({ service: 'billing', id: 'a' }, { statusOverride: 'out_of_service' })
+    await client.cancel({ service: 'billing', id: 'b' })
+    await becomes(() => endpoints('billing')).toEqual(['198.51.100.101 false'])
+    await client.cancel({ service: 'billing', id: 'a' })
+    await becomes(() => slices('billing')).toEqual([])
+    mirror.stop()
+    await mirror.code
+
+    expect(api.writes.filter((write) => write.includes('services'))).toEqual([
+      'POST machines/services',
+    ])
+    const { out } = await once('--remove', '--only', 'from-rollcall', '--into', 'machines')
+    expect(out).toEqual(['Kubernetes (machines): remove billing (Service)'])
+    expect(api.find('services', 'machines/billing')).toBeUndefined()
+  })
+
+  test('reports once what Kubernetes cannot hold or somebody else owns, and exports the rest', async () => {
+    const { api, start, register, endpoints } = await setUp()
+    api.put('services', { metadata: { name: 'payroll', namespace: 'machines' }, spec: {} })
+    await register('payroll', 'a', 'http://198.51.100.101:80')
+    await register('pay_out', 'a', 'http://198.51.100.101:80')
+    await register('billing', 'named', 'http://db.example.com:80')
+    const mirror = start(...EXPORT)
+    await becomes(() => mirror.err).toHaveLength(4)
+
+    await register('billing', 'a', 'http://198.51.100.101:80')
+
+    await becomes(() => endpoints('billing')).toEqual(['198.51.100.101 true'])
+    expect(
+      mirror.err
+        .slice(1)
+        .map((line) => line.split(':')[0])
+        .sort(),
+    ).toEqual([
+      'Cannot export "named" of "billing"',
+      'Cannot export "pay_out"',
+      'Cannot export "payroll"',
+    ])
+    expect(api.writes).toEqual(['POST machines/services', 'POST machines/endpointslices'])
+  })
+
+  test('leaves a Service alone that somebody else creates just before the write', async () => {
+    const { api, start, register } = await setUp()
+    await register('billing', 'a', 'http://198.51.100.101:80')
+    api.interfere = ({ method }) => {
+      const metadata = { name: 'billing', namespace: 'machines' }
+      if (method === 'POST') api.put('services', { metadata, spec: {} })
+      return undefined
+    }
+
+    await said(start(...EXPORT), /^Cannot export "billing"/)
+
+    expect(api.writes).toEqual(['POST machines/services'])
+  })
+
+  test('copies no copy back, in either direction, and two replicas agree', async () => {
+    const { api, start, states, register, endpoints } = await setUp()
+    const metadata = { name: 'machines', annotations: { 'rollcall/mirror': 'true' } }
+    api.put('namespaces', { metadata })
+    const mirrors = [1, 2].map(() => start('--export', '*', '--into', 'machines'))
+    await becomes(() => states('search')).toHaveLength(1)
+
+    for (const at of [1, 2, 3]) {
+      await register('billing', `m${at}`, `http://198.51.100.10${at}:80`)
+      await becomes(() => endpoints('billing')).toHaveLength(at)
+    }
+    api.remove('services', 'shop/search')
+    await becomes(() => states('search')).toEqual([])
+
+    expect(await states('billing')).toEqual(['m1 up', 'm2 up', 'm3 up'])
+    expect(api.find('services', 'machines/db')).toBeUndefined()
+    const lines = mirrors.flatMap(({ out, err }) => [...out, ...err])
+    expect(lines.filter((line) => /remove (?!search)|Cannot|refuses/.test(line))).toEqual([])
+  })
+
+  test('removes no endpoint while the node may lack instances', async () => {
+    const { registry, client, start, register, endpoints } = await setUp({ isComplete: false })
+    await register('billing', 'a', 'http://198.51.100.101:80')
+    const mirror = start(...EXPORT, '--keep', '0s')
+    await becomes(() => endpoints('billing')).toHaveLength(1)
+
+    await client.cancel({ service: 'billing', id: 'a' })
+    await said(mirror, /^Keeping the copies .* may lack instances, because it is starting/)
+    expect(endpoints('billing')).toHaveLength(1)
+    await registry.t.clock.advance(90_000)
+
+    await becomes(() => endpoints('billing')).toEqual([])
+  })
+
+  test('writes the Service again after its deletion, and after a refusal', async () => {
+    const { api, start, register, slices } = await setUp()
+    await register('billing', 'a', 'http://198.51.100.101:80')
+    const mirror = start(...EXPORT, '--ttl', '9s')
+    await becomes(() => slices('billing')).toHaveLength(1)
+
+    api.interfere = ({ method }) => (method === 'GET' ? undefined : recordedStatus('403'))
+    api.remove('services', 'machines/billing')
+    await said(mirror, /^Cannot write to Kubernetes \(machines\)/)
+    api.interfere = () => undefined
+    await said(mirror, /accepts writes again/)
+
+    const { uid } = api.find('services', 'machines/billing')?.metadata ?? {}
+    expect(slices('billing')).toMatchObject([{ metadata: { ownerReferences: [{ uid }] } }])
+  })
+})
+
+test.each([
+  [['http://127.0.0.1:2'], /^Give each cluster a --name/],
+  [['http://127.0.0.1:2', '--name', 'east-'], /^Give each cluster a --name/],
+  [['--name', 'east'], /^Outside of a pod, give the URL/],
+  [['--name', 'east', '--namespace', 'a/b'], /^A namespace of Kubernetes has/],
+  [['--name', 'east', '--export', 'a'], /give both --export and --into/],
+  [['--name', 'east', '--into', 'a'], /give both --export and --into/],
+  [['--name', 'east', '--only', 'from-rollcall'], /give both --export and --into/],
+])('refuses %j', async (words, message) => {
+  const { code, err } = await run(['mirror', 'kubernetes', ...words])
+
+  expect(code).not.toBe(0)
+  expect(err.join().replace(/^error: /i, '')).toMatch(message)
+})

@@ -1,0 +1,171 @@
+/**
+ * Kubernetes as the source of copies: joins the lists of Services, slices, namespaces and nodes.
+ *
+ * @module
+ */
+
+import { KUBERNETES_KEYS, RegistryError } from '@rollcall/protocol'
+import { appendTo, compareText, getOrAdd } from '@rollcall/runtime'
+import type { Question, SideEntry, SideReading, Source } from '../side.ts'
+import { FollowedList, type ListOptions } from './followed-list.ts'
+import { fullNameOf, OWNER_LABEL, pathOf, SERVICE_LABEL } from './objects.ts'
+import type { KubeObject, Machine, Service, Slice } from './objects.ts'
+import { choiceOf, originalsOf, type Chosen } from './originals.ts'
+import type { RollcallSide } from './rollcall-side.ts'
+
+export interface ClusterOptions extends ListOptions {
+  readonly name: string
+  /** Absent: all. */
+  readonly namespaces: readonly string[] | undefined
+  readonly rollcall: RollcallSide
+}
+
+/** The lists of one namespace, or of all. */
+interface Scope {
+  readonly services: FollowedList<Service>
+  readonly slices: FollowedList<Slice>
+  readonly namespaces: FollowedList<KubeObject>
+  /** The Services that have had slices since the last list. If they vanish, they were deleted. */
+  seen: { readonly lists: number; readonly services: Set<string> }
+}
+
+/** What a reading has learnt from the lists. */
+interface Survey {
+  /** By `fullNameOf`. */
+  readonly chosen: Map<string, Chosen & { readonly isCurrent: boolean }>
+  /** The Services of which the reading has every instance that should be copied. */
+  readonly certain: Set<string>
+  /** The names of the Services that an unreadable annotation of their namespace may choose. */
+  readonly undecided: Set<string>
+}
+
+export class ClusterSource implements Source {
+  readonly #options: ClusterOptions
+  readonly #scopes: readonly Scope[]
+  /** Only node ports need them, and the right to read them. */
+  #machines: FollowedList<Machine> | undefined
+  #chosen: Survey['chosen'] = new Map()
+  /** The same entries in each reading spare the planner their hashes. */
+  readonly #originals = new WeakMap<Service, { version: string; entries: SideEntry[] }>()
+
+  constructor(options: ClusterOptions) {
+    this.#options = options
+    this.#scopes = (options.namespaces ?? [undefined]).map((name) => ({
+      services: FollowedList.start(pathOf('services', name), options),
+      slices: FollowedList.start(pathOf('endpointslices', name), options),
+      namespaces: FollowedList.start(`/api/v1/namespaces${name ? `/${name}` : ''}`, options),
+      seen: { lists: 0, services: new Set() },
+    }))
+  }
+
+  async read({ wants }: Question): Promise<SideReading> {
+    const lists = this.#scopes.flatMap((scope) => [scope.services, scope.slices, scope.namespaces])
+    await Promise.all(lists.map(({ tried }) => tried.promise))
+    const failures = this.#scopes.flatMap((scope) => failureOf(scope) ?? [])
+    if (failures.length === this.#scopes.length)
+      throw new RegistryError('unavailable', failures[0] ?? '')
+    const survey: Survey = { chosen: new Map(), certain: new Set(), undecided: new Set() }
+    for (const scope of this.#scopes) this.#survey(scope, survey)
+    const { certain, undecided } = survey
+    this.#chosen = survey.chosen
+    const wanted = [...survey.chosen.values()].filter(({ choice }) => wants(choice.name))
+    const known = await this.#options.rollcall.knownOf(
+      new Set(wanted.map(({ choice }) => choice.name)),
+    )
+    const chosen = this.#withoutRivals(wanted, known.origins).filter(({ isCurrent }) => isCurrent)
+    for (const { service, choice } of chosen) {
+      if (choice.address !== 'node-ports') continue
+      await (this.#machines ??= FollowedList.start('/api/v1/nodes', this.#options)).tried.promise
+      if (this.#machines.items) continue
+      this.#skip(service, this.#machines.failure?.reason ?? '')
+      certain.delete(fullNameOf(service))
+      undecided.add(choice.name)
+    }
+    return {
+      entries: chosen.flatMap((one) => this.#originalsOf(one)).filter((one) => !known.has(one)),
+      writable: [],
+      ended: [],
+      hides: (service) => failures.length > 0 || undecided.has(service),
+      isCertain: ({ metadata }) => certain.has(metadata[KUBERNETES_KEYS.service] ?? ''),
+      doubt: failures[0],
+    }
+  }
+
+  #survey(scope: Scope, { chosen, certain, undecided }: Survey): void {
+    const { services, slices, namespaces } = scope
+    const failure = failureOf(scope)
+    const isCurrent = failure === undefined
+    if (failure) this.#options.report.once(`Skipping a namespace for now. ${failure}`)
+    else if (!namespaces.items) {
+      this.#options.report.once(
+        `Cannot read the annotations of a namespace. ${namespaces.failure?.reason}`,
+      )
+    }
+    const lists = services.lists + slices.lists
+    if (scope.seen.lists !== lists) scope.seen = { lists, services: new Set() }
+    const slicesOf = new Map<string, Slice[]>()
+    for (const slice of slices.items?.values() ?? []) {
+      const { namespace, labels } = slice.metadata
+      if (!labels?.[OWNER_LABEL])
+        appendTo(slicesOf, `${namespace}/${labels?.[SERVICE_LABEL]}`, slice)
+    }
+    for (const [key, service] of services.items ?? []) {
+      const { name, namespace, labels, annotations } = service.metadata
+      if (labels?.[OWNER_LABEL]) continue
+      const stated = choiceOf(service, namespaces.items?.get(`/${namespace}`)?.metadata.annotations)
+      const isWrong = typeof stated === 'string'
+      if (isWrong)
+        this.#options.report.once(`Ignoring the annotations of the Service ${key}. ${stated}`)
+      // A mistake in an annotation must not take a running service away.
+      const choice = isWrong ? this.#chosen.get(key)?.choice : stated
+      if (choice) chosen.set(key, { service, choice, slices: slicesOf.get(key) ?? [], isCurrent })
+      if (!namespaces.items && !annotations?.['rollcall/mirror']) {
+        undecided.add(annotations?.['rollcall/name'] ?? name)
+      } else if (slicesOf.has(key) && (choice || !isWrong)) scope.seen.services.add(key)
+    }
+    for (const key of isCurrent ? scope.seen.services : []) certain.add(key)
+  }
+
+  /** Of Services with equal names, the one that has copies keeps the name, or else the oldest. */
+  #withoutRivals<One extends Chosen>(chosen: readonly One[], origins: ReadonlySet<string>): One[] {
+    const rankOf = ({ service }: One): string =>
+      `${origins.has(fullNameOf(service)) ? 0 : 1} ${service.metadata.creationTimestamp} ${fullNameOf(service)}`
+    const holders = new Map<string, Service>()
+    return chosen
+      .map((one) => ({ one, rank: rankOf(one) }))
+      .sort((a, b) => compareText(a.rank, b.rank))
+      .flatMap(({ one }) => {
+        const { service, choice } = one
+        const key = `${choice.env} ${choice.name}`
+        const holder = choice.isNamed ? service : getOrAdd(holders, key, () => service)
+        if (holder === service) return one
+        this.#skip(
+          service,
+          `${fullNameOf(holder)} has the same name. Set rollcall/name or rollcall/env.`,
+        )
+        return []
+      })
+  }
+
+  #originalsOf(chosen: Chosen): SideEntry[] {
+    const { service, choice, slices } = chosen
+    const machines = choice.address === 'node-ports' ? this.#machines?.items : undefined
+    const parts = [...slices, ...(machines?.values() ?? [])]
+    const version = JSON.stringify([choice, parts.map(({ metadata }) => metadata.resourceVersion)])
+    const before = this.#originals.get(service)
+    if (before?.version === version) return before.entries
+    const entries = originalsOf(chosen, this.#options.name, machines)
+    this.#originals.set(service, { version, entries })
+    return entries
+  }
+
+  #skip(service: Service, reason: string): void {
+    this.#options.report.once(`Skipping the Service ${fullNameOf(service)}. ${reason}`)
+  }
+}
+
+/** A mirror that may not read namespaces can still follow the annotations of Services. */
+function failureOf({ services, slices, namespaces }: Scope): string | undefined {
+  const isNeeded = !namespaces.items && !namespaces.failure?.isRefusal
+  return (services.failure ?? slices.failure ?? (isNeeded ? namespaces.failure : undefined))?.reason
+}

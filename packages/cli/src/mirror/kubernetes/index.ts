@@ -1,0 +1,91 @@
+/**
+ * The two ways between Kubernetes and Rollcall. Each has rounds of its own, so that a slow export
+ * does not delay the changes of pods. `docs/adr/0054-mirror-of-kubernetes.md` has the design.
+ *
+ * @module
+ */
+
+import { Bell, type Clock } from '@rollcall/runtime'
+import { serviceFilter } from '../copies.ts'
+import type { Endpoint } from '../endpoint.ts'
+import type { MirrorLog } from '../mirror-log.ts'
+import type { Pairing } from '../mirror.ts'
+import type { SideEntry, Source } from '../side.ts'
+import { ClusterSource } from './cluster-source.ts'
+import { exportsOf } from './exports.ts'
+import { NamespaceSide } from './namespace-side.ts'
+import { RollcallSide } from './rollcall-side.ts'
+import { ServiceReader } from './service-reader.ts'
+
+export interface KubernetesOptions {
+  readonly name: string
+  readonly namespace?: readonly string[]
+  readonly export?: readonly string[]
+  readonly into?: string
+  readonly only?: 'to-rollcall' | 'from-rollcall'
+  readonly wants: (service: string) => boolean
+  readonly ttlMs: number
+  readonly intervalMs: number
+  readonly clock: Clock
+  readonly report: MirrorLog
+  readonly signal: AbortSignal
+}
+
+export function kubernetesPairings(
+  { cluster, native }: { readonly cluster: Endpoint; readonly native: Endpoint },
+  options: KubernetesOptions,
+): Pairing[] {
+  const { only, into, wants } = options
+  const pairings: Pairing[] = []
+  if (only !== 'from-rollcall') {
+    const bell = new Bell()
+    const rollcall = new RollcallSide({ ...options, endpoint: native })
+    const namespaces = options.namespace && [...new Set(options.namespace)]
+    const side = new ClusterSource({ ...options, namespaces, rollcall, endpoint: cluster, bell })
+    const [source, target] = [
+      { name: 'Kubernetes', side },
+      { name: 'Rollcall', side: rollcall },
+    ]
+    pairings.push({ bell, ways: [{ source, target, wants, isToRollcall: true }] })
+  }
+  if (only !== 'to-rollcall' && into !== undefined) {
+    const side = new NamespaceSide({
+      ...options,
+      namespace: into,
+      endpoint: cluster,
+    })
+    const source = { name: 'Rollcall', side: exportSource(native, side, options) }
+    const target = { name: `Kubernetes (${into})`, side }
+    // Copies never lapse there, so those of a service that is no longer exported must be removed.
+    pairings.push({ ways: [{ source, target, wants: () => true, isToRollcall: false }] })
+  }
+  return pairings
+}
+
+function exportSource(
+  endpoint: Endpoint,
+  target: NamespaceSide,
+  options: KubernetesOptions,
+): Source {
+  const skip = (sentence: string): void => options.report.once(sentence)
+  const isChosen = serviceFilter(options.export ?? [], [])
+  const reader = new ServiceReader({ ...options, endpoint }, (name, instances) => ({
+    service: name.toLowerCase(),
+    entries: exportsOf(name, instances, skip),
+  }))
+  return {
+    async read() {
+      const digests = await reader.read('', isChosen)
+      const { doubt, epoch } = reader
+      const free: SideEntry[][] = []
+      for (const { service, entries } of digests) {
+        if (!(await target.isTaken(service))) free.push(entries)
+        else skip(`Cannot export "${service}": ${options.into} has another Service of that name.`)
+      }
+      const listed = new Set(doubt ? [] : digests.map(({ service }) => service))
+      const isCertain = ({ service }: SideEntry): boolean => listed.has(service)
+      const hides = (): boolean => doubt !== undefined
+      return { entries: free.flat(), writable: [], ended: [], epoch, doubt, hides, isCertain }
+    },
+  }
+}

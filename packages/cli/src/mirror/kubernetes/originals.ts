@@ -1,0 +1,183 @@
+/**
+ * Turns a Service of Kubernetes into instances. Pure.
+ *
+ * @module
+ */
+
+import { inBrackets, isName, KUBERNETES_KEYS, LIMITS } from '@rollcall/protocol'
+import { getOrAdd } from '@rollcall/runtime'
+import type { SideEntry } from '../side.ts'
+import { fullNameOf, type Machine, type Port, type Service, type Slice } from './objects.ts'
+import type { SliceEndpoint, Texts } from './objects.ts'
+
+const META = 'rollcall/meta-'
+const ADDRESS_KINDS = ['pods', 'load-balancer', 'node-ports'] as const
+/** From the best to the worst. */
+const STATUSES = ['up', 'starting', 'out_of_service'] as const
+const REASONS = { starting: 'not ready in Kubernetes', out_of_service: 'terminating in Kubernetes' }
+/** A port may name its protocol at the start of its name, such as `grpc-admin`. */
+const PROTOCOL_IN_NAME = /^(?:https|grpc|tcp|tls)(?=-|$)/
+
+/** What the annotations of a Service and of its namespace say. */
+export interface Choice {
+  readonly name: string
+  /** An annotation has set the name, so other Services may share it. */
+  readonly isNamed: boolean
+  readonly env: string | undefined
+  readonly tags: readonly string[]
+  readonly metadata: Texts
+  readonly firstPort: string | undefined
+  readonly address: (typeof ADDRESS_KINDS)[number]
+}
+
+export interface Chosen {
+  readonly service: Service
+  readonly choice: Choice
+  readonly slices: readonly Slice[]
+}
+
+/** A pod, a node or a load balancer. */
+interface Target {
+  readonly name: string
+  /** Distinguishes a pod from its successor with the same name. */
+  readonly uid?: string | undefined
+  readonly isPod?: boolean
+  readonly zone?: string | undefined
+  readonly nodeName?: string | undefined
+  /** An index of `STATUSES`. */
+  rank: number
+  readonly listens: { readonly host: string; readonly ports: readonly Port[] }[]
+}
+
+/** Returns undefined if the Service is not mirrored, and a text for a wrong annotation. */
+export function choiceOf(service: Service, ofNamespace: Texts = {}): Choice | string | undefined {
+  const own = service.metadata.annotations ?? {}
+  const all = { ...ofNamespace, ...own }
+  const mirror = all['rollcall/mirror']?.toLowerCase() ?? 'false'
+  if (mirror === 'false') return undefined
+  if (mirror !== 'true') return 'Set rollcall/mirror to "true" or "false".'
+  const [name, env, firstPort] = [own['rollcall/name'], all['rollcall/env'], own['rollcall/port']]
+  if (![name, env].every((text) => text === undefined || isName(text))) {
+    return 'Use only letters, digits and ". _ - : /" in rollcall/name and rollcall/env.'
+  }
+  const address = ADDRESS_KINDS.find((kind) => kind === (all['rollcall/address'] ?? 'pods'))
+  if (!address) return `Set rollcall/address to one of ${ADDRESS_KINDS.join(', ')}.`
+  const { type, ports = [] } = service.spec
+  if (firstPort !== undefined && !ports.some((port) => port.name === firstPort)) {
+    return 'Set rollcall/port to the name of one of its ports.'
+  }
+  if (type === 'ExternalName') return 'An ExternalName has no instances.'
+  const isReachable = address === 'node-ports' ? ports[0]?.nodePort : type === 'LoadBalancer'
+  if (address !== 'pods' && !isReachable) return `Its type has no ${address}.`
+  const tags = (all['rollcall/tags'] ?? '').split(',').flatMap((tag) => tag.trim() || [])
+  const pairs = Object.entries(all).filter(([key]) => key.startsWith(META))
+  const metadata = Object.fromEntries(pairs.map(([key, text]) => [key.slice(META.length), text]))
+  const isNamed = name !== undefined
+  return { name: name ?? service.metadata.name, isNamed, env, tags, metadata, firstPort, address }
+}
+
+/** `cluster` is the name of the mirror. `machines` has the nodes, by `fullNameOf`. */
+export function originalsOf(
+  chosen: Chosen,
+  cluster: string,
+  machines: ReadonlyMap<string, Machine> | undefined,
+): SideEntry[] {
+  const { service, choice, slices } = chosen
+  const pods = podsIn(slices)
+  if (choice.address === 'pods') return pods.map((pod) => entryOf(pod, chosen, cluster))
+  const { ports = [] } = service.spec
+  const targets = new Map<string, Target>()
+  // A node or a load balancer is as good as the best pod behind it.
+  const add = ({ name, zone, rank }: Omit<Target, 'listens'>, listens: Target['listens']): void => {
+    const target = getOrAdd(targets, name, () => ({ name, zone, rank, listens }))
+    target.rank = Math.min(target.rank, rank)
+  }
+  const nodePorts = ports.map((port) => ({ ...port, port: port.nodePort ?? 0 }))
+  for (const { nodeName = '', zone, rank } of pods) {
+    if (choice.address === 'node-ports') {
+      const host = addressOf(machines?.get(`/${nodeName}`))
+      if (host) add({ name: nodeName, zone, rank }, [{ host, ports: nodePorts }])
+      continue
+    }
+    for (const { ip, hostname } of service.status?.loadBalancer?.ingress ?? []) {
+      const host = ip ?? hostname
+      if (host) add({ name: host, rank }, [{ host, ports }])
+    }
+  }
+  return [...targets.values()].map((target) => entryOf(target, chosen, cluster))
+}
+
+/** A pod is in one slice for each family of addresses, and for a moment in two if it moves. */
+function podsIn(slices: readonly Slice[]): Target[] {
+  const pods = new Map<string, Target>()
+  const ordered = slices.toSorted((a, b) => a.addressType.localeCompare(b.addressType))
+  for (const { endpoints, ports } of ordered) {
+    for (const endpoint of endpoints ?? []) {
+      const { addresses, targetRef, zone, nodeName } = endpoint
+      const isPod = targetRef?.kind === 'Pod'
+      const { name = addresses[0], uid } = isPod ? targetRef : {}
+      const create = (): Target => ({ name, uid, isPod, zone, nodeName, rank: 0, listens: [] })
+      const pod = getOrAdd(pods, uid ?? name, create)
+      pod.rank = Math.max(pod.rank, STATUSES.indexOf(statusOf(endpoint)))
+      pod.listens.push({ host: addresses[0], ports: ports ?? [] })
+    }
+  }
+  return [...pods.values()]
+}
+
+/** With `publishNotReadyAddresses`, `ready` is always true. An absent condition means ready. */
+function statusOf({ conditions = {} }: SliceEndpoint): (typeof STATUSES)[number] {
+  if (conditions.terminating) return 'out_of_service'
+  return (conditions.serving ?? conditions.ready ?? true) ? 'up' : 'starting'
+}
+
+function addressOf(machine: Machine | undefined): string | undefined {
+  const of = (kind: string) => machine?.status?.addresses?.find(({ type }) => type === kind)
+  return (of('InternalIP') ?? of('ExternalIP'))?.address
+}
+
+function entryOf(target: Target, { service, choice }: Chosen, cluster: string): SideEntry {
+  const { name, uid = '', zone, listens } = target
+  const { env, tags, firstPort } = choice
+  // Most protocols have one port, which is the first. The order in a slice is random.
+  const names = [firstPort, ...(service.spec.ports ?? []).map((port) => port.name ?? '')]
+  const places = listens
+    .flatMap(({ host, ports }) => ports.flatMap((port) => (port.port ? { host, ...port } : [])))
+    .sort((a, b) => names.indexOf(a.name ?? '') - names.indexOf(b.name ?? ''))
+    .slice(0, LIMITS.addressesMax)
+  const addresses = places.map((at) => `${schemeOf(at)}://${inBrackets(at.host)}:${at.port}`)
+  const status = STATUSES[target.rank] ?? 'up'
+  const origin = fullNameOf(service)
+  return {
+    service: choice.name,
+    id: name,
+    place: [origin, uid, env, zone].join(),
+    status,
+    metadata: {
+      ...Object.fromEntries(
+        places.flatMap((at) => (at.name ? [[`port-${at.name}`, `${at.port}`]] : [])),
+      ),
+      ...choice.metadata,
+      [KUBERNETES_KEYS.cluster]: cluster,
+      [KUBERNETES_KEYS.service]: origin,
+      ...(target.isPod && { [KUBERNETES_KEYS.pod]: `${service.metadata.namespace}/${name}` }),
+    },
+    fields: {
+      env,
+      zone: zone !== undefined && isName(zone) ? zone : undefined,
+      addresses: [...new Set(addresses)],
+      // Machines cannot resolve the name of a pod.
+      hostname: listens[0]?.host,
+      tags,
+      statusReason: status === 'up' ? undefined : REASONS[status],
+    },
+  }
+}
+
+/** The default is `http`, as for `rollcall register`. */
+function schemeOf({ protocol = 'TCP', appProtocol = '', name = '' }: Port): string {
+  if (protocol !== 'TCP') return protocol.toLowerCase()
+  const stated = appProtocol.toLowerCase().replace(/^kubernetes\.io\//, '')
+  if (/^[a-z][a-z\d+.-]*$/.test(stated)) return stated === 'h2c' ? 'http' : stated
+  return PROTOCOL_IN_NAME.exec(name)?.[0] ?? 'http'
+}

@@ -1,0 +1,146 @@
+/**
+ * Rollcall as the target of the copies of pods, with its native API.
+ *
+ * @module
+ */
+
+import { API_BASE, KUBERNETES_KEYS, LIMITS, unlessCode } from '@rollcall/protocol'
+import type { Instance } from '@rollcall/protocol'
+import { chunksOf, fieldOf, getOrAdd, itemsOf, Serial, tryJson } from '@rollcall/runtime'
+import { segmentOf } from '../endpoint.ts'
+import type { KeyRule } from '../metadata-keys.ts'
+import { FINGERPRINT_KEY, stringIn } from '../side.ts'
+import type { KnownCopy, Side, SideEntry, SideReading } from '../side.ts'
+import { ServiceReader, type ReaderOptions } from './service-reader.ts'
+
+export interface RollcallOptions extends ReaderOptions {
+  readonly name: string
+  readonly ttlMs: number
+}
+
+interface Digest {
+  /** Those of this mirror. */
+  readonly copies: readonly SideEntry[]
+  /** `placesOf` the instances that have registered themselves. */
+  readonly places: readonly string[]
+}
+
+export interface KnownInRollcall {
+  /** The Services of Kubernetes that have copies. */
+  readonly origins: ReadonlySet<string>
+  /** Whether the pod has registered itself. */
+  readonly has: (original: SideEntry) => boolean
+}
+
+export class RollcallSide implements Side {
+  readonly keyRule: KeyRule = {}
+  readonly #options: RollcallOptions
+  readonly #reader: ServiceReader<Digest>
+  readonly #readings = new Serial()
+  /** The ids that a renewal of one service in one round has not found. */
+  readonly #renewals = new WeakMap<object, Promise<ReadonlySet<unknown>>>()
+  /** The services that had copies at the start. */
+  #inherited: ReadonlySet<string> | undefined
+  #names: ReadonlySet<string> = new Set()
+  #digests: readonly Digest[] = []
+
+  constructor(options: RollcallOptions) {
+    this.#options = options
+    this.#reader = new ServiceReader(options, (service, all) =>
+      digestOf(service, all, options.name),
+    )
+  }
+
+  async read(): Promise<SideReading> {
+    await this.#readings.run(() => this.#refresh())
+    const writable = this.#digests.flatMap(({ copies }) => copies)
+    return { entries: [], writable, ended: [], hides: () => false }
+  }
+
+  /** Also reads the services with these names from now on. After a failure, it has the last reading. */
+  async knownOf(names: ReadonlySet<string>): Promise<KnownInRollcall> {
+    const hasMore = [...names].some((name) => !this.#names.has(name))
+    this.#names = names
+    if (hasMore) await unlessCode('unavailable', () => this.read())
+    const origins = this.#digests.flatMap(({ copies }) => copies.map(({ place }) => place))
+    const places = new Set(this.#digests.flatMap((digest) => digest.places))
+    const has = ({ service, fields }: SideEntry): boolean =>
+      places.size > 0 &&
+      placesOf(service, itemsOf(fields['addresses'])).some((at) => places.has(at))
+    return { origins: new Set(origins), has }
+  }
+
+  async put(copy: SideEntry): Promise<void> {
+    const { endpoint, ttlMs } = this.#options
+    const { env: _env, zone: _zone, ...fields } = copy.fields
+    const body = { ...fields, status: copy.status, metadata: copy.metadata, ttlMs }
+    endpoint.check(await endpoint.send('PUT', pathOf(copy), body))
+  }
+
+  async renew(copy: SideEntry, { ofService }: KnownCopy): Promise<boolean> {
+    const due = () => ofService.flatMap((step) => (step.action === 'renew' ? step.copy : []))
+    return !(await getOrAdd(this.#renewals, ofService, () => this.#renewAll(due()))).has(copy.id)
+  }
+
+  async remove(copy: SideEntry): Promise<boolean> {
+    const { endpoint } = this.#options
+    const answer = await endpoint.send('DELETE', pathOf(copy))
+    if (answer.status !== 404) endpoint.check(answer)
+    return answer.status !== 404
+  }
+
+  async #refresh(): Promise<void> {
+    const filter = `&env=*&metadata.${KUBERNETES_KEYS.cluster}=${this.#options.name}`
+    const inherited = (this.#inherited ??= new Set(
+      (await this.#reader.list(filter)).map(({ service }) => service),
+    ))
+    const needs = (service: string): boolean => this.#names.has(service) || inherited.has(service)
+    this.#digests = await this.#reader.read('&env=*', needs)
+  }
+
+  async #renewAll(copies: readonly SideEntry[]): Promise<ReadonlySet<unknown>> {
+    const { endpoint } = this.#options
+    const missing: unknown[] = []
+    for (const some of chunksOf(copies, LIMITS.registrationsMax)) {
+      const instances = some.map(({ service, id, fields: { env, zone } }) => ({
+        service,
+        id,
+        env,
+        zone,
+      }))
+      const answer = await endpoint.send('POST', `${API_BASE}/heartbeats`, { instances })
+      endpoint.check(answer)
+      missing.push(...itemsOf(fieldOf(tryJson(answer.text), 'missing')))
+    }
+    return new Set(missing.map((one) => fieldOf(one, 'id')))
+  }
+}
+
+function digestOf(service: string, instances: readonly Instance[], cluster: string): Digest {
+  // Another site may have a mirror of the same cluster.
+  const local = instances.filter(({ homeZone }) => homeZone === undefined)
+  const copies = local
+    .filter(({ metadata }) => metadata[KUBERNETES_KEYS.cluster] === cluster)
+    .map(({ id, env, zone, status, metadata, clientValues }) => ({
+      service,
+      id,
+      place: metadata[KUBERNETES_KEYS.service] ?? '',
+      // The override of an operator is no difference that the mirror should correct.
+      status: clientValues?.status ?? status,
+      metadata,
+      fields: { env, zone },
+    }))
+  const real = local.filter(({ metadata }) => metadata[FINGERPRINT_KEY] === undefined)
+  return { copies, places: real.flatMap(({ addresses }) => placesOf(service, addresses)) }
+}
+
+/** Returns the service with the host and port of each address. */
+function placesOf(service: string, addresses: readonly unknown[]): string[] {
+  return addresses.map((address) => `${service} ${stringIn(address).split('/')[2]}`)
+}
+
+function pathOf({ service, id, fields: { env, zone } }: SideEntry): string {
+  const pairs = Object.entries({ env, zone }).filter(([, name]) => name !== undefined)
+  const query = pairs.map(([key, name]) => `${key}=${segmentOf(stringIn(name))}`).join('&')
+  return `${API_BASE}/services/${segmentOf(service)}/instances/${segmentOf(id)}?${query}`
+}
