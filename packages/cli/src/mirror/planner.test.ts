@@ -165,6 +165,20 @@ describe('the planner', () => {
     expect(round(2_000 + KEEP_MS, restarted)).toEqual(['remove a UP'])
   })
 
+  test('removes at once what a certain source has lost, but trusts another mirror for a while', () => {
+    const certain = (...entries: SideEntry[]) => reading(entries, { isCertain: () => true })
+    const [c, round] = [entry('c'), mirror()]
+    const removals = (nowMs: number, source: SideReading, listed: SideEntry[]) =>
+      round(nowMs, [source, copiesOf(listed)]).filter((step) => step.startsWith('remove'))
+
+    expect(removals(0, certain(a), [a, b])).toEqual([])
+    expect(removals(2_999, certain(a), [a, b])).toEqual([])
+    expect(removals(3_000, certain(a), [a, b, c])).toEqual(['remove b UP'])
+    expect(removals(3_001, certain(), [a, c])).toEqual(['remove a UP'])
+    expect(removals(2_999 + SETTLE_MS, certain(), [c])).toEqual([])
+    expect(removals(3_000 + SETTLE_MS, certain(), [c])).toEqual(['remove c UP'])
+  })
+
   test('does not count an outage as time in which an original was missing', () => {
     const round = mirror()
     round(0, [reading([]), copiesOf([a])])

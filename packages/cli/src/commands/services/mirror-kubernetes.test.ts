@@ -13,7 +13,7 @@ const EXPORT = ['--only', 'from-rollcall', '--export', 'billing,pay*', '--into',
 
 const withoutHash = (line: string) => line.replace(/-mirror-\w+/, '')
 
-async function setUp({ isComplete = true } = {}) {
+async function setUp() {
   const api = await ApiServer.open()
   const registry = await openRegistry()
   const client = new RollcallClient({ servers: [registry.url] })
@@ -28,7 +28,6 @@ async function setUp({ isComplete = true } = {}) {
     await registry[Symbol.asyncDispose]()
     expect(codes.filter((code) => code !== 0)).toEqual([])
   })
-  if (isComplete) await registry.t.clock.advance(90_000)
   const words = ['mirror', 'kubernetes', api.http.url, '--name', 'east']
   const start = (...options: readonly string[]) => {
     const running = registry.begin([...words, '--interval', '100ms', ...options])
@@ -369,15 +368,17 @@ describe('into Kubernetes', () => {
   })
 
   test('removes no endpoint while the node may lack instances', async () => {
-    const { registry, client, start, register, endpoints } = await setUp({ isComplete: false })
+    const { registry, client, start, register, endpoints } = await setUp()
     await register('billing', 'a', 'http://198.51.100.101:80')
     const mirror = start(...EXPORT, '--keep', '0s')
     await becomes(() => endpoints('billing')).toHaveLength(1)
 
+    const { completeness, time } = registry.t.plane.core
+    completeness.startOver(time.nowMs())
     await client.cancel({ service: 'billing', id: 'a' })
     await said(mirror, /^Keeping the copies .* may lack instances, because it is starting/)
     expect(endpoints('billing')).toHaveLength(1)
-    await registry.t.clock.advance(90_000)
+    completeness.complete()
 
     await becomes(() => endpoints('billing')).toEqual([])
   })

@@ -39,8 +39,10 @@ export function exportsOf(
     )
     return []
   }
-  const shares = sharesOf(instances)
-  return instances.flatMap(({ id, zone, addresses, metadata }, at) => {
+  // Pods cannot prefer a site, so they get only that of the nodes.
+  const own = instances.filter(({ homeZone }) => homeZone === undefined)
+  const shares = sharesOf(own)
+  return own.flatMap(({ id, zone, addresses, metadata }, at) => {
     const places = addresses.flatMap(placeOf)
     const ip = places[0]?.ip
     if (ip === undefined) {
