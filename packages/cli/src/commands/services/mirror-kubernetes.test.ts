@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { RollcallClient } from '@rollcall/client'
+import { deferred } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import type { Service, Slice } from '../../mirror/kubernetes/objects.ts'
 import { ApiServer, recorded, recordedStatus } from '../../testing/kubernetes/api-server.ts'
@@ -19,12 +20,14 @@ async function setUp() {
   const client = new RollcallClient({ servers: [registry.url] })
   const runs: Run[] = []
   // Long answers of the node wait for turns of its clock.
-  const turns = setInterval(() => void registry.t.clock.advance(0), 5)
+  const end = deferred()
+  const turns = registry.t.withTurns(end.promise)
   onTestFinished(async () => {
     for (const one of runs) one.stop()
     const codes = await Promise.all(runs.map(({ code }) => code))
     await Promise.all([client.close(), api[Symbol.asyncDispose]()])
-    clearInterval(turns)
+    end.resolve()
+    await turns
     await registry[Symbol.asyncDispose]()
     expect(codes.filter((code) => code !== 0)).toEqual([])
   })
@@ -167,8 +170,6 @@ describe('into Rollcall', () => {
       creationTimestamp: '2020-01-01T00:00:00Z',
     }
     const labels = { 'kubernetes.io/service-name': 'search' }
-    // The mirror has read its own copies when it has followed a later change.
-    await becomes(() => states('db')).toHaveLength(3)
 
     api.put('endpointslices', { ...slice, metadata: { ...place, labels } })
     api.put('services', { ...service, metadata: { ...service.metadata, ...place } })

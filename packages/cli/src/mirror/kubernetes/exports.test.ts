@@ -3,7 +3,10 @@ import type { Instance } from '@rollcall/protocol'
 import { instanceOf } from '@rollcall/runtime/testing'
 import { copiesIn, exportsOf, servicePortsOf, slicesOf } from './exports.ts'
 
-const SERVICE = { metadata: { name: 'db', uid: 'u', labels: { 'rollcall/owner': 'east' } }, spec: {} }
+const SERVICE = {
+  metadata: { name: 'db', uid: 'u', labels: { 'rollcall/owner': 'east' } },
+  spec: {},
+}
 
 function exported(instances: readonly Partial<Instance>[], name = 'db') {
   const skipped: string[] = []
@@ -59,11 +62,20 @@ test('an endpoint has the ports of its first address, in the spelling of Kuberne
 })
 
 test('only instances of the own site that get traffic are ready', () => {
-  const kinds = [{}, { status: 'down' }, { weight: 0 }, { heldSince: 1 }, { homeZone: 'west' }] as const
+  const kinds = [
+    {},
+    { status: 'down' },
+    { weight: 0 },
+    { heldSince: 1 },
+    { homeZone: 'west' },
+  ] as const
 
   const { entries } = exported(kinds.map((one) => ({ ...at('http://198.51.100.1:80'), ...one })))
 
-  expect(entries.map(({ status }) => status)).toEqual(['ready', ...Array.from({ length: 3 }, () => 'not-ready')])
+  expect(entries.map(({ status }) => status)).toEqual([
+    'ready',
+    ...Array.from({ length: 3 }, () => 'not-ready'),
+  ])
 })
 
 test('a Service keeps its ports, and gets no two with one name or number', () => {

@@ -7,13 +7,17 @@ import { choiceOf, originalsOf, type Choice } from './originals.ts'
 const MACHINES = new Map(recordedItems<Machine>('nodes').map((one) => [fullNameOf(one), one]))
 
 function serviceOf(name: string, more: Texts = {}): Service {
-  const service = recordedItems<Service>('services').find((one) => one.metadata.name === name) as Service
+  const service = recordedItems<Service>('services').find(
+    (one) => one.metadata.name === name,
+  ) as Service
   const annotations = { ...service.metadata.annotations, ...more }
   return { ...service, metadata: { ...service.metadata, annotations } }
 }
 
 function slicesOf(name: string): Slice[] {
-  return recordedItems<Slice>('slices').filter((one) => one.metadata.labels?.[SERVICE_LABEL] === name)
+  return recordedItems<Slice>('slices').filter(
+    (one) => one.metadata.labels?.[SERVICE_LABEL] === name,
+  )
 }
 
 function entriesOf(name: string, annotations: Texts = {}, slices = slicesOf(name)) {
@@ -22,8 +26,17 @@ function entriesOf(name: string, annotations: Texts = {}, slices = slicesOf(name
 }
 
 test('a Service inherits the annotations of its namespace, except for its name and port', () => {
-  const ofNamespace = { mirror: 'True', env: 'prod', name: 'x', port: 'x', tags: 'a,,b ', 'meta-k': 'v' }
-  const all = Object.fromEntries(Object.entries(ofNamespace).map(([key, text]) => [`rollcall/${key}`, text]))
+  const ofNamespace = {
+    mirror: 'True',
+    env: 'prod',
+    name: 'x',
+    port: 'x',
+    tags: 'a,,b ',
+    'meta-k': 'v',
+  }
+  const all = Object.fromEntries(
+    Object.entries(ofNamespace).map(([key, text]) => [`rollcall/${key}`, text]),
+  )
 
   expect(choiceOf(serviceOf('private', { 'rollcall/env': 'test' }), all)).toEqual({
     name: 'private',
@@ -81,13 +94,19 @@ test.each<[Port, string]>([
 ])('the port %j has the scheme %s', (port, scheme) => {
   const slices = slicesOf('legacy').map((one) => ({ ...one, ports: [{ ...port, port: 1 }, {}] }))
 
-  expect(entriesOf('legacy', {}, slices)[0]?.fields['addresses']).toEqual([`${scheme}://198.51.100.200:1`])
+  expect(entriesOf('legacy', {}, slices)[0]?.fields['addresses']).toEqual([
+    `${scheme}://198.51.100.200:1`,
+  ])
 })
 
 test('a pod without ports is at its address, and one with many keeps 16', () => {
   const ports = Array.from({ length: 20 }, (_, at) => ({ name: `p${at}`, port: at + 1 }))
   const withPorts = (given: Port[] | null) =>
-    entriesOf('db', {}, slicesOf('db').map((one) => ({ ...one, ports: given })))[0]?.fields
+    entriesOf(
+      'db',
+      {},
+      slicesOf('db').map((one) => ({ ...one, ports: given })),
+    )[0]?.fields
 
   expect(withPorts(null)).toMatchObject({ addresses: [], hostname: '198.51.100.7' })
   expect(withPorts(ports)?.['addresses']).toHaveLength(16)
@@ -100,5 +119,8 @@ test('a node has the status of its best pod, and names no pod', () => {
     ['node-a', 'up', 'zone-a'],
     ['node-b', 'starting', 'zone-b'],
   ])
-  expect(entries[0]?.metadata).toEqual({ 'kubernetes-cluster': 'east', 'kubernetes-service': 'shop/search' })
+  expect(entries[0]?.metadata).toEqual({
+    'kubernetes-cluster': 'east',
+    'kubernetes-service': 'shop/search',
+  })
 })

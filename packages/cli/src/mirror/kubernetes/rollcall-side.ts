@@ -26,7 +26,7 @@ interface Digest {
 }
 
 export interface KnownInRollcall {
-  /** The Services of Kubernetes that have copies. */
+  /** The Services of Kubernetes that have had copies since the start. */
   readonly origins: ReadonlySet<string>
   /** Whether the pod has registered itself. */
   readonly has: (original: SideEntry) => boolean
@@ -39,6 +39,7 @@ export class RollcallSide implements Side {
   readonly #readings = new Serial()
   /** The ids that a renewal of one service in one round has not found. */
   readonly #renewals = new WeakMap<object, Promise<ReadonlySet<unknown>>>()
+  readonly #origins = new Set<string>()
   /** The services that had copies at the start. */
   #inherited: ReadonlySet<string> | undefined
   #names: ReadonlySet<string> = new Set()
@@ -54,6 +55,7 @@ export class RollcallSide implements Side {
   async read(): Promise<SideReading> {
     await this.#readings.run(() => this.#refresh())
     const writable = this.#digests.flatMap(({ copies }) => copies)
+    for (const copy of writable) this.#noteOrigin(copy)
     return { entries: [], writable, ended: [], hides: () => false }
   }
 
@@ -62,16 +64,16 @@ export class RollcallSide implements Side {
     const hasMore = [...names].some((name) => !this.#names.has(name))
     this.#names = names
     if (hasMore) await unlessCode('unavailable', () => this.read())
-    const origins = this.#digests.flatMap(({ copies }) => copies.map(({ place }) => place))
     const places = new Set(this.#digests.flatMap((digest) => digest.places))
     const has = ({ service, fields }: SideEntry): boolean =>
       places.size > 0 &&
       placesOf(service, itemsOf(fields['addresses'])).some((at) => places.has(at))
-    return { origins: new Set(origins), has }
+    return { origins: this.#origins, has }
   }
 
   async put(copy: SideEntry): Promise<void> {
     const { endpoint, ttlMs } = this.#options
+    this.#noteOrigin(copy)
     const { env: _env, zone: _zone, ...fields } = copy.fields
     const body = { ...fields, status: copy.status, metadata: copy.metadata, ttlMs }
     endpoint.check(await endpoint.send('PUT', pathOf(copy), body))
@@ -87,6 +89,10 @@ export class RollcallSide implements Side {
     const answer = await endpoint.send('DELETE', pathOf(copy))
     if (answer.status !== 404) endpoint.check(answer)
     return answer.status !== 404
+  }
+
+  #noteOrigin({ metadata }: SideEntry): void {
+    this.#origins.add(metadata[KUBERNETES_KEYS.service] ?? '')
   }
 
   async #refresh(): Promise<void> {
@@ -124,7 +130,7 @@ function digestOf(service: string, instances: readonly Instance[], cluster: stri
     .map(({ id, env, zone, status, metadata, clientValues }) => ({
       service,
       id,
-      place: metadata[KUBERNETES_KEYS.service] ?? '',
+      place: '',
       // The override of an operator is no difference that the mirror should correct.
       status: clientValues?.status ?? status,
       metadata,
