@@ -68,7 +68,8 @@ export class InstancePlane implements Actor {
   readonly timeline: Timeline
   readonly persistent: PersistentRecords
   readonly names: ServiceNames
-  readonly #core: PlaneCore
+  /** The state, for the other parts of the plane. */
+  readonly core: PlaneCore
   /** A sweep that needs more than one turn of the event loop. */
   #sweep: Generator<void> | undefined
   #tickedAtMs = 0
@@ -79,25 +80,20 @@ export class InstancePlane implements Actor {
       onStall: (delayMs) => onStall(core, delayMs),
       evictOrHide: (entry) => evictOrHide(core, entry),
     })
-    this.#core = core
+    this.core = core
     this.persistent = new PersistentRecords(core)
     this.names = new ServiceNames(core)
     this.timeline = new Timeline(options)
   }
 
-  /** The state, for the other parts of the plane. */
-  get core(): PlaneCore {
-    return this.#core
-  }
-
   /** The id of the node, its default env, its zone, and its policy for other sites. */
   get place(): Pick<PlaneOptions, 'node' | 'env' | 'zone' | 'sites'> {
-    return this.#core.options
+    return this.core.options
   }
 
   /** Handles lapses, protection and stalls until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    const { options, time, lapseLog } = this.#core
+    const { options, time, lapseLog } = this.core
     let waitMs = TICK_MS
     while (await options.clock.sleep(waitMs, signal)) {
       this.tick()
@@ -108,70 +104,70 @@ export class InstancePlane implements Actor {
 
   /** One step of `run`: begins or continues a sweep, for about `SLICE_MS`. */
   tick(): void {
-    const { options, time, neighbours } = this.#core
+    const { options, time, neighbours } = this.core
     const nowMs = time.nowMs()
     if (!this.#sweep || nowMs - this.#tickedAtMs >= TICK_MS) {
       this.#tickedAtMs = nowMs
       neighbours.tick(nowMs)
     }
     const untilMs = options.clock.monotonicMs() + SLICE_MS
-    this.#sweep ??= sweep(this.#core)
+    this.#sweep ??= sweep(this.core)
     while (this.#sweep.next().done !== true) if (options.clock.monotonicMs() >= untilMs) return
     this.#sweep = undefined
   }
 
   /** Milliseconds since the end of the last stall of this process; infinite if there was none. */
   sinceStallMs(): number {
-    return this.#core.time.sinceStallMs()
+    return this.core.time.sinceStallMs()
   }
 
   /** See `LeadingClock`. */
   get leadingMs(): number {
-    return this.#core.leading.nowMs()
+    return this.core.leading.nowMs()
   }
 
   /** Merges records from a disk that is `downMs` old, in one or more calls. Must be done before the node serves clients. */
   load(instances: Iterable<StoredInstance>, downMs = 0): LoadTally {
-    return load(this.#core, instances, downMs)
+    return load(this.core, instances, downMs)
   }
 
   /** Throws `superseded`, `invalid_argument`, `limit_exceeded`, `ambiguous_zone`, `forbidden`. */
   register(request: RegisterRequest): Registered {
-    const { outcome, entry } = register(this.#core, request)
+    const { outcome, entry } = register(this.core, request)
     const instance = shown(entry, request.ref)
     return { created: outcome === 'created', isRenewal: outcome === 'renewed', instance }
   }
 
   /** Throws `limit_exceeded` if `register` would, and changes nothing. */
   checkLimits(request: RegisterRequest): void {
-    checkLimits(this.#core, request)
+    checkLimits(this.core, request)
   }
 
   /** Registers the node itself as an instance of the registry. */
   registerSelf(facts: FactsRequest): void {
-    registerSelf(this.#core, facts)
+    registerSelf(this.core, facts)
   }
 
   /** The metadata that a node of this zone has registered for itself. */
   metadataOfNode(node: string): Readonly<Record<string, string>> {
-    const services = [...this.#core.table.named(DISCOVERY_SERVICE)]
+    const services = [...this.core.table.named(DISCOVERY_SERVICE)]
     const entries = services.map((service) => service.get(this.place.zone, node))
     return entries.find((entry) => entry?.isShown())?.record.content?.metadata ?? {}
   }
 
   /** Completes a reference to the key of its instance. Throws `ambiguous_zone`. */
   resolve(ref: InstanceRef): InstanceKey {
-    return resolve(this.#core, ref)
+    return resolve(this.core, ref)
   }
 
   /** Renews a live instance and returns its home node. Returns undefined for any other. Throws `ambiguous_zone`. */
   renewLive(ref: InstanceRef): string | undefined {
-    return renewLive(this.#core, ref)?.record.life?.home.node
+    return renewLive(this.core, ref)?.record.life?.home.node
   }
 
   /** Returns the home node of the instance. Throws `instance_not_found`, `superseded`, `ambiguous_zone`. */
   renew(ref: InstanceRef, expected: Expected = {}): { readonly home: string } {
-    const renewal = renew(this.#core, ref, expected)
+    const renewal = renew(this.core, ref, expected)
     if (renewal.outcome === 'missing') throw instanceNotFound(ref)
     const { life } = renewal.entry.record
     if (renewal.outcome === 'superseded' && life) throw superseded(ref, life.lifetime)
@@ -183,9 +179,9 @@ export class InstancePlane implements Actor {
    * Without a protocol, it only renews. Returns undefined for an unknown instance. Throws `ambiguous_zone`.
    */
   beat(ref: InstanceRef, protocol?: Protocol): BeatOutcome | undefined {
-    const renewal = renew(this.#core, ref, {})
+    const renewal = renew(this.core, ref, {})
     if (renewal.outcome !== 'renewed') return undefined
-    const isRevived = protocol !== undefined && revive(this.#core, renewal.entry, protocol)
+    const isRevived = protocol !== undefined && revive(this.core, renewal.entry, protocol)
     return { isRevived, metadata: renewal.entry.record.content?.metadata ?? {} }
   }
 
@@ -194,7 +190,7 @@ export class InstancePlane implements Actor {
     const missing: number[] = []
     const superseded: number[] = []
     const homes = new Map<number, string>()
-    renewMany(this.#core, items).forEach((renewal, at) => {
+    renewMany(this.core, items).forEach((renewal, at) => {
       if (renewal.outcome === 'missing') missing.push(at)
       else if (renewal.outcome === 'superseded') superseded.push(at)
       else homes.set(at, renewal.entry.record.life?.home.node ?? '')
@@ -204,7 +200,7 @@ export class InstancePlane implements Actor {
 
   /** Throws `instance_not_found`, `ambiguous_zone`, `forbidden`, `invalid_argument`. */
   cancel(ref: InstanceRef, processStartMs?: number, { local, principal }: WriteContext = {}): void {
-    cancel(this.#core, ref, { processStartMs, local, principal })
+    cancel(this.core, ref, { processStartMs, local, principal })
   }
 
   /**
@@ -218,7 +214,7 @@ export class InstancePlane implements Actor {
 
   /** Applies an operator's patch. Throws `instance_not_found`, `limit_exceeded`, `forbidden`. */
   set(ref: InstanceRef, patch: Patch, { local, principal }: WriteContext = {}): ShownInstance {
-    return shown(set(this.#core, ref, { ...patch, local, principal }), ref)
+    return shown(set(this.core, ref, { ...patch, local, principal }), ref)
   }
 
   /** Like `set`, but a reference with a zone may also mean an instance of another site. */
@@ -227,11 +223,11 @@ export class InstancePlane implements Actor {
     patch: Patch,
     context: WriteContext = {},
   ): Promise<ShownInstance> {
-    const remote = remotesOf(this.#core, ref, { ...context, protocol: patch.protocol }).find(
+    const remote = remotesOf(this.core, ref, { ...context, protocol: patch.protocol }).find(
       ({ hidden }) => !hidden,
     )
     if (!remote) return this.set(ref, patch, context)
-    await this.#core.neighbours.zones?.writes.set(remote, patch, context.principal)
+    await this.core.neighbours.zones?.writes.set(remote, patch, context.principal)
     return shown(remote, ref)
   }
 
@@ -246,12 +242,12 @@ export class InstancePlane implements Actor {
 
   /** The other zones with instances of a service that this node does not copy. */
   zonesWith(key: ServiceKey): readonly ZoneView[] {
-    return this.#core.neighbours.zones?.views(key) ?? []
+    return this.core.neighbours.zones?.views(key) ?? []
   }
 
   /** The zone of this node, and then the linked zones by name. */
   siteNames(): string[] {
-    return [this.place.zone, ...(this.#core.neighbours.zones?.names() ?? [])]
+    return [this.place.zone, ...(this.core.neighbours.zones?.names() ?? [])]
   }
 
   /** Ends, forbids or allows protection of a service. Throws `service_not_found`. */
@@ -259,9 +255,9 @@ export class InstancePlane implements Actor {
     key: ServiceKey,
     action: ProtectionAction,
   ): { readonly protected: ProtectionState | null; readonly forbidden: boolean } {
-    protect(this.#core, key, action)
-    const service = this.#core.table.service(key)
-    if (service) this.#core.protection.review(service, { lastMs: this.#core.time.nowMs() })
+    protect(this.core, key, action)
+    const service = this.core.table.service(key)
+    if (service) this.core.protection.review(service, { lastMs: this.core.time.nowMs() })
     return {
       protected: this.snapshot(key).protected,
       forbidden: service !== undefined && forbidsProtection(policyOf(service)),
@@ -270,17 +266,17 @@ export class InstancePlane implements Actor {
 
   /** The revision of a service; undefined for an unknown service. It changes whenever the snapshot changes. */
   revisionOf(key: ServiceKey): number | undefined {
-    return this.#core.table.service(key)?.revision
+    return this.core.table.service(key)?.revision
   }
 
   /** The revision of the last change of any service. */
   get revision(): number {
-    return this.#core.feed.revision
+    return this.core.feed.revision
   }
 
   /** See `ChangeFeed.servicesSince`. */
   changedSince(revision: number): ServiceKey[] | undefined {
-    return this.#core.feed.servicesSince(revision)
+    return this.core.feed.servicesSince(revision)
   }
 
   /** For a cache that callers share: tests whether the caller may read a service. Undefined: it may read all. */
@@ -290,51 +286,51 @@ export class InstancePlane implements Actor {
 
   /** Why its lists may lack live instances; undefined when they are complete. */
   get gap(): Gap['reason'] | undefined {
-    return gapOf(this.#core)?.reason
+    return gapOf(this.core)?.reason
   }
 
   /** Like `gap`, but undefined in a new registry, where no other node knows more. */
   get gapToPeers(): Gap['reason'] | undefined {
-    const { completeness, neighbours } = this.#core
+    const { completeness, neighbours } = this.core
     return completeness.hasBegunEmpty && !neighbours.isolation.isCutOff ? undefined : this.gap
   }
 
   snapshot(key: ServiceKey, scope?: SiteScope) {
-    return snapshot(this.#core, key, scope)
+    return snapshot(this.core, key, scope)
   }
 
   list(query: ListQuery) {
-    return list(this.#core, query)
+    return list(this.core, query)
   }
 
   /** All services with a record, including those without a visible instance. */
   serviceKeys(): Iterable<ServiceKey> {
-    return this.#core.table.serviceKeys()
+    return this.core.table.serviceKeys()
   }
 
   roll(key: ServiceKey): Roll {
-    return rollOf(this.#core.table.service(key), this.#core.options.clock.wallMs())
+    return rollOf(this.core.table.service(key), this.core.options.clock.wallMs())
   }
 
   /** Other envs with visible instances of this service. */
   elsewhere(key: ServiceKey) {
-    return elsewhere(this.#core, key)
+    return elsewhere(this.core, key)
   }
 
   /** Throws `instance_not_found`, `ambiguous_zone`. */
   instance(ref: InstanceRef): { instance: ShownInstance; lastRenewedAtMs: number | undefined } {
-    const entry = findShown(this.#core, ref)
+    const entry = findShown(this.core, ref)
     if (entry?.isShown() !== true) throw instanceNotFound(ref)
-    return { instance: entry, lastRenewedAtMs: lastRenewedWallMs(this.#core, entry) }
+    return { instance: entry, lastRenewedAtMs: lastRenewedWallMs(this.core, entry) }
   }
 
   /** Whether the heartbeat of an instance is overdue, at the time of the last snapshot. */
   heard(instance: ShownInstance): Heard {
-    return heardOf(this.#core, instance)
+    return heardOf(this.core, instance)
   }
 
   explain(query: ExplainQuery): Explanation {
-    return explain(this.#core, query)
+    return explain(this.core, query)
   }
 
   /** Explains why a service was short of instances. Throws `invalid_argument`. */
@@ -344,36 +340,36 @@ export class InstancePlane implements Actor {
 
   /** Calls `listener` with every later change of a service. Read the snapshot right after this call. */
   subscribe(key: ServiceKey, listener: ChangeListener): () => void {
-    return this.#core.feed.subscribe(key, listener)
+    return this.core.feed.subscribe(key, listener)
   }
 
   /** See `ChangeFeed.subscribeAll`. */
   subscribeAll(listener: AnyChangeListener): () => void {
-    return this.#core.feed.subscribeAll(listener)
+    return this.core.feed.subscribeAll(listener)
   }
 
   /** Delivers the pending changes of a service now. */
   flush(key: ServiceKey): void {
-    this.#core.feed.flush(key)
+    this.core.feed.flush(key)
   }
 
   /** The token up to which the listeners of all these services have received every change. */
   deliveredToken(keys: readonly ServiceKey[]): string {
-    return tokenOf(this.#core, this.#core.feed.deliveredRevision(keys))
+    return tokenOf(this.core, this.core.feed.deliveredRevision(keys))
   }
 
   /** Returns the changes of a service since a token. Throws `invalid_argument` for an invalid token. */
   resume(key: ServiceKey, token: string): Resumption {
-    return resume(this.#core, key, token)
+    return resume(this.core, key, token)
   }
 
   /** The token for a revision of this node. */
   token(revision: number): string {
-    return tokenOf(this.#core, revision)
+    return tokenOf(this.core, revision)
   }
 
   stats(): PlaneStats {
-    return statsOf(this.#core)
+    return statsOf(this.core)
   }
 }
 

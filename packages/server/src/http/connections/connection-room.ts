@@ -8,7 +8,7 @@
  */
 
 import type { Socket } from 'node:net'
-import { withoutRepeats, type ClockAndLog } from '@rollcall/runtime'
+import { removeFrom, withoutRepeats, type ClockAndLog } from '@rollcall/runtime'
 import type { Metrics } from '../../telemetry/index.ts'
 
 /** `idle`: no request is under way. `peer`: another node has the connection, which is never closed here. */
@@ -100,8 +100,7 @@ export class ConnectionRoom {
 
   /** `before` and `after` differ by one. */
   #resize(from: string, before: number, after: number): void {
-    const left = this.#bySize.get(before)
-    if (left?.delete(from) && left.size === 0) this.#bySize.delete(before)
+    removeFrom(this.#bySize, before, from)
     if (after > 0) this.#bySize.set(after, (this.#bySize.get(after) ?? new Set<string>()).add(from))
     if (after > this.#largest || !this.#bySize.has(this.#largest)) this.#largest = after
     this.#count += after - before

@@ -8,7 +8,7 @@
 import { STATUS_CODES, type IncomingHttpHeaders } from 'node:http'
 import type { Socket } from 'node:net'
 import { HEADERS } from '@rollcall/protocol'
-import { invariant, type Clock } from '@rollcall/runtime'
+import { appendTo, invariant, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { isFromBrowser, type Caller, type Credentials } from '../../security/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
@@ -88,8 +88,7 @@ export class FastPath {
       const call = config?.frequent
       if (call?.method === method) {
         const route = new FastRoute({ call, url, bodyMaxBytes: bodyLimit, compile })
-        const served = this.#byMethod.get(method) ?? []
-        this.#byMethod.set(method, [...served, { route, observers: new Map() }])
+        appendTo(this.#byMethod, method, { route, observers: new Map() })
       } else if (typeof method === 'string') others.push({ method, url })
     })
     app.addHook('onReady', async () => {

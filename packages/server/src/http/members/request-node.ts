@@ -7,7 +7,7 @@
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { RegistryError } from '@rollcall/protocol'
-import { readUpTo } from '@rollcall/runtime'
+import { readUpTo, tryJson } from '@rollcall/runtime'
 import { openRequest, requestFailureOf, type OtherNode } from './open-request.ts'
 
 export interface NodeRequest {
@@ -33,10 +33,13 @@ const ANSWER_MAX_BYTES = 4 * 1_024 * 1_024
  * valid answer; the other node may have executed the request all the same.
  */
 export async function requestNode(node: OtherNode, request: NodeRequest): Promise<NodeAnswer> {
-  const { timeoutMs = TIMEOUT_MS } = request
+  const { method, path, body, timeoutMs = TIMEOUT_MS } = request
   const signal = AbortSignal.timeout(timeoutMs)
   try {
-    const answer = await send(node, request, signal)
+    const text = body === undefined ? undefined : JSON.stringify(body)
+    const headers = text === undefined ? {} : { 'content-type': 'application/json' }
+    const sent = openRequest(node, path, { method, headers, signal }).end(text)
+    const [answer] = (await once(sent, 'response')) as [IncomingMessage]
     return { status: answer.statusCode ?? 0, body: await readJson(answer) }
   } catch (error) {
     const { address } = node
@@ -48,25 +51,10 @@ export async function requestNode(node: OtherNode, request: NodeRequest): Promis
   }
 }
 
-async function send(
-  node: OtherNode,
-  { method, path, body }: NodeRequest,
-  signal: AbortSignal,
-): Promise<IncomingMessage> {
-  const text = body === undefined ? undefined : JSON.stringify(body)
-  const headers = text === undefined ? {} : { 'content-type': 'application/json' }
-  const request = openRequest(node, path, { method, headers, signal })
-  request.end(text)
-  const [answer] = (await once(request, 'response')) as [IncomingMessage]
-  return answer
-}
-
 async function readJson(answer: IncomingMessage): Promise<unknown> {
   const body = await readUpTo(answer, ANSWER_MAX_BYTES, () => new Error('its answer is too large'))
   if (body.length === 0) return undefined
-  try {
-    return JSON.parse(body.toString())
-  } catch {
-    throw new Error('its answer is not JSON; check the address')
-  }
+  const value = tryJson(body.toString())
+  if (value === undefined) throw new Error('its answer is not JSON; check the address')
+  return value
 }

@@ -57,9 +57,7 @@ export class Tunnel implements AsyncDisposable {
   /** Opens the socket. Other nodes are only contacted when a connection arrives. */
   static async open(options: TunnelOptions): Promise<Tunnel> {
     const tunnel = new Tunnel(options)
-    const listening = once(tunnel.#server, 'listening')
-    tunnel.#server.listen(join(options.folder, NAME))
-    await listening
+    await once(tunnel.#server.listen(join(options.folder, NAME)), 'listening')
     return tunnel
   }
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { untilAborted, type Actor } from '@rollcall/runtime'
+import { deferred, untilAborted, type Actor } from '@rollcall/runtime'
 import {
   peerName,
   MessageDecoder,
@@ -36,8 +36,8 @@ export class WsPeerTransport implements PeerTransport, Actor {
   /** Includes dials that are stopping. */
   readonly #ends = new Set<Promise<void>>()
   #isStopped = false
-  readonly #failure: Promise<never>
-  #fail: (error: unknown) => void = () => {}
+  /** Resolves with the error of the first dial that fails. */
+  readonly #failure = deferred<{ readonly error: unknown }>()
 
   constructor(options: PeerTransportOptions) {
     this.#options = options
@@ -46,11 +46,6 @@ export class WsPeerTransport implements PeerTransport, Actor {
       path: PEER_PATH,
       open: (...opened) => this.#receiver(...opened),
     })
-    this.#failure = new Promise((_, reject) => {
-      this.#fail = reject
-    })
-    // `run` reports the failure; this avoids an unhandled rejection before it is called.
-    this.#failure.catch(() => {})
   }
 
   connect(address: string): void {
@@ -60,9 +55,7 @@ export class WsPeerTransport implements PeerTransport, Actor {
     this.#dials.set(address, { dial, stopping })
     const ended = dial
       .run(stopping.signal)
-      .catch((error: unknown) => {
-        this.#fail(error)
-      })
+      .catch((error: unknown) => this.#failure.resolve({ error }))
       .finally(() => {
         this.#ends.delete(ended)
       })
@@ -84,7 +77,8 @@ export class WsPeerTransport implements PeerTransport, Actor {
   /** Runs until `signal` aborts and every channel is closed. */
   async run(signal: AbortSignal): Promise<void> {
     try {
-      await Promise.race([untilAborted(signal), this.#failure])
+      const failure = await Promise.race([untilAborted(signal), this.#failure.promise])
+      if (failure) throw failure.error
     } finally {
       this.#isStopped = true
       this.acceptor.close()

@@ -8,7 +8,7 @@
  * @module
  */
 
-import { Listeners, type Clock } from '@rollcall/runtime'
+import { getOrAdd, Listeners, type Clock } from '@rollcall/runtime'
 import type { RemovalReason } from '@rollcall/protocol'
 import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
 import { COALESCE_MS } from '../constants.ts'
@@ -95,17 +95,13 @@ export class ChangeFeed {
    */
   subscribe(key: ServiceKey, listener: ChangeListener): () => void {
     const text = serviceKeyText(key)
-    let topic = this.#topics.get(text)
-    if (!topic) {
-      topic = {
-        listeners: new Set(),
-        pending: undefined,
-        first: 0,
-        revision: 0,
-        cancel: undefined,
-      }
-      this.#topics.set(text, topic)
-    }
+    const topic = getOrAdd(this.#topics, text, () => ({
+      listeners: new Set<ChangeListener>(),
+      pending: undefined,
+      first: 0,
+      revision: 0,
+      cancel: undefined,
+    }))
     this.#deliver(topic)
     topic.listeners.add(listener)
     return () => {
@@ -206,20 +202,16 @@ export type Changed = ReadonlyMap<Entry, RemovalReason | undefined>
  * again has a new entry, and a watcher must not see it as both present and gone.
  */
 class ChangeSet {
-  readonly #changed = new Map<Entry, RemovalReason | undefined>()
+  readonly changed = new Map<Entry, RemovalReason | undefined>()
   readonly #byPlace = new Map<string, Entry>()
-
-  get changed(): Changed {
-    return this.#changed
-  }
 
   /** Adds a change that is newer than all others in the set. */
   add(entry: Entry, reason: RemovalReason | undefined): void {
     const place = placeOf(entry)
     const before = this.#byPlace.get(place)
-    if (before && before !== entry) this.#changed.delete(before)
+    if (before && before !== entry) this.changed.delete(before)
     this.#byPlace.set(place, entry)
-    this.#changed.set(entry, reason)
+    this.changed.set(entry, reason)
   }
 
   /** Adds a change that is older than all others in the set. */

@@ -10,18 +10,22 @@ import type { ServiceKey } from '../record/instance-key.ts'
 import type { ServiceChanges } from './change-feed.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { ServiceTable } from '../table/entry.ts'
-import type { Origin } from '../record/stamp.ts'
 
 /** `changes`: the changes since the token, possibly none; `start_over`: the watcher needs a snapshot. */
 export type Resumption =
   | { readonly kind: 'changes'; readonly changes: ServiceChanges }
   | { readonly kind: 'start_over'; readonly reason: 'other_node' | 'too_old' }
 
-/** Throws `invalid_argument` for an invalid token. */
+const TOKEN = /^([0-9a-z]{1,11})\.([0-9a-z]{1,11})\.(\S{1,128})$/
+
+/** Takes a token of any node. Throws `invalid_argument` for any other text. */
 export function resume(core: PlaneCore, key: ServiceKey, token: string): Resumption {
-  const { origin, revision } = parseToken(token)
-  const { node, inc } = core.feedOrigin
-  if (origin.node !== node || origin.inc !== inc || revision > core.feed.revision) {
+  const [, incText = '', revisionText = '', node] = TOKEN.exec(token) ?? []
+  if (node === undefined)
+    throw invalidArgument('The resume token is not valid; omit it to start over.')
+  const [inc, revision] = [Number.parseInt(incText, 36), Number.parseInt(revisionText, 36)]
+  const { feedOrigin: own } = core
+  if (node !== own.node || inc !== own.inc || revision > core.feed.revision) {
     return { kind: 'start_over', reason: 'other_node' }
   }
   const service = core.table.service(key)
@@ -39,23 +43,4 @@ function latestOf({ feed }: PlaneCore, service: ServiceTable | undefined, after:
 /** Returns the token for a revision of this process. */
 export function tokenOf({ feedOrigin }: PlaneCore, revision: number): string {
   return `${feedOrigin.inc.toString(36)}.${revision.toString(36)}.${feedOrigin.node}`
-}
-
-interface ResumePoint {
-  readonly origin: Origin
-  readonly revision: number
-}
-
-const TOKEN = /^([0-9a-z]{1,11})\.([0-9a-z]{1,11})\.(\S{1,128})$/
-
-/** Reads a token of any node. Throws `invalid_argument` for any other text. */
-function parseToken(text: string): ResumePoint {
-  const [, inc = '', revision = '', node = ''] = TOKEN.exec(text) ?? []
-  if (node === '') {
-    throw invalidArgument('The resume token is not valid; omit it to start over.')
-  }
-  return {
-    origin: { node, inc: Number.parseInt(inc, 36) },
-    revision: Number.parseInt(revision, 36),
-  }
 }

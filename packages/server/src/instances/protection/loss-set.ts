@@ -89,20 +89,20 @@ export class LossSet<Entry extends Counted> {
   /** Removes a member without a loss: it was cancelled, or another node decides about it now. */
   remove(entry: Entry, nowMs: number): void {
     this.held.delete(entry)
-    this.#uncount(entry, nowMs)
+    this.dropNewcomer(entry, nowMs)
     this.#resize(nowMs, -1)
     this.#endIfNoneHeld()
   }
 
   /** Stops counting a member as a newcomer. */
-  dropNewcomer(entry: Entry, nowMs: number): void {
-    this.#uncount(entry, nowMs)
+  dropNewcomer({ appearedAtMs }: Entry, nowMs: number): void {
+    if (appearedAtMs !== UNKNOWN) this.#newcomers.remove(appearedAtMs, nowMs)
   }
 
   /** Marks a member as lapsed. A lapsed newcomer does not compensate a loss. */
   lapse(entry: Entry, nowMs: number): void {
     this.held.add(entry)
-    this.#uncount(entry, nowMs)
+    this.dropNewcomer(entry, nowMs)
     this.#lastLapseMs = nowMs
   }
 
@@ -187,10 +187,6 @@ export class LossSet<Entry extends Counted> {
     const share = Math.min(1, (nowMs - release.fromMs) / RELEASE_MS)
     if (share === 1) return ALL
     return Math.max(0, Math.ceil(release.count * share) - release.released)
-  }
-
-  #uncount({ appearedAtMs }: Counted, nowMs: number): void {
-    if (appearedAtMs !== UNKNOWN) this.#newcomers.remove(appearedAtMs, nowMs)
   }
 
   #resize(nowMs: number, by: number): void {

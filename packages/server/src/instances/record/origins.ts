@@ -5,6 +5,7 @@
  * @module
  */
 
+import { getOrAdd } from '@rollcall/runtime'
 import type { PartReader } from './part-reader.ts'
 import { CLIENT, type Origin } from './stamp.ts'
 
@@ -55,9 +56,7 @@ export class OriginPool {
       this.#size = 0
     }
     const origin = { node, inc }
-    const lives = this.#byNode.get(node)
-    if (lives) lives.set(inc, origin)
-    else this.#byNode.set(node, new Map([[inc, origin]]))
+    getOrAdd(this.#byNode, node, () => new Map<number, Origin>()).set(inc, origin)
     this.#size += 1
     return origin
   }

@@ -7,18 +7,12 @@
  * @module
  */
 
-import type { PlaneCore } from '../plane-core.ts'
 import { hasLaterFacts } from '../record/record-codec.ts'
-import type { Batches } from './batches.ts'
+import type { InboxOptions } from './inbox.ts'
 import type { PeerIdentity } from './peer-transport.ts'
 import { FIRST_PEER_VERSION } from './wire/peer-version.ts'
-import type { Routes } from './routes.ts'
 
-interface Parts {
-  readonly core: PlaneCore
-  readonly routes: Routes
-  readonly batches: Batches
-}
+type Parts = Pick<InboxOptions, 'core' | 'routes' | 'batches'>
 
 export class FactsRepair {
   readonly #parts: Parts

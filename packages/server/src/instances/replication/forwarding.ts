@@ -5,7 +5,7 @@
  * @module
  */
 
-import { chunksOf } from '@rollcall/runtime'
+import { appendTo, chunksOf } from '@rollcall/runtime'
 import { claim } from '../liveness/deadline.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { instanceKeyOf, type Entry } from '../table/entry.ts'
@@ -27,16 +27,12 @@ export interface ForwardingOptions {
 type Load = { readonly entry: Entry; readonly renewedAtMs: number }[]
 
 export class Forwarding {
+  readonly queue = new Forwards()
   readonly #options: ForwardingOptions
-  readonly #forwards = new Forwards()
   #seq = 0
 
   constructor(options: ForwardingOptions) {
     this.#options = options
-  }
-
-  get waiting(): number {
-    return this.#forwards.size
   }
 
   /** Queues a renewal of an entry. Returns false when its home cannot be reached. */
@@ -45,25 +41,13 @@ export class Forwarding {
     const home = entry.record.life?.home
     if (!home || core.neighbours.standing(home) === 'lost') return false
     if (!routes.hasRoute(home.node, nowMs)) return false
-    this.#forwards.add(entry, { renewedAtMs: nowMs, nowMs, hops: 0, isFresh: true })
+    this.queue.add(entry, { renewedAtMs: nowMs, nowMs, hops: 0, isFresh: true })
     return true
   }
 
   /** Sends the time of the last renewal to the new home of an entry. */
   handOver(entry: Entry, lastRenewalMs: number, nowMs: number): void {
-    this.#forwards.add(entry, { renewedAtMs: lastRenewalMs, nowMs, hops: 0, isFresh: false })
-  }
-
-  forget(entry: Entry): void {
-    this.#forwards.forget(entry)
-  }
-
-  clear(): void {
-    this.#forwards.clear()
-  }
-
-  acked(seq: number): void {
-    this.#forwards.acked(seq)
+    this.queue.add(entry, { renewedAtMs: lastRenewalMs, nowMs, hops: 0, isFresh: false })
   }
 
   /** Handles forwarded renewals: applies them, or forwards them again. */
@@ -74,20 +58,17 @@ export class Forwarding {
       const entry = core.table.find(key)
       const renewedAtMs = nowMs - ageMs
       if (!entry || !receiveRenewal(core, entry, renewedAtMs) || hops >= HOPS_MAX) continue
-      this.#forwards.add(entry, { renewedAtMs, nowMs, hops: hops + 1, isFresh: false })
+      this.queue.add(entry, { renewedAtMs, nowMs, hops: hops + 1, isFresh: false })
     }
   }
 
   tick(nowMs: number): void {
-    this.#forwards.expire(nowMs)
+    this.queue.expire(nowMs)
     const loads = new Map<string, Load>()
-    for (const [entry, forward] of this.#forwards.due(nowMs)) {
+    for (const [entry, forward] of this.queue.due(nowMs)) {
       const home = this.#homeFor(entry, forward, nowMs)
       if (home === undefined) continue
-      const path = `${forward.hops} ${home}`
-      const load = loads.get(path) ?? []
-      loads.set(path, load)
-      load.push({ entry, renewedAtMs: forward.renewedAtMs })
+      appendTo(loads, `${forward.hops} ${home}`, { entry, renewedAtMs: forward.renewedAtMs })
     }
     for (const [path, load] of loads) this.#send(path, load, nowMs)
   }
@@ -97,14 +78,14 @@ export class Forwarding {
     const { core } = this.#options
     const { record } = entry
     if (!isLive(record) || entry.home?.standing === 'own') {
-      this.#forwards.forget(entry)
+      this.queue.forget(entry)
       return undefined
     }
     const { home } = record.life
     const { ttlMs } = record.content
     const isLost = core.neighbours.standing(home) === 'lost'
     if (!isLost && !isOverdue(forward, ttlMs, nowMs)) return home.node
-    this.#forwards.forget(entry)
+    this.queue.forget(entry)
     // Only the node that received the renewal of the client may claim the entry. A forwarding node does
     // not know whether it was delivered by another route. A former home may claim it only if the new home
     // is lost.
@@ -129,7 +110,7 @@ export class Forwarding {
         })),
       }
       if (routes.send(home.join(' '), message, nowMs) === 'none') continue
-      this.#forwards.sent(this.#seq, items, nowMs)
+      this.queue.sent(this.#seq, items, nowMs)
       metrics.peerRenewalsForwarded.inc(items.length)
     }
   }

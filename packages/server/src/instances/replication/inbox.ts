@@ -87,7 +87,7 @@ export class Inbox {
         routes.send(from, { kind: 'forward-ack', seq: message.seq }, nowMs)
         break
       case 'forward-ack':
-        forwarding.acked(message.seq)
+        forwarding.queue.acked(message.seq)
         break
       case 'digest':
         syncs.answerDigest(from, message, batches.beats())

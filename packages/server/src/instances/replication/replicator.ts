@@ -204,7 +204,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   }
 
   forget(entry: Entry): void {
-    this.forwarding.forget(entry)
+    this.forwarding.queue.forget(entry)
   }
 
   loaded(): void {
@@ -214,7 +214,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   fenced(): void {
     const nowMs = this.core.time.lastMs
     this.members.startOver(nowMs)
-    this.forwarding.clear()
+    this.forwarding.queue.clear()
     this.syncs.clear()
     const links = [...this.routes.links.values()]
     if (!this.#isStarted || links.length === 0) return

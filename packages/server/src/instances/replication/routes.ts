@@ -4,6 +4,7 @@
  * @module
  */
 
+import { getOrAdd } from '@rollcall/runtime'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { DirectMessage } from './wire/messages.ts'
 import { PeerLink } from './peer-link.ts'
@@ -28,9 +29,7 @@ export class Routes {
 
   /** Returns the link to a node, and creates it if it is new. */
   linkTo(node: string, nowMs: number): PeerLink {
-    const link = this.links.get(node) ?? new PeerLink(node, nowMs)
-    this.links.set(node, link)
-    return link
+    return getOrAdd(this.links, node, () => new PeerLink(node, nowMs))
   }
 
   /** Returns the address of another running process with the id of a node. */
@@ -72,7 +71,7 @@ export class Routes {
 
   /** True when a node can be reached, directly or through a relay. */
   hasRoute(to: string, nowMs: number): boolean {
-    return this.links.get(to)?.isDirect(nowMs) === true || this.#relayTo(to, nowMs) !== undefined
+    return this.links.get(to)?.isDirect(nowMs) === true || this.canRelay(to, nowMs)
   }
 
   /** True when another peer can relay messages to a node. */

@@ -9,6 +9,7 @@
  * @module
  */
 
+import { getOrAdd, removeFrom } from '@rollcall/runtime'
 import type { Entry, HomeGroup, Standing } from './entry.ts'
 import type { Origin } from '../record/stamp.ts'
 
@@ -74,18 +75,10 @@ export class Homes {
   }
 
   #take(origin: Origin): HomeGroup {
-    let lives = this.#groups.get(origin.node)
-    if (!lives) {
-      lives = new Map()
-      this.#groups.set(origin.node, lives)
-    }
-    let group = lives.get(origin.inc)
-    if (!group) {
-      const standing = this.#standingOf(origin)
-      group = { origin, standing, head: null, size: 0, walker: null }
-      lives.set(origin.inc, group)
-    }
-    return group
+    const lives = getOrAdd(this.#groups, origin.node, () => new Map<number, HomeGroup>())
+    return getOrAdd(lives, origin.inc, () => {
+      return { origin, standing: this.#standingOf(origin), head: null, size: 0, walker: null }
+    })
   }
 
   #unlink(entry: Entry, group: HomeGroup): void {
@@ -100,9 +93,7 @@ export class Homes {
     group.size -= 1
     if (group.size > 0) return
     this.#walked.delete(group)
-    const lives = this.#groups.get(group.origin.node)
-    lives?.delete(group.origin.inc)
-    if (lives?.size === 0) this.#groups.delete(group.origin.node)
+    removeFrom(this.#groups, group.origin.node, group.origin.inc)
   }
 }
 

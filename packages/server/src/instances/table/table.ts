@@ -4,7 +4,7 @@
  * @module
  */
 
-import { compareText, countOfFirst, Listeners } from '@rollcall/runtime'
+import { compareText, countOfFirst, getOrAdd, Listeners, removeFrom } from '@rollcall/runtime'
 import { settingExceeded } from '@rollcall/protocol/errors'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
 import { ServiceTable, type Entry } from './entry.ts'
@@ -47,7 +47,7 @@ export class Table {
     let service = this.service(key)
     if (!service) {
       service = new ServiceTable(key, revision)
-      this.#env(key.env).set(key.service, service)
+      getOrAdd(this.#envs, key.env, () => new Map<string, ServiceTable>()).set(key.service, service)
       this.names.count(service, 1)
       if (this.#sorted) this.#moved.set(service, true)
     }
@@ -62,8 +62,7 @@ export class Table {
 
   dropIfEmpty(service: ServiceTable): void {
     if (service.records > 0 || service.remotes) return
-    this.#env(service.env).delete(service.name)
-    if (this.#env(service.env).size === 0) this.#envs.delete(service.env)
+    removeFrom(this.#envs, service.env, service.name)
     this.names.count(service, -1)
     if (this.#sorted && !this.#moved.delete(service)) this.#moved.set(service, false)
   }
@@ -96,12 +95,6 @@ export class Table {
 
   *entries(): Iterable<Entry> {
     for (const service of this.services()) yield* service.entries()
-  }
-
-  #env(env: string): Map<string, ServiceTable> {
-    const services = this.#envs.get(env) ?? new Map<string, ServiceTable>()
-    this.#envs.set(env, services)
-    return services
   }
 
   /** Services sorted by env and name, from the first key after `after`. */

@@ -9,6 +9,7 @@
  */
 
 import { countText } from '@rollcall/protocol'
+import { appendTo } from '@rollcall/runtime'
 import type { Counts, Span, StatusChange } from './status-change.ts'
 import type { Recorded } from './timeline.ts'
 import { principalIn } from '../reads/history.ts'
@@ -136,23 +137,14 @@ export function sentencesOf(
   ]
   if (peak.upCount <= upCount) return [...sentences, 'It never had more around that time.']
   sentences.push(`At ${timeText(peak.atMs)}, ${peak.upCount} were up.`)
-  for (const [reason, changes] of byReason(missing, moment.atMs)) {
+  const byReason = new Map<string, StatusChange[]>()
+  for (const change of missing) appendTo(byReason, reasonOf(change, moment.atMs), change)
+  for (const [reason, changes] of byReason) {
     const verb = changes.length === 1 ? 'was' : 'were'
     sentences.push(`${changes.length} of them ${verb} ${reason}: ${namesOf(changes)}.`)
   }
   if (others > 0) sentences.push(`${countText(others, 'other instance')} replaced some of them.`)
   return sentences
-}
-
-function byReason(missing: readonly StatusChange[], momentMs: number) {
-  const groups = new Map<string, StatusChange[]>()
-  for (const change of missing) {
-    const reason = reasonOf(change, momentMs)
-    const group = groups.get(reason)
-    if (group) group.push(change)
-    else groups.set(reason, [change])
-  }
-  return groups
 }
 
 function reasonOf({ atMs, event, detail, after }: StatusChange, momentMs: number): string {

@@ -9,7 +9,14 @@
  */
 
 import { DISCOVERY_SERVICE, type InstanceStatus } from '@rollcall/protocol'
-import { isSystemError, Slices, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import {
+  isSystemError,
+  pause,
+  Slices,
+  type Actor,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import { shownStatus, type Entry } from '../table/entry.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
@@ -111,7 +118,6 @@ export class Timeline implements Actor {
 
   async *#changesOf(key: ServiceKey, fromMs: number): AsyncIterable<StatusChange> {
     const start = Buffer.from(lineStart(key))
-    const { signal } = new AbortController()
     let count = 0
     for await (const bytes of this.#segments.since(fromMs)) {
       for (let at = bytes.indexOf(start); at !== -1; at = bytes.indexOf(start, at + 1)) {
@@ -120,7 +126,7 @@ export class Timeline implements Actor {
         const change = decodeEvent(line)
         if (change && change.atMs >= fromMs) yield change
         count += 1
-        if (count % STEP === 0) await this.#options.clock.sleep(0, signal)
+        if (count % STEP === 0) await pause(this.#options.clock, 0)
       }
     }
   }

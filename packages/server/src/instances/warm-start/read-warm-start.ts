@@ -44,13 +44,14 @@ export async function readWarmStart(
   options: ReadOptions,
   signal: AbortSignal,
 ): Promise<StoredState | undefined> {
-  const { files, log } = options
+  const { files } = options
+  const reading = { ...options, signal }
   await files.disk.remove(files.unfinished)
   await files.disk.remove(files.unfinishedFacts)
-  const table = await readSnapshot(files, options, signal)
+  const table = await readSnapshot(reading)
   const snapshot = table?.header ?? NO_SNAPSHOT
-  const unlisted = table ? await readUnlisted(files, { snapshot, log }, signal) : []
-  const journaled = await readChanges(files, { snapshot, log }, signal)
+  const unlisted = table ? await readUnlisted(reading, snapshot) : []
+  const journaled = await readChanges(reading, snapshot)
   if (signal.aborted) return undefined
   await removeOthers(files, snapshot.clock)
   const clock = Math.max(table?.clock ?? 0, journaled.clock)
@@ -69,11 +70,10 @@ export async function readWarmStart(
   }
 }
 
-async function readSnapshot(
-  files: WarmStartFiles,
-  { node, clock, log }: ReadOptions,
-  signal: AbortSignal,
-): Promise<StoredTable | undefined> {
+type Reading = ReadOptions & { readonly signal: AbortSignal }
+
+async function readSnapshot(reading: Reading): Promise<StoredTable | undefined> {
+  const { files, node, clock, log, signal } = reading
   try {
     const stored = await readTable(files.file, signal, files.disk)
     if (!stored) return undefined
@@ -83,7 +83,12 @@ async function readSnapshot(
     }
     const { writtenAt } = header
     log.info({ count: instances.length, writtenAt }, 'read the warm-start file')
-    return { ...stored, instances: await withLaterFacts(instances, files, { log, signal }) }
+    const warning = 'cannot read the facts of newer releases; ignored them'
+    const facts = await readIfUsable(reading, files.laterFacts, {
+      decode: decodeLaterFacts,
+      warning,
+    })
+    return facts ? { ...stored, instances: addLaterFacts(instances, facts) } : stored
   } catch (error) {
     if (isSystemError(error) && error.code === 'ENOENT') return undefined
     if (!(error instanceof DamagedFileError) && !isSystemError(error)) throw error
@@ -95,25 +100,20 @@ async function readSnapshot(
 }
 
 async function readUnlisted(
-  files: WarmStartFiles,
-  { snapshot, log }: { readonly snapshot: FileHeader; readonly log: Logger },
-  signal: AbortSignal,
+  reading: Reading,
+  { clock }: FileHeader,
 ): Promise<readonly StoredInstance[]> {
   const decoder = new InstanceDecoder()
   const decode = (line: string): StoredInstance | undefined => decoder.decodeChange(line)
-  const reading = readLines(unlistedFile(files, snapshot.clock), decode, {
-    disk: files.disk,
-    signal,
-  })
+  const warning = 'cannot read the ended instances; ignored them'
   return (
-    (await ifUsable(reading, log, 'cannot read the ended instances; ignored them'))?.lines ?? []
+    (await readIfUsable(reading, unlistedFile(reading.files, clock), { decode, warning })) ?? []
   )
 }
 
 async function readChanges(
-  files: WarmStartFiles,
-  { snapshot, log }: { readonly snapshot: FileHeader; readonly log: Logger },
-  signal: AbortSignal,
+  { files, log, signal }: Reading,
+  snapshot: FileHeader,
 ): Promise<Journaled> {
   try {
     const journaled = await readJournal(files, snapshot, signal)
@@ -127,29 +127,14 @@ async function readChanges(
   }
 }
 
-/** Adds the facts of the second file, if it exists and is not damaged. */
-async function withLaterFacts(
-  instances: readonly StoredInstance[],
-  { disk, laterFacts }: WarmStartFiles,
-  { log, signal }: { readonly log: Logger; readonly signal: AbortSignal },
-): Promise<readonly StoredInstance[]> {
-  const reading = readLines(laterFacts, decodeLaterFacts, { disk, signal })
-  const stored = await ifUsable(
-    reading,
-    log,
-    'cannot read the facts of newer releases; ignored them',
-  )
-  return stored ? addLaterFacts(instances, stored.lines) : instances
-}
-
 /** Resolves to undefined for a missing file, and after a warning for a damaged or unreadable one. */
-async function ifUsable<T>(
-  reading: Promise<T>,
-  log: Logger,
-  warning: string,
-): Promise<T | undefined> {
+async function readIfUsable<T>(
+  { files: { disk }, log, signal }: Reading,
+  path: string,
+  { decode, warning }: { decode: (line: string) => T | undefined; warning: string },
+): Promise<readonly T[] | undefined> {
   try {
-    return await unlessMissing(reading)
+    return (await unlessMissing(readLines(path, decode, { disk, signal })))?.lines
   } catch (error) {
     if (!(error instanceof DamagedFileError) && !isSystemError(error)) throw error
     log.warn({ reason: error.message }, warning)

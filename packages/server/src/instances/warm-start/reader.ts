@@ -5,7 +5,7 @@
  * @module
  */
 
-import { createHash, type Hash } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import type { StoredInstance } from '../record/record.ts'
 import { decodeHeader, encodeEnd, InstanceDecoder, type FileHeader } from './codec.ts'
 import {
@@ -62,12 +62,22 @@ export async function readLines<T>(
 ): Promise<Lines<T> | undefined> {
   return await withFile(disk.open(path, 'r'), async (handle) => {
     const end = await findEnd(handle)
-    const body = new BodyDecoder(decode)
+    const [hash, splitter] = [createHash('sha256'), new LineSplitter()]
+    const lines: T[] = []
+    let header: FileHeader | undefined
     for await (const chunk of chunksOf(handle, 0, end.at)) {
       if (signal.aborted) return undefined
-      body.take(chunk)
+      hash.update(chunk)
+      for (const line of splitter.take(chunk)) {
+        if (header)
+          lines.push(decode(line) ?? damaged(`line ${lines.length + 2} is not a valid instance`))
+        else
+          header = decodeHeader(line) ?? damaged('the first line is not a header of this version')
+      }
+      if (splitter.isTooLong) damaged('a line is too long')
     }
-    return body.finish(end.line)
+    if (header && encodeEnd(lines.length, hash.digest('hex')) === end.line) return { header, lines }
+    return damaged('the checksum in the end line does not match')
   })
 }
 
@@ -89,49 +99,10 @@ async function findEnd(handle: DiskFile): Promise<End> {
   const buffer = Buffer.alloc(length)
   await handle.read({ buffer, position: size - length })
   const start = length < 2 ? 0 : buffer.lastIndexOf(NEWLINE, length - 2) + 1
-  if (start === 0 || buffer[length - 1] !== NEWLINE)
-    throw new DamagedFileError('the end line is missing')
+  if (start === 0 || buffer[length - 1] !== NEWLINE) damaged('the end line is missing')
   return { at: size - length + start, line: buffer.toString('utf8', start, length - 1) }
 }
 
-/** Decodes the chunks before the end line. */
-class BodyDecoder<T> {
-  readonly #hash: Hash = createHash('sha256')
-  readonly #decode: (line: string) => T | undefined
-  readonly #lines: T[] = []
-  readonly #splitter = new LineSplitter()
-  #header: FileHeader | undefined
-
-  constructor(decode: (line: string) => T | undefined) {
-    this.#decode = decode
-  }
-
-  take(chunk: Buffer): void {
-    this.#hash.update(chunk)
-    for (const line of this.#splitter.take(chunk)) this.#takeLine(line)
-    if (this.#splitter.isTooLong) throw new DamagedFileError('a line is too long')
-  }
-
-  finish(endLine: string): Lines<T> {
-    const lines = this.#lines
-    const header = this.#header
-    if (!header || encodeEnd(lines.length, this.#hash.digest('hex')) !== endLine) {
-      throw new DamagedFileError('the checksum in the end line does not match')
-    }
-    return { header, lines }
-  }
-
-  #takeLine(line: string): void {
-    if (!this.#header) {
-      this.#header = decodeHeader(line)
-      if (!this.#header)
-        throw new DamagedFileError('the first line is not a header of this version')
-      return
-    }
-    const decoded = this.#decode(line)
-    if (decoded === undefined) {
-      throw new DamagedFileError(`line ${this.#lines.length + 2} is not a valid instance`)
-    }
-    this.#lines.push(decoded)
-  }
+function damaged(reason: string): never {
+  throw new DamagedFileError(reason)
 }

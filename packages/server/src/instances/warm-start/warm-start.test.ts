@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { POLICY_ID } from '../record/record.ts'
 import { stampAt } from '../record/stamp.ts'
 import { decodeHeader, encodeEnd, encodeHeader } from './codec.ts'
-import { settled, setUp, TTL_MS } from './testing/set-up.ts'
+import { readAndFill, settled, setUp, TTL_MS } from './testing/set-up.ts'
 
 const web = { env: 'default', service: 'web' }
 
@@ -324,7 +324,7 @@ test('an aborted start does not replace the file with a partly loaded table', as
     },
   }
   const after = node({ clock: breaking })
-  const loading = after.warmStart.load(stop.signal)
+  const loading = readAndFill(after.warmStart, stop.signal)
   await settled(clock, loading)
   expect(after.plane.stats().live).toBe(1_000)
   after.register('another')
@@ -358,7 +358,7 @@ test('reading a large file does not count as a stall', async () => {
   await before.stop()
   const after = node()
   const { inc } = after.plane.core.stamps.origin
-  const loading = after.warmStart.load(new AbortController().signal)
+  const loading = readAndFill(after.warmStart, new AbortController().signal)
   await clock.advance(20_000)
   await settled(clock, loading)
   expect(after.lines.filter((line) => line.startsWith('warn'))).toEqual([])

@@ -6,8 +6,8 @@
  */
 
 import {
+  Bell,
   isSystemError,
-  LinkedSignal,
   start,
   together,
   type Actor,
@@ -24,7 +24,6 @@ import { warmStartFiles, type WarmStartFiles } from './files.ts'
 import { Journal, type JournalLimits } from './journal.ts'
 import { LeadingFile } from './leading-file.ts'
 import { readWarmStart, type StoredState } from './read-warm-start.ts'
-import type { WrittenLines } from './table-lines.ts'
 import { writeTable } from './writer.ts'
 
 export interface WarmStartOptions extends Surroundings {
@@ -68,8 +67,8 @@ export class WarmStart implements Actor {
   #kept = 0
   #read: StoredState | undefined
   #timeline: Segments | undefined
-  /** Aborted when the next write should begin at once. */
-  #due = new AbortController()
+  /** Rings when the next write should begin at once. */
+  readonly #due = new Bell()
 
   constructor(options: WarmStartOptions) {
     const { plane, journalLimits } = options
@@ -81,9 +80,7 @@ export class WarmStart implements Actor {
       ...options,
       core: plane.core,
       files: this.#files,
-      onLong: () => {
-        this.#due.abort()
-      },
+      onLong: () => this.#due.ring(),
       ...(journalLimits && { limits: journalLimits }),
     })
   }
@@ -121,7 +118,7 @@ export class WarmStart implements Actor {
     this.#kept = isChanged ? NOTHING_KEPT : plane.core.writes
     this.#open(stored)
     // The files do not contain the records of the peers.
-    if (hasCopies) this.#due.abort()
+    if (hasCopies) this.#due.ring()
     const { refused, leftOut } = tally
     if (tally.loaded > 0) log.info({ ...tally }, 'loaded instances from disk')
     if (refused > 0)
@@ -138,11 +135,6 @@ export class WarmStart implements Actor {
     this.#read = undefined
     core.memory.isLoading = false
     core.neighbours.loaded()
-  }
-
-  async load(signal: AbortSignal): Promise<LoadTally> {
-    await this.read(signal)
-    return this.fill(signal)
   }
 
   async #fill(stored: StoredState, signal: AbortSignal): Promise<LoadTally> {
@@ -170,18 +162,12 @@ export class WarmStart implements Actor {
 
   async #writeRegularly(signal: AbortSignal): Promise<void> {
     let waitMs = EVERY_MS * (1 - FIRST_SOONER * this.#options.random())
-    while (await this.#waitUntilDue(waitMs, signal)) {
+    for (;;) {
+      await this.#due.wait(this.#options.clock, waitMs, signal)
+      if (signal.aborted) return
       await this.#write(REST_FACTOR, signal)
       waitMs = EVERY_MS
     }
-  }
-
-  /** Waits for `waitMs`, or less when a write is due earlier. Returns false when `signal` aborts. */
-  async #waitUntilDue(waitMs: number, signal: AbortSignal): Promise<boolean> {
-    using either = new LinkedSignal(signal, this.#due.signal)
-    await this.#options.clock.sleep(waitMs, either.signal)
-    if (this.#due.signal.aborted) this.#due = new AbortController()
-    return !signal.aborted
   }
 
   async #writeLast(): Promise<void> {
@@ -212,7 +198,7 @@ export class WarmStart implements Actor {
    * of the disk and tries again at the next write, since the node can serve without the file.
    */
   async #write(restFactor: number, signal: AbortSignal): Promise<boolean> {
-    const { plane, clock } = this.#options
+    const { plane, clock, log, onWrite } = this.#options
     const { core } = plane
     const { writes } = core
     const { forgottenMs, peerCount, isLoading } = core.memory
@@ -225,26 +211,24 @@ export class WarmStart implements Actor {
       clock: core.stamps.next().at,
       memory: { forgottenMs, peerCount },
     }
-    const entries = () => core.table.entries()
-    const onReplaced = () => {
-      this.journal.replaced()
-    }
     this.journal.begin(header)
     try {
-      const hasUnlisted = core.tombstones.size > 0 || core.liveCount > core.shownCount
       const job = {
         files: this.#files,
         header,
-        entries,
-        hasUnlisted,
+        entries: () => core.table.entries(),
+        hasUnlisted: core.tombstones.size > 0 || core.liveCount > core.shownCount,
         clock,
         restFactor,
-        onReplaced,
+        onReplaced: () => this.journal.replaced(),
       }
       const written = await writeTable(job, signal)
       if (!written) return false
       this.#kept = writes
-      this.#succeed(written)
+      const { bytes, count, unsound } = written
+      onWrite('written', bytes)
+      log.debug({ count, bytes }, 'wrote the warm-start file')
+      if (unsound > 0) log.warn({ unsound }, 'omitted invalid instances from the warm-start file')
     } catch (error) {
       if (!isSystemError(error)) throw error
       this.#fail(error.message)
@@ -252,15 +236,6 @@ export class WarmStart implements Actor {
       await this.journal.tidy()
     }
     return true
-  }
-
-  #succeed({ bytes, count, unsound }: WrittenLines): void {
-    const { log, onWrite } = this.#options
-    onWrite('written', bytes)
-    log.debug({ count, bytes }, 'wrote the warm-start file')
-    if (unsound > 0) {
-      log.warn({ unsound }, 'omitted invalid instances from the warm-start file')
-    }
   }
 
   #fail(reason: string): void {

@@ -80,7 +80,7 @@ async function writeFile(job: FileJob, signal: AbortSignal): Promise<WrittenLine
   const { disk, unfinished } = job.files
   let placed = false
   try {
-    const written = await writeUnfinished(job, signal)
+    const written = await withFile(disk.open(unfinished, 'w'), (to) => writeLines(job, to, signal))
     if (!written || (await job.prepare?.()) === false) return undefined
     await disk.rename(unfinished, job.file)
     placed = true
@@ -92,20 +92,10 @@ async function writeFile(job: FileJob, signal: AbortSignal): Promise<WrittenLine
   }
 }
 
-async function writeUnfinished(
-  job: FileJob,
-  signal: AbortSignal,
-): Promise<WrittenLines | undefined> {
-  return await withFile(job.files.disk.open(job.files.unfinished, 'w'), async (handle) => {
-    const written = await writeLines(job, { handle, signal })
-    if (written) await handle.sync()
-    return written
-  })
-}
-
 async function writeLines(
   { header, entries, kind, encode, clock, restFactor }: FileJob,
-  { handle, signal }: { readonly handle: DiskFile; readonly signal: AbortSignal },
+  handle: DiskFile,
+  signal: AbortSignal,
 ): Promise<WrittenLines | undefined> {
   const lines = new TableLines({ header, entries: entries(), kind, encode })
   for (;;) {
@@ -114,7 +104,9 @@ async function writeLines(
     const bytes = lines.take()
     const tookMs = clock.monotonicMs() - fromMs
     await handle.appendFile(bytes)
-    if (lines.ended) return lines.written
+    if (lines.ended) break
     if (!(await clock.sleep(tookMs * restFactor, signal))) return undefined
   }
+  await handle.sync()
+  return lines.written
 }

@@ -11,7 +11,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import type { InstanceRef } from '../record/instance-key.ts'
 import type { RemoteEntry } from '../table/entry.ts'
 import { find, findRemotes, resolve } from '../table/find.ts'
-import { cancel } from './cancel.ts'
+import { cancel, type CancelRequest } from './cancel.ts'
 import { cancelledRevision, type PersistentRecords } from './persistent.ts'
 import { checkName } from './register.ts'
 import { liftOwnOverride } from './set.ts'
@@ -35,7 +35,7 @@ export function remotesOf(
 export async function cancelAnywhere(
   plane: Plane,
   ref: InstanceRef,
-  context: CancelContext & { readonly processStartMs: number | undefined },
+  context: CancelRequest,
 ): Promise<CancelOutcome> {
   const { core, persistent } = plane
   const { processStartMs, principal } = context

@@ -13,25 +13,20 @@ import { byPrincipal, principalText } from '../reads/history.ts'
 import { checkNewProcessStart, checkProcessStart, compareProcess } from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import type { WriteContext } from './write-context.ts'
+import type { CancelContext, WriteContext } from './write-context.ts'
 import { isLive, signed, type Life } from '../record/record.ts'
 import { checkName } from './register.ts'
 import { lifetimeOf, type Stamp } from '../record/stamp.ts'
+
+export type CancelRequest = CancelContext & { readonly processStartMs: number | undefined }
 
 /**
  * Has no effect, and does not throw, for a process that is older than the registered one. For a
  * process that is not known yet it leaves a tombstone, which rejects a late registration of that
  * process. Throws `instance_not_found`, `ambiguous_zone`, `forbidden`.
  */
-export function cancel(
-  core: PlaneCore,
-  ref: InstanceRef,
-  {
-    processStartMs,
-    local,
-    principal,
-  }: { readonly processStartMs: number | undefined } & WriteContext,
-): void {
+export function cancel(core: PlaneCore, ref: InstanceRef, context: CancelRequest): void {
+  const { processStartMs, local, principal } = context
   checkName(ref)
   const nowMs = core.time.nowMs()
   checkProcessStart(processStartMs)
@@ -44,12 +39,13 @@ export function cancel(
     const message = `Instance "${key.id}" of "${key.service}" is persistent, and belongs to no session. Cancel it without one.`
     throw invalidArgument(message, { field: 'session' })
   }
-  const detail = detailOf(processStartMs, principal)
+  const end = (ended: Entry, lifetime: Stamp): void => {
+    const tomb = signed(tombstoneOf(core, life, lifetime), principal)
+    writeTombstone(core, ended, { tomb, nowMs, local, detail: detailOf(processStartMs, principal) })
+  }
   if (processStartMs !== undefined && order === 'newer') {
     checkNewProcessStart(processStartMs, core.options.clock.wallMs())
-    const lifetime = lifetimeOf(processStartMs)
-    const ended = entry ?? core.table.take(key, core.feed.revision)
-    end(core, ended, { life, lifetime, nowMs, local, principal, detail })
+    end(entry ?? core.table.take(key, core.feed.revision), lifetimeOf(processStartMs))
     if (!life) throw instanceNotFound(key)
     return
   }
@@ -57,8 +53,7 @@ export function cancel(
   // A peer that this node has not met may have a later lifetime. A cancel without a process start must
   // end that too, so it takes a new lifetime.
   const mayHaveLater = processStartMs === undefined && !isLatest(core, life.lifetime)
-  const lifetime = mayHaveLater ? core.stamps.next(life.lifetime) : life.lifetime
-  end(core, entry, { life, lifetime, nowMs, local, principal, detail })
+  end(entry, mayHaveLater ? core.stamps.next(life.lifetime) : life.lifetime)
 }
 
 const BY_CLIENT = 'by its client'
@@ -72,20 +67,10 @@ function detailOf(processStartMs: number | undefined, principal: string | undefi
     : `${BY_CLIENT}, ${principalText(principal)}`
 }
 
-interface Ending extends WriteContext {
-  readonly life: Life | null
-  readonly lifetime: Stamp
+interface Cancelling extends Pick<WriteContext, 'local'> {
+  readonly tomb: Life
   readonly nowMs: number
   readonly detail: string
-}
-
-function end(core: PlaneCore, entry: Entry, ending: Ending): void {
-  const tomb = signed(tombstoneOf(core, ending.life, ending.lifetime), ending.principal)
-  writeTombstone(core, entry, { ...ending, tomb })
-}
-
-interface Cancelling extends Pick<Ending, 'nowMs' | 'local' | 'detail'> {
-  readonly tomb: Life
 }
 
 export function writeTombstone(

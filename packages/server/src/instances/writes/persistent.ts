@@ -113,7 +113,6 @@ export class PersistentRecords {
     const core = this.#core
     const entry = core.table.find(key)
     if (!entry || !isLive(entry.record)) return
-    const nowMs = core.time.nowMs()
-    renewAsHome(core, entry, nowMs)
+    renewAsHome(core, entry, core.time.nowMs())
   }
 }

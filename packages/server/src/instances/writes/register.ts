@@ -38,6 +38,7 @@ import {
   isPatched,
   NO_FACTS,
   type Content,
+  type InstanceRecord,
   type Life,
   type LiveRecord,
 } from '../record/record.ts'
@@ -174,32 +175,17 @@ function withEdits(core: PlaneCore, registration: Registration): Registration {
   return { ...registration, facts: { ...facts, ...withEditsOf(content, facts) } }
 }
 
-function beginLife(core: PlaneCore, { entry, facts, lifetime, nowMs, local }: Registration): void {
+function beginLife(core: PlaneCore, registration: Registration): void {
+  const { entry, lifetime, nowMs } = registration
   const { life, content } = entry.record
-  const wallMs = core.options.clock.wallMs()
   const stamp = core.stamps.next(life?.lifeVersion, content?.contentVersion)
   const begun = lifetime ?? lifetimeAfter(core, stamp, life)
-  const upSinceMs = facts.status === 'up' ? wallMs : 0
   core.wheel.cancel(entry)
   entry.hidden = false
   entry.hideAtMs = UNKNOWN
   entry.appearedAtMs = nowMs
-  core.write(
-    entry,
-    {
-      life: newLife(core, begun, stamp),
-      content: contentOf(facts, {
-        lifetime: begun,
-        contentVersion: stamp,
-        clientVersion: stamp,
-        unknownFacts: NO_FACTS,
-        registeredAtMs: wallMs,
-        upSinceMs,
-      }),
-      local,
-    },
-    { event: 'registered' },
-  )
+  const parts = partsOf(core, registration, { lifetime: begun, stamp })
+  core.write(entry, parts, { event: 'registered' })
   keepAlive(core, entry, nowMs)
 }
 
@@ -214,7 +200,7 @@ function lifetimeAfter(core: PlaneCore, stamp: Stamp, earlier: Life | null): Sta
 }
 
 function replaceContent(core: PlaneCore, registration: Registration, record: LiveRecord): void {
-  const { entry, facts, newer, nowMs, local } = registration
+  const { entry, facts, newer, nowMs } = registration
   const { life, content } = record
   const stamp = core.stamps.next(life.lifeVersion, content.contentVersion)
   const given = newer ? registration.lifetime : undefined
@@ -224,50 +210,42 @@ function replaceContent(core: PlaneCore, registration: Registration, record: Liv
   const isNewLife = mayBeCancelled && registration.lifetime === undefined
   const lifetime = given ?? (isNewLife ? lifetimeAfter(core, stamp, life) : life.lifetime)
   const wasHidden = entry.hidden
-  const wallMs = core.options.clock.wallMs()
-  core.write(
-    entry,
-    {
-      life: newLife(core, lifetime, stamp),
-      content: contentOf(facts, {
-        lifetime,
-        contentVersion: stamp,
-        clientVersion: stamp,
-        unknownFacts: NO_FACTS,
-        ...carriedOver(registration, content, wallMs),
-      }),
-      local,
-    },
-    { event: newer ? 'replaced' : 'content_set' },
-  )
+  const before = newer ? undefined : content
+  const parts = partsOf(core, registration, { lifetime, stamp, before })
+  core.write(entry, parts, { event: newer ? 'replaced' : 'content_set' })
   entry.service.losses?.fit(facts.ttlMs, nowMs)
   entry.hideAtMs = UNKNOWN
   if (wasHidden) core.reveal(entry, nowMs)
   keepAlive(core, entry, nowMs)
 }
 
-/** The times that a new registration of the same life keeps. */
-function carriedOver(
-  { facts, newer }: Registration,
-  before: Content,
-  wallMs: number,
-): Pick<Content, 'registeredAtMs' | 'upSinceMs'> {
-  if (newer) return { registeredAtMs: wallMs, upSinceMs: facts.status === 'up' ? wallMs : 0 }
-  const becomesUp = facts.status === 'up' && before.status !== 'up'
-  return {
-    registeredAtMs: before.registeredAtMs,
-    upSinceMs: becomesUp ? wallMs : before.upSinceMs,
-  }
+interface Version {
+  readonly lifetime: Stamp
+  readonly stamp: Stamp
+  /** The content of the same life, whose times the registration keeps. */
+  readonly before?: Content | undefined
 }
 
-function newLife(core: PlaneCore, lifetime: Stamp, lifeVersion: Stamp): Life {
+/** Returns the write of a registration, which makes this node the home. */
+function partsOf(
+  core: PlaneCore,
+  { facts, local }: Registration,
+  { lifetime, stamp, before }: Version,
+): Partial<InstanceRecord> & WriteContext {
+  const wallMs = core.options.clock.wallMs()
+  const becomesUp = facts.status === 'up' && before?.status !== 'up'
+  const home = core.stamps.origin
   return {
-    lifetime,
-    cancelled: false,
-    lifeVersion,
-    evicted: false,
-    home: core.stamps.origin,
-    tombAtMs: 0,
+    life: { lifetime, cancelled: false, lifeVersion: stamp, evicted: false, home, tombAtMs: 0 },
+    content: contentOf(facts, {
+      lifetime,
+      contentVersion: stamp,
+      clientVersion: stamp,
+      unknownFacts: NO_FACTS,
+      registeredAtMs: before?.registeredAtMs ?? wallMs,
+      upSinceMs: becomesUp ? wallMs : (before?.upSinceMs ?? 0),
+    }),
+    local,
   }
 }
 

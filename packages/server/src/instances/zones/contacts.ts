@@ -4,6 +4,7 @@
  * @module
  */
 
+import { getOrAdd } from '@rollcall/runtime'
 import { peerName, type PeerIdentity, type PeerTransport } from '../replication/peer-transport.ts'
 import { ZONES_PEER_VERSION } from '../replication/wire/peer-version.ts'
 
@@ -49,14 +50,12 @@ export class Contacts {
 
   /** Returns the names under which the transport knows the connected nodes of a zone. */
   nodesOf(zone: string): readonly string[] {
-    const known = this.#byZone.get(zone)
-    if (known) return known
-    const peers = [...this.#open.values()].filter(
-      (peer) => peer.zone === zone && peer.version >= ZONES_PEER_VERSION,
-    )
-    const names = [...new Set(peers.map((peer) => peerName(peer, this.#options.zone)))]
-    this.#byZone.set(zone, names)
-    return names
+    return getOrAdd(this.#byZone, zone, () => {
+      const peers = [...this.#open.values()].filter(
+        (peer) => peer.zone === zone && peer.version >= ZONES_PEER_VERSION,
+      )
+      return [...new Set(peers.map((peer) => peerName(peer, this.#options.zone)))]
+    })
   }
 
   /** Dials a node, unless another address already leads to it. */

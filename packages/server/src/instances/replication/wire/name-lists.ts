@@ -37,24 +37,19 @@ export class NameWriter implements OriginWriter {
 
   place({ env, service, zone }: ServicePlace): number {
     // Unique, since names contain no spaces.
-    return indexIn(this.#places, `${env} ${service} ${zone}`, () =>
-      this.places.push([env, service, zone]),
-    )
+    const text = `${env} ${service} ${zone}`
+    return getOrAdd(this.#places, text, () => this.places.push([env, service, zone]) - 1)
   }
 
   origin(origin: Origin): number {
     let at = this.#met.get(origin)
     if (at === undefined) {
       const { node, inc } = origin
-      at = indexIn(this.#origins, `${inc} ${node}`, () => this.origins.push([node, inc]))
+      at = getOrAdd(this.#origins, `${inc} ${node}`, () => this.origins.push([node, inc]) - 1)
       this.#met.set(origin, at)
     }
     return at
   }
-}
-
-function indexIn(known: Map<string, number>, text: string, append: () => number): number {
-  return getOrAdd(known, text, () => append() - 1)
 }
 
 export function readPlaces(part: unknown, reader: PartReader): ServicePlace[] {

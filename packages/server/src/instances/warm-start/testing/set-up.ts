@@ -12,6 +12,7 @@ import { FakeClock } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
 import { ALIASES } from '../../../bridges/aliases.ts'
 import { createHandles } from '../../../telemetry/metrics/handles.ts'
+import type { LoadTally } from '../../loading/load.ts'
 import type { InstanceKey } from '../../record/instance-key.ts'
 import { recordingLog } from '../../../testing/index.ts'
 import type { FactsRequest } from '../../record/facts.ts'
@@ -108,7 +109,7 @@ function newNode(folder: string, fake: FakeClock, options: NodeSetUp) {
       [...plane.snapshot({ env: 'default', service }).instances].map(({ id }) => id).sort(),
     entry: (key: Partial<InstanceKey> = {}) =>
       plane.core.table.find({ env: 'default', service: 'web', zone: 'z1', id: 'a', ...key }),
-    load: () => settled(fake, warmStart.load(new AbortController().signal)),
+    load: () => settled(fake, readAndFill(warmStart, new AbortController().signal)),
     /** Runs until it is disposed of. A write that has paused needs the clock to finish. */
     started(): AsyncDisposable {
       const running = start(warmStart)
@@ -139,4 +140,10 @@ export async function settled<T>(clock: FakeClock, promise: Promise<T>, stepMs =
   promise.then(note, note)
   while (!state.done) await clock.advance(stepMs)
   return promise
+}
+
+/** The two steps of a start, without peers in between. */
+export async function readAndFill(warmStart: WarmStart, signal: AbortSignal): Promise<LoadTally> {
+  await warmStart.read(signal)
+  return warmStart.fill(signal)
 }
