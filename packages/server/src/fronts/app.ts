@@ -205,11 +205,8 @@ function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void
   const { log, metrics, node, audit } = options
   app.decorateRequest('operations')
   app.decorateRequest('hasAwaitedForm', false)
-  app.addHook('onRequest', (_request, reply, done) => {
-    void reply.header(HEADERS.node, node)
-    done()
-  })
   app.addHook('onRequest', (request, reply, done) => {
+    void reply.header(HEADERS.node, node)
     // The hooks of an answer also run for a refused request.
     request.operations = options.operationsOf(CALLERS.anonymous)
     admit(request, reply, (failure, caller) => {

@@ -32,6 +32,7 @@ export type { LookUps, OverdueService, ReadingProtocol, Watched } from '../bridg
 export {
   changesKey,
   ackOf,
+  bufferOf,
   compareKeys,
   compilePattern,
   failingOf,

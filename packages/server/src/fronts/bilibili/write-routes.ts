@@ -7,7 +7,8 @@
  * @module
  */
 
-import { hasCode, invalidArgument, unlessCode } from '@rollcall/protocol'
+import { invalidArgument, unlessCode } from '@rollcall/protocol'
+import { andThen } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
 import {
@@ -21,7 +22,7 @@ import {
 } from '../../operations/index.ts'
 import { contentTimeOf } from '../shared/discovery-instances.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
-import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
+import { declareFrequent } from '../../http/frequent-calls.ts'
 import { answerOf, checkCallback, CONFLICT, envelope, NOT_FOUND, OK } from './answers.ts'
 import {
   encodeNow,
@@ -69,9 +70,9 @@ export function addWriteRoutes(app: FastifyInstance): void {
         if (operate === set || parameters.flag('replication')) {
           operations.demand(name, [toWrite(placeIn(parameters))])
         }
-        const outcome = operate(operations.instances, parameters)
-        if (outcome instanceof Promise) return outcome.then((done) => answer(request, done))
-        return answer(request, outcome)
+        return andThen(operate(operations.instances, parameters), ({ code, found }) =>
+          answerOf(request, code, envelope(code, found && encodeNow(found))),
+        )
       },
     })
   }
@@ -79,16 +80,8 @@ export function addWriteRoutes(app: FastifyInstance): void {
 
 /** Omits a body that is not JSON, since the query may name the instance. */
 function readableParameters({ url, headers, body }: Sources): Parameters {
-  try {
-    return new Parameters({ url, headers, body })
-  } catch (error) {
-    if (hasCode(error, 'invalid_json')) return new Parameters({ url, headers, body: undefined })
-    throw error
-  }
-}
-
-function answer(request: PlainRequest, { code, found }: Outcome): PlainAnswer {
-  return answerOf(request, code, envelope(code, found && encodeNow(found)))
+  const whole = unlessCode('invalid_json', () => new Parameters({ url, headers, body }))
+  return whole ?? new Parameters({ url, headers, body: undefined })
 }
 
 function register(instances: Instances, parameters: Parameters): Outcome {
@@ -149,8 +142,10 @@ async function set(instances: Instances, parameters: Parameters): Promise<Outcom
 function readPatches(parameters: Parameters, count: number): readonly Patch[] {
   const statuses = parameters.list('status').map(parseStatus)
   const metadata = parameters.texts('metadata').map(parseMetadata)
-  checkLength('status', statuses.length, count)
-  checkLength('metadata', metadata.length, count)
+  for (const [field, { length }] of Object.entries({ status: statuses, metadata })) {
+    if (length === 0 || length === count) continue
+    throw invalidArgument(`Send ${field} either once for each hostname or not at all.`, { field })
+  }
   return Array.from({ length: count }, (_, at): Patch => {
     const status = statuses[at]
     const pairs = metadata[at]
@@ -160,13 +155,6 @@ function readPatches(parameters: Parameters, count: number): readonly Patch[] {
       ...(pairs && { metadata: pairs }),
       ...(weight !== undefined && { weight }),
     }
-  })
-}
-
-function checkLength(name: string, length: number, count: number): void {
-  if (length === 0 || length === count) return
-  throw invalidArgument(`Send ${name} either once for each hostname or not at all.`, {
-    field: name,
   })
 }
 

@@ -31,11 +31,13 @@ import { readRegistration } from './registration.ts'
 
 type Params = { readonly app: string; readonly id: string }
 type Request = PlainRequest<{ Params: Params }>
-type Change = (
-  instances: Instances,
-  found: ShownInstance,
-  query: URLSearchParams,
-) => Promise<unknown>
+type Change = (target: Target) => Promise<unknown>
+
+interface Target {
+  readonly instances: Instances
+  readonly found: ShownInstance
+  readonly query: URLSearchParams
+}
 
 const OK: PlainAnswer = { status: 200, headers: {} }
 const REGISTERED: PlainAnswer = { status: 204, headers: {} }
@@ -72,8 +74,9 @@ export function addWriteRoutes(api: FastifyInstance, end: string): void {
       async handler(request, reply) {
         const { operations, params, url } = request
         const found = find(request, params.id)
-        if (!found) demandApp(request, operation)
-        if (found) await change(operations.instances, found, new URLSearchParams(queryOf(url)))
+        const query = new URLSearchParams(queryOf(url))
+        if (found) await change({ instances: operations.instances, found, query })
+        else demandApp(request, operation)
         return sendPlain(reply, found ? OK : NOT_FOUND)
       },
     })
@@ -135,7 +138,7 @@ function renew(request: Request): PlainAnswer {
 }
 
 /** Ends the override too: a deployment takes an instance out of service, and then restarts it. */
-async function cancel(instances: Instances, found: ShownInstance): Promise<void> {
+async function cancel({ instances, found }: Target): Promise<void> {
   const key = instanceKeyOf(found)
   if (found.record.content.persistence) {
     const message = `Instance "${key.id}" of "${key.service}" is persistent. Remove it with "rollcall cancel".`
@@ -145,11 +148,7 @@ async function cancel(instances: Instances, found: ShownInstance): Promise<void>
   await instances.cancelAnywhere(key)
 }
 
-async function setStatus(
-  instances: Instances,
-  found: ShownInstance,
-  query: URLSearchParams,
-): Promise<void> {
+async function setStatus({ instances, found, query }: Target): Promise<void> {
   const status = statusIn(query.get('value'))
   if (status === effectiveStatus(found.record)) return
   // Scripts end an override with `UP`. An override `up` would hide the next problem of the instance.
@@ -157,20 +156,12 @@ async function setStatus(
   await instances.setAnywhere(instanceKeyOf(found), { statusOverride: isEnd ? null : status })
 }
 
-async function removeOverride(
-  instances: Instances,
-  found: ShownInstance,
-  query: URLSearchParams,
-): Promise<void> {
+async function removeOverride({ instances, found, query }: Target): Promise<void> {
   statusIn(query.get('value') ?? 'UNKNOWN')
   await instances.setAnywhere(instanceKeyOf(found), { statusOverride: null })
 }
 
-function setMetadata(
-  instances: Instances,
-  found: ShownInstance,
-  query: URLSearchParams,
-): Promise<unknown> {
+function setMetadata({ instances, found, query }: Target): Promise<unknown> {
   const firstValues = Object.fromEntries([...query].reverse())
   return instances.setAnywhere(instanceKeyOf(found), { metadata: pairsOf(firstValues) })
 }

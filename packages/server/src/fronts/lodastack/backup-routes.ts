@@ -24,10 +24,7 @@ export function addBackupRoutes(api: FastifyInstance, options: FrontOptions): vo
       bodyLimit,
       handler: async (request, reply) => {
         const isDryRun = isDryRunIn(request)
-        const { generation, revision, count } = await restoreFrom(options, request, {
-          reply,
-          isDryRun,
-        })
+        const { generation, revision, count } = await restoreFrom(options, reply, { isDryRun })
         return sendData(reply, { generation, revision, count, ...(isDryRun && { dryRun: true }) })
       },
     })

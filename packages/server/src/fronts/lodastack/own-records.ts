@@ -21,6 +21,9 @@ const PAGE = 1_000
 /** Concurrent writes to one list conflict, and each attempt lets only one of them succeed. */
 const ATTEMPTS = 32
 
+export type May = 'read' | 'write'
+type Wanted = Pick<ResourcePlace, 'type' | 'ns'> & { readonly may: May }
+
 /** The records of one type in one namespace. */
 export class OwnRecords {
   readonly place: ResourcePlace
@@ -28,14 +31,7 @@ export class OwnRecords {
   readonly #nsId: string
 
   /** Throws unless the caller has the right, since a list would only omit the records. */
-  constructor(
-    { catalog, demand }: Operations,
-    {
-      type,
-      ns,
-      may,
-    }: { readonly type: string; readonly ns: string; readonly may: 'read' | 'write' },
-  ) {
+  constructor({ catalog, demand }: Operations, { type, ns, may }: Wanted) {
     const operation = may === 'read' ? 'catalog.resources.list' : 'catalog.resources.batch'
     demand(operation, [{ area: 'namespaces', may, name: ns }])
     const { id, kind } = catalog.namespaces.get(ns)
@@ -100,12 +96,14 @@ export async function repeatOnConflict(attempt: () => Promise<void>): Promise<vo
   await attempt()
 }
 
-/** Yields the resources of a place, which it reads page by page. */
-export function* rowsAt(resources: Resources, place: ResourcePlace): Iterable<Resource> {
-  let after: string | undefined
-  do {
-    const page = resources.list({ ...place, after, limit: PAGE })
+/** Returns the resources of a place. It reads the first page at once, and the others as they are needed. */
+export function rowsAt(resources: Resources, place: ResourcePlace): Iterable<Resource> {
+  function* from(page: ReturnType<Resources['list']>): Iterable<Resource> {
     yield* page.resources
-    after = page.next
-  } while (after !== undefined)
+    while (page.next !== undefined) {
+      page = resources.list({ ...place, after: page.next, limit: PAGE })
+      yield* page.resources
+    }
+  }
+  return from(resources.list({ ...place, limit: PAGE }))
 }

@@ -24,7 +24,8 @@ export function pageOf(
   pageMax: number,
 ): { readonly limit: number; readonly after: string | undefined } {
   const limit = pageSizeOf(query, pageMax)
-  return { limit, after: query.cursor === undefined ? undefined : parseCursor(query.cursor, list) }
+  if (query.cursor === undefined) return { limit, after: undefined }
+  return { limit, after: cursorText(query.cursor, digestOf(list)).slice(DIGEST_LENGTH) }
 }
 
 /** Returns the requested size of a page, or the default. Throws `limit_exceeded`. */
@@ -36,17 +37,17 @@ export function pageSizeOf(query: PageQuery, pageMax: number): number {
 
 /** Returns the cursor of the page that begins after a place; null after the last page. */
 export function nextOf(after: string | undefined, list: ListIdentity): string | null {
-  return after === undefined ? null : formatCursor(after, list)
+  return after === undefined ? null : cursorOf(digestOf(list) + after)
 }
 
-function formatCursor(after: string, list: ListIdentity): string {
-  return Buffer.from(`${digestOf(list)}${after}`).toString('base64url')
+export function cursorOf(text: string): string {
+  return Buffer.from(text).toString('base64url')
 }
 
-function parseCursor(cursor: string, list: ListIdentity): string {
+/** The inverse of `cursorOf`. Throws `invalid_argument` unless the text begins with `start`. */
+export function cursorText(cursor: string, start: string = ''): string {
   const text = Buffer.from(cursor, 'base64url').toString()
-  const after = text.slice(DIGEST_LENGTH)
-  if (text.startsWith(digestOf(list)) && formatCursor(after, list) === cursor) return after
+  if (text.startsWith(start) && cursorOf(text) === cursor) return text
   throw foreignCursor()
 }
 

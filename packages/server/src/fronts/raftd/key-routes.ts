@@ -7,7 +7,7 @@
 import { invalidArgument, unlessCode } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { queryOf } from '../../http/form-field.ts'
-import { keyNotFound, type ReadQuery } from '../../operations/index.ts'
+import { bufferOf, keyNotFound, type ReadQuery } from '../../operations/index.ts'
 import { refusal } from '../../http/problem.ts'
 import { takeAnyBody } from '../shared/requests/body-parsers.ts'
 
@@ -70,10 +70,6 @@ function refuseOtherMethods(api: FastifyInstance): void {
     },
     handler: () => {},
   })
-}
-
-function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
-  return Buffer.from(buffer, byteOffset, byteLength)
 }
 
 /**

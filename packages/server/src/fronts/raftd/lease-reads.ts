@@ -10,7 +10,7 @@ import type { Catalog, KeyedLeaseEntry, LeaseSummary } from '../../operations/in
 import { consistencyOf, type KeyRoute } from './key-routes.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
 import { joinInSlices, jsonListPieces, streamOf } from '../shared/answers/long-text.ts'
-import { sendJson, jsonOf } from './lease-routes.ts'
+import { jsonOf, presentLease, sendJson } from './lease-routes.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
 const EVERY_KEY = '*'
@@ -58,8 +58,8 @@ function* named({ leases }: Catalog, namePrefix: string): Iterable<LeaseSummary>
 }
 
 /** Lists only the leases of this protocol, since the native API has another kind. */
-function listed({ kind, id, name, ttlMs, state }: LeaseSummary): string {
-  return kind === 'raftd' ? JSON.stringify({ id, name, ttl: ttlMs / 1_000, status: state }) : ''
+function listed(lease: LeaseSummary): string {
+  return lease.kind === 'raftd' ? JSON.stringify(presentLease(lease)) : ''
 }
 
 function valueOnly({ value }: KeyedLeaseEntry): string {

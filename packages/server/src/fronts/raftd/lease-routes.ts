@@ -8,6 +8,7 @@ import { invalidArgument } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
+import { bufferOf, type LeaseSummary } from '../../operations/index.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { ownerOf } from '../../security/index.ts'
@@ -21,17 +22,13 @@ const SECONDS = /^[1-9]\d{0,8}$/
 
 export function addLeaseRoutes(api: FastifyInstance): void {
   api.post('/lease/grant', async (request, reply) => {
-    const { keyedLeases } = request.operations.catalog
+    const { catalog, caller } = request.operations
     const fields = new FormFields(request)
     const ttlMs = secondsOf(fields.text('ttl').trim()) * 1_000
     const name = fields.required('name').trim()
     if (name === '') throw invalidArgument('name must not be blank.', { field: 'name' })
-    const { id } = await keyedLeases.grant({
-      ttlMs,
-      name,
-      owner: ownerOf(request.operations.caller),
-      principals: request.operations.caller.principals,
-    })
+    const holder = { owner: ownerOf(caller), principals: caller.principals }
+    const { id } = await catalog.keyedLeases.grant({ ttlMs, name, ...holder })
     // The body is only the id, for scripts. The header identifies it unambiguously.
     return sendJson(reply.header('x-lease-id', id), String(id))
   })
@@ -59,21 +56,19 @@ export function addLeaseRoutes(api: FastifyInstance): void {
     handler: async (request, reply) => {
       const { keyedLeases } = request.operations.catalog
       const lease = await keyedLeases.get(idOf(request))
-      const { id, name, ttlMs, state, keys } = lease
+      const { keys } = lease
       const shown = keys.map(
         ({ key, remainingMs, value }) =>
           `{"key":${JSON.stringify(key)},"ttl_left":${secondsLeft(remainingMs)},"value":${jsonOf(value)}}`,
       )
-      const summary = JSON.stringify({
-        id,
-        name,
-        ttl: ttlMs / 1_000,
-        status: state,
-        count: keys.length,
-      })
+      const summary = JSON.stringify({ ...presentLease(lease), count: keys.length })
       return sendJson(reply, `${summary.slice(0, -1)},"keys":[${shown.join(',')}]}`)
     },
   })
+}
+
+export function presentLease({ id, name, ttlMs, state }: Omit<LeaseSummary, 'kind'>): object {
+  return { id, name, ttl: ttlMs / 1_000, status: state }
 }
 
 /** Sends encoded JSON. */
@@ -102,7 +97,7 @@ function secondsLeft(ms: number): number {
  * text becomes a string.
  */
 export function jsonOf(value: Uint8Array): string {
-  const text = Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('utf8')
+  const text = bufferOf(value).toString()
   if (tryJson(text) !== undefined) return text
   // The example in the original's README escapes quotes twice, `'data={\"weight\":1}'`, and expects
   // an object.

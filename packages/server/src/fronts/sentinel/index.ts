@@ -68,8 +68,9 @@ function addWrites(api: FastifyInstance): void {
       const app = escapeName(request.params.app)
       request.operations.demand('sentinel.remove', [toWrite({ env: SENTINEL_ENV, service: app })])
       if (!sentinel.find(app)) return succeed(reply)
-      const address = removedMachineOf(request)
-      const isRemoved = address !== undefined && (await sentinel.remove(app, address))
+      const fields = new FormFields(request)
+      const [ip, port] = [fields.text('ip'), integerOf(fields, 'port')]
+      const isRemoved = port !== undefined && (await sentinel.remove(app, { ip, port }))
       return isRemoved ? succeed(reply) : fail(reply, 'remove failed', REMOVE_FAILED)
     },
   })
@@ -119,13 +120,6 @@ function heartbeatOf(request: FastifyRequest): Heartbeat {
   const appType = fields.text('app_type') === '' ? 0 : integerOf(fields, 'app_type')
   if (appType === undefined) throw invalidArgument('invalid app_type')
   return { app, ip, port, hostname, appType, version: fields.text('v').trim() || 'unknown' }
-}
-
-/** Returns the address of a machine to remove; undefined if it is incomplete. */
-function removedMachineOf(request: FastifyRequest): { ip: string; port: number } | undefined {
-  const fields = new FormFields(request)
-  const port = integerOf(fields, 'port')
-  return port === undefined ? undefined : { ip: fields.text('ip'), port }
 }
 
 function appIn(text: string): string {

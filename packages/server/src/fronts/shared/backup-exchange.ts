@@ -81,7 +81,6 @@ export async function sendBackup(
 }
 
 interface RestoreFromOptions {
-  readonly reply: FastifyReply
   readonly isDryRun?: boolean
   readonly withSelfRegistered?: boolean
   /** Restores only this subtree. */
@@ -96,15 +95,15 @@ type Restored = RestoreAnswer & Partial<SubtreeAnswer>
  */
 export async function restoreFrom(
   options: FrontOptions,
-  request: FastifyRequest,
+  reply: FastifyReply,
   restore: RestoreFromOptions,
 ): Promise<Restored> {
   const { log } = options
   const { isDryRun = false, ns } = restore
   // The address is unknown once the client has disconnected, and the restore may outlast it.
-  const fields = { ...requesterOf(request.raw), isDryRun, ...(ns !== undefined && { ns }) }
+  const fields = { ...requesterOf(reply.request.raw), isDryRun, ...(ns !== undefined && { ns }) }
   try {
-    const answer = await restored(options, request, restore)
+    const answer = await restored(options, reply, restore)
     const { revision, generation, count: keys, replacedWrites, selfRegistered } = answer
     const content = { revision, generation, keys, replacedWrites, consulServices: selfRegistered }
     log.info({ ...fields, ...content }, isDryRun ? 'checked a backup' : 'restored a backup')
@@ -119,20 +118,16 @@ export async function restoreFrom(
 
 async function restored(
   { limits }: FrontOptions,
-  request: FastifyRequest,
-  { reply, isDryRun, withSelfRegistered, ns }: RestoreFromOptions,
+  { request, raw }: FastifyReply,
+  { isDryRun, withSelfRegistered, ns }: RestoreFromOptions,
 ): Promise<Restored> {
-  waitOnPurpose(reply.raw)
-  const upload = backupUpload(request, limits.restoreBodyMaxBytes)
+  waitOnPurpose(raw)
+  const { chunks, bytes } = backupUpload(request, limits.restoreBodyMaxBytes)
   mayUploadLong(request.raw)
   try {
     const { catalog } = request.operations
-    if (ns !== undefined) return await catalog.subtrees.restore(upload.chunks, { ns, isDryRun })
-    return await catalog.backups.restore(upload.chunks, {
-      isDryRun,
-      withSelfRegistered,
-      bytes: upload.bytes,
-    })
+    if (ns !== undefined) return await catalog.subtrees.restore(chunks, { ns, isDryRun })
+    return await catalog.backups.restore(chunks, { isDryRun, withSelfRegistered, bytes })
   } finally {
     isLikeOthers(request.raw)
   }

@@ -9,7 +9,7 @@ import { allOf, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
-import type { Catalog, KeyStep } from '../../../operations/index.ts'
+import { bufferOf, type Catalog, type KeyStep } from '../../../operations/index.ts'
 import {
   atOnce,
   type AnswerCache,
@@ -75,8 +75,7 @@ function keyRead(answers: AnswerCache, { request, key, query }: Asked): CatalogR
       const entry = marked.get(key)
       if (!entry) return notFound(index)
       if (query.has('raw')) {
-        const { buffer, byteOffset, byteLength } = entry.value
-        const body = Buffer.from(buffer, byteOffset, byteLength)
+        const body = bufferOf(entry.value)
         return { status: 200, headers: { ...RAW_HEADERS, ...indexHeaders(index) }, body }
       }
       if (entry.value.length < SHARED_MIN_BYTES) return indexedAnswer(index, `[${keyJson(entry)}]`)

@@ -19,7 +19,7 @@ import { sendData, sendDone } from '../answers.ts'
 import { commaItemsOf } from '../bodies.ts'
 import { peopleGroupOf, STANDARD_GROUPS, usersIn } from './groups.ts'
 import { groupName, nsOf, pathOf } from '../ns.ts'
-import { everyRecord, OwnRecords } from '../own-records.ts'
+import { everyRecord, OwnRecords, type May } from '../own-records.ts'
 
 const type = OWN_TYPES.group
 /** Has no dash, which separates it from the namespace. */
@@ -86,8 +86,6 @@ export function addGroupRoutes(api: FastifyInstance): void {
 function peopleIn(fields: FormFields): Properties {
   return { managers: usersIn(fields, 'managers'), members: usersIn(fields, 'members') }
 }
-
-type May = 'read' | 'write'
 
 function namespaceIn(request: FastifyRequest, may: May): { ns: string; records: OwnRecords } {
   const { operations } = request

@@ -30,8 +30,6 @@ export interface GrpcCall {
 export interface GrpcPart {
   /** By the type of the request. */
   readonly calls: Readonly<Record<string, GrpcCall>>
-  /** Called after the last connection of a stopping listener has closed. */
-  close?(): void
 }
 
 export interface GrpcPartOptions
@@ -51,8 +49,6 @@ export interface Connection {
   /** Unique in the cluster, also over restarts. */
   readonly id: string
   readonly address: string | undefined
-  /** Wall time. */
-  readonly openedAtMs: number
   /** What the client has said about itself, such as `module` and `AppName`. */
   readonly labels: Readonly<Record<string, string>>
   readonly clientVersion: string

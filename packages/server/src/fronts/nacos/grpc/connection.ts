@@ -24,7 +24,7 @@ export interface ConnectionOptions {
   /** Whether load balancers may cut connections, since the probes of the node fail. */
   readonly isLeaving: () => boolean
   readonly metrics: Pick<Metrics, 'nacosPushes' | 'nacosCloses'>
-  readonly clock: Pick<Clock, 'after' | 'wallMs'>
+  readonly clock: Pick<Clock, 'after'>
   readonly log: Logger
 }
 
@@ -62,7 +62,6 @@ type Cause = keyof Metrics['nacosCloses']
 export class ClientConnection implements Connection, Receiver {
   readonly id: string
   readonly address: string | undefined
-  readonly openedAtMs: number
   readonly socket: Socket
   labels = NO_LABELS
   clientVersion = ''
@@ -81,7 +80,6 @@ export class ClientConnection implements Connection, Receiver {
   constructor(socket: Socket, options: ConnectionOptions) {
     this.id = options.nextId()
     this.address = socket.remoteAddress
-    this.openedAtMs = options.clock.wallMs()
     this.socket = socket
     this.#options = options
     this.#channel = options.openChannel(socket, this)

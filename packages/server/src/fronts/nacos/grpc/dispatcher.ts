@@ -113,10 +113,13 @@ export class Dispatcher {
   }
 
   #serve(connection: ClientConnection, { type, headers, json }: Payload): Later<Buffer> {
-    const { readiness, clock } = this.#options
+    const { readiness, clock, metrics } = this.#options
     if (!readiness.isReady) return SWITCH_NODE
     const served = this.#served.get(type)
-    if (!served) return this.#refuseType(type)
+    if (!served) {
+      metrics.http.observe({ method: 'POST', route: undefined, status: 404, durationMs: undefined })
+      return refuseType(type)
+    }
     const startMs = clock.monotonicMs()
     const exchange = { connection, served, headers, startMs, operations: undefined }
     try {
@@ -183,12 +186,6 @@ export class Dispatcher {
     const answer = encodeFailure(served.call.answer, failure)
     if (!operations || !isOverLimit(error)) return answer
     return operations.ownLimits.delayRefusal().then(() => answer)
-  }
-
-  #refuseType(type: string): Buffer {
-    const request = { method: 'POST', route: undefined, status: 404, durationMs: undefined }
-    this.#options.metrics.http.observe(request)
-    return refuseType(type)
   }
 
   #logRefusal({ socket, clientVersion }: ClientConnection, error: RegistryError): void {

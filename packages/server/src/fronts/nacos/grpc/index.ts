@@ -38,7 +38,6 @@ const BACKLOG_MAX_BYTES = 256 * 1_024 * 1_024
 export class NacosGrpc implements AsyncDisposable {
   readonly #options: NacosGrpcOptions
   readonly #server: Server
-  readonly #parts: readonly GrpcPart[]
   readonly #shared: ConnectionOptions
   readonly #secure: ClientConnections | undefined
   /** Also those that are still in their TLS handshake, and have no connection yet. */
@@ -53,8 +52,8 @@ export class NacosGrpc implements AsyncDisposable {
     const options = { ...given, log: withoutRepeats(given.log, given.clock) }
     const { node, tls, limits, metrics, clock, log } = options
     this.#options = options
-    this.#parts = options.createParts?.(options) ?? [namingCalls(options), configCalls(options)]
-    const dispatcher = new Dispatcher(options, this.#parts)
+    const parts = options.createParts?.(options) ?? [namingCalls(options), configCalls(options)]
+    const dispatcher = new Dispatcher(options, parts)
     const messageMaxBytes = limits.catalogBodyMaxBytes
     const maxBytes = options.backlogMaxBytes ?? Math.max(BACKLOG_MAX_BYTES, messageMaxBytes * 4)
     const ofChannels = { messageMaxBytes, backlog: { maxBytes, bytes: 0 }, clock }
@@ -106,7 +105,6 @@ export class NacosGrpc implements AsyncDisposable {
     for (const [socket, connection] of this.#sockets) if (!connection) socket.destroy()
     this.#cancelTick?.()
     await this.#closed
-    for (const part of this.#parts) part.close?.()
   }
 
   #closePort(): void {

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { Metrics } from '../../../telemetry/index.ts'
 import type { GrpcChannel } from './channel.ts'
 import type { Push } from './messages.ts'
 
@@ -21,21 +22,16 @@ interface Entry {
   leftTicks: number
 }
 
-export interface OutboxMetrics {
-  readonly sent: { inc(): void }
-  readonly repeated: { inc(): void }
-}
-
 export class Outbox {
   readonly #channel: Pick<GrpcChannel, 'isCongested' | 'send'>
-  readonly #metrics: OutboxMetrics
+  readonly #metrics: Metrics['nacosPushes']
   readonly #bySubject = new Map<string, Entry>()
   /** By the id of `sent`. */
   readonly #byId = new Map<string, Entry>()
   /** These wait for the channel, and take turns. */
   readonly #due = new Set<Entry>()
 
-  constructor(channel: Pick<GrpcChannel, 'isCongested' | 'send'>, metrics: OutboxMetrics) {
+  constructor(channel: Pick<GrpcChannel, 'isCongested' | 'send'>, metrics: Metrics['nacosPushes']) {
     this.#channel = channel
     this.#metrics = metrics
   }

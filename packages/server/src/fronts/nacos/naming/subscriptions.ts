@@ -7,7 +7,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol'
+import { checkLimit } from '@rollcall/protocol'
 import { ConnectionWatchers, type Waiters } from '../../../http/waiters.ts'
 import { serviceKeyText, type Operations } from '../../../operations/index.ts'
 import { lookUpsOfCall } from '../consumers.ts'
@@ -58,7 +58,8 @@ export class Subscriptions {
     const id = idOf(query)
     let subscription = own.byTopic.get(id)
     if (!subscription) {
-      this.#makeRoom(own, operations)
+      checkLimit('subscriptions of one connection', SUBSCRIPTIONS_MAX, own.byTopic.size + 1)
+      own.watchers.growTo(own.byTopic.size + 1, operations)
       const topic = this.#topics.get(id) ?? this.#open(query, operations)
       const use = lookUpsOfCall(request).watch({ services: [key] })
       subscription = { connection, operations, topic, use, sent: undefined }
@@ -83,12 +84,6 @@ export class Subscriptions {
       for (const subscription of own.byTopic.values()) this.#end(own, subscription)
     })
     return own
-  }
-
-  #makeRoom({ byTopic: { size }, watchers }: OfConnection, operations: Operations): void {
-    if (size === SUBSCRIPTIONS_MAX)
-      throw limitExceeded('subscriptions of one connection', SUBSCRIPTIONS_MAX, size + 1)
-    watchers.growTo(size + 1, operations)
   }
 
   #open(query: InstanceListQuery, { instances }: Operations): FollowedTopic {

@@ -31,8 +31,7 @@ export const backupRoutes: Routes = async (app, options) => {
           'A subtree has no services of Consul. Omit them, or restore the whole catalog.'
         throw invalidArgument(message, { field: 'consulServices' })
       }
-      const how = { reply, isDryRun, withSelfRegistered, ns }
-      const answer = await restoreFrom(options, request, how)
+      const answer = await restoreFrom(options, reply, { isDryRun, withSelfRegistered, ns })
       tellWritten(reply, answer)
       const { isBehind: _isBehind, selfRegistered, ...body } = answer
       return { ...body, ...(selfRegistered && { consulServices: selfRegistered }) }

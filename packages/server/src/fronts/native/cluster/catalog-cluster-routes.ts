@@ -28,15 +28,9 @@ export const catalogClusterRoutes: Routes = async (app, options) => {
   route(app, 'GET /cluster/leader', ({ operations }) => {
     operations.demand('catalog.status', [toOperate('read')])
     const { catalog, catalogMembers } = operations
+    const led = (name: string) => ({ leader: name, http: httpOf(operations.cluster, name) })
     const { cluster: etcd } = catalog.status()
-    if (!etcd)
-      return {
-        leader: node,
-        http: httpOf(operations.cluster, node),
-        memberId: null,
-        self: true,
-        term: 0,
-      }
+    if (!etcd) return { ...led(node), memberId: null, self: true, term: 0 }
     const { leader: memberId, members, term } = etcd
     if (memberId === undefined) {
       throw refusal('quorum_lost', 'The catalog has no leader at the moment; retry shortly.')
@@ -47,13 +41,7 @@ export const catalogClusterRoutes: Routes = async (app, options) => {
     if (!catalogMembers || name === undefined) {
       return { leader: null, http: null, memberId, self: false, term }
     }
-    return {
-      leader: name,
-      http: httpOf(operations.cluster, name),
-      memberId,
-      self: name === node,
-      term,
-    }
+    return { ...led(name), memberId, self: name === node, term }
   })
 
   await app.register(async (ready) => {

@@ -6,18 +6,17 @@
  */
 
 import {
-  hasCode,
+  unlessCode,
   type CatalogMember,
   type CatalogView,
   type Cluster,
   type EtcdMemberView,
   type EtcdRole,
+  type Identity,
   type Member,
   type MemberRemoval,
-  type Identity,
 } from '@rollcall/protocol'
 import type {
-  CatalogMembers,
   ClusterNode,
   ClusterView,
   EngineCluster,
@@ -78,7 +77,9 @@ export const clusterRoutes: Routes = async (app, options) => {
       const address = cluster.members().find((member) => member.id === id)?.address
       // First, since only this can fail, and the node then stays a member of both planes.
       const hadCatalog = (await catalogMembers?.remove(id)) === true
-      const isLeaving = removeFrom(cluster, { id, isKnown: hadCatalog }) === 'left'
+      const remove = (): 'left' | 'dead' => cluster.removeMember(id)
+      // A node that has been silent for a day is a member of the catalog only.
+      const isLeaving = (hadCatalog ? unlessCode('member_not_found', remove) : remove()) === 'left'
       log.info({ member: id, address, ...requesterOf(request.raw) }, 'removed a node')
       if (!isLeaving) return NO_CONTENT
       const planes: MemberRemoval['planes'] = hadCatalog ? ['instances', 'catalog'] : ['instances']
@@ -87,19 +88,6 @@ export const clusterRoutes: Routes = async (app, options) => {
   })
 
   await app.register(catalogClusterRoutes, options)
-}
-
-/** A node that has been silent for a day is a member of the catalog only. */
-function removeFrom(
-  cluster: ClusterView,
-  { id, isKnown }: { readonly id: string; readonly isKnown: boolean },
-): 'left' | 'dead' {
-  try {
-    return cluster.removeMember(id)
-  } catch (error) {
-    if (isKnown && hasCode(error, 'member_not_found')) return 'dead'
-    throw error
-  }
 }
 
 function presentCluster(
@@ -147,13 +135,15 @@ function presentCatalog(
   const { sizeBytes, quotaBytes = null } = status
   const cluster = status.cluster && failingStopped(status.cluster, nodes)
   const identity = catalogMembers?.identity
+  // The members of an external etcd are not nodes.
+  const leading = catalogMembers && cluster?.members.find(({ id }) => id === cluster.leader)
   const voters = cluster ? cluster.members.filter(({ hasVote }) => hasVote).length : 1
   return {
     engine,
     state,
     revision,
     viewRevision,
-    leader: cluster ? leadingNode(cluster, catalogMembers) : instances.place.node,
+    leader: cluster ? (leading?.name ?? null) : instances.place.node,
     // Without a majority, etcd does not list its members for a node that has just started.
     voters: voters > 0 ? voters : nodes.filter(({ hasVote }) => hasVote).length,
     faultTolerance: cluster ? toleranceOf(cluster) : 0,
@@ -172,15 +162,6 @@ function failingStopped(cluster: EngineCluster, nodes: readonly ClusterNode[]): 
     return isStopped && member.state === 'unknown' ? { ...member, state: 'failed' } : member
   })
   return { ...cluster, members }
-}
-
-/** The members of an external etcd are not nodes. */
-function leadingNode(
-  { leader, members }: EngineCluster,
-  catalogMembers: CatalogMembers | undefined,
-): string | null {
-  const leading = catalogMembers && members.find(({ id }) => id === leader)
-  return leading?.name ?? null
 }
 
 /** How many more voters may fail. Members whose state is unknown count as running. */

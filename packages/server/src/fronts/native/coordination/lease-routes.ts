@@ -16,7 +16,7 @@ import { URGENT } from '../../../http/order/urgent-routes.ts'
 import { leaseNotFound, type LeaseSummary, type NativeLeases } from '../../../operations/index.ts'
 import { frequentRoute, NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
 import type { Routes } from '../../shared/front.ts'
-import { foreignCursor, pageSizeOf } from '../cursors.ts'
+import { cursorOf, cursorText, foreignCursor, pageSizeOf } from '../cursors.ts'
 import { goneFirst } from '../../shared/renewal-errors.ts'
 import { catalogAnswer, commit, readRoute, tellWritten } from '../catalog-reads.ts'
 import { ownerOf } from '../../../security/index.ts'
@@ -101,11 +101,11 @@ function presentLease({ id, name, kind, ttlMs, state }: LeaseSummary): LeaseSumm
 
 /** A cursor contains the last lease of the previous page. */
 function formatCursor({ name, id }: Pick<LeaseSummary, 'name' | 'id'>): string {
-  return Buffer.from(`${id} ${name}`).toString('base64url')
+  return cursorOf(`${id} ${name}`)
 }
 
 function parseCursor(cursor: string, namePrefix: string): Pick<LeaseSummary, 'name' | 'id'> {
-  const [, id = '', name = ''] = CURSOR.exec(Buffer.from(cursor, 'base64url').toString()) ?? []
+  const [, id = '', name = ''] = CURSOR.exec(cursorText(cursor)) ?? []
   const place = { name, id: Number(id) }
   if (name.startsWith(namePrefix) && formatCursor(place) === cursor) return place
   throw foreignCursor()

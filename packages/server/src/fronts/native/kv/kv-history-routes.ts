@@ -4,9 +4,9 @@
  * @module
  */
 
-import { RegistryError, type KvChange, type KvVersion } from '@rollcall/protocol'
+import { base64Of, RegistryError, type KvChange, type KvVersion } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
-import type { LastChange, Version } from '../../../operations/index.ts'
+import { bufferOf, type LastChange, type Version } from '../../../operations/index.ts'
 import { NO_CONTENT, route } from '../../shared/declared-routes.ts'
 import { readRoute, tellWritten } from '../catalog-reads.ts'
 
@@ -18,7 +18,8 @@ export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
     if (revision === undefined) return { key, ...history, versions: versions.map(presentVersion) }
     const version = versions.find((one) => one.revision === revision)
     if (!version) throw versionNotFound(key, revision)
-    return { key, ...history, versions: [{ ...presentVersion(version), ...presentValue(version) }] }
+    const value = version.value !== undefined && { valueBase64: base64Of(bufferOf(version.value)) }
+    return { key, ...history, versions: [{ ...presentVersion(version), ...value }] }
   })
 
   readRoute(app, 'GET /kv-retention', ({ operations }) => operations.catalog.kvHistory.retention())
@@ -64,12 +65,6 @@ function presentVersion({ revision, atMs, principal, bearer, bytes, value }: Ver
 
 export function presentChange({ atMs, source, principal, bearer }: LastChange): KvChange {
   return { at: atMs, source, ...(principal !== undefined && { principal }), ...bearer }
-}
-
-function presentValue({ value }: Version): Pick<KvVersion, 'valueBase64'> {
-  if (value === undefined) return {}
-  const bytes = typeof value === 'string' ? Buffer.from(value, 'latin1') : Buffer.from(value)
-  return { valueBase64: bytes.toString('base64') }
 }
 
 function versionNotFound(key: string, revision: number): RegistryError {

@@ -12,7 +12,7 @@ import { compareKeys, type Kv, type KeyValue } from '../../../operations/index.t
 import { atOnce, type AnswerCache } from '../../shared/answers/answer-cache.ts'
 import { JSON_HEADERS } from '../../shared/json-type.ts'
 import { Piece, piecesOf } from '../../shared/answers/pieces.ts'
-import { foreignCursor, pageSizeOf } from '../cursors.ts'
+import { cursorOf, cursorText, pageSizeOf } from '../cursors.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { viewerOf } from '../../shared/readers.ts'
 import { presentChange } from './kv-history-routes.ts'
@@ -71,7 +71,8 @@ export function kvPageAnswer(
 function kvPageOf(kv: Kv, query: KvPageQuery, pageMax: number): Omit<KvList, 'revision'> {
   const { prefix = '', cursor } = query
   const limit = pageSizeOf(query, pageMax)
-  const after = cursor === undefined ? undefined : parseCursor(cursor, prefix)
+  // A cursor contains the last key or folder of the previous page.
+  const after = cursor === undefined ? undefined : cursorText(cursor, prefix)
   const { separator, contains, valueContains, details } = query
   const found = kv.list({ prefix, after, limit, separator, contains, valueContains, details })
   const entries: KvEntry[] = []
@@ -90,19 +91,8 @@ function kvPageOf(kv: Kv, query: KvPageQuery, pageMax: number): Omit<KvList, 're
   const isCut = entries.length < found.entries.length
   const last = isCut ? entries.at(-1)?.key : found.last
   const folders = found.folders.filter((folder) => compareKeys(folder, last ?? '') <= 0)
-  const next = (found.more || isCut) && last !== undefined ? formatCursor(last) : null
+  const next = (found.more || isCut) && last !== undefined ? cursorOf(last) : null
   return { entries, ...(separator !== undefined && { folders }), next }
-}
-
-/** A cursor contains the last key or folder of the previous page. */
-function formatCursor(key: string): string {
-  return Buffer.from(key).toString('base64url')
-}
-
-function parseCursor(cursor: string, prefix: string): string {
-  const key = Buffer.from(cursor, 'base64url').toString()
-  if (key.startsWith(prefix) && formatCursor(key) === cursor) return key
-  throw foreignCursor()
 }
 
 /** Returns the JSON form of a key. */

@@ -9,7 +9,12 @@ import type { QueryOf } from '@rollcall/protocol/api'
 import type { FastifyReply } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../../http/order/request-order.ts'
-import { keyNotFound, type KvCondition, type ReadPoint } from '../../../operations/index.ts'
+import {
+  bufferOf,
+  keyNotFound,
+  type KvCondition,
+  type ReadPoint,
+} from '../../../operations/index.ts'
 import { takeAnyBody } from '../../shared/requests/body-parsers.ts'
 import {
   frequentRoute,
@@ -134,11 +139,7 @@ function valueAnswer(
   const seen = request.headers['if-none-match']
   if (seen !== undefined && isSeen(seen, String(modRevision))) return { status: 304, headers }
   headers['content-type'] = 'application/octet-stream'
-  const body =
-    typeof value === 'string'
-      ? Buffer.from(value, 'latin1')
-      : Buffer.from(value.buffer, value.byteOffset, value.byteLength)
-  return { status: 200, headers, body }
+  return { status: 200, headers, body: bufferOf(value) }
 }
 
 interface Watched extends Pick<KvPoll, 'prefix' | 'key'> {

@@ -5,7 +5,7 @@
  */
 
 import { HEADERS, invalidArgument, originalName, type Instance } from '@rollcall/protocol'
-import { Slices } from '@rollcall/runtime'
+import { getOrAdd, Slices } from '@rollcall/runtime'
 import { type Instances, type ShownInstance } from '../../../operations/index.ts'
 import type { Rights } from '../../../security/index.ts'
 import { BYE, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
@@ -37,8 +37,7 @@ export const overviewRoutes: Routes = async (app, options) => {
       raw.write(PREAMBLE)
       const { operations } = request
       const { caller } = operations
-      const overview = overviews.get(caller.rights) ?? new Overview({ operations, clock })
-      overviews.set(caller.rights, overview)
+      const overview = getOrAdd(overviews, caller.rights, () => new Overview({ operations, clock }))
       const viewer = overview.add(raw)
       whenGone(request.raw, raw, () => {
         leave()

@@ -6,6 +6,7 @@
 
 import { createHash } from 'node:crypto'
 import { API_BASE, RegistryError, type Resource, type ResourceRows } from '@rollcall/protocol'
+import { invariant } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import type { ResourcePlace, ResourceWritten } from '../../../operations/index.ts'
 import {
@@ -16,8 +17,7 @@ import {
   type RequestTo,
 } from '../../shared/declared-routes.ts'
 import type { Routes } from '../../shared/front.ts'
-import { commit, readRoute, tellWritten } from '../catalog-reads.ts'
-import { idempotencyOf } from '../idempotency-key.ts'
+import { commit, readRoute } from '../catalog-reads.ts'
 import { presentResource } from './present-resources.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 
@@ -36,7 +36,9 @@ export const resourceRoutes: Routes = async (app, options) => {
   route(app, 'POST /resources/{type}', async ({ operations, params, query, body }, reply) => {
     const place = { type: params.type, ns: query.ns, template: isTemplate(query.template) }
     const written = await commit(reply, (how) => operations.catalog.resources.add(place, body, how))
-    const resource = presentResource(onlyOne(written))
+    const [added] = written.resources
+    invariant(added !== undefined, 'The catalog added a resource but returned none.')
+    const resource = presentResource(added)
     void reply.header('location', locationOf(resource, place))
     return new WithStatus(201, resource)
   })
@@ -51,10 +53,10 @@ export const resourceRoutes: Routes = async (app, options) => {
   route(app, 'PATCH /resources/{type}/{id}', async (request, reply) => {
     const { resources } = request.operations.catalog
     const { properties, ifRevision } = request.body
-    const idempotency = idempotencyOf(request)
     const target = targetOf(request)
-    const written = await resources.merge(target, properties, { ifRevision, idempotency })
-    tellWritten(reply, written)
+    const written = await commit(reply, (how) =>
+      resources.merge(target, properties, { ifRevision, ...how }),
+    )
     return oneOrAll(written.resources, target.ns)
   })
 
@@ -90,11 +92,6 @@ function oneOrAll(rows: Rows, ns: string | undefined): Resource | ResourceRows {
 
 function byPlace(one: Resource, other: Resource): number {
   return one.ns < other.ns ? -1 : 1
-}
-
-function onlyOne({ resources: [resource] }: ResourceWritten): Rows[number] {
-  if (!resource) throw new Error('The catalog added a resource but returned none.')
-  return resource
 }
 
 function resourceNotFound(type: string, id: string, ns: string | undefined): RegistryError {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../../testing/catalog-harness.ts'
 import { CatalogTopic } from './catalog-topic.ts'
-import { KvSource } from './kv-source.ts'
+import { kvSource } from './kv-source.ts'
 import { PrefixSet } from './prefix-set.ts'
 import type { TopicFrame } from './topic.ts'
 import { Turns } from './turns.ts'
@@ -9,7 +9,7 @@ import { Turns } from './turns.ts'
 async function setUp() {
   const t = await setUpCatalog()
   const { catalog, clock } = t
-  const source = new KvSource(catalog, new PrefixSet(['a/']))
+  const source = kvSource(catalog, new PrefixSet(['a/']))
   const topic = new CatalogTopic({ source, clock, turns: new Turns(clock) })
   const listen = () => {
     const frames: TopicFrame[] = []

@@ -21,7 +21,6 @@ import {
   type TopicFrame,
   type TopicListener,
   type TopicSource,
-  type WatchTopic,
 } from './topic.ts'
 import type { Turns } from './turns.ts'
 
@@ -39,16 +38,15 @@ const COLLECT_MAX_MS = 100
 /** Collected changes beyond this size are sent at once. */
 const COLLECT_MAX_BYTES = 256 * 1_024
 
-export class CatalogTopic implements WatchTopic {
+export class CatalogTopic implements PagedTopic {
   readonly #options: CatalogTopicOptions
   readonly #listeners = new Set<TopicListener>()
   #unsubscribe: (() => void) | undefined
-  #collected: TopicFrame[] = []
+  readonly #collected: TopicFrame[] = []
   #collectedBytes = 0
   #cancelFlush: (() => void) | undefined
   #flushedAtMs = Number.NEGATIVE_INFINITY
-  /** The snapshot, if it fits in one page and nothing has changed since. */
-  #page: TopicFrame | undefined
+  page: TopicFrame | undefined
 
   constructor(options: CatalogTopicOptions) {
     this.#options = options
@@ -64,7 +62,12 @@ export class CatalogTopic implements WatchTopic {
 
   subscribe(listener: TopicListener): () => void {
     if (this.#unsubscribe) this.flush()
-    else this.#unsubscribe = this.#listen()
+    else {
+      this.#unsubscribe = this.#options.source.subscribe({
+        change: (changes) => this.#take(changes),
+        restart: (reason) => this.#restart(reason),
+      })
+    }
     this.#listeners.add(listener)
     return () => {
       this.#listeners.delete(listener)
@@ -90,38 +93,14 @@ export class CatalogTopic implements WatchTopic {
 
   /** Sends the collected changes to the watchers. */
   flush(): void {
-    this.#cancelFlush?.()
-    this.#cancelFlush = undefined
-    const all = joinFrames(this.#collected)
+    const all = joinFrames(this.#takeCollected())
     if (!all) return
-    this.#collected = []
-    this.#collectedBytes = 0
     this.#flushedAtMs = this.#options.clock.monotonicMs()
     for (const listener of this.#listeners) listener.change(all)
   }
 
-  /** The page from `keepPage`, unless something has changed since. */
-  get page(): TopicFrame | undefined {
-    return this.#page
-  }
-
-  keepPage(page: TopicFrame): void {
-    if (this.isWatched) this.#page = page
-  }
-
-  #listen(): () => void {
-    return this.#options.source.subscribe({
-      change: (changes) => {
-        this.#take(changes)
-      },
-      restart: (reason) => {
-        this.#restart(reason)
-      },
-    })
-  }
-
   #take(changes: EncodableRevision): void {
-    this.#page = undefined
+    this.page = undefined
     const encoded = changes.encode()
     this.#collected.push(encoded)
     this.#collectedBytes += encoded.eventWithId.length
@@ -155,11 +134,15 @@ export class CatalogTopic implements WatchTopic {
   }
 
   #forget(): void {
+    this.#takeCollected()
+    this.page = undefined
+  }
+
+  #takeCollected(): TopicFrame[] {
     this.#cancelFlush?.()
     this.#cancelFlush = undefined
-    this.#collected = []
     this.#collectedBytes = 0
-    this.#page = undefined
+    return this.#collected.splice(0)
   }
 }
 
@@ -194,8 +177,12 @@ class Missed implements Opening {
 
   next(): TopicFrame | StartOver | undefined {
     if (this.#at === this.#missed.length) {
-      const startOver = this.#readOn()
-      if (startOver) return startOver
+      // Reads the changes that arrived in the meantime.
+      this.topic.flush()
+      const more = this.#options.source.since(this.#revision)
+      if (typeof more === 'string') return { startOver: more }
+      this.#missed = more
+      this.#at = 0
     }
     const frames: TopicFrame[] = []
     let bytes = 0
@@ -209,15 +196,5 @@ class Missed implements Opening {
       bytes += encoded.eventWithId.length
     }
     return joinFrames(frames)
-  }
-
-  /** Reads the changes that arrived in the meantime. */
-  #readOn(): StartOver | undefined {
-    this.topic.flush()
-    const more = this.#options.source.since(this.#revision)
-    if (typeof more === 'string') return { startOver: more }
-    this.#missed = more
-    this.#at = 0
-    return undefined
   }
 }

@@ -11,16 +11,14 @@ import type { FastifyReply } from 'fastify'
 import {
   oncePerRights,
   toReadSome,
-  type Catalog,
   type Operations,
   type ServiceKey,
 } from '../../../operations/index.ts'
 import type { FrontOptions, Routes } from '../../shared/front.ts'
 import { mustAccept } from '../accepts.ts'
 import { route, SENT, type RequestTo } from '../../shared/declared-routes.ts'
-import { instanceFilter } from '../../shared/requests/instance-filter.ts'
+import { instanceFilter, listOf } from '../../shared/requests/instance-filter.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
-import { refusal } from '../../../http/problem.ts'
 import { BYE } from '../../../http/event-stream.ts'
 import { whenGone } from '../../../http/when-gone.ts'
 import { isEventSource, watchWhenReady, openStream } from './event-source.ts'
@@ -71,12 +69,10 @@ export const watchRoutes: Routes = async (app, options) => {
 function checkRights(operations: Operations, query: WatchQuery): void {
   const { instances } = operations
   for (const key of keysOf(query, instances.place.env)) instances.revisionOf(key)
-  const prefixes = [query.kv ?? []].flat().map((prefix) => toReadSome('keys', prefix))
-  const keys = [query.key ?? []]
-    .flat()
-    .map((name) => ({ area: 'keys', may: 'read', name }) as const)
+  const prefixes = listOf(query.kv).map((prefix) => toReadSome('keys', prefix))
+  const keys = listOf(query.key).map((name) => ({ area: 'keys', may: 'read', name }) as const)
   operations.demand('catalog.kv.subscribe', [...prefixes, ...keys])
-  const paths = [query.ns ?? []].flat().map((path) => toReadSome('namespaces', path))
+  const paths = listOf(query.ns).map((path) => toReadSome('namespaces', path))
   operations.demand('catalog.namespaces.subscribe', paths)
 }
 
@@ -98,8 +94,7 @@ async function watch(options: FrontOptions, hub: WatchHub, exchange: Exchange): 
     ns: paths !== undefined,
   }
   if (!of.services && !of.kv && !of.ns) {
-    throw refusal(
-      'invalid_argument',
+    throw invalidArgument(
       'Name the services, keys or namespaces to watch with "service", "key", "kv" or "ns".',
     )
   }
@@ -112,7 +107,8 @@ async function watch(options: FrontOptions, hub: WatchHub, exchange: Exchange): 
     return
   }
   await catalog.readable({})
-  if (paths && point.ns === undefined) mustBeThere(catalog, paths)
+  // A new watch of an unknown namespace is rejected. A watch that resumes learns of the deletion instead.
+  if (paths && point.ns === undefined) for (const path of paths.paths) catalog.namespaces.get(path)
   const ofCatalog = [
     ...(prefixes ? [hub.kvTopic(catalog, prefixes)] : []),
     ...(paths ? [hub.nsTopic(catalog, paths)] : []),
@@ -120,11 +116,6 @@ async function watch(options: FrontOptions, hub: WatchHub, exchange: Exchange): 
   // The client may have disconnected while we awaited; `whenGone` would not fire for it.
   if (exchange.request.raw.socket.destroyed) exchange.reply.hijack()
   else begin(options, hub, { ...exchange, services, ofCatalog, point })
-}
-
-/** Rejects a new watch of an unknown namespace. A watch that resumes learns of the deletion instead. */
-function mustBeThere({ namespaces }: Catalog, { paths }: PathSet): void {
-  for (const path of paths) namespaces.get(path)
 }
 
 function begin(options: FrontOptions, hub: WatchHub, watched: Begun & Exchange): void {
@@ -155,8 +146,8 @@ function begin(options: FrontOptions, hub: WatchHub, watched: Begun & Exchange):
   const exit = hub.enter(stream)
   const noted = lookUpsOf(request, 'native').watch({
     services: services.map(({ key }) => key),
-    keys: [request.query.key ?? []].flat(),
-    prefixes: [request.query.kv ?? []].flat(),
+    keys: listOf(request.query.key),
+    prefixes: listOf(request.query.kv),
     isCurrent: () => stream.hasSentAll(),
   })
   whenGone(request.raw, reply.raw, () => {
@@ -186,7 +177,7 @@ function prefixesOf({ kv = [], key = [] }: WatchQuery): PrefixSet | undefined {
 
 /** Returns the paths; undefined if the watch has no namespaces. Throws `limit_exceeded`. */
 function pathsOf({ ns }: WatchQuery): PathSet | undefined {
-  const paths = ns === undefined ? [] : [ns].flat().map((path) => path.normalize())
+  const paths = listOf(ns).map((path) => path.normalize())
   checkLimit('namespaces in one watch', LIMITS.watchPathsMax, paths.length)
   return paths.length > 0 ? new PathSet(paths) : undefined
 }

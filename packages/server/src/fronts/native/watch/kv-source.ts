@@ -22,46 +22,29 @@ import {
   STEP_MAX_BYTES,
   STEP_MAX_ENTRIES,
   type EncodableRevision,
-  type Opening,
   type PagedTopic,
-  type SourceListener,
   type TopicFrame,
   type TopicSource,
 } from './topic.ts'
 import type { Turns } from './turns.ts'
 
-export class KvSource implements TopicSource {
-  readonly part = 'kv'
-  readonly #catalog: Catalog
-  readonly #prefixes: PrefixSet
-
-  /** Throws if the caller may read no key below one of the prefixes, before a stream is open. */
-  constructor(catalog: Catalog, prefixes: PrefixSet) {
-    for (const prefix of [...prefixes.prefixes, ...prefixes.keys]) {
-      catalog.kv.list({ prefix, limit: 0 })
-    }
-    this.#catalog = catalog
-    this.#prefixes = prefixes
-  }
-
-  subscribe(listener: SourceListener): () => void {
-    const { kv } = this.#catalog
-    return allOf(
-      kv.subscribe(this.#prefixes.common, (changes) => {
-        const ours = this.#prefixes.of(changes)
-        if (ours) listener.change(revisionChangesOf(ours))
-      }),
-      kv.onRestart((reason) => listener.restart(reason)),
-    )
-  }
-
-  since(revision: number): readonly EncodableRevision[] | ResyncReason {
-    const changes = this.#prefixes.changesSince(this.#catalog.kv, revision)
-    return changes?.map(revisionChangesOf) ?? whyUnknown(this.#catalog, revision)
-  }
-
-  snapshot(topic: PagedTopic, turns: Turns): Opening {
-    return new KvSnapshot(topic, turns, { catalog: this.#catalog, prefixes: this.#prefixes })
+/** Throws if the caller may read no key below one of the prefixes, before a stream is open. */
+export function kvSource(catalog: Catalog, prefixes: PrefixSet): TopicSource {
+  const { kv } = catalog
+  for (const prefix of [...prefixes.prefixes, ...prefixes.keys]) kv.list({ prefix, limit: 0 })
+  return {
+    part: 'kv',
+    subscribe: (listener) =>
+      allOf(
+        kv.subscribe(prefixes.common, (changes) => {
+          const ours = prefixes.of(changes)
+          if (ours) listener.change(revisionChangesOf(ours))
+        }),
+        kv.onRestart((reason) => listener.restart(reason)),
+      ),
+    since: (revision) =>
+      prefixes.changesSince(kv, revision)?.map(revisionChangesOf) ?? whyUnknown(catalog, revision),
+    snapshot: (topic, turns) => new KvSnapshot(topic, turns, { catalog, prefixes }),
   }
 }
 

@@ -2,7 +2,7 @@ import type { NsSnapshotEvent } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../../testing/catalog-harness.ts'
 import { CatalogTopic } from './catalog-topic.ts'
-import { NsSource } from './ns-source.ts'
+import { nsSource } from './ns-source.ts'
 import { PathSet } from './path-set.ts'
 import type { Opening } from './topic.ts'
 import { Turns } from './turns.ts'
@@ -25,7 +25,7 @@ async function setUp(...paths: readonly string[]) {
   await resources.add({ type: 'collect', ns: 'a/z' }, { id: 'last', properties: { name: 'last' } })
   const turns = new Turns(clock)
   const topic = new CatalogTopic({
-    source: new NsSource(catalog, new PathSet(paths)),
+    source: nsSource(catalog, new PathSet(paths)),
     clock,
     turns,
   })

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ResyncReason, NsEvent } from '@rollcall/protocol'
+import type { NsEvent } from '@rollcall/protocol'
 import { allOf } from '@rollcall/runtime'
 import { frame } from '../../../http/event-stream.ts'
 import type { Catalog, NamespaceChanges, NamespaceChange } from '../../../operations/index.ts'
@@ -13,55 +13,36 @@ import { withRevision } from './frames.ts'
 import { whyUnknown } from './kv-source.ts'
 import { NsSnapshot } from './ns-snapshot.ts'
 import type { PathSet } from './path-set.ts'
-import type {
-  EncodableRevision,
-  Opening,
-  PagedTopic,
-  SourceListener,
-  TopicFrame,
-  TopicSource,
-} from './topic.ts'
-import type { Turns } from './turns.ts'
+import type { EncodableRevision, TopicFrame, TopicSource } from './topic.ts'
 
 /** Subscribes to the whole tree, since a move of an ancestor also moves the watched paths. */
 const ROOT = ''
 
-export class NsSource implements TopicSource {
-  readonly part = 'ns'
-  readonly #catalog: Catalog
-  readonly #paths: PathSet
-
-  constructor(catalog: Catalog, paths: PathSet) {
-    this.#catalog = catalog
-    this.#paths = paths
-  }
-
-  subscribe(listener: SourceListener): () => void {
-    const { namespaces } = this.#catalog
-    return allOf(
-      namespaces.subscribe(ROOT, (changes) => {
-        const ours = this.#paths.of(changes)
-        if (ours === 'moved_in') listener.restart(ours)
-        else if (ours) listener.change(revisionChangesOf(ours))
-      }),
-      namespaces.onRestart((reason) => listener.restart(reason)),
-    )
-  }
-
-  since(revision: number): readonly EncodableRevision[] | ResyncReason {
-    const changes = this.#catalog.namespaces.changesSince(ROOT, revision)
-    if (!changes) return whyUnknown(this.#catalog, revision)
-    const missed: EncodableRevision[] = []
-    for (const each of changes) {
-      const ours = this.#paths.of(each)
-      if (ours === 'moved_in') return ours
-      if (ours) missed.push(revisionChangesOf(ours))
-    }
-    return missed
-  }
-
-  snapshot(topic: PagedTopic, turns: Turns): Opening {
-    return new NsSnapshot(topic, { catalog: this.#catalog, paths: this.#paths, turns })
+export function nsSource(catalog: Catalog, paths: PathSet): TopicSource {
+  const { namespaces } = catalog
+  return {
+    part: 'ns',
+    subscribe: (listener) =>
+      allOf(
+        namespaces.subscribe(ROOT, (changes) => {
+          const ours = paths.of(changes)
+          if (ours === 'moved_in') listener.restart(ours)
+          else if (ours) listener.change(revisionChangesOf(ours))
+        }),
+        namespaces.onRestart((reason) => listener.restart(reason)),
+      ),
+    since(revision) {
+      const changes = namespaces.changesSince(ROOT, revision)
+      if (!changes) return whyUnknown(catalog, revision)
+      const missed: EncodableRevision[] = []
+      for (const each of changes) {
+        const ours = paths.of(each)
+        if (ours === 'moved_in') return ours
+        if (ours) missed.push(revisionChangesOf(ours))
+      }
+      return missed
+    },
+    snapshot: (topic, turns) => new NsSnapshot(topic, { catalog, paths, turns }),
   }
 }
 

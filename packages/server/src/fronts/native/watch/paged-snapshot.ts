@@ -45,7 +45,7 @@ export abstract class PagedSnapshot implements Opening {
     const { frame, more } = this.read(root)
     if (!more) this.#at += 1
     const page = { ...frame, more: this.#at < this.#roots.length }
-    if (isWhole && !more) this.topic.keepPage(page)
+    if (isWhole && !more && this.topic.isWatched) this.topic.page = page
     return page
   }
 

@@ -35,8 +35,8 @@ export interface StartOver {
   readonly startOver: ResyncReason
 }
 
-export interface TopicListener {
-  change(frame: TopicFrame): void
+export interface TopicListener<Change = TopicFrame> {
+  change(change: Change): void
   /** Changes are no longer continuous: a new snapshot must follow. */
   restart(reason: ResyncReason): void
 }
@@ -73,16 +73,10 @@ export interface EncodableRevision {
   encode(): TopicFrame
 }
 
-export interface SourceListener {
-  change(changes: EncodableRevision): void
-  /** Changes are no longer continuous: a new snapshot must follow. */
-  restart(reason: ResyncReason): void
-}
-
 /** What snapshots and missed changes need of their topic. */
 export interface PagedTopic extends WatchTopic {
-  readonly page: TopicFrame | undefined
-  keepPage(page: TopicFrame): void
+  /** The snapshot, if it fits in one page and nothing has changed since. */
+  page: TopicFrame | undefined
   flush(): void
 }
 
@@ -90,7 +84,7 @@ export interface PagedTopic extends WatchTopic {
 export interface TopicSource {
   readonly part: Exclude<WatchPart, 'services'>
   /** Reports every later revision. Read the current state right after the call. */
-  subscribe(listener: SourceListener): () => void
+  subscribe(listener: TopicListener<EncodableRevision>): () => void
   /** Returns the changes after `revision`, or the reason why only a snapshot helps. */
   since(revision: number): readonly EncodableRevision[] | ResyncReason
   /** Returns the whole part, read step by step. Each step first flushes the topic. */

@@ -16,8 +16,8 @@ import { frame, keepPinging } from '../../../http/event-stream.ts'
 import type { InstanceFilter } from '../../shared/requests/instance-filter.ts'
 import type { ServiceBodies } from '../../shared/answers/service-bodies.ts'
 import { CatalogTopic } from './catalog-topic.ts'
-import { KvSource } from './kv-source.ts'
-import { NsSource } from './ns-source.ts'
+import { kvSource } from './kv-source.ts'
+import { nsSource } from './ns-source.ts'
 import type { PathSet } from './path-set.ts'
 import type { PrefixSet } from './prefix-set.ts'
 import { ServiceTopic } from './service-topic.ts'
@@ -63,21 +63,19 @@ export class WatchHub {
     const turns = this.#turns
     return keys.map((key) => {
       const text = `${serviceKeyText(key)} ${filter.key}`
-      const known = this.#services.get(text)
-      const topic = known ?? new ServiceTopic({ instances, bodies, clock, turns, key, filter })
-      this.#services.set(text, topic)
-      return topic
+      const create = () => new ServiceTopic({ instances, bodies, clock, turns, key, filter })
+      return getOrAdd(this.#services, text, create)
     })
   }
 
   /** Returns the topic of keys, shared by all watchers of the same prefixes. */
   kvTopic(catalog: Catalog, prefixes: PrefixSet): CatalogTopic {
-    return this.#topicOf(`kv ${prefixes.text}`, () => new KvSource(catalog, prefixes))
+    return this.#topicOf(`kv ${prefixes.text}`, () => kvSource(catalog, prefixes))
   }
 
   /** Returns the topic of namespaces, shared by all watchers of the same paths. */
   nsTopic(catalog: Catalog, paths: PathSet): CatalogTopic {
-    return this.#topicOf(`ns ${paths.text}`, () => new NsSource(catalog, paths))
+    return this.#topicOf(`ns ${paths.text}`, () => nsSource(catalog, paths))
   }
 
   #topicOf(text: string, source: () => TopicSource): CatalogTopic {

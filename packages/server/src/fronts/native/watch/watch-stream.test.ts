@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../../testing/catalog-harness.ts'
 import { SteppedConnection } from '../../../testing/stepped-connection.ts'
 import { CatalogTopic } from './catalog-topic.ts'
-import { KvSource } from './kv-source.ts'
-import { NsSource } from './ns-source.ts'
+import { kvSource } from './kv-source.ts'
+import { nsSource } from './ns-source.ts'
 import { PathSet } from './path-set.ts'
 import { PrefixSet } from './prefix-set.ts'
 import { Turns } from './turns.ts'
@@ -13,9 +13,7 @@ test.each(['kv', 'ns'] as const)('a change during the last page of %s has an id'
   await using t = await setUpCatalog()
   const { catalog, clock } = t
   const source =
-    part === 'kv'
-      ? new KvSource(catalog, new PrefixSet(['']))
-      : new NsSource(catalog, new PathSet(['']))
+    part === 'kv' ? kvSource(catalog, new PrefixSet([''])) : nsSource(catalog, new PathSet(['']))
   const write = async (name: string) => {
     if (part === 'kv') await catalog.kv.put(name, Buffer.from('x'.repeat(300)))
     else await catalog.namespaces.create('', { name, kind: 'leaf' })

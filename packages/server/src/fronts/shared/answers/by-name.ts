@@ -6,7 +6,7 @@
  */
 
 import type { Readable } from 'node:stream'
-import type { Clock } from '@rollcall/runtime'
+import { appendTo, type Clock } from '@rollcall/runtime'
 import {
   SENTINEL_ENV,
   type Instances,
@@ -45,7 +45,7 @@ function* piecesOf(
 ): Iterable<string> {
   const named = new Map<string, ServiceKey[]>()
   for (const { env, service } of services) {
-    if (env !== SENTINEL_ENV) named.set(service, [...(named.get(service) ?? []), { env, service }])
+    if (env !== SENTINEL_ENV) appendTo(named, service, { env, service })
     yield ''
   }
   // The last change of a service when its list began. A later time could cover a change that the list lacks.

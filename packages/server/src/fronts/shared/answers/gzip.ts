@@ -9,6 +9,7 @@ import { Readable } from 'node:stream'
 import { gunzip, gzip, gzipSync } from 'node:zlib'
 import { promisify } from 'node:util'
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { readUpTo } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { PlainAnswer } from '../../../http/frequent-calls.ts'
 import { hasNoBody } from '../requests/body-parsers.ts'
@@ -67,14 +68,8 @@ export function gunzipBodies(app: FastifyInstance): void {
 async function gunzipped(request: FastifyRequest, payload: Readable): Promise<Readable> {
   const { bodyLimit } = request.routeOptions
   const tooLarge = () => limitExceeded('request body bytes', bodyLimit, bodyLimit + 1)
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of payload.iterator({ destroyOnReturn: false })) {
-    bytes += (chunk as Buffer).length
-    if (bytes > bodyLimit) throw tooLarge()
-    chunks.push(chunk as Buffer)
-  }
-  const plain = await gunzipAsync(Buffer.concat(chunks), { maxOutputLength: bodyLimit }).catch(
+  const packed = await readUpTo(payload.iterator({ destroyOnReturn: false }), bodyLimit, tooLarge)
+  const plain = await gunzipAsync(packed, { maxOutputLength: bodyLimit }).catch(
     (error: unknown) => {
       if (error instanceof RangeError) throw tooLarge()
       throw invalidArgument('The body is not valid gzip; compress it, or omit "Content-Encoding".')
