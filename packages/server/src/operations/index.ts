@@ -50,7 +50,6 @@ export {
 export type {
   Assignment,
   Candidacy,
-  Ending,
   EngineCluster,
   EngineMember,
   Grant,
