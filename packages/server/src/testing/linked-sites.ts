@@ -22,12 +22,7 @@ export interface Site extends AppHarness {
   remove(ip: string): void
 }
 
-export type LinkedSites<Zone extends string> = Readonly<Record<Zone, Site>> &
-  AsyncDisposable & {
-    /** The id of each node is its zone. */
-    readonly links: Links
-    run(ms: number): void
-  }
+type LinkedSites<Zone extends string> = Readonly<Record<Zone, Site>> & AsyncDisposable
 
 interface SitesSetUp extends Pick<AppSetUp, 'sites'> {
   readonly zoneServices?: readonly string[]
@@ -58,8 +53,6 @@ export async function linkSites<const Zone extends string>(
   run(20_000)
   return {
     ...(Object.fromEntries(sites) as Record<Zone, Site>),
-    links,
-    run,
     async [Symbol.asyncDispose]() {
       for (const site of sites.values()) await site[Symbol.asyncDispose]()
     },

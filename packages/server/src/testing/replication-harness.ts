@@ -175,6 +175,7 @@ export interface TestNode {
 export interface Machine extends Partial<Omit<ZoneSettings, 'peers'>> {
   readonly definitions?: DefinitionStore
   readonly zone?: string
+  readonly sites?: InstancePlane['place']['sites']
   /** The version of messages that it can read. */
   readonly version?: number
   readonly skewMs?: number
@@ -235,6 +236,7 @@ function startNode({
   process,
   network,
   zone = 'z1',
+  sites = 'all',
   definitions,
   ...machine
 }: NodeSetUp): TestNode {
@@ -244,7 +246,7 @@ function startNode({
     node: name,
     env: 'default',
     zone,
-    sites: 'all',
+    sites,
     clock,
     random: seededRandom(1),
     log: silentLog,

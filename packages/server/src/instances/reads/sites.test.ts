@@ -1,11 +1,37 @@
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { linkSites, type Site } from '../../testing/linked-sites.ts'
+import { testNodes, type Machine, type TestNode } from '../../testing/replication-harness.ts'
+import type { FactsRequest } from '../record/facts.ts'
 import type { SiteScope } from './sites.ts'
 
 const DB = { env: 'default', service: 'db' }
 const OWN_FIRST = { sites: 'own-first' } as const
 const DOWN = { status: 'down' } as const
+
+interface Site extends TestNode {
+  put(id: string, facts?: Partial<FactsRequest>): void
+  remove(id: string): void
+}
+
+/** One node for each zone, with that name. */
+function linkSites<const Zone extends string>(zones: readonly Zone[], machine: Machine = {}) {
+  const { start, run, links } = testNodes()
+  const sites = zones.map((zone, at): [Zone, Site] => {
+    const node = start(zone, zones.slice(0, at), { ...machine, zone })
+    const put: Site['put'] = (id, facts) => {
+      const addresses = ['http://198.51.100.1:80']
+      node.plane.register({ ref: { ...DB, id }, facts: { addresses, ...facts } })
+      run(500)
+    }
+    const remove: Site['remove'] = (id) => {
+      node.plane.cancel({ ...DB, id })
+      run(500)
+    }
+    return [zone, { ...node, put, remove }]
+  })
+  run(10_000)
+  return { ...(Object.fromEntries(sites) as Record<Zone, Site>), run, links }
+}
 
 function idsAt({ plane }: Site, scope: SiteScope = 'chosen'): string {
   return Array.from(plane.snapshot(DB, scope).instances, ({ id }) => id).join()
@@ -15,8 +41,8 @@ function whyAt({ plane }: Site): string {
   return plane.explain(DB).sentence.replace(/.*?( At the site|$)/, '$1')
 }
 
-test('takes the site with the best state: the own among equals, and then the first by name', async () => {
-  await using t = await linkSites(['west', 'north', 'south'], OWN_FIRST)
+test('takes the site with the best state: the own among equals, and then the first by name', () => {
+  const t = linkSites(['west', 'north', 'south'], OWN_FIRST)
   t.south.put('s')
   t.west.put('w')
   t.north.put('n')
@@ -33,8 +59,8 @@ test('takes the site with the best state: the own among equals, and then the fir
   expect([idsAt(t.west), idsAt(t.west, { site: 'south' })]).toEqual(['n', 's'])
 })
 
-test('stays at the own site while one instance there is usable, or none anywhere', async () => {
-  await using t = await linkSites(['east', 'west'], OWN_FIRST)
+test('stays at the own site while one instance there is usable, or none anywhere', () => {
+  const t = linkSites(['east', 'west'], OWN_FIRST)
   t.west.put('w')
   t.east.put('a')
   t.east.put('b')
@@ -47,8 +73,8 @@ test('stays at the own site while one instance there is usable, or none anywhere
   expect(idsAt(t.east)).toBe('a,b')
 })
 
-test('a view has the revision of the last flip of its choice', async () => {
-  await using t = await linkSites(['east', 'west'], OWN_FIRST)
+test('a view has the revision of the last flip of its choice', () => {
+  const t = linkSites(['east', 'west'], OWN_FIRST)
   const view = () => t.east.plane.snapshot(DB, 'chosen')
   t.east.put('e')
   t.west.put('w')
@@ -61,8 +87,8 @@ test('a view has the revision of the last flip of its choice', async () => {
   expect(idsAt(t.east)).toBe('w')
 })
 
-test('any visible instance forbids the fall-back, by a tag or by its metadata', async () => {
-  await using t = await linkSites(['east', 'west'], OWN_FIRST)
+test('any visible instance forbids the fall-back, by a tag or by its metadata', () => {
+  const t = linkSites(['east', 'west'], OWN_FIRST)
   t.east.put('e', { ...DOWN, tags: ['rollcall-no-fallback'] })
   t.west.put('w')
   expect(idsAt(t.east)).toBe('e')
@@ -77,20 +103,20 @@ test('any visible instance forbids the fall-back, by a tag or by its metadata', 
   expect(['true', '', 'false'].map(offeredWith)).toEqual(['', '', 'w'])
 })
 
-test('the policy "own" and the services of the registry never fall back', async () => {
-  await using own = await linkSites(['east', 'west'], { sites: 'own' })
+test('the policy "own" and the services of the registry never fall back', () => {
+  const own = linkSites(['east', 'west'], { sites: 'own' })
   own.west.put('w')
   expect(idsAt(own.east)).toBe('')
   expect(whyAt(own.east)).toContain('no usable instance: this node runs with --sites own.')
-  await using t = await linkSites(['east', 'west'], OWN_FIRST)
+  const t = linkSites(['east', 'west'], OWN_FIRST)
   t.east.plane.registerSelf({ addresses: ['http://east.test:7400'], ...DOWN })
   const nodes = { ...DB, service: DISCOVERY_SERVICE }
   expect([...t.east.plane.snapshot(nodes, 'chosen').instances]).toMatchObject([{ id: 'east' }])
   expect(t.east.plane.explain(nodes).sentence).toContain('the registry never fall back')
 })
 
-test('explain says which site a caller gets, once another site has the service', async () => {
-  await using t = await linkSites(['east', 'west'], OWN_FIRST)
+test('explain says which site a caller gets, once another site has the service', () => {
+  const t = linkSites(['east', 'west'], OWN_FIRST)
   const gets = ' At the site "east", clients of other registries and of DNS get'
   expect(whyAt(t.east)).toBe('')
   t.east.put('e')
@@ -101,7 +127,7 @@ test('explain says which site a caller gets, once another site has the service',
   )
   t.east.put('e', DOWN)
   expect(whyAt(t.east)).toBe(`${gets} the site "west", because their own has no usable instance.`)
-  await using mixed = await linkSites(['east', 'west'])
+  const mixed = linkSites(['east', 'west'])
   mixed.east.put('e')
   mixed.west.put('w')
   expect(idsAt(mixed.east)).toBe('e,w')

@@ -20,7 +20,8 @@ import type { ReplicatorOptions } from './replicator-options.ts'
 export class Meetings {
   readonly #core: PlaneCore
   readonly #address: () => string
-  readonly #seedCount: number
+  /** Without those that are known to be nodes of another zone. */
+  readonly #seeds: Set<string>
   /** Seeds that have not answered yet. */
   readonly #unanswered: Set<string>
   /** The node at each seed that leads to a peer. */
@@ -39,7 +40,7 @@ export class Meetings {
   constructor(core: PlaneCore, { seeds, address }: Pick<ReplicatorOptions, 'seeds' | 'address'>) {
     this.#core = core
     this.#address = address
-    this.#seedCount = seeds.length
+    this.#seeds = new Set(seeds)
     this.#unanswered = new Set(seeds)
   }
 
@@ -58,6 +59,11 @@ export class Meetings {
     this.#needsReview ||= this.#met.size > 0
   }
 
+  /** A node whose seeds are all in other zones has no peer to wait for, like one without seeds. */
+  foundOtherZone(address: string): void {
+    if (this.#seeds.delete(address)) this.#needsReview ||= this.#seeds.size === 0
+  }
+
   /** Records a sync of all records. A peer of an earlier release reports no memory. */
   synced(node: string, theirs: PeerMemory = this.#assumed()): void {
     const { memory } = this.#core
@@ -74,7 +80,7 @@ export class Meetings {
 
   /** Call it when the records on disk are in the table. */
   loaded(): void {
-    this.#needsReview ||= this.#seedCount === 0
+    this.#needsReview ||= this.#seeds.size === 0
     this.#review()
   }
 

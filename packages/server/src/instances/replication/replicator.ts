@@ -282,6 +282,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     const isMember = peer.zone === zone && peer.node !== node
     this.#boot?.answered(address, isMember ? peer.node : undefined)
     this.#meetings.answered(address, isMember ? peer.node : undefined)
+    if (peer.zone !== zone) this.#meetings.foundOtherZone(address)
     if (isMember) this.#link(address, peer, nowMs)
     else if (peer.zone === zone) {
       this.#transport.disconnect(address)

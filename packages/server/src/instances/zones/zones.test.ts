@@ -46,6 +46,15 @@ function shown({ plane }: TestNode, service = 'web') {
 
 const viewsOf = ({ replicator }: TestNode) => replicator.zones.views()
 
+test('a node whose only peer is in another zone serves its lists at once', () => {
+  const { start, run } = testNodes()
+  start('w1', [], WEST)
+  const alone = start('e1', ['w1'], { zone: 'east' })
+  const waiting = start('n1', ['w1', 'n2'], { zone: 'north' })
+  run(10_000)
+  expect([alone.plane.gapToPeers, waiting.plane.gapToPeers]).toEqual([undefined, 'starting'])
+})
+
 test('one address links two zones, and each change crosses once', () => {
   const { e1, e2, w1, w2, run, sent } = setUp()
   sent.length = 0
