@@ -1,7 +1,7 @@
 # Three nodes, in any namespace. Enter your image below. docs/operate/containers.md has the commands
 # that create the ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls".
 #
-# "npm run chart" generates this file from helm/rollcall. Hash of both: f6e14036960be370
+# "npm run chart" generates this file from helm/rollcall. Hash of both: a4a802f6939be2dc
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -78,6 +78,13 @@ spec:
           type: RuntimeDefault
       # More than stopDelay and 10 s.
       terminationGracePeriodSeconds: 30
+      # A volume stays in the zone of its first pod.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: rollcall }
       affinity:
         podAntiAffinity:
           # Two nodes on one machine would take the majority with them.

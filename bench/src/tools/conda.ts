@@ -11,7 +11,7 @@ import { CACHE } from './paths.ts'
 
 interface Source {
   readonly version: string
-  /** The argument for which the program prints its version. */
+  /** The arguments for which the program prints its version. */
   readonly asks: string
   /** Default: the name of the program. */
   readonly packageName?: string
@@ -34,6 +34,7 @@ const PROGRAMS = {
     comesWith: 'kube-apiserver',
   },
   helm: { version: '4.2.0', asks: 'version', packageName: 'kubernetes-helm' },
+  kubectl: { version: '1.34.3', asks: 'version --client', packageName: 'kubernetes-client' },
   coredns: { version: '1.8.4', asks: '-version' },
 } satisfies Record<string, Source>
 
@@ -68,7 +69,9 @@ export async function findProgram(name: ProgramName): Promise<Program> {
 }
 
 async function tryProgram(name: ProgramName, path: string): Promise<Program | undefined> {
-  const said = await promisify(execFile)(path, [PROGRAMS[name].asks]).catch(() => undefined)
+  const said = await promisify(execFile)(path, PROGRAMS[name].asks.split(' ')).catch(
+    () => undefined,
+  )
   const text = `${said?.stdout}${said?.stderr}`
   const version = /^.*?(\d+(?:\.\d+){1,2})/.exec(text)?.[1] ?? 'unknown'
   // Debian builds Prometheus without `consul_sd`.

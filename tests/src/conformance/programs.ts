@@ -80,6 +80,12 @@ export function goProgram(name: string): Promise<string> {
   })
 }
 
+/** Returns the folder with the source of a module of the Go module proxy, given as `MODULE@VERSION`. */
+export async function goModule(name: string): Promise<string> {
+  const { stdout } = await promisify(execFile)('go', ['mod', 'download', '-json', name])
+  return (JSON.parse(stdout) as { Dir: string }).Dir
+}
+
 /** Returns the file of a jar of Maven Central, such as `com/alibaba/fastjson/1.2.83`. */
 export async function mavenJar(path: string): Promise<string> {
   const name = `${path.split('/').slice(-2).join('-')}.jar`

@@ -30,9 +30,10 @@ interface ComposeService {
   readonly volumes: readonly string[]
 }
 
-interface Container {
+export interface Container {
   readonly args: readonly string[]
   readonly env: readonly { readonly name: string; readonly value?: string }[]
+  readonly readinessProbe?: { readonly httpGet: { readonly path: string } }
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[]
 }
 
@@ -67,13 +68,20 @@ export function deployed(file: string): string {
   return readFileSync(join(DEPLOY, file), 'utf8')
 }
 
-/** Returns the first block of shell commands below a heading of the guides to a deployment. */
-export function manualCommands(heading: string): string {
-  const manual = GUIDES.map((page) => readFileSync(join(ROOT, page), 'utf8')).join('')
+/** Returns the blocks of a language after a heading of the guides to a deployment, or of their reference. */
+export function manualBlocks(heading: string, language: string): readonly [string, ...string[]] {
+  const pages = [...GUIDES, 'docs/reference/deploy.md']
+  const manual = pages.map((page) => readFileSync(join(ROOT, page), 'utf8')).join('')
   const [, section = ''] = manual.split(`# ${heading}\n`)
-  const commands = /^```sh\n(.*?)^```/ms.exec(section)?.[1]
-  if (commands === undefined) throw new Error(`The manual has no commands below "${heading}".`)
-  return commands
+  const blocks = section.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\``, 'gms'))
+  const [first, ...others] = [...blocks].map(([, block = '']) => block)
+  if (first === undefined) throw new Error(`The manual has no ${language} below "${heading}".`)
+  return [first, ...others]
+}
+
+/** Returns the first block of shell commands below a heading. */
+export function manualCommands(heading: string): string {
+  return manualBlocks(heading, 'sh')[0]
 }
 
 /** Returns the words of a setting of a unit. */
@@ -153,17 +161,25 @@ function variablesOf({ env }: Container): Env {
 
 export function podNodes(objects: readonly KubernetesObject[]): readonly DeployedNode[] {
   const set = objectIn(objects, 'StatefulSet')
-  const { replicas, serviceName, template, volumeClaimTemplates } = set.spec
-  const [container] = template.spec.containers
-  const { args, volumeMounts } = container
-  const claims = volumeClaimTemplates.map(({ metadata }) => metadata.name)
-  return Array.from({ length: replicas }, (_, index) => ({
-    hostname: `${set.metadata.name}-${index}`,
-    dnsName: `${set.metadata.name}-${index}.${serviceName}.${NAMESPACE}.svc`,
-    args,
+  return Array.from({ length: set.spec.replicas }, (_, index) =>
+    podNode(set, `${set.metadata.name}-${index}`, set.spec.template.spec.containers[0]),
+  )
+}
+
+/** Returns the node in a pod of a StatefulSet. During a rollout, pods differ in their containers. */
+export function podNode(
+  { spec }: KubernetesObject,
+  hostname: string,
+  container: Container,
+): DeployedNode {
+  const claims = spec.volumeClaimTemplates.map(({ metadata }) => metadata.name)
+  return {
+    hostname,
+    dnsName: `${hostname}.${spec.serviceName}.${NAMESPACE}.svc`,
+    args: container.args,
     env: variablesOf(container),
-    volumes: volumeMounts.flatMap(({ name, mountPath }) =>
+    volumes: container.volumeMounts.flatMap(({ name, mountPath }) =>
       claims.includes(name) ? mountPath : [],
     ),
-  }))
+  }
 }

@@ -49,6 +49,13 @@ spec:
       {{- include "rollcall.pod" . | nindent 6 }}
       # More than stopDelay and 10 s.
       terminationGracePeriodSeconds: 30
+      # A volume stays in the zone of its first pod.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{ $selector }}
       affinity:
         podAntiAffinity:
           # Two nodes on one machine would take the majority with them.

@@ -13,15 +13,30 @@ import { objectsOf, type KubernetesObject } from '../../support/deployments.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import type { ApiServer } from '../../../../bench/src/tools/kube-apiserver.ts'
 
+/** Values that turn on each part. They need the namespaces `shop` and `machines`. */
+export const ALL_PARTS = {
+  dns: { enabled: true },
+  nacos: { enabled: true },
+  mirror: {
+    enabled: true,
+    name: 'east',
+    namespaces: ['shop'],
+    nodePorts: true,
+    export: ['billing', 'pay-*'],
+    into: 'machines',
+  },
+  fetchers: { enabled: true, remoteWrite: 'http://prometheus:9090/api/v1/write' },
+  serviceMonitor: { enabled: true },
+  prometheusRule: { enabled: true },
+}
+
 export interface Release {
   /** Default: `rollcall`. */
   readonly name?: string
   /** Default: `rollcall`. */
   readonly namespace?: string
-  /** They need no image. */
+  /** `image` has a default. */
   readonly values?: object
-  /** Further options of Helm. */
-  readonly options?: readonly string[]
 }
 
 /** Returns the objects of a release. Rejects with the message of Helm. */
@@ -37,7 +52,7 @@ export function installChart(api: ApiServer, release: Release = {}): Promise<str
 /** Returns the stdout of a command of Helm whose next argument is the chart. */
 export async function helm(
   command: readonly string[],
-  { namespace = 'rollcall', values, options = [] }: Release,
+  { namespace = 'rollcall', values }: Release,
   api?: ApiServer,
 ): Promise<string> {
   await using folder = await temporaryFolder()
@@ -46,7 +61,7 @@ export async function helm(
   await writeFile(file, JSON.stringify({ image, ...values }))
   await using child = new Child({
     program: (await findProgram('helm')).path,
-    args: [...command, CHART, '--namespace', namespace, '--values', file, ...options],
+    args: [...command, CHART, '--namespace', namespace, '--values', file],
     env: { HOME: folder.path, KUBECONFIG: api?.kubeconfig ?? join(folder.path, 'none') },
   })
   await child.succeed()

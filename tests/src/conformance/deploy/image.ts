@@ -22,7 +22,8 @@ export interface Image {
 
 export const IMAGE_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 const NODE = process.env['IMAGE_NODE'] ?? process.execPath
-const ETCD = process.env['IMAGE_ETCD'] ?? join(ROOT, '.cache/debian/etcd/trixie/usr/bin/etcd')
+export const ETCD =
+  process.env['IMAGE_ETCD'] ?? join(ROOT, '.cache/debian/etcd/trixie/usr/bin/etcd')
 /** The steps reach the package sources as this machine does. */
 const NETWORK_FILES = [
   '/etc/resolv.conf',

@@ -5,15 +5,20 @@
  * @module
  */
 
-import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { SentinelHistory } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { Child, freePort, ROOT, StandIn, until } from '@rollcall/runtime/testing'
+import { Child, freePort, StandIn, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { findProgram } from '../../../../bench/src/tools/conda.ts'
-import { deploymentPod, unitSetting, type DeployedNode } from '../../support/deployments.ts'
+import {
+  deploymentPod,
+  manualBlocks,
+  unitSetting,
+  type DeployedNode,
+} from '../../support/deployments.ts'
 import { runCliJson, startCli } from '../../support/run-cli.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { START_WITHIN_MS, startControlPlane } from '../kubernetes/control-plane.ts'
@@ -29,8 +34,7 @@ const SLOWLY = { everyMs: 500 }
 
 /** Starts a node, and a machine that has passed 7 calls a minute ago. */
 async function setUp(folder: string) {
-  const manual = await readFile(join(ROOT, 'docs/reference/deploy.md'), 'utf8')
-  const { policies = {} } = parse(/```yaml\n(.*?)```/s.exec(manual)?.[1] ?? '') as AccessEntries
+  const { policies = {} } = parse(manualBlocks('Fetchers for Sentinel', 'yaml')[0]) as AccessEntries
   const made = await runCliJson<{ token: string; hash: string }>(
     ['access', 'token', 'fetchers'],
     {},
