@@ -27,7 +27,7 @@
 {{- end }}
 
 {{- with $mirror.into }}
-{{- $rules := include "rollcall.serviceRules" "get, list, watch, create, update, delete" | fromYamlArray }}
+{{- $rules := include "rollcall.serviceRules" "list, watch, create, update, delete" | fromYamlArray }}
 {{ include "rollcall.rights" (merge (dict "purpose" "export" "namespace" . "rules" $rules) $account) }}
 {{- end }}
 {{- end }}

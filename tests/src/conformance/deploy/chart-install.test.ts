@@ -244,7 +244,7 @@ test.each([
       'list nodes *',
       ...['endpointslices', 'services'].flatMap((kind) => [
         `list ${kind} shop`,
-        ...['get', 'list', 'create', 'update', 'delete'].map((verb) => `${verb} ${kind} machines`),
+        ...['list', 'create', 'update', 'delete'].map((verb) => `${verb} ${kind} machines`),
       ]),
     ],
   ],

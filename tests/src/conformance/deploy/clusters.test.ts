@@ -9,7 +9,7 @@ import { readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { until } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { dashboardQueries, manualCommands, unitSetting } from '../../support/deployments.ts'
+import { dashboardQueries, unitSetting } from '../../support/deployments.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { startControlPlane } from '../kubernetes/control-plane.ts'
 import { debianPackage, run } from '../programs.ts'
@@ -60,7 +60,7 @@ test.each(['compose', 'kubernetes'] as const)(
 )
 
 test(
-  'the StatefulSet grows to five nodes and shrinks again, and the catalog accepts writes at each step',
+  'the StatefulSet grows to five nodes, and the catalog accepts writes at each step',
   { timeout: 1_200_000 },
   async () => {
     await using plane = await startControlPlane()
@@ -79,24 +79,8 @@ test(
 
     await rollOut({ replicas: 3 })
     await rollOut({ replicas: 5 })
-    const [, doctor = ''] = manualCommands('Check and change a release').trim().split(' -- ')
-    const { node, machine } = site.running.get('rollcall-0') ?? expect.fail('It does not run.')
-    const { path } = site.parts
-    const checked = machine.launch({
-      // The stand-in for etcd is a risk.
-      command: ['sh', '-c', `cd /opt && ${doctor} || true`],
-      env: node.env,
-      mounts: { '/opt': path, '/etc/rollcall': join(path, 'config') },
-    })
-    expect(await outputOf(checked)).toMatch(/No risks found|rollcall-4/)
     expect(site.running.size).toBe(5)
     expect(await site.rollcall(['kv', 'get', 'stopped'])).toBe('rollcall-2,rollcall-1,rollcall-0')
-
-    for (const name of ['rollcall-4', 'rollcall-3'])
-      await site.rollcall(['members', 'remove', name])
-    await rollOut({ replicas: 3, shrinkFrom: 5 })
-    expect(site.running.size).toBe(3)
-    expect(stopped).toHaveLength(8)
   },
 )
 

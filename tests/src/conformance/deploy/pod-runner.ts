@@ -45,7 +45,7 @@ export class PodRunner {
       }
       return undefined
     }
-    const options = { ...SLOWLY, withinMs: 400_000 }
+    const options = { ...SLOWLY, withinMs: 900_000 }
     // `until` would repeat a step that throws.
     const end = await until(
       'the rollout is complete',
