@@ -20,6 +20,7 @@ import { groupScenarios } from './groups/index.ts'
 import { guardScenarios } from './guard/index.ts'
 import { importScenarios } from './import/index.ts'
 import { instanceScenarios } from './instances/index.ts'
+import { kubernetesScenarios } from './kubernetes/index.ts'
 import { hasFailed, isSelected, type Bench, type Row, type Scenario } from './suite/scenario.ts'
 import { parseOptions, USAGE, type Options } from './options.ts'
 import { consulScenarios } from './peers/consul.ts'
@@ -60,6 +61,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   eureka: eurekaScenarios,
   consul: consulScenarios,
   nacos: nacosScenarios,
+  kubernetes: kubernetesScenarios,
 }
 
 exitClean()

@@ -19,7 +19,7 @@ export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
 
   SUITE            clients, stalls, stalls-million, instances, catalog, checks, sentinel, sentinel-soak,
                    groups, resources, import, dashboard, dns, eureka, consul, nacos, storm: one node;
-                   cluster: three; zones: 2 to 10 zones; agent: its CPU time;
+                   cluster: three; zones: 2 to 10 zones; agent: its CPU time; kubernetes: the mirror;
                    guard: fails if a row is more than a tenth worse than in the last release
   --only NAME,…    run these scenarios only; "read" also selects "read-sdk"
   --rounds N       how often the sides of a comparison take turns (3)
