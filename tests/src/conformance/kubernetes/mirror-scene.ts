@@ -210,7 +210,8 @@ export class Scene implements AsyncDisposable {
     const { status, text } = await call(serviceUrl(this.node.url, service) + query)
     if (status === 404) return []
     if (status !== 200) throw new Error(`The node answers with ${status}: ${text}`)
-    return (JSON.parse(text) as ServiceView).instances
+    const { instances } = JSON.parse(text) as ServiceView
+    return instances.toSorted((a, b) => a.id.localeCompare(b.id))
   }
 
   /** Returns lines such as `orders-1 up`, sorted. The id of a copy is cut to the name of its pod. */
