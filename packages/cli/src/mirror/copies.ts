@@ -25,8 +25,11 @@ import {
 
 const ID_START_MAX_LENGTH = 64
 const HASH_LENGTH = 12
-/** Spares the hashes if a source lists the same objects again. */
-const COPIES = new WeakMap<CopyRoute, WeakMap<SideEntry, Copy>>()
+
+/** What `copiesFrom` has made of each entry. A side that follows changes lists the same objects again. */
+type Made = WeakMap<CopyRoute, WeakMap<SideEntry, Copy | false>>
+const DUE: Made = new WeakMap()
+const LISTED: Made = new WeakMap()
 
 /** One direction of a mirror. */
 export interface CopyRoute {
@@ -56,24 +59,31 @@ export interface DueCopies extends Pick<
 }
 
 export function dueCopiesOf(reading: SideReading, route: CopyRoute): DueCopies {
-  const originals = reading.entries.filter((entry) => isOriginal(entry, route))
-  const known = getOrAdd(COPIES, route, () => new WeakMap())
+  const make = (one: SideEntry) => isOriginal(one, route) && copyOf(one, route)
   return {
     ...reading,
-    copies: byId(originals.map((one) => getOrAdd(known, one, () => copyOf(one, route)))),
+    copies: copiesFrom(
+      reading.entries,
+      getOrAdd(DUE, route, () => new WeakMap()),
+      make,
+    ),
     ended: new Set(reading.ended.map((original) => copyIdOf(original, route))),
   }
 }
 
 /** Returns the copies that the target of a route lists. */
 export function listedOf({ writable }: SideReading, route: CopyRoute): ReadonlyMap<string, Copy> {
-  // The id counts too, since a real client may have taken over the metadata of a copy.
-  const isOwn = (entry: SideEntry) =>
-    labelIn(entry) === labelOf(route) && /-mirror-[0-9a-f]{12}$/.test(entry.id)
-  const wanted = writable.filter((one) => route.wants(one.service))
-  if (!route.hasOnlyAddresses) return byId(wanted.filter(isOwn).map(withState))
-  const labelled = wanted.filter((one) => labelIn(one) === labelOf(route))
-  return byId(labelled.map((one) => withState({ ...one, id: copyIdOf(one, route) })))
+  const make = (one: SideEntry): Copy | false => {
+    if (!route.wants(one.service) || labelIn(one) !== labelOf(route)) return false
+    if (route.hasOnlyAddresses) return withState({ ...one, id: copyIdOf(one, route) })
+    // The id counts too, since a real client may have taken over the metadata of a copy.
+    return /-mirror-[0-9a-f]{12}$/.test(one.id) && withState(one)
+  }
+  return copiesFrom(
+    writable,
+    getOrAdd(LISTED, route, () => new WeakMap()),
+    make,
+  )
 }
 
 /** Returns the ids of the copies whose place another instance has. A write would change that instance. */
@@ -146,12 +156,31 @@ function labelIn({ metadata }: SideEntry): string | undefined {
   return metadata[FINGERPRINT_KEY]?.split(' ')[0]
 }
 
-export function withState(entry: SideEntry): Copy {
-  return { ...entry, state: `${entry.metadata[FINGERPRINT_KEY] ?? ''} ${entry.status}` }
+export function withState({
+  service,
+  id,
+  place,
+  status,
+  metadata,
+  fields,
+  ...rest
+}: SideEntry): Copy {
+  // With the fields in one order, thousands of copies share one shape, and the planner is faster.
+  const state = `${metadata[FINGERPRINT_KEY] ?? ''} ${status}`
+  return { service, id, place, status, metadata, fields, state, ...rest }
 }
 
-function byId(copies: readonly Copy[]): Map<string, Copy> {
-  return new Map(copies.map((copy) => [copy.id, copy]))
+function copiesFrom(
+  entries: readonly SideEntry[],
+  made: WeakMap<SideEntry, Copy | false>,
+  make: (entry: SideEntry) => Copy | false,
+): Map<string, Copy> {
+  const copies = new Map<string, Copy>()
+  for (const entry of entries) {
+    const copy = getOrAdd(made, entry, () => make(entry))
+    if (copy) copies.set(copy.id, copy)
+  }
+  return copies
 }
 
 /** Ignores the order of keys, which differs between the servers of one registry. */

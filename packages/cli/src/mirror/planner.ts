@@ -79,13 +79,14 @@ export class Planner {
   /** Returns the steps that are due, most urgent first. A step without an outcome is planned again. */
   plan(sight: Sight): CopyStep[] {
     this.#track(sight)
-    const steps = [...this.#tracked].flatMap(([id, tracked]) => {
+    const steps: CopyStep[] = []
+    for (const [id, tracked] of this.#tracked) {
       const copy = sight.wanted?.copies.get(id)
       const step = copy ? this.#follow(tracked, copy, sight) : this.#miss(tracked, sight)
       const { refused } = tracked
       const isWaiting = step && refused && isSame(refused.step, step)
-      return !step || (isWaiting && sight.nowMs < refused.retryAtMs) ? [] : [step]
-    })
+      if (step && !(isWaiting && sight.nowMs < refused.retryAtMs)) steps.push(step)
+    }
     // A failure ends the writes of a round. A step that always fails must not block the others.
     const failedAtMs = ({ copy }: CopyStep) => this.#tracked.get(copy.id)?.failedAtMs
     const urgent = URGENCY.flatMap((action) => steps.filter((step) => step.action === action))
