@@ -60,7 +60,7 @@ export class ClusterSource implements Source {
 
   async read({ wants }: Question): Promise<SideReading> {
     const lists = this.#scopes.flatMap((scope) => [scope.services, scope.slices, scope.namespaces])
-    await Promise.all(lists.map(({ tried }) => tried.promise))
+    await Promise.all(lists.map(({ tried }) => tried))
     const failures = this.#scopes.flatMap((scope) => failureOf(scope) ?? [])
     if (failures.length === this.#scopes.length)
       throw new RegistryError('unavailable', failures[0] ?? '')
@@ -75,7 +75,7 @@ export class ClusterSource implements Source {
     const chosen = this.#withoutRivals(wanted, known.origins).filter(({ isCurrent }) => isCurrent)
     for (const { service, choice } of chosen) {
       if (choice.address !== 'node-ports') continue
-      await (this.#machines ??= FollowedList.start('/api/v1/nodes', this.#options)).tried.promise
+      await (this.#machines ??= FollowedList.start('/api/v1/nodes', this.#options)).tried
       if (this.#machines.items) continue
       this.#skip(service, this.#machines.failure?.reason ?? '')
       certain.delete(fullNameOf(service))

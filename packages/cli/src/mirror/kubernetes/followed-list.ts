@@ -38,8 +38,9 @@ export class FollowedList<Item extends KubeObject> {
   failure: { readonly reason: string; readonly isRefusal: boolean } | undefined
   /** Counts the lists. Only within one is an absence certain to be a deletion. */
   lists = 0
+  readonly #tried = deferred()
   /** Resolves when the first list has arrived or failed. */
-  readonly tried = deferred()
+  readonly tried: Promise<void> = this.#tried.promise
   readonly #path: string
   readonly #options: ListOptions
 
@@ -54,7 +55,7 @@ export class FollowedList<Item extends KubeObject> {
     list.#run().catch((error: unknown) => {
       // Anything else is a bug, and ends the process.
       if (!options.signal.aborted) throw error
-      list.tried.resolve()
+      list.#tried.resolve()
     })
     return list
   }
@@ -69,7 +70,7 @@ export class FollowedList<Item extends KubeObject> {
     for (;;) {
       const version = await this.#list()
       const listedAtMs = clock.monotonicMs()
-      this.tried.resolve()
+      this.#tried.resolve()
       bell?.ring()
       if (version) await this.#watch(version, listedAtMs + LIST_EVERY_MS)
       if (clock.monotonicMs() - listedAtMs > RETRY_MAX_MS) backoff.reset()

@@ -43,7 +43,7 @@ export class NamespaceSide implements Side {
   }
 
   async read(): Promise<SideReading> {
-    await Promise.all([this.#services.tried.promise, this.#slices.tried.promise])
+    await Promise.all([this.#services.tried, this.#slices.tried])
     const failure = this.#services.failure ?? this.#slices.failure
     if (failure) throw new RegistryError('unavailable', failure.reason)
     const names = new Set(this.#own(this.#services).map(({ metadata }) => metadata.name))
@@ -57,7 +57,7 @@ export class NamespaceSide implements Side {
 
   /** Whether a Service of somebody else has this name. */
   async isTaken(name: string): Promise<boolean> {
-    await this.#services.tried.promise
+    await this.#services.tried
     const service = this.#services.items?.get(`${this.#options.namespace}/${name}`)
     return service !== undefined && !this.#isOwn(service)
   }
