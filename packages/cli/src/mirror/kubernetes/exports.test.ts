@@ -80,11 +80,14 @@ test('only instances of the own site that get traffic are ready', () => {
 
 test('a Service keeps its ports, and gets no two with one name or number', () => {
   const addresses = ['http://198.51.100.1:81', 'ftp://198.51.100.1:80', 'udp://198.51.100.1:80']
-  const { entries } = exported([at(...addresses), at('udp://198.51.100.2:53')])
+  const { entries } = exported([
+    at(...addresses),
+    at('udp://198.51.100.2:53', 'grpc://198.51.100.2:90'),
+  ])
 
   const ports = servicePortsOf(entries.toReversed(), [port('http', 80)])
 
-  expect(ports).toEqual([port('http', 80), port('udp', 80, 'UDP')])
+  expect(ports).toEqual([port('http', 80), port('udp', 80, 'UDP'), port('grpc', 90)])
 })
 
 test('a slice has one family, one list of ports and 1,000 endpoints, and gives its copies back', () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { recordedItems } from '../../testing/kubernetes/api-server.ts'
 import { fullNameOf, SERVICE_LABEL } from './objects.ts'
-import type { Machine, Port, Service, Slice, Texts } from './objects.ts'
+import type { Machine, Port, Service, Slice, SliceEndpoint, Texts } from './objects.ts'
 import { choiceOf, originalsOf, type Choice } from './originals.ts'
 
 const MACHINES = new Map(recordedItems<Machine>('nodes').map((one) => [fullNameOf(one), one]))
@@ -76,10 +76,54 @@ test('a pod in two slices is one instance, with IPv4 first and its worse status'
   ])
 })
 
-test('rollcall/port chooses the first port', () => {
-  const [pod] = entriesOf('orders', { 'rollcall/port': 'grpc' })
+test('the ports have the order of the Service, unless rollcall/port chooses the first', () => {
+  const [http, grpc] = ['http://198.51.100.1:8080', 'grpc://198.51.100.1:9090']
+  const reversed = slicesOf('orders').map((one) => ({
+    ...one,
+    ports: one.ports?.toReversed() ?? [],
+  }))
 
-  expect(pod?.fields['addresses']).toEqual(['grpc://198.51.100.1:9090', 'http://198.51.100.1:8080'])
+  for (const slices of [slicesOf('orders'), reversed]) {
+    const addressesWith = (more: Texts) => entriesOf('orders', more, slices)[0]?.fields['addresses']
+    expect(addressesWith({})).toEqual([http, grpc])
+    expect(addressesWith({ 'rollcall/port': 'grpc' })).toEqual([grpc, http])
+  }
+})
+
+test('a pod and its successor with the same name are two instances', () => {
+  const [slice] = slicesOf('search') as [Slice]
+  const endpoints = [
+    { uid: 'old', terminating: true },
+    { uid: 'new', terminating: false },
+  ].map(({ uid, terminating }): SliceEndpoint => ({
+    addresses: ['198.51.100.1'],
+    conditions: { terminating },
+    targetRef: { kind: 'Pod', name: 'db-0', uid },
+    zone: 'no name',
+  }))
+
+  const [old, next] = entriesOf('search', {}, [{ ...slice, endpoints }])
+
+  expect([old?.status, next?.status]).toEqual(['out_of_service', 'up'])
+  expect(old?.place).not.toBe(next?.place)
+  expect(next).toMatchObject({
+    metadata: { 'kubernetes-pod': 'shop/db-0' },
+    fields: { zone: undefined, statusReason: undefined },
+  })
+})
+
+test('a node is at its internal address, or else its external one', () => {
+  const service = serviceOf('search', { 'rollcall/address': 'node-ports' })
+  const chosen = { service, choice: choiceOf(service) as Choice, slices: slicesOf('search') }
+  const addressesWith = (...types: string[]) => {
+    const addresses = types.map((type) => ({ type, address: type }))
+    const machines = new Map([['/node-b', { metadata: { name: 'node-b' }, status: { addresses } }]])
+    return originalsOf(chosen, 'east', machines).flatMap(({ fields }) => fields['addresses'])
+  }
+
+  expect(addressesWith('Hostname', 'ExternalIP', 'InternalIP')).toEqual(['http://InternalIP:30080'])
+  expect(addressesWith('Hostname', 'ExternalIP')).toEqual(['http://ExternalIP:30080'])
+  expect(addressesWith('Hostname')).toEqual([])
 })
 
 test.each<[Port, string]>([
