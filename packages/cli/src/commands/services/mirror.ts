@@ -100,7 +100,7 @@ function names(text: string, before: readonly string[] = []): readonly string[] 
 }
 
 function checkKubernetes({ name = '', namespace = [], into, only, remove, ...flags }: Flags): void {
-  // It is the value of a label.
+  // The name becomes the value of a label, which needs a letter or digit at both ends.
   if (!/^[a-z\d](?:.*[a-z\d])?$/i.test(name)) {
     throw invalidArgument(
       'Give each cluster a --name of its own, with a letter or digit at both ends. Mirrors with one name share their copies.',

@@ -107,7 +107,7 @@ export function slicesOf(copies: readonly SideEntry[], { metadata }: Service): S
             [OWNER_LABEL]: labels?.[OWNER_LABEL] ?? '',
             'endpointslice.kubernetes.io/managed-by': 'rollcall-mirror',
           },
-          // Without it, the slice would outlive its Service.
+          // Without an owner, the slice would outlive its Service.
           ownerReferences: [{ apiVersion: 'v1', kind: 'Service', name, uid }],
         },
         addressType: `IPv${isIP(ip)}`,

@@ -142,7 +142,7 @@ export class FollowedList<Item extends KubeObject> {
 }
 
 function keep<Item extends KubeObject>(items: Map<string, Item>, item: Item): void {
-  // They are often half of an object.
+  // The mirror never reads `managedFields`, and they would take much of its memory.
   const metadata = { ...item.metadata, managedFields: undefined }
   items.set(fullNameOf(item), { ...item, metadata })
 }

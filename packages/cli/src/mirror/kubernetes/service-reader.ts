@@ -22,7 +22,7 @@ export interface ReaderOptions {
 interface Known<Digest> {
   /** As the list had it. */
   readonly revision: number
-  /** Behind a load balancer, another node may have answered, which may lag. Then it is read twice. */
+  /** False if the read had another revision than the list. Its node may lag, so the read is repeated once. */
   readonly isConfirmed: boolean
   readonly digest: Digest
 }
