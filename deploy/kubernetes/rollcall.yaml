@@ -94,7 +94,7 @@ spec:
                 matchLabels: { app.kubernetes.io/name: rollcall }
       containers:
         - name: rollcall
-          image: "registry.example.org/rollcall:0.5.0"
+          image: "registry.example.org/rollcall:0.6.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

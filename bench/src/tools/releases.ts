@@ -17,6 +17,7 @@ const COMMITS = {
   '0.2.0': '5b69e2a',
   '0.3.0': '9cfc1b6',
   '0.4.0': 'b25e749b',
+  '0.5.0': '80a88800',
 } as const
 const run = promisify(execFile)
 

@@ -31,7 +31,7 @@ import { createConfiguration } from './site.ts'
 
 const RESTRICTED = { labels: { 'pod-security.kubernetes.io/enforce': 'restricted' } }
 const OPERATOR = 'github.com/prometheus-operator/prometheus-operator@v0.92.1'
-/** The last commit whose manifest users have installed. */
+/** The last release whose manifest was not generated from the chart. */
 const RELEASED = 'b25e749b'
 
 let plane: ControlPlane

@@ -38,6 +38,7 @@ const ORIGINS: Readonly<Record<string, Step>> = {
   'upgrade-0.2.0': (scene) => upgradeMembers(scene, '0.2.0'),
   'upgrade-0.3.0': (scene) => upgradeMembers(scene, '0.3.0'),
   'upgrade-0.4.0': (scene) => upgradeMembers(scene, '0.4.0'),
+  'upgrade-0.5.0': (scene) => upgradeMembers(scene, '0.5.0'),
 }
 
 const STEPS: Readonly<Record<string, Step>> = {
