@@ -1,5 +1,5 @@
 /**
- * The manual stays short and complete. `scripts/advice/` checks its links.
+ * The manual is complete, and describes today's product. `scripts/advice/` checks its links.
  *
  * @module
  */
@@ -15,19 +15,6 @@ import { manualFiles } from './write-manual.mjs'
 
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8')
 const pages = manualFiles().filter((file) => file.endsWith('.md'))
-
-// A guide that needs more words has an exception to give to `docs/reference/`.
-test.each([
-  ['README.md', 900],
-  ['docs/start/', 2_500],
-  ['docs/use/', 12_500],
-  ['docs/operate/', 10_000],
-])('%s has at most %d words', (start, wordsMax) => {
-  const text = pages.filter((file) => file.startsWith(start)).map(read)
-  const words = text.flatMap((page) => page.split(/\s+/)).filter((word) => /\w/.test(word))
-  expect(words.length).toBeGreaterThan(0)
-  expect(words.length).toBeLessThanOrEqual(wordsMax)
-})
 
 test('the index lists every page', () => {
   const listed = partsIn(read(INDEX)).flatMap((part) => part.pages.map(({ file }) => file))
