@@ -98,7 +98,6 @@ test.each(['all', 'own-first'] as const)(
     await using t = await linkSites(BOTH, { sites })
     t.east.put(E1, PRIMARY, { zone: 'eu-west-1a' })
     t.west.put(W1, PRIMARY, { zone: 'east' })
-    expect((await t.west.ask('GET /v1/catalog/datacenters')).body).toEqual(['west', 'east'])
     for (const [dc, ip] of Object.entries({ east: E1, west: W1 })) {
       for (const path of ['health/service/db', 'catalog/service/db', 'catalog/nodes']) {
         const line = `GET /v1/${path}?dc=${dc}`
@@ -116,6 +115,46 @@ test.each(['all', 'own-first'] as const)(
     t.east.remove(E1)
     expect(await ipsAt(t.east, `${HEALTH}?dc=east`)).toEqual([])
     expect(t.east.dns.look('db.service.east.rollcall')).toBe('NXDOMAIN')
+  },
+)
+
+test.each([
+  { sites: 'all', names: ['dc1'] },
+  { sites: 'own-first', names: ['west', 'east'] },
+  { sites: 'own', names: ['west', 'east'] },
+] as const)(
+  'with the policy $sites, the data centres are $names, and the agent is in the first',
+  async ({ sites, names }) => {
+    await using t = await linkSites(BOTH, { sites })
+    t.west.put(W1)
+    const [own] = names
+    expect((await t.west.ask('GET /v1/catalog/datacenters')).body).toEqual(names)
+    for (const line of ['GET /v1/agent/self', HEALTH, `${HEALTH}?dc=${own}`]) {
+      expect(await labelsAt(t.west, line)).toEqual([own])
+    }
+    expect(t.west.dns.look(`db.service.${own}.rollcall`)).toBe(W1)
+    for (const dc of [own, 'dc1', 'west']) {
+      expect((await t.west.ask(`PUT /v1/kv/a?dc=${dc}`, { body: dc })).text).toBe('true')
+      expect((await t.west.ask(`GET /v1/kv/a?raw&dc=${dc}`)).text).toBe(dc)
+      for (const path of ['status/leader', 'session/list', 'catalog/services']) {
+        expect((await t.west.ask(`GET /v1/${path}?dc=${dc}`)).status).toBe(200)
+      }
+    }
+  },
+)
+
+test.each([
+  { sites: 'all', status: 200, answer: E1 },
+  { sites: 'own-first', status: 400, answer: 'NXDOMAIN' },
+] as const)(
+  'with the policy $sites and a linked zone dc1, DNS and HTTP agree whether dc1 has the own catalog',
+  async ({ sites, status, answer }) => {
+    await using t = await linkSites(['dc1', 'dc2'], { sites })
+    const body = { Node: 'web-1', Address: E1 }
+    expect((await t.dc2.ask('PUT /v1/catalog/register', { body })).status).toBe(200)
+    expect((await t.dc2.ask('GET /v1/session/list?dc=dc1')).status).toBe(status)
+    expect(t.dc2.dns.look('web-1.node.dc2.rollcall')).toBe(E1)
+    expect(t.dc2.dns.look('web-1.node.dc1.rollcall')).toBe(answer)
   },
 )
 

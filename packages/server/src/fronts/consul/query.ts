@@ -6,7 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { PlainRequest } from '../../http/frequent-calls.ts'
-import { DATACENTER } from '../shared/servers.ts'
+import { isDefaultDatacenter } from '../shared/servers.ts'
 import { unsupported } from './answers.ts'
 import { durationMsOf } from './durations.ts'
 
@@ -77,14 +77,13 @@ export class Query {
 /** Returns the site that a data centre stands for; undefined if it means the same as none. Throws `invalid_argument`. */
 export function checkDatacenter(
   name: string,
-  { instances }: Asking['operations'],
+  operations: Asking['operations'],
   sites: Sites,
 ): string | undefined {
-  if (name === '') return undefined
-  const { place } = instances
+  if (name === '' || isDefaultDatacenter(name, operations)) return undefined
+  const { instances } = operations
   const names = instances.siteNames()
-  if (name === DATACENTER && (place.sites === 'all' || !names.includes(name))) return undefined
-  if (name === place.zone) return names.length > 1 ? name : undefined
+  if (name === instances.place.zone) return names.length > 1 ? name : undefined
   if (!names.includes(name)) {
     const wayOut = 'omit the data centre, or use one of /v1/catalog/datacenters'
     throw unsupported('other data centres than its linked zones', wayOut)

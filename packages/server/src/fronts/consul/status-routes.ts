@@ -8,7 +8,7 @@ import type { FastifyInstance } from 'fastify'
 import { inBrackets } from '@rollcall/protocol'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
 import { toReadSome, type Operations } from '../../operations/index.ts'
-import { DATACENTER, ownDatacenter, serversOf, type Server } from '../shared/servers.ts'
+import { datacentersOf, ownDatacenter, serversOf, type Server } from '../shared/servers.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
 import { ownNodeName } from './agent.ts'
 import { unsupported } from './answers.ts'
@@ -38,8 +38,7 @@ export function addStatusRoutes(api: FastifyInstance, { version }: ConsulOptions
   add('/status/peers', ({ operations }) => serversOf(operations).map(addressOf))
   add('/catalog/datacenters', ({ operations }) => {
     operations.demand('catalog.datacenters', [toList(operations)])
-    const sites = operations.instances.siteNames()
-    return sites.length > 1 ? sites : [DATACENTER]
+    return datacentersOf(operations)
   })
   add('/agent/members', ({ operations }, query) => {
     if (query.text('filter') !== '') throw unsupported('a filter of members', 'omit it')

@@ -7,7 +7,7 @@
 
 import type { Clock, Random } from '@rollcall/runtime'
 import { oncePerRights, type Operations } from '../../operations/index.ts'
-import { DATACENTER } from '../shared/servers.ts'
+import { isDefaultDatacenter } from '../shared/servers.ts'
 import { awaitBuilt, whenBuilt } from './building.ts'
 import { HostNames, type AddressType } from './host-names.ts'
 import { consulNode, MachineNames, type NodeNameOptions } from './machine-names.ts'
@@ -166,7 +166,7 @@ export class Authority {
     if (kind === 'place') return NO_RECORDS
     if (kind === 'addr') return this.#address(head)
     const { place, gapToPeers } = operations.instances
-    const isDatacenter = name.mayBeDatacenter && zone === DATACENTER
+    const isDatacenter = name.mayBeDatacenter && isDefaultDatacenter(zone, operations)
     if (kind === 'node' || kind === 'namespace') {
       const isOwnZone = zone === undefined || isDatacenter || spells(zone, place.zone)
       if (head.length === 0 && !isOwnZone) return NO_RECORDS

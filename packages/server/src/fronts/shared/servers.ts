@@ -19,6 +19,17 @@ export function ownDatacenter(operations: Operations): string {
   return hasSiteNames(operations) ? operations.instances.place.zone : DATACENTER
 }
 
+/** Returns the data centres that clients can discover, starting with the one that `agent/self` names. */
+export function datacentersOf(operations: Operations): readonly string[] {
+  return hasSiteNames(operations) ? operations.instances.siteNames() : [DATACENTER]
+}
+
+/** Whether a name is `dc1` and means the same as no data centre. A site with that name may take it over. */
+export function isDefaultDatacenter(name: string | undefined, { instances }: Operations): boolean {
+  if (name !== DATACENTER) return false
+  return instances.place.sites === 'all' || !instances.siteNames().includes(name)
+}
+
 export interface Server {
   readonly name: string
   readonly host: string
