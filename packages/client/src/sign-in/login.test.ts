@@ -25,6 +25,11 @@ describe('loginOf', () => {
       { expires_in: 5_000, nowS: 10_000 },
       3_600,
     ],
+    [
+      'the own clock, if the access token expires much earlier',
+      { expires_in: 300, nowS: 10_000 },
+      3_600,
+    ],
     ['the own clock, without expires_in', { nowS: 10_000 }, 3_600],
     ['iat, if the own clock is far ahead', { nowS: 13_500 }, 3_900],
   ])('finds the end of a token that is dated back by %s', (_how, { nowS, ...more }, lifetimeS) => {
@@ -35,6 +40,11 @@ describe('loginOf', () => {
       nowS * 1_000,
     )
     expect(endsAtMs).toBe((nowS + lifetimeS - 2) * 1_000)
+  })
+
+  test('always limits the lifetime of an access token to expires_in', () => {
+    const tokens = { access_token: token('rollcall'), expires_in: 10 }
+    expect(loginOf(issuer, tokens, 0).endsAtMs).toBe(8_000)
   })
 
   test.each(['opaque', 'a.b.c', 'a.bnVsbA.c', token('other')])(

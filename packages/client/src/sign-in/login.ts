@@ -33,6 +33,11 @@ interface Claims {
 }
 
 const RENEW_AFTER_RATIO = 0.7
+/**
+ * `expires_in` describes the access token, which may expire long before the ID token. It applies to the
+ * ID token only if both lifetimes are about equal, where it corrects a backdated `iat`.
+ */
+const SAME_LIFETIME_RATIO = 0.9
 /** `iat` is rounded down to a second, and a request takes time. */
 const END_EARLY_MS = 2_000
 
@@ -46,7 +51,9 @@ export function loginOf(issuer: SignInIssuer, tokens: Tokens, nowMs: number): Lo
     const isForNodes = issuer.audiences.some((audience) => [aud].flat().includes(audience))
     if (!isForNodes || typeof exp !== 'number') continue
     const statedMs = 1_000 * (tokens.expires_in || Infinity)
-    const lifetimeMs = Math.min(statedMs, lifetimeOf({ iat, exp }, nowMs))
+    const claimedMs = lifetimeOf({ iat, exp }, nowMs)
+    const isStated = token === tokens.access_token || statedMs >= SAME_LIFETIME_RATIO * claimedMs
+    const lifetimeMs = isStated ? Math.min(statedMs, claimedMs) : claimedMs
     const endsAtMs = nowMs + lifetimeMs - END_EARLY_MS
     const renewAtMs = Math.min(nowMs + lifetimeMs * RENEW_AFTER_RATIO, endsAtMs)
     return { issuer, token, refreshToken: tokens.refresh_token, renewAtMs, endsAtMs }
