@@ -21,7 +21,9 @@ const ALGORITHMS = ['RS', 'PS', 'ES']
   .flatMap((family) => [256, 384, 512].map((bits) => `${family}${bits}`))
   .concat('EdDSA', 'Ed25519')
 /** A `typ` with a plus sign declares a purpose, such as `logout+jwt` (RFC 8725, 3.11). */
-const TYPES_FOR_CALLS = /^(?:[^+]*|(?:application\/)?(?:at|id|id[_-]token)\+jwt)$/i
+const TYPES_FOR_CALLS = /^(?:[^+]*|(?:application\/)?(?:id|id[_-]token)\+jwt)$/i
+/** The type `at+jwt` of RFC 9068, and the variants that issuers define, such as `vnd.acme.at+jwt`. */
+const ACCESS_TOKEN_TYPES = /^(?:application\/)?(?:[\w.-]+[.-])?(?:at|access(?:[_-]?token)?)\+jwt$/i
 const LOGOUT_EVENT = 'http://schemas.openid.net/event/backchannel-logout'
 /** For `nbf` only: the clock of the issuer may be ahead. */
 const CLOCK_TOLERANCE_S = 60
@@ -133,7 +135,8 @@ async function verifiedClaims(
 
 /** Recognizes other messages, such as a logout, which an issuer signs with the same keys and audience. */
 function otherPurposeOf(typ: unknown, claims: JWTPayload): string | undefined {
-  if (typeof typ === 'string' && !TYPES_FOR_CALLS.test(typ)) return `has the type ${shown(typ)}`
+  if (typeof typ === 'string' && !TYPES_FOR_CALLS.test(typ) && !ACCESS_TOKEN_TYPES.test(typ))
+    return `has the type ${shown(typ)}`
   // A logout token need not have a type.
   return LOGOUT_EVENT in Object(claims['events']) ? 'announces a logout' : undefined
 }

@@ -76,6 +76,9 @@ test('refuses tokens that are expired, unsigned, or of another audience, issuer 
     [withOwnKey.sign(stranger.privateKey), 'does not publish'],
     [idp.sign(alice, undefined, 'logout+jwt'), 'has the type "logout+jwt"'],
     [idp.sign(alice, undefined, 'application/SecEvent+JWT'), 'has the type'],
+    [idp.sign(alice, undefined, 'eat+jwt'), 'has the type'],
+    [idp.sign(alice, undefined, 'oauth-id-jag+jwt'), 'has the type'],
+    [idp.sign(alice, undefined, 'acme.refresh_token+jwt'), 'has the type'],
     [idp.sign({ ...alice, events: { [LOGOUT]: {} } }), 'announces a logout'],
     ['a.b.c', 'is neither a JWT'],
   ] as const) {
@@ -100,7 +103,9 @@ test.each(['RS256', 'PS256', 'EdDSA'])('accepts %s, also without a key id', asyn
 test('accepts the types of access tokens and of ID tokens', async () => {
   await using idp = await TestIssuer.start()
   await using t = setUp(idp)
-  for (const typ of ['JWT', 'JOSE', 'at+jwt', 'application/at+JWT', 'id_token+jwt'])
+  const standard = ['JWT', 'JOSE', 'at+jwt', 'application/at+JWT', 'id_token+jwt']
+  const ofVendors = ['access+jwt', 'access_token+jwt', 'application/vnd.acme.at+jwt', 'acme-at+jwt']
+  for (const typ of [...standard, ...ofVendors])
     expect([typ, await t.check(await idp.sign(alice, undefined, typ))]).toEqual([typ, 'valid'])
 })
 
