@@ -95,10 +95,11 @@ export function serviceAt(instances: Instances, key: ServiceKey): NacosService |
   return named && { key: { env: key.env, service: key.service }, ...named }
 }
 
-function keptOf(foreign: string): Kept {
+/** Decodes the fact `foreign`. The result is empty for an instance of another protocol. */
+export function keptOf(foreign: string): Kept {
   const fields = foreignFields('nacos', foreign) ?? {}
   const kept: Kept = fields['healthy'] === false ? { healthy: false } : {}
-  for (const name of ['cluster', 'instanceId', 'ip', 'service'] as const) {
+  for (const name of ['cluster', 'previousCluster', 'instanceId', 'ip', 'service'] as const) {
     const value = fields[name]
     if (typeof value === 'string') kept[name] = value
   }

@@ -45,7 +45,8 @@ export async function changePersistent(request: GrpcRequest): Promise<MessageFie
   const sender = { operations, from: connection.address }
   const [service, sent] = [serviceOf(request), objectIn('instance', body['instance'])]
   if (type === REGISTER) await registerPersistent(sender, service, instanceIn(sent))
-  else await deregister(operations, service, spotIn(sent))
+  else
+    await deregister(operations, service, { ...spotIn(sent), namesCluster: !!sent['clusterName'] })
   return { type }
 }
 

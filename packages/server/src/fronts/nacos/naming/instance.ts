@@ -45,6 +45,8 @@ export interface NacosInstance extends Spot {
 /** The fields of the fact `foreign`. Each is absent if it follows from the other facts. */
 export interface Kept {
   cluster?: string
+  /** The cluster that the instance left in its last move. See `moves.ts`. */
+  previousCluster?: string
   instanceId?: string
   /** An IPv6 address in brackets. */
   ip?: string
@@ -107,7 +109,11 @@ export function refOf({ key: { env, service } }: NacosService, spot: Spot): Inst
 }
 
 /** The ttl is that for a client which sends heartbeats. */
-export function nacosFactsOf(service: NacosService, instance: NacosInstance): NacosFacts {
+export function nacosFactsOf(
+  service: NacosService,
+  instance: NacosInstance,
+  previousCluster?: string,
+): NacosFacts {
   const { ip, port, weight, metadata, enabled, healthy } = instance
   const hostname = bare(ip)
   return {
@@ -116,7 +122,7 @@ export function nacosFactsOf(service: NacosService, instance: NacosInstance): Na
     ...weighted(weight, metadata),
     status: enabled ? (healthy ? 'up' : 'down') : 'out_of_service',
     ttlMs: beatsOf(metadata).ttlMs,
-    foreign: foreignOf(service, instance),
+    foreign: foreignOf(service, instance, previousCluster),
   }
 }
 
@@ -136,10 +142,15 @@ function schemeOf({ secure, protocol = '' }: Metadata): string {
   return SCHEME.test(protocol) ? protocol : 'http'
 }
 
-function foreignOf(service: NacosService, instance: NacosInstance): string {
+function foreignOf(
+  service: NacosService,
+  instance: NacosInstance,
+  previousCluster: string | undefined,
+): string {
   const { ip, cluster, instanceId, enabled, healthy } = instance
   const kept: Kept = {}
   if (cluster !== DEFAULT_CLUSTER) kept.cluster = cluster
+  if (previousCluster !== undefined) kept.previousCluster = previousCluster
   if (instanceId !== '' && instanceId !== usualId(service, instance)) kept.instanceId = instanceId
   if (ip !== bare(ip)) kept.ip = ip
   if (isShortened(service.key.service)) kept.service = nacosServiceName(service)

@@ -28,6 +28,7 @@ import {
   type Spot,
 } from './instance.ts'
 import { beatsOf, metadataIn, weightIn, type Metadata } from './metadata.ts'
+import { previousClusterAfter } from './moves.ts'
 import { sentCluster, sentEnabled, sentInstance, sentService, sentSpot } from './sent.ts'
 import { deregister, registerPersistent, setHealth, update, type Writer } from './writes.ts'
 
@@ -110,7 +111,9 @@ function registerEphemeral(
   instance: NacosInstance,
 ): void {
   const ref = refAt(operations, { service, spot: instance }, false)
-  operations.instances.register({ ref, facts: nacosFactsOf(service, instance), protocol: 'nacos' })
+  const previousCluster = previousClusterAfter(operations, ref, instance.cluster)
+  const facts = nacosFactsOf(service, instance, previousCluster)
+  operations.instances.register({ ref, facts, protocol: 'nacos' })
 }
 
 /** A full beat describes its instance, and registers an unknown one: some clients never register twice. */
@@ -145,7 +148,8 @@ function beatAnswer(code: number, clientBeatInterval: number): PlainAnswer {
 }
 
 function cancel({ operations }: PlainRequest, sent: Parameters): Promise<void> {
-  return deregister(operations, sentService(operations, sent), sentSpot(sent))
+  const service = sentService(operations, sent)
+  return deregister(operations, service, { ...sentSpot(sent), namesCluster: !!sentCluster(sent) })
 }
 
 /** `absent` stands for omitted metadata. As in Nacos, `PUT` then takes back that of the last update. */

@@ -15,11 +15,17 @@ import type { NacosService } from '../names.ts'
 import { refAt } from './find.ts'
 import { nacosFactsOf, type NacosInstance, type Spot } from './instance.ts'
 import type { Metadata } from './metadata.ts'
+import { hasLeft, previousClusterAfter } from './moves.ts'
 
 export interface Writer {
   readonly operations: Operations
   /** See `directAddress`. It decides what the nodes may check. */
   readonly from: string | undefined
+}
+
+export interface Deregistration extends Spot {
+  /** False if the call omits the cluster. It then means the instance at the address in any cluster. */
+  readonly namesCluster: boolean
 }
 
 /** An absent field stays as it is. */
@@ -41,9 +47,11 @@ export async function registerPersistent(
   service: NacosService,
   instance: NacosInstance,
 ): Promise<void> {
-  const { ttlMs: _ttlMs, ...facts } = nacosFactsOf(service, instance)
+  const ref = refAt(operations, { service, spot: instance }, true)
+  const previousCluster = previousClusterAfter(operations, ref, instance.cluster)
+  const { ttlMs: _ttlMs, ...facts } = nacosFactsOf(service, instance, previousCluster)
   await operations.persistent.register({
-    ref: refAt(operations, { service, spot: instance }, true),
+    ref,
     body: { ...facts, persistent: true },
     protocol: 'nacos',
     from,
@@ -70,9 +78,11 @@ export async function setHealth(
 export async function deregister(
   operations: Operations,
   service: NacosService,
-  spot: Spot,
+  spot: Deregistration,
 ): Promise<void> {
   const ref = refAt(operations, { service, spot })
+  // A mirror addresses a copy by its id, whatever cluster it names.
+  if (spot.namesCluster && !spot.copyId && hasLeft(operations, ref, spot.cluster)) return
   await unlessCode('instance_not_found', () =>
     operations.instances.cancelAnywhere(ref, undefined, { protocol: 'nacos' }),
   )
