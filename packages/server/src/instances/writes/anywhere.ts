@@ -52,11 +52,15 @@ export async function cancelAnywhere(
   }
   // First, since the zone is unknown once the instance is cancelled.
   const key = resolve(core, ref)
+  const draining = processStartMs === undefined ? persistent.drainingProtocol(key) : undefined
   const removal = processStartMs === undefined ? persistent.undefine(key) : undefined
   if (removal) await removal
   // The definition may have had no record yet, or another node may have ended it meanwhile.
   if (!removal || persistent.recordOf(key).life?.cancelled === false) cancel(core, key, context)
-  const hasLifted = liftOwnOverride(core, key, context)
+  // A drain that represents the registered status ends with the registration, whoever cancels it.
+  const hasLifted =
+    liftOwnOverride(core, key, context) ||
+    liftOwnOverride(core, key, { ...context, protocol: draining })
   // A site that the client has left may be unreachable. The instance lapses there by itself.
   if (context.local !== true) await Promise.allSettled([shipped(plane, key), cancelRemotes()])
   return { hasLifted }

@@ -166,3 +166,23 @@ test('a registration brings checks to an instance that was stored without them a
   await t.enter({ ...t.near, enabled: false })
   await t.turnsTo({ enabled: true, healthy: false })
 })
+
+test.each([
+  { registered: 'disabled', drainedBy: 'nobody', ephemeral: false, listed: 1 },
+  { registered: 'disabled', drainedBy: 'nobody', ephemeral: true, listed: 1 },
+  { registered: 'disabled', drainedBy: 'an operator', ephemeral: false, listed: 0 },
+  { registered: 'enabled', drainedBy: 'an update', ephemeral: false, listed: 0 },
+])(
+  'an operator cancels an instance that was registered as $registered and drained by $drainedBy; the next one with ephemeral=$ephemeral is listed $listed times',
+  async ({ registered, drainedBy, ephemeral, listed }) => {
+    await using t = await setUpChecked()
+    const ref = { env: 'default', ...SERVICE, id: '127.0.0.1:1' }
+    await t.enter({ ...t.near, enabled: registered === 'enabled' })
+    if (drainedBy === 'an operator') t.plane.set(ref, { statusOverride: 'out_of_service' })
+    if (drainedBy === 'an update') await t.nacos(UPDATE, { ...t.near, enabled: false })
+    await t.plane.cancelAnywhere(ref)
+    await t.enter({ ...t.near, ephemeral })
+
+    expect(await t.hosts()).toHaveLength(listed)
+  },
+)
