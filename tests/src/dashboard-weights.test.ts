@@ -5,7 +5,7 @@
  */
 
 import { RollcallClient } from '@rollcall/client'
-import { HEADERS } from '@rollcall/protocol'
+import { HEADERS, LIMITS } from '@rollcall/protocol'
 import { afterAll, expect, test } from 'vitest'
 import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
 import { call, REPEATED } from './support/http.ts'
@@ -24,7 +24,8 @@ const register = (service: string, id: string, body: object = {}) =>
   client.register({ service, id }, { addresses: ['http://10.0.0.5:8080'], ttlMs: 900_000, ...body })
 
 test('the keyboard sets a fraction on the page of a service, which holds until it is reset', async () => {
-  await register('orders', 'o-1', { weight: 9 })
+  const session = LIMITS.sessionMin
+  await register('orders', 'o-1', { session, weight: 9 })
   await register('orders', 'o-2')
   const tab = await open('service?service=orders')
   const weightOf = (id: string) =>
@@ -35,9 +36,9 @@ test('the keyboard sets a fraction on the page of a service, which holds until i
   await tab.keyboard.press('Enter')
   await weightOf('o-2').getByText('1 (80%)').waitFor()
 
-  await register('orders', 'o-1', { weight: 3, status: 'down' })
+  await register('orders', 'o-1', { session, weight: 3, status: 'down' })
   await weightOf('o-1').getByText('0.25 (0%)').waitFor()
-  await register('orders', 'o-1', { weight: 3 })
+  await register('orders', 'o-1', { session, weight: 3 })
   await weightOf('o-1').getByText('0.25 (20%)').waitFor()
   await weightOf('o-1').getByText('set by an operator; its client has 3').waitFor()
   expect(await flawsOf(tab, 'service')).toEqual([])

@@ -3,16 +3,21 @@ import { openRegistry } from '../../testing/registry.ts'
 
 async function setUp() {
   const registry = await openRegistry()
-  registry.t.register({ id: 'a' }, { weight: 9 })
+  const session = registry.t.clock.wallMs()
+  registry.t.register({ id: 'a' }, { weight: 9 }, session)
   registry.t.register({ id: 'b' })
   const run = (line: string) => registry.run(line.split(' '))
-  return Object.assign(registry, { line: run, out: async (line: string) => (await run(line)).out })
+  return Object.assign(registry, {
+    session,
+    line: run,
+    out: async (line: string) => (await run(line)).out,
+  })
 }
 
-test('a weight holds when the client registers again, until --reset', async () => {
+test('a weight holds when the same process registers again, until --reset', async () => {
   await using it = await setUp()
   const set = await it.out('weight web a 0.25')
-  it.t.register({ id: 'a' }, { weight: 3 })
+  it.t.register({ id: 'a' }, { weight: 3 }, it.session)
   expect([set, await it.out('weight web a'), await it.out('weight web a --reset')].flat()).toEqual([
     'web a in default/z1 has the weight 0.25, set by an operator; its client has 9. It gets 20% of the traffic.',
     'web a in default/z1 has the weight 0.25, set by an operator; its client has 3. It gets 20% of the traffic.',

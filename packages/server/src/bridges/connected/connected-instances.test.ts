@@ -191,7 +191,7 @@ test('a patch holds through reconnects and registrations, until the client dereg
   const next = it.connect().register(['a'], facts)
   const patched = { weight: 1, metadata: { from: 'client', by: 'operator' } }
   expect(it.shown()?.record.content).toMatchObject(patched)
-  next.register(['a'], { weight: 7 })
+  next.register(['a'], { weight: 5 })
   expect(it.shown()?.record.content).toMatchObject({ weight: 1, metadata: { by: 'operator' } })
   next.close()
   const last = it.connect().register(['a'], facts)

@@ -18,6 +18,10 @@ const EDITED = {
 }
 const UNEDITED = { ...CLIENT, client: {} }
 
+function editedMetadata(metadata: object, ofClient: object) {
+  return { weight: 1, metadata, client: { weight: 9, metadata: ofClient } }
+}
+
 function valuesIn(plane: InstancePlane) {
   const { content } = plane.instance(REF).instance.record
   const { at: _at, ...client } = clientValuesOf(content)
@@ -49,24 +53,6 @@ describe.for([true, false])('a client with a session: %s', (hasSession) => {
     expect(it.plane.stats().revision).toBe(revision)
   })
 
-  test('the client changes the other keys, and its new values stand beside those of the operator', () => {
-    const it = setUp({ hasSession })
-    it.again({ weight: 5, metadata: { color: 'red', added: '2' } })
-    expect(it.values()).toEqual({
-      weight: 1,
-      metadata: { color: 'green', canary: 'yes', added: '2' },
-      client: { weight: 5, metadata: { color: 'red', canary: null } },
-    })
-  })
-
-  test('they hold when the client has had the same values for a while', () => {
-    const it = setUp({ hasSession })
-    it.again({ weight: 1, metadata: { color: 'green', old: '1' } })
-    it.plane.set(REF, { metadata: { canary: 'yes' } })
-    it.again()
-    expect(it.values()).toEqual(EDITED)
-  })
-
   test('they hold when the client returns soon after an eviction', () => {
     const it = setUp({ hasSession })
     it.run(90_000 + 55_000)
@@ -87,6 +73,105 @@ describe.for([true, false])('a client with a session: %s', (hasSession) => {
     it.again({}, it.session && it.session + 1)
     expect(it.values()).toEqual(UNEDITED)
   })
+})
+
+test('the values of an operator hide the new values of a client with a session', () => {
+  const it = setUp()
+  it.again({ weight: 5, metadata: { color: 'red', added: '2' } })
+  expect(it.values()).toEqual({
+    weight: 1,
+    metadata: { color: 'green', canary: 'yes', added: '2' },
+    client: { weight: 5, metadata: { color: 'red', canary: null } },
+  })
+})
+
+test('they hold when a client with a session has had the same values for a while', () => {
+  const it = setUp()
+  it.again({ weight: 1, metadata: { color: 'green', old: '1' } })
+  it.plane.set(REF, { metadata: { canary: 'yes' } })
+  it.again()
+  expect(it.values()).toEqual(EDITED)
+})
+
+describe('a client without a session', () => {
+  test.for([
+    {
+      change: 'the weight',
+      sent: { weight: 5 },
+      expected: { ...EDITED, weight: 5, client: { metadata: EDITED.client.metadata } },
+    },
+    {
+      change: 'a value',
+      sent: { metadata: { color: 'red', old: '1' } },
+      expected: editedMetadata({ color: 'red', canary: 'yes' }, { old: '1', canary: null }),
+    },
+    {
+      change: 'a key that the operator has removed',
+      sent: { metadata: { color: 'blue', old: '2' } },
+      expected: editedMetadata({ ...EDITED.metadata, old: '2' }, { color: 'blue', canary: null }),
+    },
+    {
+      change: 'a key by sending it for the first time',
+      sent: { metadata: { ...CLIENT.metadata, canary: '' } },
+      expected: editedMetadata({ color: 'green', canary: '' }, CLIENT.metadata),
+    },
+    {
+      change: 'a key by omitting it',
+      sent: { metadata: { old: '1' } },
+      expected: editedMetadata({ canary: 'yes' }, { old: '1', canary: null }),
+    },
+    {
+      change: 'only a key that the operator has not set',
+      sent: { metadata: { ...CLIENT.metadata, added: '2' } },
+      expected: editedMetadata({ ...EDITED.metadata, added: '2' }, EDITED.client.metadata),
+    },
+  ])('changes $change, and the other values of the operator stay', ({ sent, expected }) => {
+    const it = setUp({ hasSession: false })
+    it.again(sent)
+    expect(it.values()).toEqual(expected)
+    expect(it.again(sent).isRenewal).toBe(true)
+    expect(it.values()).toEqual(expected)
+  })
+
+  test('takes a field back by changing only the fraction of its weight', () => {
+    const it = setUp({ hasSession: false })
+    it.again({ metadata: { ...CLIENT.metadata, 'rollcall.weight': '9.25' } })
+    expect(it.values().weight).toBe(9.25)
+  })
+
+  test('owns the fields again after it has registered the values of the operator', () => {
+    const it = setUp({ hasSession: false })
+    it.again({ weight: 1, metadata: EDITED.metadata })
+    expect(it.values()).toEqual({ ...EDITED, client: {} })
+    expect(it.plane.explain(REF).sentence).not.toContain('operator')
+    it.again()
+    expect(it.values()).toEqual(UNEDITED)
+  })
+
+  test('changes its values when it returns soon after an eviction', () => {
+    const it = setUp({ hasSession: false })
+    it.run(90_000 + 55_000)
+    expect(it.again({ weight: 5 }).created).toBe(true)
+    expect(it.values()).toMatchObject({ weight: 5, metadata: EDITED.metadata })
+  })
+
+  test('keeps a value that it has taken back when the next overlay replaces the last one', () => {
+    const it = setUp({ hasSession: false })
+    it.plane.set(REF, { overlay: { lane: 'grey', owner: 'ann' } })
+    it.again({ metadata: { ...CLIENT.metadata, lane: 'grey' } })
+    it.plane.set(REF, { overlay: {} })
+    expect(it.values()).toEqual({ ...EDITED, metadata: { ...EDITED.metadata, lane: 'grey' } })
+  })
+})
+
+test.for([
+  { tags: ['agent'], pid: '7', weight: 1 },
+  { tags: ['agent'], pid: '8', weight: 5 },
+  { tags: [], pid: '8', weight: 1 },
+])('a running agent changes a value only for a new process: %j', ({ tags, pid, weight }) => {
+  const it = setUp({ facts: { tags, metadata: { pid: '7' } } })
+  it.again({ weight: 5, metadata: { pid } })
+  expect(it.values()).toMatchObject({ weight, metadata: { canary: 'yes' } })
 })
 
 test('a new process starts with its own values', () => {
@@ -141,6 +226,17 @@ test('fractions of the client and of the operator stay apart', () => {
   })
 })
 
+test('a new connection that registers another weight replaces that of an operator', () => {
+  const it = setUpPlane()
+  const records = new ConnectedRecords(it.plane.core)
+  const connect = (weight: number) =>
+    records.write(records.prepare({ ref: REF, facts: { addresses: [], ...CLIENT, weight } }))
+  connect(9)
+  it.plane.set(REF, PATCH)
+  connect(5)
+  expect(valuesIn(it.plane)).toMatchObject({ weight: 5, metadata: EDITED.metadata })
+})
+
 test('a patch of release 0.4.0 holds when a client connects again', () => {
   const it = setUpPlane()
   const records = new ConnectedRecords(it.plane.core)
@@ -150,6 +246,20 @@ test('a patch of release 0.4.0 holds when a client connects again', () => {
   const { record } = it.plane.set(REF, PATCH)
   const entry = it.entry() ?? expect.unreachable()
   it.plane.core.setRecord(entry, { ...record, content: { ...record.content, clientValues: '' } })
+  connect()
+  expect(valuesIn(it.plane)).toEqual(EDITED)
+})
+
+test('a patch holds through a reconnect after release 0.4.0 has stored it as the values of the client', () => {
+  const it = setUpPlane()
+  const records = new ConnectedRecords(it.plane.core)
+  const connect = () =>
+    records.write(records.prepare({ ref: REF, facts: { addresses: [], ...CLIENT } }))
+  connect()
+  const { record } = it.plane.set(REF, PATCH)
+  const entry = it.entry() ?? expect.unreachable()
+  const clientValues = JSON.stringify({ at: 1, ...PATCH })
+  it.plane.core.setRecord(entry, { ...record, content: { ...record.content, clientValues } })
   connect()
   expect(valuesIn(it.plane)).toEqual(EDITED)
 })
@@ -192,11 +302,12 @@ test('an instance without edits stores nothing, and a fraction counts only as th
 })
 
 describe('in a cluster', () => {
-  function setUpCluster() {
+  function setUpCluster({ hasSession = true } = {}) {
+    const session = hasSession ? WALL_MS : undefined
     const world = testNodes()
     const [a, b, c] = [world.start('A', []), world.start('B', ['A']), world.start('C', ['A'])]
     const register = ({ plane }: TestNode, more: Partial<FactsRequest> = {}) =>
-      plane.register({ ref: REF, facts: { addresses: [], ...CLIENT, ...more }, session: WALL_MS })
+      plane.register({ ref: REF, facts: { addresses: [], ...CLIENT, ...more }, session })
     const contents = () => [a, b, c].map(({ plane }) => plane.instance(REF).instance.record.content)
     world.run(5_000)
     register(a)
@@ -216,6 +327,32 @@ describe('in a cluster', () => {
     expect(first?.status).toBe('down')
     expect(valuesIn(it.a.plane)).toEqual(EDITED)
     expect(() => it.a.plane.renew(REF, { session: WALL_MS, content })).not.toThrow()
+  })
+
+  test.for([
+    { hasSession: false, delayMs: 0, weight: 5 },
+    { hasSession: false, delayMs: 1_000, weight: 5 },
+    { hasSession: true, delayMs: 0, weight: 1 },
+  ])('all nodes agree after a client has sent another weight to another node: %j', (row) => {
+    const it = setUpCluster(row)
+    it.b.plane.set(REF, PATCH)
+    if (row.delayMs > 0) it.run(row.delayMs)
+    it.c.plane.core.stamps.observe(it.b.plane.core.stamps.next().at)
+    it.register(it.c, { weight: 5 })
+    it.run(1_000)
+    const [first, ...others] = it.contents()
+    expect(others).toEqual([first, first])
+    expect(valuesIn(it.a.plane)).toMatchObject({ weight: row.weight, metadata: EDITED.metadata })
+  })
+
+  test('no node applies a patch again after a client has changed all of its fields', () => {
+    const it = setUpCluster({ hasSession: false })
+    it.b.plane.set(REF, { weight: 1 })
+    it.run(1_000)
+    it.register(it.a, { weight: 5 })
+    it.register(it.a, { weight: 9 })
+    it.run(1_000)
+    expect(it.contents().map(({ weight }) => weight)).toEqual([9, 9, 9])
   })
 
   test('a reset holds in the same way', () => {

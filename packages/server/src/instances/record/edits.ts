@@ -8,6 +8,7 @@
 
 import { isObject } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
+import { overlayWithout } from './overlay.ts'
 import { exactWeightOf, WEIGHT_KEY, weighted, type Weighted } from './weight.ts'
 
 /** A merge patch of the two fields: null is a key that does not exist. */
@@ -65,16 +66,23 @@ export function clientValuesText(client: Weighted, edited: Weighted, pinned: Pin
   return at === 0 && Object.keys(values).length === 0 ? '' : JSON.stringify({ at, ...values })
 }
 
-/** Returns the fields of a new registration, with the values that an operator has set in `before`. */
-export function withEditsOf(before: Edited, client: Weighted): Edited {
-  const { at, weight, metadata } = clientValuesOf(before)
-  const [hasWeight, keys] = [weight !== undefined, Object.keys(metadata ?? {})]
+/**
+ * Returns the fields of a new registration, with the values that an operator has set in `before`.
+ * With `changesWin`, a field belongs to the client again if the client has changed its value since
+ * the previous registration. Adding or omitting a key counts as a change.
+ */
+export function withEditsOf(before: Edited, client: Weighted, changesWin: boolean): Edited {
+  const { at, weight, metadata = {} } = clientValuesOf(before)
+  const isTakenBack = (key: string): boolean => changesWin && metadata[key] !== valueAt(client, key)
+  const hasWeight = changesWin ? weight === exactWeightOf(client) : weight !== undefined
+  const keys = Object.keys(metadata).filter((key) => !isTakenBack(key))
   const edited = withValues(client, {
     weight: hasWeight ? exactWeightOf(before) : undefined,
     metadata: valuesAt(before, keys),
   })
   const clientValues = clientValuesText(client, edited, { at, hasWeight, keys })
-  return { ...edited, clientValues, overlay: before.overlay }
+  const overlay = overlayWithout(before.overlay, Object.keys(metadata).filter(isTakenBack))
+  return { ...edited, clientValues, overlay }
 }
 
 /** Checks a value from a file or from another node. */

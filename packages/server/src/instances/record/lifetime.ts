@@ -28,9 +28,14 @@ export function compareProcess(
   return order < 0 ? 'older' : 'newer'
 }
 
+interface ProcessFacts {
+  readonly lifetime: Stamp | undefined
+  readonly facts: Facts
+}
+
 /** Whether a registration is for the process of an earlier one, as far as a node can tell. */
 export function isSameProcess(
-  { lifetime, facts }: { readonly lifetime: Stamp | undefined; readonly facts: Facts },
+  { lifetime, facts }: ProcessFacts,
   { life, content }: Pick<LiveRecord, 'life' | 'content'>,
   wallMs: number,
 ): boolean {
@@ -38,9 +43,25 @@ export function isSameProcess(
   if (life.cancelled && !hasClosed) return false
   if (lifetime?.by.node !== CLIENT.node) return !life.evicted || wallMs - life.tombAtMs <= RETURN_MS
   // The process start of an agent is its own, and a new agent takes over programs that still run.
-  const pid = facts.tags.includes('agent') ? facts.metadata['pid'] : undefined
+  const pid = agentPidOf(facts)
   if (pid !== undefined && pid === content.metadata['pid']) return true
   return compareStamps(lifetime, content.lifetime) === 0
+}
+
+/**
+ * Whether a registration that passes `isSameProcess` may still bring the values of a new release of
+ * the program. A client without a process start can restart unnoticed, and an agent keeps its process
+ * start when a program restarts.
+ */
+export function mayBeNewRelease({ lifetime, facts }: ProcessFacts, before: Facts): boolean {
+  // An equal checksum proves that the client has repeated its values. The values alone can mislead,
+  // since a node of release 0.4.0 stores those of an operator as if the client had sent them.
+  if (facts.connection !== 0) return facts.connection !== before.connection
+  return lifetime?.by.node !== CLIENT.node || agentPidOf(facts) !== agentPidOf(before)
+}
+
+function agentPidOf({ tags, metadata }: Facts): string | undefined {
+  return tags.includes('agent') ? metadata['pid'] : undefined
 }
 
 /** Rejects a number that cannot be the start time of a client process. */

@@ -31,8 +31,12 @@ export function withOverlay(facts: Overlaid, overlay: Metadata): Overlaid {
     if (before !== after) changes.push([key, before, after])
     pairs.set(key, after)
   }
-  const metadata = Object.fromEntries(pairs)
-  return { metadata, overlay: changes.length > 0 ? JSON.stringify(changes) : '' }
+  return { metadata: Object.fromEntries(pairs), overlay: textOf(changes) }
+}
+
+/** Removes keys from the fact `overlay`, so that the next overlay does not restore their earlier values. */
+export function overlayWithout(overlay: string, keys: readonly string[]): string {
+  return textOf(changesIn(overlay).filter(([key]) => !keys.includes(key)))
 }
 
 /** Checks a value from a file or from another node. */
@@ -40,6 +44,10 @@ export function isOverlay(value: unknown): boolean {
   if (value === '') return true
   const changes = typeof value === 'string' ? tryJson(value) : undefined
   return Array.isArray(changes) && changes.every(isChange)
+}
+
+function textOf(changes: readonly Change[]): string {
+  return changes.length > 0 ? JSON.stringify(changes) : ''
 }
 
 function changesIn(overlay: string): readonly Change[] {

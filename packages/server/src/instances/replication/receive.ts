@@ -15,6 +15,7 @@ import { merge } from '../record/merge.ts'
 import { applyStanding, hide } from '../liveness/orphans.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { asRegistered, clientValuesOf, withEditsOf } from '../record/edits.ts'
+import { mayBeNewRelease } from '../record/lifetime.ts'
 import { contentOf, isLive, POLICY_ID, withVersion, type InstanceRecord } from '../record/record.ts'
 import { noteForwarded } from '../liveness/grace.ts'
 import { compareStamps, stampAt, wallMsOf } from '../record/stamp.ts'
@@ -86,7 +87,8 @@ function withLaterEdits(
   if (!before?.clientValues || !content || content === before || content.persistence) return merged
   const isSameLife = compareStamps(before.lifetime, content.lifetime) === 0
   if (!isSameLife || clientValuesOf(before).at <= clientValuesOf(content).at) return merged
-  const facts = { ...content, ...withEditsOf(before, asRegistered(content)) }
+  const changesWin = mayBeNewRelease({ lifetime: content.lifetime, facts: content }, before)
+  const facts = { ...content, ...withEditsOf(before, asRegistered(content), changesWin) }
   const contentVersion = { at: content.contentVersion.at + 1, by: core.stamps.origin }
   return { ...merged, content: contentOf(facts, { ...content, contentVersion }) }
 }

@@ -27,6 +27,7 @@ import {
   checkProcessStart,
   compareProcess,
   isSameProcess,
+  mayBeNewRelease,
   superseded,
 } from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
@@ -164,7 +165,7 @@ export function applyRegistration(core: PlaneCore, given: Registration): Registe
   return 'changed'
 }
 
-/** Keeps the weight and the metadata that an operator has set for the same process. */
+/** Keeps the weight and the metadata that an operator has set, unless a new process or release replaces them. */
 function withEdits(core: PlaneCore, registration: Registration): Registration {
   const { entry, facts } = registration
   const { life, content } = entry.record
@@ -172,7 +173,8 @@ function withEdits(core: PlaneCore, registration: Registration): Registration {
     return registration
   const wallMs = core.options.clock.wallMs()
   if (!isSameProcess(registration, { life, content }, wallMs)) return registration
-  return { ...registration, facts: { ...facts, ...withEditsOf(content, facts) } }
+  const edited = withEditsOf(content, facts, mayBeNewRelease(registration, content))
+  return { ...registration, facts: { ...facts, ...edited } }
 }
 
 function beginLife(core: PlaneCore, registration: Registration): void {
