@@ -21,7 +21,11 @@ export {
 export type { Aliases } from './names/name-index.ts'
 export { clientValuesOf, clientValuesText } from './record/edits.ts'
 export { exactWeightOf, WEIGHT_KEY, weighted } from './record/weight.ts'
-export { overrideProtocol } from './record/override-origin.ts'
+export {
+  overrideProtocol,
+  overrideSetBy,
+  storedOverrideProtocol,
+} from './record/override-origin.ts'
 export { checksOf, checkStatusOf, type Checker, type CheckState } from './record/persistence.ts'
 export {
   isSameRegistrant,

@@ -10,6 +10,7 @@ import type { Definition, Edits, StoredDefinition } from '../../catalog/index.ts
 import {
   clientValuesText,
   isPatched,
+  overrideSetBy,
   statusOverride,
   type CheckState,
   type Facts,
@@ -55,11 +56,13 @@ export function verdictIn(
 export function editsIn(record: InstanceRecord, defined: Facts, stored: StoredEdits): Edits {
   const { life, content, override } = record
   if (!override && !(content && isPatched(content))) return stored.edits
-  const { statusOverride: storedStatus, ...storedFacts } = stored.edits
+  const { statusOverride: storedStatus, overrideSetBy: storedSetBy, ...storedFacts } = stored.edits
   const status = override ? statusOverride(record) : storedStatus
+  const setBy = override ? overrideSetBy(record) : storedSetBy
   const isCurrent = life?.cancelled === false && content?.persistence?.revision === stored.revision
   return {
     ...(status && { statusOverride: status }),
+    ...(status && setBy !== undefined && { overrideSetBy: setBy }),
     ...(isCurrent && isPatched(content) ? differences(defined, content) : storedFacts),
   }
 }

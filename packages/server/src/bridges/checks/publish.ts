@@ -1,7 +1,11 @@
 import { isDeepStrictEqual } from 'node:util'
-import { markedProtocol } from '@rollcall/protocol'
 import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
-import type { CheckState, InstancePlane, ShownInstance } from '../../instances/index.ts'
+import {
+  storedOverrideProtocol,
+  type CheckState,
+  type InstancePlane,
+  type ShownInstance,
+} from '../../instances/index.ts'
 import { calledStates, withChangeTimes, reportedIn } from './check-states.ts'
 import { editsIn, definedFacts, recordFacts } from './listing.ts'
 import type { CheckVerdict } from './verdict.ts'
@@ -46,11 +50,11 @@ export function publish(
     isNew,
     isPatched: !isSaved,
   })
-  const { statusOverride } = edits
+  const { statusOverride, overrideSetBy } = edits
   if (statusOverride && !record.override)
     instances.set(place, {
       statusOverride,
-      protocol: markedProtocol(instance.record.content.metadata),
+      protocol: storedOverrideProtocol(overrideSetBy, instance.record.content.metadata),
     })
   return { instance, unsaved: isSaved ? undefined : edits }
 }

@@ -74,7 +74,34 @@ export interface SelfRegistration {
 export type SelfRegistrationOf = (definition: Definition) => SelfRegistration | undefined
 
 /** One patch for all changes of operators. */
-export type Edits = PatchBody
+export interface Edits extends PatchBody {
+  /** Who has set `statusOverride`: a protocol, or `operator`. Releases before 0.6.0 did not store it. */
+  readonly overrideSetBy?: string
+}
+
+/**
+ * `overrideSetBy` is stored as the removal of a metadata key with this prefix. No instance has such a
+ * key, so the removal has no effect. A new field would make earlier releases reject the backup.
+ */
+const SET_BY_PREFIX = 'rollcall.override-set-by:'
+
+export function editsAsStored({ overrideSetBy, ...patch }: Edits): PatchBody {
+  if (overrideSetBy === undefined) return patch
+  return { ...patch, metadata: { ...patch.metadata, [SET_BY_PREFIX + overrideSetBy]: null } }
+}
+
+export function editsFromStored(stored: PatchBody): Edits {
+  const { metadata, ...others } = stored
+  const pairs = Object.entries(metadata ?? {})
+  const mark = pairs.find(([key, value]) => value === null && key.startsWith(SET_BY_PREFIX))
+  if (!mark) return stored
+  const edited = pairs.filter((pair) => pair !== mark)
+  return {
+    ...others,
+    ...(edited.length > 0 && { metadata: Object.fromEntries(edited) }),
+    overrideSetBy: mark[0].slice(SET_BY_PREFIX.length),
+  }
+}
 
 export function isPlace({ env, service, zone, id }: DefinedPlace): boolean {
   return [env, service, zone, id].every(isName)

@@ -1,9 +1,10 @@
+import type { PatchBody } from '@rollcall/protocol'
 import { Listeners } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
 import { definitionKey, parseDefinitionKey, type DefinedPlace } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
-import type { Definition, Edits } from './definition-record.ts'
+import { editsFromStored, type Definition, type Edits } from './definition-record.ts'
 
 export interface StoredDefinition {
   readonly place: DefinedPlace
@@ -24,8 +25,9 @@ export class DefinitionTable implements Reducer {
     const parsed = parseDefinitionKey(key)
     if (!parsed) return
     const { place, part } = parsed
-    if (part === 'edits') this.edits.set(definitionKey(place), decodeJson(value) as Edits)
-    else {
+    if (part === 'edits') {
+      this.edits.set(definitionKey(place), editsFromStored(decodeJson(value) as PatchBody))
+    } else {
       const definition = decodeJson(value) as Definition
       this.definitions.set(key, { place, definition, createRevision, revision })
     }

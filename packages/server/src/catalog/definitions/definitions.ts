@@ -7,7 +7,7 @@ import { unchanged } from '../engine/commit-parts.ts'
 import { putRecord } from '../json-record.ts'
 import { definitionKey, editsKey, FAMILY, type DefinedPlace } from '../key-schema.ts'
 import { Lost, untilWon } from '../concurrency/lost-races.ts'
-import { lastingEdits, type Definition, type Edits } from './definition-record.ts'
+import { editsAsStored, lastingEdits, type Definition, type Edits } from './definition-record.ts'
 import type { DefinitionTable, StoredDefinition } from './definition-table.ts'
 import { commitUnlessHeld } from './restore-hold.ts'
 
@@ -185,5 +185,5 @@ export class Definitions {
 function editsWrite(place: DefinedPlace, edits: Edits): Operation {
   const key = editsKey(place)
   const isEmpty = Object.keys(edits).length === 0
-  return isEmpty ? { kind: 'delete', key } : putRecord(key, edits)
+  return isEmpty ? { kind: 'delete', key } : putRecord(key, editsAsStored(edits))
 }

@@ -5,7 +5,7 @@ import { encodeMessage, MessageDecoder } from '../replication/wire/message-codec
 import { FIRST_PEER_VERSION } from '../replication/wire/peer-version.ts'
 import { encodeInstance, InstanceDecoder } from '../warm-start/codec.ts'
 import { setUp } from '../warm-start/testing/set-up.ts'
-import { overrideProtocol, stampThrough } from './override-origin.ts'
+import { overrideProtocol, stampThrough, storedOverrideProtocol } from './override-origin.ts'
 
 const NAME = 'instances-journal-0.ndjson'
 /** Written by release 0.4.0. An update of Nacos disabled both instances; an operator then undrained and drained the second. */
@@ -66,4 +66,12 @@ test.each([[['nacos']], [[undefined, 'consul']]] as const)(
 
 test('the origin is a name also on a node with the longest id', () => {
   expect(stampThrough({ at: 1, by: { node: 'n'.repeat(128), inc: 1 } }).by.node).toHaveLength(128)
+})
+
+test.for([
+  { setBy: undefined, protocol: 'consul' },
+  { setBy: 'nacos', protocol: 'nacos' },
+  { setBy: 'operator', protocol: undefined },
+])('a mark decides only if the catalog does not say who has set an override: %j', (row) => {
+  expect(storedOverrideProtocol(row.setBy, { 'rollcall.maintenance': '' })).toBe(row.protocol)
 })

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { LIMITS, markedProtocol } from '@rollcall/protocol'
+import { LIMITS, markedProtocol, PROTOCOLS, type Protocol } from '@rollcall/protocol'
 import type { InstanceRecord } from './record.ts'
 import type { Stamp } from './stamp.ts'
 
@@ -24,8 +24,29 @@ export function overrideProtocol({ override, content }: InstanceRecord): string 
   const label = LABELLED.exec(override.over.by.node)?.[1]
   if (label !== undefined) return label === OPERATOR ? undefined : label
   if (!content) return undefined
-  // Releases before 0.5.0 and the catalog store no origin, so a mark in the metadata decides. An
+  // Releases before 0.5.0 store no origin, so a mark in the metadata decides. An
   // override that is later than the content did not come with that mark.
   const isLater = override.over.at > content.contentVersion.at
   return isLater && !content.persistence ? undefined : markedProtocol(content.metadata)
+}
+
+/** Whether a deregistration through this protocol ends the override of a record. */
+export function hasOverrideOf(record: InstanceRecord, protocol: Protocol | undefined): boolean {
+  return protocol !== undefined && overrideProtocol(record) === protocol
+}
+
+/** Returns who has set the override of a record, for the catalog: a protocol, or `operator`. */
+export function overrideSetBy(record: InstanceRecord): string {
+  return overrideProtocol(record) ?? OPERATOR
+}
+
+/**
+ * Returns the protocol of an override that only the catalog has, or undefined for an operator's. If
+ * the catalog has no `setBy`, a mark in the metadata decides.
+ */
+export function storedOverrideProtocol(
+  setBy: string | undefined,
+  metadata: object,
+): Protocol | undefined {
+  return setBy === undefined ? markedProtocol(metadata) : PROTOCOLS.find((one) => one === setBy)
 }

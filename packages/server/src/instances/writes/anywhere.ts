@@ -9,6 +9,7 @@ import { SHIP_WAIT_MS } from '../constants.ts'
 import { NO_PEERS } from '../neighbours.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { InstanceRef } from '../record/instance-key.ts'
+import { hasOverrideOf } from '../record/override-origin.ts'
 import type { RemoteEntry } from '../table/entry.ts'
 import { find, findRemotes, resolve } from '../table/find.ts'
 import { cancel, type CancelRequest } from './cancel.ts'
@@ -55,8 +56,11 @@ export async function cancelAnywhere(
   const draining = processStartMs === undefined ? persistent.drainingProtocol(key) : undefined
   const removal = processStartMs === undefined ? persistent.undefine(key) : undefined
   if (removal) await removal
-  // The definition may have had no record yet, or another node may have ended it meanwhile.
-  if (!removal || persistent.recordOf(key).life?.cancelled === false) cancel(core, key, context)
+  const record = persistent.recordOf(key)
+  // `cancel` throws for an instance that has ended. That is no failure if this call has removed its
+  // definition, or if it ends an override that has outlasted an operator's cancel or a restore.
+  const hasEffect = removal !== undefined || hasOverrideOf(record, context.protocol)
+  if (!hasEffect || record.life?.cancelled === false) cancel(core, key, context)
   // A drain that represents the registered status ends with the registration, whoever cancels it.
   const hasLifted =
     liftOwnOverride(core, key, context) ||

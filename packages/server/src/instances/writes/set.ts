@@ -15,7 +15,7 @@ import { checkMetadata, isSameFacts, type Facts } from '../record/facts.ts'
 import { find, instanceNotFound } from '../table/find.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { withOverlay } from '../record/overlay.ts'
-import { overrideProtocol, stampThrough } from '../record/override-origin.ts'
+import { hasOverrideOf, overrideProtocol, stampThrough } from '../record/override-origin.ts'
 import { exactWeightOf } from '../record/weight.ts'
 import type { CancelContext, WriteContext } from './write-context.ts'
 import {
@@ -75,7 +75,7 @@ export function liftOwnOverride(
 ): boolean {
   const { protocol, principal, local } = context
   const entry = core.table.find(key)
-  if (!entry || protocol === undefined || overrideProtocol(entry.record) !== protocol) return false
+  if (!entry || !hasOverrideOf(entry.record, protocol)) return false
   const over = core.stamps.next(entry.record.override?.over)
   const override = signed<Override>({ over, value: null }, principal)
   core.write(entry, { override, local }, overrideNote(override))

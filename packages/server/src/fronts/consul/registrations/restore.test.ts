@@ -70,3 +70,27 @@ test('a restore on request brings the service of a team whose id another team us
   const { body } = await t.restore(bytes, '?consulServices=1')
   expect(body['consulServices']).toEqual({ kept: 1, restored: 1, skipped: 0 })
 })
+
+test.for([
+  { isDrained: false, status: 'up' },
+  { isDrained: true, status: 'out_of_service' },
+])(
+  'after a restore into a new registry, a redeployment ends a maintenance but no drain: %j',
+  async ({ isDrained, status }) => {
+    const service = spring('10.0.0.4', { Check: undefined })
+    await using old = await setUp()
+    await old.from('10.0.0.4').register(service)
+    await old.from('10.0.0.4').put('agent/service/maintenance/orders-8080?enable=true')
+    const body = { statusOverride: 'out_of_service' }
+    if (isDrained) await old.api('PATCH /services/orders/instances/orders-8080:10.0.0.4', { body })
+    await old.pass(2_000)
+    await using t = await setUp()
+    await t.restore((await old.api('GET /backup')).bytes)
+    await t.pass(2_000)
+    expect(t.stored()).toEqual(['orders-8080:10.0.0.4 out_of_service'])
+    await t.from('10.0.0.4').deregister()
+    await t.from('10.0.0.4').register(service)
+
+    expect(t.stored()).toEqual([`orders-8080:10.0.0.4 ${status}`])
+  },
+)
