@@ -253,6 +253,21 @@ test.each([400, 401, 404, 429, 500, 503])(
   },
 )
 
+test.each([429, 500, 503])(
+  'loses nothing while writes with samples get %i, although empty writes succeed',
+  async (status) => {
+    const { store, receiver, clock, during } = setUp()
+    receiver.script = (keys) => (keys.length > 0 ? { status, text: 'too many samples' } : undefined)
+    const written = store.open(machine(), undefined).write(batchOf([line(0)]), NEVER)
+    for (let step = 0; step < 18; step += 1) await clock.advance(5_000)
+
+    receiver.script = () => undefined
+
+    expect(await during(written)).toEqual([])
+    expect(receiver.last(PASSED)).toBe(1)
+  },
+)
+
 test('does not send what a fetcher has given up', async () => {
   const { store, receiver, clock } = setUp()
   const stop = new AbortController()

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs'
-import { mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises'
+import { copyFile, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -74,6 +74,20 @@ test('keeps its newest backups, which a restore accepts, and no file of others',
   await catalog.kv.delete('a')
   await restore(newest)
   expect(catalog.kv.peek('a')).toBeDefined()
+})
+
+test('leaves the complete and the partial backups of another node in a shared folder', async () => {
+  const { path, folder, catalog, pass, boot, hours } = await setUp()
+  await catalog.kv.put('a', VALUE)
+  await using _node = await boot()
+  const [{ path: first } = expect.unreachable()] = await folder.list()
+  const ofOtherNode = ['.rollcall-n2@z-partial', 'rollcall-n2@z-20200101T000000Z.ndjson']
+  for (const name of ofOtherNode) await copyFile(first, join(path, name))
+
+  for (let hour = 0; hour < 3; hour += 1) await pass(HOUR_MS)
+
+  expect(await readdir(path)).toEqual(expect.arrayContaining(ofOtherNode))
+  expect(await hours()).toEqual([3, 2])
 })
 
 test('a node that restarts often keeps its schedule, and reports its last backup at once', async () => {
