@@ -56,6 +56,14 @@ describe('copies', () => {
     for (const id of ids) expect(id).toMatch(/^(?!.*\.\.)[\w.:-]{1,90}$/)
   })
 
+  test('of two mirrors have different ids, even if their originals have the same id', () => {
+    const routes = [INWARD, { ...INWARD, name: 'west' }]
+
+    const ids = routes.flatMap((route) => copiesOf([a], route)).map(({ id }) => id)
+
+    expect(new Set(ids).size).toBe(2)
+  })
+
   test('never return to their registry, but pass through Rollcall to another one', () => {
     const inRollcall = copiesOf([a])
     const inConsul = copiesOf(inRollcall, { ...OUTWARD, name: 'consul' })

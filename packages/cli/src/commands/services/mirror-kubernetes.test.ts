@@ -5,6 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { RollcallClient } from '@rollcall/client'
 import { deferred } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
+import { linkSites } from '@rollcall/server/testing'
 import type { Service, Slice } from '../../mirror/kubernetes/objects.ts'
 import { ApiServer, recorded, recordedStatus } from '../../testing/kubernetes/api-server.ts'
 import { openRegistry } from '../../testing/registry.ts'
@@ -275,6 +276,20 @@ describe('into Rollcall', () => {
     expect({ code, out }).toEqual({ code: 0, out: ['Rollcall: remove search search-1'] })
     expect(await states('search')).toHaveLength(1)
   })
+
+  test('leaves the copies that a mirror of the same cluster has made at another site', async () => {
+    await using api = await ApiServer.open()
+    await using sites = await linkSites(['here', 'there'])
+    const metadata = { 'kubernetes-cluster': 'east', 'rollcall-mirror': 'from-east 0123456789ab' }
+    sites.here.put('198.51.100.1', { metadata }, { id: 'here-mirror-0123456789ab' })
+    sites.there.put('198.51.100.2', { metadata }, { id: 'there-mirror-0123456789ab' })
+    const { url } = await sites.here.listen()
+    const words = ['mirror', 'kubernetes', api.http.url, '--name', 'east', '--server', url]
+
+    const { out } = await sites.here.withTurns(run([...words, '--remove', '--dry-run']))
+
+    expect(out.map(withoutHash)).toEqual(['Rollcall: remove db here'])
+  })
 })
 
 describe('into Kubernetes', () => {
@@ -332,6 +347,47 @@ describe('into Kubernetes', () => {
       'Cannot export "payroll"',
     ])
     expect(api.writes).toEqual(['POST machines/services', 'POST machines/endpointslices'])
+  })
+
+  test('neither changes nor removes the Services of a mirror with another name', async () => {
+    const { api, start, once, register, endpoints } = await setUp()
+    await register('billing', 'a', 'http://198.51.100.101:80')
+    await register('payroll', 'a', 'http://198.51.100.102:80')
+    const into = ['--only', 'from-rollcall', '--into', 'machines']
+    const west = start(...into, '--export', 'payroll', '--name', 'west')
+    await becomes(() => endpoints('payroll')).toHaveLength(1)
+    west.stop()
+    await west.code
+
+    const east = start(...EXPORT)
+    await said(east, /^Cannot export "payroll"/)
+    await becomes(() => endpoints('billing')).toHaveLength(1)
+    east.stop()
+    await east.code
+    await once('--remove', ...into)
+
+    expect(api.find('services', 'machines/billing')).toBeUndefined()
+    expect(api.find('services', 'machines/payroll')).toBeDefined()
+    expect(endpoints('payroll')).toEqual(['198.51.100.102 true'])
+  })
+
+  test('keeps a slice that another owner has added to its Service', async () => {
+    const { api, start, register, slices, endpoints } = await setUp()
+    await register('billing', 'a', 'http://198.51.100.101:80')
+    start(...EXPORT)
+    await becomes(() => slices('billing')).toHaveLength(1)
+    const [own = expect.unreachable()] = slices('billing')
+    const labels = { ...own.metadata.labels, 'rollcall/owner': 'west' }
+    const metadata = { name: 'added-by-west', namespace: 'machines', labels }
+    api.put('endpointslices', { ...own, metadata })
+
+    await register('billing', 'b', 'http://198.51.100.102:80')
+    await becomes(() => endpoints('billing')).toHaveLength(2)
+    // This write starts only after the previous write has deleted its unused slices.
+    await register('billing', 'c', 'http://198.51.100.103:80')
+    await becomes(() => endpoints('billing')).toHaveLength(3)
+
+    expect(api.find('endpointslices', 'machines/added-by-west')).toBeDefined()
   })
 
   test('leaves a Service alone that somebody else creates just before the write', async () => {

@@ -276,6 +276,20 @@ describe('a machine that disappears', () => {
     expect(s.statuses('h')).toEqual(['dead'])
   })
 
+  test('stays online if only one of its instances in two zones is cancelled', async () => {
+    const s = await setUp({ deadAfterMs: MINUTE_MS })
+    const inZone = (zone: string) => ({ ...MACHINES, id: 'h', zone })
+    const facts = { ...FACTS, hostname: 'h', ttlMs: 10 * MINUTE_MS }
+    s.follow()
+    for (const zone of ['old', 'new']) s.plane.register({ ref: inZone(zone), facts })
+    await s.pass(10_000)
+
+    s.plane.cancel(inZone('old'))
+    await s.pass(2 * MINUTE_MS)
+
+    expect(s.statuses('h')).toEqual(['online'])
+  })
+
   inLongRun(test)('is removed after the configured time, if there is one', async () => {
     const s = await setUp({ removeAfterMs: 60 * MINUTE_MS })
     s.follow()

@@ -105,6 +105,24 @@ test('a present registration wins over an instance of the backup with its place 
   expect(definitions.editsOf(placeOf('taken'))).toEqual({})
 })
 
+test('restores a registration whose id only another principal uses on the same machine', async () => {
+  await using t = await setUp()
+  const { definitions } = t.catalog
+  const registerAs = (principal: string, id: string) => {
+    const definition = { addresses: [], foreign: consul('a'), registrant: `consul ${principal}` }
+    return definitions.put(placeOf(id), definition, { countMax: 100, isForced: false })
+  }
+  await registerAs('shop', 'shop:before')
+  await registerAs('billing', 'billing:before')
+  const file = await backupOf(t.engine)
+  for (const id of idsOf(t.catalog)) await definitions.remove(placeOf(id))
+  await registerAs('shop', 'shop:now')
+
+  await t.restore(file, { withSelfRegistered: true })
+
+  expect(idsOf(t.catalog)).toEqual(['billing:before', 'shop:now'])
+})
+
 test('keeps what is written while the backup is written', async () => {
   await using t = await setUp()
   await using other = await t.another('n2')

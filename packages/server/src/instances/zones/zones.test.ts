@@ -170,6 +170,36 @@ test('an instance whose client moves to another site is listed once, and without
   expect([shown(e1), shown(w1), removed]).toEqual([['west/a own'], ['west/a reachable'], []])
 })
 
+test('a site that holds one id in two zones has a separate copy of each at the other site', () => {
+  const { start, run } = testNodes()
+  const [west, east] = [start('w1', [], WEST), start('e1', ['w1'], { zone: 'east' })]
+  run(10_000)
+  for (const zone of ['rack-1', 'rack-2']) put(west, 'a', { zone })
+  run(50)
+  expect(shown(east).sort()).toEqual(['rack-1/a reachable', 'rack-2/a reachable'])
+
+  west.plane.cancel({ ...WEB, id: 'a', zone: 'rack-2' })
+  run(50)
+
+  expect(shown(east)).toEqual(['rack-1/a reachable'])
+})
+
+test('an instance that two other sites hold stays listed when one of them cancels it', () => {
+  const { start, run } = testNodes()
+  const [west, north] = [start('w1', [], WEST), start('n1', [], { zone: 'north' })]
+  const east = start('e1', ['w1', 'n1'], { zone: 'east' })
+  run(10_000)
+  for (const site of [west, north]) {
+    put(site, 'a', WEST)
+    run(50)
+  }
+
+  north.plane.cancel({ ...WEB, id: 'a', ...WEST })
+  run(50)
+
+  expect(shown(east)).toEqual(['west/a reachable'])
+})
+
 test('the instances of an unreachable zone are marked, hidden after the limit, and return without the ended ones', () => {
   const { e1, e2, w1, run, cut, links } = setUp()
   for (const id of ['a', 'b']) put(w1, id)

@@ -118,6 +118,17 @@ export function leaseContract(kind: EngineKind): void {
     expect(Object.keys(await contentOf(engine))).toEqual(['free'])
   })
 
+  test('the end of a lease keeps a key that is written under another lease at the same time', async () => {
+    const { engine } = await live(kind)
+    const ending = await engine.leases.grant({ ttlMs: 60_000 })
+    const other = await engine.leases.grant({ ttlMs: 60_000 })
+    await doAll(engine, put('ending', 'a', ending.id))
+
+    await Promise.all([doAll(engine, put('other', 'b', other.id)), engine.leases.revoke(ending.id)])
+
+    expect(await contentOf(engine)).toEqual({ other: 'b' })
+  })
+
   test('requests during the end of a lease get consistent answers', async () => {
     const { engine } = await live(kind)
     const leases = await Promise.all(
