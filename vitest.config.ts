@@ -1,6 +1,9 @@
+import { posix } from 'node:path'
+import { normalizePath } from 'vite'
 import { defineConfig, type Plugin } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { omittedFrom } from './scripts/test-runs.ts'
+import { ROOT } from './scripts/run-step.mjs'
+import { omittedFrom, sourceInLongRun } from './scripts/test-runs.ts'
 
 /** Runs at the end of a module. V8 gives fast properties to an object that is used as a prototype. */
 const SETTLE_EXPORTS = `
@@ -45,6 +48,17 @@ const OMITTED = [
   ...(RUN === 'short' || RUN === 'long' ? omittedFrom(RUN) : []),
 ]
 
+/** Removes the tests that `npm test` has run in the same form. They are not declared, so not skipped. */
+const omitRepeatedTests: Plugin = {
+  name: 'omit-repeated-tests',
+  enforce: 'pre',
+  transform(source, id) {
+    if (RUN !== 'long') return null
+    const code = sourceInLongRun(posix.relative(normalizePath(ROOT), id), source)
+    return code === source ? null : { code, map: null }
+  },
+}
+
 const COMMON = {
   exclude: OMITTED,
   setupFiles: ['tests/src/support/seed-properties.ts'],
@@ -60,7 +74,7 @@ const COMMON = {
 /** `npm run mutate` runs them too. */
 export const UNIT_TESTS = {
   ...fromSource,
-  plugins: [plainExports],
+  plugins: [omitRepeatedTests, plainExports],
   test: {
     ...COMMON,
     name: 'unit',
@@ -92,7 +106,7 @@ export default defineConfig({
       UNIT_TESTS,
       {
         ...fromSource,
-        plugins: [plainExports],
+        plugins: [omitRepeatedTests, plainExports],
         test: {
           ...COMMON,
           name: 'simulator',
@@ -101,6 +115,7 @@ export default defineConfig({
       },
       {
         ...fromSource,
+        plugins: [omitRepeatedTests],
         test: {
           ...COMMON,
           // What needs an etcd that runs: real time, and one process of it a file.
@@ -110,6 +125,7 @@ export default defineConfig({
       },
       {
         ...fromSource,
+        plugins: [omitRepeatedTests],
         test: {
           ...COMMON,
           name: 'process',

@@ -1,13 +1,14 @@
 /**
  * Divides the test files between `npm test` and `npm run test:long`. A file is in the short run
- * unless it is listed here. The long run has the listed files, and repeats those that have more
- * seeds, rounds or rows in it.
+ * unless it is listed here. The long run has the listed files. Of the other files, it repeats only
+ * the tests that have other seeds, rounds or rows in it; see `repeated-tests.ts`.
  *
  * @module
  */
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { RUN_DEPENDENT_EXPORTS, withoutRepeatedTests } from './repeated-tests.ts'
 import { ROOT } from './run-step.mjs'
 
 const filesIn = (folder: string, names: string): string[] =>
@@ -72,26 +73,42 @@ export const ONLY_LONG: readonly string[] = [
   ),
 ]
 
-/** `runEngineContract` has a property too. */
-const DEPENDS_ON_RUN = /\b(?:byRun|inLongRun|testSeed|runEngineContract)\b|'fast-check'/
+const DEPENDS_ON_RUN = new RegExp(`\\b(?:${RUN_DEPENDENT_EXPORTS.join('|')})\\b|'fast-check'`)
 
-export function testFiles(): string[] {
+/** Returns the TypeScript files of the packages, tests and tools, relative to the root. */
+export function sourceFiles(): string[] {
   const below = (folder: string): string[] =>
     readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
       const path = `${folder}/${entry.name}`
       if (entry.isDirectory())
         return /^(?:node_modules|dist|\..*)$/.test(entry.name) ? [] : below(path)
-      return path.endsWith('.test.ts') ? [path] : []
+      return path.endsWith('.ts') ? [path] : []
     })
   return ['bench', 'packages', 'scripts', 'tests'].flatMap(below)
 }
 
+export function testFiles(): string[] {
+  return sourceFiles().filter((file) => file.endsWith('.test.ts'))
+}
+
+/** Whether `npm test` omits this test file. */
+export function isOnlyLong(file: string): boolean {
+  return ONLY_LONG.some((start) => file.startsWith(start))
+}
+
+/** Whether the text of a file names something that differs between the two runs. */
+export function mayDependOnRun(file: string): boolean {
+  return DEPENDS_ON_RUN.test(readFileSync(join(ROOT, file), 'utf8'))
+}
+
 /** Returns the test files that a run omits. */
 export function omittedFrom(run: 'short' | 'long'): string[] {
-  const isListed = (file: string): boolean => ONLY_LONG.some((start) => file.startsWith(start))
   return testFiles().filter((file) =>
-    run === 'short'
-      ? isListed(file)
-      : !isListed(file) && !DEPENDS_ON_RUN.test(readFileSync(join(ROOT, file), 'utf8')),
+    run === 'short' ? isOnlyLong(file) : !isOnlyLong(file) && !mayDependOnRun(file),
   )
+}
+
+/** Returns the source of a module as the long run executes it. `file` is relative to the root. */
+export function sourceInLongRun(file: string, source: string): string {
+  return file.endsWith('.test.ts') && !isOnlyLong(file) ? withoutRepeatedTests(source) : source
 }

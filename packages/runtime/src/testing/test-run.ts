@@ -1,6 +1,6 @@
 /**
  * What differs between `npm test` and `npm run test:long`, which sets `TEST_RUN=long`. The long run
- * repeats each test file that uses this module; see `scripts/test-runs.ts`.
+ * repeats each test that uses this module; see `scripts/repeated-tests.ts`.
  *
  * @module
  */
