@@ -98,6 +98,21 @@ export function sumUp(rows) {
 }
 
 /**
+ * Formats the end of the output: the problems, the table, and `N passed, N failed` as the last line.
+ *
+ * @param {readonly Row[]} rows
+ * @param {number} totalMs
+ */
+export function formatSummary(rows, totalMs) {
+  const { passed, failed } = sumUp(rows)
+  return [
+    ...rows.flatMap(({ theme, problems }) => problems.map((problem) => `${theme}: ${problem}`)),
+    `\n${formatTable(rows, totalMs)}\n`,
+    `${passed} passed, ${failed} failed`,
+  ].join('\n')
+}
+
+/**
  * Formats a table with a line for each theme and one for the total.
  *
  * @param {readonly Row[]} rows

@@ -7,19 +7,19 @@
  *
  * @module
  */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { Child, describeEnd, stopRequests } from './child.mjs'
-import { ROOT, StepFailure, formatSeconds } from './run-step.mjs'
+import { stopRequests } from './child.mjs'
+import { ROOT, StepFailure } from './run-step.mjs'
+import { announce, runThemes } from './run-themes.mjs'
 import { setUp } from './setup.mjs'
-import { formatTable, sumUp, tallyCheck, tallyTests } from './tally.mjs'
-import { reportOf, selectThemes, themesOf } from './themes.mjs'
+import { formatSummary, sumUp, tallyCheck } from './tally.mjs'
+import { selectThemes, themesOf } from './themes.mjs'
 
 // Stops a hanging theme, so that the summary is printed. The long run on two cores takes less than
 // half of this; the rest is for slow machines.
 const BUDGET_MS = 70 * 60_000
-const STOP_WITHIN_MS = 10_000
 const RUN = process.argv[2] === '--long' ? 'long' : 'short'
 
 process.exitCode = await main()
@@ -38,17 +38,7 @@ async function main() {
       afterMs: leftMs,
       reason: `the end of the ${BUDGET_MS / 60_000} minutes`,
     })
-    // The downloads run beside the first stages, which do not need them.
-    const programs = selected.flatMap(({ needs = [] }) => needs)
-    const fetched =
-      programs.length > 0 ? runToEnd({ args: ['scripts/setup.mjs', ...programs] }, stop) : undefined
-    const run = async (/** @type {import('./themes.mjs').Theme} */ theme) => {
-      if (theme.needs) await fetched
-      return runTheme(theme, stop)
-    }
-    for (const stage of new Set(selected.map((theme) => theme.stage))) {
-      rows.push(...(await Promise.all(selected.filter((theme) => theme.stage === stage).map(run))))
-    }
+    rows.push(...(await runThemes(selected, { run: RUN, stop })))
   }
   return close(rows)
 }
@@ -68,78 +58,12 @@ function runSetup() {
   }
 }
 
-/**
- * @param {import('./themes.mjs').Theme} theme
- * @param {AbortSignal} stop
- * @returns {Promise<import('./tally.mjs').Row>}
- */
-async function runTheme(theme, stop) {
-  announce(theme.name)
-  const sinceMs = performance.now()
-  // Remove the report of an earlier run, which must not be counted.
-  rmSync(join(ROOT, reportOf(theme.name)), { force: true })
-  mkdirSync(dirname(join(ROOT, reportOf(theme.name))), { recursive: true })
-  const { how, isPassed } = stop.aborted
-    ? { how: `no start: ${String(stop.reason)}`, isPassed: false }
-    : await runToEnd(theme, stop)
-  const tally =
-    theme.kind === 'check'
-      ? tallyCheck(how, isPassed)
-      : tallyTests(readReport(theme.name), how, isPassed)
-  const row = { theme: theme.name, durationMs: performance.now() - sinceMs, ...tally }
-  const verdict = tally.failed === 0 ? 'passed' : 'FAILED'
-  console.log(`${theme.name}: ${verdict} in ${formatSeconds(row.durationMs)}`)
-  return row
-}
-
-/**
- * @param {Pick<import('./themes.mjs').Theme, 'args'>} theme
- * @param {AbortSignal} stop
- */
-async function runToEnd(theme, stop) {
-  const runner = new Child({
-    args: theme.args,
-    env: { ...process.env, TEST_RUN: RUN },
-    stdin: 'ignore',
-    stdout: 'inherit',
-  })
-  const halt = () => {
-    void runner.stop({ graceMs: STOP_WITHIN_MS, to: 'group' })
-  }
-  stop.addEventListener('abort', halt, { once: true })
-  const end = await runner.ended
-  stop.removeEventListener('abort', halt)
-  runner.killGroup() // processes that a test left running would disturb the next theme
-  const how = stop.aborted ? String(stop.reason) : describeEnd(end)
-  return { how, isPassed: end.code === 0 && !stop.aborted }
-}
-
-/** @param {string} name */
-function readReport(name) {
-  try {
-    const text = readFileSync(join(ROOT, reportOf(name)), 'utf8')
-    return /** @type {import('./tally.mjs').VitestReport} */ (JSON.parse(text))
-  } catch {
-    return undefined // missing or incomplete, which the tally counts as a failure
-  }
-}
-
 /** @param {readonly import('./tally.mjs').Row[]} rows */
 function close(rows) {
-  const { passed, failed } = sumUp(rows)
-  const summary = [
-    ...rows.flatMap(({ theme, problems }) => problems.map((problem) => `${theme}: ${problem}`)),
-    `\n${formatTable(rows, performance.now())}\n`,
-    `${passed} passed, ${failed} failed`,
-  ].join('\n')
+  const summary = formatSummary(rows, performance.now())
   console.log(`\n${summary}`)
   // CI repeats that of the short run after the long one.
   mkdirSync(join(ROOT, '.cache/test'), { recursive: true })
   writeFileSync(join(ROOT, `.cache/test/${RUN}.txt`), `${summary}\n`)
-  return failed === 0 ? 0 : 1
-}
-
-/** @param {string} name */
-function announce(name) {
-  console.log(`\n── ${name} ${'─'.repeat(Math.max(0, 60 - name.length))}`)
+  return sumUp(rows).failed === 0 ? 0 : 1
 }

@@ -50,6 +50,17 @@ const tests = (name, group, ...options) => ({
   ],
 })
 
+/**
+ * Returns a theme that runs these test files, whichever projects they belong to.
+ *
+ * @param {readonly string[]} files
+ * @returns {Theme}
+ */
+export function themeOfFiles(files) {
+  const { args, ...theme } = tests('tests', 'tests', ...files)
+  return { ...theme, args: args.filter((arg) => !arg.startsWith('--project=')) }
+}
+
 /** The code of these files depends on how Node.js reads HTTP/1 and HTTP/2. */
 const ON_EACH_NODE = [
   'http/fast-path/fast-connection.property',
