@@ -302,6 +302,8 @@ test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(
     await walkGrpc(t, kind)
     await askForMachines(t)
     await askForIncomplete(t)
+    // Under the default policy, only a request that names a data centre reads the names of the sites.
+    await t.ask('GET /v1/status/leader?dc=west', as('root'))
     expect.soft(ROWS.filter((row) => !t.used.has(row))).toEqual([])
     expect([...fast]).toEqual(
       expect.arrayContaining([
