@@ -131,6 +131,7 @@ const GROUPS: Table<Client['groups']> = {
   report: [_, _, SIGNAL],
   saveCheckpoint: [_, only('shard', 'token', 'data', 'sequence'), SIGNAL],
   checkpoint: [_, _, READ],
+  deleteCheckpoint: [_, _, WRITE],
 }
 
 const NAMESPACES: Table<Client['namespaces']> = {

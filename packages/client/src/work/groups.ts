@@ -194,6 +194,12 @@ export class Groups {
     const answer = await this.#calls.read(line, { params: { name: group, shard } }, options)
     return answer.status === 204 ? undefined : fromBase64(answer.body.dataBase64)
   }
+
+  /** Deletes the checkpoint of a shard, if it has one. A current owner can save a new one. */
+  async deleteCheckpoint(group: string, shard: string, options: WriteOptions = {}): Promise<void> {
+    const line = 'DELETE /groups/{name}/shards/{shard}/checkpoint'
+    await this.#calls.write(line, { params: { name: group, shard } }, options)
+  }
 }
 
 function paramsOf({ group, member }: MemberAt): { name: string; member: string } {

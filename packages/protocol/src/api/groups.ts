@@ -141,7 +141,7 @@ In a cluster, the lease needs a ttl of at least 5 seconds.`,
   'PUT /groups/{name}/shards/{shard}/checkpoint': {
     id: 'saveCheckpoint',
     summary: 'Store up to 64 KiB for the next owner of a shard',
-    description: `A member may store checkpoints until it has released the shard or has left. \`not_holder\` means that it does not have the shard with this token. A checkpoint is deleted when its shard leaves the count or list of the group, or 7 days after its instance or machine has gone.
+    description: `A member may store checkpoints until it has released the shard or has left. \`not_holder\` means that it does not have the shard with this token. A checkpoint is deleted when its shard leaves the count or list of the group, when its instance is cancelled or its machine is removed, or 7 days after the instance or machine has expired.
 With a growing number in the header \`X-Rollcall-Sequence\`, a request that arrives late does not overwrite a later one.`,
     needs: 'write coordination',
     params: OF_SHARD,
@@ -162,6 +162,18 @@ With a growing number in the header \`X-Rollcall-Sequence\`, a request that arri
     params: OF_SHARD,
     query: FRESHNESS,
     answers: { 200: CheckpointView, 204: null },
+    errors: ['group_not_found'],
+    example: { path },
+  },
+  'DELETE /groups/{name}/shards/{shard}/checkpoint': {
+    id: 'deleteCheckpoint',
+    summary: 'Delete the checkpoint of a shard',
+    description:
+      'The next owner of the shard starts without a checkpoint. A member that has the shard now is not interrupted, and can save a new one. The request also succeeds if there is no checkpoint.',
+    needs: 'write coordination',
+    isKeyed: true,
+    params: OF_SHARD,
+    answers: { 204: null },
     errors: ['group_not_found'],
     example: { path },
   },

@@ -1,3 +1,4 @@
+import { start } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { openRegistry } from '../../testing/registry.ts'
 
@@ -47,6 +48,27 @@ test('creates, shows, changes and deletes a group', async () => {
   expect(await lines('delete', 'g', '--force')).toEqual(['Deleted group g.'])
   const unknown = await s.run(['group', 'get', 'g'])
   expect([unknown.code, unknown.err]).toEqual([3, [expect.stringContaining('rollcall group put')]])
+})
+
+test('deletes the checkpoint of a shard', async () => {
+  await using s = await openRegistry()
+  await s.t.api('PUT /groups/g', {
+    body: { source: { shards: [{ id: 'shop/db-1' }] }, debounceMs: 0 },
+  })
+  await using _coordinating = start(s.t.coordinator)
+  const { text: lease } = await s.run(['lease', 'grant', '--ttl', '60s'])
+  const { inc } = (await s.t.api('PUT /groups/g/members/w1', { body: { lease: Number(lease) } }))
+    .body
+  await s.t.catalog.clock.advance(2_000)
+  const [shard] = (await s.t.api('GET /groups/g/shards')).body['shards'] as { token: number }[]
+  const at = '/groups/g/shards/shop%2Fdb-1/checkpoint'
+  await s.t.api(`PUT ${at}`, {
+    body: { member: 'w1', inc, token: shard?.token, dataBase64: 'MQ==' },
+  })
+  expect((await s.t.api(`GET ${at}`)).status).toBe(200)
+  const { code, out } = await s.run(['group', 'delete-checkpoint', 'g', 'shop/db-1'])
+  expect([code, out]).toEqual([0, ['Shard shop/db-1 of group g has no checkpoint now.']])
+  expect((await s.t.api(`GET ${at}`)).status).toBe(204)
 })
 
 test('needs exactly one source of shards', async () => {

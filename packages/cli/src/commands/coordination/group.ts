@@ -49,6 +49,7 @@ export function addGroup(program: Command, context: CommandContext): void {
   addList(group, context)
   addDrain(group, context)
   addScale(group, context)
+  addDeleteCheckpoint(group, context)
   addDelete(group, context)
 }
 
@@ -90,6 +91,18 @@ function addDrain(group: Command, context: CommandContext): void {
     const state = call.flags.undo ? 'active' : 'draining'
     await call.client.groups.edit({ group: name, member }, { state })
     call.print({ name, member, state }, `${member} is ${state}.`)
+  })
+}
+
+function addDeleteCheckpoint(group: Command, context: CommandContext): void {
+  const command = group
+    .command('delete-checkpoint')
+    .description('delete the checkpoint of a shard, so that its next owner starts without one')
+    .argument('<name>')
+    .argument('<shard>')
+  setAction(command, context, async (call: Call, name: string, shard: string) => {
+    await call.client.groups.deleteCheckpoint(name, shard)
+    call.print({ name, shard }, `Shard ${shard} of group ${name} has no checkpoint now.`)
   })
 }
 

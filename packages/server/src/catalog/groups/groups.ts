@@ -148,6 +148,27 @@ export class Groups {
     return saveCheckpoint(this.#parts, request)
   }
 
+  /** Deletes the checkpoint of a shard, if it has one. An owner of the shard can save a new one. */
+  deleteCheckpoint(
+    name: string,
+    shard: string,
+    { idempotency }: WriteOptions = {},
+  ): Promise<Written> {
+    const attempt = async (receipt: readonly Operation[]) => {
+      // The checkpoint may have been saved through a node with a later view.
+      await this.#core.readable({ consistency: 'linearizable' })
+      const { checkpoints, specRevision } = this.get(name)
+      const key = groupPartKey(name, 'checkpoint', shard)
+      const deletion: Operation[] = checkpoints.has(shard) ? [{ kind: 'delete', key }] : []
+      const revision = await commitOrLose(this.#core, {
+        compares: [unchanged(groupSpecKey(name), specRevision)],
+        then: [...deletion, ...receipt],
+      })
+      return revision instanceof Lost ? revision : { revision }
+    }
+    return writeGroup(this.#parts, { group: name, idempotency, attempt })
+  }
+
   /** Writes the next publication of a group. Resolves false if another coordinator was faster. */
   async publish(name: string, publication: Publication): Promise<boolean> {
     const commit = publicationOf(name, this.get(name), publication)

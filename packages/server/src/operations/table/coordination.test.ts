@@ -141,6 +141,12 @@ async function groups(t: TestNode, { own, foreign }: Leases): Promise<Cases> {
       needs: WRITE,
       cost: { writes: 0, isUnrated: true, coordinationBytes: RECORD_BYTES + 4 },
     },
+    'catalog.groups.deleteCheckpoint': {
+      args: ['pay', '0'],
+      needs: WRITE,
+      audit: lineOf('0'),
+      cost: 'removal',
+    },
     'catalog.groups.members.join': [
       { args: [{ ...joining, group: 'pay-db' }], as: WRITE, lacks: ofSource[1] },
       { ...joined, args: [{ ...joining, lease: foreign }], fails: 'lease_lost' },

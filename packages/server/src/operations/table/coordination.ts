@@ -57,6 +57,7 @@ const groups = {
   }),
   delete: removes(oneName),
   saveCheckpoint: writesRoutinely(group, { cost: costOfCheckpoint }),
+  deleteCheckpoint: removes(oneName, { audit: ([name, id]) => [{ name, id }] }),
   get: reads(oneName, readableGroup),
   drainsOf: reads(oneName),
   subscribe: reads(oneName),

@@ -107,6 +107,27 @@ test('a checkpoint is stored by the owner of a shard only, and read by the next 
   expect([old.status, old.body['code']]).toEqual([409, 'not_holder'])
 })
 
+test('an operator deletes the checkpoint of one shard, and its owner can save again', async () => {
+  await using t = await setUp()
+  await using _coordinating = start(t.coordinator)
+  const inc = await t.join('a')
+  await t.pass(2_000)
+  const [shard] = (await t.poll('a', inc)).body['shards'] as { token: number }[]
+  const body = { member: 'a', inc, token: shard?.token, dataBase64: 'MQ==' }
+  const [first, second] = ['/groups/g/shards/0/checkpoint', '/groups/g/shards/1/checkpoint']
+  for (const at of [first, second]) await t.api(`PUT ${at}`, { body })
+  const once = { headers: { 'idempotency-key': 'delete-checkpoint-0' } }
+  expect((await t.api(`DELETE ${first}`, once)).status).toBe(204)
+  expect((await t.api(`GET ${first}`)).status).toBe(204)
+  expect((await t.api(`GET ${second}`)).status).toBe(200)
+  expect((await t.api(`DELETE ${first}`)).status).toBe(204)
+  await t.api(`PUT ${first}`, { body })
+  expect((await t.api(`DELETE ${first}`, once)).status).toBe(204)
+  expect((await t.api(`GET ${first}`)).status).toBe(200)
+  const unknown = await t.api('DELETE /groups/other/shards/0/checkpoint')
+  expect([unknown.status, unknown.body['code']]).toEqual([404, 'group_not_found'])
+})
+
 test('a member that has left or lost its lease is told so, also while it waits', async () => {
   await using t = await setUp()
   const inc = await t.join('a')

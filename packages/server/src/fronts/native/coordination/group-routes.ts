@@ -40,6 +40,13 @@ export const groupRoutes: Routes = async (app, options) => {
     return checkpoint ? { token: checkpoint.token, dataBase64: checkpoint.dataBase64 } : NO_CONTENT
   })
 
+  route(app, 'DELETE /groups/{name}/shards/{shard}/checkpoint', async (request, reply) => {
+    const { name, shard } = request.params
+    const how = { idempotency: idempotencyOf(request) }
+    tellWritten(reply, await request.operations.catalog.groups.deleteCheckpoint(name, shard, how))
+    return NO_CONTENT
+  })
+
   route(app, 'PUT /groups/{name}', async ({ operations, params: { name }, query, body }, reply) => {
     const { created } = await commit(reply, (how) =>
       operations.catalog.groups.put(name, specOf(body), { ifRevision: query.ifRevision, ...how }),
