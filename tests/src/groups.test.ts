@@ -6,7 +6,7 @@
 
 import { connect, type Registry } from '@rollcall/client'
 import { silentLog } from '@rollcall/runtime'
-import { freePort, TcpProxy, until } from '@rollcall/runtime/testing'
+import { freePort, inLongRun, TcpProxy, until } from '@rollcall/runtime/testing'
 import { EtcdMembers } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { ShardWorkers } from './support/shard-workers.ts'
@@ -73,7 +73,7 @@ test('on etcd, another node continues when the coordinator dies while an instanc
   const shared = ['--etcd', etcd.endpoints.join(','), '--id']
   await using first = await startServer({ args: [...shared, 'n1'] })
   await using registry = connect({ server: first.url, log: silentLog })
-  // Nodes that meet without any instance mark their lists as incomplete, and remove no shard for 90 s.
+  // Nodes that meet without any instance mark their lists as incomplete for 90 s.
   await register(registry)
   const peers = ['--peers', first.url.replace('http://', '')]
   await using second = await startServer({ args: [...shared, 'n2', ...peers] })
@@ -101,4 +101,44 @@ test('on etcd, another node continues when the coordinator dies while an instanc
     [],
   )
   expect(workers.overlaps()).toEqual([])
+})
+
+inLongRun(test)('a cancel at a node that does not coordinate deletes the checkpoint', async () => {
+  await using etcd = await EtcdMembers.start({ members: 1 })
+  const shared = ['--etcd', etcd.endpoints.join(','), '--id']
+  await using first = await startServer({ args: [...shared, 'n1'] })
+  const peers = ['--peers', first.url.replace('http://', '')]
+  await using second = await startServer({ args: [...shared, 'n2', ...peers] })
+  await using registry = connect({ server: first.url, log: silentLog })
+  const { groups, leases } = registry.client
+  await register(registry)
+  await groups.put('g', { source: { service: 'task' } })
+  const { id: lease } = await leases.grant({ ttlMs: 600_000 })
+  const joined = await groups.join({ group: 'g', member: 'w' }, { lease })
+  const tokenOf = async (shard: string): Promise<number | undefined> => {
+    const assignment = await groups.assignment(joined)
+    if (assignment) await groups.acknowledge(joined, assignment.generation)
+    return assignment?.shards.find(({ id }) => id === shard)?.token
+  }
+  for (const shard of ['a', 'b']) {
+    const token = await until(`shard ${shard} is granted`, () => tokenOf(shard))
+    await groups.saveCheckpoint(joined, { shard, token, data: '42' })
+  }
+
+  const { coordinator } = await groups.get('g')
+  await using other = connect({
+    server: (coordinator === 'n1' ? second : first).url,
+    log: silentLog,
+  })
+  const ref = { service: 'task', id: 'a' }
+  await other.client.cancel(ref)
+  await until('the shard is revoked', async () => (await tokenOf('a')) === undefined || undefined)
+  await other.client.register(ref, { addresses: ['http://127.0.0.2:80'] })
+  await until('the successor has an owner', () => tokenOf('a'))
+  expect(await groups.checkpoint('g', 'a')).toBeUndefined()
+
+  expect(await groups.checkpoint('g', 'b')).toHaveLength(2)
+  await other.client.groups.deleteCheckpoint('g', 'b')
+  expect(await other.client.groups.checkpoint('g', 'b')).toBeUndefined()
+  await other.client.groups.deleteCheckpoint('g', 'without-checkpoint')
 })

@@ -52,6 +52,7 @@ export {
 export { failingOf, reportOf, type GroupEntry, type WorkerEntry } from './groups/group-table.ts'
 export type { Groups } from './groups/groups.ts'
 export { AbsentCheckpoints, keptByOthers, type AbsentRoom } from './groups/absent-checkpoints.ts'
+export { CancelledShards } from './groups/cancelled-shards.ts'
 export { Demand } from './groups/desired-members.ts'
 export {
   plan,

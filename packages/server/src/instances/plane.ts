@@ -15,6 +15,7 @@ import {
 } from '@rollcall/protocol'
 import { cancelAnywhere, remotesOf, shipped } from './writes/anywhere.ts'
 import { cancel } from './writes/cancel.ts'
+import { Cancels } from './reads/cancels.ts'
 import { gapOf, type Gap } from './reads/completeness.ts'
 import type { AnyChangeListener, ChangeListener } from './changes/change-feed.ts'
 import { SLICE_MS, TICK_MS } from './constants.ts'
@@ -68,6 +69,7 @@ export class InstancePlane implements Actor {
   readonly timeline: Timeline
   readonly persistent: PersistentRecords
   readonly names: ServiceNames
+  readonly cancels: Cancels
   /** The state, for the other parts of the plane. */
   readonly core: PlaneCore
   /** A sweep that needs more than one turn of the event loop. */
@@ -83,6 +85,7 @@ export class InstancePlane implements Actor {
     this.core = core
     this.persistent = new PersistentRecords(core)
     this.names = new ServiceNames(core)
+    this.cancels = new Cancels(core)
     this.timeline = new Timeline(options)
   }
 

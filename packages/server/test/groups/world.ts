@@ -8,6 +8,7 @@
 import { hasCode } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
 import { work, type OwnShard, type WorkShard } from '../../../client/src/work/work.ts'
+import { evictOrHide } from '../../src/instances/liveness/lapse.ts'
 import type { SimProcess } from '../../src/testing/simulation/sim-process.ts'
 import type { RunResult } from '../totals.ts'
 import { connect } from './client.ts'
@@ -135,9 +136,10 @@ class GroupWorld {
           const { instances } = this.#store
           const id = network.pick(this.#discovered)
           this.#note(`shard ${id} disappears, and ${name} is not affected`)
-          // An earlier fault may have cancelled it.
+          // An earlier fault may have evicted it.
           instances.register({ id })
-          instances.plane.cancel(instances.ref({ id }))
+          const entry = instances.entry({ id })
+          if (entry) evictOrHide(instances.plane.core, entry)
           later(() => instances.register({ id }))
         },
       }),

@@ -41,7 +41,7 @@ test('the last save of a machine that has disappeared waits for its return', asy
   t.instances.register({ id: 'm' })
   await t.pass(300, a)
   const token = t.assignmentOf(a)?.shards.get('m')?.token ?? 0
-  t.instances.plane.cancel(t.instances.ref({ id: 'm' }))
+  t.instances.run(2 * MINUTE_MS)
   await t.pass(300)
   expect(t.assignmentOf(a)?.revoking.has('m')).toBe(true)
   await t.groups.saveCheckpoint({ ...a, shard: 'm', token, data: Buffer.from('last') })
@@ -71,6 +71,8 @@ test('a checkpoint that replaces another causes no new plan', async () => {
 test('an idle group deletes the checkpoint after a week', async () => {
   for (const source of [{ service: 'web' }, { machines: 'pool' }, { sentinel: '*' }]) {
     await using t = await setUp(source)
+    await t.catalog.machines.register('m', { status: 'dead' })
+    await t.pass(1_500)
     await t.store(['m'])
     await t.keptAfter(0)
     const { changes } = t.groups.get('g')

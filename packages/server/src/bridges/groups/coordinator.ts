@@ -1,6 +1,6 @@
 /**
- * Assigns the shards of all worker groups. Each look compares the current states and does not
- * depend on events, so another node can continue at any time.
+ * Assigns the shards of all worker groups. Each look compares the current states, so another node
+ * can continue at any time. Events only add the cancels that a new registration has already replaced.
  *
  * ```
  *     members, acks ──▶ catalog ─┐
@@ -31,6 +31,7 @@ import {
   type ShardShares,
   type Unassigned,
 } from '../../catalog/index.ts'
+import { RecentCancels, type CancelledInstance } from './recent-cancels.ts'
 import { GroupSchedule, planGroup, specOf, type LimitedList } from './schedule.ts'
 import { Seat, type SeatOptions } from './seat.ts'
 import { ShardLists, type ShardListsOptions } from './shard-lists.ts'
@@ -69,6 +70,11 @@ interface Decided extends GroupPlan, Pick<LimitedList, 'isComplete'> {
   readonly forgotten: readonly string[]
 }
 
+/** What a round over all groups has found for one of them. */
+interface Round extends Pick<AbsentRoom, 'others'> {
+  readonly cancels: readonly CancelledInstance[]
+}
+
 const LOOK_EVERY_MS = 100
 /** After a plan with more shards, other work gets a turn. */
 const LARGE_PLAN = 1_000
@@ -79,6 +85,7 @@ export class GroupCoordinator implements Actor {
   readonly #options: GroupCoordinatorOptions
   readonly #seat: Seat
   readonly #lists: ShardLists
+  readonly #cancels: RecentCancels
   readonly #log: Logger
   /** Begins anew when another node has coordinated, or when the view was built anew. */
   #schedules = new WeakMap<GroupEntry, GroupSchedule>()
@@ -90,6 +97,7 @@ export class GroupCoordinator implements Actor {
     const { instances, catalog, clock, log } = options
     this.#options = options
     this.#lists = new ShardLists(options)
+    this.#cancels = new RecentCancels(instances)
     this.#log = withoutRepeats(log, clock)
     this.#seat = new Seat({
       ...options,
@@ -105,7 +113,9 @@ export class GroupCoordinator implements Actor {
 
   /** Assigns shards until `signal` aborts. Rejects only for bugs. */
   run(signal: AbortSignal): Promise<void> {
-    return together(this.#seat, { run: (either) => this.#coordinate(either) }).run(signal)
+    const stopFollowing = this.#cancels.follow(() => this.#seat.isOwn)
+    const actor = together(this.#seat, { run: (either) => this.#coordinate(either) })
+    return actor.run(signal).finally(stopFollowing)
   }
 
   /** Returns what this node would plan now, and the shards that have no owner until then. */
@@ -142,6 +152,7 @@ export class GroupCoordinator implements Actor {
   async #coordinate(signal: AbortSignal): Promise<void> {
     const { clock, catalog } = this.#options
     while (await clock.sleep(LOOK_EVERY_MS, signal)) {
+      const cancelsOf = this.#cancels.take()
       if (!this.#seat.isOwn) {
         this.#schedules = new WeakMap()
         continue
@@ -151,18 +162,20 @@ export class GroupCoordinator implements Actor {
       const keptBy = (group: GroupEntry) => this.#schedules.get(group)?.absentBytes ?? 0
       const othersThan = keptByOthers(groups.map(([, group]) => keptBy(group)))
       for (const [name, group] of groups) {
-        const planned = await this.#look(name, group, othersThan(keptBy(group)))
+        // The group may have been deleted while an earlier one was planned.
+        if (!group.spec) continue
+        const round = { others: othersThan(keptBy(group)), cancels: cancelsOf(group.spec.source) }
+        const planned = await this.#look(name, group, round)
         if (planned > LARGE_PLAN && !(await clock.sleep(0, signal))) return
       }
     }
   }
 
   /** Returns the number of shards that were planned. */
-  async #look(name: string, group: GroupEntry, others: AbsentRoom['others']): Promise<number> {
+  async #look(name: string, group: GroupEntry, { others, cancels }: Round): Promise<number> {
     const { clock, catalog, limits } = this.#options
-    // The group may have been deleted while an earlier one was planned.
-    if (!group.spec) return 0
     const schedule = getOrAdd(this.#schedules, group, () => new GroupSchedule(catalog.groups))
+    schedule.noteCancels(cancels)
     try {
       const list = this.#listOf(group)
       const next = schedule.next(group, list, clock.monotonicMs())
@@ -171,7 +184,8 @@ export class GroupCoordinator implements Actor {
       const nowMs = clock.monotonicMs()
       const members = schedule.desiredMembers(group, planned, nowMs)
       const room = () => ({ others, spareBytes: limits.spareCoordinationBytes(name) })
-      const forgotten = schedule.forgotten(group, planned, { room, nowMs })
+      const isCancelled = (shard: string) => this.#lists.isCancelled(specOf(group).source, shard)
+      const forgotten = schedule.forgotten(group, planned, { room, isCancelled, nowMs })
       await this.#publish(name, group, { ...planned, members, forgotten })
       return next.total
     } catch (error) {

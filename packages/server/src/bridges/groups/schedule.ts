@@ -6,6 +6,7 @@
 
 import {
   AbsentCheckpoints,
+  CancelledShards,
   Demand,
   fixedCount,
   plan,
@@ -16,6 +17,7 @@ import {
   type GroupPlan,
   type PlanRequest,
 } from '../../catalog/index.ts'
+import type { CancelledInstance } from './recent-cancels.ts'
 import type { ShardList } from './shard-lists.ts'
 
 /** Every group is planned again after this time, in case something was missed, and to expire checkpoints. */
@@ -24,6 +26,13 @@ const RETRY_MS = 1_000
 
 /** The shards of a group, and how many of them may get an owner. */
 export type LimitedList = ShardList & { readonly quota: number }
+
+interface Forgetting {
+  readonly room: () => AbsentRoom
+  /** See `ShardLists.isCancelled`. */
+  readonly isCancelled: (shard: string) => boolean
+  readonly nowMs: number
+}
 
 /** What a node remembers of a group while it coordinates. */
 export class GroupSchedule {
@@ -40,6 +49,9 @@ export class GroupSchedule {
   /** When this node first saw that a membership had ended. */
   readonly #endedAtMs = new Map<number, number>()
   readonly #absent = new AbsentCheckpoints()
+  /** The first cancel of each shard since the last plan. */
+  readonly #cancels = new Map<string, CancelledInstance>()
+  readonly #cancelled = new CancelledShards()
   readonly #demand = new Demand()
   readonly #groups: Pick<Groups, 'isRenewable'>
 
@@ -52,6 +64,11 @@ export class GroupSchedule {
     return this.#absent.keptBytes
   }
 
+  /** Collects cancels for the next plan, so that a program can restart within the debounce. */
+  noteCancels(cancels: readonly CancelledInstance[]): void {
+    for (const one of cancels) if (!this.#cancels.has(one.shard)) this.#cancels.set(one.shard, one)
+  }
+
   /**
    * Returns a plan if one is due. Changes of settings, members and shards are collected for a while.
    * Acknowledgements are not delayed.
@@ -59,7 +76,7 @@ export class GroupSchedule {
   next(group: GroupEntry, list: LimitedList, nowMs: number): GroupPlan | undefined {
     this.#noteEnded(group, nowMs)
     const seen = `${group.inputs} ${list.version} ${list.isComplete}`
-    if (seen !== this.#inputs) {
+    if (seen !== this.#inputs || this.#cancels.size > 0) {
       this.#inputs = seen
       this.#planAtMs ??= nowMs + specOf(group).debounceMs
     }
@@ -68,7 +85,9 @@ export class GroupSchedule {
     if (this.#planAtMs === undefined ? !hasNews : nowMs < this.#planAtMs) return undefined
     this.#planAtMs = undefined
     this.#planned = group.changes
-    const next = planGroup(group, list, (inc) => nowMs - (this.#endedAtMs.get(inc) ?? nowMs))
+    this.#reviewCancels(group)
+    const remaining = { ...list, omitted: this.#cancelled.ending }
+    const next = planGroup(group, remaining, (inc) => nowMs - (this.#endedAtMs.get(inc) ?? nowMs))
     this.#againAtMs = nowMs + Math.min(next.againInMs ?? RECONCILE_MS, RECONCILE_MS)
     this.#tightQuota = next.admitted < next.total ? list.quota : Infinity
     return next
@@ -98,18 +117,29 @@ export class GroupSchedule {
   forgotten(
     group: GroupEntry,
     { absent, isComplete }: Pick<GroupPlan, 'absent'> & Pick<ShardList, 'isComplete'>,
-    { room, nowMs }: { readonly room: () => AbsentRoom; readonly nowMs: number },
+    { room, isCancelled, nowMs }: Forgetting,
   ): readonly string[] {
     // A shard leaves a count or a list only because a user has removed it.
     const isFixed = fixedCount(specOf(group).source) !== undefined
-    this.#absent.note(isFixed ? [] : absent, group.checkpoints, nowMs)
-    if (isFixed) return absent
-    return isComplete && !this.#absent.isEmpty ? this.#absent.forget(room(), nowMs) : []
+    if (isComplete) for (const shard of absent) if (isCancelled(shard)) this.#cancelled.add(shard)
+    const isEnded = (shard: string): boolean => isFixed || this.#cancelled.ending.has(shard)
+    const waiting = absent.filter((shard) => !isEnded(shard))
+    this.#absent.note(waiting, group.checkpoints, nowMs)
+    const expired = isComplete && !this.#absent.isEmpty ? this.#absent.forget(room(), nowMs) : []
+    return [...absent.filter(isEnded), ...expired]
   }
 
   /** Plans again soon, because the last plan was not stored. */
   retry(nowMs: number): void {
     this.#againAtMs = nowMs + RETRY_MS
+  }
+
+  #reviewCancels(group: GroupEntry): void {
+    for (const { shard, hasRestarted } of this.#cancels.values()) {
+      if (!hasRestarted()) this.#cancelled.add(shard)
+    }
+    this.#cancels.clear()
+    this.#cancelled.settle(group)
   }
 
   #noteEnded(group: GroupEntry, nowMs: number): void {
@@ -124,13 +154,13 @@ export class GroupSchedule {
 /** Plans the shards of a group in the view. */
 export function planGroup(
   group: GroupEntry,
-  { shards, isComplete, quota }: LimitedList,
+  { shards, isComplete, quota, omitted = [] }: LimitedList & Pick<PlanRequest, 'omitted'>,
   endedForMs: PlanRequest['endedForMs'],
 ): GroupPlan {
   const { members, assignments, acks, checkpoints } = group
   const generation = group.published?.generation ?? 0
   const state = { spec: specOf(group), generation, members, assignments, acks, checkpoints }
-  return plan({ state, shards, isComplete, quota, endedForMs })
+  return plan({ state, shards, isComplete, quota, omitted, endedForMs })
 }
 
 export function specOf({ spec }: GroupEntry): GroupSpec {

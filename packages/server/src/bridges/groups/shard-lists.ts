@@ -5,7 +5,7 @@
  * @module
  */
 
-import { unlessCode } from '@rollcall/protocol'
+import { MACHINE_SERVICE, unlessCode } from '@rollcall/protocol'
 import { getOrAdd, type Clock } from '@rollcall/runtime'
 import {
   HOSTNAME,
@@ -17,12 +17,13 @@ import {
 } from '../../catalog/index.ts'
 import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
 import type { SentinelDirectory } from '../sentinel/directory.ts'
-import type { SentinelMachine } from '../sentinel/machine.ts'
+import { SENTINEL_ENV, type SentinelMachine } from '../sentinel/machine.ts'
 
 export interface ShardListsOptions {
-  readonly instances: Pick<InstancePlane, 'snapshot' | 'gap' | 'place'>
+  readonly instances: Pick<InstancePlane, 'snapshot' | 'cancels' | 'gap' | 'gapToPeers' | 'place'>
   readonly catalog: Pick<Catalog, 'readNow'> & {
     readonly resources: Pick<Catalog['resources'], 'list'>
+    readonly machines: Pick<Catalog['machines'], 'find'>
   }
   readonly sentinel: Pick<SentinelDirectory, 'live' | 'isCertain' | 'version'>
   readonly clock: Pick<Clock, 'monotonicMs'>
@@ -71,6 +72,29 @@ export class ShardLists {
     const { revision, own: shown } = instances.snapshot({ env, service })
     const shards = instanceShards(shown, affinity)
     return { version: revision, isComplete: instances.gap === undefined, shards }
+  }
+
+  /** Whether a shard that a complete list lacks was cancelled or removed, instead of having expired. */
+  isCancelled(source: GroupSpec['source'], shard: string): boolean {
+    const { instances, catalog } = this.#options
+    const { cancels, gap, place } = instances
+    if ('service' in source) {
+      return cancels.has({ env: source.env ?? place.env, service: source.service, id: shard })
+    }
+    if ('sentinel' in source) {
+      // The name of an application may contain a slash, but the address of a machine cannot.
+      const at = shard.lastIndexOf('/')
+      return cancels.has({
+        env: SENTINEL_ENV,
+        service: shard.slice(0, at),
+        id: shard.slice(at + 1),
+      })
+    }
+    if ('machines' in source) {
+      if (catalog.machines.find(shard).length === 0) return true
+      return gap === undefined && cancels.has({ service: MACHINE_SERVICE, id: shard })
+    }
+    return false
   }
 
   /** The status of machines accounts for nodes that lack instances, so the list is complete. */

@@ -1,6 +1,7 @@
 /**
- * Decides how long a group keeps the checkpoints of instances and machines that are gone. They may
- * only have missed some heartbeats, and their work should then continue where it stopped.
+ * Decides how long a group keeps the checkpoints of instances and machines that are gone without
+ * a cancel. They may only have missed some heartbeats, and their work should then continue where it
+ * stopped.
  *
  * The times are in the memory of the coordinator, so they start again with the next one.
  *

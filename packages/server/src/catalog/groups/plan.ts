@@ -51,6 +51,8 @@ export interface PlanRequest {
   readonly shards: Iterable<Shard>
   /** False if the list may lack shards. None is removed then. */
   readonly isComplete: boolean
+  /** Shards that do not exist for this plan, even if the list has them or is incomplete. */
+  readonly omitted?: Iterable<string>
   /** How many of the shards may get an owner. Default: all. */
   readonly quota?: number
   /** Returns for how long the coordinator has seen that a membership and its lease are over. */
@@ -164,7 +166,8 @@ function pauseMsOf(ack: Ack | undefined, graceMs: number): number {
 }
 
 /** Returns the shards to assign. If the list may lack some, the assigned ones stay where they are. */
-function existing({ state, shards, isComplete }: PlanRequest): ReadonlyMap<string, Shard> {
+function existing(request: PlanRequest): ReadonlyMap<string, Shard> {
+  const { state, shards, isComplete, omitted = [] } = request
   const found = new Map<string, Shard>()
   if (!isComplete) {
     for (const [id, assignment] of state.assignments) {
@@ -175,6 +178,7 @@ function existing({ state, shards, isComplete }: PlanRequest): ReadonlyMap<strin
     }
   }
   for (const shard of shards) found.set(shard.id, shard)
+  for (const shard of omitted) found.delete(shard)
   return found
 }
 
