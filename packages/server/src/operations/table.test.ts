@@ -63,7 +63,8 @@ test('only facts about the node are open to everybody', () => {
   const below = (part: string, names: string) => names.split(' ').map((name) => `${part}.${name}`)
   expect(open).toEqual([
     ...below('instances', 'place revision leadingMs gap gapToPeers token siteNames deliveredToken'),
-    ...below('catalog', 'readNow readable isShared kv.onRestart keyTexts.confirm'),
+    ...below('catalog', 'readNow readable isShared kv.onRestart'),
+    ...below('catalog.keyTexts', 'confirm onConfirmed'),
     ...below('catalog.namespaces', 'rootName onRestart'),
     'locations.offered',
     'shortfalls.note',

@@ -18,14 +18,14 @@ test('a node of a cluster catches up before a read, or else says that it could n
   const late = keyTexts.confirm()
   await t.clock.advance(2_000)
   const stateOfFirst = keyTexts.compare(KEY, first, false)
-  expect([await late, stateOfFirst()]).toEqual([false, 'usable'])
+  expect([await late, stateOfFirst()]).toEqual([false, 'current'])
   await writing
   const confirming = keyTexts.confirm()
   t.engine.resumeWatches()
   await t.clock.advance(0)
   expect([await confirming, stateOfFirst()]).toEqual([true, 'older'])
   // Only a confirmed view proves that no later value has this MD5.
-  expect(keyTexts.compare(KEY, 'unknown', false)()).toBe('usable')
+  expect(keyTexts.compare(KEY, 'unknown', false)()).toBe('undecided')
   expect(keyTexts.compare(KEY, 'unknown', true)()).toBe('other')
   t.engine.cutOff()
   expect(await keyTexts.confirm()).toBe(false)

@@ -14,6 +14,7 @@ import { kvKey } from '../key-schema.ts'
 import type { MarkedKeys } from '../sessions/marked-keys.ts'
 import type { HeldKey } from '../view/kv-table.ts'
 import { bufferOf, type PackedValue } from '../view/packed-value.ts'
+import { ConfirmationWaiters } from './confirmation-waiters.ts'
 import { changesKey } from './kv-feed.ts'
 
 /** Clients give up on a read after 3 s. */
@@ -30,13 +31,15 @@ export interface KeyText {
 }
 
 /**
- * How the copy of a client relates to a key. It is stale unless it is `usable`.
+ * How the copy of a client relates to a key.
  *
- * - `usable`: the present value, or possibly a newer one that the view lacks.
+ * - `current`: the value in the view.
  * - `older`: an earlier version.
  * - `other`: no version that the registry has. It may be very old, or the client may hash other bytes.
+ * - `undecided`: no version in the view, but the view may be behind, so the copy may be newer.
+ *   Compare it again after `onConfirmed`.
  */
-export type CopyState = 'usable' | 'older' | 'other'
+export type CopyState = 'current' | 'older' | 'other' | 'undecided'
 
 export interface TextPut extends Signed {
   /** Default: the key keeps its flags. */
@@ -52,10 +55,16 @@ export class KeyTexts {
   readonly #marked: MarkedKeys
   readonly #texts = new WeakMap<HeldKey, KeyText>()
   readonly #md5OfVersions = new WeakMap<object, string>()
+  readonly #confirmationWaiters: ConfirmationWaiters
 
   constructor(core: CatalogCore, marked: MarkedKeys) {
     this.#core = core
     this.#marked = marked
+    this.#confirmationWaiters = new ConfirmationWaiters({
+      confirm: async () => (await unlessCode('any', async () => this.confirm())) === true,
+      clock: core.options.clock,
+      stopping: core.stopping.signal,
+    })
   }
 
   /**
@@ -68,6 +77,14 @@ export class KeyTexts {
     if (!this.#core.isShared) return true
     const waitMs = CONFIRM_WAIT_MS - (point.staleMs ?? 0)
     return waitMs > 0 && this.#confirmWithin(waitMs)
+  }
+
+  /**
+   * Calls `listener` once, when the view is confirmed to have every write that was answered before
+   * this call. Returns a function that cancels the call.
+   */
+  onConfirmed(listener: () => void): () => void {
+    return this.#confirmationWaiters.add(listener)
   }
 
   get(key: string): KeyText | undefined {
@@ -89,7 +106,7 @@ export class KeyTexts {
    * the key is written. `md5` is empty for a client without a copy; `isConfirmed` is the result of `confirm`.
    */
   compare(key: string, md5: string, isConfirmed: boolean): () => CopyState {
-    const judge = (): CopyState => this.#stateOf(key, md5) ?? (isConfirmed ? 'other' : 'usable')
+    const judge = (): CopyState => this.#stateOf(key, md5) ?? (isConfirmed ? 'other' : 'undecided')
     let known = { text: this.get(key), state: judge() }
     return () => {
       const text = this.get(key)
@@ -125,8 +142,8 @@ export class KeyTexts {
     const { kv, history } = this.#core.tables
     const stored = kvKey(key)
     // Some clients also send no MD5 for an empty value.
-    if (md5 === '') return kv.get(stored)?.value.length ? 'older' : 'usable'
-    if (md5 === this.get(key)?.md5) return 'usable'
+    if (md5 === '') return kv.get(stored)?.value.length ? 'older' : 'current'
+    if (md5 === this.get(key)?.md5) return 'current'
     for (const version of history.of(stored).reverse()) {
       const { value } = version
       if (value === undefined) continue

@@ -63,6 +63,7 @@ export const keysAndLeases = {
   },
   keyTexts: {
     confirm: OPEN_METHOD,
+    onConfirmed: OPEN_METHOD,
     get: keys.reads(oneName),
     compare: keys.reads(oneName),
     subscribe: keys.reads(oneName),

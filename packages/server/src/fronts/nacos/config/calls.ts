@@ -12,7 +12,7 @@ import { encodeAnswer, type Message, type MessageFields } from '../grpc/messages
 import { anyTextIn, objectIn } from '../values.ts'
 import { MISSING_TEXT, configNameIn, Publisher, readConfig, removeConfig } from './configs.ts'
 import type { ConfigFields } from './configs.ts'
-import { checkListeners, copiesOf, type SentCopy } from './copies.ts'
+import { checkListeners, copiesOf, isStale, type SentCopy } from './copies.ts'
 import { Listeners } from './listeners.ts'
 import { Notices } from './notices.ts'
 
@@ -85,8 +85,7 @@ function batchListen(
       if (!connection.isOpen) return { changedConfigs: [] }
       const listeners = known.get(connection) ?? open(connection)
       listeners.add(request, copies, noticesOf(operations))
-      const changed = copies.filter(({ state }) => state() !== 'usable')
-      return { changedConfigs: changed.map(({ name }) => name) }
+      return { changedConfigs: copies.filter(isStale).map(({ name }) => name) }
     })
   }
 }

@@ -25,6 +25,11 @@ const LISTENERS_MAX = 5_000
 /** A copy may need the MD5 of a large value. */
 const STEPS_PER_COPY = 32
 
+/** Whether the client must fetch the configuration. An undecided copy may be newer than the node's. */
+export function isStale({ state }: Pick<Copy, 'state'>): boolean {
+  return state() === 'older' || state() === 'other'
+}
+
 /** Throws `limit_exceeded`. */
 export function checkListeners(count: number): void {
   checkLimit('listeners of one connection or long poll', LISTENERS_MAX, count)

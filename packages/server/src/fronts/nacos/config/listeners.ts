@@ -8,12 +8,14 @@ import { ConnectionWatchers, type Waiters } from '../../../http/waiters.ts'
 import { namedLookUps } from '../consumers.ts'
 import type { GrpcRequest } from '../grpc/calls.ts'
 import { configNameIn, type ConfigName } from './configs.ts'
-import { checkListeners, type Copy } from './copies.ts'
-import { subjectOf, type Notices } from './notices.ts'
+import { checkListeners, isStale, type Copy } from './copies.ts'
+import { noticeOf, subjectOf, type Notices } from './notices.ts'
 
 interface Listener {
   /** What the client has last named or been sent. */
   copy: Pick<Copy, 'key' | 'state'>
+  /** Cancels the second comparison of an undecided copy. */
+  cancelRecheck: (() => void) | undefined
   readonly leave: () => void
   readonly use: Disposable
 }
@@ -33,7 +35,7 @@ export class Listeners {
     for (const copy of copies) {
       const subject = subjectOf(copy.name)
       const known = this.#bySubject.get(subject)
-      if (known) known.copy = copy
+      if (known) setCopy(known, copy, request)
       else added.set(subject, copy)
     }
     const count = this.#bySubject.size + added.size
@@ -45,20 +47,24 @@ export class Listeners {
       tenant,
     })
     for (const [subject, copy] of added) {
-      const isCurrent = (): boolean => listener.copy.state() === 'usable'
+      const isCurrent = (): boolean => listener.copy.state() === 'current'
       const use = lookUps.watch({ keys: [copy.key], isCurrent })
-      const listener: Listener = { copy, leave: notices.add(connection, copy), use }
+      const leave = notices.add(connection, copy)
+      const listener: Listener = { copy, cancelRecheck: undefined, leave, use }
+      setCopy(listener, copy, request)
       this.#bySubject.set(subject, listener)
     }
   }
 
   /** The client is being sent the present content. Not every client names its MD5 soon after. */
-  noteSent({ operations, body }: GrpcRequest): void {
-    const listener = this.#bySubject.get(subjectOf(configNameIn(body)))
+  noteSent(request: GrpcRequest): void {
+    const name = configNameIn(request.body)
+    const listener = this.#bySubject.get(subjectOf(name))
     if (!listener) return
     const { key } = listener.copy
-    const { keyTexts } = operations.catalog
-    listener.copy = { key, state: keyTexts.compare(key, keyTexts.get(key)?.md5 ?? '', true) }
+    const { keyTexts } = request.operations.catalog
+    const md5 = keyTexts.get(key)?.md5 ?? ''
+    setCopy(listener, { name, key, md5, state: keyTexts.compare(key, md5, true) }, request)
   }
 
   remove(names: readonly ConfigName[]): void {
@@ -73,9 +79,27 @@ export class Listeners {
     for (const subject of subjects) {
       const listener = this.#bySubject.get(subject)
       this.#bySubject.delete(subject)
+      listener?.cancelRecheck?.()
       listener?.leave()
       listener?.use[Symbol.dispose]()
     }
     this.#watchers.shrinkTo(this.#bySubject.size)
   }
+}
+
+/**
+ * Records the copy that a client holds. A client repeats its MD5 only every few minutes, so the node
+ * compares an undecided copy again as soon as its view is confirmed, and sends a notice if it is stale.
+ */
+function setCopy(listener: Listener, copy: Copy, { operations, connection }: GrpcRequest): void {
+  listener.cancelRecheck?.()
+  listener.cancelRecheck = undefined
+  listener.copy = copy
+  if (copy.state() !== 'undecided') return
+  const { keyTexts } = operations.catalog
+  const { name, key, md5 } = copy
+  listener.cancelRecheck = keyTexts.onConfirmed(() => {
+    listener.copy = { key, state: keyTexts.compare(key, md5, true) }
+    if (isStale(listener.copy)) connection.push(subjectOf(name), noticeOf(name))
+  })
 }

@@ -15,7 +15,7 @@ import type { Catalog } from '../../../operations/index.ts'
 import type { FrontOptions } from '../../shared/front.ts'
 import { Parameters } from '../parameters.ts'
 import { namedLookUps } from '../consumers.ts'
-import { checkListeners, copiesOf, type Copy, type SentCopy } from './copies.ts'
+import { checkListeners, copiesOf, isStale, type Copy, type SentCopy } from './copies.ts'
 
 const FIELD = 'Listening-Configs'
 const WORD = '\u0002'
@@ -39,12 +39,12 @@ export async function pollConfigs(
   const copies = await stepwise(clock, copiesOf(operations, sent))
   const consumer = { tenant: copies[0]?.name.tenant ?? '' }
   const byKey = new Map(copies.map((copy) => [copy.key, copy]))
-  const isCurrent = (key: string): boolean => byKey.get(key)?.state() === 'usable'
+  const isCurrent = (key: string): boolean => byKey.get(key)?.state() === 'current'
   using _ = namedLookUps(operations, headers, consumer).watch({
     keys: [...byKey.keys()],
     isCurrent,
   })
-  const changed = copies.filter(({ state }) => state() !== 'usable')
+  const changed = copies.filter(isStale)
   if (changed.some(({ state }) => state() === 'older')) return namesText(changed)
   const longestMs = changed.length > 0 ? UNKNOWN_WAIT_MS : limits.waitMaxMs
   const waitMs = Math.min(waitMsOf(headers), longestMs)
@@ -71,11 +71,12 @@ function listen(
       if (copy.md5 !== (keyTexts.get(copy.key)?.md5 ?? '')) tell(changed.add(copy))
     }),
   )
-  // After a restore, the client polls again at once, and that poll compares all its copies.
-  return allOf(
-    ...ends,
-    kv.onRestart(() => tell(changed)),
-  )
+  // After any answer the client polls again at once, and that poll compares all its copies.
+  const answerNow = (): void => tell(changed)
+  ends.push(kv.onRestart(answerNow))
+  if (copies.some(({ state }) => state() === 'undecided'))
+    ends.push(keyTexts.onConfirmed(answerNow))
+  return allOf(...ends)
 }
 
 /** Each line has dataId, group, MD5 and optionally the tenant. Nacos also takes them encoded twice. */

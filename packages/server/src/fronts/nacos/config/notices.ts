@@ -8,7 +8,7 @@
 import { Slices, type Clock } from '@rollcall/runtime'
 import type { Catalog } from '../../../operations/index.ts'
 import type { Connection } from '../grpc/calls.ts'
-import { encodePush } from '../grpc/messages.ts'
+import { encodePush, type Push } from '../grpc/messages.ts'
 import type { ConfigName } from './configs.ts'
 import type { Copy } from './copies.ts'
 
@@ -27,6 +27,10 @@ const STEPS_PER_PUSH = 8
 
 export function subjectOf({ tenant, group, dataId }: ConfigName): string {
   return `config\n${tenant}\n${group}\n${dataId}`
+}
+
+export function noticeOf(name: ConfigName): Push {
+  return encodePush('ConfigChangeNotifyRequest', { ...name, module: 'config' })
 }
 
 /** Serves the callers with the same rights. It subscribes only to configurations with a listener. */
@@ -91,7 +95,7 @@ export class Notices {
       const md5 = this.#md5Of(topic.copy)
       const connections = md5 === topic.md5 ? [] : topic.connections
       topic.md5 = md5
-      const push = encodePush('ConfigChangeNotifyRequest', { ...topic.copy.name, module: 'config' })
+      const push = noticeOf(topic.copy.name)
       for (const connection of connections) {
         connection.push(topic.subject, push)
         if (slices.isOver(STEPS_PER_PUSH)) await slices.pause()
