@@ -41,7 +41,7 @@ test('a node serves gRPC, and sends its clients away when it stops', async () =>
     client = await NacosClient.connect({ port })
     await client.ask('HealthCheckRequest')
   }
-  await client.nextPush('ConnectResetRequest')
+  await client.closed
   await expect(NacosClient.connect({ port })).rejects.toThrow('closed')
 })
 

@@ -22,7 +22,7 @@
  *
  * Stop, within `stopDelay` and ten seconds:
  * 1. Fail the probes, so that load balancers choose other nodes. Serve on for `stopDelay`.
- * 2. Ask the clients of Nacos to move. Then refuse requests, and end long polls and watch streams.
+ * 2. Close the connections of Nacos clients. Then refuse requests, and end long polls and watch streams.
  * 3. Tell the peers, and close the port after the open requests.
  * 4. Complete the warm-start files, since nothing changes the table any more.
  * 5. Stop the catalog plane, close its engine, and release the data folder.

@@ -152,7 +152,8 @@ describe('a push', () => {
     await client.ask('ConfigBatchListenRequest', LISTEN)
     await client.ask('ConfigRemoveRequest', AT)
     expect(await next('ConfigChangeNotifyRequest')).toEqual(push('config', AT))
-    await grpc.stop()
+    t.readiness.block('test', 'loading')
+    await client.call('ConfigQueryRequest', AT).catch(() => {})
     expect(await next('ConnectResetRequest')).toEqual(push('internal'))
   })
 

@@ -55,6 +55,8 @@ export interface GrpcChannel {
   tick(): void
   /** Sends a message, with its prefix, on the stream. */
   send(message: Buffer): void
+  /** Calls `listener` once, as soon as no call is waiting for its answer. Replaces an earlier listener. */
+  whenIdle(listener: () => void): void
   /** Ends the stream, and closes the connection without waiting for the client. */
   close(status: GrpcStatus): void
 }

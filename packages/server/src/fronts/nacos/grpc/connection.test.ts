@@ -18,7 +18,13 @@ const READ = [{ area: 'services', prefix: 'pay', may: 'read' }] as const
 async function setUp(given: AppSetUp = {}, backlogMaxBytes = 2 ** 30) {
   const ends: ConnectionEnd[] = []
   const seen: Connection[] = []
+  /** Each function answers one `HeldRequest`. */
+  const held: (() => void)[] = []
   const calls: GrpcPart['calls'] = {
+    HeldRequest: {
+      answer: 'HeldResponse',
+      handle: () => new Promise((resolve) => held.push(() => resolve({}))),
+    },
     LargeRequest: {
       answer: 'LargeResponse',
       handle({ connection }) {
@@ -48,6 +54,7 @@ async function setUp(given: AppSetUp = {}, backlogMaxBytes = 2 ** 30) {
     grpc,
     ends,
     seen,
+    held,
     async join(options: Parameters<typeof grpc.connect>[0] = {}) {
       const client = await grpc.connect(options)
       await client.ask('EchoRequest')
@@ -114,8 +121,40 @@ test('a dead or silent client is lost, and one that the node sends away is not',
   await s.t.clock.advance(3_000)
   const client = await s.join()
   await s.grpc.stop()
-  await client.nextPush('ConnectResetRequest')
+  await client.closed
   expect(s.ends).toEqual(['lost', 'lost', 'reset'])
+})
+
+test('a stopping node answers the running calls, and closes without asking clients to move', async () => {
+  await using s = await setUp()
+  const [idle, busy] = [await s.join(), await s.join()]
+  const calls = [busy.ask('HeldRequest'), busy.ask('HeldRequest')]
+  await soon('both calls run', () => s.held.length === 2)
+
+  const stopping = s.grpc.stop()
+  await idle.closed
+  for (const [index, answer] of s.held.entries()) {
+    answer()
+    expect(await calls[index]).toMatchObject({ success: true })
+  }
+  await Promise.all([busy.closed, stopping])
+  expect([...idle.pushes, ...busy.pushes]).toEqual([])
+  expect(s.ends).toEqual(['reset', 'reset'])
+})
+
+test('a call that hangs delays the stop of a node by one second', async () => {
+  await using s = await setUp()
+  const client = await s.join()
+  const failure = client.ask('HeldRequest').catch(String)
+  await soon('the call runs', () => s.held.length === 1)
+
+  const stopping = s.grpc.stop()
+  await s.t.clock.advance(999)
+  expect(s.ends).toEqual([])
+  await s.t.clock.advance(1)
+  await stopping
+  expect(await failure).toContain('closed')
+  expect(s.ends).toEqual(['reset'])
 })
 
 test('beyond its share, a new connection replaces one without a set-up, or is refused', async () => {

@@ -66,7 +66,7 @@ export class ClientConnection implements Connection, Receiver {
   labels = NO_LABELS
   clientVersion = ''
   isSetUp = false
-  /** Whether this node has asked the client to connect anew. */
+  /** Whether this node is sending the client away. */
   isReset = false
   readonly #options: ConnectionOptions
   readonly #channel: GrpcChannel
@@ -113,11 +113,19 @@ export class ClientConnection implements Connection, Receiver {
   /** Asks the client to connect anew, and closes the connection soon. It gets no further push. */
   reset(): void {
     if (this.isReset || !this.isOpen) return
-    this.isReset = true
-    this.#outbox = undefined
-    if (!this.isSetUp) return this.#close('reset')
-    this.onClose(this.#options.clock.after(MOVE_WITHIN_MS, () => this.#close('reset')))
+    if (!this.isSetUp) return this.cutOff()
+    this.#closeSoon()
     this.#channel.send(RESET.bytes)
+  }
+
+  /**
+   * Closes the connection as soon as its calls are answered, because the node stops. Unlike `reset`,
+   * this does not ask the client to move first: a Java client that finds no other node in time
+   * would later reconnect twice, and could lose its listeners. `DESIGN.md` has the details.
+   */
+  dismiss(): void {
+    this.#closeSoon()
+    this.#channel.whenIdle(() => this.cutOff())
   }
 
   /** Closes the connection of a client that is not to blame. */
@@ -170,6 +178,12 @@ export class ClientConnection implements Connection, Receiver {
 
   lost(): void {
     this.#close('client')
+  }
+
+  #closeSoon(): void {
+    this.isReset = true
+    this.#outbox = undefined
+    this.onClose(this.#options.clock.after(MOVE_WITHIN_MS, () => this.cutOff()))
   }
 
   /** Calls do not extend the time for the set-up. */

@@ -89,13 +89,13 @@ export class NacosGrpc implements AsyncDisposable {
     return (this.#server.address() as AddressInfo).port
   }
 
-  /** Closes the port, and asks the clients to move. Serves them until they have, for up to a second. */
+  /** Closes the port, and each connection when its calls are answered, at the latest after a second. */
   async sendAway(): Promise<void> {
     this.#closePort()
     const ends = [...this.#connections].map(
       (connection) => new Promise((resolve) => connection.onClose(resolve)),
     )
-    for (const connection of this.#connections) connection.reset()
+    for (const connection of this.#connections) connection.dismiss()
     await Promise.all(ends)
   }
 

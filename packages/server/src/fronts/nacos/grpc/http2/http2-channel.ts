@@ -78,6 +78,7 @@ export class Http2Channel implements GrpcChannel {
   /** Calls without an answer yet. They count after their client has cancelled them. */
   #running = 0
   #runningBytes = 0
+  #onIdle: (() => void) | undefined
   #arrivingBytes = 0
   /** Without pushes, whose bytes all subscribers share. */
   #unreadBytes = 0
@@ -116,6 +117,11 @@ export class Http2Channel implements GrpcChannel {
 
   send(message: Buffer): void {
     this.#writer?.send(message)
+  }
+
+  whenIdle(listener: () => void): void {
+    this.#onIdle = this.#running > 0 ? listener : undefined
+    if (this.#running === 0) listener()
   }
 
   close(status: GrpcStatus): void {
@@ -253,6 +259,7 @@ export class Http2Channel implements GrpcChannel {
     this.#runningBytes -= bytes
     this.#answer(flow, answer)
     this.#count()
+    if (this.#onIdle) this.whenIdle(this.#onIdle)
   }
 
   #answer(flow: Flow, answer: Buffer | GrpcStatus): void {
