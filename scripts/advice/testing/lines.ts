@@ -39,7 +39,7 @@ export function manualLines(): readonly Line[] {
 export function developerLines(): readonly Line[] {
   const folders = readdirSync(join(ROOT, 'packages')).map((name) => `packages/${name}/src`)
   const files = [...folders, 'bench/src', 'tests/src'].flatMap(filesIn)
-  return ['CHANGELOG.md', 'CONTRIBUTING.md', 'bench/README.md', ...files]
+  return ['CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', 'bench/README.md', ...files]
     .filter((file) => /\.(md|tsx?)$/.test(file))
     .filter((file) => file.endsWith('.md') || /\.(md|html)\b/.test(read(file)))
     .flatMap(linesOf)
