@@ -31,7 +31,8 @@ const HAS_GROUPS = process.platform !== 'win32'
  * @typedef {object} ChildOptions
  * @property {readonly string[]} args What Node runs, and its arguments.
  * @property {NodeJS.ProcessEnv} env
- * @property {'inherit' | 'pipe'} stdout
+ * @property {'inherit' | 'pipe' | number} stdout A number is the descriptor of an open file.
+ * @property {'inherit' | number} [stderr]
  * @property {'ignore' | 'pipe'} stdin
  *
  * @typedef {object} StopOptions
@@ -53,12 +54,12 @@ export class Child {
   #process
 
   /** @param {ChildOptions} options */
-  constructor({ args, env, stdin, stdout }) {
+  constructor({ args, env, stdin, stdout, stderr = 'inherit' }) {
     const started = spawn(process.execPath, args, {
       cwd: ROOT,
       env,
       detached: HAS_GROUPS,
-      stdio: [stdin, stdout, 'inherit'],
+      stdio: [stdin, stdout, stderr],
     })
     if (started.pid === undefined) throw new Error(`Could not start node ${args.join(' ')}.`)
     this.#pid = started.pid

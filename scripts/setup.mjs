@@ -64,13 +64,18 @@ export function build() {
  */
 export { setUp as setup }
 
+/** @param {keyof typeof PROGRAMS} name */
+export function hasProgram(name) {
+  return PROGRAMS[name].every((file) => existsSync(resolve(ROOT, '.cache/debian', name, file)))
+}
+
 /**
  * Downloads a program for the tests. A failure is only printed; the tests that need it then fail.
  *
  * @param {keyof typeof PROGRAMS} name
  */
 export function fetchProgram(name) {
-  if (PROGRAMS[name].every((file) => existsSync(resolve(ROOT, '.cache/debian', name, file)))) return
+  if (hasProgram(name)) return
   tryStep({
     name,
     doing: 'downloading its packages with apt (nothing is installed)',
@@ -81,7 +86,7 @@ export function fetchProgram(name) {
 }
 
 /** @param {import('./node-versions.mjs').NodeName} name */
-function fetchNode(name) {
+export function fetchNode(name) {
   if (existsSync(nodeOf(name))) return
   const wanted = name.replace('node-', 'nodejs=')
   tryStep({

@@ -40,6 +40,8 @@ const PROGRAMS = {
 
 export type ProgramName = keyof typeof PROGRAMS
 
+export const PROGRAM_NAMES = Object.keys(PROGRAMS) as readonly ProgramName[]
+
 /** A program that runs on this machine. */
 export interface Program {
   readonly path: string

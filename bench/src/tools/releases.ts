@@ -23,7 +23,9 @@ const run = promisify(execFile)
 
 export type Release = keyof typeof COMMITS
 
-export const LAST_RELEASE = Object.keys(COMMITS).at(-1) as Release
+/** From the first to the last. */
+export const RELEASES = Object.keys(COMMITS) as readonly Release[]
+export const LAST_RELEASE = RELEASES.at(-1) as Release
 export const LAST_RELEASE_COMMIT: string = COMMITS[LAST_RELEASE]
 
 /** Returns the path of the `rollcall` command of a release. The first call builds it, which takes a minute. */

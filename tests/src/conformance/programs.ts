@@ -5,7 +5,7 @@
  */
 
 import { execFile } from 'node:child_process'
-import { createHash } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
@@ -92,21 +92,29 @@ export async function mavenJar(path: string): Promise<string> {
   const file = join(ROOT, '.cache/maven', name)
   if (existsSync(file)) return file
   const url = `https://repo.maven.apache.org/maven2/${path}/${name}`
-  await run(['curl', '-sSf', '--create-dirs', '-o', `${file}.new`, url])
-  await rename(`${file}.new`, file)
+  const download = `${file}.new-${process.pid}`
+  await run(['curl', '-sSf', '--create-dirs', '-o', download, url])
+  await rename(download, file)
   return file
 }
 
-/** Returns a folder below `.cache`, which `create` fills if it is missing. */
+/**
+ * Returns a folder below `.cache`, which `create` fills if it is missing. Test files that run at the
+ * same time may both create it, and then use the folder that was complete first.
+ */
 export async function cached(
   name: string,
   create: (folder: string) => Promise<void>,
 ): Promise<string> {
   const folder = join(ROOT, '.cache', name)
   if (existsSync(folder)) return folder
-  // An interrupted debootstrap may have left /proc mounted.
-  await run(['rm', '-rf', '--one-file-system', `${folder}.new`])
-  await create(`${folder}.new`)
-  await rename(`${folder}.new`, folder)
+  const fresh = `${folder}.new-${randomUUID()}`
+  try {
+    await create(fresh)
+    if (!existsSync(folder)) await rename(fresh, folder)
+  } finally {
+    // A failed debootstrap may have left /proc mounted.
+    await run(['rm', '-rf', '--one-file-system', fresh])
+  }
   return folder
 }

@@ -19,7 +19,7 @@ const LOG_LINES_SHOWN = 12
 const SHOWN = /^(revisions|a lock|a recovery|changes of instances)/
 
 export interface OperateOptions extends PlanOptions {
-  /** No step begins after this time. */
+  /** No step begins after this time, except the origin of the first cluster. */
   readonly lastsMs: number
   /** How long the cluster may take to become whole. */
   readonly boundMs: number
@@ -41,9 +41,9 @@ export async function operate(options: OperateOptions): Promise<boolean> {
     note(`${String(Math.round(systemClock.monotonicMs())).padStart(7)} ms  ${line}`)
   }
   const plan = planClusters(options)
-  while (!isOver()) {
+  do {
     if (!(await operateCluster(plan.next().value, { ...options, isOver, tell }))) return false
-  }
+  } while (!isOver())
   return true
 }
 

@@ -6,6 +6,7 @@
  */
 
 import { seededRandom, type Random } from '@rollcall/runtime'
+import { RELEASES, type Release } from '../../../../bench/src/tools/releases.ts'
 import { branchOf, shuffled } from '../dice.ts'
 import type { Outfit } from './operated-cluster.ts'
 import type { Step } from './scene.ts'
@@ -34,11 +35,7 @@ import {
 const ORIGINS: Readonly<Record<string, Step>> = {
   'found-with-join': foundWithJoin,
   'found-with-peers': foundWithPeers,
-  'upgrade-0.1.0': upgradePeers,
-  'upgrade-0.2.0': (scene) => upgradeMembers(scene, '0.2.0'),
-  'upgrade-0.3.0': (scene) => upgradeMembers(scene, '0.3.0'),
-  'upgrade-0.4.0': (scene) => upgradeMembers(scene, '0.4.0'),
-  'upgrade-0.5.0': (scene) => upgradeMembers(scene, '0.5.0'),
+  ...Object.fromEntries(RELEASES.map((release) => [`upgrade-${release}`, upgradeFrom(release)])),
 }
 
 const STEPS: Readonly<Record<string, Step>> = {
@@ -112,6 +109,11 @@ export function* planClusters({
       random: branchOf(random),
     }
   }
+}
+
+/** Nodes of the first release run no members of etcd. */
+function upgradeFrom(release: Release): Step {
+  return release === '0.1.0' ? upgradePeers : (scene) => upgradeMembers(scene, release)
 }
 
 function* deal(

@@ -1,0 +1,136 @@
+/**
+ * `npm run release` runs everything that a release needs, and ends with one table. It records each
+ * result in `.cache/release`, so a second call runs only the steps that have no valid pass.
+ *
+ * @module
+ */
+
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { parseArgs } from 'node:util'
+import { systemClock } from '@rollcall/runtime'
+import { stopRequests } from '../child.mjs'
+import { ROOT } from '../run-step.mjs'
+import { hasUncommittedChanges, headCommit, readFiles } from './checkout.ts'
+import { fingerprintOf } from './fingerprint.ts'
+import { Results } from './results.ts'
+import { runJob, type Outcome } from './run-job.ts'
+import { runSteps } from './schedule.ts'
+import { isSelectedBy, releaseSteps, type Step } from './steps.ts'
+import { formatDuration, formatTable, type Row } from './table.ts'
+import { provideTools, TOOLS } from './tools.ts'
+
+interface Options {
+  readonly selectors: readonly string[]
+  readonly jobs: number
+  readonly isFresh: boolean
+  readonly onlyShows: boolean
+}
+
+const USAGE = `Usage: npm run release -- [STEP…] [--jobs N] [--fresh] [--status]
+
+  STEP       run only these steps, such as "guard", "upgrade" or "conformance/nacos"
+  --jobs N   how many upgrades and conformance files run at the same time (2)
+  --fresh    forget all recorded results first
+  --status   only print the table`
+
+const FOLDER = join(ROOT, '.cache/release')
+const STEP_LIMIT_MS = 45 * 60_000
+const UNCOMMITTED: Outcome = {
+  isPassed: false,
+  remark: 'the installation from git needs all changes committed',
+}
+
+process.exitCode = await main()
+
+async function main(): Promise<number> {
+  const steps = releaseSteps([...readFiles().keys()])
+  const options = parseOptions(steps)
+  if (!options) return 2
+  if (options.isFresh) rmSync(FOLDER, { recursive: true, force: true })
+  const results = Results.open(join(FOLDER, 'results.ndjson'))
+  const missingTools = options.onlyShows ? [] : await runPending(steps, results, options)
+
+  const rows = rowsOf(steps, results)
+  const state = hasUncommittedChanges() ? ' with uncommitted changes' : ''
+  console.log(['', ...missingTools, `Commit ${headCommit()}${state}`, formatTable(rows)].join('\n'))
+  return rows.every(({ standing }) => standing.kind === 'passed') ? 0 : 1
+}
+
+/** Returns the sentences about missing tools. The steps that need such a tool fail by themselves. */
+async function runPending(
+  steps: readonly Step[],
+  results: Results,
+  { selectors, jobs }: Options,
+): Promise<string[]> {
+  const rows = rowsOf(steps, results)
+  const pending = steps
+    .filter((_, index) => rows[index]?.standing.kind !== 'passed')
+    .filter((step) => selectors.length === 0 || selectors.some((name) => isSelectedBy(step, name)))
+  console.log(`${pending.length} of ${steps.length} steps will run. Checking their tools.`)
+  const groups = new Set(pending.map(({ group }) => group))
+  const missingTools = await provideTools(TOOLS, groups, console.log)
+  for (const line of missingTools) console.log(line)
+
+  const stop = stopRequests()
+  await runSteps(pending, (step) => attempt(step, results, stop), { jobs, stop })
+  if (stop.aborted) console.log(`Stopped by ${String(stop.reason)}. Run it again to resume.`)
+  return missingTools
+}
+
+async function attempt(step: Step, results: Results, stop: AbortSignal): Promise<void> {
+  const fingerprint = fingerprintOf(step, readFiles())
+  const logPath = newLogFor(step)
+  const log = relative(ROOT, logPath)
+  console.log(`${step.name}: started, output in ${log}`)
+  const startedMs = systemClock.monotonicMs()
+  const outcome =
+    step.group === 'install' && hasUncommittedChanges()
+      ? UNCOMMITTED
+      : await runJob(step.job, { log: logPath, stop, limitMs: STEP_LIMIT_MS })
+  if (!outcome) return
+  const durationMs = Math.round(systemClock.monotonicMs() - startedMs)
+  results.add({ step: step.name, fingerprint, durationMs, log, ...outcome })
+  const verdict = outcome.isPassed ? 'passed' : 'FAILED'
+  console.log(`${step.name}: ${verdict} in ${formatDuration(durationMs)}`)
+}
+
+/** Each attempt has its own log, so the output of a failure outlasts a later pass. */
+function newLogFor({ name }: Step): string {
+  const time = new Date(systemClock.wallMs()).toISOString().replaceAll(/[-:]|\..*/g, '')
+  const path = join(FOLDER, `${name.replaceAll('/', '-')}.${time}.log`)
+  mkdirSync(FOLDER, { recursive: true })
+  writeFileSync(path, '')
+  return path
+}
+
+function rowsOf(steps: readonly Step[], results: Results): Row[] {
+  const files = readFiles()
+  return steps.map((step) => ({
+    step: step.name,
+    standing: results.standingOf(step.name, fingerprintOf(step, files)),
+  }))
+}
+
+/** Prints the usage and returns undefined if the arguments are wrong. */
+function parseOptions(steps: readonly Step[]): Options | undefined {
+  try {
+    const { values, positionals: selectors } = parseArgs({
+      allowPositionals: true,
+      options: {
+        jobs: { type: 'string', default: '2' },
+        fresh: { type: 'boolean', default: false },
+        status: { type: 'boolean', default: false },
+      },
+    })
+    const jobs = Number(values.jobs)
+    if (!Number.isInteger(jobs) || jobs < 1) throw new Error('--jobs needs a number from 1.')
+    const unknown = selectors.find((name) => !steps.some((step) => isSelectedBy(step, name)))
+    if (unknown !== undefined)
+      throw new Error(`There is no step "${unknown}"; --status lists them.`)
+    return { selectors, jobs, isFresh: values.fresh, onlyShows: values.status }
+  } catch (error) {
+    console.error(`${(error as Error).message}\n\n${USAGE}`)
+    return undefined
+  }
+}

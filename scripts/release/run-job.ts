@@ -1,0 +1,91 @@
+/**
+ * Runs the job of a step as a child process, and judges its end.
+ *
+ * @module
+ */
+
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
+import { LinkedSignal, systemClock } from '@rollcall/runtime'
+import { Child, describeEnd, type ChildEnd } from '../child.mjs'
+import { tallyTests, type VitestReport } from '../tally.mjs'
+import type { Job } from './steps.ts'
+
+export interface Outcome {
+  readonly isPassed: boolean
+  readonly remark: string
+}
+
+export interface JobOptions {
+  /** The file for the output of the job. */
+  readonly log: string
+  readonly stop: AbortSignal
+  /** A job that hangs must not block the remaining steps. */
+  readonly limitMs: number
+}
+
+interface JobFiles {
+  readonly log: string
+  /** Vitest writes its results here. */
+  readonly report: string
+}
+
+const STOP_WITHIN_MS = 20_000
+const TOO_LONG = 'stopped at its time limit'
+const FROM_SOURCE = ['--import', 'tsx', '--conditions=rollcall-source']
+/** The last line of `npm test` and `npm run test:long`. */
+const TEST_SUMMARY = /^\d+ passed, \d+ failed$/gm
+
+/** Returns undefined if `stop` has interrupted the job. */
+export async function runJob(job: Job, options: JobOptions): Promise<Outcome | undefined> {
+  const { log, stop, limitMs } = options
+  const report = `${log}.json`
+  using halt = new LinkedSignal(stop)
+  halt.limit(systemClock, limitMs, new Error(TOO_LONG))
+  const end = await runNode(job, { log, report }, halt.signal)
+  if (stop.aborted) return undefined
+  if (halt.signal.aborted) return { isPassed: false, remark: TOO_LONG }
+
+  const isPassed = end.code === 0
+  if (job.kind === 'test-file') return outcomeOfReport(report, end)
+  const summary = readFileSync(log, 'utf8').match(TEST_SUMMARY)?.at(-1)
+  return { isPassed, remark: summary ?? (isPassed ? '' : describeEnd(end)) }
+}
+
+function argsOf(job: Job, report: string): string[] {
+  if (job.kind === 'script') return [...FROM_SOURCE, job.file, ...job.args]
+  if (job.kind === 'themes') {
+    return ['scripts/test.mjs', ...(job.run === 'long' ? ['--long'] : []), ...job.themes]
+  }
+  return [
+    'node_modules/vitest/vitest.mjs',
+    'run',
+    `--project=${job.project}`,
+    '--retry=0',
+    '--reporter=verbose',
+    '--reporter=json',
+    `--outputFile.json=${report}`,
+    job.file,
+  ]
+}
+
+async function runNode(job: Job, { log, report }: JobFiles, halt: AbortSignal): Promise<ChildEnd> {
+  const output = openSync(log, 'w')
+  const args = argsOf(job, report)
+  const env = { ...process.env, NO_COLOR: '1', TEST_RUN: 'run' in job ? job.run : undefined }
+  const child = new Child({ args, env, stdin: 'ignore', stdout: output, stderr: output })
+  closeSync(output)
+  const stopChild = (): void => void child.stop({ graceMs: STOP_WITHIN_MS, to: 'group' })
+  halt.addEventListener('abort', stopChild, { once: true })
+  const end = await child.ended
+  halt.removeEventListener('abort', stopChild)
+  child.killGroup() // Processes that a test has left running would disturb the next step.
+  return end
+}
+
+/** Vitest succeeds although tests were skipped, so the report decides. */
+function outcomeOfReport(file: string, end: ChildEnd): Outcome {
+  const text = existsSync(file) ? readFileSync(file, 'utf8') : undefined
+  const report = text === undefined ? undefined : (JSON.parse(text) as VitestReport)
+  const { passed, failed } = tallyTests(report, describeEnd(end), end.code === 0)
+  return { isPassed: failed === 0, remark: `${passed} passed, ${failed} failed` }
+}

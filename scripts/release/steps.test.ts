@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest'
+import { RELEASES } from '../../bench/src/tools/releases.ts'
+import { testFiles } from '../test-runs.ts'
+import { themesOf } from '../themes.mjs'
+import { isSelectedBy, releaseSteps } from './steps.ts'
+
+const STEPS = releaseSteps(testFiles())
+const namesIn = (selector: string) =>
+  STEPS.filter((step) => isSelectedBy(step, selector)).map(({ name }) => name)
+
+test('the steps cover each theme of the long run, each release and each conformance file once', () => {
+  const jobs = STEPS.map(({ job }) => job)
+  const themes = jobs.flatMap((job) => (job.kind === 'themes' ? job.themes : []))
+  expect(themes.sort()).toEqual(
+    themesOf('long')
+      .map(({ name }) => name)
+      .sort(),
+  )
+  expect(namesIn('upgrade')).toEqual(RELEASES.map((release) => `upgrade/${release}`))
+  const files = jobs.flatMap((job) => (job.kind === 'test-file' ? job.file : []))
+  const isConformance = (file: string) => file.includes('/conformance/')
+  expect(files.filter(isConformance)).toEqual(testFiles().filter(isConformance))
+  expect(files.filter((file) => !testFiles().includes(file))).toEqual([])
+})
+
+test('a selector matches whole parts of a name', () => {
+  expect(namesIn('conformance/consul')).toContain('conformance/consul/keys')
+  expect(namesIn('conformance/consul/keys')).toEqual(['conformance/consul/keys'])
+  expect(namesIn('conformance/consu')).toEqual([])
+})
+
+test('the benchmark and the test runs have the machine to themselves', () => {
+  const groups = STEPS.filter((step) => !step.sharesMachine).map(({ group }) => group)
+  expect(new Set(groups)).toEqual(new Set(['test', 'long', 'guard']))
+})

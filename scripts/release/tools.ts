@@ -1,0 +1,112 @@
+/**
+ * Checks the tools that the steps need, before the first step starts.
+ *
+ * Programs of other projects and earlier releases are downloaded or built in `.cache`. Compilers and
+ * system tools are only named, since installing them would change the machine.
+ *
+ * @module
+ */
+
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { findProgram, PROGRAM_NAMES } from '../../bench/src/tools/conda.ts'
+import { debianTools } from '../../bench/src/tools/debian-packages.ts'
+import { commandOf, LAST_RELEASE, RELEASES, type Release } from '../../bench/src/tools/releases.ts'
+import { NODES, nodeOf, type NodeName } from '../node-versions.mjs'
+import { fetchNode, fetchProgram, hasProgram } from '../setup.mjs'
+import type { Group } from './steps.ts'
+
+export interface Tool {
+  readonly name: string
+  readonly neededBy: readonly Group[]
+  /** Installs the tool if that is possible. Throws or rejects with advice if it is still missing. */
+  readonly provide: (note: (line: string) => void) => unknown
+}
+
+/** The commands that conformance tests take from the machine, each with its Debian package. */
+const CONFORMANCE_COMMANDS = {
+  cargo: 'cargo',
+  go: 'golang-go',
+  ip: 'iproute2',
+  javac: 'default-jdk',
+  mvn: 'maven',
+  nsenter: 'util-linux',
+  python3: 'python3-pip',
+  'systemd-analyze': 'systemd',
+  unshare: 'util-linux',
+} as const
+
+export const TOOLS: readonly Tool[] = [
+  { name: 'root', neededBy: ['conformance'], provide: checkRoot },
+  systemCommand('curl', 'curl', ['test', 'long', 'conformance']),
+  systemCommand('taskset', 'util-linux', ['guard']),
+  ...Object.entries(CONFORMANCE_COMMANDS).map(([name, debianPackage]) =>
+    systemCommand(name, debianPackage, ['conformance']),
+  ),
+  debianProgram('etcd', ['test', 'long', 'upgrade', 'conformance']),
+  debianProgram('chromium', ['test', 'long', 'conformance']),
+  ...NODES.map(nodeVersion),
+  ...PROGRAM_NAMES.map((name): Tool => ({
+    name,
+    neededBy: ['conformance'],
+    provide: () => findProgram(name),
+  })),
+  { name: 'wrk and h2load', neededBy: ['guard'], provide: debianTools },
+  ...RELEASES.map(earlierRelease),
+]
+
+/** Returns one sentence for each tool that the groups need and that is still missing. */
+export async function provideTools(
+  tools: readonly Tool[],
+  groups: ReadonlySet<Group>,
+  note: (line: string) => void,
+): Promise<string[]> {
+  const missing: string[] = []
+  for (const { name, neededBy, provide } of tools) {
+    const affected = neededBy.filter((group) => groups.has(group))
+    if (affected.length === 0) continue
+    try {
+      await provide(note)
+    } catch (error) {
+      missing.push(`Missing for ${affected.join(', ')}: ${name}. ${(error as Error).message}`)
+    }
+  }
+  return missing
+}
+
+function checkRoot(): void {
+  if (process.getuid?.() !== 0) throw new Error('Run as root, for network namespaces.')
+}
+
+function systemCommand(name: string, debianPackage: string, neededBy: readonly Group[]): Tool {
+  const provide = (): void => {
+    if (spawnSync('sh', ['-c', `command -v ${name}`]).status === 0) return
+    throw new Error(`Put it on the PATH. Debian has it in the package ${debianPackage}.`)
+  }
+  return { name, neededBy, provide }
+}
+
+function debianProgram(name: 'etcd' | 'chromium', neededBy: readonly Group[]): Tool {
+  const provide = (): void => {
+    fetchProgram(name)
+    if (!hasProgram(name)) throw new Error('Its download needs Debian with working apt sources.')
+  }
+  return { name, neededBy, provide }
+}
+
+function nodeVersion(name: NodeName): Tool {
+  const provide = (): void => {
+    fetchNode(name)
+    if (!existsSync(nodeOf(name))) throw new Error('Its download needs micromamba on the PATH.')
+  }
+  return { name, neededBy: ['long'], provide }
+}
+
+function earlierRelease(release: Release): Tool {
+  const ofLast: readonly Group[] = release === LAST_RELEASE ? ['long', 'comparison', 'guard'] : []
+  return {
+    name: `Rollcall ${release}`,
+    neededBy: ['upgrade', ...ofLast],
+    provide: (note) => commandOf(release, note),
+  }
+}
