@@ -56,3 +56,20 @@ test('a persistent instance also moves between clusters over gRPC', async () => 
   await send('deregisterInstance', 'green')
   expect(await t.hosts()).toEqual([])
 })
+
+test('a registration is no move if only a service in another case has the address', async () => {
+  await using t = await setUpNacos()
+  await t.enter({ serviceName: 'ORDERS', clusterName: 'blue' })
+  await t.enter({ serviceName: 'ORDERS', clusterName: 'green' })
+  await t.enter({ clusterName: 'blue' })
+  await t.nacos(DEREGISTER, { ...ORDERS, clusterName: 'green' })
+  expect(await t.hosts()).toEqual([])
+})
+
+test('a registration is no move if it replaces an instance of another protocol', async () => {
+  await using t = await setUpNacos()
+  t.register({ service: 'orders', id: '10.0.0.5:8080/blue' }, { addresses: [] })
+  await t.enter({ clusterName: 'blue' })
+  await t.nacos(DEREGISTER, { ...ORDERS, clusterName: 'DEFAULT' })
+  expect(await t.hosts()).toEqual([])
+})

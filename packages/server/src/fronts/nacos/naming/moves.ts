@@ -32,7 +32,7 @@ function keptAt({ instances }: Operations, ref: InstanceRef): Kept | undefined {
   const found = instances.names.instance(ref)
   if (!found || found.homeZone) return undefined
   // The search also finds other spellings of a name, which are different services in Nacos.
-  if (found.service.name !== ref.service || found.service.env !== ref.env) return undefined
+  if (found.service.name !== ref.service) return undefined
   const { content } = found.record
   return protocolOf(content) === 'nacos' ? keptOf(content.foreign) : undefined
 }
