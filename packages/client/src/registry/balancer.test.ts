@@ -50,6 +50,14 @@ test('prefers the own zone, and instances that are renewed', () => {
   expect(shares([far, { ...near, heldSince: 1 }])).toEqual({ a: 1_000 })
 })
 
+test('standby instances with the weight 0 send no traffic to another zone, unless all are standbys', () => {
+  const { shares } = setUp('z2')
+  const far = { ...a, zone: 'z1' }
+  const standbys = ['s1', 's2'].map((id) => instanceOf({ id, zone: 'z2', weight: 0 }))
+  expect(shares([far, { ...b, zone: 'z2' }, ...standbys])).toEqual({ b: 1_000 })
+  expect(shares([far, ...standbys])).toEqual({ a: 1_000 })
+})
+
 test('skips an instance after a failure, longer after each, and at once again when it works', () => {
   const { balancer, shares } = setUp()
   const isSkipped = (nowMs: number) => shares([a, b], nowMs)['a'] === undefined

@@ -61,8 +61,9 @@ export class Balancer {
       (instance) => isNear(instance) || instance.unreachableSince === undefined,
     )
     usable = preferred(usable, ({ heldSince }) => heldSince === undefined)
-    usable = preferred(usable, ({ weight }) => weight > 0)
+    // Healthy standby instances with the weight 0 are no sign that the zone is failing.
     const spills = usable.filter(isNear).length < spillBelow * all.filter(isNear).length
+    usable = preferred(usable, ({ weight }) => weight > 0)
     return this.#byWeight(spills ? usable : preferred(usable, isNear))
   }
 

@@ -48,8 +48,14 @@ test('instances with the weight 0 share equally, and those that are down get not
 test('another site gets traffic while fewer than half of the instances here are usable', () => {
   const remote = { ...UP, homeZone: 'far' }
   expect(sharesOf([UP, DOWN, remote])).toEqual([1, 0, 0])
-  expect(sharesOf([UP, DOWN, ZERO, remote])).toEqual([0.5, 0, 0, 0.5])
+  expect(sharesOf([UP, DOWN, HELD, remote])).toEqual([0.5, 0, 0, 0.5])
   expect(sharesOf([remote])).toEqual([1])
+})
+
+test('standby instances with the weight 0 send no traffic to another site, unless all are standbys', () => {
+  const remote = { ...UP, homeZone: 'far' }
+  expect(sharesOf([UP, ZERO, ZERO, remote])).toEqual([1, 0, 0, 0])
+  expect(sharesOf([ZERO, ZERO, remote])).toEqual([0, 0, 1])
 })
 
 test('a share is 0% only without traffic, and 100% only with all of it', () => {

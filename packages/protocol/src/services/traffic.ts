@@ -65,7 +65,9 @@ export function sharesOf(instances: readonly TrafficFacts[]): number[] {
   const best = instances.reduce((least, one) => Math.min(least, trafficRankOf(one)), Infinity)
   const isUsable = (one: TrafficFacts): boolean => best < Infinity && trafficRankOf(one) === best
   const here = instances.filter(({ homeZone }) => homeZone === undefined)
-  const spills = here.length === 0 || here.filter(isUsable).length < SPILL_BELOW * here.length
+  // Healthy standby instances with the weight 0 are no sign that the site is failing.
+  const healthy = here.filter((one) => trafficRankOf({ ...one, weight: 1 }) <= best)
+  const spills = !here.some(isUsable) || healthy.length < SPILL_BELOW * here.length
   const weights = instances.map((one) => {
     if (!isUsable(one) || (one.homeZone !== undefined && !spills)) return 0
     // Instances with the weight 0 share equally.
