@@ -103,6 +103,7 @@ test('a first save that follows the cancel is deleted too', async () => {
 
 test.each([
   { what: 'another address', before: FIRST, after: SECOND },
+  { what: 'no port', before: FIRST, after: { addresses: ['unix:///run/db'] } },
   {
     what: 'another hostname',
     before: { ...FIRST, hostname: 'one' },
@@ -139,6 +140,17 @@ test('an expired instance keeps its checkpoint until it is cancelled', async () 
   expect([await t.settled(), t.tokenOf()]).toEqual(['old', undefined])
   t.cancel()
   expect(await t.settled()).toBeUndefined()
+})
+
+test('a later cancel in another env leaves the checkpoint of an expired instance', async () => {
+  await using t = await setUp()
+  const { plane, ref, register, run } = t.instances
+  run(LAPSE_MS)
+  register({ id: ID, env: 'other' })
+  plane.cancel(ref({ id: ID, env: 'other' }))
+  expect([await t.settled(), t.tokenOf()]).toEqual(['old', undefined])
+  expect(plane.cancels.has({ env: 'unknown', service: 'web', id: ID })).toBe(false)
+  expect(plane.cancels.successorOf({ env: 'unknown', service: 'web' }, ID)).toBeUndefined()
 })
 
 test('a new coordinator finds a cancel that no coordinator has seen', async () => {
