@@ -19,7 +19,7 @@ export {
   TextFields,
 } from './record/foreign.ts'
 export type { Aliases } from './names/name-index.ts'
-export { clientValuesOf, clientValuesText } from './record/edits.ts'
+export { clientValuesOf, clientValuesText, metadataWithWeight } from './record/edits.ts'
 export { exactWeightOf, WEIGHT_KEY, weighted } from './record/weight.ts'
 export {
   overrideProtocol,
@@ -46,6 +46,7 @@ export type {
 export type { ProtectionState } from './protection/protection.ts'
 export {
   effectiveStatus,
+  ownStatus,
   isLive,
   isPatched,
   statusOverride,

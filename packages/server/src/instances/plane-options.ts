@@ -9,15 +9,9 @@ import type { Metrics } from '../telemetry/index.ts'
 import type { Aliases } from './names/name-index.ts'
 import type { InstanceKey } from './record/instance-key.ts'
 
-/** The fields of a definition that decide the status of its instance. */
-interface DefinedStatus {
-  readonly status?: string | undefined
-  readonly checks?: readonly unknown[] | undefined
-}
-
 /** The definitions of persistent instances, which a cancel has to remove. The catalog stores them. */
 export interface DefinitionStore {
-  get(key: InstanceKey): { readonly definition: DefinedStatus } | undefined
+  get(key: InstanceKey): object | undefined
   /** With `ifRevision`, it has no effect on a definition that has changed since. */
   remove(key: InstanceKey, ifRevision?: number): Promise<void>
 }

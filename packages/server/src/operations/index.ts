@@ -99,6 +99,8 @@ export {
   clientValuesOf,
   effectiveStatus,
   exactWeightOf,
+  metadataWithWeight,
+  ownStatus,
   trafficFactsOf,
   WEIGHT_KEY,
   weighted,

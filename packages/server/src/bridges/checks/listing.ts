@@ -36,7 +36,12 @@ export function verdictIn(
   const called = calledIn(record, definition)
   const unchecked: CheckVerdict = { health: called ?? UNCHECKED, checker: checks ? 'home' : 'none' }
   if (!checks || !content?.persistence || life?.cancelled !== false) return unchecked
-  const { revision: written, checks: states, ...checking } = content.persistence
+  const {
+    revision: written,
+    checks: states,
+    isDisabled: _isDisabled,
+    ...checking
+  } = content.persistence
   const hasSameTargets =
     content.addresses[0] === addresses[0] &&
     content.metadata[CHECKS_METADATA_KEY] === checksText(checks)
@@ -73,10 +78,15 @@ interface StoredEdits {
   readonly revision: number
 }
 
+interface CurrentEdits extends StoredEdits {
+  /** See `metadataWithWeight`. Only the record has the order of the edits. */
+  readonly isWeightKeyNewer: boolean | undefined
+}
+
 /** Builds the facts of the record from the definition, the edits of operators and the verdict. */
 export function recordFacts(
   defined: Facts,
-  { edits, revision }: StoredEdits,
+  { edits, revision, isWeightKeyNewer }: CurrentEdits,
   verdict: CheckVerdict & { readonly checks: readonly CheckState[] },
 ): Facts {
   const { health, checks, checker, second } = verdict
@@ -85,12 +95,13 @@ export function recordFacts(
     checker,
     ...(second !== undefined && { second }),
     ...(checks.length > 0 && { checks }),
+    ...(checker !== 'none' && defined.status === 'out_of_service' && { isDisabled: true }),
   }
   const { status, statusReason } =
     checks.length > 0 ? statusOf(checks) : checker === 'none' ? defined : factsOfHealth(health)
   const weight = edits.weight ?? defined.weight
   const metadata = edits.metadata ? edited(defined.metadata, edits.metadata) : defined.metadata
-  const clientValues = clientValuesText(defined, { weight, metadata })
+  const clientValues = clientValuesText(defined, { weight, metadata }, { isWeightKeyNewer })
   return { ...defined, weight, metadata, clientValues, status, statusReason, persistence }
 }
 

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
 import {
+  clientValuesOf,
   storedOverrideProtocol,
   type CheckState,
   type InstancePlane,
@@ -45,8 +46,10 @@ export function publish(
   const checks = withChangeTimes(states, record, instances.persistent.wallMs())
   const isNew = (record.content?.persistence?.revision ?? 0) < createRevision
   const overlay = isNew ? '' : (record.content?.overlay ?? '')
+  const { isWeightKeyNewer } = clientValuesOf(record.content ?? defined)
+  const current = { edits, revision, isWeightKeyNewer }
   const instance = instances.persistent.write(place, {
-    facts: { ...recordFacts(defined, { edits, revision }, { checks, ...verdict }), overlay },
+    facts: { ...recordFacts(defined, current, { checks, ...verdict }), overlay },
     isNew,
     isPatched: !isSaved,
   })

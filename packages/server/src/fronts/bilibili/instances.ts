@@ -7,7 +7,7 @@
 import { invalidArgument, LIMITS, isObject, type InstanceStatus } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import {
-  clientValuesOf,
+  metadataWithWeight,
   type FactsRequest,
   type Instances,
   type ShownInstance,
@@ -46,7 +46,7 @@ export function parseStatus(text: string): InstanceStatus {
 export function encodeInstance(shown: ShownInstance, seen: OuterTimes, as: ShownAs = {}): string {
   const { service, zone, id, record } = shown
   const { addresses, version, tags } = record.content
-  const metadata = metadataOf(record.content)
+  const metadata = metadataWithWeight(record.content)
   const region = tags.find((tag) => tag.startsWith(REGION_TAG))?.slice(REGION_TAG.length) ?? ''
   // Every renewal returns this, so it builds no object.
   return (
@@ -56,13 +56,6 @@ export function encodeInstance(shown: ShownInstance, seen: OuterTimes, as: Shown
     `"version":${JSON.stringify(version)},"metadata":${JSON.stringify(metadata)},` +
     `"status":${statusBitOf(shown)},${encodeTimes(shown, seen)}}`
   )
-}
-
-/** Clients read the weight from the metadata, so that of an operator goes there. */
-function metadataOf(content: ShownInstance['record']['content']): Readonly<Record<string, string>> {
-  const { metadata, weight } = content
-  if (clientValuesOf(content).weight === undefined) return metadata
-  return { ...metadata, weight: String(weight) }
 }
 
 /** Encodes an instance as JSON, with its current times. */

@@ -12,6 +12,7 @@ import { andThen } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
 import {
+  ownStatus,
   toWrite,
   type InstanceKey,
   type Instances,
@@ -160,7 +161,7 @@ function readPatches(parameters: Parameters, count: number): readonly Patch[] {
 
 /** Setting the status that the client has registered removes the override. */
 function overridden({ record }: ShownInstance, patch: Patch): Patch {
-  const isClients = patch.statusOverride === record.content.status
+  const isClients = patch.statusOverride === ownStatus(record)
   return isClients ? { ...patch, statusOverride: null } : patch
 }
 

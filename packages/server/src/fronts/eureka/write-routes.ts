@@ -18,6 +18,7 @@ import { refusal } from '../../http/problem.ts'
 import {
   effectiveStatus,
   instanceKeyOf,
+  ownStatus,
   statusOverride,
   toWrite,
   toWriteSome,
@@ -152,7 +153,7 @@ async function setStatus({ instances, found, query }: Target): Promise<void> {
   const status = statusIn(query.get('value'))
   if (status === effectiveStatus(found.record)) return
   // Scripts end an override with `UP`. An override `up` would hide the next problem of the instance.
-  const isEnd = status === 'up' && found.record.content.status === 'up'
+  const isEnd = status === 'up' && ownStatus(found.record) === 'up'
   await instances.setAnywhere(instanceKeyOf(found), { statusOverride: isEnd ? null : status })
 }
 

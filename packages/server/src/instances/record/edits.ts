@@ -17,8 +17,12 @@ export interface Values {
   readonly metadata?: Readonly<Record<string, string | null>> | undefined
 }
 
-/** `at` is the stamp of the last patch, also if that has restored all values of the client. */
-type ClientValues = Values & { readonly at: number }
+interface ClientValues extends Values {
+  /** The stamp of the last patch, also if that has restored all values of the client. */
+  readonly at: number
+  /** The metadata key `weight` was set after the operator's weight. */
+  readonly isWeightKeyNewer?: boolean
+}
 
 interface Edited extends Weighted {
   readonly clientValues: string
@@ -36,6 +40,16 @@ export function asRegistered(facts: Edited): Weighted {
   return withValues(facts, clientValuesOf(facts))
 }
 
+/**
+ * Returns the metadata for clients that read the weight from the key `weight`. An operator's weight
+ * replaces the value of that key, unless the key was set later.
+ */
+export function metadataWithWeight(facts: Edited): Weighted['metadata'] {
+  const { weight, isWeightKeyNewer } = clientValuesOf(facts)
+  if (weight === undefined || isWeightKeyNewer === true) return facts.metadata
+  return { ...facts.metadata, weight: String(facts.weight) }
+}
+
 export function withValues(facts: Weighted, values: Values): Weighted {
   const pairs = Object.entries({ ...facts.metadata, ...values.metadata })
   const kept = pairs.filter((pair): pair is [string, string] => pair[1] !== null)
@@ -48,19 +62,22 @@ interface Pinned {
   /** The weight and these keys are the operator's, even if the client has the same values. */
   readonly hasWeight?: boolean
   readonly keys?: readonly string[]
+  readonly isWeightKeyNewer?: boolean | undefined
 }
 
 /** Returns the fact `clientValues`. */
 export function clientValuesText(client: Weighted, edited: Weighted, pinned: Pinned = {}): string {
-  const { at = 0, hasWeight = false } = pinned
+  const { at = 0, hasWeight = false, isWeightKeyNewer = false } = pinned
   const isEdited = (key: string): boolean =>
     valueAt(client, key) !== valueAt(edited, key) || pinned.keys?.includes(key) === true
   const keys = Object.keys({ ...client.metadata, ...edited.metadata }).filter(
     (key) => key !== WEIGHT_KEY && isEdited(key),
   )
   const weight = exactWeightOf(client)
-  const values: Values = {
-    ...((hasWeight || weight !== exactWeightOf(edited)) && { weight }),
+  const isWeightEdited = hasWeight || weight !== exactWeightOf(edited)
+  const values: Omit<ClientValues, 'at'> = {
+    ...(isWeightEdited && { weight }),
+    ...(isWeightEdited && isWeightKeyNewer && { isWeightKeyNewer }),
     ...(keys.length > 0 && { metadata: valuesAt(client, keys) }),
   }
   return at === 0 && Object.keys(values).length === 0 ? '' : JSON.stringify({ at, ...values })
@@ -72,7 +89,7 @@ export function clientValuesText(client: Weighted, edited: Weighted, pinned: Pin
  * the previous registration. Adding or omitting a key counts as a change.
  */
 export function withEditsOf(before: Edited, client: Weighted, changesWin: boolean): Edited {
-  const { at, weight, metadata = {} } = clientValuesOf(before)
+  const { at, weight, metadata = {}, isWeightKeyNewer } = clientValuesOf(before)
   const isTakenBack = (key: string): boolean => changesWin && metadata[key] !== valueAt(client, key)
   const hasWeight = changesWin ? weight === exactWeightOf(client) : weight !== undefined
   const keys = Object.keys(metadata).filter((key) => !isTakenBack(key))
@@ -80,8 +97,14 @@ export function withEditsOf(before: Edited, client: Weighted, changesWin: boolea
     weight: hasWeight ? exactWeightOf(before) : undefined,
     metadata: valuesAt(before, keys),
   })
-  const clientValues = clientValuesText(client, edited, { at, hasWeight, keys })
-  const overlay = overlayWithout(before.overlay, Object.keys(metadata).filter(isTakenBack))
+  const takenBack = Object.keys(metadata).filter(isTakenBack)
+  const clientValues = clientValuesText(client, edited, {
+    at,
+    hasWeight,
+    keys,
+    isWeightKeyNewer: isWeightKeyNewer === true || takenBack.includes('weight'),
+  })
+  const overlay = overlayWithout(before.overlay, takenBack)
   return { ...edited, clientValues, overlay }
 }
 

@@ -7,6 +7,7 @@
 
 import { LIMITS, markedProtocol, PROTOCOLS, type Protocol } from '@rollcall/protocol'
 import type { InstanceRecord } from './record.ts'
+import { protocolOf } from './registrant.ts'
 import type { Stamp } from './stamp.ts'
 
 const OPERATOR = 'operator'
@@ -33,6 +34,12 @@ export function overrideProtocol({ override, content }: InstanceRecord): string 
 /** Whether a deregistration through this protocol ends the override of a record. */
 export function hasOverrideOf(record: InstanceRecord, protocol: Protocol | undefined): boolean {
   return protocol !== undefined && overrideProtocol(record) === protocol
+}
+
+/** If a checked instance was registered as `out_of_service`, returns the protocol of that registration. */
+export function disablingProtocol({ content }: InstanceRecord): Protocol | undefined {
+  if (content?.persistence?.isDisabled !== true) return undefined
+  return PROTOCOLS.find((protocol) => protocol === protocolOf(content))
 }
 
 /** Returns who has set the override of a record, for the catalog: a protocol, or `operator`. */

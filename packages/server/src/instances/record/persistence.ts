@@ -50,6 +50,11 @@ export interface Persistence {
   readonly second?: string
   /** All its checks, if they have keys. `checker` is only about those that the nodes call. */
   readonly checks?: readonly CheckState[]
+  /**
+   * The client has registered the instance as `out_of_service`. The status in the record is the result
+   * of the checks, so a drain by the client's protocol represents the registered status.
+   */
+  readonly isDisabled?: boolean
 }
 
 /** The checks that have states, as all protocols show them: the called ones, the reported ones, those of the node. */
@@ -89,6 +94,7 @@ export function isSamePersistence(left: Persistence | null, right: Persistence |
     left?.revision === right?.revision &&
     left?.checker === right?.checker &&
     left?.second === right?.second &&
+    left?.isDisabled === right?.isDisabled &&
     isSameStates(left?.checks, right?.checks)
   )
 }

@@ -161,6 +161,11 @@ export function effectiveStatus(record: LiveRecord): InstanceStatus {
   return statusOverride(record) ?? record.content.status
 }
 
+/** The status that an instance has after an undrain. */
+export function ownStatus({ content }: LiveRecord): InstanceStatus {
+  return content.persistence?.isDisabled === true ? 'out_of_service' : content.status
+}
+
 /** The reason for the status that clients see; empty if there is none. */
 export function statusReason(record: LiveRecord): string {
   return statusOverride(record) === undefined ? record.content.statusReason : ''

@@ -9,7 +9,7 @@ import { SHIP_WAIT_MS } from '../constants.ts'
 import { NO_PEERS } from '../neighbours.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { InstanceRef } from '../record/instance-key.ts'
-import { hasOverrideOf } from '../record/override-origin.ts'
+import { disablingProtocol, hasOverrideOf } from '../record/override-origin.ts'
 import type { RemoteEntry } from '../table/entry.ts'
 import { find, findRemotes, resolve } from '../table/find.ts'
 import { cancel, type CancelRequest } from './cancel.ts'
@@ -53,7 +53,8 @@ export async function cancelAnywhere(
   }
   // First, since the zone is unknown once the instance is cancelled.
   const key = resolve(core, ref)
-  const draining = processStartMs === undefined ? persistent.drainingProtocol(key) : undefined
+  const draining =
+    processStartMs === undefined ? disablingProtocol(persistent.recordOf(key)) : undefined
   const removal = processStartMs === undefined ? persistent.undefine(key) : undefined
   if (removal) await removal
   const record = persistent.recordOf(key)

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { PROTOCOLS, type Protocol } from '@rollcall/protocol'
 import { instanceKeyOf, type ShownInstance } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
@@ -46,17 +45,6 @@ export class PersistentRecords {
     const record = this.recordOf(key)
     const isPersistent = isLive(record) && record.content.persistence !== null
     return isPersistent || definitions?.get(key) ? definitions?.remove(key, ifRevision) : undefined
-  }
-
-  /**
-   * If an instance with checks was registered as `out_of_service`, returns the protocol of that
-   * registration. The checks decide the status, so a drain by this protocol represents the registered one.
-   */
-  drainingProtocol(key: InstanceKey): Protocol | undefined {
-    const { status, checks } = this.#core.options.definitions?.get(key)?.definition ?? {}
-    const { content } = this.recordOf(key)
-    if (status !== 'out_of_service' || !checks || !content) return undefined
-    return PROTOCOLS.find((protocol) => protocol === protocolOf(content))
   }
 
   /** The time of the plane, which excludes stalls. */

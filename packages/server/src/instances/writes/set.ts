@@ -6,7 +6,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceKey, InstanceRef, ServiceKey } from '../record/instance-key.ts'
-import { present, type ProtectionAction } from '@rollcall/protocol'
+import { present, type ProtectionAction, type Protocol } from '@rollcall/protocol'
 import type { Entry } from '../table/entry.ts'
 import { byPrincipal, overrideNote } from '../reads/history.ts'
 import { isLatest } from '../loading/memory.ts'
@@ -15,7 +15,12 @@ import { checkMetadata, isSameFacts, type Facts } from '../record/facts.ts'
 import { find, instanceNotFound } from '../table/find.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { withOverlay } from '../record/overlay.ts'
-import { hasOverrideOf, overrideProtocol, stampThrough } from '../record/override-origin.ts'
+import {
+  disablingProtocol,
+  hasOverrideOf,
+  overrideProtocol,
+  stampThrough,
+} from '../record/override-origin.ts'
 import { exactWeightOf } from '../record/weight.ts'
 import type { CancelContext, WriteContext } from './write-context.ts'
 import {
@@ -54,10 +59,13 @@ export function patchedParts(
   record: LiveRecord,
   patch: Patch & WriteContext,
 ): Omit<InstanceRecord, 'life'> {
-  const override = patchedOverride(core, record, {
-    value: patch.statusOverride,
-    protocol: patch.protocol,
-  })
+  const { statusOverride: value, protocol } = patch
+  const disabling = value === null ? disablingProtocol(record) : undefined
+  // Only the protocol of a disabled registration can enable it. Any other undrain restores its drain.
+  const override =
+    disabling !== undefined && disabling !== protocol
+      ? registeredDrain(core, record, disabling)
+      : patchedOverride(core, record, { value, protocol })
   return {
     content: patchedContent(core, record, patch) ?? null,
     override: override ? signed(override, patch.principal) : null,
@@ -122,6 +130,18 @@ function patchedOverride(
   return { over: value === null ? over : stampThrough(over, setBy), value }
 }
 
+/** Returns the drain that represents a disabled registration, or undefined if the record already has it. */
+function registeredDrain(
+  core: PlaneCore,
+  record: InstanceRecord,
+  protocol: Protocol,
+): Override | undefined {
+  const { override } = record
+  const isSet = override?.value === 'out_of_service' && hasOverrideOf(record, protocol)
+  if (isSet && isLatest(core, override.over)) return undefined
+  return { over: stampThrough(core.stamps.next(override?.over), protocol), value: 'out_of_service' }
+}
+
 /** Returns undefined when the patch does not change the content. Throws `limit_exceeded`. */
 function patchedContent(
   core: PlaneCore,
@@ -153,8 +173,12 @@ function patchedContent(
   const keys = Object.keys(before.metadata ?? {}).filter(
     (key) => edited.metadata[key] === content.metadata[key],
   )
+  const setsWeightKey =
+    patch.metadata?.['weight'] !== undefined ||
+    edited.metadata['weight'] !== content.metadata['weight']
+  const isWeightKeyNewer = patch.weight === undefined && (setsWeightKey || before.isWeightKeyNewer)
   const factsAt = (at: number): Facts => {
-    const clientValues = clientValuesText(client, edited, { at, hasWeight, keys })
+    const clientValues = clientValuesText(client, edited, { at, hasWeight, keys, isWeightKeyNewer })
     return { ...content, ...edited, overlay, clientValues }
   }
   if (isSameFacts(factsAt(before.at), content) && isLatest(core, content.contentVersion))

@@ -186,3 +186,48 @@ test.each([
     expect(await t.hosts()).toHaveLength(listed)
   },
 )
+
+test.for([
+  { overrides: [null] },
+  { overrides: ['out_of_service', null] },
+  { overrides: ['up', null] },
+])('a disabled registration holds after the overrides $overrides', async ({ overrides }) => {
+  await using t = await setUpChecked()
+  await using _ = start(t.persistent)
+  const disabled = { ...t.near, enabled: false }
+  await t.enter(disabled)
+  await t.turnsTo({ enabled: false, healthy: true })
+  for (const statusOverride of overrides)
+    await t.api('PATCH /services/orders/instances/127.0.0.1:1', { body: { statusOverride } })
+  expect(await t.hosts()).toEqual([])
+  await t.enter(disabled)
+  expect(await t.hosts()).toEqual([])
+  t.prober.failing.add(1)
+  await t.turnsTo({ enabled: false, healthy: false })
+  t.prober.failing.delete(1)
+  await t.enter(t.near)
+  await t.turnsTo({ enabled: true, healthy: true })
+})
+
+test.for(['an update', 'a registration', 'bilibili'] as const)(
+  '%s enables a disabled registration that an operator has drained',
+  async (enabledBy) => {
+    await using t = await setUpChecked()
+    await using _ = start(t.persistent)
+    const ref = { env: 'default', ...SERVICE, id: '127.0.0.1:1' }
+    await t.enter({ ...t.near, enabled: false })
+    await t.turnsTo({ enabled: false, healthy: true })
+    const { zone } = t.plane.set(ref, { statusOverride: 'out_of_service' })
+    if (enabledBy === 'an update') await t.nacos(UPDATE, { ...t.near, enabled: true })
+    else if (enabledBy === 'bilibili') {
+      const place = `env=default&zone=${zone}&appid=orders&hostname=${ref.id}`
+      await t.ask(`POST /discovery/set?${place}&status=1`)
+    } else {
+      await t.enter(t.near)
+      expect(await t.hosts()).toEqual([])
+      t.plane.set(ref, { statusOverride: null })
+    }
+
+    expect(await t.hosts()).toMatchObject([{ healthy: true }])
+  },
+)
