@@ -1,7 +1,7 @@
 # Three nodes, in any namespace. Enter your image below. docs/operate/containers.md has the commands
 # that create the ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls".
 #
-# "npm run chart" generates this file from helm/rollcall. Hash of both: ac2e8b64b78c8cfc
+# "npm run chart" generates this file from helm/rollcall. Hash of both: 9d9fb702f92aec1c
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
