@@ -86,7 +86,7 @@ export const UNIT_TESTS = {
       'packages/*/src/**/*.test.ts',
       'scripts/**/*.test.ts',
       'bench/src/**/*.test.ts',
-      'tests/src/{robustness/validation,robustness/operator,soak}/**/*.test.ts',
+      'tests/src/{comparison/judge,robustness/validation,robustness/operator,soak}/**/*.test.ts',
     ],
     exclude: [...OMITTED, '**/*.etcd.test.ts'],
   },
@@ -134,7 +134,7 @@ export default defineConfig({
           exclude: [
             ...OMITTED,
             ...ALONE,
-            'tests/src/{conformance,robustness/validation,robustness/operator,soak}/**',
+            'tests/src/{comparison/judge,conformance,robustness/validation,robustness/operator,soak}/**',
           ],
         },
       },

@@ -37,6 +37,7 @@ export const ONLY_LONG: readonly string[] = [
     `bad-input bounded-work empty-bodies frequent-calls machine-rights machine-rights.property`,
   ),
   'tests/src/crossing/neighbours.test.ts',
+  'tests/src/comparison/last-release.test.ts',
   // Faults and operations in real time.
   ...filesIn('packages/cli/src/commands/coordination', 'group-scale leader work'),
   ...filesIn('packages/cli/src/commands/keys', 'kv-copy-races lease-run'),

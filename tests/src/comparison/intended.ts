@@ -1,0 +1,62 @@
+/**
+ * The intended differences between the last release and the checkout, each with its reason.
+ * After a release, set `BASELINE` to that release and empty the list.
+ *
+ * @module
+ */
+
+import type { Release } from '../../../bench/src/tools/releases.ts'
+import type { IntendedDifference } from './judge/explain.ts'
+
+/** The release whose answers the entries call `old`. They apply to no other comparison. */
+export const BASELINE: Release = '0.5.0'
+
+type Change = Omit<IntendedDifference, 'reason' | 'call'>
+
+/** Returns the entries of changes that have the same reason and occur in the same calls. */
+function because(reason: string, call: RegExp, changes: readonly Change[]): IntendedDifference[] {
+  return changes.map((change) => ({ reason, call, ...change }))
+}
+
+const CLIENT_CHANGES_A_FIELD = because(
+  'If a client without a session registers another value than before, that value replaces the value of an operator.',
+  /^lifecycle: (?:native|bilibili|eureka(?:-xml)?|nacos(?:-grpc)?)-(?:patched|updated), (?:restarted with other values|drained|registered while drained)/,
+  [
+    { place: /[._]version(?:\[0\]\.#text)?$/, old: /^"1(?:-canary)?"$/, new: '2' },
+    { place: /\.(?:weight|Passing)$/, old: /^(?:7|1|0\.5)$/, new: 3 },
+    { place: /\.data\.weight$/, old: /^(?:1792|256)$/, new: 768 },
+    { place: /\.metadata\.weight$/, old: /^"[71]"$/, new: '3' },
+    { place: /\.metadata\.weight$/, old: /^"[71]"$/, new: undefined },
+    { place: /(?:exactWeight|rollcall[._]weight)$/, old: /0\.5/, new: undefined },
+    {
+      place: /\.clientValues(?:\.weight|\.metadata(?:\.version)?)?$/,
+      old: /3|"2"/,
+      new: undefined,
+    },
+  ],
+)
+
+const CANCEL_DELETES_CHECKPOINT = because(
+  'A cancelled instance loses its checkpoint, so that another machine with its id skips no data.',
+  /^worker groups: db-\d, read the checkpoint after a cancel$/,
+  [{ place: 'status', old: 200, new: 204 }],
+)
+
+const ROUTE_DELETES_CHECKPOINT = because(
+  'The route with which an operator deletes a checkpoint is new.',
+  /: DELETE \/registry\/v1\/groups\/\{name\}\/shards\/\{shard\}\/checkpoint/,
+  [{ place: 'status', old: 405, new: /^(?:204|4\d\d)$/ }],
+)
+
+const ONE_DATA_CENTRE = because(
+  'Under `--sites all`, the list of data centres has only the name that every call accepts.',
+  /^zones: GET \/v1\/catalog\/datacenters$/,
+  [{ place: 'body', old: ['east', 'west'], new: ['dc1'] }],
+)
+
+export const INTENDED: readonly IntendedDifference[] = [
+  ...CLIENT_CHANGES_A_FIELD,
+  ...CANCEL_DELETES_CHECKPOINT,
+  ...ROUTE_DELETES_CHECKPOINT,
+  ...ONE_DATA_CENTRE,
+]

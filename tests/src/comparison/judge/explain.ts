@@ -1,0 +1,56 @@
+/**
+ * Matches differences against the list of intended ones.
+ *
+ * @module
+ */
+
+import { isDeepStrictEqual } from 'node:util'
+import type { Json } from './answer.ts'
+import type { Difference } from './differences.ts'
+
+/** An exact value, undefined for a missing one, or a pattern for the JSON text of the value. */
+type Expected = Json | undefined | RegExp
+
+export interface IntendedDifference {
+  /** Why the change is right, for a reader who has a program that depends on the old answer. */
+  readonly reason: string
+  readonly call: string | RegExp
+  readonly place: string | RegExp
+  readonly old: Expected
+  readonly new: Expected
+}
+
+export interface Verdict {
+  readonly unexplained: readonly Difference[]
+  /** Entries that match no difference. They would hide a later regression. */
+  readonly unused: readonly IntendedDifference[]
+}
+
+/** Returns the differences without an entry, and the entries without a difference. */
+export function explain(
+  differences: readonly Difference[],
+  intended: readonly IntendedDifference[],
+): Verdict {
+  return {
+    unexplained: differences.filter((found) => !intended.some((entry) => covers(entry, found))),
+    unused: intended.filter((entry) => !differences.some((found) => covers(entry, found))),
+  }
+}
+
+function covers(entry: IntendedDifference, found: Difference): boolean {
+  return (
+    matchesText(entry.call, found.call) &&
+    matchesText(entry.place, found.place) &&
+    matchesValue(entry.old, found.old) &&
+    matchesValue(entry.new, found.new)
+  )
+}
+
+function matchesText(expected: string | RegExp, text: string): boolean {
+  return typeof expected === 'string' ? expected === text : expected.test(text)
+}
+
+function matchesValue(expected: Expected, value: Json | undefined): boolean {
+  if (!(expected instanceof RegExp)) return isDeepStrictEqual(expected, value)
+  return value !== undefined && expected.test(JSON.stringify(value))
+}
