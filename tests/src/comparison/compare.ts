@@ -51,7 +51,10 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
       const found = differencesOf(old.transcript, current.transcript)
       note(`${scenario.name}: ${current.transcript.size} calls, ${found.length} differences`)
       calls.push(...current.transcript.keys())
-      refused.push(...current.refused.filter((call) => old.refused.includes(call)))
+      // The examples come from the checkout, so two releases may both lack a route.
+      if (options.new === CHECKOUT) {
+        refused.push(...current.refused.filter((call) => old.refused.includes(call)))
+      }
       differences.push(...found)
     }
   }
