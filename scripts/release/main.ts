@@ -21,7 +21,8 @@ import { formatDuration, formatTable, type Row } from './table.ts'
 import { provideTools, TOOLS } from './tools.ts'
 
 interface Options {
-  readonly selectors: readonly string[]
+  /** The selected steps. Default: all. */
+  readonly steps: readonly Step[]
   readonly jobs: number
   readonly isFresh: boolean
   readonly onlyShows: boolean
@@ -44,12 +45,12 @@ const UNCOMMITTED: Outcome = {
 process.exitCode = await main()
 
 async function main(): Promise<number> {
-  const steps = releaseSteps([...readFiles().keys()])
-  const options = parseOptions(steps)
+  const options = parseOptions(releaseSteps([...readFiles().keys()]))
   if (!options) return 2
+  const { steps } = options
   if (options.isFresh) rmSync(FOLDER, { recursive: true, force: true })
   const results = Results.open(join(FOLDER, 'results.ndjson'))
-  const missingTools = options.onlyShows ? [] : await runPending(steps, results, options)
+  const missingTools = options.onlyShows ? [] : await runPending(options, results)
 
   const rows = rowsOf(steps, results)
   const state = hasUncommittedChanges() ? ' with uncommitted changes' : ''
@@ -58,15 +59,9 @@ async function main(): Promise<number> {
 }
 
 /** Returns the sentences about missing tools. The steps that need such a tool fail by themselves. */
-async function runPending(
-  steps: readonly Step[],
-  results: Results,
-  { selectors, jobs }: Options,
-): Promise<string[]> {
+async function runPending({ steps, jobs }: Options, results: Results): Promise<string[]> {
   const rows = rowsOf(steps, results)
-  const pending = steps
-    .filter((_, index) => rows[index]?.standing.kind !== 'passed')
-    .filter((step) => selectors.length === 0 || selectors.some((name) => isSelectedBy(step, name)))
+  const pending = steps.filter((_, index) => rows[index]?.standing.kind !== 'passed')
   console.log(`${pending.length} of ${steps.length} steps will run. Checking their tools.`)
   const groups = new Set(pending.map(({ group }) => group))
   const missingTools = await provideTools(TOOLS, groups, console.log)
@@ -113,7 +108,7 @@ function rowsOf(steps: readonly Step[], results: Results): Row[] {
 }
 
 /** Prints the usage and returns undefined if the arguments are wrong. */
-function parseOptions(steps: readonly Step[]): Options | undefined {
+function parseOptions(all: readonly Step[]): Options | undefined {
   try {
     const { values, positionals: selectors } = parseArgs({
       allowPositionals: true,
@@ -125,10 +120,12 @@ function parseOptions(steps: readonly Step[]): Options | undefined {
     })
     const jobs = Number(values.jobs)
     if (!Number.isInteger(jobs) || jobs < 1) throw new Error('--jobs needs a number from 1.')
-    const unknown = selectors.find((name) => !steps.some((step) => isSelectedBy(step, name)))
+    const unknown = selectors.find((name) => !all.some((step) => isSelectedBy(step, name)))
     if (unknown !== undefined)
       throw new Error(`There is no step "${unknown}"; --status lists them.`)
-    return { selectors, jobs, isFresh: values.fresh, onlyShows: values.status }
+    const isSelected = (step: Step): boolean => selectors.some((name) => isSelectedBy(step, name))
+    const steps = selectors.length === 0 ? all : all.filter(isSelected)
+    return { steps, jobs, isFresh: values.fresh, onlyShows: values.status }
   } catch (error) {
     console.error(`${(error as Error).message}\n\n${USAGE}`)
     return undefined
