@@ -47,6 +47,7 @@ test.for([
     { 'packages/server/src/node.ts': undefined, 'packages/server/src/main.ts': 'node' },
   ],
   ['a changed dependency', { 'package-lock.json': '{}' }],
+  ['a source file in a folder named tests', { 'packages/cli/src/tests/run.ts': '' }],
   ['a file of an unknown kind', { 'deploy/new.conf': '' }],
 ] as const)('%s invalidates all results', ([, change]) => {
   expect(invalidatedBy(change)).toEqual(ALL)
@@ -55,6 +56,7 @@ test.for([
 test.for([
   ['the prose of a guide', { 'docs/use/dns.md': `${GUIDE}More.\n` }],
   ['a code block that no conformance test runs', { 'docs/use/keys.md': '```sh\nls\n```\n' }],
+  ['an image of the manual', { 'docs/images/cluster.png': 'pixels' }],
   ['the changelog', { 'CHANGELOG.md': 'More changes' }],
   ['a unit test', { 'packages/server/src/node.test.ts': 'changed' }],
   ['a helper that no other step uses', { 'tests/src/support/other.ts': 'changed' }],

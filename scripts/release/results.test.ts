@@ -20,6 +20,7 @@ test('a later call reads the results, and only a pass with the present files cou
   const first = Results.open(file)
   first.add(attemptOf('sound', false, 'earlier'))
   first.add(attemptOf('sound', true))
+  first.add(attemptOf('sound', true))
   first.add(attemptOf('broken', false))
   first.add(attemptOf('flaky', false))
   first.add(attemptOf('flaky', true))

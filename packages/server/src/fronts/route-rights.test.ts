@@ -3,7 +3,8 @@ import { Agent as TlsAgent } from 'node:https'
 import { text as textOf } from 'node:stream/consumers'
 import { AREAS, type Area, type Level } from '@rollcall/protocol'
 import { byRun, createAuthority, until } from '@rollcall/runtime/testing'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { CatalogCore } from '../catalog/catalog-core.ts'
 import { TABLE } from '../operations/table.ts'
 import {
   CALLERS,
@@ -266,6 +267,16 @@ async function walkGrpc(t: Walker, kind: Kind): Promise<void> {
     t.grant([area], may)
     await nacos.ask(type, { ...body })
   }
+
+  // Only a node without a majority has to compare an unknown MD5 again later.
+  using _ = vi.spyOn(CatalogCore.prototype, 'isShared', 'get').mockReturnValue(true)
+  t.grant(['keys'], 'read')
+  t.catalog.engine.cutOff()
+  await t.catalog.clock.advance(3_000)
+  const configListenContexts = [{ dataId: 'orders', group: 'G', md5: 'unknown' }]
+  await nacos.ask('ConfigBatchListenRequest', { listen: true, configListenContexts })
+  t.catalog.engine.mend()
+  await t.catalog.clock.advance(10_000)
 }
 
 /** Asks for a machine in two leaves by DNS and as Prometheus, and for a service by DNS, which the walk does not. */

@@ -209,7 +209,7 @@ test.for([
   await t.turnsTo({ enabled: true, healthy: true })
 })
 
-test.for(['an update', 'a registration', 'bilibili'] as const)(
+test.for(['an update', 'a registration', 'bilibili', 'Eureka'] as const)(
   '%s enables a disabled registration that an operator has drained',
   async (enabledBy) => {
     await using t = await setUpChecked()
@@ -222,6 +222,8 @@ test.for(['an update', 'a registration', 'bilibili'] as const)(
     else if (enabledBy === 'bilibili') {
       const place = `env=default&zone=${zone}&appid=orders&hostname=${ref.id}`
       await t.ask(`POST /discovery/set?${place}&status=1`)
+    } else if (enabledBy === 'Eureka') {
+      await t.ask(`PUT /eureka/apps/ORDERS/${ref.id}/status?value=UP`)
     } else {
       await t.enter(t.near)
       expect(await t.hosts()).toEqual([])
