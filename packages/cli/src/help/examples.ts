@@ -83,7 +83,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'group scale': [
     'rollcall group scale fetchers -- kubectl scale deployment/fetchers --replicas={desired}',
   ],
-  'group delete-checkpoint': ['rollcall group delete-checkpoint probes db-1'],
+  'group delete-checkpoint': ['rollcall group delete-checkpoint fetchers 3'],
   'group delete': ['rollcall group delete fetchers'],
 
   'kv get': ['rollcall kv get config/web/limit'],
