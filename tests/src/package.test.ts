@@ -19,6 +19,9 @@ import { temporaryFolder } from './support/temporary-folder.ts'
 
 const run = promisify(execFile)
 
+/** An installation from git installs all packages and builds, while other tests share the cores. */
+const INSTALL_TIMEOUT_MS = 15 * 60_000
+
 const THREE_LINES = `const registry = connect()
 await registry.register('orders', { port: 8080 })
 const { address } = await registry.service('billing').pick()
@@ -75,6 +78,7 @@ test.each(byRun(['archive'], ['archive', 'git']))(
     await npx.stop('SIGTERM')
     await until('npx has left nothing behind', () => !started.some(runs) || undefined)
   },
+  INSTALL_TIMEOUT_MS,
 )
 
 inLongRun(test)('has types for each kind of module resolution, and can be required', async () => {
