@@ -25,8 +25,11 @@ const fromSource = {
   ssr: { resolve: { conditions: ['rollcall-source', 'node', 'default'] } },
 }
 
-/** They use up what a machine has, and measure its effect on others: they run one by one. */
-const ALONE = ['tests/src/*pressure.test.ts']
+/**
+ * These run one by one. The pressure tests use up what a machine has, and measure the effect on others.
+ * The comparison keeps many nodes busy, which would starve other tests.
+ */
+const ALONE = ['tests/src/*pressure.test.ts', 'tests/src/comparison/last-release.test.ts']
 
 /** Short files whose tests take long. */
 const LONG =

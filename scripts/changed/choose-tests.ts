@@ -78,7 +78,8 @@ function costOf(test: string): number {
 /** Returns why a test does not run, although it is related to the change. */
 function obstacleOf(test: string, rank: Candidate['rank']): string | undefined {
   if (test.startsWith('tests/src/conformance/')) return 'left to "npm run conformance"'
-  const needsWholeMachine = /^tests\/src\/[^/]*pressure\.test\.ts$/.test(test)
+  const needsWholeMachine =
+    /^tests\/src\/(?:[^/]*pressure|comparison\/last-release)\.test\.ts$/.test(test)
   const isTooSlow = needsWholeMachine || (rank !== 'own' && isOnlyLong(test))
   return isTooSlow ? 'left to "npm run test:long"' : undefined
 }

@@ -30,6 +30,7 @@ export type Job =
   | { readonly kind: 'script'; readonly file: string; readonly args: readonly string[] }
 
 export const CONFORMANCE = 'tests/src/conformance/'
+const COMPARISON = 'tests/src/comparison/last-release.test.ts'
 
 /** Returns all steps. `files` are the files of the checkout, among which it finds the conformance tests. */
 export function releaseSteps(files: readonly string[]): Step[] {
@@ -39,8 +40,8 @@ export function releaseSteps(files: readonly string[]): Step[] {
   return [
     alone('test', 'test', { kind: 'themes', run: 'short', themes: [] }),
     ...longSteps(),
-    shared('install', 'install', processTest('tests/src/package.test.ts')),
-    shared('comparison', 'comparison', processTest('tests/src/comparison/last-release.test.ts')),
+    shared('install', 'install', longTest('process', 'tests/src/package.test.ts')),
+    shared('comparison', 'comparison', longTest('alone', COMPARISON)),
     ...RELEASES.map(upgradeStep),
     ...conformanceTests.map(conformanceStep),
     alone('guard', 'guard', { kind: 'script', file: 'bench/src/main.ts', args: ['guard'] }),
@@ -74,8 +75,8 @@ function conformanceStep(file: string): Step {
 }
 
 /** The long form of a test file has all its cases, such as the installation from git. */
-function processTest(file: string): Job {
-  return { kind: 'test-file', project: 'process', file, run: 'long' }
+function longTest(project: string, file: string): Job {
+  return { kind: 'test-file', project, file, run: 'long' }
 }
 
 function alone(name: string, group: Group, job: Job): Step {
