@@ -234,7 +234,7 @@ test('a machine whose agent has cancelled it loses its checkpoint only when it i
 test.each([
   { state: 'healthy', silentMs: 0 },
   { state: 'unhealthy', silentMs: LAPSE_MS },
-])('a Sentinel machine that is removed while $state loses its checkpoint', async ({ silentMs }) => {
+])('a Sentinel machine that is removed while $state keeps its checkpoint', async ({ silentMs }) => {
   const client = { hostname: 'h', appType: 0, version: '1.8.9' }
   const address = { ip: '10.0.0.1', port: 8_719 }
   await using t = await setUp({ source: { sentinel: '*' } }, (h) =>
@@ -245,5 +245,5 @@ test.each([
   expect(await t.settled()).toBe('old')
   await t.sentinel.remove('shop', address)
   t.skip(60_000)
-  expect(await t.settled()).toBeUndefined()
+  expect(await t.settled()).toBe('old')
 })

@@ -17,7 +17,7 @@ import {
 } from '../../catalog/index.ts'
 import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
 import type { SentinelDirectory } from '../sentinel/directory.ts'
-import { SENTINEL_ENV, type SentinelMachine } from '../sentinel/machine.ts'
+import type { SentinelMachine } from '../sentinel/machine.ts'
 
 export interface ShardListsOptions {
   readonly instances: Pick<InstancePlane, 'snapshot' | 'cancels' | 'gap' | 'gapToPeers' | 'place'>
@@ -81,19 +81,12 @@ export class ShardLists {
     if ('service' in source) {
       return cancels.has({ env: source.env ?? place.env, service: source.service, id: shard })
     }
-    if ('sentinel' in source) {
-      // The name of an application may contain a slash, but the address of a machine cannot.
-      const at = shard.lastIndexOf('/')
-      return cancels.has({
-        env: SENTINEL_ENV,
-        service: shard.slice(0, at),
-        id: shard.slice(at + 1),
-      })
-    }
     if ('machines' in source) {
       if (catalog.machines.find(shard).length === 0) return true
       return gap === undefined && cancels.has({ service: MACHINE_SERVICE, id: shard })
     }
+    // A Sentinel machine never deregisters. If it is removed while it runs, its next heartbeat brings
+    // it back, and without its checkpoint the fetchers would count its last minutes twice.
     return false
   }
 

@@ -12,7 +12,7 @@
  * @module
  */
 
-import { failureFacts, unlessCode } from '@rollcall/protocol'
+import { failureFacts } from '@rollcall/protocol'
 import {
   chunksOf,
   Listeners,
@@ -214,11 +214,6 @@ export class SentinelDirectory implements Actor {
       instances.cancel(ref, undefined, { principal })
       // Otherwise, another node could still see the machine, and write its record again.
       await instances.shipped(ref)
-    }
-    if (isStored && shown.length === 0) {
-      // Worker groups keep the checkpoint of an expired machine until its record is cancelled.
-      const ref = { env: SENTINEL_ENV, zone: instances.place.zone, service: app, id }
-      unlessCode('instance_not_found', () => instances.cancel(ref, undefined, { principal }))
     }
     if (isStored) await catalog.sentinel.put({ app, id }, undefined)
     return isStored || shown.length > 0
