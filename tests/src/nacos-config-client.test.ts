@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { EventEmitter } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -16,6 +17,16 @@ const KEY = 'nacos/public/DEFAULT_GROUP/orders.properties'
 const NAME = { dataId: 'orders.properties', group: 'DEFAULT_GROUP' }
 const POLL = { timeout: 30_000 }
 
+/**
+ * `close` removes the listeners of the client's worker, but does not end its long poll. If that poll
+ * fails because the node has stopped, the worker's `error` event would end the test process.
+ */
+function close(client: InstanceType<typeof NacosConfigClient.DataClient>): void {
+  const worker = (client as unknown as { getClient(): EventEmitter }).getClient()
+  client.close()
+  worker.on('error', () => {})
+}
+
 test('the client publishes, and follows a native write, a rollback and a removal', async () => {
   await using server = await startServer()
   await using native = new RollcallClient({ servers: [server.url] })
@@ -26,7 +37,7 @@ test('the client publishes, and follows a native write, a rollback and a removal
     serverAddr: new URL(server.url).host,
     cacheDir,
   })
-  using _ = { [Symbol.dispose]: () => client.close() }
+  using _ = { [Symbol.dispose]: () => close(client) }
   await client.publishSingle(NAME.dataId, NAME.group, 'name=订单 100%')
   const seen: unknown[] = []
   client.subscribe(NAME, (content: unknown) => seen.push(content))
