@@ -126,6 +126,8 @@ test('no routine step takes an instance out of traffic, or a lock from its holde
         `clients have read after ${step}`,
         () => Object.values(readers.seen).every((seen) => seen.has(step)) || undefined,
       )
+      const ended = running.clients.filter(({ hasEnded }) => hasEnded).map(({ output }) => output)
+      expect({ step, ended }).toEqual({ step, ended: [] })
     }
   }
   expect(readers.faults.slice(0, 10)).toEqual([])
