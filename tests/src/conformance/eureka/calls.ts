@@ -20,6 +20,8 @@ interface Known {
   status: string
   dirty: number
   isOverridden: boolean
+  /** The keys of metadata that an operator has set since the last registration. */
+  readonly editedKeys: Set<string>
 }
 
 const APPS = ['orders', 'Order_Service', 'pay-in.v2', 'größe']
@@ -56,6 +58,7 @@ export function* callsOf(seed: number, count: number): Iterable<Call> {
 class Sequence {
   readonly #random: Random
   readonly #known = new Map<string, Known>()
+  #releases = 0
 
   constructor(random: Random) {
     this.#random = random
@@ -77,7 +80,6 @@ class Sequence {
       `vips/${vip}`,
       `svips/${vip}`,
     ]
-    const pair = `${encodeURIComponent(this.#pick(KEYS))}=${encodeURIComponent(this.#pick(TEXTS))}`
     const read = (): Call => ({
       line: `GET ${this.#pick([...reads, `instances/${encodeURIComponent(id)}`])}`,
     })
@@ -88,7 +90,7 @@ class Sequence {
       () => ({
         line: `PUT ${path}?status=UP&lastDirtyTimestamp=${this.#pick([1, 2, 3, 4]) * 1_000}`,
       }),
-      () => ({ line: `PUT ${path}/metadata?${pair}` }),
+      () => this.#edit(path, this.#known.get(id)),
       () => this.#override(path, this.#known.get(id)),
       () => {
         this.#known.delete(id)
@@ -96,6 +98,20 @@ class Sequence {
       },
       () => this.#invalid(app, id),
     ])()
+  }
+
+  #edit(path: string, known: Known | undefined): Call {
+    const [key, value] = [this.#pick(KEYS), this.#pick(TEXTS)]
+    known?.editedKeys.add(key)
+    return { line: `PUT ${path}/metadata?${encodeURIComponent(key)}=${encodeURIComponent(value)}` }
+  }
+
+  /** Both servers replace an operator's value if the client registers a new value for its key. */
+  #newValuesFor(known: Known | undefined): Fields {
+    const keys = [...(known?.editedKeys ?? [])]
+    this.#releases += 1
+    const pairs = keys.map((key) => [key, `release ${this.#releases}`] as const)
+    return keys.length > 0 ? { metadata: Object.fromEntries(pairs) } : {}
   }
 
   #override(path: string, known: Known | undefined): Call {
@@ -114,7 +130,9 @@ class Sequence {
       ? 'UP'
       : this.#pick(['UP', 'UP', 'UP', 'DOWN', 'STARTING', 'UNKNOWN'])
     const dirty = this.#pick([1, 2, 3]) * 1_000
-    if (dirty >= (known?.dirty ?? 0)) this.#known.set(id, { status, dirty, isOverridden })
+    if (dirty >= (known?.dirty ?? 0)) {
+      this.#known.set(id, { status, dirty, isOverridden, editedKeys: new Set() })
+    }
     const port = () => ({
       $: this.#pick([0, 80, '8080', 99_999]),
       '@enabled': this.#pick(['true', 'false', true]),
@@ -146,6 +164,7 @@ class Sequence {
     })
     return registration(app, id, {
       ...Object.fromEntries(optional.filter(() => this.#random() < 0.7)),
+      ...this.#newValuesFor(known),
       status,
       lastDirtyTimestamp: this.#pick([dirty, String(dirty)]),
     })

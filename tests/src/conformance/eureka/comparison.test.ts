@@ -97,6 +97,17 @@ test.each(DIFFERENCES.map((row, at) => [...row, `d${at}`] as const))(
   },
 )
 
+test("an operator's metadata outlasts a repeated registration only here, as documented", async () => {
+  const values = async () => (await both({ line: 'GET apps/DIFFERS/m' })).map(({ body }) => body)
+  const withValues = (...texts: string[]) => texts.map((a) => ({ instance: { metadata: { a } } }))
+  await both(registration('DIFFERS', 'm'))
+  await both({ line: 'PUT apps/DIFFERS/m/metadata?a=canary' })
+  await both(registration('DIFFERS', 'm'))
+  expect(await values()).toMatchObject(withValues('b', 'canary'))
+  await both(registration('DIFFERS', 'm', { metadata: { a: 'next' } }))
+  expect(await values()).toMatchObject(withValues('next', 'next'))
+})
+
 test('differs in errors and in the XML of one instance, as documented', async () => {
   await both(registration('DIFFERS', 'e', { status: 'OUT_OF_SERVICE' }))
   const invalid = await both({ line: 'PUT apps/DIFFERS/e/status?value=off' })
