@@ -63,8 +63,10 @@ async function logIn(person: Person, ...options: string[]) {
   const env = { ROLLCALL_SERVER: node.url, XDG_CONFIG_HOME: home }
   const login = startCli(['login', ...options], env)
   onTestFinished(() => login[Symbol.asyncDispose]())
-  const tab = await (await browser.newContext()).newPage()
-  onTestFinished(() => tab.close())
+  const context = await browser.newContext()
+  // The tab may still be following redirects, and `tab.close()` can then wait for ever.
+  onTestFinished(() => context.close())
+  const tab = await context.newPage()
   await tab.goto(await addressOf(login, 0))
   await enter(tab, person)
   const stored = async () => {
