@@ -5,7 +5,7 @@
  */
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { ROOT, until, type Child } from '@rollcall/runtime/testing'
 import { DEPLOYMENTS, manualCommands, type DeployedNode } from '../../support/deployments.ts'
 import { COMMAND } from '../../support/run-cli.ts'
@@ -106,8 +106,11 @@ export class Site {
     await this.publish()
     await until('doctor finds no risk', () => this.rollcall(DOCTOR), SLOWLY)
     // The ignored check would also report a member without a vote, and then the loss of a node is final.
-    const voters = async () => (await this.rollcall(['members'])).match(/\b(?:leader|follower)\b/g)
-    const haveVotes = async () => (await voters())?.length === this.running.size || undefined
+    const haveVotes = async () => {
+      const members = await this.rollcall(['members'])
+      if (members.match(/\b(?:leader|follower)\b/g)?.length === this.running.size) return true
+      throw new Error(members)
+    }
     await until('all members vote', haveVotes, SLOWLY)
   }
 
@@ -132,8 +135,10 @@ export class Site {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.parts.network[Symbol.asyncDispose]()
+    // Sites use the same host names, so each site's logs also have the name of its folder.
+    const site = basename(dirname(this.parts.path))
     for (const [hostname, { child }] of this.running) {
-      await writeFile(join(ROOT, `.cache/conformance-${hostname}.log`), child.output)
+      await writeFile(join(ROOT, `.cache/conformance-${site}-${hostname}.log`), child.output)
     }
   }
 }
