@@ -31,7 +31,7 @@ interface Options {
 const USAGE = `Usage: npm run release -- [STEP…] [--jobs N] [--fresh] [--status]
 
   STEP       run only these steps, such as "guard", "upgrade" or "conformance/nacos"
-  --jobs N   how many upgrades and conformance files run at the same time (2)
+  --jobs N   how many conformance files run at the same time (2)
   --fresh    forget all recorded results first
   --status   only print the table`
 

@@ -29,7 +29,7 @@ test('a selector matches whole parts of a name', () => {
   expect(namesIn('conformance/consu')).toEqual([])
 })
 
-test('the benchmark and the test runs have the machine to themselves', () => {
+test('the benchmark, the upgrades and the test runs have the machine to themselves', () => {
   const groups = STEPS.filter((step) => !step.sharesMachine).map(({ group }) => group)
-  expect(new Set(groups)).toEqual(new Set(['test', 'long', 'guard']))
+  expect(new Set(groups)).toEqual(new Set(['test', 'long', 'upgrade', 'guard']))
 })

@@ -14,7 +14,7 @@ export interface Step {
   readonly name: string
   readonly group: Group
   readonly job: Job
-  /** Whether other steps may run at the same time. The test runs and the benchmark use all cores. */
+  /** Whether other steps may run at the same time. Test runs, upgrades and the guard use all cores. */
   readonly sharesMachine: boolean
 }
 
@@ -66,7 +66,7 @@ function upgradeStep(release: string): Step {
   // The operator always completes its first cluster, and starts no other one after this short time.
   const args = ['--operator', '--only', `upgrade-${release}`, '--minutes', '0.01']
   const file = 'tests/src/robustness/main.ts'
-  return shared(`upgrade/${release}`, 'upgrade', { kind: 'script', file, args })
+  return alone(`upgrade/${release}`, 'upgrade', { kind: 'script', file, args })
 }
 
 function conformanceStep(file: string): Step {
