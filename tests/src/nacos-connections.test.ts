@@ -1,15 +1,23 @@
 /**
- * The gRPC clients of Nacos, while one of three nodes and then all of them end and start again.
+ * The gRPC clients of Nacos, while nodes of a cluster end and start again.
  *
  * @module
  */
 
+import { createHash } from 'node:crypto'
+import { API_BASE } from '@rollcall/protocol'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { NacosClient } from '@rollcall/server/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { Cluster } from './support/cluster.ts'
+import { callJson } from './support/http.ts'
+import { MemberNodes } from './support/member-nodes.ts'
 
 const WEB = { serviceName: 'web' }
+const ORDERS = { dataId: 'orders', group: 'G', tenant: '' }
+const ORDERS_KEY = 'nacos/public/G/orders'
+/** The history of a configuration has 20 versions. */
+const MISSED_CHANGES = 25
 
 type Body = Readonly<Record<string, unknown>>
 
@@ -73,4 +81,33 @@ test('no subscriber loses the instance of a running client, and each hears of it
   dying.destroy()
   for (const subscriber of subscribers)
     await subscriber.nextPush('NotifySubscriberRequest', (body) => portsIn(body) === '2')
+})
+
+test('a listener that reconnects to a node without a majority gets the content that it has missed', async () => {
+  await using nodes = new MemberNodes()
+  const port = await freePort()
+  await nodes.start('n1', { args: ['--nacos-grpc', `127.0.0.1:${port}`] })
+  await nodes.start('n2')
+  await nodes.untilVoters('n1', 2)
+  for (let version = 0; version <= MISSED_CHANGES; version += 1) {
+    await nodes.putSoon('n1', ORDERS_KEY, `version ${version}`)
+  }
+  await nodes.server('n2').kill9()
+  await until('n1 has lost its majority', async () => {
+    const { catalog } = await nodes.clusterOf('n1')
+    return catalog?.state !== 'ok' || undefined
+  })
+  const watchers = () => callJson(`${nodes.server('n1').url}${API_BASE}/kv-watchers/${ORDERS_KEY}`)
+
+  await using client = await NacosClient.connect({ port })
+  const md5 = createHash('md5').update(JSON.stringify('version 0')).digest('hex')
+  const listen = { listen: true, configListenContexts: [{ ...ORDERS, md5 }] }
+  expect(await client.ask('ConfigBatchListenRequest', listen)).toMatchObject({ changedConfigs: [] })
+  expect(await watchers()).toMatchObject({ watchers: [{ current: false }] })
+
+  await nodes.start('n2')
+  expect(await client.nextPush('ConfigChangeNotifyRequest')).toMatchObject({ body: ORDERS })
+  const { content } = await client.ask('ConfigQueryRequest', ORDERS)
+  expect(content).toBe(JSON.stringify(`version ${MISSED_CHANGES}`))
+  expect(await watchers()).toMatchObject({ watchers: [{ current: true }] })
 })
