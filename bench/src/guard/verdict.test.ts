@@ -19,20 +19,26 @@ function judge(...ours: number[]): Promise<Row> {
   })
 }
 
+const times = (count: number, cost: number) => Array.from({ length: count }, () => cost)
+
 test.for([
   ['is better', [50, 50, 50], true],
   ['is a tenth worse', [110, 110, 110], true],
-  ['is more than a tenth worse', [111, 111, 111, 111, 111], false],
+  ['is more than a tenth worse', times(15, 111), false],
   ['has one disturbed round', [100, 300, 100], true],
-  ['has two disturbed rounds, and two further good ones', [150, 150, 100, 100, 100], true],
-  ['is worse in three of five rounds', [150, 150, 90, 90, 120], false],
-  ['has a round without a figure', [100, Number.NaN, 100, 100, 100], false],
+  ['begins with seven disturbed rounds', [...times(7, 150), ...times(8, 100)], true],
+  [
+    'looks good only after its first further rounds',
+    [150, 150, ...times(7, 90), ...times(6, 120)],
+    false,
+  ],
+  ['has a round without a figure', [100, Number.NaN, ...times(13, 100)], false],
 ] as const)('judges a row that %s', async ([, costs, isMet]) => {
   expect((await judge(...costs)).targets).toEqual([{ text: '≤ 1.1', isMet }])
 })
 
 test('marks a worse row in the table, and fails the run', async () => {
-  const [good, worse] = [await judge(90, 90, 90), await judge(120, 125, 130, 125, 125)]
+  const [good, worse] = [await judge(90, 90, 90), await judge(...times(15, 125))]
 
   expect(tableOf([worse])).toContain('| 125 µs | 1.25 × 0.4.0 (100 µs) | ≤ 1.1: **missed** |')
   for (const scenario of guardScenarios) {

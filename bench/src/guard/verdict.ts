@@ -9,8 +9,11 @@ import type { Row } from '../suite/scenario.ts'
 import { figureText, numberText } from '../tools/table.ts'
 
 const RATIO_MAX = 1.1
-/** A row that looks worse gets these rounds too, so that one disturbed round cannot decide. */
-const FURTHER_ROUNDS = 2
+/**
+ * A row that looks worse gets all these rounds too, and is then judged once. The rounds of two equal
+ * programs can differ by a third, so a few rounds cannot tell noise from a loss of a tenth.
+ */
+const FURTHER_ROUNDS = 12
 
 /** The costs of both nodes in one round. Less is better. */
 export type Costs = readonly [ours: number, release: number]
