@@ -33,11 +33,16 @@ test.each([
   ['a hook uses the run', 'beforeEach(() => { seed = testSeed() })'],
   ['a loop uses the run', 'for (const row of byRun([1], [1, 2])) rows.push(row)'],
   ['a helper declares run-dependent tests', 'runEngineContract(kind)'],
-  ['the tests share what a hook starts', 'beforeAll(() => start())'],
-  ['the tests share what a hook stops', 'afterAll(() => server.stop())'],
   ['the file has a syntax error', 'const = 1'],
 ])('keeps all tests if %s', (_why, statement) => {
   expect(keptOf(statement, PLAIN, LONG)).toEqual(['plain', 'long'])
+})
+
+test('keeps the hooks that start and stop a shared server', () => {
+  const hooks = 'beforeAll(() => server.start())\nafterAll(() => server.stop())'
+
+  expect(keptOf(hooks, PLAIN, LONG)).toEqual(['long'])
+  expect(withoutRepeatedTests([hooks, PLAIN, LONG].join('\n'))).toContain(hooks)
 })
 
 test('keeps all tests if it finds none that depends on the run', () => {

@@ -5,6 +5,8 @@
  * of constants and functions in its file. The analysis compares only names, and keeps a test whenever
  * it is unsure. So a mistake repeats a test, and does not lose it.
  *
+ * Tests may share a server, but a test must not need the results of the tests before it.
+ *
  * @module
  */
 
@@ -57,11 +59,7 @@ function repeatedIn(block: readonly Statement[], outerNames: ReadonlySet<string>
   const tests = block.filter(({ kind }) => kind === 'test' || kind === 'suite')
   // A hook, a loop or an assignment may pass a run-dependent value to any test.
   const mayAffectAll = block.some((one) => one.kind === 'other' && dependsOnRun(one))
-  // Tests that share a server or other state may need what the tests before them have done.
-  const sharesState = block.some(
-    ({ used: [first] }) => first === 'beforeAll' || first === 'afterAll',
-  )
-  if (mayAffectAll || sharesState || !tests.some(dependsOnRun)) return []
+  if (mayAffectAll || !tests.some(dependsOnRun)) return []
   return tests.flatMap((test) => (dependsOnRun(test) ? repeatedIn(test.body, names) : [test]))
 }
 
