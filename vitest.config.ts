@@ -49,6 +49,8 @@ const RUN = process.env['TEST_RUN']
 const OMITTED = [
   '**/node_modules/**',
   ...(RUN === 'short' || RUN === 'long' ? omittedFrom(RUN) : []),
+  // `npm run release` runs these files as steps of their own.
+  ...(process.env['TEST_OMITTED']?.split(',') ?? []),
 ]
 
 /** Removes the tests that `npm test` has run in the same form. They are not declared, so not skipped. */

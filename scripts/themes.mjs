@@ -37,18 +37,26 @@ const tests = (name, group, ...options) => ({
   group,
   stage: name,
   kind: 'tests',
-  // No retries: a test that passes only at the second attempt has failed.
-  args: [
+  args: [...vitestArgs(name, reportOf(name)), '--reporter=default', ...options],
+})
+
+/**
+ * Returns the arguments with which Node runs a project of Vitest, and writes its results to `report`.
+ *
+ * @param {string} project
+ * @param {string} report
+ */
+export function vitestArgs(project, report) {
+  return [
     'node_modules/vitest/vitest.mjs',
     'run',
-    `--project=${name}`,
+    `--project=${project}`,
+    // A test that passes only at the second attempt has failed.
     '--retry=0',
-    '--reporter=default',
     '--reporter=json',
-    `--outputFile.json=${reportOf(name)}`,
-    ...options,
-  ],
-})
+    `--outputFile.json=${report}`,
+  ]
+}
 
 /**
  * Returns a theme that runs these test files, whichever projects they belong to.

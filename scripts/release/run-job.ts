@@ -8,6 +8,7 @@ import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
 import { LinkedSignal, systemClock } from '@rollcall/runtime'
 import { Child, describeEnd, type ChildEnd } from '../child.mjs'
 import { tallyTests, type VitestReport } from '../tally.mjs'
+import { vitestArgs } from '../themes.mjs'
 import type { Job } from './steps.ts'
 
 export interface Outcome {
@@ -56,22 +57,18 @@ function argsOf(job: Job, report: string): string[] {
   if (job.kind === 'themes') {
     return ['scripts/test.mjs', ...(job.run === 'long' ? ['--long'] : []), ...job.themes]
   }
-  return [
-    'node_modules/vitest/vitest.mjs',
-    'run',
-    `--project=${job.project}`,
-    '--retry=0',
-    '--reporter=verbose',
-    '--reporter=json',
-    `--outputFile.json=${report}`,
-    job.file,
-  ]
+  return [...vitestArgs(job.project, report), '--reporter=verbose', job.file]
 }
 
 async function runNode(job: Job, { log, report }: JobFiles, halt: AbortSignal): Promise<ChildEnd> {
   const output = openSync(log, 'w')
   const args = argsOf(job, report)
-  const env = { ...process.env, NO_COLOR: '1', TEST_RUN: 'run' in job ? job.run : undefined }
+  const env = {
+    ...process.env,
+    NO_COLOR: '1',
+    TEST_RUN: 'run' in job ? job.run : undefined,
+    TEST_OMITTED: 'omitted' in job ? job.omitted?.join() : undefined,
+  }
   const child = new Child({ args, env, stdin: 'ignore', stdout: output, stderr: output })
   closeSync(output)
   const stopChild = (): void => void child.stop({ graceMs: STOP_WITHIN_MS, to: 'group' })

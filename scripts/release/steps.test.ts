@@ -23,6 +23,13 @@ test('the steps cover each theme of the long run, each release and each conforma
   expect(files.filter((file) => !testFiles().includes(file))).toEqual([])
 })
 
+test('the long run omits exactly the files that have steps of their own', () => {
+  const jobs = STEPS.map(({ job }) => job)
+  const omitted = jobs.flatMap((job) => (job.kind === 'themes' ? (job.omitted ?? []) : []))
+  const own = jobs.flatMap((job) => (job.kind === 'test-file' && job.run ? job.file : []))
+  expect(new Set(omitted)).toEqual(new Set(own))
+})
+
 test('a selector matches whole parts of a name', () => {
   expect(namesIn('conformance/consul')).toContain('conformance/consul/keys')
   expect(namesIn('conformance/consul/keys')).toEqual(['conformance/consul/keys'])

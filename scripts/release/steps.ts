@@ -20,7 +20,13 @@ export interface Step {
 
 /** What a step runs. Paths are relative to the root of the checkout. */
 export type Job =
-  | { readonly kind: 'themes'; readonly run: 'short' | 'long'; readonly themes: readonly string[] }
+  | {
+      readonly kind: 'themes'
+      readonly run: 'short' | 'long'
+      readonly themes: readonly string[]
+      /** Test files of these themes that other steps run. */
+      readonly omitted?: readonly string[]
+    }
   | {
       readonly kind: 'test-file'
       readonly project: string
@@ -30,6 +36,7 @@ export type Job =
   | { readonly kind: 'script'; readonly file: string; readonly args: readonly string[] }
 
 export const CONFORMANCE = 'tests/src/conformance/'
+const INSTALLATION = 'tests/src/package.test.ts'
 const COMPARISON = 'tests/src/comparison/last-release.test.ts'
 
 /** Returns all steps. `files` are the files of the checkout, among which it finds the conformance tests. */
@@ -40,7 +47,7 @@ export function releaseSteps(files: readonly string[]): Step[] {
   return [
     alone('test', 'test', { kind: 'themes', run: 'short', themes: [] }),
     ...longSteps(),
-    shared('install', 'install', longTest('process', 'tests/src/package.test.ts')),
+    shared('install', 'install', longTest('process', INSTALLATION)),
     shared('comparison', 'comparison', longTest('alone', COMPARISON)),
     ...RELEASES.map(upgradeStep),
     ...conformanceTests.map(conformanceStep),
@@ -56,9 +63,10 @@ export function isSelectedBy({ name }: Step, selector: string): boolean {
 /** Each stage of the long run is a step, so that an interruption loses only one stage. */
 function longSteps(): Step[] {
   const all = themesOf('long')
+  const omitted = [INSTALLATION, COMPARISON]
   return [...new Set(all.map(({ stage }) => stage))].map((stage) => {
     const themes = all.filter((theme) => theme.stage === stage).map(({ name }) => name)
-    return alone(`long/${stage}`, 'long', { kind: 'themes', run: 'long', themes })
+    return alone(`long/${stage}`, 'long', { kind: 'themes', run: 'long', themes, omitted })
   })
 }
 
