@@ -6,6 +6,7 @@
  */
 
 import { API_BASE } from '@rollcall/protocol'
+import { lineOf } from '../../../../packages/server/src/testing/sound-calls.ts'
 import { isObject, valueAt, type Answer, type Json } from '../judge/answer.ts'
 import { isSuccess, type Subject } from '../recording.ts'
 import { untilAssigned } from './worker-groups.ts'
@@ -57,9 +58,11 @@ export class Fixture {
     }
   }
 
-  /** Keeps the parts of an answer that later calls need. */
-  learn({ name }: Example, answer: Answer): void {
+  /** Keeps the parts of an answer that later calls need, and waits for the work that the call starts. */
+  async finish(call: Example, answer: Answer): Promise<void> {
+    const { name } = call
     if (!isSuccess(answer)) return
+    if (/^PUT .*\/groups\/\{name\}$/.test(name)) await this.#untilCoordinated(call)
     if (/\/(?:acquire|campaign)$/.test(name))
       this.#ids['token'] = valueAt(answer.body, 'token') ?? 7
     if (/^PUT .*\/\{member\}$/.test(name)) this.#ids['inc'] = valueAt(answer.body, 'inc') ?? 7
@@ -92,6 +95,16 @@ export class Fixture {
     await this.#write(`PUT /groups/${group}/shards/0/checkpoint`, checkpoint)
     Object.assign(this.#ids, { inc, token })
     return group
+  }
+
+  /** The first group starts the coordinator, whose lease then appears in lists and counts. */
+  async #untilCoordinated(call: Example): Promise<void> {
+    const line = lineOf(call.name, call).replace(/^PUT/, 'GET')
+    await this.#node.until(
+      'the group has a coordinator',
+      line,
+      ({ body }) => typeof valueAt(body, 'coordinator') === 'string',
+    )
   }
 
   async #grantLease(): Promise<string> {

@@ -114,7 +114,7 @@ async function runTable(node: Subject, calls: readonly Example[]): Promise<void>
     const answer = await (mustSucceed(call)
       ? node.recordValid(label, request)
       : node.record(label, request))
-    fixture.learn(prepared, answer)
+    await fixture.finish(prepared, answer)
   }
   for (const call of calls) await runVariants(node, fixture, call)
 }
@@ -129,7 +129,7 @@ async function runVariants(node: Subject, fixture: Fixture, call: Example): Prom
   if (call.name.startsWith('GET ') && call.may !== 'write') await node.recordAll(variants)
   else for (const [label, request] of variants) await node.record(label, request)
   const answer = await node.record(`${labelOf(call)} [again]`, requestOf(prepared))
-  fixture.learn(prepared, answer)
+  await fixture.finish(prepared, answer)
 }
 
 function mustSucceed({ name, outcome = 200 }: Example): boolean {
