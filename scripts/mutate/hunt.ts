@@ -8,7 +8,9 @@
  */
 
 import { dirname } from 'node:path'
+import { systemClock } from '@rollcall/runtime'
 import type { Mutant, MutatedFile } from './mutants.ts'
+import { Progress } from './progress.ts'
 import type { MeasuredTest, Trials } from './trials.ts'
 
 /** The test file that has killed each mutant of a source file, by the index of the mutant. */
@@ -28,11 +30,13 @@ export class Hunt {
   readonly reached = new Set<string>()
   readonly #trials: Trials
   readonly #warn: (line: string) => void
+  readonly #progress: Progress
   readonly #measured = new Map<string, readonly MeasuredTest[]>()
 
   constructor(trials: Trials, warn: (line: string) => void) {
     this.#trials = trials
     this.#warn = warn
+    this.#progress = new Progress(systemClock, warn)
   }
 
   /** Tries the test files on the mutants that have no killer. Returns the earlier and new killers. */
@@ -42,7 +46,8 @@ export class Hunt {
     const pointsOf = (testFile: string): number => points.get(testFile) ?? 0
     const award = (testFile: string, more: number) =>
       points.set(testFile, pointsOf(testFile) + more)
-    for (const testFile of testFiles) {
+    for (const [index, testFile] of testFiles.entries()) {
+      this.#progress.report(`${file.path}: measuring test file ${index + 1} of ${testFiles.length}`)
       const tests = await this.#measure(testFile)
       const reached = file.mutants.filter(({ id }) => tests.some(({ hits }) => id in hits))
       award(testFile, reached.length + (isNamedAfter(testFile, file) ? POINTS.forNameOfSource : 0))
@@ -51,6 +56,7 @@ export class Hunt {
     for (const killer of Object.values(earlier)) award(killer, POINTS.forKill)
     for (const [index, mutant] of file.mutants.entries()) {
       if (index in killers) continue
+      this.#progress.report(`${file.path}: trying mutant ${index + 1} of ${file.mutants.length}`)
       const ranked = testFiles.toSorted((left, right) => pointsOf(right) - pointsOf(left))
       const killer = await this.#findKiller(file, mutant, ranked)
       if (killer === undefined) continue
