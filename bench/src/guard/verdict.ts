@@ -10,8 +10,8 @@ import { figureText, numberText } from '../tools/table.ts'
 
 const RATIO_MAX = 1.1
 /**
- * A row that looks worse gets all these rounds too, and is then judged once. The rounds of two equal
- * programs can differ by a third, so a few rounds cannot tell noise from a loss of a tenth.
+ * A row that looks worse gets all these rounds too, and is then judged once. On a shared machine,
+ * single rounds of two equal programs can differ by a factor of almost two.
  */
 const FURTHER_ROUNDS = 12
 
