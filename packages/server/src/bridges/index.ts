@@ -50,4 +50,5 @@ export {
   MemoryRoom,
   type MemoryRoomOptions,
 } from './memory/memory-room.ts'
+export { WORKING_PARTS, WorkingMemory } from './memory/working-memory.ts'
 export { Shortfalls } from './shortfalls.ts'

@@ -35,7 +35,7 @@ import type { InstancePlane } from '../instances/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import type { CallRule } from '../security/index.ts'
 import { followCallRule, createResolver } from './calls.ts'
-import { createMemoryRoom, OWN_HEAP, ownMemoryLimit } from './memory.ts'
+import { createMemoryRoom, OWN_HEAP } from './memory.ts'
 import { openFilesMax } from './open-files.ts'
 import { createSentinel, type SentinelParts } from './sentinel.ts'
 
@@ -108,7 +108,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     usesMax: config.limits.consumersMax,
   })
   const connected = new ConnectedInstances(parts)
-  const memory = createMemoryRoom({ ...parts, heap: OWN_HEAP, limitBytes: ownMemoryLimit(config) })
+  const memory = createMemoryRoom({ ...parts, heap: OWN_HEAP })
   const actors = [machines, calls.all, coordinator, persistent, consul, resolver, consumers]
   return {
     presence: machines,

@@ -8,7 +8,8 @@ import { totalmem } from 'node:os'
 import { constants, PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8'
 import { measureMemory } from 'node:vm'
-import { GROWTHS, MemoryRoom, type Heap, type MemoryRoomOptions } from '../bridges/index.ts'
+import { GROWTHS, MemoryRoom, WORKING_PARTS } from '../bridges/index.ts'
+import type { Heap, MemoryRoomOptions } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 
@@ -95,13 +96,17 @@ export const OWN_HEAP: Heap = {
 export function createMemoryRoom(
   options: Omit<MemoryRoomOptions, 'onRefusal'> & { readonly metrics: Metrics },
 ): MemoryRoom {
-  const { metrics, limitBytes } = options
+  const { metrics, workingMemory } = options
   const memory = new MemoryRoom({
     ...options,
     onRefusal: (growth) => metrics.memoryRefusals[growth].inc(),
   })
   metrics.memoryLive.collect(() => memory.liveBytes)
-  metrics.memoryLimit.collect(() => limitBytes)
+  metrics.memoryStored.collect(() => memory.storedBytes)
+  metrics.memoryWorking.collect(() =>
+    WORKING_PARTS.map((part) => [part, workingMemory.bytesOf(part)]),
+  )
+  metrics.memoryLimit.collect(() => workingMemory.limitBytes)
   metrics.memoryFull.collect(() => GROWTHS.map((of) => [of, Number(memory.refuses(of))]))
   return memory
 }

@@ -36,7 +36,7 @@ import { getHeapStatistics } from 'node:v8'
 import { start, together, type Actor, type Reloads, type Surroundings } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import type { NodeParts } from './parts.ts'
-import { SentinelHistories } from '../bridges/index.ts'
+import { SentinelHistories, WorkingMemory } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access/access.ts'
 import type { Admitting } from './access/access.ts'
@@ -62,6 +62,7 @@ import { catalogMembersOf } from './members/catalog-members.ts'
 import { openMemberCatalog, type MemberCatalog } from './members/index.ts'
 import { openTlsFiles } from './tls-files.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
+import { ownMemoryLimit } from './memory.ts'
 import { openSafekeeping } from './safekeeping.ts'
 import { createPlane, createWarmStart } from './instances.ts'
 import { delayedStop } from './stop.ts'
@@ -86,6 +87,7 @@ const CLOSE_WITHIN_MS = 3_000
 export class RegistryNode implements Actor {
   readonly #options: NodeOptions
   readonly #readiness = new Readiness()
+  readonly #workingMemory: WorkingMemory
   readonly #waiters: Waiters
   readonly #order: ServiceOrder
   readonly #answers: AnswerCache
@@ -103,6 +105,7 @@ export class RegistryNode implements Actor {
     const limits = fitToFiles(options.config.limits, openFilesMax())
     this.#order = new ServiceOrder(options.clock)
     this.#options = { ...options, clock: this.#order.clock, config: { ...options.config, limits } }
+    this.#workingMemory = new WorkingMemory(ownMemoryLimit(options.config))
     this.#waiters = new Waiters(limits.watchersMax)
     const heapMaxBytes = getHeapStatistics().heap_size_limit
     this.#answers = new AnswerCache(this.#order.clock, budgetFor(heapMaxBytes))
@@ -141,7 +144,8 @@ export class RegistryNode implements Actor {
     await using _metrics = atEnd(async () => {
       metrics.close()
     })
-    const base: NodeParts = { config, clock, random, log, folder: folder.path, metrics }
+    const [workingMemory, surroundings] = [this.#workingMemory, { clock, random, log }]
+    const base: NodeParts = { ...surroundings, config, folder: folder.path, metrics, workingMemory }
     await using members = await openMemberCatalog({ ...base, certify: this.#certificate })
     this.#members = members
     await using joining = members && start(members)

@@ -1,4 +1,5 @@
 import type { Surroundings } from '@rollcall/runtime'
+import type { WorkingMemory } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 
@@ -8,4 +9,5 @@ export interface NodeParts extends Surroundings {
   /** The data folder. */
   readonly folder: string
   readonly metrics: Metrics
+  readonly workingMemory: WorkingMemory
 }

@@ -2,6 +2,7 @@ import { silentLog, start } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { MARKS, type Level } from '../bridges/memory/marks.ts'
+import { WorkingMemory } from '../bridges/memory/working-memory.ts'
 import { createMemoryRoom } from '../node/memory.ts'
 import { createMetrics } from '../telemetry/index.ts'
 import { FakeHeap } from '../testing/fake-heap.ts'
@@ -13,11 +14,12 @@ const LIMIT_BYTES = 10_000_000
 async function setUp() {
   const [heap, clock] = [new FakeHeap(), new FakeClock()]
   const metrics = createMetrics({ ofProcess: false })
+  const workingMemory = new WorkingMemory(LIMIT_BYTES)
   let running: AsyncDisposable | undefined
   const app = await setUpApp({
     memoryOf: (planes) => {
       const parts = { heap, clock, metrics, cluster: { members: () => [] }, log: silentLog }
-      const room = createMemoryRoom({ ...planes, ...parts, limitBytes: LIMIT_BYTES })
+      const room = createMemoryRoom({ ...planes, ...parts, workingMemory })
       running = start(room)
       return room
     },

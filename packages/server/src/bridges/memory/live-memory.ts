@@ -1,15 +1,18 @@
 /**
- * Estimates the memory that is live. Only a full collection tells it from garbage, and V8 starts one
- * too late for a leak and never on an idle node. So this asks for one when the answer could matter.
+ * Estimates the memory of the stored data: the live memory without the working memory.
+ *
+ * Only a full garbage collection tells live memory from garbage. V8 starts a collection too late for a
+ * leak, and never on an idle node, so this class asks for one when the result could matter.
  *
  * @module
  */
 
 import type { Clock } from '@rollcall/runtime'
 import { levelOf, MARKS, nextRefusal, type Level } from './marks.ts'
+import { CEILING, type WorkingMemory } from './working-memory.ts'
 
 export interface Heap {
-  /** Of the old generation and of the buffers outside the heap, with garbage. */
+  /** The size of the old generation and of the buffers outside the heap, including garbage. */
   usedBytes(): number
   /** Runs a full collection in the background. If one is running, it finishes that in one pause. */
   collect(): Promise<void>
@@ -24,26 +27,43 @@ const REST_FACTOR = 50
 const REST_MIN_MS = 2_000
 const REST_MAX_MS = 60_000
 
+interface Sizes {
+  readonly liveBytes: number
+  /** Negative if the estimates of the working memory are far too high. */
+  readonly storedBytes: number
+}
+
+const NOTHING: Sizes = { liveBytes: 0, storedBytes: 0 }
+
 export class LiveMemory {
   readonly #heap: Heap
+  readonly #working: WorkingMemory
   readonly #clock: Pick<Clock, 'monotonicMs'>
-  /** The least use since the last collection. */
-  #leastBytes = 0
-  /** The same at the previous look. */
-  #earlierBytes = 0
-  #bytes = 0
+  /** The smallest sizes since the last collection. */
+  #least = NOTHING
+  /** The value of `#least` at the previous measurement. */
+  #previous = NOTHING
+  #sizes = NOTHING
   #level: Level = 'ok'
   /** Until when a running collection is awaited. */
   #busyUntilMs = 0
   #restedAtMs = 0
 
-  constructor(heap: Heap, clock: Pick<Clock, 'monotonicMs'>) {
+  constructor(heap: Heap, working: WorkingMemory, clock: Pick<Clock, 'monotonicMs'>) {
     this.#heap = heap
+    this.#working = working
     this.#clock = clock
   }
 
-  get bytes(): number {
-    return this.#bytes
+  /** Before the first collection, it includes garbage. */
+  get liveBytes(): number {
+    return this.#sizes.liveBytes || this.#heap.usedBytes()
+  }
+
+  /** Before the first collection, it includes garbage. */
+  get storedBytes(): number {
+    const { storedBytes } = this.#sizes.liveBytes > 0 ? this.#sizes : this.#current()
+    return Math.max(0, storedBytes)
   }
 
   get level(): Level {
@@ -57,23 +77,19 @@ export class LiveMemory {
     })
   }
 
-  look(limitBytes: number): void {
-    const usedBytes = this.#heap.usedBytes()
-    this.#leastBytes = Math.min(this.#leastBytes, usedBytes)
-    // Another thread frees the buffers after a collection, so a rise counts from the second look on.
-    this.#bytes = Math.min(this.#leastBytes, this.#earlierBytes)
-    this.#earlierBytes = this.#leastBytes
-    this.#level = levelOf(this.#bytes / limitBytes, this.#level)
-    const nowMs = this.#clock.monotonicMs()
-    if (nowMs < this.#busyUntilMs) return
-    const usedShare = usedBytes / limitBytes
-    const hasGrown = usedShare >= this.#leastBytes / limitBytes + STEP_SHARE
-    const mayBeFuller = hasGrown && usedShare >= nextRefusal(this.#level)
-    const isHigh = this.#level !== 'ok' || usedShare >= MARKS.high
-    if (mayBeFuller || (isHigh && nowMs >= this.#restedAtMs)) void this.collect()
+  /** Updates the level for this limit, which may be that of a smaller node, and the budget of this node. */
+  measure(limitBytes: number): void {
+    const current = this.#current()
+    this.#least = leastOf(this.#least, current)
+    // Another thread frees the buffers after a collection, so a rise counts from the second measurement on.
+    this.#sizes = leastOf(this.#least, this.#previous)
+    this.#previous = this.#least
+    this.#level = levelOf(this.#sizes.storedBytes / limitBytes, this.#level)
+    this.#working.fitBeside(this.#sizes.storedBytes)
+    if (this.#needsCollection(current, limitBytes)) void this.collect()
   }
 
-  /** Returns the bytes that are live after a new collection. */
+  /** Returns the bytes of the stored data after a new collection. */
   async collect(): Promise<number> {
     const startedMs = this.#clock.monotonicMs()
     this.#note('started')
@@ -82,11 +98,46 @@ export class LiveMemory {
     const endedMs = this.#clock.monotonicMs()
     const restMs = Math.max(REST_MIN_MS, REST_FACTOR * (endedMs - startedMs))
     this.#restedAtMs = endedMs + Math.min(restMs, REST_MAX_MS)
-    return this.#leastBytes
+    return Math.max(0, this.#least.storedBytes)
+  }
+
+  #needsCollection(current: Sizes, limitBytes: number): boolean {
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs < this.#busyUntilMs) return false
+    const share = current.storedBytes / limitBytes
+    const hasGrown = share >= this.#least.storedBytes / limitBytes + STEP_SHARE
+    if (hasGrown && share >= nextRefusal(this.#level)) return true
+    // The budget of the working memory needs a recent figure of the stored data when it runs short.
+    const ownLimitBytes = this.#working.limitBytes
+    const countedBytes = this.#sizes.storedBytes + this.#working.heldBytes
+    const isShort =
+      current.liveBytes >= CEILING * ownLimitBytes || countedBytes >= MARKS.leases * ownLimitBytes
+    return (this.#level !== 'ok' || share >= MARKS.high || isShort) && nowMs >= this.#restedAtMs
+  }
+
+  /** Returns the sizes including garbage. */
+  #current(workingBytes = this.#working.heldBytes): Sizes {
+    const liveBytes = this.#heap.usedBytes()
+    return { liveBytes, storedBytes: liveBytes - workingBytes }
   }
 
   #note(event: 'started' | 'ended'): void {
-    this.#busyUntilMs = event === 'started' ? this.#clock.monotonicMs() + REST_MAX_MS : 0
-    if (event === 'ended') this.#leastBytes = this.#heap.usedBytes()
+    if (event === 'started') {
+      const nowMs = this.#clock.monotonicMs()
+      // V8 reports several steps of one collection as its start.
+      if (nowMs >= this.#busyUntilMs) this.#working.resetPeak()
+      this.#busyUntilMs = nowMs + REST_MAX_MS
+      return
+    }
+    this.#busyUntilMs = 0
+    // Working memory that was freed during the collection may have survived it.
+    this.#least = this.#current(this.#working.peakBytes)
+  }
+}
+
+function leastOf(one: Sizes, other: Sizes): Sizes {
+  return {
+    liveBytes: Math.min(one.liveBytes, other.liveBytes),
+    storedBytes: Math.min(one.storedBytes, other.storedBytes),
   }
 }

@@ -5,6 +5,7 @@ import { FakeHeap } from '../../testing/fake-heap.ts'
 import { recordingLog } from '../../testing/recording-log.ts'
 import { GROWTHS } from './marks.ts'
 import { MemoryRoom } from './memory-room.ts'
+import { WorkingMemory } from './working-memory.ts'
 
 const MIB = 1_024 ** 2
 
@@ -23,9 +24,10 @@ const running = (limitMib: number, memoryFull?: string): Other => ({
 function setUp({ isShared = true } = {}) {
   const [heap, clock, { log, lines }] = [new FakeHeap(), new FakeClock(), recordingLog()]
   const others = new Map<string, Other>()
+  const workingMemory = new WorkingMemory(100 * MIB)
   const room = new MemoryRoom({
     heap,
-    limitBytes: 100 * MIB,
+    workingMemory,
     instances: {
       place: { node: 'n1', env: 'default', zone: 'z1', sites: 'all' },
       metadataOfNode: (node) => others.get(node)?.metadata ?? {},
@@ -46,7 +48,7 @@ function setUp({ isShared = true } = {}) {
     heap.liveBytes = liveMib * MIB
     return refusedAfter(3_000)
   }
-  const parts = { heap, room, others, lines, announced, refusedAfter, refusedAt }
+  const parts = { heap, room, workingMemory, others, lines, announced, refusedAfter, refusedAt }
   return Object.assign(start(room), parts)
 }
 

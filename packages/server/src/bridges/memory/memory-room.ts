@@ -12,12 +12,14 @@ import type { Catalog } from '../../catalog/index.ts'
 import type { InstancePlane, MemberStatus } from '../../instances/index.ts'
 import { LiveMemory, type Heap } from './live-memory.ts'
 import { GROWTHS, MARKS, reaches, RESTORE_MARK, type GrowthKind, type Level } from './marks.ts'
+import type { WorkingMemory } from './working-memory.ts'
 
 type Member = Pick<MemberStatus, 'id' | 'state'> & { readonly isStopped?: boolean | undefined }
 
 export interface MemoryRoomOptions extends ClockAndLog {
   readonly heap: Heap
-  readonly limitBytes: number
+  /** Has the limit of this node. */
+  readonly workingMemory: WorkingMemory
   readonly instances: Pick<InstancePlane, 'place' | 'metadataOfNode'>
   readonly catalog: Pick<Catalog, 'isShared'>
   readonly cluster: { members(): readonly Member[] }
@@ -49,16 +51,22 @@ export class MemoryRoom implements Actor {
   #own: NodeMemory
 
   constructor(options: MemoryRoomOptions) {
-    const { heap, clock, instances, limitBytes } = options
+    const { heap, clock, instances, workingMemory } = options
+    const { limitBytes } = workingMemory
     this.#options = options
-    this.#live = new LiveMemory(heap, clock)
+    this.#live = new LiveMemory(heap, workingMemory, clock)
     this.#own = { node: instances.place.node, limitBytes, level: 'ok' }
     this.#fullest = this.#own
   }
 
   /** Before the first collection, it includes garbage. */
   get liveBytes(): number {
-    return this.#live.bytes || this.#options.heap.usedBytes()
+    return this.#live.liveBytes
+  }
+
+  /** The live memory without the working memory. Only this makes a node refuse writes. */
+  get storedBytes(): number {
+    return this.#live.storedBytes
   }
 
   /** The node that decides what is refused. */
@@ -69,7 +77,8 @@ export class MemoryRoom implements Actor {
   /** For the own instance of this node. */
   get metadata(): Readonly<Record<string, string>> {
     const { node, level } = this.#own
-    const { instances, limitBytes } = this.#options
+    const { instances, workingMemory } = this.#options
+    const { limitBytes } = workingMemory
     const isOwn = node === instances.place.node && reaches(level, 'data')
     return { memoryLimit: String(limitBytes), ...(isOwn && { memoryFull: level }) }
   }
@@ -92,10 +101,10 @@ export class MemoryRoom implements Actor {
    * hold the same content, so the use of this node stands for theirs.
    */
   async checkRestore(neededBytes: number): Promise<void> {
-    const { heap, catalog } = this.#options
+    const { heap, catalog, workingMemory } = this.#options
     const { node, limitBytes } = this.#smallestOf(catalog.isShared ? this.#limits : [])
     const allowedBytes = Math.floor(RESTORE_MARK * limitBytes)
-    if (heap.usedBytes() + neededBytes <= allowedBytes) return
+    if (heap.usedBytes() - workingMemory.heldBytes + neededBytes <= allowedBytes) return
     const freeBytes = Math.max(0, allowedBytes - (await this.#live.collect()))
     if (neededBytes <= freeBytes) return
     const message = `The node ${node} has ${mebibytes(freeBytes)} of memory for a restore, and the backup needs more beside the present content; delete what is no longer needed, or give the nodes more memory.`
@@ -114,7 +123,7 @@ export class MemoryRoom implements Actor {
     const { running, absent } = this.#others()
     // A node that is down must be able to start with all that the others accept meanwhile.
     const smallest = this.#smallestOf(this.#options.catalog.isShared ? absent : [])
-    this.#live.look(smallest.limitBytes)
+    this.#live.measure(smallest.limitBytes)
     this.#own = { ...smallest, level: this.#live.level }
     this.#fullest = running.reduce(
       (fullest, other) => (reaches(fullest.level, other.level) ? fullest : other),
@@ -149,7 +158,7 @@ export class MemoryRoom implements Actor {
   #smallestOf(others: Iterable<readonly [string, number]>): Omit<NodeMemory, 'level'> {
     let smallest = {
       node: this.#options.instances.place.node,
-      limitBytes: this.#options.limitBytes,
+      limitBytes: this.#options.workingMemory.limitBytes,
     }
     for (const [node, limitBytes] of others) {
       if (limitBytes < smallest.limitBytes) smallest = { node, limitBytes }
@@ -160,7 +169,7 @@ export class MemoryRoom implements Actor {
   #log(): void {
     const { log } = this.#options
     const { node, limitBytes, level } = this.#fullest
-    const facts = { node, liveBytes: this.liveBytes, limitBytes }
+    const facts = { node, liveBytes: this.liveBytes, storedBytes: this.storedBytes, limitBytes }
     if (level === 'ok') log.info(facts, 'the node has enough memory again')
     else {
       const described = { ...facts, reason: describeMemory(this.#fullest) }

@@ -7,7 +7,7 @@
 import type { Area, Level } from '@rollcall/protocol'
 import { invariant, silentLog, start } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
-import { MemoryRoom, type GrowthKind } from '../../bridges/index.ts'
+import { MemoryRoom, WorkingMemory, type GrowthKind } from '../../bridges/index.ts'
 import { MARKS } from '../../bridges/memory/marks.ts'
 import type { AuditEvent, Caller, Need } from '../../security/index.ts'
 import { Policy, Rights } from '../../security/rights.ts'
@@ -78,7 +78,8 @@ export async function setUpNode(setUp: PlanesSetUp = {}): Promise<TestNode> {
     auditLog: { write: (line) => lines.push(line), search: () => Promise.resolve([]) },
     memoryOf: (parts) => {
       const options = { heap, clock, cluster: { members: () => [] }, log: silentLog }
-      memory = new MemoryRoom({ ...parts, ...options, limitBytes: MEMORY_BYTES, onRefusal() {} })
+      const workingMemory = new WorkingMemory(MEMORY_BYTES)
+      memory = new MemoryRoom({ ...parts, ...options, workingMemory, onRefusal() {} })
       return memory
     },
     ...setUp,

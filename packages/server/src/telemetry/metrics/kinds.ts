@@ -88,7 +88,7 @@ export function gauge(description: Description): Metric<Gauge> {
 /** A gauge with a value for each peer, worker group or the like. One that was removed has none. */
 export function labelledGauge(
   description: Description & {
-    readonly label: 'check' | 'peer' | 'group' | 'growth' | 'zone' | 'file' | 'principal'
+    readonly label: 'check' | 'peer' | 'group' | 'growth' | 'part' | 'zone' | 'file' | 'principal'
   },
 ): Metric<LabelledGauge> {
   const { label } = description

@@ -19,6 +19,15 @@ export const NODE_METRICS = {
     name: 'rollcall_memory_live_bytes',
     help: 'Objects and buffers that were live after the last full garbage collection.',
   }),
+  memoryStored: gauge({
+    name: 'rollcall_memory_stored_bytes',
+    help: 'Live memory without the working memory: the stored data and the program itself. The node compares this with its limit before it accepts a write.',
+  }),
+  memoryWorking: labelledGauge({
+    name: 'rollcall_memory_working_bytes',
+    label: 'part',
+    help: 'Estimated memory that is not stored data, such as cached answers and connections. A node that is short of memory frees it.',
+  }),
   memoryLimit: gauge({
     name: 'rollcall_memory_limit_bytes',
     help: 'The limit of the heap, or the share of the node in the memory of its container or machine, whichever is less.',

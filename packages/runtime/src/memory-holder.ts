@@ -1,0 +1,19 @@
+/**
+ * The interfaces between a node's memory budget and the parts that hold working memory: all memory
+ * that is not stored data, such as caches, change feeds and the buffers of connections.
+ *
+ * @module
+ */
+
+export interface MemoryHolder {
+  /** An estimate that is at least the real size. The budget reads it often, so it must be a counter. */
+  readonly heldBytes: number
+  /**
+   * Frees about this many bytes, starting with what is missed least. The holder may free less.
+   * Absent if the memory is freed only together with that of another holder.
+   */
+  release?(bytes: number): void
+}
+
+/** Frees less important memory if necessary, and returns whether the caller may take this many bytes. */
+export type MakeRoom = (bytes: number) => boolean
