@@ -109,7 +109,8 @@ export function signed<Part extends Life | Override>(
   part: Part,
   principal: string | undefined,
 ): Part {
-  return principal === undefined ? part : { ...part, principal }
+  // A spread with a new field would give each tombstone its own hidden class.
+  return principal === undefined ? part : Object.assign({}, part, { principal })
 }
 
 /** The principals of the cancel and of the override of a record. */
