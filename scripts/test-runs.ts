@@ -28,7 +28,10 @@ export const ONLY_LONG: readonly string[] = [
   'tests/src/robustness/',
   'tests/src/soak/',
   // Pressure.
-  ...filesIn('tests/src', 'catalog-pressure cluster-join memory open-files pressure uploads'),
+  ...filesIn(
+    'tests/src',
+    'catalog-pressure cluster-join memory memory-churn open-files pressure uploads',
+  ),
   'packages/server/src/fronts/nacos/naming/large.test.ts',
   // The same question to each route or option.
   ...filesIn('packages/cli/src', 'help/examples options/every-option'),

@@ -56,7 +56,7 @@ function stepsFor(service: string) {
       const own = entry()
       const homeZone = { zone: 'far', state, unreachableSinceMs: Number(state === 'unreachable') }
       const place = { service: own.service, zone: 'far', id: 'a' }
-      const remote = new RemoteEntry(place, { homeZone, shownCount: 0 })
+      const remote = new RemoteEntry(place, { homeZone, shownCount: 0, drop() {} })
       remote.copy = { record: own.record, isListed: true, heldSinceMs: 0 }
       own.service.addRemote(remote)
       showRemotes(core, place)

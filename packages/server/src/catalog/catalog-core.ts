@@ -2,7 +2,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import { withoutRepeats, type Logger, type Surroundings } from '@rollcall/runtime'
 import type { SelfRegistrationOf } from './definitions/definition-record.ts'
 import type { Counter, Metrics } from '../telemetry/index.ts'
-import { ringLimitsFor } from './collections/change-ring.ts'
+import { feedLimitsFor } from './collections/change-ring.ts'
 import type { Commit, CommitResult, Compare, Engine, Operation } from './engine.ts'
 import type { RetentionRule } from './history/history-table.ts'
 import { KV_PREFIX } from './key-schema.ts'
@@ -114,7 +114,7 @@ export class CatalogCore {
     this.options = options
     this.failureLog = withoutRepeats(options.log, options.clock)
     this.waiters = new RevisionWaiters(options.clock)
-    this.view = new View(this.waiters, options.clock, ringLimitsFor(options.memoryLimitBytes))
+    this.view = new View(this.waiters, options.clock, feedLimitsFor(options.memoryLimitBytes))
     this.freshness = new Freshness(options.clock)
     this.#newestOfEngine = new SharedQuestion(() => options.engine.revision(), options.clock)
   }

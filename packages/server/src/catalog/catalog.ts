@@ -1,4 +1,4 @@
-import { allOf, type Actor } from '@rollcall/runtime'
+import { allOf, type Actor, type MemoryHolder } from '@rollcall/runtime'
 import { Backups } from './backup/backups.ts'
 import { CatalogCore, type CatalogOptions, type ReadPoint, type ReadQuery } from './catalog-core.ts'
 import { Definitions } from './definitions/definitions.ts'
@@ -154,6 +154,12 @@ export class Catalog implements Actor {
     this.sentinelRules = new SentinelRuleSets(core, idempotent, this.#ruleHistory)
     this.definitions = new Definitions(core)
     this.search = new ResourceSearch(core).search
+  }
+
+  /** The recent changes, which are kept for watchers that resume. */
+  get changeFeeds(): readonly MemoryHolder[] {
+    const { feed, namespaceFeed } = this.#core.view
+    return [feed, namespaceFeed]
   }
 
   /** Builds the view and updates it until `signal` aborts. Pending reads and writes then reject. */

@@ -20,7 +20,8 @@ import { ChangeFeed } from './changes/change-feed.ts'
 import { Completeness } from './reads/completeness.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
 import { Digest } from './table/digest.ts'
-import { shownStatus, type Entry, type LastBeat, type Standing } from './table/entry.ts'
+import { shownStatus } from './table/entry.ts'
+import type { Entry, LastBeat, RemoteEntry, Standing } from './table/entry.ts'
 import {
   hasSameFacts,
   isSameToClients,
@@ -29,7 +30,11 @@ import {
   withVersion,
   type InstanceRecord,
 } from './record/record.ts'
-import { remember, withReason } from './reads/history.ts'
+import { withReason } from './reads/history.ts'
+import { Histories } from './retention/histories.ts'
+import { shareBytes } from './retention/shares.ts'
+import { retire } from './retention/retire.ts'
+import { ownTombstones, remoteTombstones, type Tombstones } from './retention/tombstones.ts'
 import { Homes } from './table/homes.ts'
 import { HybridClock } from './record/hybrid-clock.ts'
 import { LapseLog } from './liveness/lapse-log.ts'
@@ -77,8 +82,10 @@ export class PlaneCore {
   readonly zoneWrites = new Listeners<[ZoneWrite]>()
   /** Of the instances with checks. A field of the entry would cost memory for every instance. */
   readonly lastReports = new WeakMap<Entry, LastBeat>()
-  /** Oldest first. */
-  readonly tombstones = new Set<Entry>()
+  readonly tombstones: Tombstones
+  /** The instances that other zones no longer list. They displace no tombstone of this zone. */
+  readonly remoteTombstones: Tombstones<RemoteEntry>
+  readonly histories: Histories
   liveCount = 0
   shownCount = 0
   /** Services with a visible instance. */
@@ -101,7 +108,11 @@ export class PlaneCore {
     this.leading = new LeadingClock(clock)
     this.feedOrigin = this.stamps.origin
     this.wheel = new TimingWheel(this.time.nowMs())
-    this.feed = new ChangeFeed({ clock, ringSize: limits.changeRingSize })
+    const maxBytes = shareBytes(options, 'changes')
+    this.feed = new ChangeFeed({ clock, ringSize: limits.changeRingSize, maxBytes })
+    this.histories = new Histories(shareBytes(options, 'histories'))
+    this.tombstones = ownTombstones(options, (entry) => this.drop(entry))
+    this.remoteTombstones = remoteTombstones(options)
     this.homes = new Homes((origin) => this.#standingOf(origin))
     this.protection = new Protection({
       clock,
@@ -168,6 +179,7 @@ export class PlaneCore {
       entry.record = record
     })
     if (note) this.remember(entry, note)
+    if (!isLive(record)) this.tombstones.update(entry)
     this.writes += 1
   }
 
@@ -232,19 +244,12 @@ export class PlaneCore {
     this.hold(entry, 'this node reaches fewer than half of the members')
   }
 
-  /**
-   * Schedules the removal of a tombstone in `leftMs`. Drops the oldest tombstone when there are too
-   * many.
-   */
+  /** Schedules the removal of a tombstone in `leftMs`. The oldest may have to make room for it. */
   scheduleTombstone(entry: Entry, nowMs: number, leftMs = HORIZON_MS): void {
-    this.tombstones.delete(entry)
-    this.tombstones.add(entry)
     // A tombstone from disk may be past the horizon, but must last until `reviewAged` sees it.
     const keptMs = this.memory.aged.has(entry) ? HORIZON_MS : leftMs
     this.wheel.schedule(entry, nowMs + Math.max(0, keptMs - QUIET_MS))
-    if (this.tombstones.size <= this.options.limits.tombstonesMax) return
-    const [oldest] = this.tombstones
-    if (oldest) this.drop(oldest)
+    this.tombstones.add(entry)
   }
 
   /** Removes an entry from the table. If clients still see it, it disappears. */
@@ -257,6 +262,7 @@ export class PlaneCore {
     this.memory.aged.delete(entry)
     this.wheel.cancel(entry)
     this.tombstones.delete(entry)
+    retire(this, entry)
     this.table.drop(entry)
     this.writes += 1
     // The protection policy of a service is dropped with its last instance.
@@ -278,8 +284,7 @@ export class PlaneCore {
   /** Adds an event to the history of an entry. */
   remember(entry: Entry, { event, detail }: ChangeNote): void {
     const atMs = this.options.clock.wallMs()
-    const seen = detail === undefined ? { atMs, event } : { atMs, event, detail }
-    entry.history = remember(entry.history, seen)
+    this.histories.add(entry, detail === undefined ? { atMs, event } : { atMs, event, detail })
   }
 
   /** False for the nodes of the registry, which never lapse and do not count in protection. */

@@ -37,6 +37,8 @@ export interface PlaneOptions {
   readonly log: Logger
   readonly metrics: Metrics
   readonly limits: PlaneLimits
+  /** The memory limit of the node. Without it, only `limits` bound tombstones and changes. */
+  readonly memoryLimitBytes?: number | undefined
   readonly aliases: Aliases
   /** Undefined for a plane without a catalog. */
   readonly definitions?: DefinitionStore | undefined

@@ -25,7 +25,6 @@ import { Catalog, firstRevision, type CatalogNodes, type Engine } from '../catal
 import { gaugeCatalog } from './gauges.ts'
 import type { EtcdAccess } from '../engines/etcd/index.ts'
 import type { MemberCatalog } from './members/index.ts'
-import { ownMemoryLimit } from './memory.ts'
 import type { Readiness } from '../http/readiness.ts'
 import { SyntaxChecks } from './syntax/syntax-checks.ts'
 
@@ -54,7 +53,7 @@ export class NodeCatalog implements AsyncDisposable {
   readonly #looked: Promise<void>
 
   private constructor(engine: Engine & Partial<AsyncDisposable>, options: NodeCatalogOptions) {
-    const { config, clock, random, log, metrics, readiness, members } = options
+    const { config, clock, random, log, metrics, readiness, members, workingMemory } = options
     const { promise, resolve } = deferred()
     this.#looked = promise
     const looked = (): void => {
@@ -79,11 +78,12 @@ export class NodeCatalog implements AsyncDisposable {
       random,
       log,
       metrics,
-      memoryLimitBytes: ownMemoryLimit(config),
+      memoryLimitBytes: workingMemory.limitBytes,
       nodes: options.nodes,
       onLooked: looked,
       spoolFolder: join(options.folder, SPOOL),
     })
+    for (const feed of this.catalog.changeFeeds) workingMemory.add('changeFeeds', feed)
     gaugeCatalog(metrics, this.catalog)
     const { promise: served, resolve: serve } = deferred()
     this.serve = serve
@@ -152,7 +152,7 @@ async function openEngine(options: NodeCatalogOptions) {
   }
   if (config.engine === 'memory') {
     const { createMemoryEngine } = await import('../engines/memory/index.ts')
-    return createMemoryEngine(parts)
+    return createMemoryEngine({ ...parts, keepsOnlyUnread: true })
   }
   const { openLmdbEngine } = await import('../engines/lmdb/index.ts')
   return await openLmdbEngine({ ...parts, folder: join(folder, FOLDER) })

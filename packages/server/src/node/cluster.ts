@@ -6,7 +6,7 @@
  */
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
-import { deferred, start, together, untilAborted, within } from '@rollcall/runtime'
+import { deferred, holderOf, start, together, untilAborted, within } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
 import { gaugeCluster } from './gauges.ts'
 import type { Config } from '../config/index.ts'
@@ -85,6 +85,11 @@ export class NodeCluster {
       },
     })
     plane.core.connect(this.#replicator)
+    const { routes } = this.#replicator
+    options.workingMemory.add(
+      'backlogs',
+      holderOf(() => routes.heldBytes),
+    )
     if (!transport || !channels) throw new Error('The replicator did not create a transport.')
     this.#transport = transport
     this.questions = new NodeQuestions(channels)

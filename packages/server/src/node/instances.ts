@@ -4,28 +4,38 @@
  * @module
  */
 
+import { holderOf } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
 import { ALIASES } from '../bridges/aliases.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { InstancePlane, WarmStart } from '../instances/index.ts'
 import { gaugeInstances } from './gauges.ts'
-import { fitToMemory, ownMemoryLimit } from './memory.ts'
 
 /** Limit of the last write of the table, if the journal has failed. */
 const WRITE_WITHIN_MS = 5_500
 
 export function createPlane(parts: NodeParts & { readonly catalog: Catalog }): InstancePlane {
-  const { config, catalog, metrics } = parts
+  const { config, catalog, metrics, workingMemory } = parts
   const instances = new InstancePlane({
     ...parts,
     node: config.id,
     env: config.env,
     zone: config.zone,
     sites: config.sites,
-    limits: fitToMemory(config.limits, ownMemoryLimit(config)),
+    limits: config.limits,
+    memoryLimitBytes: workingMemory.limitBytes,
     aliases: ALIASES,
     definitions: catalog.definitions,
   })
+  const { feed, histories, remoteTombstones, tombstones } = instances.core
+  workingMemory.add('changeFeeds', feed)
+  workingMemory.add('histories', histories)
+  workingMemory.add(
+    'backlogs',
+    holderOf(() => instances.timeline.heldBytes),
+  )
+  workingMemory.add('tombstones', remoteTombstones)
+  workingMemory.add('tombstones', tombstones)
   gaugeInstances(metrics, instances)
   return instances
 }

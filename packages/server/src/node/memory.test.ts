@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { loadConfig } from '../config/index.ts'
-import { fitToMemory, memoryLimitOf, ownMemoryLimit } from './memory.ts'
+import { memoryLimitOf, ownMemoryLimit } from './memory.ts'
 
 const MIB = 1_024 ** 2
 
@@ -35,13 +35,4 @@ test('a container without a memory limit does not lower the limit of the node', 
 
   expect(unlimited).toBeGreaterThan(100 * MIB)
   expect(limitInContainer(0)).toBe(unlimited)
-})
-
-test('a node with little memory remembers fewer ended instances', () => {
-  const { limits } = loadConfig({ flags: {}, env: {}, readFile: () => '', hostname: 'n1' }).config
-  expect(fitToMemory(limits, 200_000_000)).toMatchObject({
-    tombstonesMax: 20_000,
-    changeRingSize: 20_000,
-  })
-  expect(fitToMemory(limits, 10_000_000_000)).toEqual(limits)
 })

@@ -29,9 +29,6 @@ const MIB = 1_024 ** 2
 const OLD_SHARE = 0.9
 /** The rest is for garbage, the young generation, code, and etcd. */
 const MACHINE_SHARE = { alone: 2 / 3, withMember: 1 / 2 } as const
-const ENDED_SHARE = 0.15
-/** Of a tombstone with little metadata, and its events. */
-const ENDED_BYTES = 1_500
 
 /** Returns the bytes that objects and buffers may take together. */
 export function memoryLimitOf({
@@ -55,19 +52,6 @@ export function ownMemoryLimit({ raft }: Pick<Config, 'raft'>): number {
     machineBytes: Math.min(process.constrainedMemory() || Number.POSITIVE_INFINITY, totalmem()),
     hasMember: raft !== undefined,
   })
-}
-
-/**
- * Lowers the limits of what a node remembers of ended instances. Otherwise a leak of instances would
- * take more memory after its end than before.
- */
-export function fitToMemory(limits: Config['limits'], limitBytes: number): Config['limits'] {
-  const ended = Math.floor((ENDED_SHARE * limitBytes) / ENDED_BYTES)
-  return {
-    ...limits,
-    tombstonesMax: Math.min(limits.tombstonesMax, ended),
-    changeRingSize: Math.min(limits.changeRingSize, ended),
-  }
 }
 
 export const OWN_HEAP: Heap = {

@@ -108,6 +108,7 @@ export {
   foreignFields,
   checkComplete,
   checkStarted,
+  contentBytes,
   hasStarted,
   inCapitals,
   protocolOf,

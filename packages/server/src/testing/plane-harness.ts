@@ -25,6 +25,7 @@ import { createHandles } from '../telemetry/metrics/handles.ts'
 
 export interface PlaneSetUp {
   readonly limits?: Partial<PlaneLimits>
+  readonly memoryLimitBytes?: number
   readonly seed?: number
   readonly node?: string
   readonly zone?: string
@@ -87,6 +88,7 @@ export function setUpPlane(setUp: PlaneSetUp = {}): PlaneHarness {
     log,
     metrics: { ...createHandles(), ...metrics },
     limits: { ...LIMITS, ...limits },
+    memoryLimitBytes: setUp.memoryLimitBytes,
     definitions: setUp.definitions,
   })
   plane.core.completeness.complete()

@@ -174,6 +174,7 @@ export interface TestNode {
 
 export interface Machine extends Partial<Omit<ZoneSettings, 'peers'>> {
   readonly definitions?: DefinitionStore
+  readonly memoryLimitBytes?: number
   readonly zone?: string
   readonly sites?: InstancePlane['place']['sites']
   /** The version of messages that it can read. */
@@ -238,6 +239,7 @@ function startNode({
   zone = 'z1',
   sites = 'all',
   definitions,
+  memoryLimitBytes,
   ...machine
 }: NodeSetUp): TestNode {
   const { clock } = process
@@ -252,6 +254,7 @@ function startNode({
     log: silentLog,
     metrics: createHandles(),
     definitions,
+    memoryLimitBytes,
     limits: {
       instancesMax: 10_000,
       tombstonesMax: 10_000,

@@ -13,7 +13,7 @@ import {
   type ServiceConsumers,
   type ServiceDependencies,
 } from '@rollcall/protocol'
-import { stepwise, type Actor, type Clock, type Steps } from '@rollcall/runtime'
+import { holderOf, stepwise, type Actor, type Clock, type Steps } from '@rollcall/runtime'
 import type { InstancePlane, MemberStatus, ServiceKey } from '../../instances/index.ts'
 import type { NodeShares, Shares, Topic } from '../calls/node-shares.ts'
 import {
@@ -36,7 +36,8 @@ import type { AccessList } from '../../security/index.ts'
 import { LookUps, type CallerMemory, type ReadingCaller } from './look-ups.ts'
 import { sourcesOf } from './meanings.ts'
 import { usageOf, type ServiceUsage } from './usage.ts'
-import { UseTable } from './use-table.ts'
+import type { WorkingMemory } from '../memory/working-memory.ts'
+import { usesThatFit, UseTable } from './use-table.ts'
 
 export interface ConsumersOptions {
   readonly instances: CallerMemory['instances'] & IndexedInstances & Pick<InstancePlane, 'list'>
@@ -50,6 +51,8 @@ export interface ConsumersOptions {
   readonly secondFamilyOf?: SecondFamilyOf
   /** 0: this node notes no callers. */
   readonly usesMax: number
+  /** Counts the callers, and lowers `usesMax` on a node with little memory. */
+  readonly workingMemory?: Pick<WorkingMemory, 'add' | 'limitBytes'>
   /** A principal with limits has a share of `usesMax`. */
   readonly access?: { readonly current: AccessList } | undefined
   readonly clock: Clock
@@ -77,7 +80,8 @@ export class Consumers implements Actor {
   readonly #watchers: Topic<string, CallersShare>
 
   constructor(options: ConsumersOptions) {
-    const { instances, usesMax, access, secondFamilyOf, clock } = options
+    const { instances, workingMemory, access, secondFamilyOf, clock } = options
+    const usesMax = Math.min(options.usesMax, usesThatFit(workingMemory?.limitBytes ?? Infinity))
     const isLimited = (name: string): boolean => !!access?.current.principals.get(name)?.limits
     const startMs = clock.monotonicMs()
     this.#options = options
@@ -89,6 +93,10 @@ export class Consumers implements Actor {
       secondFamilyOf,
       nowS: () => Math.floor((clock.monotonicMs() - startMs) / 1_000),
     }
+    workingMemory?.add(
+      'histories',
+      holderOf(() => this.#memory.table?.heldBytes ?? 0),
+    )
     this.#consumers = this.#topic('consumers', (reader, key) => reader.consumersOf(key))
     this.#watchers = this.#topic('key-watchers', (reader, key) => reader.watchersOf(key))
     this.#dependencies = this.#topic('dependencies', (reader, key) =>

@@ -36,7 +36,8 @@ export function coverageOf(
     gaps.push(`A node forgets its callers when it restarts: ${ages.join(', ')}.`)
   }
   if (full.length > 0) {
-    const advice = 'look for a flood of look-ups, or raise "limits.consumersMax"'
+    const advice =
+      'look for a flood of look-ups, or raise "limits.consumersMax" or the memory limit'
     gaps.push(`The table of ${full.join(', ')} had no room for some callers; ${advice}.`)
   }
   const nodes = [

@@ -82,6 +82,17 @@ const FEW = { addresses: 8, claims: 64 }
 const CLAIMS_MAX = 1_000
 const MISSING_PER_ADDRESS_MAX = 256
 
+/** A caller with its address, and a name or a claim with its maps. */
+const BYTES = { use: 220, map: 320 }
+/** The share of the node's memory limit for the callers of all pools. */
+const MEMORY_SHARE = 0.03
+
+/** Returns the largest `usesMax` for a node with this memory limit. */
+export function usesThatFit(limitBytes: number): number {
+  const pools = 1 + SHARE_OF.missing + SHARE_OF.keys
+  return Math.floor((MEMORY_SHARE * limitBytes) / (pools * BYTES.use))
+}
+
 export class UseTable {
   /** By env, then by name. */
   readonly #subjects: Readonly<Record<NameKind, Map<string, Map<string, UsedName>>>> = {
@@ -96,6 +107,7 @@ export class UseTable {
   readonly #subjectMax: number
   readonly #isLimited: (principal: string) => boolean
   readonly #missingByAddress = new Map<string, number>()
+  #bytes = 0
 
   constructor(usesMax: number, isLimited: (principal: string) => boolean) {
     const poolOf = (share: number): Pool => ({
@@ -111,6 +123,10 @@ export class UseTable {
       keys: poolOf(SHARE_OF.keys),
     }
     this.#subjectMax = usesMax * SHARE_OF.oneSubject
+  }
+
+  get heldBytes(): number {
+    return this.#bytes
   }
 
   find(wanted: AskedName, who: Who): NameUse | undefined {
@@ -137,6 +153,7 @@ export class UseTable {
       return undefined
     }
     const subject = known ?? this.#addSubject(wanted)
+    if (!subject.uses.has(who.claim)) this.#bytes += mapBytes(who.claim)
     const byAddress = mapIn(subject.uses, who.claim)
     const { address, principal, protocol } = who
     const next = byAddress.get(address)
@@ -176,9 +193,10 @@ export class UseTable {
           this.#sweepAddress(subject, { byAddress, address }, nowS)
           yield 1
         }
-        if (byAddress.size === 0) subject.uses.delete(claim)
+        if (byAddress.size === 0 && subject.uses.delete(claim)) this.#bytes -= mapBytes(claim)
       }
       if (subject.size > 0) continue
+      this.#bytes -= mapBytes(subject.name)
       const byEnv = this.#subjects[subject.kind]
       const byName = byEnv.get(subject.env)
       if (byName?.delete(subject.name) && byName.size === 0) byEnv.delete(subject.env)
@@ -207,6 +225,7 @@ export class UseTable {
     const [env, name] = [ownText(wanted.env), ownText(wanted.name)]
     const subject = { kind: wanted.kind, env, name, uses: new Map(), size: 0, refusedS: NEVER_S }
     mapIn(this.#subjects[wanted.kind], env).set(name, subject)
+    this.#bytes += mapBytes(name)
     return subject
   }
 
@@ -232,6 +251,7 @@ export class UseTable {
     by: 1 | -1,
   ): void {
     subject.size += by
+    this.#bytes += by * BYTES.use
     this.#pools[pool].size += by
     const { byPrincipal } = this.#pools[pool]
     byPrincipal.set(principal, (byPrincipal.get(principal) ?? 0) + by)
@@ -251,6 +271,10 @@ export function chainOf(first: NameUse | undefined): NameUse[] {
   const uses: NameUse[] = []
   for (let use = first; use; use = use.next) uses.push(use)
   return uses
+}
+
+function mapBytes(key: string): number {
+  return BYTES.map + key.length
 }
 
 function mapIn<Value>(outer: Map<string, Map<string, Value>>, key: string): Map<string, Value> {

@@ -14,8 +14,10 @@ import { appendTo, type MemoryHolder } from '@rollcall/runtime'
 const PARTS = {
   cachedAnswers: 0.02,
   changeFeeds: 0.02,
+  histories: 0.01,
   unreadAnswers: 0.02,
   grpcBuffers: 0.01,
+  backlogs: 0,
   tombstones: 0.02,
   waiters: 0.03,
   connections: 0.03,

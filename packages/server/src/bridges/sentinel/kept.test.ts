@@ -19,3 +19,12 @@ test('stops the work that was used longest ago when the sizes exceed the limit',
   kept[Symbol.dispose]()
   expect(stopped()).toEqual([true, true, true])
 })
+
+test('counts its work as working memory, and releases the oldest work', () => {
+  using kept = new Kept<{ size: number }>(new FakeClock(), { countMax: 9, forgetAfterMs: 1 })
+  for (const key of ['a', 'b']) kept.use(key, () => ({ size: 2 }))
+  const holder = kept.asHolder(100)
+  expect(holder.heldBytes).toBe(400)
+  holder.release?.(200)
+  expect([holder.heldBytes, kept.get('a'), kept.get('b')]).toEqual([200, undefined, { size: 2 }])
+})

@@ -1,4 +1,4 @@
-import type { Clock } from '@rollcall/runtime'
+import { holderOf, type Clock, type MemoryHolder } from '@rollcall/runtime'
 
 export interface KeptLimits {
   readonly countMax: number
@@ -49,7 +49,11 @@ export class Kept<T extends Work> implements Disposable {
 
   /** Forgets the oldest work until the rest is within the limits. Call it when a size has grown. */
   trim(): void {
-    const { countMax, sizeMax = Infinity } = this.#limits
+    this.#trimTo(this.#limits.sizeMax ?? Infinity)
+  }
+
+  #trimTo(sizeMax: number): void {
+    const { countMax } = this.#limits
     let { size } = this
     for (const [key, { work }] of this.#entries) {
       if (this.#entries.size <= countMax && size <= sizeMax) return
@@ -63,6 +67,14 @@ export class Kept<T extends Work> implements Disposable {
     this.#entries.delete(key)
     entry?.cancel()
     entry?.work.stop?.abort()
+  }
+
+  /** Returns the work as a part of the working memory. `unitBytes` is the memory for a size of 1. */
+  asHolder(unitBytes: number): MemoryHolder {
+    return holderOf(
+      () => this.size * unitBytes,
+      (bytes) => this.#trimTo(this.size - bytes / unitBytes),
+    )
   }
 
   [Symbol.dispose](): void {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ChangeRing, ringLimitsFor } from './change-ring.ts'
+import { ChangeRing, feedLimitsFor } from './change-ring.ts'
 
 const put = (key: string, bytes = 1) => key.padEnd(key.length + bytes, '.')
 
@@ -37,7 +37,7 @@ test('drops the oldest revisions when there are too many changes', () => {
 
 test('drops the oldest revisions when there are too many bytes, even the newest one', () => {
   const ring = ringOf({ changes: 100, bytes: 1_000 })
-  for (const revision of [1, 2, 3]) ring.append({ revision, changes: [put('a', 400)] })
+  for (const revision of [1, 2, 3]) ring.append({ revision, changes: [put('a', 300)] })
   expect(revisions(ring, 0)).toBeUndefined()
   expect(revisions(ring, 1)).toEqual([2, 3])
   ring.append({ revision: 4, changes: [put('a', 2_000)] })
@@ -53,7 +53,23 @@ test('knows no earlier revisions after a restart', () => {
   expect(ring.since(5)).toEqual([])
 })
 
-test('a ring takes at most a sixteenth of a small memory', () => {
-  expect(ringLimitsFor(256 * 1_024 ** 2)).toEqual({ changes: 25_000, bytes: 16 * 1_024 ** 2 })
-  expect(ringLimitsFor(4 * 1_024 ** 3)).toEqual({ changes: 100_000, bytes: 64 * 1_024 ** 2 })
+test('releases the oldest revisions, and counts what is left', () => {
+  const ring = ringOf()
+  for (const revision of [1, 2, 3]) ring.append({ revision, changes: [put('a', 999)] })
+  const eachBytes = ring.heldBytes / 3
+  expect(eachBytes).toBeGreaterThan(1_000)
+  ring.release(eachBytes)
+  expect([revisions(ring, 0), revisions(ring, 1)]).toEqual([undefined, [2, 3]])
+  expect(ring.heldBytes).toBe(2 * eachBytes)
+  ring.release(Infinity)
+  expect([ring.heldBytes, revisions(ring, 3)]).toEqual([0, []])
+})
+
+test('the recent changes get shares of a small memory, and at most 64 MiB of a large one', () => {
+  expect(feedLimitsFor(200_000_000)).toEqual({
+    keys: { changes: 100_000, bytes: 5_000_000 },
+    namespaces: { changes: 100_000, bytes: 2_000_000 },
+    deletes: { changes: 100_000, bytes: 1_000_000 },
+  })
+  expect(feedLimitsFor(4 * 1_024 ** 3).keys.bytes).toBe(64 * 1_024 ** 2)
 })

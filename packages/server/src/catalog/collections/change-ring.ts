@@ -1,5 +1,5 @@
-import { countOfFirst } from '@rollcall/runtime'
-import { CHANGE_RING_LIMITS } from '../limits.ts'
+import { countOfFirst, type MemoryHolder } from '@rollcall/runtime'
+import { CHANGE_RING_LIMITS, MARKED_LIMITS } from '../limits.ts'
 
 /** The changes of one revision. */
 export interface RevisionChanges<Change> {
@@ -7,25 +7,34 @@ export interface RevisionChanges<Change> {
   readonly changes: readonly Change[]
 }
 
-/** The memory that a change needs besides its content. */
-const CHANGE_OVERHEAD_BYTES = 64
+/** The memory that a revision needs besides its changes. */
+const REVISION_BYTES = 128
 
 export interface RingLimits {
   readonly changes: number
   readonly bytes: number
 }
 
-/** A node with less memory gets a smaller ring. A ring holds old values, so a large one would keep it full. */
-const WHOLE_RING_FROM_BYTES = 1_024 ** 3
+/** The shares of the node's memory limit. `docs/reference/memory.md` lists them. */
+const SHARES = { keys: 0.025, namespaces: 0.01, deletes: 0.005 } as const
 
-/** Returns the limits of a ring on a node with this memory limit. */
-export function ringLimitsFor(memoryBytes: number = WHOLE_RING_FROM_BYTES): RingLimits {
-  const share = Math.min(1, memoryBytes / WHOLE_RING_FROM_BYTES)
-  return { changes: share * CHANGE_RING_LIMITS.changes, bytes: share * CHANGE_RING_LIMITS.bytes }
+export type FeedLimits = Readonly<Record<keyof typeof SHARES, RingLimits>>
+
+/** Returns the limits for recent changes on a node with this memory limit. */
+export function feedLimitsFor(memoryBytes: number = Infinity): FeedLimits {
+  const limitsOf = (share: number, changes: number): RingLimits => ({
+    changes,
+    bytes: Math.min(CHANGE_RING_LIMITS.bytes, share * memoryBytes),
+  })
+  return {
+    keys: limitsOf(SHARES.keys, CHANGE_RING_LIMITS.changes),
+    namespaces: limitsOf(SHARES.namespaces, CHANGE_RING_LIMITS.changes),
+    deletes: limitsOf(SHARES.deletes, MARKED_LIMITS.deletes),
+  }
 }
 
 /** The most recent changes, so that a watcher can resume after a disconnect. */
-export class ChangeRing<Change> {
+export class ChangeRing<Change> implements MemoryHolder {
   readonly #bytesOfChange: (change: Change) => number
   readonly #limits: RingLimits
   /** Items before `#start` were dropped. The array is cut from time to time. */
@@ -43,6 +52,16 @@ export class ChangeRing<Change> {
   /** Changes up to this revision are unknown. */
   get floor(): number {
     return this.#floor
+  }
+
+  get heldBytes(): number {
+    return this.#bytes
+  }
+
+  /** Drops the oldest revisions. A watcher that needs them has to read everything again. */
+  release(bytes: number): void {
+    const keptBytes = Math.max(0, this.#bytes - bytes)
+    while (this.#bytes > keptBytes) this.#drop()
   }
 
   /** Drops everything. Changes up to `revision` are unknown from now on. */
@@ -85,8 +104,8 @@ export class ChangeRing<Change> {
   }
 
   #bytesOf({ changes }: RevisionChanges<Change>): number {
-    let bytes = 0
-    for (const change of changes) bytes += CHANGE_OVERHEAD_BYTES + this.#bytesOfChange(change)
+    let bytes = REVISION_BYTES
+    for (const change of changes) bytes += this.#bytesOfChange(change)
     return bytes
   }
 }

@@ -21,7 +21,7 @@ function setUp({ compacted = 0, withLog = true } = {}) {
     return await Promise.resolve(wanted.slice(0, 2))
   }
   const options = { revision: 0, keepBytes: 10_000, keepRevisions: 3 }
-  const feed = new RevisionFeed(withLog ? { ...options, readLog } : options)
+  const feed = new RevisionFeed(withLog ? { ...options, readLog, keepsOnlyUnread: true } : options)
   const publish = (...some: Batch[]) => {
     log.push(...some)
     feed.publish(some)
@@ -121,7 +121,13 @@ test('with a log, memory keeps only the revisions that a watcher still needs', a
   const asked: number[] = []
   const batchAt = (revision: number) => ({ revision, changes: [] })
   const readLog = async (from: number) => [batchAt(asked[asked.push(from) - 1] ?? 0)]
-  const feed = new RevisionFeed({ revision: 0, keepBytes: 1_000, keepRevisions: 100, readLog })
+  const feed = new RevisionFeed({
+    revision: 0,
+    keepBytes: 1_000,
+    keepRevisions: 100,
+    readLog,
+    keepsOnlyUnread: true,
+  })
   const watch = (from: number) =>
     feed.watch(from, new AbortController().signal)[Symbol.asyncIterator]()
   const first = watch(1)
@@ -133,4 +139,15 @@ test('with a log, memory keeps only the revisions that a watcher still needs', a
   feed.publish([batchAt(3), batchAt(4)])
   expect([(await first.next()).value, asked]).toEqual([[batchAt(3), batchAt(4)], []])
   expect([(await watch(2).next()).value, asked]).toEqual([[batchAt(2)], [2]])
+})
+
+test('drops the revisions that its watcher has read, without waiting for another one', async () => {
+  const limits = { keepBytes: 1_000, keepRevisions: 100, keepsOnlyUnread: true }
+  const feed = new RevisionFeed({ revision: 0, ...limits })
+  const watch = () => feed.watch(1, new AbortController().signal)[Symbol.asyncIterator]()
+  feed.publish([1, 2].map((revision) => ({ revision, changes: [] })))
+  const watcher = watch()
+  expect((await watcher.next()).value).toHaveLength(2)
+  void watcher.next()
+  await expect(watch().next()).rejects.toMatchObject({ code: 'compacted' })
 })

@@ -1,7 +1,7 @@
 /**
  * Feeds all watchers of an engine. The newest revisions are in memory once; a watcher only stores
  * its next revision, so a slow one needs no memory. Older revisions come from the log of the
- * engine, if it has one. With a log, memory has only the revisions that a watcher still needs.
+ * engine, if it has one.
  *
  * @module
  */
@@ -22,6 +22,8 @@ export interface FeedOptions {
   /** Changes in memory. At least one revision is kept, whatever its size. */
   readonly keepBytes: number
   readonly keepRevisions: number
+  /** While there are watchers, memory has only the revisions that one of them still needs. */
+  readonly keepsOnlyUnread?: boolean
   /**
    * Reads batches between two revisions from the log. Returns undefined if some were deleted.
    * Absent: there is no log.
@@ -97,6 +99,7 @@ export class RevisionFeed {
         if (this.#cutOff) throw this.#cutOff
         if (generation !== this.#generation) throw generationChanged()
         if (next > this.#revision) {
+          this.#forget()
           await this.#changed(signal)
           continue
         }
@@ -133,8 +136,8 @@ export class RevisionFeed {
   }
 
   #forget(): void {
-    const { keepBytes, keepRevisions, readLog } = this.#options
-    const wanted = readLog ? Array.from(this.#followers, ({ next }) => next) : []
+    const { keepBytes, keepRevisions, keepsOnlyUnread = false } = this.#options
+    const wanted = keepsOnlyUnread ? Array.from(this.#followers, ({ next }) => next) : []
     const needed = wanted.length > 0 ? Math.min(...wanted) : 0
     for (;;) {
       const count = this.#kept.length - this.#start

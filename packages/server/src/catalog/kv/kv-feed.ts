@@ -4,25 +4,33 @@
  * @module
  */
 
-import { appendTo } from '@rollcall/runtime'
-import { ChangeRing, type RevisionChanges, type RingLimits } from '../collections/change-ring.ts'
+import { appendTo, type MemoryHolder } from '@rollcall/runtime'
+import { ChangeRing, feedLimitsFor } from '../collections/change-ring.ts'
+import type { FeedLimits, RevisionChanges, RingLimits } from '../collections/change-ring.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import { MARKED_LIMITS } from '../limits.ts'
 import { presentHeld, type HeldKey, type KvTable } from '../view/kv-table.ts'
 import type { Batch, KeyValue } from '../engine.ts'
 import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
 import { PrefixListeners } from './prefix-listeners.ts'
 
+/** The memory of a change besides its texts. A large value is a byte array, which needs more. */
+const OVERHEAD_BYTES = { delete: 80, put: 176, byteArray: 256 }
+
 /** The revisions of the latest deletes, by stored key. */
 export class DeletedKeys {
   readonly #revisions = new OrderedMap<string, number>(undefined, compareKeys)
-  readonly #limit: number
+  readonly #limits: RingLimits
   #floor: number
+  #bytes = 0
 
-  constructor(floor: number, limit: number = MARKED_LIMITS.deletes) {
+  constructor(floor: number, limits: RingLimits) {
     this.#floor = floor
-    this.#limit = limit
+    this.#limits = limits
+  }
+
+  get heldBytes(): number {
+    return this.#bytes
   }
 
   /** Deletes up to this revision are unknown. */
@@ -33,11 +41,14 @@ export class DeletedKeys {
   /** A change is the name of a deleted key, or a key that was put. */
   append({ revision, changes }: RevisionChanges<HeldKey | string>): void {
     for (const change of changes) {
+      const { size } = this.#revisions
       if (typeof change === 'string') this.#revisions.set(change, revision)
       else if (change.createRevision === revision) this.#revisions.delete(change.key)
+      this.#bytes += (this.#revisions.size - size) * sizeOfChange(changedKeyOf(change))
     }
-    if (this.#revisions.size <= this.#limit) return
+    if (this.#revisions.size <= this.#limits.changes && this.#bytes <= this.#limits.bytes) return
     this.#revisions.clear()
+    this.#bytes = 0
     this.#floor = revision
   }
 
@@ -68,21 +79,32 @@ export type KvListener = (changes: KvChanges) => void
 /** An entry of the view, or the name of a deleted key. */
 type KeptChange = HeldKey | string
 
-export class KvFeed {
+export class KvFeed implements MemoryHolder {
+  readonly #limits: FeedLimits
   readonly #ring: ChangeRing<KeptChange>
   readonly #listeners = new PrefixListeners<KvChanges>()
   #revision = 0
   #deleted: DeletedKeys | undefined
 
-  constructor(limits?: RingLimits) {
-    this.#ring = new ChangeRing(sizeOfChange, limits)
+  constructor(limits: FeedLimits = feedLimitsFor()) {
+    this.#limits = limits
+    this.#ring = new ChangeRing(sizeOfChange, limits.keys)
+  }
+
+  /** Includes the recent values that the view still has. */
+  get heldBytes(): number {
+    return this.#ring.heldBytes + (this.#deleted?.heldBytes ?? 0)
+  }
+
+  release(bytes: number): void {
+    this.#ring.release(bytes)
   }
 
   /** Kept from the first use on, starting with the recent changes. */
   get deleted(): DeletedKeys {
     if (this.#deleted) return this.#deleted
     const { floor } = this.#ring
-    this.#deleted = new DeletedKeys(floor)
+    this.#deleted = new DeletedKeys(floor, this.#limits.deletes)
     for (const changes of this.#ring.since(floor) ?? []) this.#deleted.append(changes)
     return this.#deleted
   }
@@ -97,7 +119,8 @@ export class KvFeed {
       if (key.startsWith(KV_PREFIX)) kept.push((isPut ? kv.get(key) : undefined) ?? key)
     }
     if (kept.length === 0) return
-    this.#ring.append({ revision, changes: kept })
+    // An array that has grown by `push` has room for 17 items, and its copy has none to spare.
+    this.#ring.append({ revision, changes: kept.slice() })
     this.#deleted?.append({ revision, changes: kept })
     if (!this.#listeners.isEmpty) this.#notify({ revision, changes: kept })
   }
@@ -166,5 +189,8 @@ function changedKeyOf(change: KeptChange): string {
 }
 
 function sizeOfChange(change: KeptChange): number {
-  return typeof change === 'string' ? change.length : change.key.length + change.value.length
+  if (typeof change === 'string') return OVERHEAD_BYTES.delete + change.length
+  const { key, value } = change
+  const arrayBytes = typeof value === 'string' ? 0 : OVERHEAD_BYTES.byteArray
+  return OVERHEAD_BYTES.put + key.length + value.length + arrayBytes
 }

@@ -135,22 +135,28 @@ export function presentChange(kept: KeptChange): NamespaceChange {
     : { kind: kept.kind, namespace }
 }
 
-/** The approximate memory of a stored change. */
+/** A change with its place and its lists. */
+const CHANGE_BYTES = 400
+/** A row or a namespace, without its texts. */
+const ROW_BYTES = 200
+/** The header of a string, and the slot that refers to it. */
+const TEXT_BYTES = 32
+const ID_BYTES = 72
+
+/** The approximate memory of a stored change, including the rows that the view still has. */
 export function bytesOfKept(kept: KeptChange): number {
-  if ('node' in kept) {
-    return kept.place.path.length + kept.node.comment.length + ROW_BYTES
-  }
-  let bytes = kept.removed.length * ROW_BYTES
-  for (const { properties } of kept.upserted) bytes += ROW_BYTES + lengthOf(properties)
+  let bytes = CHANGE_BYTES + kept.place.path.length
+  if ('node' in kept) return bytes + ROW_BYTES + kept.node.comment.length
+  bytes += kept.removed.length * ID_BYTES
+  for (const { properties } of kept.upserted) bytes += ROW_BYTES + bytesOfProperties(properties)
   return bytes
 }
 
-const ROW_BYTES = 64
-
-function lengthOf(properties: Properties): number {
-  let length = 0
-  for (const name in properties) length += name.length + (properties[name] as string).length
-  return length
+/** Rows share the names of their properties. */
+function bytesOfProperties(properties: Properties): number {
+  let bytes = 0
+  for (const name in properties) bytes += TEXT_BYTES + (properties[name] as string).length
+  return bytes
 }
 
 /** Returns the places of namespaces before a batch changes them, since listeners there must be notified too. */

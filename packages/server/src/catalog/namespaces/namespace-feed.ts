@@ -1,3 +1,4 @@
+import type { MemoryHolder } from '@rollcall/runtime'
 import { type RingLimits, ChangeRing, type RevisionChanges } from '../collections/change-ring.ts'
 import { PrefixListeners } from '../kv/prefix-listeners.ts'
 import type { NamespaceTable } from './namespace-table.ts'
@@ -25,7 +26,7 @@ type Listener = (changes: NamespaceChanges) => void
  * The recent changes of the tree, and their subscribers. Namespaces are identified by id, so
  * renames have no effect.
  */
-export class NamespaceFeed {
+export class NamespaceFeed implements MemoryHolder {
   readonly #ring: ChangeRing<KeptChange>
   readonly #listeners = new PrefixListeners<NamespaceChanges>()
   #revision = 0
@@ -33,6 +34,14 @@ export class NamespaceFeed {
 
   constructor(limits: RingLimits) {
     this.#ring = new ChangeRing(bytesOfKept, limits)
+  }
+
+  get heldBytes(): number {
+    return this.#ring.heldBytes
+  }
+
+  release(bytes: number): void {
+    this.#ring.release(bytes)
   }
 
   /** Grows with each change of the tree or its content, and with each new view. */

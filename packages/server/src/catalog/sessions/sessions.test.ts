@@ -154,7 +154,7 @@ test('all nodes of a cluster report the same last change, also one that started 
 })
 
 test('beyond their limit, deletes are forgotten and the floor rises', () => {
-  const deleted = new DeletedKeys(1, 2)
+  const deleted = new DeletedKeys(1, { changes: 2, bytes: Infinity })
   deleted.append({ revision: 2, changes: ['k/a', 'k/b'] })
   expect([deleted.floor, deleted.lastBetween('k/a', 'k/b')]).toEqual([1, 2])
   deleted.append({ revision: 3, changes: ['k/c'] })

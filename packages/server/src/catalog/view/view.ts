@@ -1,5 +1,5 @@
 import { Listeners, type Clock } from '@rollcall/runtime'
-import type { RingLimits } from '../collections/change-ring.ts'
+import type { FeedLimits } from '../collections/change-ring.ts'
 import type { Batch } from '../engine.ts'
 import { KvFeed } from '../kv/kv-feed.ts'
 import { PrefixListeners } from '../kv/prefix-listeners.ts'
@@ -57,9 +57,9 @@ export class View {
   #tables: ViewTables | undefined
   #revision = 0
 
-  constructor(waiters: RevisionWaiters, clock: Pick<Clock, 'wallMs'>, ring: RingLimits) {
-    this.feed = new KvFeed(ring)
-    this.namespaceFeed = new NamespaceFeed(ring)
+  constructor(waiters: RevisionWaiters, clock: Pick<Clock, 'wallMs'>, limits: FeedLimits) {
+    this.feed = new KvFeed(limits)
+    this.namespaceFeed = new NamespaceFeed(limits.namespaces)
     this.#waiters = waiters
     this.#clock = clock
   }

@@ -76,7 +76,8 @@ export const LimitsSchema = closedObject({
     description:
       'Pairs of a caller and a service that a node remembers for `rollcall consumers`; 0: none. A tenth more are for missing services, and a quarter more for watches of keys.',
     unit: 'pairs',
-    raising: 'Each takes about 200 bytes of memory.',
+    raising:
+      'Each takes about 200 bytes. A node keeps only as many as fit into 3 % of its memory limit.',
     lowering: 'New callers beyond it are not listed, and the answers say so.',
   }),
   tombstonesMax: limit(1_000_000, {
@@ -84,7 +85,7 @@ export const LimitsSchema = closedObject({
     description: 'Tombstones of cancelled and evicted instances that this node keeps.',
     unit: 'tombstones',
     raising:
-      'Memory grows with every tombstone. A node keeps at most one for each 10 kB of its memory limit.',
+      'Each takes about 1 kB. A node keeps only as many as fit into 7 % of its memory limit.',
     lowering:
       'Tombstones may be dropped sooner, and a late message may then bring back a cancelled instance.',
   }),
@@ -116,7 +117,7 @@ export const LimitsSchema = closedObject({
       'Changes that the node keeps for watchers that resume. A watcher with an older resume token gets a snapshot.',
     unit: 'changes',
     raising:
-      'Memory grows, since each change keeps its record. A node keeps at most one for each 10 kB of its memory limit.',
+      'Each takes at least 72 bytes. A node keeps only as many as fit into 1.5 % of its memory limit.',
     lowering: 'Watchers have to start over after a shorter interruption.',
   }),
   timelineKeepMs: limit(24 * HOUR_MS, {

@@ -127,6 +127,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
       revision: state.revision,
       keepBytes: KEEP_BYTES,
       keepRevisions: options.keepRevisions ?? KEEP_REVISIONS,
+      keepsOnlyUnread: true,
       readLog: (from, before) => this.#changeLog.read(from, before),
     })
     const feed = this.#feed

@@ -51,6 +51,8 @@ export interface MemoryEngineOptions extends Surroundings {
   /** The revision of a new, empty catalog; 0 by default. See `firstRevision`. */
   readonly startRevision?: number
   readonly metrics?: Metrics
+  /** Drops a change when all watchers have read it. It suits a node, whose view is the only watcher. */
+  readonly keepsOnlyUnread?: boolean
 }
 
 export function createMemoryEngine(options: MemoryEngineOptions): Engine {
@@ -96,8 +98,8 @@ class MemoryEngine implements Engine {
   constructor(options: MemoryEngineOptions) {
     this.#options = options
     this.#book = new LeaseBook(options.clock)
-    const { startRevision: revision = 0 } = options
-    this.#feed = new RevisionFeed({ revision, ...HISTORY })
+    const { startRevision: revision = 0, keepsOnlyUnread = false } = options
+    this.#feed = new RevisionFeed({ revision, keepsOnlyUnread, ...HISTORY })
     this.#content = this.#emptyContent(revision)
   }
 

@@ -14,8 +14,10 @@
  */
 
 import { originalName } from '@rollcall/protocol'
-import { appendTo, compareText, stepwise, type Clock, type Steps } from '@rollcall/runtime'
+import { appendTo, compareText, holderOf, SizedQueue, stepwise } from '@rollcall/runtime'
+import type { Clock, MemoryHolder, Steps } from '@rollcall/runtime'
 import {
+  contentBytes,
   effectiveStatus,
   hostAndPortOf,
   inCapitals,
@@ -38,6 +40,10 @@ const EVERYONE = NEAR | FAR
 export const DELTA_MS = 180_000
 /** Follows changes without a read too, so that a delta has the removal of a short-lived instance. */
 const FOLLOW_MS = 1_000
+/** The share of the node's memory limit for removed instances, whose records only the delta keeps. */
+const REMOVALS_SHARE = 0.01
+/** A row and its record, without the content. */
+const ROW_BYTES = 600
 
 /** Rows that the same callers see. */
 export interface RowCounts extends Pick<Row, 'service' | 'audiences'> {
@@ -69,6 +75,10 @@ export interface DirectoryOptions {
   readonly all: Operations
   readonly scope: 'chosen' | 'own-and-chosen'
   readonly clock: Clock
+  readonly workingMemory?: {
+    readonly limitBytes: number
+    add(part: 'changeFeeds', holder: MemoryHolder): void
+  }
 }
 
 export class Directory implements Disposable {
@@ -87,6 +97,8 @@ export class Directory implements Disposable {
   /** The services that have changed since the last update, with the monotonic time of that change. */
   #changed = new Map<string, number>()
   readonly #byContent = new WeakMap<object, Row>()
+  /** The rows of removed instances in `recent`. */
+  readonly #removals = new SizedQueue<Row>()
   #expiresAtMs = Infinity
   #serial = 0
   #isBegun = false
@@ -99,6 +111,14 @@ export class Directory implements Disposable {
     const { instances } = options.all
     const { env } = instances.place
     this.#options = options
+    const release = (bytes: number): void => {
+      // An update that has paused works with a copy of the changes.
+      if (!this.#running) this.#dropRemovals(bytes)
+    }
+    options.workingMemory?.add(
+      'changeFeeds',
+      holderOf(() => this.#removals.bytes, release),
+    )
     this.#unsubscribe = instances.subscribeAll((key) => {
       if (key.env !== env) return
       this.#changed.set(key.service, clock.monotonicMs())
@@ -147,6 +167,8 @@ export class Directory implements Disposable {
     }
     const nowMs = this.#options.clock.monotonicMs()
     if (nowMs >= this.#expiresAtMs) yield* this.#expire(nowMs)
+    const { limitBytes = Infinity } = this.#options.workingMemory ?? {}
+    this.#dropRemovals(this.#removals.bytes - REMOVALS_SHARE * limitBytes)
   }
 
   *#allServices(changed: ReadonlyMap<string, number>): Iterable<readonly [string, number]> {
@@ -185,10 +207,12 @@ export class Directory implements Disposable {
       yield 1
       if (rows.has(row.id)) continue
       const serial = this.#newSerial()
-      changed.set(row.id, { ...row, serial, action: 'DELETED', removedAtMs: clock.wallMs() })
+      const removal: Row = { ...row, serial, action: 'DELETED', removedAtMs: clock.wallMs() }
+      changed.set(row.id, removal)
+      this.#removals.set(removal, ROW_BYTES + contentBytes(row.record.content))
     }
     if (changed.size === 0) return
-    this.recent.set(app, yield* withChanges(this.recent.get(app) ?? [], changed, atMs))
+    this.recent.set(app, yield* this.#withChanges(this.recent.get(app) ?? [], changed, atMs))
     this.#expiresAtMs = Math.min(this.#expiresAtMs, atMs + DELTA_MS)
     this.state = this.deltaState = this.#newSerial()
     if (rows.size === 0) this.apps.delete(app)
@@ -249,6 +273,8 @@ export class Directory implements Disposable {
     for (const [app, changes] of this.recent) {
       const first = changes.findIndex(({ atMs }) => atMs + DELTA_MS > nowMs)
       oldestMs = Math.min(oldestMs, changes[first]?.atMs ?? Infinity)
+      const expired = first < 0 ? changes : changes.slice(0, first)
+      for (const { row } of expired) this.#removals.delete(row)
       if (first < 0) this.recent.delete(app)
       else if (first > 0) this.recent.set(app, changes.slice(first))
       yield 1
@@ -257,26 +283,40 @@ export class Directory implements Disposable {
     this.#expiresAtMs = Math.max(oldestMs + DELTA_MS, nowMs + FOLLOW_MS)
   }
 
+  *#withChanges(
+    earlier: readonly RowChange[],
+    changed: ReadonlyMap<string, Row>,
+    atMs: number,
+  ): Steps<RowChange[]> {
+    const changes: RowChange[] = []
+    for (const change of earlier) {
+      if (changed.has(change.row.id)) this.#removals.delete(change.row)
+      else changes.push(change)
+      yield 1
+    }
+    for (const row of changed.values()) {
+      changes.push({ row, atMs })
+      yield 1
+    }
+    return changes
+  }
+
+  /** Drops the oldest removals. A client that has missed one notices that by the hash. */
+  #dropRemovals(bytes: number): void {
+    const dropped = new Set(this.#removals.oldest(bytes))
+    if (dropped.size === 0) return
+    for (const row of dropped) this.#removals.delete(row)
+    for (const app of new Set(Array.from(dropped, (row) => row.app))) {
+      const kept = this.recent.get(app)?.filter(({ row }) => !dropped.has(row)) ?? []
+      if (kept.length > 0) this.recent.set(app, kept)
+      else this.recent.delete(app)
+    }
+    this.deltaState = this.#newSerial()
+  }
+
   #newSerial(): number {
     return (this.#serial += 1)
   }
-}
-
-function* withChanges(
-  earlier: readonly RowChange[],
-  changed: ReadonlyMap<string, Row>,
-  atMs: number,
-): Steps<RowChange[]> {
-  const changes: RowChange[] = []
-  for (const change of earlier) {
-    if (!changed.has(change.row.id)) changes.push(change)
-    yield 1
-  }
-  for (const row of changed.values()) {
-    changes.push({ row, atMs })
-    yield 1
-  }
-  return changes
 }
 
 function count({ service, audiences, status }: Row, shares: RowCounts[]): void {

@@ -8,7 +8,7 @@
  * @module
  */
 
-import { getOrAdd, Listeners, type Clock } from '@rollcall/runtime'
+import { getOrAdd, Listeners, type Clock, type MemoryHolder } from '@rollcall/runtime'
 import type { RemovalReason } from '@rollcall/protocol'
 import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
 import { COALESCE_MS } from '../constants.ts'
@@ -16,6 +16,8 @@ import type { Entry, ServiceTable } from '../table/entry.ts'
 
 /** After more changes, reading all services is about as fast as finding the changed ones. */
 const SERVICES_SINCE_MAX = 4_096
+/** A change, and its slot in the ring. */
+const CHANGE_BYTES = 72
 
 interface Change {
   readonly entry: Entry
@@ -23,6 +25,8 @@ interface Change {
   readonly reason: RemovalReason | undefined
   /** The previous revision of the service. It links the changes of one service. */
   readonly previous: number
+  /** Includes the entry, if only the changes up to this one refer to it. */
+  bytes: number
 }
 
 export interface ServiceChanges {
@@ -50,19 +54,44 @@ export interface ChangeFeedOptions {
   readonly clock: Pick<Clock, 'after' | 'wallMs'>
   /** The number of changes that are kept for watchers that resume. */
   readonly ringSize: number
+  /** The memory that these changes may use. */
+  readonly maxBytes: number
 }
 
-export class ChangeFeed {
+export class ChangeFeed implements MemoryHolder {
   readonly #clock: Pick<Clock, 'after' | 'wallMs'>
   readonly #ring: (Change | undefined)[] = []
   readonly #ringSize: number
+  readonly #maxBytes: number
   readonly #topics = new Map<string, Topic>()
   readonly #ofAll = new Listeners<Parameters<AnyChangeListener>>()
   #revision = 0
+  /** The changes up to this revision were dropped. */
+  #floor = 0
+  #bytes = 0
 
-  constructor({ clock, ringSize }: ChangeFeedOptions) {
+  constructor({ clock, ringSize, maxBytes }: ChangeFeedOptions) {
     this.#clock = clock
-    this.#ringSize = ringSize
+    this.#ringSize = Math.min(ringSize, Math.ceil(maxBytes / CHANGE_BYTES))
+    this.#maxBytes = maxBytes
+  }
+
+  get heldBytes(): number {
+    return this.#bytes
+  }
+
+  /** Drops the oldest changes. A watcher that needs them gets a snapshot. */
+  release(bytes: number): void {
+    this.#shrinkTo(this.#bytes - bytes)
+  }
+
+  /** Counts the memory of an entry that has left the table, until its last change is dropped. */
+  charge(entry: Entry, bytes: number): void {
+    const change = this.#at(entry.revision)
+    if (!change) return
+    change.bytes += bytes
+    this.#bytes += bytes
+    this.#shrinkTo(this.#maxBytes)
   }
 
   /** The revision of the last change of any service. */
@@ -73,8 +102,12 @@ export class ChangeFeed {
   /** Records that an entry looks different to clients, or disappeared for a reason. */
   append(entry: Entry, reason?: RemovalReason): void {
     const { service } = entry
+    if (this.#revision - this.#floor === this.#ringSize) this.#dropOldest()
     this.#revision += 1
-    this.#ring[this.#revision % this.#ringSize] = { entry, reason, previous: service.revision }
+    const change = { entry, reason, previous: service.revision, bytes: CHANGE_BYTES }
+    this.#ring[this.#revision % this.#ringSize] = change
+    this.#bytes += CHANGE_BYTES
+    this.#shrinkTo(this.#maxBytes)
     entry.revision = this.#revision
     service.changed(this.#revision, this.#clock.wallMs())
     const key = { env: service.env, service: service.name }
@@ -151,7 +184,7 @@ export class ChangeFeed {
 
   /** Returns the services that changed after a revision; undefined if there were many changes since. */
   servicesSince(revision: number): ServiceKey[] | undefined {
-    if (this.#revision - revision > Math.min(this.#ringSize, SERVICES_SINCE_MAX)) return undefined
+    if (revision < this.#floor || this.#revision - revision > SERVICES_SINCE_MAX) return undefined
     const services = new Set<ServiceTable | undefined>()
     for (let at = this.#revision; at > revision; at -= 1) services.add(this.#at(at)?.entry.service)
     return [...services].flatMap((one) => (one ? { env: one.env, service: one.name } : []))
@@ -159,7 +192,7 @@ export class ChangeFeed {
 
   /** Searches the whole ring, since a service that was dropped in between has lost its links. */
   #scan({ env, service }: ServiceKey, revision: number): Changed | undefined {
-    if (revision < this.#revision - this.#ringSize) return undefined
+    if (revision < this.#floor) return undefined
     const changes = new ChangeSet()
     for (let at = this.#revision; at > revision; at -= 1) {
       const change = this.#at(at)
@@ -170,8 +203,18 @@ export class ChangeFeed {
   }
 
   #at(revision: number): Change | undefined {
-    if (revision <= this.#revision - this.#ringSize) return undefined
-    return this.#ring[revision % this.#ringSize]
+    return revision > this.#floor ? this.#ring[revision % this.#ringSize] : undefined
+  }
+
+  #shrinkTo(bytes: number): void {
+    while (this.#bytes > bytes && this.#floor < this.#revision) this.#dropOldest()
+  }
+
+  #dropOldest(): void {
+    this.#floor += 1
+    const slot = this.#floor % this.#ringSize
+    this.#bytes -= this.#ring[slot]?.bytes ?? 0
+    this.#ring[slot] = undefined
   }
 
   #flushAfter(topic: Topic, ms: number): void {

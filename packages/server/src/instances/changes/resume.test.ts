@@ -156,3 +156,34 @@ test('the token of a resumption never goes back', () => {
   expect(after.seen).toEqual(['-a cancelled'])
   expect(it.resume(after.token ?? '').seen).toEqual([])
 })
+
+test('a token is too old when the memory of its changes was released', () => {
+  const it = setUpPlane()
+  const key = { env: 'default', service: 'web' }
+  const tokens = ['a', 'b', 'c'].map((id) => {
+    it.register({ id })
+    return it.plane.token(it.plane.revision)
+  })
+  const { feed } = it.plane.core
+
+  feed.release((2 / 3) * feed.heldBytes)
+
+  const kinds = tokens.map((token) => it.plane.resume(key, token).kind)
+  expect(kinds).toEqual(['start_over', 'changes', 'changes'])
+  expect([it.plane.changedSince(1), it.plane.changedSince(2)]).toEqual([undefined, [key]])
+  feed.release(Infinity)
+  expect(feed.heldBytes).toBe(0)
+})
+
+test('the changes count the entries that only they keep, until they are dropped', () => {
+  const it = setUpPlane({ limits: { tombstonesMax: 1, changeRingSize: 4 } })
+  const { feed } = it.plane.core
+  it.registerMany(4)
+  const plainBytes = feed.heldBytes
+
+  for (const id of ['i0', 'i1']) it.plane.cancel(it.ref({ id }))
+  expect(feed.heldBytes).toBeGreaterThan(plainBytes + 700)
+
+  it.registerMany(3, 'later')
+  expect(feed.heldBytes).toBe(plainBytes)
+})

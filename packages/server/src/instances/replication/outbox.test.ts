@@ -134,3 +134,12 @@ test('drops a full outbox for a sync, and reports it once', () => {
   expect(outbox.takeOverflow()).toBe(false)
   expect(outbox.acked(seq, [])).toBeUndefined()
 })
+
+test('overflows sooner on a node with little memory', () => {
+  const outbox = new Outbox(2)
+  const [first, ...others] = entriesOf(3)
+  for (const entry of others) outbox.add(entry, false)
+  const fullBytes = outbox.heldBytes
+  if (first) outbox.add(first, false)
+  expect([outbox.takeOverflow(), outbox.size, outbox.heldBytes]).toEqual([true, 1, fullBytes / 2])
+})

@@ -46,12 +46,24 @@ export interface SentBatch {
 }
 
 const NEVER = -1_000_000
+/** A `Waiting`, and its slot in the map. */
+const WAITING_BYTES = 112
 
 export class Outbox {
   /** Ordered by the time of the last sending. */
   readonly #waiting = new Map<Entry, Waiting>()
   readonly #inFlight = new Map<number, SentBatch>()
+  readonly #sizeMax: number
   #overflowed = false
+
+  constructor(sizeMax: number = OUTBOX_MAX) {
+    this.#sizeMax = Math.min(sizeMax, OUTBOX_MAX)
+  }
+
+  /** Without the entries, which belong to the table. */
+  get heldBytes(): number {
+    return this.size * WAITING_BYTES
+  }
 
   get size(): number {
     return this.#waiting.size
@@ -76,7 +88,7 @@ export class Outbox {
       waiting.sentAtMs = NEVER
       return
     }
-    if (this.#waiting.size >= OUTBOX_MAX) {
+    if (this.#waiting.size >= this.#sizeMax) {
       this.clear()
       this.#overflowed = true
     }

@@ -15,7 +15,7 @@ export class PeerLink {
   readonly open = new Set<string>()
   /** The process of the last handshake. */
   peer: PeerIdentity | undefined
-  readonly outbox = new Outbox()
+  readonly outbox: Outbox
   /** Plane time of the last acknowledgement of a direct message. */
   ackedAtMs = UNKNOWN
   /** Plane time of the last acknowledgement by any route. */
@@ -38,8 +38,9 @@ export class PeerLink {
   clockOffsetMs: number | undefined
   readonly #sinceMs: number
 
-  constructor(node: string, nowMs: number) {
+  constructor(node: string, nowMs: number, outboxMax?: number) {
     this.node = node
+    this.outbox = new Outbox(outboxMax)
     this.heardAckAtMs = nowMs
     this.#sinceMs = nowMs
   }

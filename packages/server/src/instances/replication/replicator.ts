@@ -45,6 +45,8 @@ import { RejoinLog } from './members/rejoin-log.ts'
 import type { ReplicatorOptions } from './replicator-options.ts'
 import { beginSyncs } from './sync-plan.ts'
 import { Syncs, type EndedSync } from './syncs.ts'
+import { shareBytes } from '../retention/shares.ts'
+import { ENTRY_BYTES } from '../retention/sizes.ts'
 import { Routes } from './routes.ts'
 
 export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
@@ -85,7 +87,10 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
       isReady,
     })
     this.members = new Members(core.time.nowMs())
-    this.routes = new Routes({ node: core.options.node, transport: this.#transport, metrics })
+    // A longer queue would keep the entries of tombstones that the table has dropped.
+    const outboxMax = shareBytes(core.options, 'tombstones') / ENTRY_BYTES
+    const { node } = core.options
+    this.routes = new Routes({ node, transport: this.#transport, metrics, outboxMax })
     const { members, routes } = this
     this.replacements = new Replacements({ ...options, members, routes })
     const { replacements } = this

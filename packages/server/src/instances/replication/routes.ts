@@ -17,6 +17,8 @@ export interface RoutesOptions {
   readonly node: string
   readonly transport: Pick<PeerTransport, 'send'>
   readonly metrics: Metrics
+  /** Lowers the number of records that are queued for one peer. */
+  readonly outboxMax?: number
 }
 
 export class Routes {
@@ -27,9 +29,16 @@ export class Routes {
     this.#options = options
   }
 
+  /** The memory of all outboxes. */
+  get heldBytes(): number {
+    let bytes = 0
+    for (const { outbox } of this.links.values()) bytes += outbox.heldBytes
+    return bytes
+  }
+
   /** Returns the link to a node, and creates it if it is new. */
   linkTo(node: string, nowMs: number): PeerLink {
-    return getOrAdd(this.links, node, () => new PeerLink(node, nowMs))
+    return getOrAdd(this.links, node, () => new PeerLink(node, nowMs, this.#options.outboxMax))
   }
 
   /** Returns the address of another running process with the id of a node. */

@@ -136,7 +136,11 @@ export class RemoteEntry extends Entry {
   copy: Copy = { record: EMPTY_RECORD, isListed: false, heldSinceMs: 0 }
   /** The last stream that contained it. */
   stream = 0
-  readonly replica: { readonly homeZone: HomeZone; shownCount: number }
+  readonly replica: {
+    readonly homeZone: HomeZone
+    shownCount: number
+    drop(remote: RemoteEntry): void
+  }
 
   constructor({ service, zone, id }: EntryPlace, replica: RemoteEntry['replica']) {
     super(service, zone, id)

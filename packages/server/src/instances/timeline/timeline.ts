@@ -19,6 +19,7 @@ import {
 } from '@rollcall/runtime'
 import { shownStatus, type Entry } from '../table/entry.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
+import { shareBytes } from '../retention/shares.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { Segments, type SegmentLimits } from './segments.ts'
 import {
@@ -53,6 +54,8 @@ const EVERY_MS = 250
 const STEP = 2_000
 /** Changes that wait for the disk. They are dropped when there are more. */
 const PENDING_MAX = 500_000
+/** A change that waits. It shares its texts with the entry and its history. */
+const PENDING_BYTES = 200
 const NEWLINE = 0x0a
 
 export class Timeline implements Actor {
@@ -68,14 +71,20 @@ export class Timeline implements Actor {
     this.#options = options
   }
 
+  get heldBytes(): number {
+    return this.#pending.length * PENDING_BYTES
+  }
+
   /** Starts to record the changes of a plane. Call it when its table is complete. */
   begin(core: PlaneCore, segments: Segments = this.#segments): void {
     const nowMs = this.#options.clock.wallMs()
     this.#segments = segments
     segments.begin(nowMs)
+    const maxBytes = shareBytes(core.options, 'unwrittenTimeline')
     core.statusChanges.add((entry, before, note) => {
       this.#pending.push(changeOf(entry, { before, note, atMs: this.#options.clock.wallMs() }))
-      if (this.#pending.length > PENDING_MAX) this.#lose('the disk does not respond')
+      if (this.#pending.length > PENDING_MAX || this.heldBytes > maxBytes)
+        this.#lose('the disk does not respond')
     })
     this.#pending.push(startOf(core, nowMs))
   }

@@ -7,6 +7,7 @@
 import { HORIZON_MS, VISITS_PER_TICK } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
+import { retire } from '../retention/retire.ts'
 import { showRemotes } from './remote.ts'
 import { instanceKeyOf, RemoteEntry, type HomeZone } from '../table/entry.ts'
 import type { Listing, Item } from './stream.ts'
@@ -84,20 +85,26 @@ export class Replica implements Listing {
 
   /** Continues the walks, and drops remote instances that have been gone for long. */
   tick(): void {
-    const { table, time, options } = this.#options.core
+    const { time } = this.#options.core
     let visits = 0
     for (; this.isBusy && visits < VISITS_PER_TICK; visits += 1) {
       if (this.#walks[0]?.next().done) this.#walks.shift()
     }
     for (const [remote, atMs] of this.#unlisted) {
-      const isKept =
-        time.lastMs - atMs < HORIZON_MS && this.#unlisted.size <= options.limits.tombstonesMax
-      if (isKept || (visits += 1) > VISITS_PER_TICK) return
-      this.#unlisted.delete(remote)
-      this.#remotes.delete(remote)
-      remote.service.dropRemote(remote)
-      table.dropIfEmpty(remote.service)
+      if (time.lastMs - atMs < HORIZON_MS || (visits += 1) > VISITS_PER_TICK) return
+      this.drop(remote)
     }
+  }
+
+  /** Forgets a remote instance that is not listed. */
+  drop(remote: RemoteEntry): void {
+    const { core } = this.#options
+    this.#unlisted.delete(remote)
+    this.#remotes.delete(remote)
+    core.remoteTombstones.delete(remote)
+    retire(core, remote)
+    remote.service.dropRemote(remote)
+    core.table.dropIfEmpty(remote.service)
   }
 
   #put({ key, record, isListed, heldSinceMs }: KeyedCopy, stream: number): void {
@@ -133,6 +140,8 @@ export class Replica implements Listing {
     remote.copy = copy
     showRemotes(core, remote)
     onChange(remote)
+    if (copy.isListed) core.remoteTombstones.delete(remote)
+    else core.remoteTombstones.add(remote)
   }
 
   #name({ env, service, isListed }: ServiceName, stream: number): void {

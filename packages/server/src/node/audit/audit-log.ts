@@ -88,6 +88,11 @@ export class AuditLog implements Actor, AuditWriter {
     return this.#options.clock.monotonicMs() - this.#busySinceMs >= BLOCKED_MAX_MS
   }
 
+  /** The memory of the lines that are not written yet. A character takes up to two bytes. */
+  get heldBytes(): number {
+    return 2 * this.#waitingLength + this.#piece.length
+  }
+
   /** The number of lines that wait for a sink that fails or accepts nothing. */
   get unwritten(): number {
     return this.#blockedSinceMs === undefined && !this.isHanging

@@ -7,7 +7,8 @@
 import { join, resolve } from 'node:path'
 import { write } from 'node:fs'
 import { RegistryError } from '@rollcall/protocol'
-import type { ClockAndLog } from '@rollcall/runtime'
+import { holderOf, type ClockAndLog } from '@rollcall/runtime'
+import type { WorkingMemory } from '../../bridges/index.ts'
 import type { Config } from '../../config/index.ts'
 import type { ZoneWrite } from '../../instances/index.ts'
 import type { AuditEvent } from '../../security/index.ts'
@@ -23,6 +24,7 @@ export interface AuditParts extends ClockAndLog {
   /** The data folder. */
   readonly folder: string
   readonly metrics: Metrics
+  readonly workingMemory?: Pick<WorkingMemory, 'add'>
 }
 
 /** Undefined if the log is off. Rejects with `invalid_argument`. */
@@ -38,6 +40,10 @@ export async function openAuditLog(parts: AuditParts): Promise<AuditLog | undefi
   const audit = new AuditLog({ node: config.id, sink, backlog, clock, log, dropped })
   await audit.resume()
   metrics.auditUnwritten.collect(() => audit.unwritten)
+  parts.workingMemory?.add(
+    'backlogs',
+    holderOf(() => audit.heldBytes),
+  )
   return audit
 }
 

@@ -5,6 +5,7 @@
  */
 
 import { RegistryError, type SentinelHistory, type SentinelPoint } from '@rollcall/protocol'
+import type { MemoryHolder } from '@rollcall/runtime'
 import { COUNTS } from '@rollcall/sentinel'
 import type { MetricQuery } from '../traffic/sentinel-metrics.ts'
 import { busiestFirst } from '../traffic/share.ts'
@@ -18,6 +19,8 @@ export type Chart = Omit<SentinelHistory, 'app' | 'source' | 'changes'>
 
 export interface ChartSource extends Disposable {
   readonly kind: SentinelHistory['source']
+  /** The sums that it keeps for repeated requests. */
+  readonly cache: MemoryHolder
   /**
    * Waits about `WAIT_MS` for the sums, and then returns an `incomplete` chart while it reads on.
    * The names in `query` are those of Sentinel's log. Rejects with `store_failed`.

@@ -1,16 +1,18 @@
-import { isSystemError, within, type Clock } from '@rollcall/runtime'
+import { isSystemError, within, type Clock, type MemoryHolder } from '@rollcall/runtime'
 import { Kept } from '../kept.ts'
 import { matcherOf } from '../traffic/share.ts'
 import { storeFailed, WAIT_MS, type Chart, type ChartQuery, type ChartSource } from './chart.ts'
 import { FolderView, VIEW_BLOCKS_MAX } from './folder-view.ts'
 
 const VIEWS = { countMax: 64, sizeMax: 2 * VIEW_BLOCKS_MAX, forgetAfterMs: 600_000 }
+const BLOCK_BYTES = 600
 
 const all = (): boolean => true
 
 /** Reads charts from the files of fetchers. A repeated request reads only what has been appended. */
 export class FolderCharts implements ChartSource {
   readonly kind = 'folder'
+  readonly cache: MemoryHolder
   readonly #folder: string
   readonly #clock: Clock
   readonly #views: Kept<FolderView>
@@ -19,6 +21,7 @@ export class FolderCharts implements ChartSource {
     this.#folder = folder
     this.#clock = clock
     this.#views = new Kept(clock, VIEWS)
+    this.cache = this.#views.asHolder(BLOCK_BYTES)
   }
 
   async read(app: string, { sinceMs, search = '', resource, limit }: ChartQuery): Promise<Chart> {

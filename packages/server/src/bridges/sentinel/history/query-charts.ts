@@ -1,4 +1,4 @@
-import { Serial, within, type Clock } from '@rollcall/runtime'
+import { Serial, within, type Clock, type MemoryHolder } from '@rollcall/runtime'
 import type { SeriesStore } from '@rollcall/sentinel'
 import { Kept } from '../kept.ts'
 import {
@@ -14,7 +14,7 @@ import { StoreQueries } from './store-queries.ts'
 /** The requests for one chart. */
 interface Asked {
   readonly stop: AbortController
-  /** In points, of about 100 bytes. */
+  /** In points. */
   size: number
   reading?: Promise<Chart>
   /** When a request first got the result of `reading`. */
@@ -26,6 +26,7 @@ interface Asked {
 }
 
 const CHARTS = { countMax: 64, sizeMax: 400_000, forgetAfterMs: 120_000 }
+const POINT_BYTES = 100
 const SHARED_MIN_MS = 3_000
 const SHARED_MAX_MS = 60_000
 /** A result that took long is shared for longer, so that an open page does not keep the store busy. */
@@ -37,6 +38,7 @@ const WAITING = 'The node is waiting for the store.'
 /** Reads charts from Prometheus or its equal. A result waits for the next request, however late. */
 export class QueryCharts implements ChartSource {
   readonly kind = 'query'
+  readonly cache: MemoryHolder
   readonly #store: SeriesStore
   readonly #clock: Clock
   readonly #asked: Kept<Asked>
@@ -46,6 +48,7 @@ export class QueryCharts implements ChartSource {
     this.#store = store
     this.#clock = clock
     this.#asked = new Kept(clock, CHARTS)
+    this.cache = this.#asked.asHolder(POINT_BYTES)
   }
 
   async read(app: string, query: ChartQuery): Promise<Chart> {

@@ -15,6 +15,7 @@ import { invalidArgument, type SentinelHistory } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import { loggedName, SeriesStore } from '@rollcall/sentinel'
 import type { Catalog } from '../../../catalog/index.ts'
+import type { WorkingMemory } from '../../memory/working-memory.ts'
 import { emptyChart, rangeOf, type ChartQuery, type ChartSource } from './chart.ts'
 import { FolderCharts } from './folder-charts.ts'
 import { QueryCharts } from './query-charts.ts'
@@ -32,6 +33,7 @@ export interface HistorySettings {
 interface HistoryParts {
   readonly catalog: Pick<Catalog, 'sentinelRules'>
   readonly clock: Clock
+  readonly workingMemory?: Pick<WorkingMemory, 'add'>
 }
 
 const SINCE_MIN_MS = 60_000
@@ -55,6 +57,7 @@ export class SentinelHistories implements Disposable {
   private constructor(source: ChartSource | undefined, parts: HistoryParts) {
     this.#source = source
     this.#parts = parts
+    if (source) parts.workingMemory?.add('cachedAnswers', source.cache)
   }
 
   /** Rejects with `store_failed` if the source cannot be read. */

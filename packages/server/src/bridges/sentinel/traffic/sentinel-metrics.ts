@@ -48,6 +48,7 @@ interface PointsShare extends MetricCoverage {
 }
 
 const NODE_POINTS_MAX = 800_000
+const POINT_BYTES = 160
 /** Sentinel writes a second up to a second after its end, and a fetch is used for another. */
 const DELAY_MS = 2_000
 
@@ -61,6 +62,7 @@ export class SentinelMetricSums {
     const { shares, clock } = options
     this.#options = options
     this.#apps = new Kept(clock, VIEWED_APPS)
+    options.workingMemory?.add('cachedAnswers', this.#apps.asHolder(POINT_BYTES))
     this.#totals = shares.topic('sentinel.totals', SHARE_WITHIN_MS, this.#ownTotals.bind(this))
     this.#points = shares.topic('sentinel.points', SHARE_WITHIN_MS, this.#ownPoints.bind(this))
   }

@@ -39,6 +39,7 @@ export class SentinelTraffic {
     this.#options = options
     this.#metrics = new SentinelMetricSums(options)
     this.#apps = new Kept(clock, VIEWED_APPS)
+    options.workingMemory?.add('cachedAnswers', this.#apps.asHolder(1))
     this.#topic = shares.topic('sentinel.resources', SHARE_WITHIN_MS, this.#ownShare.bind(this))
   }
 

@@ -8,6 +8,7 @@ import { compareText, type Clock } from '@rollcall/runtime'
 import type { SentinelMetrics } from '@rollcall/protocol'
 import type { NodeShares, Shares } from '../../calls/node-shares.ts'
 import type { CalledMachine, MachinePort, SentinelCallers } from '../callers.ts'
+import type { WorkingMemory } from '../../memory/working-memory.ts'
 import type { KeptLimits } from '../kept.ts'
 import { WAIT_MS } from './polls.ts'
 
@@ -18,6 +19,7 @@ export interface TrafficOptions {
   readonly port: Pick<MachinePort, 'call'>
   readonly shares: Pick<NodeShares, 'topic'>
   readonly clock: Pick<Clock, 'after' | 'wallMs' | 'monotonicMs'>
+  readonly workingMemory?: Pick<WorkingMemory, 'add'>
 }
 
 export interface ResourceQuery {

@@ -1,0 +1,170 @@
+/**
+ * Bounds the number and the memory of the entries of ended instances.
+ *
+ * A tombstone keeps a cancelled instance from coming back, and needs only its life for that. So the
+ * contents of tombstones have a separate limit: large metadata displaces other contents, but never a
+ * tombstone. A tombstone without content is the same as one that a peer has sent.
+ *
+ * @module
+ */
+
+import { SizedQueue, type MemoryHolder } from '@rollcall/runtime'
+import type { PlaneOptions } from '../plane-options.ts'
+import type { InstanceRecord, Life } from '../record/record.ts'
+import { RemoteEntry, type Entry } from '../table/entry.ts'
+import { excessBytes, RELEASE_MAX_BYTES, shareBytes } from './shares.ts'
+import { bareBytes, contentBytes } from './sizes.ts'
+
+export interface TombstonesOptions<Ended extends Entry> {
+  readonly countMax: number
+  /** For the tombstones without their contents. */
+  readonly maxBytes: number
+  readonly contentsMaxBytes: number
+  /** Removes an entry before its time. It must call `delete`. */
+  readonly drop: (entry: Ended) => void
+}
+
+/** The contents of ordinary instances are smaller. */
+const LARGE_BYTES = 8_192
+
+export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, Iterable<Ended> {
+  readonly #options: TombstonesOptions<Ended>
+  readonly #all = new SizedQueue<Ended>()
+  /** The largest queue loses its oldest contents, so a flood of one kind leaves room for the others. */
+  readonly #contents = {
+    plain: { small: new SizedQueue<Ended>(), large: new SizedQueue<Ended>() },
+    withState: { small: new SizedQueue<Ended>(), large: new SizedQueue<Ended>() },
+  }
+  readonly #queues = Object.values(this.#contents).flatMap(({ small, large }) => [small, large])
+  /** The latest `tombAtMs` of the tombstones that were dropped before their time. */
+  #droppedUntilMs = 0
+  /** True if the last of them was dropped because the whole node was short of memory. */
+  #wasReleased = false
+
+  constructor(options: TombstonesOptions<Ended>) {
+    this.#options = options
+  }
+
+  get size(): number {
+    return this.#all.size
+  }
+
+  get heldBytes(): number {
+    return this.#all.bytes + this.#contentsBytes
+  }
+
+  get #contentsBytes(): number {
+    let bytes = 0
+    for (const queue of this.#queues) bytes += queue.bytes
+    return bytes
+  }
+
+  /** Makes an entry the newest tombstone, and drops the oldest ones if there are too many. */
+  add(entry: Ended): void {
+    this.#all.delete(entry)
+    this.#weigh(entry)
+    const { countMax, maxBytes } = this.#options
+    const bytes = Math.max(excessBytes(this.#all.bytes, maxBytes), Number(this.size > countMax))
+    if (bytes === 0) return
+    this.#wasReleased = false
+    this.#dropOldest(bytes)
+  }
+
+  /** Call it when the record of an entry has changed. Has no effect unless the entry is a tombstone. */
+  update(entry: Ended): void {
+    if (this.#all.has(entry)) this.#weigh(entry)
+  }
+
+  delete(entry: Ended): void {
+    if (this.#all.delete(entry)) for (const queue of this.#queues) queue.delete(entry)
+  }
+
+  /**
+   * False for a tombstone that is as old as those dropped early, unless there is room again. A peer
+   * with more memory offers such tombstones in every sync, and they would displace newer ones.
+   */
+  accepts({ tombAtMs }: Life): boolean {
+    const { countMax, maxBytes } = this.#options
+    const hasRoom = this.size < countMax && this.#all.bytes + LARGE_BYTES <= maxBytes
+    return tombAtMs > this.#droppedUntilMs || (hasRoom && !this.#wasReleased)
+  }
+
+  /** Drops contents, and the oldest tombstones only if that is not enough. */
+  release(bytes: number): void {
+    const wantedBytes = Math.min(bytes, RELEASE_MAX_BYTES)
+    const missingBytes = wantedBytes - this.#contentsBytes
+    this.#dropContents(wantedBytes)
+    if (missingBytes <= 0) return
+    this.#wasReleased = true
+    this.#dropOldest(missingBytes)
+  }
+
+  /** Oldest first. */
+  [Symbol.iterator](): Iterator<Ended> {
+    return this.#all[Symbol.iterator]()
+  }
+
+  #weigh(entry: Ended): void {
+    this.#all.set(entry, bareBytes(entry))
+    for (const queue of this.#queues) queue.delete(entry)
+    const bytes = contentBytes(entry.record.content)
+    if (bytes === 0) return
+    const { small, large } = this.#contents[hasState(entry.record) ? 'withState' : 'plain']
+    const queue = bytes > LARGE_BYTES ? large : small
+    queue.set(entry, bytes)
+    this.#dropContents(excessBytes(this.#contentsBytes, this.#options.contentsMaxBytes))
+  }
+
+  #dropOldest(bytes: number): void {
+    for (const entry of this.#all.oldest(bytes)) {
+      this.#droppedUntilMs = Math.max(this.#droppedUntilMs, entry.record.life?.tombAtMs ?? 0)
+      this.#options.drop(entry)
+    }
+  }
+
+  #dropContents(bytes: number): void {
+    const keptBytes = Math.max(0, this.#contentsBytes - bytes)
+    while (this.#contentsBytes > keptBytes) {
+      const largest = this.#queues.reduce((one, other) => (other.bytes > one.bytes ? other : one))
+      // In steps, since another queue may become the largest.
+      const stepBytes = Math.min(this.#contentsBytes - keptBytes, largest.bytes / 8)
+      for (const entry of largest.oldest(stepBytes)) {
+        largest.delete(entry)
+        dropContent(entry)
+      }
+    }
+  }
+}
+
+export function ownTombstones(options: PlaneOptions, drop: (entry: Entry) => void): Tombstones {
+  return new Tombstones({
+    countMax: options.limits.tombstonesMax,
+    maxBytes: shareBytes(options, 'tombstones'),
+    contentsMaxBytes: shareBytes(options, 'tombstoneContents'),
+    drop,
+  })
+}
+
+export function remoteTombstones(options: PlaneOptions): Tombstones<RemoteEntry> {
+  return new Tombstones({
+    countMax: options.limits.tombstonesMax,
+    maxBytes: shareBytes(options, 'remoteTombstones'),
+    contentsMaxBytes: shareBytes(options, 'remoteContents'),
+    drop: (remote) => remote.replica.drop(remote),
+  })
+}
+
+/**
+ * Whether the content may affect a later write: it has the edits of an operator for a client that
+ * returns, the revision of a persistent instance, or the origin of an override of an earlier release.
+ */
+function hasState({ content, override }: InstanceRecord): boolean {
+  return override !== null || content?.clientValues !== '' || content.persistence !== null
+}
+
+/** Neither clients nor digests see the content of a tombstone, so this is not a change. */
+export function dropContent(entry: Entry): void {
+  const { life, override } = entry.record
+  entry.record = { life, content: null, override }
+  if (entry instanceof RemoteEntry) entry.copy = { ...entry.copy, record: entry.record }
+}
