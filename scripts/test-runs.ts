@@ -30,7 +30,7 @@ export const ONLY_LONG: readonly string[] = [
   // Pressure.
   ...filesIn(
     'tests/src',
-    'catalog-pressure cluster-join memory memory-churn open-files pressure uploads',
+    'catalog-pressure cluster-join memory memory-churn open-files pressure uploads working-memory',
   ),
   'packages/server/src/fronts/nacos/naming/large.test.ts',
   // The same question to each route or option.

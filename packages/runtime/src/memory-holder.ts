@@ -8,12 +8,16 @@
 export interface MemoryHolder {
   /** An estimate that is at least the real size. The budget reads it often, so it must be a counter. */
   readonly heldBytes: number
-  /**
-   * Frees about this many bytes, starting with what is missed least. The holder may free less.
-   * Absent if the memory is freed only together with that of another holder.
-   */
-  release?(bytes: number): void
+  /** Frees about this many bytes, starting with what is missed least. The holder may free less. */
+  release(bytes: number): void
 }
 
-/** Frees less important memory if necessary, and returns whether the caller may take this many bytes. */
-export type MakeRoom = (bytes: number) => boolean
+/** The budget, as one kind of working memory sees it. */
+export interface MemoryShare {
+  /** Counts a holder for the rest of the node's life. */
+  add(holder: MemoryHolder): void
+  /** Frees less important memory if necessary, and returns whether the caller may take this many bytes. */
+  makeRoom(bytes: number): boolean
+}
+
+export const UNLIMITED_MEMORY: MemoryShare = { add() {}, makeRoom: () => true }

@@ -21,6 +21,7 @@ import type { AdmitBrowser, NodeCertificate } from '../security/index.ts'
 import { createAdmission, type AdmissionOptions, type Admit } from '../http/callers/admission.ts'
 import type { ClientTls } from '../http/connections/client-connections.ts'
 import type { ConnectionRoom } from '../http/connections/connection-room.ts'
+import { RequestBodies } from '../http/connections/request-bodies.ts'
 import type { ServiceOrder } from '../http/order/service-order.ts'
 import { countUnread, UnreadAnswers } from '../http/connections/unread-answers.ts'
 import { UrgentRoutes } from '../http/order/urgent-routes.ts'
@@ -183,18 +184,28 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   return app
 }
 
-function withSharedParts(given: AppOptions): AppOptions & SharedParts {
-  const { order, limits, metrics, clock } = given
+function withSharedParts(
+  given: AppOptions,
+): AppOptions & SharedParts & { readonly requestBodies: RequestBodies } {
+  const { order, limits, metrics, clock, workingMemory } = given
   const log = withoutRepeats(given.log, clock)
   const waits = new PollWaits(given)
   const onClose = (): void => metrics.closedConnections.slow.inc()
-  const unread = new UnreadAnswers({ maxBytes: limits.unreadMaxBytes, clock, log, onClose })
+  const unread = new UnreadAnswers({
+    maxBytes: limits.unreadMaxBytes,
+    memory: workingMemory.shareOf('unreadAnswers'),
+    clock,
+    log,
+    onClose,
+  })
+  const memory = workingMemory.shareOf('requestBodies')
+  const requestBodies = new RequestBodies({ memory, clock, log, onClose })
   metrics.longPolls.collect(() => waits.count)
   metrics.cachedAnswers.collect(() => given.answers.heldBytes)
   metrics.connections.collect(() => given.room.count)
   metrics.unreadBytes.collect(() => unread.bytes)
   metrics.queuedRequests.collect(() => order.waiting)
-  return { ...given, log, bodies: new ServiceBodies(given.answers), waits, unread }
+  return { ...given, log, bodies: new ServiceBodies(given.answers), waits, unread, requestBodies }
 }
 
 function unused(): never {

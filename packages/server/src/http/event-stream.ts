@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { Writable } from 'node:stream'
+import type { RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { whenExpired } from './callers/expiries.ts'
@@ -15,8 +17,13 @@ export const PING_MS = 15_000
 /** The first bytes of a stream, with the delay before a client reconnects. */
 export const PREAMBLE = Buffer.from('retry: 1000\n\n')
 
-/** The last event of a stream when the node stops. */
-export const BYE = frame('bye', { reason: 'shutting_down' })
+const BYE = frame('bye', { reason: 'shutting_down' })
+
+/** Ends a stream for this reason. Only a node that stops says `bye`; any other needs the memory at once. */
+export function endStream(raw: Writable, reason: RegistryError): void {
+  if (reason.code === 'shutting_down') raw.end(BYE)
+  else raw.destroy()
+}
 
 /** Encodes an event without an id. */
 export function frame(event: string, data: unknown): Buffer {

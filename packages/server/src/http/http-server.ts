@@ -16,7 +16,9 @@ import type { Duplex } from 'node:stream'
 import { HEADERS, type RegistryError } from '@rollcall/protocol'
 import { CatchUp } from './order/catch-up.ts'
 import { plainOf, refusalOfRequest, refusalOfUpgrade } from './connections/client-connections.ts'
-import type { ConnectionRoom, Use } from './connections/connection-room.ts'
+import { CONNECTION_BYTES, type ConnectionRoom } from './connections/connection-room.ts'
+import type { Use } from './connections/idle-connections.ts'
+import type { RequestBodies } from './connections/request-bodies.ts'
 import {
   FastConnection,
   KEEP_ALIVE_MS,
@@ -44,6 +46,7 @@ const NOT_ONE_HOST = refusal('invalid_argument', 'Send exactly one "Host" header
 
 export interface HttpServerOptions extends TlsConnectionsOptions {
   readonly room: ConnectionRoom
+  readonly requestBodies: Pick<RequestBodies, 'count'>
   readonly order: Pick<ServiceOrder, 'accepted' | 'hasTime' | 'queue' | 'lastTurnMs'>
   readonly isUrgent: FastConnectionOptions['isUrgent']
   /**
@@ -75,6 +78,7 @@ export function createHttpServer(options: HttpServerOptions, listener: RequestLi
   })
   const answer = (request: IncomingMessage, response: ServerResponse) => {
     expectEarlyAnswer(request, response)
+    options.requestBodies.count(request, response)
     take(request, response)
   }
   const paths = new Set(peers.map(({ path }) => path))
@@ -151,11 +155,12 @@ function takeConnections(
   }
   const useOf = (socket: Socket): Use => {
     if (ofNodes.has(socket)) return 'peer'
-    return connections.get(socket)?.isIdle === true ? 'idle' : 'busy'
+    return connections.get(socket)?.use ?? 'busy'
   }
+  const bytes = CONNECTION_BYTES.http + (tls ? CONNECTION_BYTES.furtherWithTls : 0)
   server.on('connection', (socket: Socket) => {
     order.accepted()
-    if (room.admit(socket, () => useOf(socket))) serve(socket, outside)
+    if (room.admit(socket, () => useOf(socket), bytes)) serve(socket, outside)
   })
   if (options.peers.length > 0) {
     server.on('upgrade', (request, socket, head) => {

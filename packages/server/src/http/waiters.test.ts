@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest'
 import { ConnectionWatchers, Waiters } from './waiters.ts'
 
+const SIZE = { weight: 1, bytes: 1 }
+
 function setUp() {
   const waiters = new Waiters(20)
   const enter = (address: string) =>
-    waiters.enter({ caller: { address }, ownLimits: { watch: () => () => {} } }, () => {})
+    waiters.enter({ caller: { address }, ownLimits: { watch: () => () => {} } }, () => {}, SIZE)
   const fill = (address: string, count: number) =>
     Array.from({ length: count }, () => enter(address))
   return { enter, fill }
@@ -29,7 +31,7 @@ test('the limit is exact while no address has more than half of the places', () 
 test('the subscriptions of a connection take all their places or none, and give them back', () => {
   const waiters = new Waiters(3)
   const watching = { caller: {}, ownLimits: { watch: () => () => {} } }
-  const watchers = new ConnectionWatchers(waiters, 'keys')
+  const watchers = new ConnectionWatchers(waiters, 'keys', { address: undefined, cutOff() {} })
   watchers.growTo(11, watching)
   expect(waiters.count).toBe(2)
   expect(() => watchers.growTo(31, watching)).toThrow(/already serves 3 watchers/)

@@ -4,7 +4,11 @@
  * @module
  */
 
+import type { IncomingMessage } from 'node:http'
 import { LIMITS, RegistryError } from '@rollcall/protocol'
+import { UNLIMITED_MEMORY } from '@rollcall/runtime'
+import { headBytesOf, WAITER_BYTES, WaiterMemory } from './waiter-memory.ts'
+import type { Claim, WaiterShares } from './waiter-memory.ts'
 
 /** The operations of a request, as far as they count its watchers. */
 interface Watching {
@@ -28,9 +32,27 @@ export function watchersFor(watched: Watched, count: number): number {
   return Math.ceil(count / PER_WATCHER[watched])
 }
 
+/** Ends a waiter early. The error is `shutting_down`, or `too_many_watchers` if the node lacks memory. */
+type End = (error: RegistryError) => void
+
+export interface WaiterSize {
+  /** How many watchers it counts as, for the limits of the node and of its principal. */
+  readonly weight: number
+  readonly bytes: number
+}
+
+/** Returns the size of a stream of events with this many services, keys or namespaces. */
+export function sizeOfStream(request: IncomingMessage, subjects: number = 0): WaiterSize {
+  const bytes = WAITER_BYTES.plain + headBytesOf(request) + subjects * WAITER_BYTES.subject
+  return { weight: 1, bytes }
+}
+
+const UNLIMITED: WaiterShares = { usual: UNLIMITED_MEMORY, reserve: UNLIMITED_MEMORY }
+
 export class Waiters {
+  readonly memory: WaiterMemory
   readonly #max: number
-  readonly #enders = new Set<() => void>()
+  readonly #enders = new Set<End>()
   /** The sum of the weights. */
   #load = 0
   #draining = false
@@ -39,7 +61,8 @@ export class Waiters {
   #largest: string | undefined
 
   /** Allows at most `max` at a time. */
-  constructor(max: number) {
+  constructor(max: number, shares: WaiterShares = UNLIMITED) {
+    this.memory = new WaiterMemory(shares)
     this.#max = max
   }
 
@@ -48,10 +71,11 @@ export class Waiters {
   }
 
   /**
-   * Adds one until the returned function is called; for the limits of the node and of its principal
-   * it counts `weight` times. Calls `end` when the node stops. Throws `too_many_watchers` or `shutting_down`.
+   * Counts a waiter until the returned function is called. Throws `too_many_watchers` or
+   * `shutting_down`.
    */
-  enter({ caller, ownLimits }: Watching, end: () => void, weight: number = 1): () => void {
+  enter({ caller, ownLimits }: Watching, end: End, size: WaiterSize): () => void {
+    const { weight, bytes } = size
     if (this.#draining) throw shuttingDown()
     const { address = '' } = caller
     if (this.#load >= this.#maxFor(address)) {
@@ -59,10 +83,18 @@ export class Waiters {
       throw new RegistryError('too_many_watchers', message, { details: { limit: this.#max } })
     }
     const leave = ownLimits.watch(weight)
+    const claim: Claim = { address, evict: end, bytes: 0 }
+    try {
+      this.memory.resize(claim, bytes)
+    } catch (error) {
+      leave()
+      throw error
+    }
     this.#count(address, weight)
     this.#enders.add(end)
     return () => {
       if (!this.#enders.delete(end)) return
+      this.memory.resize(claim, 0)
       this.#count(address, -weight)
       leave()
     }
@@ -87,18 +119,34 @@ export class Waiters {
   drain(): void {
     if (this.#draining) return
     this.#draining = true
-    for (const end of this.#enders) end()
+    const error = shuttingDown()
+    for (const end of this.#enders) end(error)
   }
 }
 
+interface Subscriber {
+  readonly address: string | undefined
+  /** Closes the connection, because the node needs the memory of its subscriptions. */
+  cutOff(): void
+}
+
+/** The memory of the subscriptions is counted separately. */
+const PLACE: WaiterSize = { weight: 1, bytes: 0 }
+
 /** The watchers that the subscriptions of one connection count as. The owner ends that connection when the node stops. */
 export class ConnectionWatchers {
-  readonly #waiters: Pick<Waiters, 'enter'>
+  readonly #waiters: Pick<Waiters, 'enter' | 'memory'>
   readonly #watched: Watched
+  readonly #claim: Claim
   /** Each function ends one watcher. */
   readonly #leaves: (() => void)[] = []
 
-  constructor(waiters: Pick<Waiters, 'enter'>, watched: Watched) {
+  constructor(
+    waiters: Pick<Waiters, 'enter' | 'memory'>,
+    watched: Watched,
+    subscriber: Subscriber,
+  ) {
+    this.#claim = { address: subscriber.address ?? '', evict: () => subscriber.cutOff(), bytes: 0 }
     this.#waiters = waiters
     this.#watched = watched
   }
@@ -111,7 +159,8 @@ export class ConnectionWatchers {
     const before = this.#leaves.length
     try {
       while (this.#leaves.length < watchersFor(this.#watched, count))
-        this.#leaves.push(this.#waiters.enter(watching, () => {}))
+        this.#leaves.push(this.#waiters.enter(watching, () => {}, PLACE))
+      this.#waiters.memory.resize(this.#claim, count * WAITER_BYTES.subscription)
     } catch (error) {
       this.#keep(before)
       throw error
@@ -121,6 +170,8 @@ export class ConnectionWatchers {
   /** Gives back the places that `count` subscriptions do not need. */
   shrinkTo(count: number): void {
     this.#keep(watchersFor(this.#watched, count))
+    const bytes = Math.min(this.#claim.bytes, count * WAITER_BYTES.subscription)
+    this.#waiters.memory.resize(this.#claim, bytes)
   }
 
   #keep(watchers: number): void {

@@ -7,6 +7,7 @@
 import type { FastifyReply } from 'fastify'
 import { whenExpired } from './callers/expiries.ts'
 import { waitOnPurpose } from './order/request-order.ts'
+import { headBytesOf, WAITER_BYTES } from './waiter-memory.ts'
 import { whenGone } from './when-gone.ts'
 
 /** Without an error, the request answers with what it has. With one, it throws that error. */
@@ -14,6 +15,8 @@ type End = (error?: Error) => void
 
 export interface Waiting {
   readonly operations: FastifyReply['request']['operations']
+  /** The memory that the request holds while it waits. */
+  readonly bytes: number
   /**
    * Calls `end` when the client has left or its token has expired, but never during this call. A
    * request has one wait at a time. Returns a cancel function.
@@ -26,6 +29,7 @@ export function waitingOf({ request, raw }: FastifyReply): Waiting {
   waitOnPurpose(raw)
   return {
     operations: request.operations,
+    bytes: WAITER_BYTES.routed + headBytesOf(request.raw),
     whenOver: (end) => {
       // A closed connection would never report its end.
       if (request.socket.destroyed) queueMicrotask(end)
@@ -37,11 +41,13 @@ export function waitingOf({ request, raw }: FastifyReply): Waiting {
 
 export class FastWaiting implements Waiting {
   readonly operations: Waiting['operations']
+  readonly bytes: number
   #end: End | undefined
   #over: { readonly error: Error | undefined } | undefined
 
-  constructor(operations: Waiting['operations']) {
+  constructor(operations: Waiting['operations'], headLength: number) {
     this.operations = operations
+    this.bytes = WAITER_BYTES.plain + headLength * WAITER_BYTES.headByte
   }
 
   whenOver(end: End): () => void {

@@ -32,7 +32,6 @@
 
 import { channel } from 'node:diagnostics_channel'
 import { join } from 'node:path'
-import { getHeapStatistics } from 'node:v8'
 import { start, together, type Actor, type Reloads, type Surroundings } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import type { NodeParts } from './parts.ts'
@@ -67,7 +66,7 @@ import { openSafekeeping } from './safekeeping.ts'
 import { createPlane, createWarmStart } from './instances.ts'
 import { delayedStop } from './stop.ts'
 import { assertSafeToListen } from '../security/index.ts'
-import { createMetrics } from '../telemetry/index.ts'
+import { createMetrics, type Metrics } from '../telemetry/index.ts'
 import { createOperations, healthOf, type Planes } from '../operations/index.ts'
 import { serverVersion } from '../version.ts'
 
@@ -105,10 +104,12 @@ export class RegistryNode implements Actor {
     const limits = fitToFiles(options.config.limits, openFilesMax())
     this.#order = new ServiceOrder(options.clock)
     this.#options = { ...options, clock: this.#order.clock, config: { ...options.config, limits } }
-    this.#workingMemory = new WorkingMemory(ownMemoryLimit(options.config))
-    this.#waiters = new Waiters(limits.watchersMax)
-    const heapMaxBytes = getHeapStatistics().heap_size_limit
-    this.#answers = new AnswerCache(this.#order.clock, budgetFor(heapMaxBytes))
+    const memory = new WorkingMemory(ownMemoryLimit(options.config))
+    this.#workingMemory = memory
+    const shares = { usual: memory.shareOf('waiters'), reserve: memory.shareOf('connections') }
+    this.#waiters = new Waiters(limits.watchersMax, shares)
+    this.#answers = new AnswerCache(this.#order.clock, budgetFor(memory.limitBytes))
+    memory.add('cachedAnswers', this.#answers)
     this.#startedMs = options.clock.monotonicMs()
     this.#certificate = certificateSource(options.config)
     this.#readiness.block('instances', 'loading instances')
@@ -291,6 +292,12 @@ export class RegistryNode implements Actor {
     return bridges
   }
 
+  #createRoom(metrics: Metrics): ConnectionRoom {
+    const { config, clock, log } = this.#options
+    const memory = this.#workingMemory.shareOf('connections')
+    return new ConnectionRoom({ max: config.limits.connectionsMax, memory, metrics, clock, log })
+  }
+
   /** DNS and the gRPC of Nacos have the same operations, and close with the server. */
   async #createApp(
     parts: Omit<Planes, 'health' | 'metrics' | 'sentinelHistory'> &
@@ -316,7 +323,8 @@ export class RegistryNode implements Actor {
       readiness: this.#readiness,
       waiters: this.#waiters,
       order: this.#order,
-      room: new ConnectionRoom({ max: config.limits.connectionsMax, metrics, clock, log }),
+      room: this.#createRoom(metrics),
+      workingMemory: this.#workingMemory,
       answers: this.#answers,
       certificate: this.#certificate,
       limits: config.limits,

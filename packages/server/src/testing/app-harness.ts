@@ -18,6 +18,7 @@ import type { HttpLimits } from '../fronts/shared/front.ts'
 import { NODE_LIMITS } from './access.ts'
 import type { Operations } from '../operations/index.ts'
 import { Readiness } from '../http/readiness.ts'
+import { WorkingMemory } from '../bridges/memory/working-memory.ts'
 import { ConnectionRoom } from '../http/connections/connection-room.ts'
 import { ServiceOrder } from '../http/order/service-order.ts'
 import { Waiters } from '../http/waiters.ts'
@@ -30,6 +31,8 @@ import { openMachine } from './sentinel-harness.ts'
 import { Issuers } from '../node/issuers/issuers.ts'
 
 export interface AppSetUp extends PlanesSetUp {
+  /** Default: unlimited. */
+  readonly workingMemory?: WorkingMemory
   readonly token?: string
   readonly trustedProxies?: readonly string[]
   /** Sites with pages that may call the node. The node has the name `n1.test`. */
@@ -103,7 +106,11 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   const { token, origins = [], limits, log = silentLog, certificate, peers } = setUp
   const { trustedProxies = [] } = setUp
   const readiness = new Readiness()
-  const waiters = new Waiters(limits?.watchersMax ?? NODE_LIMITS.watchersMax)
+  const { workingMemory = new WorkingMemory(Number.MAX_SAFE_INTEGER) } = setUp
+  const waiters = new Waiters(limits?.watchersMax ?? NODE_LIMITS.watchersMax, {
+    usual: workingMemory.shareOf('waiters'),
+    reserve: workingMemory.shareOf('connections'),
+  })
   const parts = await setUpPlanes(setUp)
   const { plane, clock, metrics, accessFile, uses, operationsOf } = parts
   const hasToken = token !== undefined && !accessFile
@@ -147,11 +154,13 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     order: new ServiceOrder(clock),
     room: new ConnectionRoom({
       max: limits?.connectionsMax ?? LIMITS.connectionsMax,
+      memory: workingMemory.shareOf('connections'),
       metrics,
       clock,
       log,
     }),
     answers: new AnswerCache(clock),
+    workingMemory,
     metrics,
     limits: { ...LIMITS, ...limits },
     clock,

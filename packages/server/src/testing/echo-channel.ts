@@ -7,6 +7,7 @@
 import { once } from 'node:events'
 import { connect as connectHttp2, type ClientHttp2Stream, type Settings } from 'node:http2'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
+import { UNLIMITED_MEMORY } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { CALL_PATH, CODES, GrpcStatus, type Receiver } from '../fronts/nacos/grpc/channel.ts'
 import { Http2Channel, type ChannelOptions } from '../fronts/nacos/grpc/http2/http2-channel.ts'
@@ -61,7 +62,7 @@ export async function setUpChannels(
   call: Receiver['call'] = withPrefix,
   given: Partial<ChannelOptions> = {},
 ) {
-  const backlog = { maxBytes: 2 ** 30, bytes: 0 }
+  const backlog = { maxBytes: 2 ** 30, memory: UNLIMITED_MEMORY, bytes: 0 }
   const options = { messageMaxBytes: 2 << 20, backlog, clock: new FakeClock(), ...given }
   const all: Served[] = []
   const server = createServer({ noDelay: true }, (one) => all.push(serve(one, call, options)))

@@ -1,9 +1,12 @@
+import { UNLIMITED_MEMORY } from '@rollcall/runtime'
 import type { Clock } from '@rollcall/runtime'
 import type { Catalog } from '../catalog/index.ts'
 import type { CatalogTopic } from '../fronts/native/watch/catalog-topic.ts'
+import { TopicMemory } from '../fronts/native/watch/topic-memory.ts'
 import { WatchHub } from '../fronts/native/watch/watch-hub.ts'
 import { formatWatchId, parseWatchId } from '../fronts/native/watch/watch-id.ts'
 import { planOf } from '../fronts/native/watch/watch-plan.ts'
+import { WatchQueues } from '../fronts/native/watch/watch-queues.ts'
 import { WatchStream } from '../fronts/native/watch/watch-stream.ts'
 import { AnswerCache } from '../fronts/shared/answers/answer-cache.ts'
 import { ServiceBodies } from '../fronts/shared/answers/service-bodies.ts'
@@ -30,6 +33,7 @@ export class SteppedWatches {
     const instances = this.#instances
     const { clock } = options
     this.#hub = new WatchHub({
+      memory: new TopicMemory(),
       instances,
       bodies: new ServiceBodies(new AnswerCache(clock)),
       clock,
@@ -56,6 +60,7 @@ export class SteppedWatches {
       },
       queueMaxChanges,
       queueMaxBytes,
+      queues: new WatchQueues(UNLIMITED_MEMORY),
       hold: () => () => {},
       onResync: () => {},
     })

@@ -64,6 +64,47 @@ test('warns first, and then refuses data, leases and instances in this order', a
   expect(t.announced).toEqual(['data', 'leases', 'instances'])
 })
 
+test('working memory causes no refusal, and hides no leak', async () => {
+  await using t = setUp()
+  t.workingMemory.add('waiters', { heldBytes: 30 * MIB, release() {} })
+  expect(await t.refusedAt(79)).toEqual([])
+  expect([t.room.liveBytes, t.room.storedBytes]).toEqual([79 * MIB, 49 * MIB])
+  expect(await t.refusedAt(82)).toEqual(['data'])
+})
+
+test('working memory that is freed during a collection does not count as stored data', async () => {
+  await using t = setUp()
+  const holder = { heldBytes: 40 * MIB, release() {} }
+  t.workingMemory.add('unreadAnswers', holder)
+  await t.refusedAt(60)
+  t.heap.startCollection()
+  await t.refusedAfter(100)
+  holder.heldBytes = 0
+  t.heap.startCollection()
+  t.heap.collectByItself()
+  t.heap.startCollection()
+  expect(await t.refusedAfter(1_000)).toEqual([])
+})
+
+test('an earlier peak of working memory hides no stored data', async () => {
+  await using t = setUp()
+  const holder = { heldBytes: 40 * MIB, release() {} }
+  t.workingMemory.add('unreadAnswers', holder)
+  await t.refusedAt(60)
+  holder.heldBytes = 0
+  expect(await t.refusedAt(55)).toEqual(['data'])
+})
+
+test('growing data displaces working memory, although no mark is near', async () => {
+  await using t = setUp()
+  const released: number[] = []
+  t.workingMemory.add('cachedAnswers', { heldBytes: 60 * MIB, release: (n) => released.push(n) })
+  await t.refusedAt(70)
+  expect(released).toEqual([])
+  await t.refusedAt(90)
+  expect(released.at(-1)).toBeCloseTo(5 * MIB)
+})
+
 test('garbage causes a collection, and no refusal', async () => {
   await using t = setUp()
   t.heap.garbageBytes = 70 * MIB

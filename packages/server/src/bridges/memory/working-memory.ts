@@ -8,28 +8,52 @@
  * @module
  */
 
-import { appendTo, type MemoryHolder } from '@rollcall/runtime'
+import { appendTo, type MemoryHolder, type MemoryShare } from '@rollcall/runtime'
 
-/** The parts, beginning with the one whose loss does the least harm, and their guaranteed shares of the limit. */
+/**
+ * - `cache`: can be built again, so any client may displace it.
+ * - `transfer`: belongs to a message on its way, and is freed within seconds unless its client is slow.
+ * - `safety`: protects the correctness of the data, so only stored data may displace it.
+ * - `client`: freeing it interrupts a client that works, which is the last resort.
+ */
+type PartKind = 'cache' | 'transfer' | 'safety' | 'client'
+
+/** The parts, beginning with the one whose loss does the least harm. `share` of the limit is guaranteed. */
 const PARTS = {
-  cachedAnswers: 0.02,
-  changeFeeds: 0.02,
-  histories: 0.01,
-  unreadAnswers: 0.02,
-  grpcBuffers: 0.01,
-  backlogs: 0,
-  tombstones: 0.02,
-  waiters: 0.03,
-  connections: 0.03,
-} as const
+  cachedAnswers: { kind: 'cache', share: 0.02 },
+  changeFeeds: { kind: 'cache', share: 0.02 },
+  histories: { kind: 'cache', share: 0.01 },
+  unreadAnswers: { kind: 'transfer', share: 0.02 },
+  requestBodies: { kind: 'transfer', share: 0.01 },
+  grpcBuffers: { kind: 'transfer', share: 0.01 },
+  backlogs: { kind: 'safety', share: 0 },
+  tombstones: { kind: 'safety', share: 0.02 },
+  connections: { kind: 'client', share: 0.03 },
+  waiters: { kind: 'client', share: 0.03 },
+} as const satisfies Record<string, { kind: PartKind; share: number }>
 
 export type WorkingPart = keyof typeof PARTS
 export const WORKING_PARTS = Object.keys(PARTS) as readonly WorkingPart[]
 
 /** The share of the limit that stored data and working memory may fill together. V8 needs the rest. */
 export const CEILING = 0.85
-/** Readers stop earlier, so that the connections of heartbeats and writes still find room. */
+/** New readers are refused earlier, so that a small change of the stored data displaces nothing. */
 const READERS_CEILING = 0.8
+/** Clients that work are interrupted only beyond this share. */
+const LAST_RESORT_CEILING = 0.9
+/** Limits how much of the stored data the allowance for recent transfers can hide. */
+const RECENT_TRANSFERS_MAX = 0.05
+/** A new connection may carry a heartbeat or a write, so it is the last thing that a node refuses. */
+const CONNECTIONS_CEILING = 0.95
+
+const partsOf = (...kinds: readonly PartKind[]): readonly WorkingPart[] =>
+  WORKING_PARTS.filter((part) => kinds.includes(PARTS[part].kind))
+
+const CACHES = partsOf('cache')
+const CACHES_AND_TRANSFERS = partsOf('cache', 'transfer')
+const ALL_BUT_CLIENTS = partsOf('cache', 'transfer', 'safety')
+const TRANSFERS = partsOf('transfer')
+const CLIENTS = partsOf('client')
 
 export class WorkingMemory {
   readonly limitBytes: number
@@ -37,6 +61,8 @@ export class WorkingMemory {
   readonly #all: MemoryHolder[] = []
   #storedBytes = 0
   #peakBytes = 0
+  /** The transfers that have asked for room since the last call of `resetPeak`. */
+  #transferredBytes = 0
 
   constructor(limitBytes: number) {
     this.limitBytes = limitBytes
@@ -46,9 +72,13 @@ export class WorkingMemory {
     return sumOf(this.#all)
   }
 
-  /** The most that was held or granted since the last call of `resetPeak`. */
+  /**
+   * The working memory that may survive a garbage collection which began at the last call of
+   * `resetPeak`: the most that was held at one time, and the transfers that came and went.
+   */
   get peakBytes(): number {
-    return Math.max(this.#peakBytes, this.heldBytes)
+    const recentBytes = Math.min(this.#transferredBytes, RECENT_TRANSFERS_MAX * this.limitBytes)
+    return Math.max(this.#peakBytes, this.heldBytes) + recentBytes
   }
 
   /** Counts a holder for the rest of the node's life. A part may have several holders. */
@@ -57,30 +87,42 @@ export class WorkingMemory {
     this.#all.push(holder)
   }
 
+  shareOf(part: WorkingPart): MemoryShare {
+    return {
+      add: (holder) => this.add(part, holder),
+      makeRoom: (bytes) => this.#makeRoom(part, bytes),
+    }
+  }
+
   bytesOf(part: WorkingPart): number {
     return sumOf(this.#holders.get(part) ?? [])
   }
 
   resetPeak(): void {
     this.#peakBytes = 0
-  }
-
-  /** Returns whether a part may grow by this many bytes. Frees less important parts if necessary. */
-  makeRoom(part: WorkingPart, bytes: number): boolean {
-    const ceiling = part === 'connections' ? CEILING : READERS_CEILING
-    const allowedBytes = ceiling * this.limitBytes - this.#storedBytes - bytes
-    const hasRoom =
-      this.#shrinkTo(allowedBytes, PARTS_THAT_YIELD_TO[part]) ||
-      this.bytesOf(part) + bytes <= this.#guaranteedBytes(part)
-    if (hasRoom) this.#peakBytes = Math.max(this.#peakBytes, this.heldBytes + bytes)
-    return hasRoom
+    this.#transferredBytes = 0
   }
 
   /** Takes a new measurement of the stored data, and frees the working memory that no longer fits. */
   fitBeside(storedBytes: number): void {
     this.#storedBytes = storedBytes
-    this.#peakBytes = this.peakBytes
-    this.#shrinkTo(CEILING * this.limitBytes - storedBytes, WORKING_PARTS)
+    this.#peakBytes = Math.max(this.#peakBytes, this.heldBytes)
+    this.#shrinkTo(this.#bytesBelow(CEILING), ALL_BUT_CLIENTS)
+    // The remaining transfers are in time, so no client is interrupted for their sake.
+    const briefBytes = TRANSFERS.reduce((sum, part) => sum + this.#spareBytes(part), 0)
+    this.#shrinkTo(this.#bytesBelow(LAST_RESORT_CEILING) + briefBytes, CLIENTS)
+  }
+
+  #makeRoom(part: WorkingPart, bytes: number): boolean {
+    const ceiling = part === 'connections' ? CONNECTIONS_CEILING : READERS_CEILING
+    const allowedBytes = this.#bytesBelow(ceiling)
+    const displaced = PARTS[part].kind === 'client' ? CACHES_AND_TRANSFERS : CACHES
+    const hasRoom =
+      this.#shrinkTo(allowedBytes - bytes, displaced) ||
+      this.bytesOf(part) + bytes <= this.#guaranteedBytes(part)
+    if (PARTS[part].kind === 'transfer') this.#transferredBytes += bytes
+    else if (hasRoom) this.#peakBytes = Math.max(this.#peakBytes, this.heldBytes + bytes)
+    return hasRoom
   }
 
   /** Releases memory of these parts in their order. Returns whether that was enough. */
@@ -88,26 +130,27 @@ export class WorkingMemory {
     if (this.heldBytes <= allowedBytes) return true
     for (const part of parts) {
       for (const holder of this.#holders.get(part) ?? []) {
-        const spareBytes = this.bytesOf(part) - this.#guaranteedBytes(part)
-        const bytes = Math.min(this.heldBytes - allowedBytes, spareBytes)
-        if (bytes > 0) holder.release?.(bytes)
+        const bytes = Math.min(this.heldBytes - allowedBytes, this.#spareBytes(part))
+        if (bytes > 0) holder.release(bytes)
       }
     }
     return this.heldBytes <= allowedBytes
   }
 
+  /** Returns the working memory that fits between the stored data and this share of the limit. */
+  #bytesBelow(ceiling: number): number {
+    return ceiling * this.limitBytes - this.#storedBytes
+  }
+
+  /** Returns what a part holds beyond its guaranteed share. */
+  #spareBytes(part: WorkingPart): number {
+    return Math.max(0, this.bytesOf(part) - this.#guaranteedBytes(part))
+  }
+
   #guaranteedBytes(part: WorkingPart): number {
-    return PARTS[part] * this.limitBytes
+    return PARTS[part].share * this.limitBytes
   }
 }
-
-/** Tombstones keep cancelled instances from coming back, so no client may displace them. */
-const PARTS_THAT_YIELD_TO = Object.fromEntries(
-  WORKING_PARTS.map((part, index) => [
-    part,
-    WORKING_PARTS.slice(0, index).filter((earlier) => earlier !== 'tombstones'),
-  ]),
-) as Record<WorkingPart, WorkingPart[]>
 
 function sumOf(holders: readonly MemoryHolder[]): number {
   let bytes = 0

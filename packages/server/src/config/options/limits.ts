@@ -91,7 +91,7 @@ export const LimitsSchema = closedObject({
   }),
   watchersMax: limit(50_000, {
     description:
-      'Watch streams and waiting long polls at one time. While one address has more than half of them, the others get a tenth more.',
+      'Watch streams and waiting long polls at one time. While one address has more than half of them, the others get a tenth more. A node that is short of memory serves fewer.',
     unit: 'watchers',
     raising:
       'Each watcher holds a connection and a queue, and the node writes a change to every watcher of the service.',
@@ -101,14 +101,14 @@ export const LimitsSchema = closedObject({
     description:
       'Changes that are queued for one slow watcher. When the queue is full, the watcher gets `resync` and a snapshot.',
     unit: 'changes',
-    raising: 'Slow watchers can use more memory, up to this value times `limits.watchersMax`.',
+    raising: 'Slow watchers can use more of the working memory of the node.',
     lowering: 'Slow watchers start over more often, and a snapshot costs more than changes.',
   }),
   watcherQueueMaxBytes: limit(1 * MIB, {
     description:
       'Bytes that are queued for one slow watcher; one change always fits. When the queue is full, the watcher gets `resync` and a snapshot.',
     unit: 'bytes',
-    raising: 'Slow watchers can use more memory, up to this value times `limits.watchersMax`.',
+    raising: 'Slow watchers can use more of the working memory of the node.',
     lowering: 'Slow watchers start over more often, and a snapshot costs more than changes.',
   }),
   changeRingSize: limit(100_000, {
@@ -157,7 +157,7 @@ export const LimitsSchema = closedObject({
   }),
   connectionsMax: limit(65_536, {
     description:
-      'Open connections of clients. At this limit, a new one replaces a connection of the address that has the most.',
+      'Open connections of clients. At this limit, a new connection replaces an idle one, or else one of the address that has the most. A node that is short of memory keeps fewer.',
     unit: 'connections',
     raising:
       'Each connection uses a file descriptor and some memory. If the process may open fewer files (`ulimit -n`), the node lowers this value and `limits.watchersMax`. Below 4,096 files, it logs a warning.',
@@ -165,7 +165,7 @@ export const LimitsSchema = closedObject({
   }),
   unreadMaxBytes: limit(128 * MIB, {
     description:
-      'Memory for the long answers that clients have not read yet. An answer that many clients share counts once. At this limit, the node disconnects slow readers, or refuses a read with a long answer.',
+      'Memory for the long answers that clients have not read yet. An answer that many clients share counts once. At this limit, the node disconnects slow readers, or refuses a read with a long answer. It does that earlier if it is short of memory.',
     unit: 'bytes',
     raising: 'Clients that stop reading can use more memory.',
     lowering: 'Fewer clients can read different long answers at the same time.',

@@ -95,9 +95,14 @@ export class LongPolls {
       return this.#subscribe(poll, look)
     }
     // A poll needs memory for each app, so it counts as the watches that would cover them.
-    const watchers = Math.ceil(poll.since.size / LIMITS.watchServicesMax)
+    const subjects = poll.since.size
+    const wait = {
+      waitMs: HOLD_MS,
+      watchers: Math.ceil(subjects / LIMITS.watchServicesMax),
+      subjects,
+    }
     // Only a wake-up that ends the poll reads the other apps.
-    const hasNews = await waits.wait(waitingOf(reply), { waitMs: HOLD_MS, watchers }, listen)
+    const hasNews = await waits.wait(waitingOf(reply), wait, listen)
     return hasNews && this.#found(poll, await this.#bodies(poll))
   }
 

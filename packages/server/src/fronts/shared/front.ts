@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ClockAndLog } from '@rollcall/runtime'
+import type { ClockAndLog, MemoryHolder, MemoryShare } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
 import type { Admit } from '../../http/callers/admission.ts'
 import type { UnreadAnswers } from '../../http/connections/unread-answers.ts'
@@ -42,6 +42,11 @@ export interface NodeParts extends ClockAndLog {
   readonly readiness: Readiness
   readonly waiters: Waiters
   readonly answers: AnswerCache
+  readonly workingMemory: {
+    readonly limitBytes: number
+    add(part: 'changeFeeds', holder: MemoryHolder): void
+    shareOf(part: 'unreadAnswers' | 'requestBodies' | 'grpcBuffers' | 'waiters'): MemoryShare
+  }
   readonly metrics: NodeMetrics
   readonly limits: HttpLimits
 }

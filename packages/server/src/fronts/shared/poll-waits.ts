@@ -7,7 +7,8 @@
 
 import { inLine, type Clock } from '@rollcall/runtime'
 import type { ServiceOrder } from '../../http/order/service-order.ts'
-import { shuttingDown, type Waiters } from '../../http/waiters.ts'
+import { WAITER_BYTES } from '../../http/waiter-memory.ts'
+import type { Waiters } from '../../http/waiters.ts'
 import type { Waiting } from '../../http/waiting.ts'
 
 export interface PollWaitsOptions {
@@ -23,6 +24,8 @@ export type Listen<News> = (tell: (news: News) => void) => () => void
 export interface Wait {
   readonly waitMs: number
   readonly watchers: number
+  /** The number of its services or keys. */
+  readonly subjects: number
 }
 
 /** An answer takes up to 0.1 ms. If a change ends more waits, the others end in later turns. */
@@ -56,9 +59,11 @@ export class PollWaits {
     wait: number | Wait,
     listen: Listen<News>,
   ): Promise<News | undefined> {
-    const { waitMs, watchers } = typeof wait === 'number' ? { waitMs: wait, watchers: 1 } : wait
+    const { waitMs, watchers, subjects } =
+      typeof wait === 'number' ? { waitMs: wait, watchers: 1, subjects: 0 } : wait
     if (waitMs === 0) return Promise.resolve(undefined)
     const { clock, waiters } = this.#options
+    const size = { weight: watchers, bytes: waiting.bytes + subjects * WAITER_BYTES.subject }
     return new Promise((resolve, reject) => {
       const ends: (() => void)[] = [() => (this.#count -= 1)]
       let told: { readonly news: News } | undefined
@@ -78,7 +83,7 @@ export class PollWaits {
       }
       this.#count += 1
       try {
-        ends.push(waiters.enter(waiting.operations, () => fail(shuttingDown()), watchers))
+        ends.push(waiters.enter(waiting.operations, fail, size))
         ends.push(listen(tell), clock.after(waitMs, finish))
         ends.push(waiting.whenOver((error) => (error ? fail(error) : finish())))
       } catch (error) {

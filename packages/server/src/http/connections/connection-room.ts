@@ -1,108 +1,154 @@
 /**
  * Shares the connections that a node may have among the addresses of its clients.
  *
- * At the limit, a new connection takes the place of one that belongs to the address with the most
- * connections. So a program that leaks connections, or a flood, only displaces its own.
+ * At the limit, a new connection replaces an idle one, of the address that has the most idle
+ * connections. So a program that leaks connections only displaces its own. A working connection is
+ * closed only if no connection is idle, and its address has more than the address of the new one.
  *
  * @module
  */
 
 import type { Socket } from 'node:net'
-import { removeFrom, withoutRepeats, type ClockAndLog } from '@rollcall/runtime'
+import { getOrAdd, removeFrom, UNLIMITED_MEMORY, withoutRepeats } from '@rollcall/runtime'
+import type { ClockAndLog, MemoryHolder, MemoryShare } from '@rollcall/runtime'
 import type { Metrics } from '../../telemetry/index.ts'
-
-/** `idle`: no request is under way. `peer`: another node has the connection, which is never closed here. */
-export type Use = 'idle' | 'busy' | 'peer'
+import { IdleConnections, type Candidate, type Use } from './idle-connections.ts'
 
 export interface ConnectionRoomOptions extends ClockAndLog {
   readonly max: number
   readonly metrics: Pick<Metrics, 'closedConnections'>
+  /** Default: unlimited. */
+  readonly memory?: MemoryShare
 }
 
-/** The connections of one address. The first has waited longest for a look. */
-type Holding = Map<Socket, () => Use>
+/** The heap that an idle connection needs, as measured on Node.js 20. */
+export const CONNECTION_BYTES = { http: 4_000, grpc: 9_000, furtherWithTls: 4_000 } as const
 
-/** Bounds the work for one new connection. Later ones continue with the next connections. */
-const LOOKS_MAX = 64
+interface Connection extends Candidate {
+  readonly socket: Socket
+  readonly bytes: number
+}
 
-export class ConnectionRoom {
+const SHORT_OF_MEMORY =
+  'The node has no memory for more connections; close unused ones, or give the node more memory.'
+
+export class ConnectionRoom implements MemoryHolder {
   readonly #options: ConnectionRoomOptions
-  readonly #byAddress = new Map<string, Holding>()
+  readonly #memory: MemoryShare
+  /** The oldest first. */
+  readonly #all = new Set<Connection>()
+  readonly #byAddress = new Map<string, Set<Connection>>()
   /** The addresses by their number of connections. */
   readonly #bySize = new Map<number, Set<string>>()
+  readonly #idle: IdleConnections<Connection>
   #largest = 0
-  #count = 0
+  #bytes = 0
 
   constructor(options: ConnectionRoomOptions) {
     this.#options = { ...options, log: withoutRepeats(options.log, options.clock) }
+    this.#idle = new IdleConnections(() => this.#all, options.clock)
+    this.#memory = options.memory ?? UNLIMITED_MEMORY
+    this.#memory.add(this)
   }
 
   get count(): number {
-    return this.#count
+    return this.#all.size
+  }
+
+  get heldBytes(): number {
+    return this.#bytes
   }
 
   /** Counts a new connection until it closes. Returns false if there is no room, and closes it then. */
-  admit(socket: Socket, useOf: () => Use): boolean {
+  admit(socket: Socket, useOf: () => Use, bytes: number): boolean {
     const from = socket.remoteAddress ?? ''
-    if (this.#count >= this.#options.max && !this.#makeRoom(from)) {
-      this.#close(socket, from, 'refused')
+    const shortage = this.#shortage(bytes)
+    if (shortage !== undefined && !this.#makeRoom(from, shortage)) {
+      this.#options.log.warn({ reason: shortage, from }, 'refused a connection')
+      this.#options.metrics.closedConnections.refused.inc()
+      socket.destroy()
       return false
     }
-    const holding: Holding = this.#byAddress.get(from) ?? new Map()
-    this.#byAddress.set(from, holding.set(socket, useOf))
-    this.#resize(from, holding.size - 1, holding.size)
-    socket.once('close', () => this.#leave(socket, from))
-    return true
-  }
-
-  #makeRoom(newcomer: string): boolean {
-    const [largest = ''] = this.#bySize.get(this.#largest) ?? []
-    // With a smaller lead, two addresses would take a busy connection from each other in turn.
-    const takesBusy = this.#largest > (this.#byAddress.get(newcomer)?.size ?? 0) + 1
-    return this.#displace(largest, takesBusy) || (!takesBusy && this.#displace(newcomer, false))
-  }
-
-  /** Closes a connection of the address: an idle one if it finds one. */
-  #displace(from: string, takesBusy: boolean): boolean {
-    const holding: Holding = this.#byAddress.get(from) ?? new Map()
-    let found: Socket | undefined
-    let looks = Math.min(holding.size, LOOKS_MAX)
-    for (const [socket, useOf] of holding) {
-      const use = useOf()
-      if (use === 'idle' || (use === 'busy' && takesBusy && !found)) found = socket
-      if (use === 'idle') break
-      holding.delete(socket)
-      holding.set(socket, useOf)
-      if ((looks -= 1) === 0) break
+    const connection: Connection = {
+      socket,
+      from,
+      bytes,
+      openedMs: this.#options.clock.monotonicMs(),
+      useOf: () => (this.#all.has(connection) ? useOf() : undefined),
     }
-    if (!found) return false
-    // Its `close` event comes too late for the next connection.
-    this.#leave(found, from)
-    this.#close(found, from, 'displaced')
+    this.#enter(connection)
+    socket.once('close', () => this.#leave(connection))
     return true
   }
 
-  #close(socket: Socket, from: string, cause: 'displaced' | 'refused'): void {
-    const { max, log, metrics } = this.#options
-    const reason = `The node already has ${max} connections; close unused ones, or raise limits.connectionsMax.`
-    if (cause === 'refused') log.warn({ reason, from }, 'refused a connection')
-    else log.warn({ reason, from }, 'closed a connection for a new one')
-    metrics.closedConnections[cause].inc()
-    socket.destroy()
+  /** Closes only idle connections. */
+  release(bytes: number): void {
+    const goalBytes = this.#bytes - bytes
+    while (this.#bytes > goalBytes) {
+      const connection = this.#idle.next()
+      if (!connection) return
+      const facts = { reason: SHORT_OF_MEMORY, from: connection.from }
+      this.#options.log.warn(facts, 'closed an idle connection')
+      this.#close(connection)
+    }
   }
 
-  #leave(socket: Socket, from: string): void {
-    const holding = this.#byAddress.get(from)
-    if (!holding?.delete(socket)) return
-    if (holding.size === 0) this.#byAddress.delete(from)
-    this.#resize(from, holding.size + 1, holding.size)
+  /** Returns why the node cannot have a further connection, or undefined if it can. */
+  #shortage(bytes: number): string | undefined {
+    const { max } = this.#options
+    if (this.#all.size >= max) {
+      return `The node already has ${max} connections; close unused ones, or raise limits.connectionsMax.`
+    }
+    return this.#memory.makeRoom(bytes) ? undefined : SHORT_OF_MEMORY
+  }
+
+  #makeRoom(newcomer: string, reason: string): boolean {
+    const displaced = this.#idle.next() ?? this.#busyToClose(newcomer)
+    if (!displaced) return false
+    this.#options.log.warn({ reason, from: displaced.from }, 'closed a connection for a new one')
+    this.#close(displaced)
+    return true
+  }
+
+  /** Returns the oldest connection of the address that has the most, if the newcomer has fewer. */
+  #busyToClose(newcomer: string): Connection | undefined {
+    // With a smaller lead, two addresses would take a busy connection from each other in turn.
+    if (this.#largest <= (this.#byAddress.get(newcomer)?.size ?? 0) + 1) return undefined
+    const [largest = ''] = this.#bySize.get(this.#largest) ?? []
+    for (const connection of this.#byAddress.get(largest) ?? []) {
+      if (connection.useOf() !== 'peer') return connection
+    }
+    return undefined
+  }
+
+  #close(connection: Connection): void {
+    // Its `close` event comes too late for the next connection.
+    this.#leave(connection)
+    this.#options.metrics.closedConnections.displaced.inc()
+    connection.socket.destroy()
+  }
+
+  #enter(connection: Connection): void {
+    const { from, bytes } = connection
+    this.#all.add(connection)
+    this.#bytes += bytes
+    const { size } = getOrAdd(this.#byAddress, from, () => new Set()).add(connection)
+    this.#resize(from, size - 1, size)
+  }
+
+  #leave(connection: Connection): void {
+    if (!this.#all.delete(connection)) return
+    const { from, bytes } = connection
+    this.#bytes -= bytes
+    removeFrom(this.#byAddress, from, connection)
+    const size = this.#byAddress.get(from)?.size ?? 0
+    this.#resize(from, size + 1, size)
   }
 
   /** `before` and `after` differ by one. */
   #resize(from: string, before: number, after: number): void {
     removeFrom(this.#bySize, before, from)
-    if (after > 0) this.#bySize.set(after, (this.#bySize.get(after) ?? new Set<string>()).add(from))
+    if (after > 0) getOrAdd(this.#bySize, after, () => new Set()).add(from)
     if (after > this.#largest || !this.#bySize.has(this.#largest)) this.#largest = after
-    this.#count += after - before
   }
 }

@@ -1,15 +1,21 @@
 import { Socket } from 'node:net'
-import { silentLog } from '@rollcall/runtime'
+import { silentLog, UNLIMITED_MEMORY } from '@rollcall/runtime'
 import { FakeClock, until } from '@rollcall/runtime/testing'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { dial, setUpApp, soon } from '../../testing/index.ts'
 import { UnreadAnswers } from './unread-answers.ts'
 
 const MIB = 1_024 * 1_024
 
-function setUp() {
+function setUp(memory = UNLIMITED_MEMORY) {
   const clock = new FakeClock()
-  const unread = new UnreadAnswers({ maxBytes: 4 * MIB, clock, log: silentLog, onClose() {} })
+  const unread = new UnreadAnswers({
+    maxBytes: 4 * MIB,
+    memory,
+    clock,
+    log: silentLog,
+    onClose() {},
+  })
   const read = ({ from = '10.0.0.1', body = {}, bytes = MIB, method = 'GET' } = {}) => {
     const socket = Object.defineProperty(new Socket(), 'remoteAddress', { value: from })
     return { socket, release: unread.hold({ socket, body, bytes }, method) }
@@ -50,6 +56,49 @@ test('never refuses the answer to a write', () => {
   const { unread, read } = setUp()
   for (let n = 0; n < 5; n += 1) read({ method: 'POST' })
   expect(unread.bytes).toBe(5 * MIB)
+})
+
+describe('on a node that is short of memory', () => {
+  const FULL = { add() {}, makeRoom: () => false }
+  const closedOf = (readers: readonly { socket: Socket }[]) =>
+    readers.map(({ socket }) => socket.destroyed)
+
+  test('two answers of any length are sent, and a third waits for them', () => {
+    const { unread, read } = setUp(FULL)
+    const [first] = [read({ bytes: 9 * MIB }), read()]
+    expect([unread.heldBytes, unread.bytes]).toEqual([10 * MIB, 2 * MIB])
+    expect(() => read()).toThrow(
+      expect.objectContaining({ code: 'unavailable', details: { reason: 'memory' } }),
+    )
+    first.release()
+    read()
+    expect(unread.heldBytes).toBe(2 * MIB)
+  })
+
+  test('an address with most of the bytes gives way to another only after a second', () => {
+    const { clock, read } = setUp(FULL)
+    const readers = [read(), read()]
+    expect(() => read({ from: '10.0.0.2' })).toThrow(/no memory for another/)
+    clock.stall(1_000)
+    expect(() => read()).toThrow(/no memory for another/)
+    read({ from: '10.0.0.2' })
+    expect(closedOf(readers)).toEqual([true, false])
+  })
+
+  test('a release spares new readers, and the last two until they are overdue', () => {
+    const { clock, unread, read } = setUp()
+    const readers = [read(), read(), read(), read()]
+    unread.release(4 * MIB)
+    expect(closedOf(readers)).not.toContain(true)
+    clock.stall(1_000)
+    unread.release(MIB)
+    expect(closedOf(readers)).toEqual([true, false, false, false])
+    unread.release(4 * MIB)
+    expect(closedOf(readers)).toEqual([true, true, false, false])
+    clock.stall(5_000)
+    unread.release(4 * MIB)
+    expect(unread.heldBytes).toBe(0)
+  })
 })
 
 // An answer must exceed the buffers of both sockets, which hold several MiB on loopback.

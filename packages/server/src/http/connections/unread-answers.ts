@@ -3,14 +3,16 @@
  *
  * A body counts once, however many readers share it. When a new body does not fit, readers lose their
  * connections, the slowest first: those that are overdue, and those of another address that holds most
- * of the bytes. If that frees too little, the new read is refused.
+ * of the bytes. If that frees too little, the new read is refused. The limit is the smaller of
+ * `maxBytes` and the room in the memory budget of the node.
  *
  * @module
  */
 
 import type { Socket } from 'node:net'
 import { RegistryError } from '@rollcall/protocol'
-import type { Clock, Logger } from '@rollcall/runtime'
+import { getOrAdd } from '@rollcall/runtime'
+import type { Clock, Logger, MemoryHolder, MemoryShare } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { longBodyIn } from '../frequent-calls.ts'
 import { whenGone } from '../when-gone.ts'
@@ -22,9 +24,14 @@ const GRACE_MS = 5_000
 const BYTES_PER_MS = 4_096
 /** An answer that is larger than this part of the limit counts only that much, so that others still fit. */
 const BODY_SHARE = 1 / 4
+/** If other parts of the node need the memory, a reader may be disconnected after this time already. */
+const HURRIED_MS = 1_000
+/** Even a node that is full of data sends this many answers of any length at the same time. */
+const BODIES_GUARANTEED = 2
 
 export interface UnreadAnswersOptions {
   readonly maxBytes: number
+  readonly memory: MemoryShare
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly log: Logger
   readonly onClose: () => void
@@ -37,24 +44,41 @@ export interface Unread {
   readonly bytes: number
 }
 
-interface Reader extends Unread {
+interface Reader extends Omit<Unread, 'bytes'> {
   readonly from: string | undefined
+  readonly startedMs: number
   readonly dueMs: number
 }
 
-export class UnreadAnswers {
+interface Sizes {
+  readonly bytes: number
+  /** What the body counts against `maxBytes`. */
+  readonly countedBytes: number
+}
+
+/** What a body would exceed: `maxBytes`, or the memory budget of the node. */
+type Shortage = 'limit' | 'memory'
+
+export class UnreadAnswers implements MemoryHolder {
   readonly #options: UnreadAnswersOptions
+  /** The oldest first. */
   readonly #readers = new Set<Reader>()
-  /** The number of readers of each body. */
-  readonly #bodies = new Map<object, number>()
+  readonly #bodies = new Map<object, { readonly sizes: Sizes; readers: number }>()
   #bytes = 0
+  #heldBytes = 0
 
   constructor(options: UnreadAnswersOptions) {
     this.#options = options
+    options.memory.add(this)
   }
 
+  /** What the bodies count against `maxBytes`. */
   get bytes(): number {
     return this.#bytes
+  }
+
+  get heldBytes(): number {
+    return this.#heldBytes
   }
 
   /**
@@ -64,60 +88,97 @@ export class UnreadAnswers {
    */
   hold(unread: Unread, method?: string): () => void {
     const { maxBytes, clock } = this.#options
-    const { socket } = unread
+    const { socket, bytes } = unread
     // Each read of a stored value has its own view of the same memory.
     const body = Buffer.isBuffer(unread.body) ? unread.body.buffer : unread.body
     const from = socket.remoteAddress
-    const bytes = Math.min(unread.bytes, Math.floor(maxBytes * BODY_SHARE))
+    const sizes = { bytes, countedBytes: Math.min(bytes, Math.floor(maxBytes * BODY_SHARE)) }
     if (!this.#bodies.has(body)) {
-      if (!this.#makeRoom(bytes, from) && method === 'GET') throw noRoom(maxBytes)
-      this.#bytes += bytes
+      const shortage = this.#makeRoom(sizes, from)
+      if (shortage && method === 'GET') throw noRoom(shortage, maxBytes)
+      this.#count(sizes, 1)
     }
-    const dueMs = clock.monotonicMs() + GRACE_MS + unread.bytes / BYTES_PER_MS
-    const reader = { socket, body, bytes, from, dueMs }
+    getOrAdd(this.#bodies, body, () => ({ sizes, readers: 0 })).readers += 1
+    const startedMs = clock.monotonicMs()
+    const dueMs = startedMs + GRACE_MS + bytes / BYTES_PER_MS
+    const reader = { socket, body, from, startedMs, dueMs }
     this.#readers.add(reader)
-    this.#bodies.set(body, (this.#bodies.get(body) ?? 0) + 1)
-    return () => this.#release(reader)
+    return () => this.#forget(reader)
   }
 
-  #makeRoom(bytes: number, asker: string | undefined): boolean {
-    const { maxBytes, clock, log, onClose } = this.#options
-    const fits = (): boolean => this.#bytes + bytes <= maxBytes
-    if (fits()) return true
-    const [nowMs, hoarder] = [clock.monotonicMs(), this.#hoarder()]
-    const slow = [...this.#readers].filter(
-      ({ dueMs, from }) => dueMs <= nowMs || (from === hoarder && from !== asker),
-    )
-    for (const reader of slow.toSorted((one, other) => one.dueMs - other.dueMs)) {
-      const reason = `Unread answers fill ${maxBytes} bytes; let the client read faster, or raise limits.unreadMaxBytes.`
-      log.warn({ reason, from: reader.from }, 'disconnected a slow reader')
-      onClose()
-      reader.socket.destroy()
-      this.#release(reader)
-      if (fits()) return true
+  /** Disconnects the readers that have taken longest. Those of the guaranteed bodies get their full time. */
+  release(bytes: number): void {
+    const goalBytes = this.#heldBytes - bytes
+    const nowMs = this.#options.clock.monotonicMs()
+    for (const reader of this.#readers) {
+      const isHurried = this.#bodies.size > BODIES_GUARANTEED
+      const isInTime = nowMs < (isHurried ? reader.startedMs + HURRIED_MS : reader.dueMs)
+      if (isInTime || this.#heldBytes <= goalBytes) return
+      this.#disconnect(reader, 'memory')
     }
-    return false
   }
 
-  /** Returns the address that holds more than half of the limit. The readers of a body share its bytes. */
-  #hoarder(): string | undefined {
+  /** Returns the limit that the body would exceed although the slow readers are gone. */
+  #makeRoom(sizes: Sizes, asker: string | undefined): Shortage | undefined {
+    let shortage = this.#shortage(sizes)
+    if (!shortage) return undefined
+    const nowMs = this.#options.clock.monotonicMs()
+    const hoarder = this.#hoarder(shortage === 'limit' ? this.#options.maxBytes : this.#bytes)
+    const hadTime = ({ startedMs }: Reader): boolean =>
+      shortage === 'limit' || nowMs >= startedMs + HURRIED_MS
+    const isHoarding = (reader: Reader): boolean =>
+      reader.from === hoarder && reader.from !== asker && hadTime(reader)
+    const slow = [...this.#readers].filter((reader) => reader.dueMs <= nowMs || isHoarding(reader))
+    for (const reader of slow.toSorted((one, other) => one.dueMs - other.dueMs)) {
+      this.#disconnect(reader, shortage)
+      shortage = this.#shortage(sizes)
+      if (!shortage) break
+    }
+    return shortage
+  }
+
+  #shortage({ bytes, countedBytes }: Sizes): Shortage | undefined {
+    const { maxBytes, memory } = this.#options
+    if (this.#bytes + countedBytes > maxBytes) return 'limit'
+    return memory.makeRoom(bytes) || this.#bodies.size < BODIES_GUARANTEED ? undefined : 'memory'
+  }
+
+  /** Returns the address that holds more than half of these bytes. The readers of a body share its bytes. */
+  #hoarder(allBytes: number): string | undefined {
     const held = new Map<string | undefined, number>()
-    for (const { from, body, bytes } of this.#readers) {
-      const sum = (held.get(from) ?? 0) + bytes / (this.#bodies.get(body) ?? 1)
-      if (sum > this.#options.maxBytes / 2) return from
+    for (const { from, body } of this.#readers) {
+      const shared = this.#bodies.get(body)
+      const sum = (held.get(from) ?? 0) + (shared ? shared.sizes.countedBytes / shared.readers : 0)
+      if (sum > allBytes / 2) return from
       held.set(from, sum)
     }
     return undefined
   }
 
-  #release(reader: Reader): void {
-    if (!this.#readers.delete(reader)) return
-    const left = (this.#bodies.get(reader.body) ?? 0) - 1
-    if (left > 0) this.#bodies.set(reader.body, left)
-    else {
-      this.#bodies.delete(reader.body)
-      this.#bytes -= reader.bytes
-    }
+  #disconnect(reader: Reader, shortage: Shortage): void {
+    const { maxBytes, log, onClose } = this.#options
+    const reason =
+      shortage === 'limit'
+        ? `Unread answers fill ${maxBytes} bytes; let the client read faster, or raise limits.unreadMaxBytes.`
+        : 'The node is short of memory; let the client read faster, or give the node more memory.'
+    log.warn({ reason, from: reader.from }, 'disconnected a slow reader')
+    onClose()
+    reader.socket.destroy()
+    this.#forget(reader)
+  }
+
+  #forget(reader: Reader): void {
+    const shared = this.#bodies.get(reader.body)
+    if (!this.#readers.delete(reader) || !shared) return
+    shared.readers -= 1
+    if (shared.readers > 0) return
+    this.#bodies.delete(reader.body)
+    this.#count(shared.sizes, -1)
+  }
+
+  #count({ bytes, countedBytes }: Sizes, sign: 1 | -1): void {
+    this.#bytes += sign * countedBytes
+    this.#heldBytes += sign * bytes
   }
 }
 
@@ -139,7 +200,12 @@ export function countUnread(app: FastifyInstance, unread: UnreadAnswers): void {
   })
 }
 
-function noRoom(limit: number): RegistryError {
+function noRoom(shortage: Shortage, limit: number): RegistryError {
+  if (shortage === 'memory') {
+    const message =
+      'This node is still sending other long answers, and has no memory for another; try again in a few seconds.'
+    return new RegistryError('unavailable', message, { details: { reason: 'memory' } })
+  }
   const message = `This node is still sending other long answers, which fill its ${limit} bytes of limits.unreadMaxBytes; try again in a few seconds.`
   return new RegistryError('unavailable', message, { details: { limit } })
 }

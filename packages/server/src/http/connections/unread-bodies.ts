@@ -45,7 +45,7 @@ export function expectEarlyAnswer(request: IncomingMessage, response: ServerResp
 }
 
 /** Returns the announced size of the body; infinite if it is unknown. */
-function bodyBytes({ headers }: IncomingMessage): number {
+export function bodyBytes({ headers }: IncomingMessage): number {
   if (headers['transfer-encoding'] !== undefined) return Number.POSITIVE_INFINITY
   return Number(headers['content-length'] ?? 0)
 }

@@ -24,6 +24,7 @@ import { createApp } from '../../fronts/app.ts'
 import { AnswerCache } from '../../fronts/shared/answers/answer-cache.ts'
 import { WsPeerTransport } from '../peers/index.ts'
 import { Readiness } from '../readiness.ts'
+import { WorkingMemory } from '../../bridges/memory/working-memory.ts'
 import { ConnectionRoom } from './connection-room.ts'
 import { ServiceOrder } from '../order/service-order.ts'
 import { Waiters } from '../waiters.ts'
@@ -152,6 +153,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
     authorize: createAuthorize(TOKEN),
     readiness: new Readiness(),
     waiters: new Waiters(10),
+    workingMemory: new WorkingMemory(2 ** 30),
     order: new ServiceOrder(clock),
     room: new ConnectionRoom({ max: 100, metrics, clock, log: silentLog }),
     metrics,

@@ -173,6 +173,7 @@ test(
     })
     const limits = {
       room,
+      requestBodies: { count() {} },
       order,
       stuckAfterMs: 0,
       sinceStallMs: () => Infinity,

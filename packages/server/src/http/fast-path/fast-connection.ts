@@ -17,6 +17,7 @@ import { isParserFull, takeHooks, type ParserHooks } from './parser-hooks.ts'
 import { parsePlainHead, type PlainHead } from './plain-head.ts'
 import { failNext, latestAnswer } from '../order/request-order.ts'
 import type { ServiceOrder } from '../order/service-order.ts'
+import type { Use } from '../connections/idle-connections.ts'
 import { startsTls } from '../connections/tls-connections.ts'
 import type { FastWaiting } from '../waiting.ts'
 import { joinBatch, writeBatch } from './write-batch.ts'
@@ -100,10 +101,11 @@ export class FastConnection {
     socket.on('timeout', this.#onTimeout).on('error', this.cutOff)
   }
 
-  /** Whether no request is under way, so that a close loses nothing. */
-  get isIdle(): boolean {
+  get use(): Use {
+    if (!this.#hasAsked) return 'opening'
     const isReading = this.#unfinished !== undefined || this.#parserBytes > 0
-    return !this.#isBusy && !isReading && this.#socket.writableLength === 0 && this.#isParserIdle()
+    const isWorking = this.#isBusy || isReading || this.#socket.writableLength > 0
+    return isWorking || !this.#isParserIdle() ? 'busy' : 'idle'
   }
 
   /** Lets the pending answer wait for a change, without a timeout. It must be that of a read. */

@@ -123,7 +123,7 @@ export class FastPath {
         return wire
       }
       const answer = route.call.handle(request, () => {
-        const waiting = new FastWaiting(operations)
+        const waiting = new FastWaiting(operations, head.endAt)
         connection.waitsWith(waiting)
         endWait = this.#follow({ credentials, caller }, waiting, socket)
         return waiting

@@ -21,7 +21,7 @@ export const FRONT_METRICS = {
   closedConnections: splitCounter({
     name: 'rollcall_connections_closed_total',
     unit: 'connections',
-    help: 'Connections that a limit has closed. displaced: for a new one; refused: a new one; slow: its answer was unread.',
+    help: 'Connections that a limit has closed. displaced: to make room for a new connection or for data; refused: a new connection; slow: the client was slow to read an answer or to send a body.',
     label: 'cause',
     values: ['displaced', 'refused', 'slow'],
   }),

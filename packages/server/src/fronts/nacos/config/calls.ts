@@ -69,7 +69,7 @@ function batchListen(
 ): (request: GrpcRequest) => Later<MessageFields> {
   const noticesOf = oncePerRights(({ catalog }) => new Notices(catalog, clock))
   const open = (connection: Connection): Listeners => {
-    const listeners = new Listeners(waiters)
+    const listeners = new Listeners(waiters, connection)
     known.set(connection, listeners)
     connection.onClose(() => listeners.close())
     return listeners

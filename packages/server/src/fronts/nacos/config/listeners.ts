@@ -6,7 +6,7 @@
 
 import { ConnectionWatchers, type Waiters } from '../../../http/waiters.ts'
 import { namedLookUps } from '../consumers.ts'
-import type { GrpcRequest } from '../grpc/calls.ts'
+import type { Connection, GrpcRequest } from '../grpc/calls.ts'
 import { configNameIn, type ConfigName } from './configs.ts'
 import { checkListeners, isStale, type Copy } from './copies.ts'
 import { noticeOf, subjectOf, type Notices } from './notices.ts'
@@ -24,8 +24,8 @@ export class Listeners {
   readonly #watchers: ConnectionWatchers
   readonly #bySubject = new Map<string, Listener>()
 
-  constructor(waiters: Waiters) {
-    this.#watchers = new ConnectionWatchers(waiters, 'keys')
+  constructor(waiters: Waiters, connection: Connection) {
+    this.#watchers = new ConnectionWatchers(waiters, 'keys', connection)
   }
 
   /** Adds all or none. Clients repeat their listeners. Throws `limit_exceeded` or `too_many_watchers`. */

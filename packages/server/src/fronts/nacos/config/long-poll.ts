@@ -50,7 +50,7 @@ export async function pollConfigs(
   const waitMs = Math.min(waitMsOf(headers), longestMs)
   const news = await waits.wait<ReadonlySet<Copy>>(
     waitingOf(reply),
-    { waitMs, watchers: watchersFor('keys', copies.length) },
+    { waitMs, watchers: watchersFor('keys', copies.length), subjects: copies.length },
     (tell) => listen(catalog, copies, tell),
   )
   return namesText([...new Set([...changed, ...(news ?? [])])])

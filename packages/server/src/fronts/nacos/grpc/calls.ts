@@ -59,6 +59,8 @@ export interface Connection {
   forget(subject: string): void
   /** Asks whether the client is still there. Resolves true at its next message, or false at the close. */
   answers(): Promise<boolean>
+  /** Closes the connection of a client that is not to blame. The client connects again. */
+  cutOff(): void
   /** Calls back once, and at once if the connection is closed already. */
   onClose(listener: (end: ConnectionEnd) => void): void
 }

@@ -163,6 +163,8 @@ test('beyond its share, a new connection replaces one without a set-up, or is re
   const mute = connect(s.grpc.port, '127.0.0.1').resume()
   mute.write('PRI')
   await once(mute, 'data')
+  // A younger connection may be about to set itself up.
+  await s.t.clock.advance(1_000)
   clients.push(await s.join())
   await soon('the one without a set-up is closed', () => mute.closed)
   const refused = connect(s.grpc.port, '127.0.0.1').resume()

@@ -6,19 +6,22 @@
 
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net'
-import { inSlices, withoutRepeats } from '@rollcall/runtime'
+import { holderOf, inSlices, withoutRepeats } from '@rollcall/runtime'
 import { ClientConnections, plainOf } from '../../../http/connections/client-connections.ts'
-import { ConnectionRoom, type Use } from '../../../http/connections/connection-room.ts'
+import { CONNECTION_BYTES, ConnectionRoom } from '../../../http/connections/connection-room.ts'
+import type { Use } from '../../../http/connections/idle-connections.ts'
 import { BACKLOG, listenFailure, type ListenAt } from '../../../http/connections/listener.ts'
 import { HANDSHAKE_WITHIN_MS, startsTls } from '../../../http/connections/tls-connections.ts'
+import type { NodeParts } from '../../shared/front.ts'
 import { configCalls } from '../config/calls.ts'
 import { namingCalls } from '../naming/calls.ts'
 import type { GrpcPart, GrpcPartOptions } from './calls.ts'
 import { ClientConnection, TICK_MS, type ConnectionOptions } from './connection.ts'
 import { Dispatcher, type DispatcherOptions } from './dispatcher.ts'
+import type { Backlog } from './http2/backlog.ts'
 import { Http2Channel } from './http2/http2-channel.ts'
 
-export interface NacosGrpcOptions extends DispatcherOptions {
+export interface NacosGrpcOptions extends DispatcherOptions, Pick<NodeParts, 'workingMemory'> {
   /** The id of this node. */
   readonly node: string
   /** Both ports take their sockets from the files that the process may open. */
@@ -56,7 +59,11 @@ export class NacosGrpc implements AsyncDisposable {
     const dispatcher = new Dispatcher(options, parts)
     const messageMaxBytes = limits.catalogBodyMaxBytes
     const maxBytes = options.backlogMaxBytes ?? Math.max(BACKLOG_MAX_BYTES, messageMaxBytes * 4)
-    const ofChannels = { messageMaxBytes, backlog: { maxBytes, bytes: 0 }, clock }
+    const memory = options.workingMemory.shareOf('grpcBuffers')
+    const backlog: Backlog = { maxBytes, memory, bytes: 0 }
+    // It needs no release: at their next tick, slow connections notice a shortage by themselves.
+    memory.add(holderOf(() => backlog.bytes))
+    const ofChannels = { messageMaxBytes, backlog, clock }
     let count = 0
     this.#shared = {
       openChannel: (socket, receiver) => new Http2Channel(socket, receiver, ofChannels),
@@ -72,7 +79,7 @@ export class NacosGrpc implements AsyncDisposable {
       tls && new ClientConnections({ ...tls, ...handshake }, (socket) => this.#serve(socket))
     this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket))
     const max = Math.ceil(limits.connectionsMax * CONNECTIONS_SHARE)
-    this.#room = new ConnectionRoom({ ...given, max })
+    this.#room = new ConnectionRoom({ max, metrics, clock, log: given.log })
     metrics.nacosConnections.collect(() => this.#connections.size)
   }
 
@@ -116,8 +123,9 @@ export class NacosGrpc implements AsyncDisposable {
     const secure = this.#secure
     order.accepted()
     // The instances and subscriptions of a client live as long as its connection.
-    const useOf = (): Use => (this.#sockets.get(socket)?.isSetUp === true ? 'busy' : 'idle')
-    if (!this.#room.admit(socket, useOf) || !room.admit(socket, useOf)) return
+    const useOf = (): Use => (this.#sockets.get(socket)?.isSetUp === true ? 'busy' : 'opening')
+    const bytes = CONNECTION_BYTES.grpc + (secure ? CONNECTION_BYTES.furtherWithTls : 0)
+    if (!this.#room.admit(socket, useOf, bytes) || !room.admit(socket, useOf, bytes)) return
     this.#sockets.set(socket, undefined)
     socket.on('close', () => this.#sockets.delete(socket))
     if (!secure) return this.#serve(socket)

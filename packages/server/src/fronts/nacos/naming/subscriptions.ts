@@ -16,7 +16,7 @@ import type { InstanceListQuery } from './lists.ts'
 import { Pushes, type PushesOptions, type Subscriber, type SubscribedList } from './pushes.ts'
 
 export interface SubscriptionsOptions extends PushesOptions {
-  readonly waiters: Pick<Waiters, 'enter'>
+  readonly waiters: Pick<Waiters, 'enter' | 'memory'>
 }
 
 interface Subscription extends Subscriber {
@@ -76,7 +76,7 @@ export class Subscriptions {
   }
 
   #follow(connection: Connection): OfConnection {
-    const watchers = new ConnectionWatchers(this.#waiters, 'services')
+    const watchers = new ConnectionWatchers(this.#waiters, 'services', connection)
     const own: OfConnection = { byTopic: new Map(), watchers }
     this.#connections.set(connection, own)
     connection.onClose(() => {

@@ -17,13 +17,14 @@ import { allOf } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import type { Candidacy, QueueSummary } from '../../../operations/index.ts'
 import {
-  BYE,
+  endStream,
   frame,
   idLine,
   keepPinging,
   openEventStream,
   PREAMBLE,
 } from '../../../http/event-stream.ts'
+import { sizeOfStream } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
 import type { FrontOptions } from '../../shared/front.ts'
 
@@ -32,7 +33,8 @@ export function streamLeaders(options: FrontOptions, reply: FastifyReply, name: 
   const { node, clock, waiters } = options
   const { request, raw } = reply
   const { leaders } = request.operations.catalog
-  const leave = waiters.enter(request.operations, () => raw.end(BYE))
+  const size = sizeOfStream(request.raw)
+  const leave = waiters.enter(request.operations, (error) => endStream(raw, error), size)
   openEventStream(reply, { [HEADERS.node]: node })
   raw.write(PREAMBLE)
   let sent = request.headers['last-event-id']

@@ -8,7 +8,8 @@ import { HEADERS, invalidArgument, originalName, type Instance } from '@rollcall
 import { getOrAdd, Slices } from '@rollcall/runtime'
 import { type Instances, type ShownInstance } from '../../../operations/index.ts'
 import type { Rights } from '../../../security/index.ts'
-import { BYE, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
+import { endStream, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
+import { sizeOfStream } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
 import { presentInstance } from '../../shared/answers/present-instance.ts'
 import type { Routes } from '../../shared/front.ts'
@@ -32,7 +33,8 @@ export const overviewRoutes: Routes = async (app, options) => {
     config: { answers: ['text/event-stream'] },
     handle: (request, reply) => {
       const { raw } = reply
-      const leave = waiters.enter(request.operations, () => raw.end(BYE))
+      const size = sizeOfStream(request.raw)
+      const leave = waiters.enter(request.operations, (error) => endStream(raw, error), size)
       openEventStream(reply, { [HEADERS.node]: node })
       raw.write(PREAMBLE)
       const { operations } = request

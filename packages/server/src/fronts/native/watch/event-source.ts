@@ -10,9 +10,10 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { HEADERS, RegistryError } from '@rollcall/protocol'
 import { allOf } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { BYE, keepPinging, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
+import { endStream, keepPinging, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
 import { isFromBrowser } from '../../../security/index.ts'
 import { RETRY_AFTER_S } from '../../../http/problem.ts'
+import { sizeOfStream } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
 import type { FrontOptions } from '../../shared/front.ts'
 
@@ -56,16 +57,18 @@ function untilReady(options: FrontOptions, exchange: Exchange): Promise<boolean>
       release()
       resolve(isReady)
     }
-    const leave = waiters.enter(exchange.request.operations, () => {
-      raw.end(BYE)
+    const end = (reason: RegistryError): void => {
+      endStream(raw, reason)
       settle(false)
-    })
+    }
+    const { request } = exchange
+    const leave = waiters.enter(request.operations, end, sizeOfStream(request.raw))
     const release = allOf(
       leave,
       // Proxies close connections that are silent for a minute.
       keepPinging(clock, () => raw.write(COMMENT)),
       readiness.whenReady(() => settle(true)),
-      whenGone(exchange.request.raw, raw, () => settle(false)),
+      whenGone(request.raw, raw, () => settle(false)),
     )
     openStream(options, exchange.reply)
     raw.write(PREAMBLE)

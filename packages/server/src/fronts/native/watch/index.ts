@@ -19,24 +19,34 @@ import { mustAccept } from '../accepts.ts'
 import { route, SENT, type RequestTo } from '../../shared/declared-routes.ts'
 import { instanceFilter, listOf } from '../../shared/requests/instance-filter.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
-import { BYE } from '../../../http/event-stream.ts'
+import { sizeOfStream } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
 import { isEventSource, watchWhenReady, openStream } from './event-source.ts'
 import { PathSet } from './path-set.ts'
 import { PrefixSet } from './prefix-set.ts'
+import { TopicMemory } from './topic-memory.ts'
 import { formatWatchId, parseWatchId } from './watch-id.ts'
 import { WatchHub } from './watch-hub.ts'
 import { planOf, type Begun } from './watch-plan.ts'
+import { WatchQueues } from './watch-queues.ts'
 import { WatchStream } from './watch-stream.ts'
 
 type WatchQuery = QueryOf<'GET /watch'>
 
-export const watchRoutes: Routes = async (app, options) => {
+type WatchOptions = FrontOptions & { readonly queues: WatchQueues }
+
+export const watchRoutes: Routes = async (app, given) => {
+  const options = {
+    ...given,
+    queues: new WatchQueues(given.workingMemory.shareOf('unreadAnswers')),
+  }
   const { bodies, clock, readiness, metrics } = options
+  const memory = new TopicMemory()
+  given.workingMemory.shareOf('waiters').add(memory)
   // Only watchers with the same rights share frames.
   const hubs = new Set<WatchHub>()
   const hubOf = oncePerRights(
-    ({ instances }: Operations) => new WatchHub({ instances, bodies, clock, active: hubs }),
+    ({ instances }: Operations) => new WatchHub({ instances, bodies, clock, active: hubs, memory }),
   )
   const total = (count: (hub: WatchHub) => number) => () =>
     [...hubs].reduce((sum, hub) => sum + count(hub), 0)
@@ -81,7 +91,7 @@ interface Exchange {
   readonly reply: FastifyReply
 }
 
-async function watch(options: FrontOptions, hub: WatchHub, exchange: Exchange): Promise<void> {
+async function watch(options: WatchOptions, hub: WatchHub, exchange: Exchange): Promise<void> {
   const { instances, catalog } = exchange.request.operations
   const { query, headers } = exchange.request
   const services = hub.topics(keysOf(query, instances.place.env), instanceFilter(query, headers))
@@ -118,15 +128,14 @@ async function watch(options: FrontOptions, hub: WatchHub, exchange: Exchange): 
   else begin(options, hub, { ...exchange, services, ofCatalog, point })
 }
 
-function begin(options: FrontOptions, hub: WatchHub, watched: Begun & Exchange): void {
-  const { limits, metrics, waiters, unread } = options
+function begin(options: WatchOptions, hub: WatchHub, watched: Begun & Exchange): void {
+  const { limits, metrics, waiters, unread, queues } = options
   const { instances } = watched.request.operations
   const { request, reply, services, ofCatalog, point } = watched
   // Check the token before the stream opens, while the request can still be rejected.
   if (point.token !== undefined) for (const { key } of services) instances.resume(key, point.token)
-  const leave = waiters.enter(request.operations, () => {
-    stream.end(BYE)
-  })
+  const size = sizeOfStream(request.raw, services.length)
+  const leave = waiters.enter(request.operations, (error) => stream.end(error), size)
   const stream = new WatchStream({
     raw: reply.raw,
     topics: [...services, ...ofCatalog],
@@ -138,6 +147,7 @@ function begin(options: FrontOptions, hub: WatchHub, watched: Begun & Exchange):
     },
     queueMaxChanges: limits.watcherQueueMaxChanges,
     queueMaxBytes: limits.watcherQueueMaxBytes,
+    queues,
     hold: (body) => unread.hold({ socket: request.socket, body, bytes: body.length }),
     onResync: (reason) => {
       metrics.watcherResyncs[reason].inc()

@@ -12,6 +12,7 @@ import { presentInstance } from '../../shared/answers/present-instance.ts'
 import type { ServiceBodies, ServiceBody } from '../../shared/answers/service-bodies.ts'
 import { frame, idLine } from '../../../http/event-stream.ts'
 import type { Opening, WatchTopic, TopicFrame, TopicListener } from './topic.ts'
+import { TOPIC_BYTES, type TopicMemory } from './topic-memory.ts'
 import type { Turns } from './turns.ts'
 
 interface ServiceTopicOptions {
@@ -21,6 +22,7 @@ interface ServiceTopicOptions {
   readonly turns: Turns
   readonly key: ServiceKey
   readonly filter: InstanceFilter
+  readonly memory: TopicMemory
 }
 
 interface SnapshotSource {
@@ -39,10 +41,13 @@ export class ServiceTopic implements WatchTopic {
   /** Until `#fitting` is complete, any instance may have matched. */
   #isComplete = false
   #unsubscribe: (() => void) | undefined
-  #snapshot: { readonly body: ServiceBody; readonly frame: TopicFrame } | undefined
+  /** Watchers that connect together share it. It is as large as the service, so it is not kept longer. */
+  #snapshot: WeakRef<{ readonly body: ServiceBody; readonly frame: TopicFrame }> | undefined
+  readonly #setBytes: (bytes: number) => void
 
   constructor(options: ServiceTopicOptions) {
     this.#options = options
+    this.#setBytes = options.memory.counter()
   }
 
   get key(): ServiceKey {
@@ -60,17 +65,19 @@ export class ServiceTopic implements WatchTopic {
       this.#unsubscribe = instances.subscribe(key, (changes) => {
         this.#publish(changes)
       })
-      this.#fitting = new Set()
-      this.#isComplete = false
       this.#look(this.#fitting)
     }
     this.#listeners.add(listener)
+    this.#countFitting()
     return () => {
       this.#listeners.delete(listener)
       if (this.isWatched) return
       this.#unsubscribe?.()
       this.#unsubscribe = undefined
       this.#snapshot = undefined
+      this.#fitting = new Set()
+      this.#isComplete = false
+      this.#countFitting()
     }
   }
 
@@ -92,8 +99,7 @@ export class ServiceTopic implements WatchTopic {
   /** Adds the changes since the body was begun. Returns undefined if they are no longer known. */
   #framesOf(body: ServiceBody): TopicFrame[] | undefined {
     const { instances, key } = this.#options
-    if (this.#snapshot?.body !== body) this.#snapshot = { body, frame: snapshotFrame(body) }
-    const whole = this.#snapshot.frame
+    const whole = this.#snapshotOf(body)
     // The watcher ignores the pending changes, which these frames contain.
     instances.flush(key)
     if ((instances.revisionOf(key) ?? 0) === body.revision) return [whole]
@@ -101,6 +107,18 @@ export class ServiceTopic implements WatchTopic {
     if (resumption.kind === 'start_over') return undefined
     const missed = this.#missedFrame(resumption.changes)
     return missed ? [{ ...whole, more: true }, missed] : [whole]
+  }
+
+  #snapshotOf(body: ServiceBody): TopicFrame {
+    const last = this.#snapshot?.deref()
+    if (last?.body === body) return last.frame
+    const snapshot = { body, frame: snapshotFrame(body) }
+    this.#snapshot = new WeakRef(snapshot)
+    return snapshot.frame
+  }
+
+  #countFitting(): void {
+    this.#setBytes(this.isWatched ? this.#fitting.size * TOPIC_BYTES.ofInstance : 0)
   }
 
   /** Has removals for all instances that do not match now: a superfluous removal is harmless. */
@@ -133,6 +151,7 @@ export class ServiceTopic implements WatchTopic {
         removed.push({ zone, id, reason: entry.isShown() ? 'filtered' : (reason ?? 'hidden') })
       }
     }
+    this.#countFitting()
     if (upserted.length + removed.length === 0) return undefined
     const token = instances.token(revision)
     const { service, env } = key
@@ -155,6 +174,7 @@ export class ServiceTopic implements WatchTopic {
     // A watcher may have an instance that was removed before this walk reached it.
     instances.flush(key)
     this.#isComplete = true
+    this.#countFitting()
   }
 }
 

@@ -1,16 +1,20 @@
+import { UNLIMITED_MEMORY } from '@rollcall/runtime'
 import { PassThrough } from 'node:stream'
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../../testing/index.ts'
 import { instanceFilter } from '../../shared/requests/instance-filter.ts'
 import { AnswerCache } from '../../shared/answers/answer-cache.ts'
 import { ServiceBodies } from '../../shared/answers/service-bodies.ts'
+import { TopicMemory } from './topic-memory.ts'
 import { WatchHub } from './watch-hub.ts'
+import { WatchQueues } from './watch-queues.ts'
 import { WatchStream } from './watch-stream.ts'
 
 function setUp() {
   const { plane: instances, clock } = setUpPlane()
   const active = new Set<WatchHub>()
   const hub = new WatchHub({
+    memory: new TopicMemory(),
     instances,
     bodies: new ServiceBodies(new AnswerCache(clock)),
     clock,
@@ -24,6 +28,7 @@ function setUp() {
       deliveredToken: () => '',
       queueMaxChanges: 1,
       queueMaxBytes: 1,
+      queues: new WatchQueues(UNLIMITED_MEMORY),
       hold: () => () => {},
       onResync: () => {},
     })

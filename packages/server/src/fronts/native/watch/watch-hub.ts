@@ -21,6 +21,7 @@ import { nsSource } from './ns-source.ts'
 import type { PathSet } from './path-set.ts'
 import type { PrefixSet } from './prefix-set.ts'
 import { ServiceTopic } from './service-topic.ts'
+import { TOPIC_BYTES, type TopicMemory } from './topic-memory.ts'
 import { Turns } from './turns.ts'
 import type { WatchStream } from './watch-stream.ts'
 import type { TopicSource } from './topic.ts'
@@ -31,6 +32,7 @@ export interface WatchHubOptions {
   readonly clock: Clock
   /** Contains the hub while it has streams. */
   readonly active: Set<WatchHub>
+  readonly memory: TopicMemory
 }
 
 export class WatchHub {
@@ -39,11 +41,13 @@ export class WatchHub {
   readonly #ofCatalog = new Map<string, CatalogTopic>()
   readonly #turns: Turns
   readonly #streams = new Set<WatchStream>()
+  readonly #setBytes: (bytes: number) => void
   #cancelPing: (() => void) | undefined
 
   constructor(options: WatchHubOptions) {
     this.#options = options
     this.#turns = new Turns(options.clock)
+    this.#setBytes = options.memory.counter()
   }
 
   get count(): number {
@@ -59,11 +63,13 @@ export class WatchHub {
 
   /** Returns the topics of services, shared by all watchers with the same filter. */
   topics(keys: readonly ServiceKey[], filter: InstanceFilter): ServiceTopic[] {
-    const { instances, bodies, clock } = this.#options
-    const turns = this.#turns
+    const { instances, bodies, clock, memory } = this.#options
+    const shared = { instances, bodies, clock, memory, turns: this.#turns }
+    // Without a stream, no ping removes the topics of watchers that were refused.
+    if (this.#streams.size === 0) this.#forgetUnwatched()
     return keys.map((key) => {
       const text = `${serviceKeyText(key)} ${filter.key}`
-      const create = () => new ServiceTopic({ instances, bodies, clock, turns, key, filter })
+      const create = () => new ServiceTopic({ ...shared, key, filter })
       return getOrAdd(this.#services, text, create)
     })
   }
@@ -87,6 +93,7 @@ export class WatchHub {
   enter(stream: WatchStream): () => void {
     this.#streams.add(stream)
     this.#options.active.add(this)
+    this.#countTopics()
     this.#cancelPing ??= keepPinging(this.#options.clock, () => this.#ping())
     return () => {
       stream.stop()
@@ -95,6 +102,7 @@ export class WatchHub {
       this.#options.active.delete(this)
       this.#services.clear()
       this.#ofCatalog.clear()
+      this.#countTopics()
       this.#cancelPing?.()
       this.#cancelPing = undefined
     }
@@ -111,5 +119,10 @@ export class WatchHub {
     for (const topics of [this.#services, this.#ofCatalog]) {
       for (const [text, topic] of topics) if (!topic.isWatched) topics.delete(text)
     }
+    this.#countTopics()
+  }
+
+  #countTopics(): void {
+    this.#setBytes((this.#services.size + this.#ofCatalog.size) * TOPIC_BYTES.own)
   }
 }

@@ -1,3 +1,4 @@
+import { UNLIMITED_MEMORY } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../../testing/catalog-harness.ts'
 import { SteppedConnection } from '../../../testing/stepped-connection.ts'
@@ -7,6 +8,7 @@ import { nsSource } from './ns-source.ts'
 import { PathSet } from './path-set.ts'
 import { PrefixSet } from './prefix-set.ts'
 import { Turns } from './turns.ts'
+import { WatchQueues } from './watch-queues.ts'
 import { WatchStream } from './watch-stream.ts'
 
 test.each(['kv', 'ns'] as const)('a change during the last page of %s has an id', async (part) => {
@@ -27,6 +29,7 @@ test.each(['kv', 'ns'] as const)('a change during the last page of %s has an id'
     deliveredToken: String,
     queueMaxChanges: 9,
     queueMaxBytes: 9_000,
+    queues: new WatchQueues(UNLIMITED_MEMORY),
     hold: () => () => {},
     onResync: () => {},
   })

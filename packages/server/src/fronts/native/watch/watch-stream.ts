@@ -9,11 +9,12 @@
  */
 
 import type { Writable } from 'node:stream'
-import type { ResyncEvent, ResyncReason, WatchPart } from '@rollcall/protocol'
-import { frame, idLine, PREAMBLE } from '../../../http/event-stream.ts'
+import type { RegistryError, ResyncEvent, ResyncReason, WatchPart } from '@rollcall/protocol'
+import { endStream, frame, idLine, PREAMBLE } from '../../../http/event-stream.ts'
 import { LONG_BYTES } from '../../../http/connections/unread-answers.ts'
 import type { Opening, WatchTopic, TopicFrame } from './topic.ts'
 import { NOTHING_ID } from './watch-id.ts'
+import type { WatchQueues } from './watch-queues.ts'
 
 export interface WatchStreamOptions {
   /**
@@ -29,6 +30,7 @@ export interface WatchStreamOptions {
   readonly deliveredToken: (sent: ReadonlyMap<WatchPart, number>) => string
   readonly queueMaxChanges: number
   readonly queueMaxBytes: number
+  readonly queues: WatchQueues
   /** Counts a long event that the client has not read, until the result is called. */
   readonly hold: (bytes: Buffer) => () => void
   readonly onResync: (reason: ResyncReason) => void
@@ -108,10 +110,9 @@ export class WatchStream {
     if (this.#pingsMissed >= PINGS_MISSED_MAX) raw.destroy()
   }
 
-  /** Ends the stream with a last event. */
-  end(bytes: Buffer): void {
+  end(reason: RegistryError): void {
     this.stop()
-    this.#options.raw.end(bytes)
+    endStream(this.#options.raw, reason)
   }
 
   /** Unsubscribes from the topics. The connection is closed or about to close. */
@@ -123,11 +124,13 @@ export class WatchStream {
 
   #change(topic: WatchTopic, change: TopicFrame): void {
     if (this.#isBehind || (this.#plan.length > 0 && this.#isPlanned(topic))) return
-    const { queueMaxBytes, queueMaxChanges } = this.#options
+    const { queueMaxBytes, queueMaxChanges, queues } = this.#options
     const bytes = this.#queuedBytes + change.eventWithId.length
     const changes = this.#queuedChanges + change.changes
+    const isFull = (): boolean =>
+      bytes > queueMaxBytes || changes > queueMaxChanges || !queues.hasRoom(change.eventWithId)
     // An empty queue accepts a change of any size, which could never be sent otherwise.
-    if (this.#queuedBytes > 0 && (bytes > queueMaxBytes || changes > queueMaxChanges)) {
+    if (this.#queuedBytes > 0 && isFull()) {
       this.#isBehind = true
       this.#plan = []
       return
@@ -161,6 +164,8 @@ export class WatchStream {
   }
 
   #release(): void {
+    const { queues, raw } = this.#options
+    queues.clear(raw)
     for (const release of this.#releases.splice(0)) release()
   }
 
@@ -226,10 +231,11 @@ export class WatchStream {
   }
 
   #send(bytes: Buffer): boolean {
-    const { raw, hold } = this.#options
-    const isTaken = raw.write(bytes)
-    if (!isTaken && bytes.length >= LONG_BYTES) this.#releases.push(hold(bytes))
-    return isTaken
+    const { raw, hold, queues } = this.#options
+    if (raw.write(bytes)) return true
+    if (bytes.length >= LONG_BYTES) this.#releases.push(hold(bytes))
+    else queues.add(raw, bytes)
+    return false
   }
 }
 

@@ -11,6 +11,7 @@ import {
   type Actor,
   type Clock,
   type Later,
+  type MemoryHolder,
   type Steps,
 } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
@@ -60,7 +61,7 @@ interface Making {
   latest: CacheRecipe<Sized>
 }
 
-export class AnswerCache implements Actor {
+export class AnswerCache implements Actor, MemoryHolder {
   readonly #entries: LRUCache<string, Entry>
   readonly #making = new Map<string, Making>()
   readonly #clock: Clock
@@ -73,6 +74,12 @@ export class AnswerCache implements Actor {
 
   get heldBytes(): number {
     return this.#entries.calculatedSize
+  }
+
+  /** Drops the values that were read least recently. */
+  release(bytes: number): void {
+    const goalBytes = Math.max(0, this.heldBytes - bytes)
+    while (this.heldBytes > goalBytes) this.#entries.pop()
   }
 
   /** Returns a value with all changes up to now: at once, unless it takes more than a slice to make. */
@@ -165,9 +172,9 @@ export class AnswerCache implements Actor {
   }
 }
 
-/** Returns the bytes that the cache may hold on a node with this limit of its heap. */
-export function budgetFor(heapMaxBytes: number): number {
-  return Math.min(MAX_BYTES, Math.floor(heapMaxBytes / 8))
+/** Returns the bytes that the cache may hold on a node with this memory limit. */
+export function budgetFor(limitBytes: number): number {
+  return Math.min(MAX_BYTES, Math.floor(limitBytes / 8))
 }
 
 /** For `make`, if the work needs no pause. */

@@ -5,13 +5,19 @@
  * @module
  */
 
+import type { MemoryShare } from '@rollcall/runtime'
+
 /** A connection that holds no more than this is not counted, and never refused. */
 const FREE_BYTES = 65_536
 /** A client that works sends or takes a large message in less time. */
 const HOARD_TICKS = 3
+/** If the memory budget has less room than this, slow clients give way to those that work. */
+const RESERVE_BYTES = 4 * 1_024 * 1_024
 
 export interface Backlog {
   readonly maxBytes: number
+  /** Limits the backlog further if the node is short of memory. */
+  readonly memory: Pick<MemoryShare, 'makeRoom'>
   bytes: number
 }
 
@@ -27,12 +33,17 @@ export class BacklogShare {
 
   /** From half of the budget on, so that the other half is left for clients that work. */
   get isHoarding(): boolean {
-    return this.#ticks >= HOARD_TICKS && this.#backlog.bytes > this.#backlog.maxBytes / 2
+    const { bytes, maxBytes, memory } = this.#backlog
+    if (this.#ticks < HOARD_TICKS) return false
+    return bytes > maxBytes / 2 || (!this.#isAlone() && !memory.makeRoom(RESERVE_BYTES))
   }
 
   /** Whether the connection, which holds `bytes`, may take more. */
   hasRoom(bytes: number): boolean {
-    return bytes <= FREE_BYTES || this.#backlog.bytes <= this.#backlog.maxBytes
+    if (bytes <= FREE_BYTES) return true
+    const { bytes: allBytes, maxBytes, memory } = this.#backlog
+    const growth = Math.max(0, bytes - this.#bytes)
+    return allBytes <= maxBytes && (this.#isAlone() || memory.makeRoom(growth))
   }
 
   set(bytes: number): void {
@@ -44,5 +55,10 @@ export class BacklogShare {
 
   tick(): void {
     if (this.#bytes > 0) this.#ticks += 1
+  }
+
+  /** Even a node that is full of data serves one client at a time. */
+  #isAlone(): boolean {
+    return this.#backlog.bytes === this.#bytes
   }
 }

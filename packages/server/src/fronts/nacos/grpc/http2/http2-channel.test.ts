@@ -1,3 +1,4 @@
+import { UNLIMITED_MEMORY } from '@rollcall/runtime'
 import { once } from 'node:events'
 import { constants, type ClientHttp2Stream } from 'node:http2'
 import { setImmediate } from 'node:timers'
@@ -130,7 +131,9 @@ test('holds 16 MiB of unread answers, and still answers small calls', async () =
 })
 
 test('all connections share one budget, which small calls do not need', async () => {
-  await using s = await setUpChannels(sized, { backlog: { maxBytes: 1 << 20, bytes: 0 } })
+  await using s = await setUpChannels(sized, {
+    backlog: { maxBytes: 1 << 20, memory: UNLIMITED_MEMORY, bytes: 0 },
+  })
   const [deaf, slow, good] = [await s.join(DEAF), await s.join(), await s.join()]
   const half = slow.post()
   await write(half, withPrefix(Buffer.alloc(650_000)).subarray(0, -1))

@@ -1,0 +1,26 @@
+/**
+ * Counts the memory of the topics that watchers share. `Waiters` counts what each watcher has for itself.
+ *
+ * @module
+ */
+
+import type { MemoryHolder } from '@rollcall/runtime'
+
+/** The heap that a topic needs, and each instance that it remembers, as measured on Node.js 20. */
+export const TOPIC_BYTES = { own: 4_000, ofInstance: 120 } as const
+
+export class TopicMemory implements MemoryHolder {
+  heldBytes = 0
+
+  /** Frees nothing, since a topic ends only after its last watcher. */
+  release(): void {}
+
+  /** Returns a function that sets the size of one topic, or of one group of topics. */
+  counter(): (bytes: number) => void {
+    let countedBytes = 0
+    return (bytes) => {
+      this.heldBytes += bytes - countedBytes
+      countedBytes = bytes
+    }
+  }
+}
