@@ -8,6 +8,8 @@ import { Connection } from '../../../bench/src/drivers/connection.ts'
 import { headerIn } from '../../../bench/src/drivers/response-reader.ts'
 import type { Tally } from './tally.ts'
 
+const SHOWN_MAX_LENGTH = 300
+
 /** A request with its expected statuses. */
 export interface CountedRequest {
   /** The name under which it is counted. */
@@ -29,7 +31,7 @@ export class LoadClient {
 
   async ask({ name, expects, request }: CountedRequest): Promise<void> {
     this.#tally.count(name)
-    const what = request.join(' ')
+    const what = request.join(' ').slice(0, SHOWN_MAX_LENGTH)
     try {
       const { status, head, body } = await this.#connection.request(...request)
       if (!expects(status)) this.#tally.problem(`${what}: ${status} ${String(body)}`)

@@ -1,5 +1,6 @@
 /**
- * The soak of the instance plane: one node with all kinds of requests for a given time.
+ * The soak of the instance plane: one node with a small heap and the default limits gets all kinds of
+ * requests for a given time. It must refuse none of the valid ones, and must not leak.
  *
  * @module
  */
@@ -14,6 +15,7 @@ import { CACHE } from '../../../bench/src/tools/paths.ts'
 import { startOurNode, type OurNode } from '../../../bench/src/tools/our-node.ts'
 import { chartOf, type Panel } from './chart.ts'
 import type { Options } from './options.ts'
+import { pass } from './passing.ts'
 import { Pool, STEADY_TTL_MS } from './pool.ts'
 import { read } from './readers.ts'
 import { csvOf, sampleAlong, takeSample, WINDOW_S, type Sample } from './sampling.ts'
@@ -26,6 +28,8 @@ import { write, type Churn } from './writers.ts'
 
 const MIB = 2 ** 20
 const CORE = 0
+/** The memory limit of a node in the smallest container that the manual allows, which has 512 MiB. */
+const HEAP_MIB = 256
 const SEED = 1
 const BATCH = 500
 /** The minimum length of a run that can show leaks. */
@@ -33,13 +37,15 @@ const KEPT_FROM_MINUTES = 30
 const RELEASED_WITHIN_MS = 60_000
 /** Connections that read metrics, which open and close. */
 const FDS_NOISE = 5
+/** The log lines about the requests that the soak sends wrongly on purpose. */
+const INVALID_REQUEST = /"code":"invalid_(?:argument|json)"/
 
 /** Runs the soak, and returns whether it passed. */
 export async function soakInstances(
   { minutes, instances }: Options,
   note: (line: string) => void,
 ): Promise<boolean> {
-  await using node = await startOurNode({ core: CORE })
+  await using node = await startOurNode({ core: CORE, heapMiB: HEAP_MIB })
   const before = await takeSample(node, 0)
   const random = seededRandom(SEED)
   const pool = new Pool(instances, random)
@@ -50,14 +56,15 @@ export async function soakInstances(
   const renewing = { url: node.url, workload, batch: BATCH, everyMs: STEADY_TTL_MS / 3 }
   const renewals = new Renewals(renewing)
   const renewed = renewals.run(stopping.signal)
-  note(`warming up: ${instances} instances, and as many changes as a node stores`)
-  await warmUp(node.url, pool, () => {
+  note(`warming up: ${instances} instances, and as many tombstones as the node keeps`)
+  await warmUp(node, pool, () => {
     renewals.cover(pool.steady)
   })
   note(`running for ${minutes} minutes`)
   renewals.report()
   const churned = Promise.all([
     write(churn, stopping.signal),
+    pass(churn, stopping.signal),
     read(churn, stopping.signal),
     wait(churn, stopping.signal),
   ])
@@ -73,9 +80,17 @@ export async function soakInstances(
   await Promise.all([renewed, churned, sampled])
   cancelEnd()
   const { refused } = renewals.report()
+  await noteMemory(node, note)
   const files = writeFiles(samples, { minutes, instances, isKept: minutes >= KEPT_FROM_MINUTES })
   const isReleased = await releases(node, before.openFds, note)
   return conclude({ samples, churn, refused, files, isReleased, output: node.child.output, note })
+}
+
+async function noteMemory(node: OurNode, note: (line: string) => void): Promise<void> {
+  for (const [series, bytes] of await node.samples()) {
+    if (/^rollcall_memory_\w+_bytes/.test(series))
+      note(`${series}: ${(bytes / MIB).toFixed(1)} MiB`)
+  }
 }
 
 /** Returns whether all connections of clients are closed in the end. */
@@ -111,7 +126,9 @@ function conclude(conclusion: Conclusion): boolean {
   for (const [what, count] of Object.entries(churn.tally.counts)) note(`${what}: ${count}`)
   const { count, first } = churn.tally.problems
   for (const problem of first) note(`problem: ${problem}`)
-  const complaints = conclusion.output.split('\n').filter((line) => line.startsWith('{'))
+  const complaints = conclusion.output
+    .split('\n')
+    .filter((line) => line.startsWith('{') && !INVALID_REQUEST.test(line))
   for (const complaint of complaints) note(`the node logged: ${complaint}`)
   note(`problems: ${count}; steady instances that were missing at a renewal: ${refused}`)
   for (const line of lines) note(line)

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { parseOptions } from './options.ts'
 
 test('each suite has defaults', () => {
-  expect(parseOptions(['instances'])).toEqual({
+  expect(parseOptions([])).toEqual({
     suite: 'instances',
     minutes: 30,
     instances: 10_000,
@@ -22,8 +22,7 @@ test('each suite has defaults', () => {
 })
 
 test.each([
-  [[], /Name one suite: instances, pressure, catalog/],
-  [['members'], /Name one suite/],
+  [['members'], /Name one suite: instances, pressure, catalog/],
   [['catalog', '--rounds', '0'], /--rounds must be a number of at least 1/],
   [['instances', 'pressure'], /Name one suite/],
   [['instances', '--minutes', 'long'], /--minutes must be a number/],

@@ -21,9 +21,10 @@ export interface Options {
   readonly seed?: number
 }
 
-export const USAGE = `Usage: npm run soak -- SUITE [--minutes N] [--instances N] [--polls N] [--rounds N] [--seed N]
+export const USAGE = `Usage: npm run soak -- [SUITE] [--minutes N] [--instances N] [--polls N] [--rounds N] [--seed N]
 
-  instances   one node with all kinds of requests; writes docs/internals/soak-instances.csv and .svg
+  instances   the default: one node with a heap of 256 MiB and all kinds of requests. It fails on a
+              refusal or a leak, and writes docs/internals/soak-instances.csv and .svg
   pressure    one node with very many concurrent long polls
   catalog     one node under load that is killed at random times, and then runs without a kill
   etcd        the contract of engines on two versions of etcd, with one and three members
@@ -51,7 +52,7 @@ export function parseOptions(args: readonly string[]): Options {
       seed: { type: 'string' },
     },
   })
-  const [name, ...more] = positionals
+  const [name = 'instances', ...more] = positionals
   const suite = SUITES.find((known) => known === name)
   if (!suite || more.length > 0) throw new Error(`Name one suite: ${SUITES.join(', ')}.`)
   return {

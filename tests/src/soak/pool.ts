@@ -1,16 +1,12 @@
 /**
  * The instances of the soak. Most are only renewed, and a fixed number is repeatedly removed and
- * registered again. Their names never change: a node stores a tombstone for two hours, so with new
- * names its memory would grow during the whole run.
+ * registered again. Their names never change; `passing.ts` has the instances with new names.
  *
  * @module
  */
 
 import type { Random } from '@rollcall/runtime'
 import { idOf, serviceOf, type Workload } from '../../../bench/src/instances/workload.ts'
-
-/** The number of events that a node stores for each instance. */
-export const EVENTS_REMEMBERED = 64
 
 const CHURNING_MAX = 2_000
 const CHURNING_SHARE = 0.2

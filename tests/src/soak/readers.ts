@@ -64,13 +64,14 @@ async function askWrongly(churn: Churn, signal: AbortSignal): Promise<void> {
   const requests = wrongRequests(() => `n${Math.floor(random() * 1e9)}`)
   await steadily(RATES.wrong, signal, async () => {
     const request = requests[Math.floor(random() * requests.length)]?.()
-    if (request) await client.ask({ name: 'wrong requests', expects: isRefusal, request })
+    if (request) await client.ask({ name: 'wrong requests', expects: isRejection, request })
   })
   client.close()
 }
 
-function isRefusal(status: number): boolean {
-  return status >= 400 && status < 500
+/** 429 would be a refusal for lack of room. */
+function isRejection(status: number): boolean {
+  return status >= 400 && status < 500 && status !== 429
 }
 
 type Request = readonly [method: string, path: string, json?: string]

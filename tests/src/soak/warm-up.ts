@@ -1,7 +1,6 @@
 /**
- * Fills everything that a node stores up to a limit, before the first sample. A node stores the last
- * 100,000 changes and the last 64 events of each instance. While these grow, a leak could not be
- * detected.
+ * Fills the node's shares of memory for tombstones and changes before the first sample. While these
+ * grow, a leak could not be detected. The smaller shares fill within the first half of a run.
  *
  * @module
  */
@@ -9,28 +8,20 @@
 import { pathOf, registrationOf } from '../../../bench/src/instances/workload.ts'
 import { Connection, mustSucceed } from '../../../bench/src/drivers/connection.ts'
 import { fill } from '../../../bench/src/drivers/filling.ts'
-import { EVENTS_REMEMBERED, type Pool } from './pool.ts'
+import type { OurNode } from '../../../bench/src/tools/our-node.ts'
+import { passQuickly } from './passing.ts'
+import type { Pool } from './pool.ts'
 
-const CONNECTIONS = 16
+const ROUND = 5_000
 
-/** Registers the steady instances, and changes each of the others as often as its events are stored. */
-export async function warmUp(url: string, pool: Pool, onSteady: () => void): Promise<void> {
+/** Registers the steady instances, and ends others until the node has dropped a round of tombstones. */
+export async function warmUp(node: OurNode, pool: Pool, onSteady: () => void): Promise<void> {
+  const { url } = node
   await fill({ url, workload: pool.workload, count: pool.steady })
   onSteady()
-  const churners = [...pool.churners]
-  const client = async () => {
-    const connection = new Connection(url)
-    for (let n = churners.pop(); n !== undefined; n = churners.pop()) {
-      const path = pathOf(pool.churning, n)
-      const body = registrationOf(pool.churning, n)
-      for (let events = 0; events <= EVENTS_REMEMBERED; events += 2) {
-        await mustSucceed(connection, 'PUT', path, body)
-        await mustSucceed(connection, 'DELETE', path)
-      }
-    }
-    connection.close()
+  for (let ended = 0; ended < (await node.sample('rollcall_tombstones')) + ROUND; ended += ROUND) {
+    await passQuickly(url, ended, ended + ROUND)
   }
-  await Promise.all(Array.from({ length: CONNECTIONS }, client))
   await bringBack(url, pool)
 }
 
