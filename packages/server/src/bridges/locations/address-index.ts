@@ -29,9 +29,12 @@ type AddressesOf = (instance: ShownInstance) => string[]
 interface Followed {
   readonly key: ServiceKey
   token: string | undefined
-  /** The addresses of each instance that has any. */
-  readonly ips: Map<object, readonly string[]>
+  /** The addresses of each instance that has any, by `placeOf`. */
+  readonly ips: Map<string, readonly string[]>
 }
+
+/** With more changed services, the index catches up unasked, so that it forgets those that have ended. */
+const CHANGED_MAX = 5_000
 
 export class AddressIndex {
   readonly #instances: IndexedInstances
@@ -76,8 +79,8 @@ export class AddressIndex {
       const key = { env, service }
       const id = serviceKeyText(key)
       const followed = this.#services.get(id) ?? { key, token: undefined, ips: new Map() }
-      for (const [entry, instance] of this.#changesOf(followed)) {
-        this.#put(followed, entry, instance ? this.#addressesOf(instance) : [])
+      for (const [place, instance] of this.#changesOf(followed)) {
+        this.#put(followed, place, instance ? this.#addressesOf(instance) : [])
         if (slices.isOver()) await slices.pause()
       }
       if (followed.ips.size > 0) this.#services.set(id, followed)
@@ -86,31 +89,34 @@ export class AddressIndex {
   }
 
   #begin(): ServiceKey[] {
-    this.#instances.subscribeAll((key) => this.#changed?.set(serviceKeyText(key), key))
+    this.#instances.subscribeAll((key) => {
+      this.#changed?.set(serviceKeyText(key), key)
+      if (this.#changed?.size === CHANGED_MAX) void this.current()
+    })
     return [...this.#instances.serviceKeys()]
   }
 
-  /** Yields each entry that may have changed, with its instance if that is visible. */
-  *#changesOf(followed: Followed): Iterable<readonly [object, ShownInstance | undefined]> {
+  /** Yields each place that may have changed, with its instance if that is visible. */
+  *#changesOf(followed: Followed): Iterable<readonly [string, ShownInstance | undefined]> {
     const { key, token, ips } = followed
     const snapshot = this.#instances.snapshot(key)
     const resumed = token === undefined ? undefined : this.#instances.resume(key, token)
     followed.token = snapshot.token
     if (resumed?.kind === 'changes') {
       for (const entry of resumed.changes.changed.keys()) {
-        yield [entry, entry.isShown() ? entry : undefined]
+        yield [placeOf(entry), entry.isShown() ? entry : undefined]
       }
       return
     }
-    for (const entry of ips.keys()) yield [entry, undefined]
-    for (const instance of snapshot.instances) yield [instance, instance]
+    for (const place of ips.keys()) yield [place, undefined]
+    for (const instance of snapshot.instances) yield [placeOf(instance), instance]
   }
 
-  #put({ key, ips }: Followed, entry: object, after: readonly string[]): void {
-    for (const ip of ips.get(entry) ?? []) this.#count(ip, key, -1)
+  #put({ key, ips }: Followed, place: string, after: readonly string[]): void {
+    for (const ip of ips.get(place) ?? []) this.#count(ip, key, -1)
     for (const ip of after) this.#count(ip, key, 1)
-    if (after.length > 0) ips.set(entry, after)
-    else ips.delete(entry)
+    if (after.length > 0) ips.set(place, after)
+    else ips.delete(place)
   }
 
   #count(ip: string, key: ServiceKey, by: 1 | -1): void {
@@ -119,6 +125,11 @@ export class AddressIndex {
     if (count > 0) this.#byIp.set(ip, counts.set(key, count))
     else if (counts.delete(key) && counts.size === 0) this.#byIp.delete(ip)
   }
+}
+
+/** An instance that returns after its tombstone was dropped has a new entry, but the same place. */
+function placeOf({ zone, id }: Pick<ShownInstance, 'zone' | 'id'>): string {
+  return `${zone} ${id}`
 }
 
 /** Returns the IP addresses of an instance, in their normal form. */
