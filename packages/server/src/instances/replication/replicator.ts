@@ -45,8 +45,7 @@ import { RejoinLog } from './members/rejoin-log.ts'
 import type { ReplicatorOptions } from './replicator-options.ts'
 import { beginSyncs } from './sync-plan.ts'
 import { Syncs, type EndedSync } from './syncs.ts'
-import { shareBytes } from '../retention/shares.ts'
-import { ENTRY_BYTES } from '../retention/sizes.ts'
+import { tombstonesThatFit } from '../retention/shares.ts'
 import { Routes } from './routes.ts'
 
 export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
@@ -87,8 +86,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
       isReady,
     })
     this.members = new Members(core.time.nowMs())
-    // A longer queue would keep the entries of tombstones that the table has dropped.
-    const outboxMax = shareBytes(core.options, 'tombstones') / ENTRY_BYTES
+    const outboxMax = tombstonesThatFit(core.options)
     const { node } = core.options
     this.routes = new Routes({ node, transport: this.#transport, metrics, outboxMax })
     const { members, routes } = this

@@ -6,6 +6,7 @@
  */
 
 import type { PlaneOptions } from '../plane-options.ts'
+import { ENTRY_BYTES } from './sizes.ts'
 
 const SHARES = {
   tombstones: 0.07,
@@ -29,6 +30,14 @@ export function shareBytes(
   part: keyof typeof SHARES,
 ): number {
   return SHARES[part] * memoryLimitBytes
+}
+
+/**
+ * Returns at least the number of tombstones that the node can keep. A longer queue of changed entries
+ * would keep tombstones in memory that the table has dropped.
+ */
+export function tombstonesThatFit(options: Pick<PlaneOptions, 'memoryLimitBytes'>): number {
+  return shareBytes(options, 'tombstones') / ENTRY_BYTES
 }
 
 /** Returns how much a queue must free: 0 within its limit, and otherwise enough for many more items. */

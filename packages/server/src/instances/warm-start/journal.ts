@@ -15,6 +15,7 @@ import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { isSystemError, unlessRefused, type Actor, type ClockAndLog } from '@rollcall/runtime'
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
+import { tombstonesThatFit } from '../retention/shares.ts'
 import { encodeChange, encodeJournalHeader, encodeMemory, type FileHeader } from './codec.ts'
 import { journalFile, removeOthers, syncFolder, syncPath, type WarmStartFiles } from './files.ts'
 import { storedOf } from './table-lines.ts'
@@ -77,14 +78,18 @@ export class Journal implements Actor {
   /** Starts to append changes. `bytes`: the size of the journal that an earlier process has left. */
   open(snapshot: FileHeader, bytes: number): void {
     this.#current = partOf(snapshot, bytes)
-    this.#options.core.memory.peerCountChanges.add(() => {
+    const { core } = this.#options
+    core.memory.peerCountChanges.add(() => {
       this.#hasNewMemory = true
       this.#wake?.()
     })
-    this.#options.core.changes.add((entry) => {
+    // Beyond the entries of the table, the set may keep as many as there is room for tombstones.
+    const endedMax = 2 * tombstonesThatFit(core.options)
+    core.changes.add((entry) => {
       this.#changed.add(entry)
       this.#wake?.()
-      if (this.#changed.size > this.#limits.waitingMax) this.#giveUp()
+      const waitingMax = Math.min(this.#limits.waitingMax, core.liveCount + endedMax)
+      if (this.#changed.size > waitingMax) this.#giveUp()
     })
   }
 
