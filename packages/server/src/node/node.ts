@@ -311,7 +311,11 @@ export class RegistryNode implements Actor {
       tls: this.#tls,
       config: this.#options.configReload,
     })
-    const sentinelHistory = await SentinelHistories.open(config.sentinel, { ...parts, clock })
+    const sentinelHistory = await SentinelHistories.open(config.sentinel, {
+      ...parts,
+      clock,
+      workingMemory: this.#workingMemory,
+    })
     const health: Planes['health'] = () => healthOf(parts.cluster)
     const operationsOf = createOperations({ ...parts, sentinelHistory, health })
     const options: AppOptions = {
@@ -347,7 +351,7 @@ export class RegistryNode implements Actor {
       metrics,
     }
     try {
-      const dns = await openDns({ ...this.#options, ...shared })
+      const dns = await openDns({ ...this.#options, ...shared, workingMemory: this.#workingMemory })
       if (dns) app.addHook('onClose', async () => dns[Symbol.asyncDispose]())
       this.#nacos = await openNacos(app, { ...this.#options, ...options })
     } catch (error) {

@@ -15,7 +15,7 @@ import type { NacosGrpc } from '../fronts/nacos/grpc/index.ts'
 
 export interface DnsParts extends Pick<
   DnsOptions,
-  'operationsOf' | 'consul' | 'readiness' | 'metrics' | 'clock' | 'random' | 'log'
+  'operationsOf' | 'consul' | 'readiness' | 'metrics' | 'clock' | 'random' | 'log' | 'workingMemory'
 > {
   readonly config: Config
   readonly access: AccessFile | undefined

@@ -20,6 +20,7 @@ import {
   parseHost,
   subsetOf,
   TYPES,
+  type CacheMemory,
   type EncodedRecord,
   type RecordSet,
   type Tiers,
@@ -42,6 +43,7 @@ export interface AuthorityOptions extends NodeNameOptions {
   readonly rootName: string
   readonly clock: Clock
   readonly random: Random
+  readonly workingMemory?: CacheMemory
 }
 
 interface Domain {
@@ -79,8 +81,8 @@ export class Authority {
     this.#domains = [...new Set([...domains, rootName])]
       .map((name) => domainOf(name, options))
       .sort((a, b) => b.labels.length - a.labels.length)
-    this.#services = new ServiceRecords(options)
-    this.#machines = new MachineNames(ttl)
+    this.#services = new ServiceRecords(options, options.workingMemory)
+    this.#machines = new MachineNames(ttl, options.workingMemory)
     this.#reverse = { domain: domains[0] ?? '', ttl, machines: this.#machines }
     this.#hostNames = new HostNames({
       ...options,

@@ -18,6 +18,8 @@ import {
   hostRecord,
   NO_RECORDS,
   parseHost,
+  type CacheMemory,
+  type RecordCache,
   type DnsHost,
   type RecordSet,
 } from './records.ts'
@@ -40,9 +42,10 @@ const END_OF_ADDRESS = /^\d{1,3}(?:\.\d{1,3}){0,2}$/
 
 export class MachineNames {
   readonly #ttl: number
-  readonly #cache = createRecordCache()
+  readonly #cache: RecordCache
 
-  constructor(ttl: number) {
+  constructor(ttl: number, memory?: CacheMemory) {
+    this.#cache = createRecordCache(memory)
     this.#ttl = ttl
   }
 

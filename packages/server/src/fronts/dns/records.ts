@@ -7,7 +7,7 @@
 import { isIP } from 'node:net'
 import { encode, type Answer } from 'dns-packet'
 import ipaddr from 'ipaddr.js'
-import type { Random } from '@rollcall/runtime'
+import { holderOf, type MemoryHolder, type Random } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
 import type { ShownInstance } from '../../operations/index.ts'
 
@@ -27,6 +27,11 @@ export interface Cached {
 }
 
 export type RecordCache = LRUCache<string, Cached>
+
+/** The node's budget, which counts the caches and shrinks them when memory is short. */
+export interface CacheMemory {
+  add(part: 'cachedAnswers', holder: MemoryHolder): void
+}
 
 export const TYPES = {
   a: 1,
@@ -157,10 +162,19 @@ export function encodeRecord(record: Answer): EncodedRecord {
 }
 
 /** Creates a cache of records, each encoded for one revision of its source. */
-export function createRecordCache(): RecordCache {
-  return new LRUCache({
+export function createRecordCache(memory: CacheMemory | undefined): RecordCache {
+  const cache: RecordCache = new LRUCache({
     maxSize: CACHE_MAX_BYTES,
     sizeCalculation: ({ records, local = [] }, id) =>
       ENTRY_BYTES + id.length + RECORD_BYTES * (countOf(records) + local.length),
   })
+  const release = (bytes: number): void => {
+    const keptBytes = Math.max(0, cache.calculatedSize - bytes)
+    while (cache.calculatedSize > keptBytes) cache.pop()
+  }
+  memory?.add(
+    'cachedAnswers',
+    holderOf(() => cache.calculatedSize, release),
+  )
+  return cache
 }

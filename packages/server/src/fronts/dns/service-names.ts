@@ -18,7 +18,8 @@ import { fixedInstance } from '../shared/answers/present-instance.ts'
 import { StillBuilding } from './building.ts'
 import { createEndpoints, type EndpointOf } from './endpoints.ts'
 import { readingsOf, type Name, type ServiceLabels } from './names.ts'
-import { createRecordCache, NO_RECORDS, type Cached, type RecordSet } from './records.ts'
+import { createRecordCache, NO_RECORDS } from './records.ts'
+import type { Cached, CacheMemory, RecordCache, RecordSet } from './records.ts'
 import { serviceRecords, UNUSABLE, type Selection } from './service-records.ts'
 
 /** Records that took longer to build are kept for a multiple of that time, however often their service changes. */
@@ -60,10 +61,14 @@ type Built = Pick<Cached, 'records' | 'local'>
 export class ServiceRecords {
   readonly #endpointOf: EndpointOf
   readonly #clock: Clock
-  readonly #cache = createRecordCache()
+  readonly #cache: RecordCache
   readonly #building = new Map<string, Promise<unknown>>()
 
-  constructor({ ttl, clock }: { readonly ttl: number; readonly clock: Clock }) {
+  constructor(
+    { ttl, clock }: { readonly ttl: number; readonly clock: Clock },
+    memory?: CacheMemory,
+  ) {
+    this.#cache = createRecordCache(memory)
     this.#clock = clock
     this.#endpointOf = createEndpoints(ttl)
   }
