@@ -96,6 +96,9 @@ test.for(['small', 'large'] as const)(
       expect(risks.map(({ check }) => check)).toContain('memory')
       expect(await metric(url, 'rollcall_memory_live_bytes')).toBeGreaterThan(100 * 1_024 ** 2)
       expect((await register(url, 'after')).status).toBe(201)
+      const lease = { method: 'POST', body: { ttlMs: 60_000 } } as const
+      const { id } = await callJson<{ id: number }>(`${url}${API_BASE}/leases`, lease)
+      expect((await put(url, `workers/a?lease=${id}`)).status).toBe(200)
       const heartbeat = `${instanceUrl(url, 'web', 'before')}/heartbeat`
       expect((await call(heartbeat, { method: 'POST' })).status).toBe(204)
       expect((await call(`${url}${API_BASE}/backup`)).text.slice(-200)).toContain('"end":true')

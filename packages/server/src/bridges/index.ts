@@ -44,11 +44,8 @@ export { hasEarlierRelease } from './releases.ts'
 export { ConnectedInstances, type ConnectedRequest } from './connected/connected-instances.ts'
 export type { Heap } from './memory/live-memory.ts'
 export { GROWTHS, type GrowthKind } from './memory/marks.ts'
-export {
-  describeMemory,
-  mebibytes,
-  MemoryRoom,
-  type MemoryRoomOptions,
-} from './memory/memory-room.ts'
+export { mebibytes } from './memory/describe-memory.ts'
+export type { KeyGrowth } from './memory/key-reserve.ts'
+export { MemoryRoom, type MemoryRoomOptions, type ReserveClaim } from './memory/memory-room.ts'
 export { WORKING_PARTS, WorkingMemory } from './memory/working-memory.ts'
 export { Shortfalls } from './shortfalls.ts'

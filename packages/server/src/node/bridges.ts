@@ -5,7 +5,6 @@
  */
 
 import { hostname } from 'node:os'
-import { getHeapStatistics } from 'node:v8'
 import { Prober, systemLookup } from '@rollcall/checks'
 import { together, within, type Actor } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
@@ -35,7 +34,7 @@ import type { InstancePlane } from '../instances/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import type { CallRule } from '../security/index.ts'
 import { followCallRule, createResolver } from './calls.ts'
-import { createMemoryRoom, OWN_HEAP } from './memory.ts'
+import { createMemoryRoom, machineLimitOf, OWN_HEAP, ownMemoryFacts } from './memory.ts'
 import { openFilesMax } from './open-files.ts'
 import { createSentinel, type SentinelParts } from './sentinel.ts'
 
@@ -95,8 +94,8 @@ export function createBridges(options: BridgesOptions): Bridges {
   const shares = new NodeShares({ ...parts, node: config.id, nodes: callers })
   const calls = createSentinel({ ...options, nodes: callers, shares, rule })
   const sentinel = calls.directory
-  const heapBytes = getHeapStatistics().heap_size_limit
-  const limits = new Limits({ ...parts, ofNode: { ...config.limits, heapBytes } })
+  const memoryBytes = parts.workingMemory.limitBytes
+  const limits = new Limits({ ...parts, ofNode: { ...config.limits, memoryBytes } })
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel, limits })
   const resolver = createResolver(config.dnsResolver)
   const { sightings } = machines
@@ -108,7 +107,12 @@ export function createBridges(options: BridgesOptions): Bridges {
     usesMax: config.limits.consumersMax,
   })
   const connected = new ConnectedInstances(parts)
-  const memory = createMemoryRoom({ ...parts, heap: OWN_HEAP })
+  const memory = createMemoryRoom({
+    ...parts,
+    heap: OWN_HEAP,
+    machineLimitBytes: machineLimitOf(ownMemoryFacts(config)),
+    instanceCounts: limits.instances,
+  })
   const actors = [machines, calls.all, coordinator, persistent, consul, resolver, consumers]
   return {
     presence: machines,

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { DISCOVERY_SERVICE, type Diagnosis } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { ConsulBridge } from '../bridges/consul/index.ts'
-import { describeMemory, type MemoryRoom } from '../bridges/index.ts'
+import type { MemoryRoom } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import { needsRepair } from '../engines/etcd/member/version-check.ts'
@@ -59,7 +59,7 @@ export interface ClusterParts {
   readonly cluster: ClusterView
   readonly catalog: Pick<Catalog, 'status'>
   readonly consul: Pick<ConsulBridge, 'endlessSessions'>
-  readonly memory: Pick<MemoryRoom, 'fullest'>
+  readonly memory: Pick<MemoryRoom, 'fullest' | 'describe'>
   /** The audit log and the scheduled backups. */
   readonly records: { readonly probes: readonly Probe[] }
   /** Set if the catalog is in a cluster of members. */
@@ -141,7 +141,7 @@ function findInCluster(
   const hasPeers = hasOthers || members.some(({ isStopped }) => isStopped)
   return {
     access: differentAccessRisks(ofNodes(instances, ({ metadata }) => publishedAccess(metadata))),
-    memory: memory.fullest.level === 'ok' ? [] : [describeMemory(memory.fullest)],
+    memory: memory.fullest.level === 'ok' ? [] : [memory.describe()],
     catalog: catalogRisks({ status, hasOthers }),
     ...(status.engine === 'etcd' && {
       etcd: [

@@ -31,27 +31,31 @@ const OLD_SHARE = 0.9
 const MACHINE_SHARE = { alone: 2 / 3, withMember: 1 / 2 } as const
 
 /** Returns the bytes that objects and buffers may take together. */
-export function memoryLimitOf({
-  heapBytes,
-  options,
-  machineBytes,
-  hasMember,
-}: MemoryFacts): number {
+export function memoryLimitOf(facts: MemoryFacts): number {
+  const { heapBytes, options } = facts
   const dashed = options.replaceAll('_', '-')
   const given = [...dashed.matchAll(/--max-old-space-size=(\d+)/g)].at(-1)?.[1]
   const oldBytes = Number(given ?? 0) * MIB || OLD_SHARE * heapBytes
-  const share = hasMember ? MACHINE_SHARE.withMember : MACHINE_SHARE.alone
-  return Math.floor(Math.min(oldBytes, share * machineBytes))
+  return Math.floor(Math.min(oldBytes, machineLimitOf(facts)))
 }
 
-export function ownMemoryLimit({ raft }: Pick<Config, 'raft'>): number {
-  return memoryLimitOf({
+/** Returns the node's share of its container or machine. */
+export function machineLimitOf({ machineBytes, hasMember }: MemoryFacts): number {
+  return machineBytes * (hasMember ? MACHINE_SHARE.withMember : MACHINE_SHARE.alone)
+}
+
+export function ownMemoryLimit(config: Pick<Config, 'raft'>): number {
+  return memoryLimitOf(ownMemoryFacts(config))
+}
+
+export function ownMemoryFacts({ raft }: Pick<Config, 'raft'>): MemoryFacts {
+  return {
     heapBytes: getHeapStatistics().heap_size_limit,
     options: [process.env['NODE_OPTIONS'], ...process.execArgv].join(' '),
     // Without a limit, it is undefined, 0 or 2^64, depending on the release of Node.js.
     machineBytes: Math.min(process.constrainedMemory() || Number.POSITIVE_INFINITY, totalmem()),
     hasMember: raft !== undefined,
-  })
+  }
 }
 
 export const OWN_HEAP: Heap = {

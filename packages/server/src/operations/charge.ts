@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Account, Growth, GrowthKind } from '../bridges/index.ts'
+import type { Account, Growth, GrowthKind, ReserveClaim } from '../bridges/index.ts'
 import { RECORD_BYTES } from '../catalog/index.ts'
 import type { Caller, Need } from '../security/index.ts'
 import { FREE, REMOVAL, type Cost } from './costs.ts'
@@ -15,6 +15,8 @@ export interface Charge {
   readonly accounts: readonly Account[]
   readonly cost: Cost
   readonly growth: GrowthKind | undefined
+  /** Only a full node calls it. */
+  readonly claimOf: () => ReserveClaim | undefined
   /** The rights that the call has needed. */
   readonly needs: readonly Need[]
 }
@@ -39,13 +41,26 @@ const BYTES_OF: Readonly<Partial<Record<Need['area'], keyof Growth>>> = {
 const begun = new WeakMap<Caller, 'writing' | 'removing'>()
 
 /** Makes the call if it fits. Its growth stays reserved until the plane counts it. */
-export function charged({ limits, memory }: Planes, charge: Charge, run: () => unknown): unknown {
+export function charged(planes: Planes, charge: Charge, run: () => unknown): unknown {
   const { caller, cost } = charge
   if (cost === FREE) return run()
   if (cost === REMOVAL) begun.set(caller, 'removing')
+  if (begun.get(caller) === 'removing') return run()
+  const finish = charge.growth && planes.memory.check(charge.growth, charge.claimOf)
+  if (!finish) return withinLimits(planes, charge, run)
+  let result: unknown
+  try {
+    result = withinLimits(planes, charge, run)
+    return result
+  } finally {
+    if (result instanceof Promise) result.then(finish, finish)
+    else finish()
+  }
+}
+
+function withinLimits({ limits }: Planes, charge: Charge, run: () => unknown): unknown {
+  const { caller, cost } = charge
   const stage = begun.get(caller)
-  if (stage === 'removing') return run()
-  if (charge.growth) memory.check(charge.growth)
   const shares = sharesOf(charge)
   const nowMs = limits.nowMs()
   for (const { account, growth } of shares) {

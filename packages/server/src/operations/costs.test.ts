@@ -93,7 +93,7 @@ test.for<readonly [string, readonly KeyStep[], unknown, string | undefined]>([
   ['a repeated acquire', [acquire('a', 'v')], 'free', undefined],
   ['an acquire with another value', [acquire('a', 'vv')], keys(1, { a: 1 }), undefined],
   ['a takeover', [acquire('a', 'v', 'next')], keys(1, { a: 0 }), undefined],
-  ['a new lock', [acquire('b', 'v')], keys(1, { b: SIZE }), 'leases'],
+  ['a new lock', [acquire('b', 'v')], keys(1, { b: SIZE }), 'data'],
   ['the longest lock', [acquire('a', 'v'.repeat(1_024))], keys(1, { a: 1_023 }), undefined],
   ['a value that is no lock', [acquire('a', 'v'.repeat(1_025))], keys(1, { a: 1_024 }), 'data'],
   [

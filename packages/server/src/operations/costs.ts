@@ -155,19 +155,16 @@ export function costOfCount(writes: number): Cost {
 
 export const growthOfLease = (): GrowthKind => 'leases'
 
-/** Steps that only take and release locks are no data, and a takeover of an existing key is no growth. */
+/** Taking over an existing lock is no growth, even if the next holder has a longer name. */
 export function growthOfSteps(
   { catalog }: Planes,
   steps: readonly KeyStep[],
 ): GrowthKind | undefined {
-  let growth: GrowthKind | undefined
-  for (const step of steps) {
-    if (step.kind === 'put') return 'data'
-    if (step.kind !== 'acquire') continue
-    if (step.value.length > LOCK_VALUE_BYTES) return 'data'
-    if (catalog.keySizes.of(step.key) === 0) growth = 'leases'
-  }
-  return growth
+  const grows = (step: KeyStep): boolean =>
+    step.kind === 'acquire'
+      ? step.value.length > LOCK_VALUE_BYTES || catalog.keySizes.of(step.key) === 0
+      : step.kind === 'put'
+  return steps.some(grows) ? 'data' : undefined
 }
 
 function costOfKeys({ catalog: { keySizes } }: Planes, all: readonly KeyWrite[]): Cost {

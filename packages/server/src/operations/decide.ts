@@ -5,8 +5,8 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import type { Account, GrowthKind } from '../bridges/index.ts'
-import { describeNeed, type Caller, type Need } from '../security/index.ts'
+import type { Account, GrowthKind, ReserveClaim } from '../bridges/index.ts'
+import { describeNeed, principalsOf, type Caller, type Need } from '../security/index.ts'
 import { charged } from './charge.ts'
 import type { Cost } from './costs.ts'
 import type { Planes } from './planes.ts'
@@ -36,7 +36,8 @@ export function decide(call: Call, args: readonly unknown[]): unknown {
   const needs = (isList(needed) ? needed : [needed]).map((one) => needOf(row, one))
   const cost = row.cost(planes, ...args)
   const growth = growthOf(call, cost, args)
-  return charged(planes, { caller, accounts, cost, growth, needs }, () => make(call, args))
+  const claimOf = (): ReserveClaim | undefined => reserveClaimOf(call, cost, args)
+  return charged(planes, { caller, accounts, cost, growth, claimOf, needs }, () => make(call, args))
 }
 
 function make(call: Call, args: readonly unknown[]): unknown {
@@ -64,6 +65,17 @@ function growthOf(
   if (row.growth) return row.growth(planes, ...args)
   if (row.area === 'services' || cost.instances !== undefined) return 'instances'
   return row.area === 'coordination' ? 'leases' : 'data'
+}
+
+function reserveClaimOf(
+  { planes, caller, row }: Call,
+  { adds }: Cost,
+  args: readonly unknown[],
+): ReserveClaim | undefined {
+  const keys = row.smallWrites?.(planes, ...args)
+  if (keys) return { kind: 'keys', principal: caller.principal, keys }
+  if (adds?.leases ?? adds?.sessions) return { kind: 'holder', principals: principalsOf(caller) }
+  return row.area === 'coordination' ? { kind: 'coordination' } : undefined
 }
 
 /** A write of keys that is no larger than what it replaces does not grow. */

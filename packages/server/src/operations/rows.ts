@@ -9,6 +9,7 @@ import type { GrowthKind } from '../bridges/index.ts'
 import type { AuditSubject, Caller, Need } from '../security/index.ts'
 import { ONE_WRITE, REMOVAL, type Cost } from './costs.ts'
 import type { Planes } from './planes.ts'
+import type { SmallWrites } from './small-writes.ts'
 
 /** A right that a call needs: a name, or a need that has the area and level of the row by default. */
 export type RowNeed = string | (Partial<Need> & Pick<Need, 'name'>)
@@ -56,6 +57,8 @@ interface Details<Args extends readonly unknown[], Result> {
   readonly cost?: (planes: Planes, ...args: Args) => Cost
   /** What a call with a cost adds to the memory. The default is `growthOf` in `decide.ts`. */
   readonly growth?: (planes: Planes, ...args: Args) => GrowthKind | undefined
+  /** The keys for which a full node may use its reserve. */
+  readonly smallWrites?: (planes: Planes, ...args: Args) => SmallWrites
 }
 
 /** What the table says about one method. */

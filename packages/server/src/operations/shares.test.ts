@@ -202,7 +202,7 @@ const LOOPS = {
     passed: 8,
   },
   coordinationBytes: {
-    limits: { heapBytes: 4 * 3_000 },
+    limits: { memoryBytes: 4 * 3_000 },
     async ask(t, team, at) {
       const { id: lease } = (await t.call('POST ~/leases', { ttlMs: 600_000 }, team)).body
       return t.call(`POST ~/locks/${team}${at}/acquire`, { owner: 'a', lease }, team)
@@ -210,7 +210,7 @@ const LOOPS = {
     passed: 5,
   },
   resourceBytes: {
-    limits: { heapBytes: 4 * 3_000 },
+    limits: { memoryBytes: 4 * 3_000 },
     async ask(t, team, at) {
       await t.settled(
         t.catalog.catalog.namespaces.create('', { name: team, kind: 'leaf' }).catch(() => true),
@@ -268,7 +268,7 @@ inLongRun(test)('a group of instances grows only within the share of shards', as
 })
 
 test('only a checkpoint that grows needs room, and searches have a share while they run', async () => {
-  await using t = await setUp({ limits: { heapBytes: 4 * 2_000 } })
+  await using t = await setUp({ limits: { memoryBytes: 4 * 2_000 } })
   const { groups } = t.catalog.catalog
   await using _coordinator = start(t.coordinator)
   await t.call('PUT ~/groups/pay', { source: { count: 1 }, debounceMs: 0, graceMs: 0 })

@@ -65,5 +65,5 @@ export const NODE_LIMITS = {
   instancesMax: 2_000_000,
   persistentMax: 100,
   watchersMax: 1_000,
-  heapBytes: 2 ** 30,
+  memoryBytes: 2 ** 30,
 }

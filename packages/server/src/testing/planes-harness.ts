@@ -21,6 +21,7 @@ import {
   Shortfalls,
   type LimitsOptions,
   type MemoryRoom,
+  type MemoryRoomOptions,
   type PersistentInstances,
   type PersistentOptions,
   type Resolve,
@@ -31,7 +32,7 @@ import { NODE_LIMITS } from './access.ts'
 import { SentinelHistories, type HistorySettings } from '../bridges/index.ts'
 import { gaugeLimits } from '../node/gauges.ts'
 import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
-import type { InstancePlane, PlaneLimits } from '../instances/index.ts'
+import type { PlaneLimits } from '../instances/index.ts'
 import { Audit, type AuditWriter } from '../security/index.ts'
 import { TokenUses, type Caller } from '../security/index.ts'
 import { createMetrics, type NodeMetrics } from '../telemetry/index.ts'
@@ -55,7 +56,9 @@ export interface PlanesSetUp extends Pick<PlaneSetUp, 'node' | 'zone' | 'sites'>
   /** The resolver of the node. By default, it has none. */
   readonly resolve?: Resolve
   /** Returns the guard of the memory. By default, the node has enough. */
-  readonly memoryOf?: (parts: { instances: InstancePlane; catalog: Catalog }) => MemoryRoom
+  readonly memoryOf?: (
+    parts: Pick<MemoryRoomOptions, 'instances' | 'instanceCounts' | 'catalog'>,
+  ) => MemoryRoom
   /** Returns the served catalog. By default, the catalog of the harness. */
   readonly catalogOf?: (harness: CatalogHarness) => Promise<Catalog>
   /** The source of charts, which have the clock of the catalog. By default, there is none. */
@@ -83,7 +86,7 @@ export interface PlanesHarness extends PlaneHarness, AsyncDisposable {
   readonly sentinel: SentinelDirectory
 }
 
-const ENOUGH_MEMORY: Planes['memory'] = { refuses: () => false, check() {} }
+const ENOUGH_MEMORY: Planes['memory'] = { refuses: () => false, check: () => undefined }
 
 const REPORTS = { reportTtlMs: 1_800_000, registers: true }
 
@@ -113,7 +116,11 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
     ofNode: { ...NODE_LIMITS, ...limits },
   })
   gaugeLimits(metrics, ofPrincipals)
-  memory = setUp.memoryOf?.({ instances: plane, catalog: served })
+  memory = setUp.memoryOf?.({
+    instances: plane,
+    instanceCounts: ofPrincipals.instances,
+    catalog: served,
+  })
   const coordinator = new GroupCoordinator({
     node: plane.place.node,
     instances: plane,

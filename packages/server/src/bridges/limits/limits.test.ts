@@ -211,7 +211,7 @@ test.each([
 
 test('absent checkpoints must leave a fifth of the coordination bytes of each writer', async () => {
   await using t = await setUp({})
-  const fourFifths = Math.floor(Math.floor(OF_NODE.heapBytes / 4) * 0.8)
+  const fourFifths = Math.floor(Math.floor(OF_NODE.memoryBytes / 4) * 0.8)
   t.catalog.usage.ledger('coordinationBytes').add('pay-locks', fourFifths + 7)
   t.reload({ pay: { watchers: 1 }, shop: { watchers: 1 } })
   const spare = ['pay', 'shop', 'free'].map((name) => t.limits.spareCoordinationBytes(name))

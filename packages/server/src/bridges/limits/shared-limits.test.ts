@@ -11,8 +11,8 @@ test.each([
   expect(shareOf(max, usedByOthers)).toBe(share)
 })
 
-test('shares follow from the limits of the node and from its heap', () => {
-  const node = { instancesMax: 20, watchersMax: 10, persistentMax: 30, heapBytes: 4_002 }
+test('shares follow from the limits of the node and from its memory', () => {
+  const node = { instancesMax: 20, watchersMax: 10, persistentMax: 30, memoryBytes: 4_002 }
   expect(sharedLimitsOf(node)).toEqual({
     instances: { max: 20 },
     watchers: { max: 10 },

@@ -13,7 +13,8 @@ export interface NodeLimits {
   readonly instancesMax: number
   readonly persistentMax: number
   readonly watchersMax: number
-  readonly heapBytes: number
+  /** The memory limit, which is less than the heap in a small container. */
+  readonly memoryBytes: number
 }
 
 export type SharedLimit =
@@ -39,10 +40,10 @@ export const STOCK_AREAS = {
 } as const satisfies Record<string, Area>
 
 const LEASES_EACH = 200_000
-const HEAP_RATIO = 0.25
+const MEMORY_RATIO = 0.25
 
 export function sharedLimitsOf(node: NodeLimits): Readonly<Record<ShareName, SharedLimit>> {
-  const ofHeap = { each: Math.floor(node.heapBytes * HEAP_RATIO) }
+  const ofMemory = { each: Math.floor(node.memoryBytes * MEMORY_RATIO) }
   return {
     instances: { max: node.instancesMax },
     watchers: { max: node.watchersMax },
@@ -51,8 +52,8 @@ export function sharedLimitsOf(node: NodeLimits): Readonly<Record<ShareName, Sha
     leases: { each: LEASES_EACH },
     groups: { max: GROUP_LIMITS.groups },
     shards: { max: GROUP_LIMITS.totalShards },
-    coordinationBytes: ofHeap,
-    resourceBytes: ofHeap,
+    coordinationBytes: ofMemory,
+    resourceBytes: ofMemory,
     sentinelApps: { max: SENTINEL_RULE_LIMITS.apps },
     sentinelBytes: { max: SENTINEL_RULE_LIMITS.totalBytes },
     searches: { each: shareOf(SEARCH_LIMITS.waiting, 0) },

@@ -48,6 +48,8 @@ export class LiveMemory {
   /** Until when a running collection is awaited. */
   #busyUntilMs = 0
   #restedAtMs = 0
+  #startedAtMs = 0
+  #measuredAtMs = 0
 
   constructor(heap: Heap, working: WorkingMemory, clock: Pick<Clock, 'monotonicMs'>) {
     this.#heap = heap
@@ -64,6 +66,11 @@ export class LiveMemory {
   get storedBytes(): number {
     const { storedBytes } = this.#sizes.liveBytes > 0 ? this.#sizes : this.#current()
     return Math.max(0, storedBytes)
+  }
+
+  /** When the last finished collection started. What was freed later may still be counted. */
+  get measuredAtMs(): number {
+    return this.#measuredAtMs
   }
 
   get level(): Level {
@@ -125,11 +132,15 @@ export class LiveMemory {
     if (event === 'started') {
       const nowMs = this.#clock.monotonicMs()
       // V8 reports several steps of one collection as its start.
-      if (nowMs >= this.#busyUntilMs) this.#working.resetPeak()
+      if (nowMs >= this.#busyUntilMs) {
+        this.#working.resetPeak()
+        this.#startedAtMs = nowMs
+      }
       this.#busyUntilMs = nowMs + REST_MAX_MS
       return
     }
     this.#busyUntilMs = 0
+    this.#measuredAtMs = this.#startedAtMs
     // Working memory that was freed during the collection may have survived it.
     this.#least = this.#current(this.#working.peakBytes)
   }

@@ -9,6 +9,17 @@ import { WorkingMemory } from './working-memory.ts'
 
 const MIB = 1_024 ** 2
 
+const NO_CONTENTS = {
+  keys: 0,
+  keyBytes: 0,
+  largeValueBytes: 0,
+  historyBytes: 0,
+  resourceBytes: 0,
+  sentinelBytes: 0,
+  holders: 0,
+  coordinationBytes: 0,
+}
+
 interface Other {
   readonly state: 'alive' | 'lost' | 'removed'
   readonly isStopped?: boolean
@@ -21,10 +32,18 @@ const running = (limitMib: number, memoryFull?: string): Other => ({
 })
 
 /** A node with a limit of 100 MiB. */
-function setUp({ isShared = true } = {}) {
+function setUp({ isShared = true, machineMib = 100 } = {}) {
   const [heap, clock, { log, lines }] = [new FakeHeap(), new FakeClock(), recordingLog()]
   const others = new Map<string, Other>()
   const workingMemory = new WorkingMemory(100 * MIB)
+  // Without room in the reserves, each mark refuses its kind.
+  const contents = { ...NO_CONTENTS, holders: 10_000 }
+  const usage = {
+    isReloading: false,
+    isBehind: false,
+    contents: () => contents,
+    holdersOf: (principal: string) => (principal === 'leaking' ? contents.holders : 0),
+  }
   const room = new MemoryRoom({
     heap,
     workingMemory,
@@ -32,7 +51,9 @@ function setUp({ isShared = true } = {}) {
       place: { node: 'n1', env: 'default', zone: 'z1', sites: 'all' },
       metadataOfNode: (node) => others.get(node)?.metadata ?? {},
     },
-    catalog: { isShared },
+    machineLimitBytes: machineMib * MIB,
+    instanceCounts: { total: 0 },
+    catalog: { isShared, usage },
     cluster: { members: () => [...others].map(([id, other]) => ({ id, ...other })) },
     onRefusal: () => {},
     clock,
@@ -49,7 +70,7 @@ function setUp({ isShared = true } = {}) {
     return refusedAfter(3_000)
   }
   const parts = { heap, room, workingMemory, others, lines, announced, refusedAfter, refusedAt }
-  return Object.assign(start(room), parts)
+  return Object.assign(start(room), parts, { contents, usage })
 }
 
 test('warns first, and then refuses data, leases and instances in this order', async () => {
@@ -200,6 +221,96 @@ test('a restore must fit beside what is live, on the smallest node', async () =>
   await t.refusedAt(20)
   await expect(t.room.checkRestore(65 * MIB)).rejects.toMatchObject({
     code: 'engine_full',
+    message: expect.stringMatching(/content; give the nodes more memory\.$/),
     details: { reason: 'memory', node: 'n2', neededBytes: 65 * MIB, freeBytes: 48 * MIB },
   })
+})
+
+test('the refusal of a restore advises deleting if that would make room', async () => {
+  await using t = setUp()
+  await t.refusedAt(35)
+  Object.assign(t.contents, { keyBytes: 10 * MIB, resourceBytes: 5 * MIB })
+  await expect(t.room.checkRestore(65 * MIB)).rejects.toThrow('delete keys or resources first')
+})
+
+test('leases and locks are refused only once they have used up their reserves', async () => {
+  await using t = setUp()
+  const holderOf = (principal: string) => () =>
+    t.room.check('leases', () => ({ kind: 'holder', principals: ['other', principal] }))
+  const lock = () => t.room.check('leases', () => ({ kind: 'coordination' }))
+  Object.assign(t.contents, { holders: 4_095, coordinationBytes: 4 * MIB - 1 })
+  expect(await t.refusedAt(90)).toEqual(['data', 'instances'])
+  expect(holderOf('leaking')).not.toThrow()
+
+  t.contents.holders += 1
+  expect(t.room.refuses('leases')).toBe(true)
+  expect(holderOf('leaking')).toThrow('new leases, sessions or locks')
+  expect(holderOf('modest')).not.toThrow()
+  expect(lock).not.toThrow()
+
+  Object.assign(t.contents, { holders: 0, coordinationBytes: 4 * MIB })
+  expect(t.room.refuses('leases')).toBe(true)
+  expect(lock).toThrow('new leases, sessions or locks')
+})
+
+test('the nodes of a catalog divide the reserve for keys, which a recovery refills', async () => {
+  await using t = setUp()
+  const write = (name: string) => () => {
+    const keys = [{ name, bytes: MIB, currentBytes: () => 0 }]
+    return t.room.check('data', () => ({ kind: 'keys', principal: 'pay', keys }))
+  }
+  t.others.set('n2', running(100))
+  await t.refusedAt(55)
+  expect(write('a')).not.toThrow()
+  await t.refusedAt(70)
+  expect(write('b')).toThrow('new keys')
+  t.others.clear()
+  await t.refusedAt(20)
+  await t.refusedAt(55)
+  for (const name of ['b', 'c']) expect(write(name)).not.toThrow()
+  expect(write('d')).toThrow('new keys')
+})
+
+test.for([
+  [1_000, ['data']],
+  [130, ['data', 'leases']],
+  [100, ['data', 'leases', 'instances']],
+] as const)(
+  'large values stop leases and instances only if they fill a machine of %d MiB',
+  async ([machineMib, refused]) => {
+    await using t = setUp({ machineMib })
+    t.contents.largeValueBytes = 70 * MIB
+    expect(await t.refusedAt(90)).toEqual(refused)
+    expect(await t.refusedAt(146)).toContain('instances')
+  },
+)
+
+test('large values that were deleted do not count as heap until they are collected', async () => {
+  await using t = setUp({ machineMib: 1_000 })
+  t.contents.largeValueBytes = 70 * MIB
+  await t.refusedAt(90)
+  t.contents.largeValueBytes = 0
+  t.heap.garbageBytes = 70 * MIB
+  expect(await t.refusedAt(20)).toEqual([])
+  expect(t.announced).toEqual(['data', undefined])
+})
+
+test('a second view of the catalog does not make the node full', async () => {
+  await using t = setUp()
+  await t.refusedAt(48)
+  t.usage.isReloading = true
+  expect(await t.refusedAt(78)).toEqual([])
+  t.usage.isReloading = false
+  t.heap.garbageBytes = 30 * MIB
+  await t.refusedAt(48)
+  expect(t.announced).toEqual([])
+  expect(await t.refusedAt(51)).toEqual(['data'])
+})
+
+test('a node that is still full after it has loaded a new view announces that', async () => {
+  await using t = setUp()
+  t.usage.isReloading = true
+  await t.refusedAt(55)
+  t.usage.isReloading = false
+  expect(await t.refusedAt(55)).toEqual(['data'])
 })

@@ -10,8 +10,11 @@ import { RegistryError } from '@rollcall/protocol'
 import { Listeners, type Actor, type ClockAndLog } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import type { InstancePlane, MemberStatus } from '../../instances/index.ts'
+import { describeMemory, HOLDER_BYTES, mebibytes, type NodeMemory } from './describe-memory.ts'
+import { KeyReserve, type KeyGrowth } from './key-reserve.ts'
 import { LiveMemory, type Heap } from './live-memory.ts'
-import { GROWTHS, MARKS, reaches, RESTORE_MARK, type GrowthKind, type Level } from './marks.ts'
+import { GROWTHS, MARKS, reaches, RESTORE_MARK, type GrowthKind } from './marks.ts'
+import { OwnLevel } from './own-level.ts'
 import type { WorkingMemory } from './working-memory.ts'
 
 type Member = Pick<MemberStatus, 'id' | 'state'> & { readonly isStopped?: boolean | undefined }
@@ -20,31 +23,43 @@ export interface MemoryRoomOptions extends ClockAndLog {
   readonly heap: Heap
   /** Has the limit of this node. */
   readonly workingMemory: WorkingMemory
+  /** The node's share of its container or machine, which may be more than its heap. Default: its limit. */
+  readonly machineLimitBytes?: number
   readonly instances: Pick<InstancePlane, 'place' | 'metadataOfNode'>
-  readonly catalog: Pick<Catalog, 'isShared'>
+  readonly instanceCounts: { readonly total: number }
+  readonly catalog: Pick<Catalog, 'isShared'> & {
+    readonly usage: Pick<Catalog['usage'], 'contents' | 'holdersOf' | 'isReloading' | 'isBehind'>
+  }
   readonly cluster: { members(): readonly Member[] }
   readonly onRefusal: (growth: GrowthKind) => void
 }
 
-export interface NodeMemory {
-  readonly node: string
-  readonly limitBytes: number
-  readonly level: Level
-}
+/** What decides whether a call may use a reserve of a full node. */
+export type ReserveClaim =
+  | { readonly kind: 'keys'; readonly principal: string; readonly keys: readonly KeyGrowth[] }
+  /** A new lease or session. */
+  | { readonly kind: 'holder'; readonly principals: readonly string[] }
+  /** A write of a lock, an election or a worker group. */
+  | { readonly kind: 'coordination' }
 
 const LOOK_EVERY_MS = 100
-const MIB = 1_024 ** 2
 
-const REFUSED: Readonly<Record<GrowthKind, string>> = {
-  data: 'new keys and resources',
-  leases: 'new keys, resources, leases, sessions and locks',
-  instances: 'new instances and all other growth',
-}
+/** Shares of the limit that remain available above the marks. */
+const RESERVES = {
+  /** For the small writes of all nodes together. */
+  keys: 0.05,
+  holders: 0.04,
+  /** For each principal, even if others have used up the reserve for holders. */
+  ownHolders: 0.004,
+  coordination: 0.04,
+} as const
 
 export class MemoryRoom implements Actor {
   readonly metadataChanges = new Listeners()
   readonly #options: MemoryRoomOptions
   readonly #live: LiveMemory
+  readonly #level: OwnLevel
+  #keyReserve: KeyReserve
   /** The limits of the other members, also of those that are down. */
   #limits = new Map<string, number>()
   #fullest: NodeMemory
@@ -55,6 +70,8 @@ export class MemoryRoom implements Actor {
     const { limitBytes } = workingMemory
     this.#options = options
     this.#live = new LiveMemory(heap, workingMemory, clock)
+    this.#keyReserve = new KeyReserve(options.catalog.usage)
+    this.#level = new OwnLevel(this.#live, clock)
     this.#own = { node: instances.place.node, limitBytes, level: 'ok' }
     this.#fullest = this.#own
   }
@@ -83,17 +100,43 @@ export class MemoryRoom implements Actor {
     return { memoryLimit: String(limitBytes), ...(isOwn && { memoryFull: level }) }
   }
 
+  /** Whether the node refuses some growth of this kind. */
   refuses(growth: GrowthKind): boolean {
-    return reaches(this.#fullest.level, growth)
+    if (!reaches(this.#fullest.level, growth)) return false
+    if (growth !== 'leases') return true
+    return !this.#hasRoomForHolder([]) || !this.#hasRoomForCoordination()
   }
 
-  /** Throws `engine_full` if a node has no memory for it. */
-  check(growth: GrowthKind): void {
-    if (!this.refuses(growth)) return
-    this.#options.onRefusal(growth)
+  /**
+   * Throws `engine_full` if a node has no memory for the growth, and no reserve covers it. If the
+   * result is a function, call it when the write has ended.
+   */
+  check(growth: GrowthKind, claimOf?: () => ReserveClaim | undefined): (() => void) | undefined {
+    if (!reaches(this.#fullest.level, growth)) return undefined
     const { node, limitBytes } = this.#fullest
+    const claim = claimOf?.()
+    if (claim?.kind === 'holder' && this.#hasRoomForHolder(claim.principals)) return undefined
+    if (claim?.kind === 'coordination' && this.#hasRoomForCoordination()) return undefined
+    if (claim?.kind === 'keys') {
+      const nodes = this.#options.catalog.isShared ? this.#limits.size + 1 : 1
+      const maxBytes = (RESERVES.keys * limitBytes) / nodes
+      const finish = this.#keyReserve.take(claim.principal, claim.keys, maxBytes)
+      if (finish) return finish
+    }
+    this.#options.onRefusal(growth)
     const details = { reason: 'memory', node, limitBytes }
-    throw new RegistryError('engine_full', describeMemory(this.#fullest), { details })
+    throw new RegistryError('engine_full', this.describe(), { details })
+  }
+
+  /** Says what the fullest node refuses, what fills it, and what helps. */
+  describe(): string {
+    const { catalog, instances } = this.#options
+    const { node, limitBytes, level } = this.#fullest
+    // This node may be much larger than the fullest one, and then rarely measures its memory.
+    const storedBytes = node === instances.place.node ? this.storedBytes : MARKS[level] * limitBytes
+    const refused = GROWTHS.filter((growth) => this.refuses(growth))
+    const totals = { instances: this.#options.instanceCounts.total, storedBytes }
+    return describeMemory(this.#fullest, refused, { ...catalog.usage.contents(), ...totals })
   }
 
   /**
@@ -107,7 +150,12 @@ export class MemoryRoom implements Actor {
     if (heap.usedBytes() - workingMemory.heldBytes + neededBytes <= allowedBytes) return
     const freeBytes = Math.max(0, allowedBytes - (await this.#live.collect()))
     if (neededBytes <= freeBytes) return
-    const message = `The node ${node} has ${mebibytes(freeBytes)} of memory for a restore, and the backup needs more beside the present content; delete what is no longer needed, or give the nodes more memory.`
+    const { keyBytes, resourceBytes } = catalog.usage.contents()
+    const advice =
+      neededBytes <= freeBytes + keyBytes + resourceBytes
+        ? 'delete keys or resources first, or give the nodes more memory'
+        : 'give the nodes more memory'
+    const message = `The node ${node} has ${mebibytes(freeBytes)} of memory for a restore, and the backup needs more beside the present content; ${advice}.`
     const details = { reason: 'memory', node, limitBytes, neededBytes, freeBytes }
     throw new RegistryError('engine_full', message, { details })
   }
@@ -124,13 +172,44 @@ export class MemoryRoom implements Actor {
     // A node that is down must be able to start with all that the others accept meanwhile.
     const smallest = this.#smallestOf(this.#options.catalog.isShared ? absent : [])
     this.#live.measure(smallest.limitBytes)
-    this.#own = { ...smallest, level: this.#live.level }
+    this.#own = { ...smallest, level: this.#levelFor(smallest) }
     this.#fullest = running.reduce(
       (fullest, other) => (reaches(fullest.level, other.level) ? fullest : other),
       this.#own,
     )
     if (this.metadata['memoryFull'] !== memoryFull) this.metadataChanges.notify()
-    if (this.#fullest.level !== before.level) this.#log()
+    this.#keyReserve.sweep()
+    if (this.#fullest.level === before.level) return
+    // The keys from the reserve now fit below the mark, so the next shortage starts with a full reserve.
+    if (!this.refuses('data')) this.#keyReserve = new KeyReserve(this.#options.catalog.usage)
+    this.#log()
+  }
+
+  #levelFor({ node, limitBytes }: Omit<NodeMemory, 'level'>): NodeMemory['level'] {
+    const { catalog, instances, machineLimitBytes = limitBytes } = this.#options
+    return this.#level.update({
+      limitBytes,
+      // The machine of a node that is down is unknown.
+      machineLimitBytes: node === instances.place.node ? machineLimitBytes : limitBytes,
+      largeValueBytes: catalog.usage.contents().largeValueBytes,
+      isReloading: catalog.usage.isReloading,
+    })
+  }
+
+  #hasRoomForHolder(principals: readonly string[]): boolean {
+    const { usage } = this.#options.catalog
+    const fit = (holders: number, share: number): boolean =>
+      holders * HOLDER_BYTES < share * this.#fullest.limitBytes
+    if (fit(usage.contents().holders, RESERVES.holders)) return true
+    return (
+      principals.length > 0 &&
+      principals.every((name) => fit(usage.holdersOf(name), RESERVES.ownHolders))
+    )
+  }
+
+  #hasRoomForCoordination(): boolean {
+    const { coordinationBytes } = this.#options.catalog.usage.contents()
+    return coordinationBytes < RESERVES.coordination * this.#fullest.limitBytes
   }
 
   #others(): { running: NodeMemory[]; absent: Map<string, number> } {
@@ -172,23 +251,9 @@ export class MemoryRoom implements Actor {
     const facts = { node, liveBytes: this.liveBytes, storedBytes: this.storedBytes, limitBytes }
     if (level === 'ok') log.info(facts, 'the node has enough memory again')
     else {
-      const described = { ...facts, reason: describeMemory(this.#fullest) }
+      const described = { ...facts, reason: this.describe() }
       if (level === 'high') log.warn(described, 'memory is running out')
       else log.error(described, 'memory is full; refusing growth')
     }
   }
-}
-
-/** Says what a node above its first mark does, and what helps. */
-export function describeMemory({ node, limitBytes, level }: NodeMemory): string {
-  const percent = (of: Level): string => `${Math.round(100 * MARKS[of])} %`
-  const result =
-    level === 'ok' || level === 'high'
-      ? `and from ${percent('data')} on ${REFUSED.data} are refused`
-      : `so ${REFUSED[level]} are refused`
-  return `The node ${node} has reached ${percent(level)} of its memory limit of ${mebibytes(limitBytes)}, ${result}; delete what is no longer needed, or give the nodes more memory.`
-}
-
-export function mebibytes(bytes: number): string {
-  return `${Math.round(bytes / MIB)} MiB`
 }

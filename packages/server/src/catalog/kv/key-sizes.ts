@@ -42,6 +42,24 @@ export class KeySizes {
     return held ? sizeOfHeld(held) : 0
   }
 
+  /** Returns the size of a key inside a raftd lease, or 0. */
+  inLease(id: number, key: string): number {
+    const entry = this.#core.loadedTables?.leases.inner(id).get(key)
+    return entry ? sizeOfKey(key, entry.value) : 0
+  }
+
+  /**
+   * Whether a session holds a key below the folder of this key, or below the parent of that folder.
+   * The parent must not be a top-level folder, which unrelated programs often share.
+   */
+  isBesideLock(key: string): boolean {
+    const folders = key.split('/').slice(0, -1)
+    if (folders.length === 0) return false
+    const prefix = `${(folders.length > 2 ? folders.slice(0, -1) : folders).join('/')}/`
+    const [locked] = this.#core.loadedTables?.marks.lockedFrom(prefix).next().value ?? []
+    return locked?.startsWith(prefix) ?? false
+  }
+
   /** Returns the name of a raftd lease, if it lacks this key so far. */
   leaseWithout(id: number, key: string): string | undefined {
     const leases = this.#core.loadedTables?.leases

@@ -17,6 +17,23 @@ import type { LedgerName } from './usage-table.ts'
 
 type Growth = Partial<Record<LedgerName, number>>
 
+/** The totals of a view. Sizes are those of the data, without the cost of keeping it in memory. */
+export interface CatalogContents {
+  readonly keys: number
+  readonly keyBytes: number
+  /** The part of `keyBytes` that is outside the heap. */
+  readonly largeValueBytes: number
+  readonly historyBytes: number
+  readonly resourceBytes: number
+  readonly sentinelBytes: number
+  /** Leases and sessions. */
+  readonly holders: number
+  /** Candidates, owners of locks, workers, shards and checkpoints. */
+  readonly coordinationBytes: number
+}
+
+/** A shard has no record of its own, only an entry in the plan of its group. */
+const SHARD_BYTES = 128
 const EMPTY = new Ledger()
 
 export class Usage {
@@ -36,6 +53,36 @@ export class Usage {
     return name === 'sessions'
       ? (this.#core.loadedTables?.sessions.size ?? 0)
       : this.ledger(name).total
+  }
+
+  /** Whether the node holds a part of a second view, which is not in the totals. */
+  get isReloading(): boolean {
+    return this.#core.view.isReloading
+  }
+
+  /** Whether the view lacks a write that the engine has confirmed. */
+  get isBehind(): boolean {
+    return this.#core.view.revision < this.#core.newestRevision
+  }
+
+  contents(): CatalogContents {
+    const tables = this.#core.loadedTables
+    return {
+      keys: tables?.kv.size ?? 0,
+      keyBytes: tables?.kv.bytes ?? 0,
+      largeValueBytes: tables?.kv.largeValueBytes ?? 0,
+      historyBytes: tables?.history.bytes ?? 0,
+      resourceBytes: this.total('resourceBytes'),
+      sentinelBytes: this.total('sentinelBytes'),
+      holders: (tables?.leases.size ?? 0) + this.total('sessions'),
+      coordinationBytes: this.total('coordinationBytes') + SHARD_BYTES * this.total('shards'),
+    }
+  }
+
+  /** Returns the leases and sessions of a principal. On a node without principals, all of them count. */
+  holdersOf(principal: string): number {
+    if (!this.#core.options.hasPrincipals) return this.contents().holders
+    return this.ledger('leases').of(principal) + this.ledger('sessions').of(principal)
   }
 
   ofGroup(name: string, { source }: GroupSpec): Growth {

@@ -175,3 +175,38 @@ test('resumes a watch that ends without an error', async () => {
   await catalog.kv.put('a', bytes('1'))
   expect(catalog.status().state).toBe('ok')
 })
+
+test('reports a second view only while it is being built, also if the build fails', async () => {
+  await using harness = await setUpCatalog()
+  const { catalog, clock, engine } = harness
+  const seen: boolean[] = []
+  const snapshot = engine.snapshot.bind(engine)
+  engine.snapshot = async () => {
+    seen.push(catalog.usage.isReloading)
+    const opened = await snapshot()
+    const pages = opened.pages.bind(opened)
+    opened.pages = () => {
+      seen.push(catalog.usage.isReloading)
+      if (seen.length === 2) throw new RegistryError('unavailable', 'The engine is gone.')
+      return pages()
+    }
+    return opened
+  }
+  engine.pauseWatches()
+  await engine.commit(putting('b'))
+  engine.compact()
+  engine.resumeWatches()
+  await clock.advance(10_000)
+  expect([...seen, catalog.usage.isReloading]).toEqual([false, true, false, true, false])
+})
+
+test('the view counts the bytes of its keys, and of the values outside the heap', async () => {
+  await using harness = await setUpCatalog()
+  const { kv, usage } = harness.catalog
+  await kv.put('a', new Uint8Array(3_000))
+  await kv.put('b', new Uint8Array(2_000))
+  await kv.put('c', new Uint8Array(1_025))
+  await kv.put('a', new Uint8Array(1_024))
+  await kv.delete('b')
+  expect(usage.contents()).toMatchObject({ keys: 2, keyBytes: 2_051, largeValueBytes: 1_025 })
+})

@@ -54,6 +54,7 @@ export class ViewFollower implements Actor {
         if (!signal.aborted) await this.#follow(signal)
       } catch (error) {
         if (!(error instanceof RegistryError)) throw error
+        this.#options.view.isReloading = false
         if (!signal.aborted) this.#broke(error)
       }
       if (!signal.aborted) await clock.sleep(this.#backoff.nextMs(), signal)
@@ -81,6 +82,7 @@ export class ViewFollower implements Actor {
     const slices = new Slices(clock)
     let entries = 0
     await using snapshot = await engine.snapshot()
+    view.isReloading = view.isBuilt
     for await (const page of snapshot.pages()) {
       for (const entry of page) {
         tables.put(entry)
@@ -92,6 +94,7 @@ export class ViewFollower implements Actor {
     tables.kv.earlier = undefined
     await tables.openSearch(clock)
     this.#rebuild = undefined
+    view.isReloading = false
     view.replace(tables, snapshot.revision, why === 'start' ? undefined : why)
     const tookMs = Math.round(clock.monotonicMs() - startedMs)
     metrics.catalogViews[why].inc()

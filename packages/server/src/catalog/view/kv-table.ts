@@ -30,6 +30,10 @@ export function sizeOfHeld({ key, value }: HeldKey): number {
   return Buffer.byteLength(key) - KV_PREFIX.length + value.length
 }
 
+function largeValueBytesOf(held: HeldKey | undefined): number {
+  return typeof held?.value === 'object' ? held.value.length : 0
+}
+
 /** The users' keys, by name, sorted, and by lease. The names have their family in front. */
 export class KvTable implements Reducer {
   /** Gets each difference in `sizeOfHeld`. */
@@ -48,9 +52,21 @@ export class KvTable implements Reducer {
   /** Deleted keys that are still in the sorted list. */
   #gone: string[] = []
   readonly #ofLease = new Map<number, Set<string>>()
+  #bytes = 0
+  #largeValueBytes = 0
 
   get size(): number {
     return this.#entries.size
+  }
+
+  /** The sum of `sizeOfHeld`. */
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** The bytes of the values that are outside the heap. */
+  get largeValueBytes(): number {
+    return this.#largeValueBytes
   }
 
   get(stored: string): HeldKey | undefined {
@@ -70,8 +86,7 @@ export class KvTable implements Reducer {
     const held = { key, value, createRevision, modRevision, lease }
     this.#entries.set(key, held)
     this.#order.set(key, held)
-    if (!this.resizes.isEmpty)
-      this.resizes.notify(key, sizeOfHeld(held) - (before ? sizeOfHeld(before) : 0))
+    this.#resize(key, before, held)
     if (lease !== 0) getOrAdd(this.#ofLease, lease, () => new Set()).add(key)
   }
 
@@ -80,7 +95,7 @@ export class KvTable implements Reducer {
     if (!before) return
     this.#unlink(before)
     this.#gone.push(before.key)
-    if (!this.resizes.isEmpty) this.resizes.notify(key, -sizeOfHeld(before))
+    this.#resize(key, before)
   }
 
   settle(): void {
@@ -108,6 +123,13 @@ export class KvTable implements Reducer {
 
   #compare(left: string, right: string): number {
     return this.#isPlain ? compareText(left, right) : compareKeys(left, right)
+  }
+
+  #resize(key: string, before: HeldKey | undefined, after?: HeldKey): void {
+    const bytes = (after ? sizeOfHeld(after) : 0) - (before ? sizeOfHeld(before) : 0)
+    this.#bytes += bytes
+    this.#largeValueBytes += largeValueBytesOf(after) - largeValueBytesOf(before)
+    if (!this.resizes.isEmpty) this.resizes.notify(key, bytes)
   }
 
   #unlink({ key, lease }: HeldKey): void {

@@ -51,6 +51,8 @@ export class View {
   readonly steps = new Listeners()
   /** For each new view, also for the first. */
   readonly replacements = new Listeners()
+  /** Whether the tables that will replace this view are being built, and take memory beside it. */
+  isReloading = false
   readonly #waiters: RevisionWaiters
   readonly #clock: Pick<Clock, 'wallMs'>
   readonly #restarts = new Set<{ readonly listener: (reason: RestartReason) => void }>()

@@ -9,6 +9,7 @@ import type { AuditSubject } from '../../security/index.ts'
 import { costOfPut, costOfTxn } from '../costs.ts'
 import { allBelow, allNames, area, oneName, OPEN_METHOD, someBelow, someName } from '../rows.ts'
 import type { RowNeed, Rows } from '../rows.ts'
+import { smallPut, smallTxn } from '../small-writes.ts'
 import { changesView, readableKeys } from './key-views.ts'
 import { managedLeases, usableLeases } from './lease-rights.ts'
 import { holders, keyedLeases, leases } from './leases.ts'
@@ -27,6 +28,7 @@ export const keysAndLeases = {
     },
     signedArgIndex: 1,
     cost: costOfTxn,
+    smallWrites: smallTxn,
   }),
   kv: {
     onRestart: OPEN_METHOD,
@@ -35,6 +37,8 @@ export const keysAndLeases = {
         scope.planes.catalog.kv.put(key, value, { ...options, among: usableLeases(scope) }),
       signedArgIndex: 2,
       cost: costOfPut,
+      smallWrites: (planes, ...[key, value, options]) =>
+        smallPut(planes, { key, value }, options?.lease),
     }),
     delete: keys.removes(oneName, { signedArgIndex: 1 }),
     deletePrefix: keys.removes(allBelow, { signedArgIndex: 1 }),
@@ -72,6 +76,7 @@ export const keysAndLeases = {
         result === 'unchanged' || result === 'conflict' ? [] : [{ name }],
       signedArgIndex: 2,
       cost: costOfPut,
+      smallWrites: (planes, key, value) => smallPut(planes, { key, value }),
     }),
   },
   kvHistory: {

@@ -101,7 +101,7 @@ async function keyedLeases({ planes: { catalog } }: TestNode): Promise<Cases> {
         ...heartbeat,
         args: [own, entry('new')],
         audit: [{ name: 'new', id: `${own}` }],
-        cost: { writes: 1, keyBytes: sizeOfKey('new', VALUE), memory: 'leases' },
+        cost: { writes: 1, keyBytes: sizeOfKey('new', VALUE), memory: 'data' },
       },
     ],
     'catalog.keyedLeases.refreshAll': [

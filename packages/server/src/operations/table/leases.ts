@@ -9,6 +9,7 @@ import type { AuditSubject } from '../../security/index.ts'
 import { growthOfLease, NEW_LEASE, costOfLeaseEntry } from '../costs.ts'
 import { area, checkedLater, someBelow, someName } from '../rows.ts'
 import type { FirstArg, Rows, Scope } from '../rows.ts'
+import { smallLeaseEntry } from '../small-writes.ts'
 import { readableKeys } from './key-views.ts'
 import { AREA_OF, demandLeases, isPublished, managedLeases, usableLeases } from './lease-rights.ts'
 
@@ -69,7 +70,7 @@ export const keyedLeases = {
     // The heartbeat of raftd's clients also sets their key.
     audit: ([id, { key }], hasWritten) => (hasWritten ? [{ name: key, id: String(id) }] : []),
     cost: costOfLeaseEntry,
-    growth: growthOfLease,
+    smallWrites: smallLeaseEntry,
   }),
   refreshAll: writesRoutinely(someName, (scope, id) =>
     keyedOf(scope).refreshAll(id, { among: usableLeases(scope) }),

@@ -133,7 +133,7 @@ function steps(own: string, foreign: string): NonNullable<Cases['catalog.marked.
       ...acquire('pay/n', 'v'),
       args: [[{ kind: 'get', key: 'pay/a' }, ...acquire('pay/n', 'v').args[0]]],
       as: 'write keys pay/',
-      cost: { writes: 1, keyBytes: sizeOf('v'), memory: 'leases' },
+      cost: { writes: 1, keyBytes: sizeOf('v'), memory: 'data' },
     },
   ]
 }

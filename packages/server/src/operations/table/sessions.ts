@@ -8,6 +8,7 @@ import { isWriteStep, type KeyStep, type MarkedKeys, type Sessions } from '../..
 import { growthOfLease, growthOfSteps, NEW_SESSION, costOfPut, costOfSteps } from '../costs.ts'
 import { area, checkedLater, oneName, someBelow } from '../rows.ts'
 import type { RowNeed, Rows, Scope } from '../rows.ts'
+import { smallPut, smallSteps } from '../small-writes.ts'
 import { readableKeys } from './key-views.ts'
 import { demandLeases, managedLeases, usableLeases } from './lease-rights.ts'
 
@@ -34,6 +35,7 @@ export const marked = {
   put: writes(oneName, {
     signedArgIndex: 2,
     cost: (planes, key, { value }) => costOfPut(planes, key, value),
+    smallWrites: (planes, key, { value }) => smallPut(planes, { key, value }),
   }),
   apply: writes(
     (steps) =>
@@ -52,6 +54,7 @@ export const marked = {
       signedArgIndex: 1,
       cost: costOfSteps,
       growth: growthOfSteps,
+      smallWrites: smallSteps,
     },
   ),
 } satisfies Rows<MarkedKeys>

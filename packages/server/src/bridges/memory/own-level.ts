@@ -1,0 +1,72 @@
+/**
+ * Turns the measurement of a node's memory into the level that the node announces. The level is lower
+ * than the measurement where a refusal would protect nothing.
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import type { LiveMemory } from './live-memory.ts'
+import { levelOf, reaches, type Level } from './marks.ts'
+
+export interface LevelFacts {
+  readonly limitBytes: number
+  /** The node's share of its container or machine. It is at least `limitBytes`. */
+  readonly machineLimitBytes: number
+  /** Of the values that are outside the heap. */
+  readonly largeValueBytes: number
+  /** Whether the node builds a second view of the catalog. */
+  readonly isReloading: boolean
+}
+
+type Measurement = Pick<LiveMemory, 'level' | 'storedBytes' | 'measuredAtMs'>
+
+/** Deleting this share of the limit in large values outdates the measurement. */
+const DELETED_SHARE = 0.01
+
+export class OwnLevel {
+  readonly #live: Measurement
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  #level: Level = 'ok'
+  #largeValuePeakBytes = 0
+  /** A collection that started before this time has counted memory that is about to be freed. */
+  #outdatedAtMs = Number.NEGATIVE_INFINITY
+  /** From the previous update, since another thread frees buffers shortly after a collection. */
+  #measuredAtMs = 0
+
+  constructor(live: Measurement, clock: Pick<Clock, 'monotonicMs'>) {
+    this.#live = live
+    this.#clock = clock
+  }
+
+  /** Call it after each measurement. */
+  update(facts: LevelFacts): Level {
+    const { limitBytes, largeValueBytes, isReloading } = facts
+    const hasDeleted = largeValueBytes < this.#largeValuePeakBytes - DELETED_SHARE * limitBytes
+    if (hasDeleted || largeValueBytes > this.#largeValuePeakBytes) {
+      this.#largeValuePeakBytes = largeValueBytes
+    }
+    // Below the mark for leases, large values do not affect the level.
+    if (isReloading || (hasDeleted && reaches(this.#live.level, 'leases'))) {
+      this.#outdatedAtMs = this.#clock.monotonicMs()
+    }
+    const level = this.#measuredLevel(facts)
+    this.#level = this.#measuredAtMs > this.#outdatedAtMs ? level : lowerOf(level, this.#level)
+    this.#measuredAtMs = this.#live.measuredAtMs
+    return this.#level
+  }
+
+  #measuredLevel({ limitBytes, machineLimitBytes, largeValueBytes }: LevelFacts): Level {
+    const { level: measured, storedBytes } = this.#live
+    // The measured level stays until the use is clearly below its mark, even if it was never announced.
+    const level = lowerOf(measured, levelOf(storedBytes / limitBytes, this.#level))
+    // Large values cannot exhaust the heap. They stop leases and instances only if they fill the machine.
+    const heapShare = (storedBytes - largeValueBytes) / limitBytes
+    const danger = levelOf(Math.max(heapShare, storedBytes / machineLimitBytes), this.#level)
+    return lowerOf(level, reaches(danger, 'data') ? danger : 'data')
+  }
+}
+
+function lowerOf(one: Level, other: Level): Level {
+  return reaches(one, other) ? other : one
+}
