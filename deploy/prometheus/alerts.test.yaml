@@ -659,6 +659,24 @@ tests:
   - name: RollcallMemoryFills fires
     interval: 1m
     input_series:
+      - series: rollcall_memory_stored_bytes{job="rollcall", instance="n1"}
+        values: '41x60'
+      - series: rollcall_memory_live_bytes{job="rollcall", instance="n1"}
+        values: '45x60'
+      - series: rollcall_memory_limit_bytes{job="rollcall", instance="n1"}
+        values: '100x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemoryFills
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: n1 uses more than 40 % of its memory limit.
+              description: From 50 % on, the cluster refuses new keys. Look for a leak, or give the nodes more memory.
+
+  - name: RollcallMemoryFills fires for a node of 0.5.0
+    interval: 1m
+    input_series:
       - series: rollcall_memory_live_bytes{job="rollcall", instance="n1"}
         values: '41x60'
       - series: rollcall_memory_limit_bytes{job="rollcall", instance="n1"}
@@ -675,13 +693,42 @@ tests:
   - name: RollcallMemoryFills is quiet
     interval: 1m
     input_series:
-      - series: rollcall_memory_live_bytes{job="rollcall", instance="n1"}
+      - series: rollcall_memory_stored_bytes{job="rollcall", instance="n1"}
         values: '39x60'
+      - series: rollcall_memory_live_bytes{job="rollcall", instance="n1"}
+        values: '80x60'
       - series: rollcall_memory_limit_bytes{job="rollcall", instance="n1"}
         values: '100x60'
     alert_rule_test:
       - eval_time: 30m
         alertname: RollcallMemoryFills
+
+  - name: RollcallMemberMemoryHigh fires
+    interval: 1m
+    input_series:
+      - series: rollcall_member_memory_bytes{job="rollcall", instance="n1"}
+        values: '130x60'
+      - series: rollcall_member_memory_limit_bytes{job="rollcall", instance="n1"}
+        values: '100x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemberMemoryHigh
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: The etcd of n1 uses more than its share of the memory.
+              description: The container or machine may run out of memory. Give it more, or make programs write smaller values or less often.
+
+  - name: RollcallMemberMemoryHigh is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_member_memory_bytes{job="rollcall", instance="n1"}
+        values: '120x60'
+      - series: rollcall_member_memory_limit_bytes{job="rollcall", instance="n1"}
+        values: '100x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemberMemoryHigh
 
   - name: RollcallMemoryFull fires
     interval: 1m
@@ -697,7 +744,7 @@ tests:
           - exp_labels: { severity: critical, job: rollcall, growth: data }
             exp_annotations:
               summary: rollcall refuses new data for lack of memory.
-              description: Delete what is no longer needed, or give the nodes more memory. "rollcall doctor" names the node.
+              description: Run "rollcall doctor", which names the node, and says what fills it and what helps.
 
   - name: RollcallMemoryFull is quiet
     interval: 1m

@@ -232,7 +232,8 @@ groups:
           description: The member of the catalog stops when the disk is full. Free some space, or enlarge the disk.
 
       - alert: RollcallMemoryFills
-        expr: rollcall_memory_live_bytes > 0.4 * rollcall_memory_limit_bytes
+        # Nodes of 0.5.0 lack the first metric, and compare the second one with their limit.
+        expr: (rollcall_memory_stored_bytes or rollcall_memory_live_bytes) > 0.4 * rollcall_memory_limit_bytes
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -245,7 +246,15 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.job }} refuses new {{ $labels.growth }} for lack of memory.'
-          description: Delete what is no longer needed, or give the nodes more memory. "rollcall doctor" names the node.
+          description: Run "rollcall doctor", which names the node, and says what fills it and what helps.
+
+      - alert: RollcallMemberMemoryHigh
+        expr: rollcall_member_memory_bytes > 1.25 * rollcall_member_memory_limit_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The etcd of {{ $labels.instance }} uses more than its share of the memory.
+          description: The container or machine may run out of memory. Give it more, or make programs write smaller values or less often.
 
       - alert: RollcallCatalogFills
         expr: rollcall_member_database_bytes > 0.8 * rollcall_member_quota_bytes

@@ -80,6 +80,8 @@ export function gaugeMember(metrics: Metrics, catalog: Pick<MemberCatalog, 'own'
   metrics.memberRestarts.collect(() => catalog.own?.restarts ?? 0)
   metrics.memberBytes.collect(() => catalog.own?.database?.sizeBytes ?? 0)
   metrics.memberQuota.collect(() => catalog.own?.database?.quotaBytes ?? 0)
+  metrics.memberMemory.collect(() => catalog.own?.memory?.bytes ?? 0)
+  metrics.memberMemoryLimit.collect(() => catalog.own?.memory?.limitBytes ?? 0)
   metrics.memberAlarms.collect(() => catalog.own?.database?.alarms.length ?? 0)
 }
 

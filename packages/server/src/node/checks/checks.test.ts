@@ -90,6 +90,12 @@ test.each([
   [etcdRisks(SOUND)],
   [quotaRisks(SOUND)],
   [memberRisks({ members: MEMBERS, own: ownMember({}) })],
+  [
+    memberRisks({
+      members: MEMBERS,
+      own: { ...ownMember({}), memory: { bytes: 5, limitBytes: 4 } },
+    }),
+  ],
   [memberRisks({ members: MEMBERS.slice(0, 1), own: undefined })],
   [releaseRisks({ version: '3.7.12', needsRepair: false })],
   // The user of etcd may not read its status.
@@ -165,6 +171,13 @@ test.each([
   [
     memberRisks({ members: MEMBERS, own: ownMember({ sizeBytes: 7 * GIB }) }),
     ['uses 7168 MiB of at most 8192 MiB'],
+  ],
+  [
+    memberRisks({
+      members: MEMBERS,
+      own: { ...ownMember({}), memory: { bytes: GIB, limitBytes: GIB / 2 } },
+    }),
+    ['uses 1024 MiB of memory, and its container or machine has only 512 MiB'],
   ],
   [
     memberRisks({ members: MEMBERS, own: ownMember({ alarms: ['no_space', 'corrupt'] }) }),

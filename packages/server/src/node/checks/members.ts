@@ -11,13 +11,17 @@ import { REPAIR } from '../../engines/etcd/member/version-step.ts'
 import { mebibytes } from '../../bridges/index.ts'
 
 const QUOTA_SHARE = 0.8
+/** Go collects garbage only close to the limit, so a healthy member may be slightly above it. */
+const MEMORY_TOLERANCE = 1.25
 
 export interface MembersFacts {
   /** All members, as etcd reports them. */
   readonly members: readonly Pick<EngineMember, 'hasVote'>[]
   /** The member of this node; undefined without `--raft`. */
   readonly own:
-    | (Pick<OwnMemberStatus, 'state' | 'database'> & { readonly problem?: string | undefined })
+    | (Pick<OwnMemberStatus, 'state' | 'database' | 'memory'> & {
+        readonly problem?: string | undefined
+      })
     | undefined
 }
 
@@ -36,7 +40,14 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
   if (own?.state === 'failed') {
     risks.push(own.problem ?? 'The etcd of this node does not run; the node starts it again.')
   }
-  return [...risks, ...databaseRisks(own?.database)]
+  return [...risks, ...databaseRisks(own?.database), ...memoryRisks(own?.memory)]
+}
+
+function memoryRisks(memory: OwnMemberStatus['memory']): string[] {
+  if (!memory || memory.bytes <= MEMORY_TOLERANCE * memory.limitBytes) return []
+  return [
+    `The etcd of this node uses ${mebibytes(memory.bytes)} of memory, and its container or machine has only ${mebibytes(memory.limitBytes)} for it; give the node more memory, or find the program that writes the most with "rollcall audit", and make it write smaller values or less often.`,
+  ]
 }
 
 export interface ReleaseFacts {

@@ -19,6 +19,7 @@ import {
   type OwnMemberOptions,
 } from '../../engines/etcd/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
+import { ownMemoryFacts, ownMemoryLimit } from '../memory.ts'
 import { MEMBER_FOLDER } from './records.ts'
 
 export interface MemberSettingsOptions extends ClockAndLog {
@@ -71,6 +72,10 @@ export async function memberSettings(
     advertise: advertisedRaft(config),
     program,
     quotaBytes: config.etcdQuotaBytes,
+    memory: {
+      nodeLimitBytes: ownMemoryLimit(config),
+      machineBytes: ownMemoryFacts(config).machineBytes,
+    },
     ...(tls && { tls }),
     clock,
     log,

@@ -55,6 +55,14 @@ export const CATALOG_METRICS = {
     name: 'rollcall_member_database_bytes',
     help: 'Size of the database of the etcd of this node.',
   }),
+  memberMemory: gauge({
+    name: 'rollcall_member_memory_bytes',
+    help: 'Memory of the etcd of this node, without its mapped database file, which the system can evict.',
+  }),
+  memberMemoryLimit: gauge({
+    name: 'rollcall_member_memory_limit_bytes',
+    help: 'The share of the etcd of this node in the memory of its container or machine.',
+  }),
   memberQuota: gauge({
     name: 'rollcall_member_quota_bytes',
     help: 'Maximum size of that database. Beyond it, the catalog rejects writes.',

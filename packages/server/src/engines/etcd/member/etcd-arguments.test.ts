@@ -20,3 +20,12 @@ test.each([
     expect(args.includes('--pre-vote=true')).toBe(isPassed)
   },
 )
+
+test.each([
+  ['3.5.16', []],
+  ['3.6.18', ['--snapshot-catchup-entries=2048']],
+])('limits the entries for lagging members only in a release that can (%s)', (version, passed) => {
+  const memory = { nodeLimitBytes: 2 ** 29, machineBytes: 2 ** 30 }
+  const args = etcdArguments({ ...SETTINGS, version, memory }, { kind: 'restart' })
+  expect(args.filter((one) => one.includes('catchup'))).toEqual(passed)
+})

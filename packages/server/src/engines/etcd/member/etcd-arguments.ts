@@ -6,6 +6,7 @@
 
 import { join } from 'node:path'
 import { METRICS_NAME, PEER_NAME, PRIVATE_NAME } from './client-socket.ts'
+import { catchUpEntriesOf, SNAPSHOT_ENTRIES, type MemberMemory } from './memory-settings.ts'
 import { isFrom } from './releases.ts'
 
 /** How a member starts. etcd ignores the cluster if its folder contains data. */
@@ -40,6 +41,8 @@ export interface EtcdSettings {
   readonly hasTls: boolean
   readonly quotaBytes: number
   readonly version: string
+  /** Without it, the memory of the member has no bound. */
+  readonly memory?: MemberMemory
 }
 
 /** The files of a member, below its folder. */
@@ -50,7 +53,8 @@ export const FILES = {
 } as const
 
 export function etcdArguments(settings: EtcdSettings, start: MemberStart): readonly string[] {
-  const { name, folder, listen, advertise, hasTls, quotaBytes } = settings
+  const { name, folder, listen, advertise, hasTls, quotaBytes, memory, version } = settings
+  const catchUpEntries = memory && catchUpEntriesOf(memory, version)
   const url = (raft: string) => `${hasTls ? 'https' : 'http'}://${raft}`
   const members = start.kind === 'join' ? start.initialCluster : [{ name, url: url(advertise) }]
   const options = {
@@ -70,9 +74,10 @@ export function etcdArguments(settings: EtcdSettings, start: MemberStart): reado
     'auto-compaction-mode': 'periodic',
     'auto-compaction-retention': '1h',
     'quota-backend-bytes': String(quotaBytes),
-    'snapshot-count': '10000',
+    'snapshot-count': String(SNAPSHOT_ENTRIES),
+    ...(catchUpEntries && { 'snapshot-catchup-entries': String(catchUpEntries) }),
     // The default of later releases. Without it, a member that returns deposes the leader.
-    ...(!isFrom(settings.version, '3.5') && { 'pre-vote': 'true' }),
+    ...(!isFrom(version, '3.5') && { 'pre-vote': 'true' }),
     logger: 'zap',
     'log-outputs': 'stderr',
     'log-level': 'warn',

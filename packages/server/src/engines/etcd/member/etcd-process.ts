@@ -10,6 +10,7 @@ import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
 import type { Clock, Logger } from '@rollcall/runtime'
 import { ExitReason } from './exit-reason.ts'
+import { collectorVariables, type MemberMemory } from './memory-settings.ts'
 
 /**
  * Runs when this process has ended without stopping etcd. The working folder is that of the sockets.
@@ -28,6 +29,7 @@ export interface EtcdProcessOptions {
   readonly args: readonly string[]
   /** The working folder, in which etcd creates its client socket. */
   readonly folder: string
+  readonly memory: MemberMemory | undefined
   readonly log: Logger
 }
 
@@ -46,10 +48,10 @@ export class EtcdProcess {
     this.ended = endOf(child, log)
   }
 
-  static start({ program, args, folder, log }: EtcdProcessOptions): EtcdProcess {
+  static start({ program, args, folder, memory, log }: EtcdProcessOptions): EtcdProcess {
     const child = spawn('/bin/sh', ['-c', GUARDED, 'sh', program, ...args], {
       cwd: folder,
-      env: ENVIRONMENT,
+      env: { ...ENVIRONMENT, ...collectorVariables(memory, process.env) },
       stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
       // Ctrl-C in a terminal would otherwise stop etcd before the node has finished its writes.
       detached: true,
@@ -67,7 +69,7 @@ export class EtcdProcess {
 }
 
 /**
- * Contains no variable of the user: `ETCD_*` would add options, and members would connect to each
+ * The user's variables are not inherited: `ETCD_*` would add options, and members would connect to each
  * other through `HTTP_PROXY`. etcd 3.4 needs the variable on processors other than x64.
  */
 const ENVIRONMENT = process.arch === 'x64' ? {} : { ETCD_UNSUPPORTED_ARCH: process.arch }

@@ -152,3 +152,24 @@ test('a leader hands over before it defragments', async () => {
   })
   expect((await ask(url, METHODS.status, {})).leader).toBe(ID)
 })
+
+test.each(RELEASES)('%s: the node displaces large entries from the raft log', async (release) => {
+  const memory = { nodeLimitBytes: 32 * MIB, machineBytes: 1_024 * MIB }
+  const { member, url, overwrite } = await setUp({ release, memory })
+  const position = async () => {
+    const { raftIndex, header } = await ask(url, METHODS.status, {})
+    return { index: Number(raftIndex), revision: header?.revision }
+  }
+  await using _running = start(member)
+  await until('the member was measured', () => member.status().database && member.status().memory)
+  expect(member.status().memory?.limitBytes).toBe(496 * MIB)
+  expect(member.status().memory?.bytes).toBeGreaterThan(MIB)
+  const { index } = await position()
+  await overwrite(8)
+  const { revision } = await position()
+  await until(
+    'the log has moved on',
+    async () => (await position()).index > index + 6_000 || undefined,
+  )
+  expect((await position()).revision).toBe(revision)
+})

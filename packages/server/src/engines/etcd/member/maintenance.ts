@@ -1,5 +1,5 @@
 /**
- * Keeps the database of an own member small. See `DESIGN.md`.
+ * Keeps the database and the raft log of an own member small. See `DESIGN.md`.
  *
  * @module
  */
@@ -16,6 +16,8 @@ import {
 } from '../client/messages.ts'
 import { METHODS, type Method } from '../client/methods.ts'
 import { HistoryBudget } from './history-budget.ts'
+import { LogBudget } from './log-budget.ts'
+import type { LogLimits } from './memory-settings.ts'
 import { isTurnOf } from './turns.ts'
 
 const LOOK_EVERY_MS = 10_000
@@ -25,6 +27,8 @@ const REUSED_WITHIN_MS = 600_000
 const CALL_MS = 5_000
 /** For compaction and defragmentation, which need about 5 s for each gigabyte of content. */
 const LONG_CALL_MS = 300_000
+/** Empty entries that are proposed at once, and so share a write to the disk. */
+const FILLERS_AT_ONCE = 100
 const MIB = 1_024 * 1_024
 /** A smaller database is not worth the interruption. */
 const WORTH_BYTES = 100 * MIB
@@ -41,6 +45,8 @@ export interface MaintenanceOptions extends ClockAndLog {
   readonly isRunning: () => boolean
   /** The file size from which the database is defragmented; 100 MiB by default. */
   readonly worthBytes?: number
+  /** They depend on the release that runs. Without them, the raft log is left alone. */
+  readonly logLimits?: (() => LogLimits) | undefined
 }
 
 export interface DatabaseStatus {
@@ -62,6 +68,7 @@ export class Maintenance implements Actor {
   readonly #options: MaintenanceOptions
   readonly #endpoint: Endpoint
   readonly #budget: HistoryBudget
+  readonly #logBudget = new LogBudget()
   #seen: Seen | undefined
   #shortenedAtMs = Number.NEGATIVE_INFINITY
 
@@ -87,6 +94,7 @@ export class Maintenance implements Actor {
     const loops = Promise.all([
       this.#repeat(() => this.#maintain(), LOOK_EVERY_MS, signal),
       this.#repeat(() => this.#shortenHistory(), MEASURE_EVERY_MS, signal),
+      this.#repeat(() => this.#shortenLog(signal), MEASURE_EVERY_MS, signal),
     ])
     try {
       // The node does not wait for a compaction when it stops.
@@ -124,6 +132,26 @@ export class Maintenance implements Actor {
         { usedBytes, quotaBytes },
         'compacted the history of etcd early, to stay below the quota',
       )
+  }
+
+  /**
+   * No setting limits the bytes of the raft log, so the node displaces large entries with empty ones.
+   * A request for the alarms is such an entry: it passes through the log, and changes nothing.
+   */
+  async #shortenLog(signal: AbortSignal): Promise<void> {
+    const limits = this.#options.logLimits?.()
+    if (!limits) return
+    const status = await this.#call(METHODS.status, {})
+    let raftIndex = Number(status.raftIndex)
+    if (!this.#logBudget.note({ raftIndex, usedBytes: Number(status.dbSizeInUse) }, limits)) return
+    // The entries of clients and of other nodes count too.
+    const endIndex = raftIndex + limits.entries
+    for (let sent = 0; sent < limits.entries; sent += FILLERS_AT_ONCE) {
+      if (raftIndex >= endIndex || signal.aborted) return
+      const fill = () => this.#call(METHODS.alarm, { action: ALARM_ACTION.get })
+      await Promise.all(Array.from({ length: FILLERS_AT_ONCE }, fill))
+      raftIndex = Number((await this.#call(METHODS.status, {})).raftIndex)
+    }
   }
 
   async #maintain(): Promise<void> {

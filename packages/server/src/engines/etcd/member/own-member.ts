@@ -22,15 +22,17 @@ import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
 import { Endpoint } from '../client/endpoint.ts'
 import { unlessFailed } from '../client/etcd-failure.ts'
 import { METHODS } from '../client/methods.ts'
-import { ClientSocket } from './client-socket.ts'
+import { ClientSocket, METRICS_NAME } from './client-socket.ts'
 import { etcdArguments, FILES, type EtcdSettings, type MemberStart } from './etcd-arguments.ts'
 import { EtcdProcess, type EtcdExit } from './etcd-process.ts'
 import type { EtcdProgram } from './find-etcd.ts'
 import { Maintenance, type DatabaseStatus } from './maintenance.ts'
-import type { RaftTls } from './raft-api.ts'
+import { logLimitsOf, memberLimitOf } from './memory-settings.ts'
+import { memoryAt, type RaftTls } from './raft-api.ts'
 
 const ASK_EVERY_MS = 50
 const ANSWER_WITHIN_MS = 1_000
+const MEMORY_EVERY_MS = 5_000
 
 const QUOTA_BYTES = 8 * 1_024 ** 3
 const ANSWERS_WITHIN_MS = 60_000
@@ -39,7 +41,10 @@ const MAJORITY_WITHIN_MS = 5_000
 /** A leader whose followers stop with it would try to hand over for much longer. */
 const STOPS_WITHIN_MS = 3_000
 
-export interface OwnMemberOptions extends Pick<EtcdSettings, 'name' | 'folder' | 'advertise'> {
+export interface OwnMemberOptions extends Pick<
+  EtcdSettings,
+  'name' | 'folder' | 'advertise' | 'memory'
+> {
   /** `HOST:PORT` of the raft port. */
   readonly listen: string
   /**
@@ -68,6 +73,8 @@ export interface OwnMemberStatus {
   readonly version: string
   /** Undefined until the member has answered. */
   readonly database: DatabaseStatus | undefined
+  /** Undefined while the member does not report its memory. */
+  readonly memory?: { readonly bytes: number; readonly limitBytes: number } | undefined
 }
 
 /** Prepares the content of a member while only the caller can connect to it. */
@@ -86,6 +93,7 @@ export class OwnMember implements Actor, AsyncDisposable {
   readonly #maintenance: Maintenance
   #process: EtcdProcess | undefined
   #state: OwnMemberStatus['state'] = 'starting'
+  #memory: OwnMemberStatus['memory']
   #launches = 0
   #version = ''
   #isClosed = false
@@ -94,9 +102,17 @@ export class OwnMember implements Actor, AsyncDisposable {
   constructor(options: OwnMemberOptions) {
     this.#options = options
     this.#socket = new ClientSocket(options.sockets)
-    const { quotaBytes = QUOTA_BYTES, clock, log } = options
+    const { quotaBytes = QUOTA_BYTES, memory, clock, log } = options
     const isRunning = () => this.#state === 'running'
-    this.#maintenance = new Maintenance({ url: this.url, quotaBytes, isRunning, clock, log })
+    const logLimits = memory && (() => logLimitsOf(memory, this.#version))
+    this.#maintenance = new Maintenance({
+      url: this.url,
+      quotaBytes,
+      logLimits,
+      isRunning,
+      clock,
+      log,
+    })
   }
 
   /** The endpoint for the engine of this node. */
@@ -107,7 +123,7 @@ export class OwnMember implements Actor, AsyncDisposable {
   status(): OwnMemberStatus {
     const restarts = Math.max(0, this.#launches - 1)
     const database = this.#maintenance.status()
-    return { state: this.#state, restarts, version: this.#version, database }
+    return { state: this.#state, restarts, version: this.#version, database, memory: this.#memory }
   }
 
   /** Whether the folder contains a member, which can only be restarted. */
@@ -164,7 +180,7 @@ export class OwnMember implements Actor, AsyncDisposable {
   /** Maintains the database, and stops the process when `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     try {
-      await this.#maintenance.run(signal)
+      await Promise.all([this.#maintenance.run(signal), this.#measureMemory(signal)])
     } finally {
       await this.close()
     }
@@ -183,6 +199,15 @@ export class OwnMember implements Actor, AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
+  }
+
+  async #measureMemory(signal: AbortSignal): Promise<void> {
+    const { memory, sockets, clock } = this.#options
+    if (!memory) return
+    do {
+      const bytes = await memoryAt({ url: `unix:${join(sockets, METRICS_NAME)}` })
+      this.#memory = bytes === undefined ? undefined : { bytes, limitBytes: memberLimitOf(memory) }
+    } while (await clock.sleep(this.#memory ? MEMORY_EVERY_MS : ANSWER_WITHIN_MS, signal))
   }
 
   /** Calls `act` when the member answers. Stops the process if either fails. */
@@ -213,6 +238,7 @@ export class OwnMember implements Actor, AsyncDisposable {
       program: path,
       args: etcdArguments(settings, start),
       folder: this.#socket.folder,
+      memory: settings.memory,
       log,
     })
     this.#process = process

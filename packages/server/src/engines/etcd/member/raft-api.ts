@@ -62,6 +62,17 @@ export async function revisionAt(request: RaftRequest): Promise<number | undefin
   return revision === undefined ? undefined : Number(revision)
 }
 
+/**
+ * Returns the memory that a member has taken from the system, or undefined if it does not answer. Its
+ * resident size would also count the mapped database, which the system can evict at any time.
+ */
+export async function memoryAt(request: RaftRequest): Promise<number | undefined> {
+  const metrics = (await bodyOf(request, '/metrics')) ?? ''
+  const taken = /^go_memstats_sys_bytes (\S+)$/m.exec(metrics)?.[1]
+  const returned = /^go_memstats_heap_released_bytes (\S+)$/m.exec(metrics)?.[1]
+  return taken === undefined ? undefined : Number(taken) - Number(returned ?? 0)
+}
+
 /** Returns undefined if the member does not answer. */
 export async function bodyOf(request: RaftRequest, path: string): Promise<string | undefined> {
   const { url, tls, agent = false, signal = AbortSignal.timeout(ANSWER_WITHIN_MS) } = request
