@@ -41,7 +41,7 @@ test('finds lost nodes and separate catalogs in a cluster', async () => {
   const servers = ['--server', cluster.urls.join(',')]
   expect(await doctor(...servers)).toEqual([1, ['a catalog', 'b catalog', 'c catalog']])
   expect((await runCli(['doctor', ...servers, '--ignore', 'catalog'])).stdout).toMatch(
-    /^No risks found in \d+ checks\.$/,
+    /^Memory of a: .*\n {2}stored data.*\n {2}working memory: cached answers [^]*\nNo risks found in \d+ checks\.$/,
   )
   await cluster.node('c').kill9()
   const asked = ['--server', cluster.url('a'), '--ignore', 'catalog']

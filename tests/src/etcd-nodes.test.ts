@@ -95,7 +95,7 @@ test('reports the failure of one member of three within seconds', async () => {
   await until('all run', () => statesAre('running,running,running', 1))
   await etcd.members[2]?.kill()
   await until('one has failed', () => statesAre('failed,running,running', 0))
-  const { code, stdout } = await runCli(['doctor', '--server', node.url])
+  const { code, stdout } = await runCli(['doctor', '--server', node.url, '--ignore', 'memory'])
   expect([code, stdout]).toEqual([
     1,
     'n1: etcd has lost 1 of 3 members (m2); start each again, or replace it.',

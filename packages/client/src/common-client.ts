@@ -304,6 +304,13 @@ export class CommonClient implements AsyncDisposable {
     return (await this.#calls.send('GET /doctor', {})).body
   }
 
+  /** Reads the metrics of the node that answers, in the text format of Prometheus. */
+  async metricsText(): Promise<string> {
+    const text = { expects: 'bytes', bytesType: 'text/plain' } as const
+    const answer = await this.#transport.call({ method: 'GET', path: '/metrics', ...text })
+    return new TextDecoder().decode(answer.bytes)
+  }
+
   /** Reads the members of the cluster, as the node that answers sees them. */
   async members(): Promise<MemberList> {
     return (await this.#calls.send('GET /cluster/members', {})).body

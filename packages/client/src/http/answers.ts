@@ -30,16 +30,19 @@ export interface Received {
   readonly response: HttpResponse
   /** The body: bytes if the call expects them, else text. */
   readonly content: string | Uint8Array
+  /** The media type that bytes must have; default `BYTES_TYPE`. */
+  readonly bytesType?: string | undefined
 }
 
 /** Throws the error that the response contains, or `internal` if it is not from a registry. */
-export function answerOf({ server, response, content }: Received): Answer {
+export function answerOf({ server, response, content, bytesType = BYTES_TYPE }: Received): Answer {
   const { status } = response
   const header = (name: string) => response.header(name)
   if (typeof content !== 'string') {
     const type = header('content-type') ?? ''
     // A proxy may answer with a page of its own, which is not the value.
-    if (type !== BYTES_TYPE && status === 200) throw unexpectedResponse(server, `${status} ${type}`)
+    if (type.split(';')[0] !== bytesType && status === 200)
+      throw unexpectedResponse(server, `${status} ${type}`)
     return { status, body: undefined, bytes: content, header }
   }
   const body = tryJson(content)

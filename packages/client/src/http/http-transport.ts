@@ -51,6 +51,8 @@ export interface Call {
   readonly streams?: string
   /** The expected body of the response, default JSON. Errors are always JSON. */
   readonly expects?: 'json' | 'bytes'
+  /** The media type of the expected bytes, unless they are the value of a key. */
+  readonly bytesType?: string
   readonly headers?: Readonly<Record<string, string>>
   /** How long the server may hold the request; added to the timeout. */
   readonly waitMs?: number
@@ -212,7 +214,7 @@ export class HttpTransport {
       const content = await limits.race<string | Uint8Array>(read).catch((error: unknown) => {
         throw unreachable({ server, error }, limits.signal, this.#options.sender)
       })
-      return this.#answerOf({ server, response, content })
+      return this.#answerOf({ server, response, content, bytesType: call.bytesType })
     } finally {
       limits.release()
     }

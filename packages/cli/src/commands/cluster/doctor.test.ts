@@ -49,6 +49,77 @@ test('prints a line for each risk and exits with 1, unless all of them are ignor
   expect([code, JSON.parse(text)]).toEqual([1, { checks: 4, risks: [{ node: 'n1', ...RISKS[1] }] }])
 })
 
+const MIB = 1_024 ** 2
+
+/** Takes the value of each metric in MiB. */
+function metricsOf(mibs: Readonly<Record<string, number>>): Answer {
+  const lines = Object.entries(mibs).map(([name, mib]) => `${name} ${mib * MIB}\n`)
+  return (response) =>
+    response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4' }).end(lines.join(''))
+}
+
+const doctorWith = (mibs: Readonly<Record<string, number>>, ...args: string[]) =>
+  doctorAt(metricsOf(mibs), ...args)
+
+async function doctorAt(answer: Answer, ...args: string[]) {
+  await using registry = await standIn(({ path }) => (path === '/metrics' ? answer : diagnosis()))
+  return await run(['doctor', '--server', registry.url, ...args])
+}
+
+test('shows the parts of the memory, as far as the release of a node reports them', async () => {
+  const ofAll = { rollcall_memory_limit_bytes: 256, rollcall_memory_live_bytes: 200 }
+  const parts = {
+    ...ofAll,
+    rollcall_memory_stored_bytes: 190,
+    'rollcall_memory_working_bytes{part="cachedAnswers"}': 8,
+    'rollcall_memory_working_bytes{part="grpcBuffers"}': 2,
+    rollcall_member_memory_bytes: 40,
+    rollcall_member_memory_limit_bytes: 128,
+  }
+  const [total, verdict] = ['Memory of n1: 200.0 MiB of 256.0 MiB', 'No risks found in 5 checks.']
+  expect((await doctorWith(parts)).out).toEqual([
+    total,
+    '  stored data and the program: 190.0 MiB',
+    '  working memory: cached answers 8.0 MiB, gRPC buffers 2.0 MiB',
+    '  etcd, in addition: 40.0 MiB of 128.0 MiB',
+    verdict,
+  ])
+  expect((await doctorWith(ofAll)).out).toEqual([total, verdict])
+  expect((await doctorWith(parts, '--ignore', 'memory')).out).toEqual([verdict])
+  const { text } = await doctorWith({ ...parts, rollcall_member_memory_bytes: 0 }, '--json')
+  expect((JSON.parse(text) as { memory: unknown }).memory).toEqual([
+    {
+      node: 'n1',
+      limitBytes: 256 * MIB,
+      liveBytes: 200 * MIB,
+      storedBytes: 190 * MIB,
+      workingBytes: { cachedAnswers: 8 * MIB, grpcBuffers: 2 * MIB },
+    },
+  ])
+})
+
+test('warns before the upgrade of a node that has much data and no memory limit', async () => {
+  const heap = {
+    nodejs_heap_size_used_bytes: 60,
+    'nodejs_heap_space_size_used_bytes{space="new"}': 10,
+  }
+  expect(await doctorWith({ ...heap, nodejs_external_memory_bytes: 130 })).toMatchObject({
+    code: 1,
+    out: [
+      'Memory of n1: 180.0 MiB, including garbage',
+      expect.stringMatching(/^n1: This node uses up to 180 MiB.* at least 450 MiB.* 900 MiB\.$/),
+    ],
+  })
+  expect((await doctorWith({ ...heap, nodejs_external_memory_bytes: 77 })).code).toBe(0)
+})
+
+test('says so if the caller may not read the metrics', async () => {
+  expect(await doctorAt(refusal(403, 'forbidden'))).toMatchObject({
+    code: 0,
+    err: [expect.stringContaining('The memory of n1 is not shown')],
+  })
+})
+
 test('rejects an unknown check', async () => {
   const { code, err } = await run(['doctor', '--ignore', 'disc'])
   expect([code, err]).toEqual([2, [expect.stringMatching(/^--ignore must be .*, not "disc"\.$/)]])

@@ -18,6 +18,7 @@ import { EXIT } from '../../errors.ts'
 import { jsonLine } from '../../io/output.ts'
 import { environmentOf } from '../run/server.ts'
 import { ANSWER, examineNode, type Examined } from './examine-node.ts'
+import { memoryLines } from './node-memory.ts'
 
 interface DoctorFlags extends ClientFlags {
   readonly data?: string
@@ -39,10 +40,15 @@ export function addDoctor(program: Command, context: CommandContext): void {
     const isWanted = (check: string) => !flags.ignore?.includes(check)
     const checks = examined.flatMap((one) => one.checks).filter(isWanted)
     const risks = examined.flatMap((one) => one.risks).filter(({ check }) => isWanted(check))
+    const memory = isWanted('memory') ? examined.flatMap((one) => one.memory ?? []) : []
     const { out } = context.io
-    if (flags.json ?? wantsJson(context.env)) out(jsonLine({ checks: checks.length, risks }))
-    else if (risks.length === 0) out(`No risks found in ${checks.length} checks.`)
-    else for (const { node, message } of risks) out(node === null ? message : `${node}: ${message}`)
+    if (flags.json ?? wantsJson(context.env)) {
+      out(jsonLine({ checks: checks.length, risks, ...(memory.length > 0 && { memory }) }))
+    } else {
+      for (const line of memory.flatMap(memoryLines)) out(line)
+      if (risks.length === 0) out(`No risks found in ${checks.length} checks.`)
+      for (const { node, message } of risks) out(node === null ? message : `${node}: ${message}`)
+    }
     if (risks.length > 0) context.exitWith(EXIT.failed)
   })
 }
@@ -60,7 +66,7 @@ async function examine(flags: DoctorFlags, context: CommandContext): Promise<Exa
   const nodes = await Promise.all(
     servers.map(async (server) => {
       await using connection = await connect({ ...flags, server }, context)
-      return await examineNode(connection.client, server)
+      return await examineNode(connection.client, server, context.warn)
     }),
   )
   const { ROLLCALL_DATA: data, ROLLCALL_CONFIG: config } = context.env

@@ -1,6 +1,6 @@
 /**
  * Asks a node for its risks, and checks what only a client can see: whether the node answers, its
- * clock, and the certificate of an `https` server.
+ * clock, the certificate of an `https` server, and whether an old node has the memory for an upgrade.
  *
  * @module
  */
@@ -13,6 +13,7 @@ import { systemClock } from '@rollcall/runtime'
 import { inCommandTerms } from '../../command-terms.ts'
 import { isRegistryError } from '../../errors.ts'
 import { formatDuration } from '../../options/durations.ts'
+import { memoryIn, upgradeRisks, type NodeMemory } from './node-memory.ts'
 
 /** The check whether the node answers. */
 export const ANSWER = 'answer'
@@ -25,6 +26,7 @@ export interface Examined {
     readonly check: string
     readonly message: string
   }[]
+  readonly memory?: NodeMemory | undefined
 }
 
 const CLOCKS_APART_MS = 60_000
@@ -32,19 +34,27 @@ const WARN_BEFORE_MS = 30 * 86_400_000
 const CONNECT_WITHIN_MS = 3_000
 
 /** `url`: the only server of the client. */
-export async function examineNode(client: RollcallClient, url: string): Promise<Examined> {
+export async function examineNode(
+  client: RollcallClient,
+  url: string,
+  warn: (message: string) => void,
+): Promise<Examined> {
   const certificate = await examineCertificate(url)
   const sentMs = systemClock.wallMs()
   try {
     const diagnosis = await client.diagnose()
     const { node, checks, risks } = diagnosis
     const nowMs = (sentMs + systemClock.wallMs()) / 2
+    const memory = await readMemory(client, node, warn)
+    const ofUpgrade = memory ? upgradeRisks(memory) : []
     return {
+      memory,
       checks: [ANSWER, 'clocks', ...certificate.checks, ...checks],
       risks: [
         ...certificate.risks,
         ...clockRisks(diagnosis, nowMs).map((risk) => ({ node: null, ...risk })),
         ...risks.map((risk) => ({ node, ...risk })),
+        ...ofUpgrade.map((message) => ({ node, check: 'memory', message })),
       ],
     }
   } catch (error) {
@@ -56,6 +66,20 @@ export async function examineNode(client: RollcallClient, url: string): Promise<
       checks: [ANSWER, ...certificate.checks],
       risks: [...certificate.risks, risk],
     }
+  }
+}
+
+async function readMemory(
+  client: RollcallClient,
+  node: string,
+  warn: (message: string) => void,
+): Promise<NodeMemory | undefined> {
+  try {
+    return memoryIn(node, await client.metricsText())
+  } catch (error) {
+    if (!isRegistryError(error)) throw error
+    warn(`The memory of ${node} is not shown, since its metrics cannot be read: ${error.message}`)
+    return undefined
   }
 }
 
