@@ -25,6 +25,6 @@ test('counts its work as working memory, and releases the oldest work', () => {
   for (const key of ['a', 'b']) kept.use(key, () => ({ size: 2 }))
   const holder = kept.asHolder(100)
   expect(holder.heldBytes).toBe(400)
-  holder.release?.(200)
+  holder.release(200)
   expect([holder.heldBytes, kept.get('a'), kept.get('b')]).toEqual([200, undefined, { size: 2 }])
 })

@@ -9,7 +9,7 @@ test('the cache counts as working memory, and releases the names that were used 
   const [holder] = holders
   const bothBytes = holder?.heldBytes ?? 0
 
-  holder?.release?.(bothBytes / 2)
+  holder?.release(bothBytes / 2)
 
   expect([[...cache.keys()], holder?.heldBytes]).toEqual([['b'], bothBytes / 2])
 })

@@ -70,6 +70,35 @@ test.for([
   expect(it.register({}, facts, SESSION).instance.record.content.weight).toBe(7)
 })
 
+test.for([
+  ['a drain', { override: { over: { at: 1, by: HOME }, value: 'out_of_service' } }],
+  ['a persistent instance', { persistence: { revision: 1, checker: 'none' } }],
+] as const)('the content of %s survives the churn of ordinary instances', ([, state]) => {
+  const it = setUp()
+  const { override, persistence } = { override: null, persistence: null, ...state }
+  const { life, content } = endedRecord('cancelled')
+  it.take('a', { life, content: content && { ...content, persistence }, override })
+
+  it.churn(150)
+
+  expect(it.record()?.content).not.toBeNull()
+})
+
+test('a release takes contents evenly from the queues, and no more than it needs', () => {
+  const it = setUp()
+  it.churn(2, LARGE, 'large')
+  it.churn(40)
+  const withContent = (service: string): number =>
+    [...it.core.tombstones].filter((one) => one.service.name === service && one.record.content)
+      .length
+
+  it.core.tombstones.release(1)
+  expect([withContent('large'), withContent('other')]).toEqual([2, 39])
+  it.core.tombstones.release(20_000)
+  expect(withContent('large')).toBe(1)
+  expect(withContent('other')).toBeGreaterThan(15)
+})
+
 test('a tombstone without its content keeps its override, its explanation and the digest', () => {
   const it = setUp()
   it.register({}, { ttlMs: 9_000 })
@@ -120,6 +149,13 @@ test('a release drops all contents before the first tombstone', () => {
   expect(Array.from(tombstones, ({ id }) => id)).toEqual(['i1', 'i2'])
   tombstones.release(Infinity)
   expect([tombstones.size, tombstones.heldBytes]).toEqual([0, 0])
+})
+
+test('the policy of a service is no tombstone', () => {
+  const it = setUp()
+  it.register()
+  it.plane.protect(it.ref(), 'forbid')
+  expect(it.core.tombstones.size).toBe(0)
 })
 
 test('counts a content that arrives later, and nothing after the horizon', () => {
