@@ -81,3 +81,13 @@ test('the subscriptions of a connection need memory, and a release closes the co
   watchers.shrinkTo(4)
   expect([cutOffs, waiters.memory.heldBytes]).toEqual([1, 0])
 })
+
+test('a waiter can leave a node that has no memory', () => {
+  let hasRoom = true
+  const share = { add() {}, makeRoom: () => hasRoom }
+  const waiters = new Waiters(10, { usual: share, reserve: share })
+  const leave = waiters.enter(setUp().watchingFrom('a'), () => {}, SIZE)
+  hasRoom = false
+  leave()
+  expect([waiters.count, waiters.memory.heldBytes]).toEqual([0, 0])
+})

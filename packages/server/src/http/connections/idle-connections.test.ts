@@ -5,6 +5,7 @@ import { IdleConnections, type Use } from './idle-connections.ts'
 /** A connection is named by the letter of its address and a number. */
 function setUp({ scanMs = 0 } = {}) {
   const clock = new FakeClock()
+  clock.stall(60_000)
   const uses = new Map<string, Use>()
   const all: { name: string; from: string; openedMs: number; useOf(): Use | undefined }[] = []
   const idle = new IdleConnections(() => {
