@@ -4,7 +4,7 @@
  * @module
  */
 
-import { systemClock } from '@rollcall/runtime'
+import { pause, systemClock } from '@rollcall/runtime'
 import { CommanderError } from 'commander'
 import {
   capitalized,
@@ -18,6 +18,8 @@ import { inCommandTerms } from './command-terms.ts'
 import { jsonLine } from './io/output.ts'
 
 export const EXIT = { done: 0, failed: 1, wrongUsage: 2, notFound: 3 } as const
+
+const ASK_AGAIN_MS = 250
 
 /** Commander throws for `--help` and `--version` too; both exit with 0. */
 export function exitCodeOf(error: unknown): number {
@@ -137,4 +139,21 @@ export async function patiently<Result>(
     }
   } while (await systemClock.sleep(1_000, signal))
   return undefined
+}
+
+/** Repeats `ask` while it fails in a way that may pass, and throws its error at `untilMs` (monotonic). */
+export async function patientlyUntil<Result>(
+  untilMs: number,
+  ask: () => Promise<Result>,
+): Promise<Result> {
+  const { mayPass } = await import('@rollcall/client')
+  for (;;) {
+    try {
+      return await ask()
+    } catch (error) {
+      const leftMs = untilMs - systemClock.monotonicMs()
+      if (leftMs <= 0 || !mayPass(error)) throw error
+      await pause(systemClock, Math.min(ASK_AGAIN_MS, leftMs))
+    }
+  }
 }

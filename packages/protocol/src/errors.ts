@@ -145,6 +145,9 @@ export function limitExceeded(what: string, limit: number, actual: number): Regi
   return new RegistryError('limit_exceeded', message, { details: { what, limit, actual } })
 }
 
+/** The `what` of `limitExceeded` if the queue of an election or a lock is full. The SDK then waits. */
+export const QUEUE_LIMIT = 'candidates in one election'
+
 /** Throws `limitExceeded` if `actual` is above the limit. */
 export function checkLimit(what: string, limit: number, actual: number): void {
   if (actual > limit) throw limitExceeded(what, limit, actual)

@@ -12,6 +12,7 @@ export {
   invalidArgument,
   isRefusalCode,
   limitExceeded,
+  QUEUE_LIMIT,
   REFUSAL_CODES,
   RegistryError,
   settingExceeded,

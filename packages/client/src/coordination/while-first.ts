@@ -10,7 +10,7 @@
 
 import { hostname } from 'node:os'
 import process from 'node:process'
-import { RegistryError, hasCode } from '@rollcall/protocol'
+import { QUEUE_LIMIT, RegistryError, hasCode } from '@rollcall/protocol'
 import {
   Backoff,
   LinkedSignal,
@@ -174,8 +174,9 @@ async function untilFirst(
       if (signal.aborted) throw reasonOf(signal)
       // A restore has emptied the queue.
       const isRemoved = hasCode(error, 'not_holder')
-      if (leftMs === 0 || !(isRemoved || mayPass(error))) throw error
-      await clock.sleep(backoff.nextMs(), signal)
+      const isFull = hasCode(error, 'limit_exceeded') && error.details['what'] === QUEUE_LIMIT
+      if (leftMs === 0 || !(isRemoved || isFull || mayPass(error))) throw error
+      await clock.sleep(Math.min(backoff.nextMs(), untilMs - clock.monotonicMs()), signal)
     }
   }
 }

@@ -1,7 +1,16 @@
-import { RegistryError, type HeldLock, type QueuedLock } from '@rollcall/protocol'
+import {
+  limitExceeded,
+  QUEUE_LIMIT,
+  RegistryError,
+  type HeldLock,
+  type QueuedLock,
+} from '@rollcall/protocol'
 import { seededRandom, silentLog } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { errorOf as errorOfResponse } from '../http/problems.ts'
+import { noServer } from '../http/unanswered.ts'
+import { Servers } from '../http/servers.ts'
 import type { Leases } from './leases.ts'
 import type { LockRequest, Locks } from './locks.ts'
 import { withLock, type OwnLock, type WithLockOptions } from './with-lock.ts'
@@ -188,6 +197,57 @@ test('waits for a registry that has never answered only if the wait has a limit'
   far.isDown = false
   await clock.advance(10_000)
   expect(await long).toBe('done')
+})
+
+const ELECTING = errorOfResponse({
+  status: 503,
+  body: { code: 'unavailable', detail: 'The catalog has no leader.' },
+  server: 'http://a',
+})
+const REFUSED = new RegistryError('unavailable', 'Failed.', { cause: new Error('ECONNREFUSED') })
+const OF_PROXY = errorOfResponse({ status: 503, body: undefined, server: 'http://a' })
+
+/** Returns the error of a call that has failed on two servers. */
+function failureOfBoth(...errors: [RegistryError, RegistryError]): RegistryError {
+  const servers = [...new Servers(['http://a', 'http://b']).inTurn()]
+  return noServer(servers.map((server, at) => ({ server, error: errors[at] ?? REFUSED })))
+}
+
+test.each([
+  ['its only node', ELECTING],
+  ['one of its nodes, while the other is down', failureOfBoth(REFUSED, ELECTING)],
+  ['an unconfirmed write', new RegistryError('outcome_unknown', 'No.', { cause: ELECTING })],
+])('waits without a limit through an election of the catalog, seen at %s', async (_, failure) => {
+  const { clock, far, run } = setUp()
+  Object.assign(far, { isDown: true, failure })
+  const result = run(() => 'done')
+  await clock.advance(60_000)
+  far.failure = REFUSED
+  await clock.advance(60_000)
+  far.isDown = false
+  await clock.advance(5_000)
+  expect(await result).toBe('done')
+})
+
+test('waits while the queue is full, as in a deployment of thousands of copies', async () => {
+  const { clock, far, run } = setUp()
+  far.acquire = () => Promise.reject(limitExceeded(QUEUE_LIMIT, 1_000, 1_001))
+  const [short, long] = [errorOf(run(() => {}, { waitMs: 5_000 })), run(() => 'done')]
+  await clock.advance(0)
+  await clock.advance(5_000)
+  expect(await short).toMatchObject({ code: 'limit_exceeded' })
+  far.acquire = async () => HELD
+  await clock.advance(10_000)
+  expect(await long).toBe('done')
+
+  far.acquire = () => Promise.reject(limitExceeded('bytes of a name', 512, 600))
+  expect(await errorOf(run(() => {}))).toMatchObject({ code: 'limit_exceeded' })
+})
+
+test('does not wait without a limit if only a proxy has answered', async () => {
+  const { far, run } = setUp()
+  Object.assign(far, { isDown: true, failure: failureOfBoth(REFUSED, OF_PROXY) })
+  expect(await errorOf(run(() => {}))).toBe(far.failure)
 })
 
 test('renews the lease while the work stops, and reports a loss in that time', async () => {

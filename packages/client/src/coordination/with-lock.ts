@@ -6,7 +6,7 @@
 
 import { Backoff } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
-import { awaitsToken, mayPass } from '../http/problems.ts'
+import { awaitsToken, hasReachedNode, mayPass } from '../http/problems.ts'
 import { isEndOfLease, whileFirst, type Queue } from './while-first.ts'
 import type { OwnPlace, PlaceOptions, WhileFirstParts } from './while-first.ts'
 
@@ -44,7 +44,7 @@ export async function withLock<T>(
   for (;;) {
     const turn = whileFirst(parts, { ...options, queue, waitMs: leftMs() }, work)
     const outcome = await turn.catch(async (error: unknown) => {
-      mayRetry ||= isEndOfLease(error) || awaitsToken(error)
+      mayRetry ||= hasReachedNode(error) || isEndOfLease(error) || awaitsToken(error)
       const isOutage = isEndOfLease(error) || mayPass(error)
       if (signal.aborted || !mayRetry || !isOutage || leftMs() === 0) throw error
       log.warn({ name, reason: (error as Error).message }, 'not in the queue, waiting again')

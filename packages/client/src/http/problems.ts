@@ -22,6 +22,9 @@ export interface Refusal {
   readonly server: string
 }
 
+/** The errors that a node has sent, as opposed to those of the network or of a proxy. */
+const sentByNodes = new WeakSet<Error>()
+
 /**
  * Converts an error response. An unknown code, as from a newer server, becomes `internal` and is in
  * `details.code`. A response without a problem document comes from a proxy; it becomes
@@ -33,8 +36,17 @@ export function errorOf({ status, body, server }: Refusal): RegistryError {
   const detail = fieldOf(body, 'detail')
   const message = typeof detail === 'string' ? detail : `The registry answered ${status} ${code}.`
   const details = detailsOf(fieldOf(body, 'details'))
-  if (isErrorCode(code)) return new RegistryError(code, message, { details })
-  return new RegistryError('internal', message, { details: { ...details, code, status } })
+  const error = isErrorCode(code)
+    ? new RegistryError(code, message, { details })
+    : new RegistryError('internal', message, { details: { ...details, code, status } })
+  sentByNodes.add(error)
+  return error
+}
+
+/** Returns whether at least one node has answered the failed call, so that its address is right. */
+export function hasReachedNode(error: unknown): boolean {
+  if (error instanceof AggregateError) return error.errors.some(hasReachedNode)
+  return isRegistryError(error) && (sentByNodes.has(error) || hasReachedNode(error.cause))
 }
 
 export function isRegistryError(error: unknown): error is RegistryError {

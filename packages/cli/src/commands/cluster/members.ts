@@ -11,6 +11,7 @@ import { pause, systemClock } from '@rollcall/runtime'
 import { openCall, setAction, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext, Io } from '../../context.ts'
+import { patientlyUntil } from '../../errors.ts'
 import { sectionLines, tableLines } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
 
@@ -173,7 +174,7 @@ function addRecover(list: Command, context: CommandContext): void {
 async function untilWritable(client: Pick<RollcallClient, 'cluster'>): Promise<void> {
   const untilMs = systemClock.monotonicMs() + RECOVERS_WITHIN_MS
   for (;;) {
-    const { state, member } = (await client.cluster()).catalog ?? {}
+    const { state, member } = (await patientlyUntil(untilMs, () => client.cluster())).catalog ?? {}
     if (state === 'ok' && (member?.state ?? 'running') === 'running') return
     if (systemClock.monotonicMs() > untilMs) {
       const reason = member?.reason ?? 'See the log of the node.'

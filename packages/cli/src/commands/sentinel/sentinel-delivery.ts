@@ -16,6 +16,7 @@ import {
 import { pause, systemClock } from '@rollcall/runtime'
 import type { ClientFlags } from '../../client-options.ts'
 import type { Io } from '../../context.ts'
+import { patientlyUntil } from '../../errors.ts'
 import { tableLines } from '../../io/output.ts'
 import { durationOption } from '../../options/durations.ts'
 
@@ -49,7 +50,7 @@ export async function untilCurrent(
 ): Promise<{ readonly state: SentinelApp; readonly problem: string | undefined }> {
   const endsAtMs = systemClock.monotonicMs() + waitMs
   for (;;) {
-    const state = await sentinel.get(app)
+    const state = await patientlyUntil(endsAtMs, () => sentinel.get(app))
     const problem = problemOf(state, written)
     const leftMs = endsAtMs - systemClock.monotonicMs()
     if (problem === undefined || leftMs <= 0) return { state, problem }

@@ -19,7 +19,7 @@ import {
 import { pause, systemClock } from '@rollcall/runtime'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext, Io } from '../../context.ts'
-import { ifOlder } from '../../errors.ts'
+import { ifOlder, patientlyUntil } from '../../errors.ts'
 import { jsonLine, sectionLines, tableLines, timeText } from '../../io/output.ts'
 import { durationOption } from '../../options/durations.ts'
 import { numberOption } from '../../options/numbers.ts'
@@ -126,7 +126,7 @@ async function wholeHistory(
   if (answer.incomplete !== undefined) warn(`${answer.incomplete} Waiting for the whole sums.`)
   while (answer.incomplete !== undefined && systemClock.monotonicMs() < endsAtMs) {
     await pause(systemClock, POLL_MS)
-    answer = await ask()
+    answer = await patientlyUntil(endsAtMs, ask)
   }
   if (answer.incomplete !== undefined) {
     warn(`The sums are not whole. ${answer.incomplete} Run the command again.`)

@@ -180,6 +180,7 @@ async function waitThrough(
     const written = { app: 'a', kind, revision: 7, rules: [] }
     if (method === 'PUT') return { status: 200, body: written }
     const [revision, ...all] = states[Math.min(reads++, states.length - 1)] ?? [0]
+    if (revision === 0) return { status: 503, body: { code: 'unavailable', detail: 'No leader.' } }
     const rules: SentinelApp['rules'] = [{ kind, revision, count: 0 }]
     const machines = all.map((delivery, at) => {
       return { id: `m${at}`, healthy: delivery !== 'unhealthy', delivery, reason: 'the reason' }
@@ -198,6 +199,11 @@ test('--wait ends when all healthy machines have the new revision', async () => 
   ] as const
   const { code, out, reads } = await waitThrough('30s', states)
   expect([code, reads, out[1]]).toEqual([0, 3, 'Current on 1 machine.'])
+})
+
+test('--wait outlasts a registry that is unavailable, until its time is over', async () => {
+  expect(await waitThrough('30s', [[0], [7, 'current']])).toMatchObject({ code: 0, reads: 2 })
+  expect(await waitThrough('1ms', [[0]])).toMatchObject({ code: 1, err: ['No leader.'] })
 })
 
 test.each([

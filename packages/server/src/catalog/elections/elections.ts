@@ -7,7 +7,13 @@
  * @module
  */
 
-import { hasCode, invalidArgument, limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import {
+  hasCode,
+  invalidArgument,
+  limitExceeded,
+  QUEUE_LIMIT,
+  RegistryError,
+} from '@rollcall/protocol/errors'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import type { CommitResult, Operation } from '../engine.ts'
 import { entryOf } from '../engine/commit-parts.ts'
@@ -187,7 +193,7 @@ export class Elections {
     const { candidates } = ELECTION_LIMITS
     const queue = this.queue(name)
     if (queue.length < candidates || queue.some((one) => one.candidate === candidate)) return
-    throw limitExceeded('candidates in one election', candidates, queue.length + 1)
+    throw limitExceeded(QUEUE_LIMIT, candidates, queue.length + 1)
   }
 }
 
