@@ -1,3 +1,4 @@
+import { Writable } from 'node:stream'
 import { UNLIMITED_MEMORY } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../../testing/catalog-harness.ts'
@@ -43,4 +44,29 @@ test.each(['kv', 'ns'] as const)('a change during the last page of %s has an id'
   expect(stream.hasSentAll()).toBe(true)
   const ids = wire.text.split('\n').filter((line) => line.startsWith('id: '))
   expect(ids).toEqual(['id: 1', 'id: 2'])
+})
+
+test('keeps a client on a slow link that needs minutes for its snapshot', async () => {
+  await using t = await setUpCatalog()
+  const { catalog, clock } = t
+  for (let n = 0; n < 12; n += 1) await catalog.kv.put(`k${n}`, Buffer.alloc(300_000, 'x'))
+  const source = kvSource(catalog, new PrefixSet(['']))
+  const topic = new CatalogTopic({ source, clock, turns: new Turns(clock) })
+  const unread: (() => void)[] = []
+  const raw = new Writable({ writev: (_chunks, read) => void unread.push(read) })
+  const limits = { queueMaxChanges: 9, queueMaxBytes: 9_000 }
+  const hooks = { deliveredToken: String, hold: () => () => {}, onResync: () => {} }
+  const stream = new WatchStream({ raw, topics: [topic], ...limits, ...hooks })
+  stream.subscribe()
+  stream.open([topic.snapshot()])
+  await clock.advance(0)
+  let pings = 0
+  // The client reads one write between two pings, so each ping finds the connection busy.
+  for (; unread.length > 0; pings += 1) {
+    unread.shift()?.()
+    await clock.advance(0)
+    if (raw.writableNeedDrain) stream.ping(Buffer.from('ping'))
+  }
+  expect([raw.destroyed, stream.hasSentAll()]).toEqual([false, true])
+  expect(pings).toBeGreaterThan(4)
 })

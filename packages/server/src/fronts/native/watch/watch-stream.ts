@@ -170,6 +170,7 @@ export class WatchStream {
   }
 
   #caughtUp(): void {
+    this.#pingsMissed = 0
     this.#release()
     this.#queuedBytes = 0
     this.#queuedChanges = 0
