@@ -13,6 +13,7 @@ import { InstancePlane, type InstanceKey } from '../instances/index.ts'
 import { NO_PEERS, type Neighbours, type Reach } from '../instances/neighbours.ts'
 import { contentOf, type InstanceRecord, type Life } from '../instances/record/record.ts'
 import type { BootEnd } from '../instances/replication/boot.ts'
+import { encodeMessage } from '../instances/replication/wire/message-codec.ts'
 import type { PeerMessage } from '../instances/replication/wire/messages.ts'
 import type { PeerTransport } from '../instances/replication/peer-transport.ts'
 import { Replicator } from '../instances/replication/replicator.ts'
@@ -189,6 +190,8 @@ export interface TestNodes {
   readonly links: Links
   readonly sent: { readonly from: string; readonly to: string; readonly message: PeerMessage }[]
   readonly run: (ms: number) => void
+  /** Limits the bandwidth of one direction. Its messages then wait for each other. */
+  readonly throttle: (from: string, to: string, bytesPerMs: number) => void
   /** Starts a node. `seeds` are names of other nodes. */
   readonly start: (name: string, seeds: readonly string[], machine?: Machine) => TestNode
 }
@@ -201,12 +204,23 @@ export function testNodes(): TestNodes {
   const queue = new EventQueue()
   const links = new Links(seededRandom(1), CALM)
   const sent: TestNodes['sent'] = []
+  const throttled = new Map<string, { readonly bytesPerMs: number; freeAtMs: number }>()
   const network = new SimNetwork({
     queue,
     links,
-    onSent: (from, to, message) => sent.push({ from, to, message }),
+    onSent(from, to, message) {
+      sent.push({ from, to, message })
+      const link = throttled.get(`${from} ${to}`)
+      if (!link) return
+      const ms = encodeMessage(message).length / link.bytesPerMs
+      link.freeAtMs = Math.max(link.freeAtMs, queue.nowMs) + ms
+      links.slow(from, to, link.freeAtMs - queue.nowMs)
+    },
   })
   return {
+    throttle(from, to, bytesPerMs) {
+      throttled.set(`${from} ${to}`, { bytesPerMs, freeAtMs: 0 })
+    },
     sent,
     queue,
     links,

@@ -8,6 +8,7 @@ import type { Clock } from '@rollcall/runtime'
 import { BATCH_EVERY_MS, BEAT_MS, OUTBOX_MAX } from '../replication/constants.ts'
 import { SYNC_SILENT_MS } from './constants.ts'
 import type { FollowMessage, NextMessage, PageMessage, Send } from './messages.ts'
+import { PagePace } from './page-pace.ts'
 import { Stream, type Listing, type Item } from './stream.ts'
 
 export interface SourceOptions {
@@ -21,6 +22,7 @@ interface Served {
   readonly follower: string
   readonly request: FollowMessage
   readonly stream: Stream
+  readonly pace: PagePace
   /** No page is sent before the listing is this recent. */
   readonly notBeforeMs: number
   /** The page that the follower has acknowledged, and when that arrived. */
@@ -28,6 +30,7 @@ interface Served {
   askedAtMs: number
   /** The answer, which is kept for a repeated request. */
   answer: PageMessage | undefined
+  answerBytes: number
   isSent: boolean
 }
 
@@ -65,12 +68,14 @@ export class Source {
       return
     }
     const after = isFirst ? 0 : message.after
+    const nowMs = clock.monotonicMs()
     if (after === served.answer?.page) {
       served.after = after
-      served.askedAtMs = clock.monotonicMs()
+      served.askedAtMs = nowMs
       served.answer = undefined
+      served.pace.acknowledged(nowMs)
     }
-    if (after !== served.after) return
+    if (after !== served.after || (served.answer && served.pace.isInTransit(nowMs))) return
     served.isSent = false
     if (served.answer || served.stream.hasPending) this.#flushSoon()
   }
@@ -88,6 +93,7 @@ export class Source {
       } else if (!served.isSent) {
         served.answer ??= this.#duePage(served, nowMs)
         served.isSent = served.answer !== undefined && send(follower, served.answer)
+        if (served.isSent) served.pace.sent(served.answerBytes, nowMs)
       }
     }
   }
@@ -100,21 +106,23 @@ export class Source {
       follower,
       request,
       stream: new Stream(listing, request),
+      pace: new PagePace(),
       notBeforeMs: askedAtMs + request.asOfMs,
       after: 0,
       askedAtMs,
       answer: undefined,
+      answerBytes: 0,
       isSent: false,
     })
   }
 
-  #duePage(
-    { request, stream, after, askedAtMs, notBeforeMs }: Served,
-    nowMs: number,
-  ): PageMessage | undefined {
+  #duePage(served: Served, nowMs: number): PageMessage | undefined {
+    const { request, stream, pace, after, askedAtMs, notBeforeMs } = served
     if (!stream.hasPending && nowMs - askedAtMs < BEAT_MS) return undefined
     const { heardAtMs } = stream.listing
     if (heardAtMs < notBeforeMs) return undefined
+    const { content, bytes } = stream.take(pace.maxBytes)
+    served.answerBytes = bytes
     this.#pages += 1
     return {
       kind: 'zone-page',
@@ -123,7 +131,7 @@ export class Source {
       after,
       page: this.#pages,
       asOfMs: Math.floor(heardAtMs - askedAtMs),
-      ...stream.take(),
+      ...content,
     }
   }
 

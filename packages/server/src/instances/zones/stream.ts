@@ -7,7 +7,6 @@
 import { VISITS_PER_TICK } from '../constants.ts'
 import { Entry, instanceKeyOf, RemoteEntry } from '../table/entry.ts'
 import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
-import { BATCH_BYTES } from '../replication/constants.ts'
 import { COPIES_MAX, OVERLAP_MS } from './constants.ts'
 import type { FollowMessage, KeyedCopy, PageMessage, ServiceName } from './messages.ts'
 import { roughBytes } from '../replication/wire/shipped-codec.ts'
@@ -17,7 +16,7 @@ import { gapOf, type Gap } from '../reads/completeness.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { EMPTY_RECORD } from '../record/record.ts'
 
-export type PageContent = Pick<
+type PageContent = Pick<
   PageMessage,
   'copies' | 'names' | 'sweep' | 'isSynced' | 'isLast' | 'isIsolated'
 >
@@ -59,8 +58,8 @@ export class Stream {
     else this.changed({ env: item.service.env, service: item.service.name })
   }
 
-  /** Returns the next page, after a limited amount of work. */
-  take(): PageContent {
+  /** Returns the next page and its approximate size, after a limited amount of work. */
+  take(maxBytes: number): { readonly content: PageContent; readonly bytes: number } {
     const [copies, names]: [KeyedCopy[], ServiceName[]] = [[], []]
     let bytes = 0
     for (const item of this.#items()) {
@@ -69,13 +68,14 @@ export class Stream {
         copies.push(copy)
         bytes += roughBytes(copy)
       } else names.push(this.#name(item))
-      if (copies.length + names.length === COPIES_MAX || bytes >= BATCH_BYTES) break
+      if (copies.length + names.length === COPIES_MAX || bytes >= maxBytes) break
     }
     const { gap } = this.listing
     const isLast = !this.hasPending
     const sweep = isLast && gap === undefined ? this.#sweep : undefined
     if (sweep) this.#sweep = undefined
-    return { copies, names, sweep, isSynced: !this.#sync, isLast, isIsolated: gap === 'isolated' }
+    const [isSynced, isIsolated] = [!this.#sync, gap === 'isolated']
+    return { content: { copies, names, sweep, isSynced, isLast, isIsolated }, bytes }
   }
 
   *#items(): Iterable<Item> {

@@ -18,6 +18,7 @@ import {
   type ClockAndLog,
   type Logger,
 } from '@rollcall/runtime'
+import { BATCH_BYTES } from '../replication/constants.ts'
 import { encodeMessage, MessageDecoder } from '../replication/wire/message-codec.ts'
 import type { PageMessage, ZoneNote } from './messages.ts'
 import { selector } from './selection.ts'
@@ -128,7 +129,9 @@ export class ZoneFile implements Actor {
     for (const { zone, replica, selection } of others) {
       const stream = new Stream(replica, { selection, sums: noSums() })
       const head = { kind: 'zone-page', zone, stream: 0, after: 0, page: 0, asOfMs: 0 } as const
-      while (stream.hasPending) yield `${encodeMessage({ ...head, ...stream.take() })}\n`
+      while (stream.hasPending) {
+        yield `${encodeMessage({ ...head, ...stream.take(BATCH_BYTES).content })}\n`
+      }
     }
   }
 
