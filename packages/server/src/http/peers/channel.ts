@@ -9,7 +9,7 @@ import type { Clock } from '@rollcall/runtime'
 import { WebSocket } from 'ws'
 import {
   CLOSE_WITHIN_MS,
-  HANDSHAKE_WITHIN_MS,
+  HANDSHAKE_STEP_SECONDS,
   PING_EVERY_MS,
   SILENT_INTERVALS_MAX,
 } from './constants.ts'
@@ -39,25 +39,25 @@ export interface ChannelEvents {
 const BROKEN: ChannelEnd = { kind: 'broken' }
 /** The close code without a specific reason. */
 const GOING_AWAY = 1_001
+const SECOND_MS = 1_000
 
 export class Channel {
   readonly #socket: WebSocket
   readonly #clock: Pick<Clock, 'after'>
   #end: ChannelEnd | undefined
-  #cancelTimer: () => void
+  #cancelTimer: () => void = () => {}
   #hasReceived = false
   #silentIntervals = 0
+  #stepSeconds = 0
 
   /** Takes over a socket. The handshake times out unless `opened` is called. */
   constructor(socket: WebSocket, clock: Pick<Clock, 'after'>, events: ChannelEvents) {
     this.#socket = socket
     this.#clock = clock
-    this.#cancelTimer = clock.after(HANDSHAKE_WITHIN_MS, () => {
-      if (socket.readyState === WebSocket.CONNECTING) this.cutOff()
-      else this.refuse('silent')
-    })
+    this.#awaitStep()
+    socket.on('open', () => this.heard())
     socket.on('message', (data, isBinary) => {
-      this.#hasReceived = true
+      this.heard()
       if (this.#end) return
       if (isBinary) this.refuse('garbage')
       else events.received((data as Buffer).toString())
@@ -77,6 +77,12 @@ export class Channel {
         : BROKEN
       events.ended(this.#end)
     })
+  }
+
+  /** Notes a sign of life of the other end, such as a step of the handshake. */
+  heard(): void {
+    this.#hasReceived = true
+    this.#stepSeconds = 0
   }
 
   /** Ends the handshake timeout and starts the pings. */
@@ -117,6 +123,15 @@ export class Channel {
   cutOff(): void {
     this.#end ??= BROKEN
     this.#socket.terminate()
+  }
+
+  #awaitStep(): void {
+    this.#cancelTimer = this.#clock.after(SECOND_MS, () => {
+      this.#stepSeconds += 1
+      if (this.#stepSeconds < HANDSHAKE_STEP_SECONDS) this.#awaitStep()
+      else if (this.#socket.readyState === WebSocket.CONNECTING) this.cutOff()
+      else this.refuse('silent')
+    })
   }
 
   #awaitClose(): void {

@@ -24,8 +24,11 @@ export const MESSAGE_MAX_BYTES = 8 * 1_024 * 1_024
 /** The limit for the other end before it has proved to be a peer, and for everything an accepter sends. */
 export const HANDSHAKE_MAX_BYTES = 16_384
 
-/** The time from dialling to the end of the handshake. */
-export const HANDSHAKE_WITHIN_MS = 5_000
+/**
+ * Seconds that one step of the handshake may take. A handshake has five round trips, so a limit for
+ * all of them would keep busy nodes apart. A count of seconds ignores stalls of this node.
+ */
+export const HANDSHAKE_STEP_SECONDS = 5
 
 /** A channel with more unsent bytes accepts no messages. */
 export const FULL_AT_BYTES = 4 * 1_024 * 1_024

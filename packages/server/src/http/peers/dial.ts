@@ -120,8 +120,10 @@ export class Dial implements Actor {
   #attempt({ url, tls }: DialAddress, signal: AbortSignal): Promise<AttemptEnd> {
     const { listener, clock, metrics, mayFallBack } = this.#options
     let isReached = false
+    let onStep = () => {}
     const onReached = () => {
       isReached = true
+      onStep()
       if (!signal.aborted) listener.reached(this.#address, true)
     }
     const handshake = new Handshake('dialler', listener.identity(), this.#options)
@@ -130,7 +132,9 @@ export class Dial implements Actor {
       perMessageDeflate: false,
       maxPayload: HANDSHAKE_MAX_BYTES,
       finishRequest(request) {
-        request.once('socket', (tcp) => tcp.once('connect', onReached))
+        request.once('socket', (tcp) => {
+          tcp.once('connect', onReached).once('secureConnect', () => onStep())
+        })
         request.end()
       },
     })
@@ -161,6 +165,7 @@ export class Dial implements Actor {
         else this.#take(handshake.take(text), channel, tls !== undefined)
       }
       const channel = new Channel(socket, clock, { received, ended })
+      onStep = () => channel.heard()
       socket.on('open', () => {
         channel.send(handshake.greeting())
       })
