@@ -15,9 +15,10 @@ import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { HEADERS, type RegistryError } from '@rollcall/protocol'
 import { CatchUp } from './order/catch-up.ts'
-import { plainOf, refusalOfRequest, refusalOfUpgrade } from './connections/client-connections.ts'
+import { refusalOfRequest, refusalOfUpgrade } from './connections/client-connections.ts'
 import { CONNECTION_BYTES, type ConnectionRoom } from './connections/connection-room.ts'
 import type { Use } from './connections/idle-connections.ts'
+import { plainOf } from './connections/plain-socket.ts'
 import type { RequestBodies } from './connections/request-bodies.ts'
 import {
   FastConnection,

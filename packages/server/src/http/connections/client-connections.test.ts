@@ -217,6 +217,17 @@ test('logs a handshake that has failed', async () => {
   expect(t.lines[1]).toMatch(/must trust the authority.*"from":"127.0.0.1"/)
 })
 
+test('logs that a client gave up waiting after a stall, without advice about certificates', async () => {
+  await using t = await setUp()
+  const wire = connect(t.at).resume()
+  t.clock.stall(5_000)
+  const write = (hello: Buffer) => void wire.end(hello)
+  connectTls({ socket: new Duplex({ read() {}, write }) })
+  await soon('it is logged', () => t.lines.some((line) => line.includes('TLS handshake')))
+  expect(t.lines.join()).toMatch(/a client gave up waiting.*this node was paused/)
+  expect(t.lines.join()).not.toContain('--tls-cert')
+})
+
 test('a connection ends with its certificate, and its session is not resumed', async () => {
   await using t = await setUp()
   const notAfter = new Date('2100-01-01')

@@ -13,7 +13,9 @@ import type { Logger } from '@rollcall/runtime'
 import { endOfChain, isIssuedBy, clientNamesOf, type TlsFiles } from '../../security/index.ts'
 import { Expiries, type ExpiryClock } from '../callers/expiries.ts'
 import { refusal } from '../problem.ts'
+import { AbandonedHandshakes, type AbandonedHandshakesOptions } from './abandoned-handshakes.ts'
 import { isNode } from './node-connections.ts'
+import { addressOf } from './plain-socket.ts'
 
 /** They need no credentials and return no data, and many probes cannot verify a certificate. */
 const PROBE = /^\/(?:healthz|readyz)(?:\?|$)/
@@ -33,12 +35,12 @@ export interface ClientTls {
   readonly allowsPlain: boolean
 }
 
-export interface ClientConnectionsOptions {
+export interface ClientConnectionsOptions extends AbandonedHandshakesOptions {
   readonly files: ClientTls['files']
   readonly handshakeWithinMs: number
   /** The names of the protocols that the handshake offers (ALPN). */
   readonly protocols?: string[]
-  readonly clock: ExpiryClock
+  readonly clock: ExpiryClock & AbandonedHandshakesOptions['clock']
   readonly log: Logger
 }
 
@@ -54,22 +56,13 @@ export function certificateNamesOf(socket: Socket): readonly string[] | undefine
   return namesBySocket.get(socket)
 }
 
-/** Returns the socket that the port has accepted: the given one, or the one around its TLS. */
-export function plainOf(socket: Socket & { readonly _parent?: Socket | null }): Socket {
-  return socket._parent ?? socket
-}
-
-/** A closed connection has no address, unless it was read before, as `accept` does. */
-function addressOf(socket: Socket): string | undefined {
-  return socket.remoteAddress ?? plainOf(socket).remoteAddress
-}
-
 export class ClientConnections {
   readonly #options: ClientConnectionsOptions
   readonly #serve: (socket: Socket) => void
   /** The connections with a verified certificate. */
   readonly #certified = new Set<TLSSocket>()
   readonly #expiries: Expiries
+  readonly #abandoned: AbandonedHandshakes
   #server: Server
 
   /** Passes each connection to `serve` after its handshake. */
@@ -78,6 +71,7 @@ export class ClientConnections {
     this.#options = options
     this.#serve = serve
     this.#expiries = new Expiries(options.clock)
+    this.#abandoned = new AbandonedHandshakes(options)
     let used = files.current
     this.#server = this.#createServer(used)
     files.onChange(() => {
@@ -90,6 +84,7 @@ export class ClientConnections {
 
   /** Takes over a paused connection that starts with TLS. */
   accept(socket: Socket): void {
+    this.#abandoned.begin(socket)
     if (socket.remoteAddress === undefined) socket.destroy()
     else this.#server.emit('connection', socket)
   }
@@ -102,8 +97,10 @@ export class ClientConnections {
       this.#admit(socket, files)
     })
     return server.on('tlsClientError', (error: Error & { readonly reason?: string }, socket) => {
+      const [waited, from] = [this.#abandoned.reasonOf(error, socket), addressOf(socket)]
       const reason = `The TLS handshake failed (${error.reason ?? error.message}); ${DISTRUST}.`
-      log.warn({ reason, from: addressOf(socket) }, 'refused a connection')
+      if (waited === undefined) log.warn({ reason, from }, 'refused a connection')
+      else log.warn({ reason: waited, from }, 'a client gave up waiting for the TLS handshake')
       socket.destroy()
     })
   }

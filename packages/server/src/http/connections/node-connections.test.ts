@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { connect, type AddressInfo, type Socket } from 'node:net'
+import { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
 import { API_BASE } from '@rollcall/protocol'
 import { inLongRun } from '@rollcall/runtime/testing'
@@ -55,6 +56,33 @@ test('refuses a node with another secret, and both ends log the reason', async (
   })
   await soon('it is logged', () => t.lines.length === 1)
   expect(t.lines[0]).toMatch(/refused a peer connection.*start both with the same --cluster-secret/)
+})
+
+/** Starts a handshake, and closes the connection after `meanwhile`, without finishing it. */
+async function abandonHandshake(port: number, meanwhile: () => unknown): Promise<void> {
+  const wire = connect({ host: '127.0.0.1', port })
+  const write = (hello: Buffer, _: unknown, done: () => void) => void wire.write(hello, done)
+  const socket = new Duplex({ read() {}, write })
+  connectTls({ socket, ...tlsBetweenNodes(other) })
+  await once(wire, 'data')
+  await meanwhile()
+  wire.end()
+}
+
+test.each([
+  ['this node has stalled', 5_000, 'this node was paused'],
+  ['the handshake is slow', 500, 'the handshake was slow'],
+])('logs that a peer gave up waiting if %s', async (_, gapMs, reason) => {
+  await using t = await setUp()
+  await abandonHandshake(t.port, () => {
+    for (let ms = 0; ms < 5_000; ms += gapMs) {
+      t.clock.stall(gapMs)
+      t.plane.sinceStallMs()
+    }
+  })
+  await soon('it is logged', () => t.lines.some((line) => line.includes('TLS handshake')))
+  const logged = t.lines.filter((line) => line.includes('TLS handshake'))
+  expect(logged).toEqual([expect.stringMatching(`a peer gave up waiting.*${reason}.*127.0.0.1`)])
 })
 
 inLongRun(test)('two nodes with old secrets connect exactly if they share a secret', async () => {

@@ -12,8 +12,10 @@ import { createServer, type Server, type TLSSocket } from 'node:tls'
 import { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import { TLS_REASONS, tlsBetweenNodes, type NodeCertificate } from '../../security/index.ts'
+import { AbandonedHandshakes, type AbandonedHandshakesOptions } from './abandoned-handshakes.ts'
+import { addressOf } from './plain-socket.ts'
 
-export interface NodeConnectionsOptions {
+export interface NodeConnectionsOptions extends AbandonedHandshakesOptions {
   /** Returns the certificate of this node. Undefined: the node has no cluster secret. */
   readonly certificate?: (() => Promise<NodeCertificate>) | undefined
   readonly handshakeWithinMs: number
@@ -27,10 +29,7 @@ const NO_SECRET =
   'the connection uses TLS, which nodes with a --cluster-secret do, and this node has none; if the other end is a client, use http:// instead of https://, or set --tls-cert'
 const NO_CERTIFICATE =
   'the connection uses TLS without the certificate of a node; clients must use http:// instead of https://, unless the node has --tls-cert'
-/**
- * The other end does not trust the certificate of this node, or has stopped waiting for it. Both look
- * the same here; only the other end knows the cause, and reports it.
- */
+/** The other end has closed at once, so it does not trust the certificate of this node. */
 const ENDED =
   'the other end closed the connection during the TLS handshake; if it is a node, start both with the same --cluster-secret; if it is a client, use http:// instead of https://, or set --tls-cert'
 const STALLED = 'the TLS handshake was not complete in time; check the network between the nodes'
@@ -46,17 +45,20 @@ export function isNode({ socket }: Pick<IncomingMessage, 'socket'>): boolean {
 export class NodeConnections {
   readonly #options: NodeConnectionsOptions
   readonly #serve: (socket: Socket) => void
+  readonly #abandoned: AbandonedHandshakes
   #server: Promise<Server> | undefined
 
   /** Passes each connection to `serve` after its handshake. */
   constructor(options: NodeConnectionsOptions, serve: (socket: Socket) => void) {
     this.#options = options
     this.#serve = serve
+    this.#abandoned = new AbandonedHandshakes(options)
   }
 
   /** Takes over a paused connection that starts with TLS. */
   accept(socket: Socket): void {
     const { certificate } = this.#options
+    this.#abandoned.begin(socket)
     if (certificate) void this.#shakeHands(socket, certificate)
     else this.#refuse(socket, 'access_denied', NO_SECRET)
   }
@@ -89,7 +91,7 @@ export class NodeConnections {
       },
     )
     server.on('tlsClientError', (error, socket) => {
-      this.#report(socket, handshakeFailureOf(error, socket))
+      this.#reportFailure(error, socket)
       // Node.js only reports a handshake that has timed out.
       socket.destroy()
     })
@@ -103,8 +105,16 @@ export class NodeConnections {
     socket.destroySoon()
   }
 
-  #report({ remoteAddress: from }: Socket, reason: string): void {
-    this.#options.log.warn({ reason, from }, 'refused a peer connection')
+  #reportFailure(error: NodeJS.ErrnoException, socket: TLSSocket): void {
+    const failure = handshakeFailureOf(error, socket)
+    const reason = failure === ENDED ? this.#abandoned.reasonOf(error, socket) : undefined
+    if (reason === undefined) return this.#report(socket, failure)
+    const from = addressOf(socket)
+    this.#options.log.warn({ reason, from }, 'a peer gave up waiting for the TLS handshake')
+  }
+
+  #report(socket: Socket, reason: string): void {
+    this.#options.log.warn({ reason, from: addressOf(socket) }, 'refused a peer connection')
   }
 }
 

@@ -38,7 +38,13 @@ async function listen(accept: (socket: Socket) => void) {
 
 async function setUpNode(handshakeWithinMs = LIMIT_MS) {
   const { log, lines } = recordingLog()
-  const options = { certificate: () => Promise.resolve(certificate), handshakeWithinMs, log }
+  const time = { clock: new FakeClock(), sinceStallMs: () => Infinity }
+  const options = {
+    certificate: () => Promise.resolve(certificate),
+    handshakeWithinMs,
+    log,
+    ...time,
+  }
   const nodes = new NodeConnections(options, (socket) => socket.pipe(socket))
   const listening = await listen((socket) => {
     nodes.accept(socket)

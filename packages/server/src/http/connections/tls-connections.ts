@@ -16,7 +16,7 @@ export interface TlsConnectionsOptions extends Omit<NodeConnectionsOptions, 'han
   readonly tls?: ClientTls | undefined
   /** The limit for the whole handshake. Default: 15 s. */
   readonly handshakeWithinMs?: number
-  readonly clock: Pick<Clock, 'after' | 'wallMs'>
+  readonly clock: Pick<Clock, 'after' | 'wallMs' | 'monotonicMs'>
 }
 
 /** These get each connection after its handshake. */
@@ -41,12 +41,12 @@ export class TlsConnections {
   readonly #open = new Set<Socket>()
 
   constructor(options: TlsConnectionsOptions, serve: Serve) {
-    const { tls, handshakeWithinMs = HANDSHAKE_WITHIN_MS, clock, log } = options
+    const { tls, handshakeWithinMs = HANDSHAKE_WITHIN_MS, clock } = options
     this.#clock = clock
     this.#withinMs = handshakeWithinMs
     this.#nodes = new NodeConnections({ ...options, handshakeWithinMs }, serve.node)
     this.#clients =
-      tls && new ClientConnections({ ...tls, handshakeWithinMs, clock, log }, serve.client)
+      tls && new ClientConnections({ ...options, ...tls, handshakeWithinMs }, serve.client)
   }
 
   /** Takes over a paused connection that starts with TLS. */

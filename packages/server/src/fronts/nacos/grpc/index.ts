@@ -7,10 +7,11 @@
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { holderOf, inSlices, withoutRepeats } from '@rollcall/runtime'
-import { ClientConnections, plainOf } from '../../../http/connections/client-connections.ts'
+import { ClientConnections } from '../../../http/connections/client-connections.ts'
 import { CONNECTION_BYTES, ConnectionRoom } from '../../../http/connections/connection-room.ts'
 import type { Use } from '../../../http/connections/idle-connections.ts'
 import { BACKLOG, listenFailure, type ListenAt } from '../../../http/connections/listener.ts'
+import { plainOf } from '../../../http/connections/plain-socket.ts'
 import { HANDSHAKE_WITHIN_MS, startsTls } from '../../../http/connections/tls-connections.ts'
 import type { NodeParts } from '../../shared/front.ts'
 import { configCalls } from '../config/calls.ts'
@@ -26,6 +27,8 @@ export interface NacosGrpcOptions extends DispatcherOptions, Pick<NodeParts, 'wo
   readonly node: string
   /** Both ports take their sockets from the files that the process may open. */
   readonly room: ConnectionRoom
+  /** The time since this process was last paused. */
+  readonly sinceStallMs: () => number
   /** Default: those of naming and configuration. */
   readonly createParts?: ((options: GrpcPartOptions) => GrpcPart[]) | undefined
   /** Default: true. A fake clock outruns the answers of real sockets. */
@@ -74,9 +77,10 @@ export class NacosGrpc implements AsyncDisposable {
       clock,
       log,
     }
-    const handshake = { handshakeWithinMs: HANDSHAKE_WITHIN_MS, protocols: ['h2'], clock, log }
+    const handshake = { handshakeWithinMs: HANDSHAKE_WITHIN_MS, protocols: ['h2'] }
     this.#secure =
-      tls && new ClientConnections({ ...tls, ...handshake }, (socket) => this.#serve(socket))
+      tls &&
+      new ClientConnections({ ...options, ...tls, ...handshake }, (socket) => this.#serve(socket))
     this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket))
     const max = Math.ceil(limits.connectionsMax * CONNECTIONS_SHARE)
     this.#room = new ConnectionRoom({ max, metrics, clock, log: given.log })
