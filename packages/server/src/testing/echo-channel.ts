@@ -50,7 +50,7 @@ function serve(socket: Socket, call: Receiver['call'], options: ChannelOptions):
     drained() {},
     ended: end,
     lost: () => end('lost'),
-    cutOff: () => end('cut off'),
+    cutOff: (reason) => end(reason === undefined ? 'cut off' : `cut off: ${reason}`),
   }
   const channel = new Http2Channel(socket, receiver, options)
   const served: Served = { socket, channel, calls: [], messages: [], end: undefined }

@@ -42,8 +42,8 @@ export interface Receiver {
   ended(fault?: string): void
   /** The client has closed the connection, or the network has. */
   lost(): void
-  /** Another part of the node has closed the socket. */
-  cutOff(): void
+  /** Another part of the node has closed the socket, or Node.js has for this `reason`. */
+  cutOff(reason?: string): void
 }
 
 export interface GrpcChannel {

@@ -129,7 +129,8 @@ export class ClientConnection implements Connection, Receiver {
   }
 
   /** Closes the connection of a client that is not to blame. */
-  cutOff(): void {
+  cutOff(reason?: string): void {
+    if (reason !== undefined && this.isOpen) this.#warn(reason)
     this.#close('reset')
   }
 

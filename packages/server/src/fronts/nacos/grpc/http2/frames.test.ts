@@ -3,10 +3,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { byRun, testSeed } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
+import { systemClock } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { setUpChannels, withPrefix } from '../../../../testing/echo-channel.ts'
 import { soon } from '../../../../testing/soon.ts'
 import { CALL_PATH, STREAM_PATH } from '../channel.ts'
+import { hasFixedResetLimit } from './stream-resets.ts'
 
 type Frame = readonly [type: number, flags: number, id: number, content: Buffer]
 
@@ -155,6 +157,43 @@ test('stops a client that cancels calls as fast as it opens them', async () => {
   c.send(...times(2_500, (id) => [...callOn(id), [RESET, 0, id, word(8)]]))
   await soon('it is sent away', () => c.of(GOAWAY).length > 0 || c.socket.closed)
   expect(c.served.calls.length).toBeLessThan(2_500)
+})
+
+/** Makes calls as grpc-js 1.9 does, which resets each call after its answer. Returns their number. */
+async function callAndReset(c: Awaited<ReturnType<typeof scripted>>, count: number) {
+  const head = Buffer.concat([HEAD, field('user-agent', 'grpc-node-js/1.9.15')])
+  c.send(start(1, headOf(STREAM_PATH)))
+  for (let done = 0; done < count && c.of(GOAWAY).length === 0; done += 100) {
+    const ids = Array.from({ length: 100 }, (_, at) => 2 * (done + at) + 3)
+    c.send(...ids.flatMap((id) => callOn(id, head)))
+    const ends = 2 * (done + 100) + 1
+    await soon('they are answered', () => c.of(HEADERS).length === ends || c.of(GOAWAY).length > 0)
+    c.send(...ids.map((id): Frame => [RESET, 0, id, word(0)]))
+  }
+  return c.of(DATA).filter((frame) => frame[3].length > 0).length
+}
+
+test('serves a client that resets each finished call, or names the limit of Node.js', async () => {
+  await using s = await setUpChannels(withPrefix, { clock: systemClock })
+  const c = await scripted(s)
+  const answered = await callAndReset(c, 3_000)
+  c.socket.destroy()
+  await soon('the end is reported', () => c.served.end !== undefined)
+  const expected = hasFixedResetLimit(process.versions.node)
+    ? [false, expect.stringMatching(/^cut off: .*grpc-js.*22\.10/)]
+    : [true, 'lost']
+  expect([answered === 3_000, c.served.end]).toEqual(expected)
+})
+
+test('answers the keepalive pings of a client at any rate', async () => {
+  await using s = await setUpChannels()
+  const c = await scripted(s)
+  for (const round of [1, 2, 3]) {
+    c.send(...times(500, () => [[PING, 0, 0, Buffer.alloc(8)]]))
+    await soon('they are answered', () => c.of(PING).length === round * 500)
+  }
+  c.send(...callOn(1))
+  await c.answered()
 })
 
 test('takes a message byte by byte, and ends a flood of such frames', async () => {

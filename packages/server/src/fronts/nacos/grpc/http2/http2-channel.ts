@@ -6,6 +6,7 @@
 
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
+import { versions } from 'node:process'
 import { setImmediate } from 'node:timers'
 import type { Clock } from '@rollcall/runtime'
 import {
@@ -20,6 +21,7 @@ import { answerWith, failWith, isOver, PushWriter } from './answers.ts'
 import { BacklogShare, type Backlog } from './backlog.ts'
 import { Inflow } from './inflow.ts'
 import { endSession, openSession, STREAMS_MAX } from './session.ts'
+import { hasFixedResetLimit, ResetAllowance } from './stream-resets.ts'
 
 export interface ChannelOptions {
   readonly messageMaxBytes: number
@@ -51,6 +53,9 @@ const TURN_MS = 2
 const [STREAM_BYTES, STREAM_MS] = [2_048, 0.05]
 /** Limits the small frames in a tick, except those that begin a message. Each takes about 2 µs. */
 const [CRUMBS_MAX, CRUMB_BYTES] = [30_000, 1_024]
+/** Only a client that cancels its calls can open more than `STREAMS_MAX` in one turn of the event loop. */
+const OPENED_IN_TURN_MAX = STREAMS_MAX + 1_000
+const HAS_FIXED_RESET_LIMIT = hasFixedResetLimit(versions.node)
 
 const UNKNOWN = new GrpcStatus(
   CODES.unimplemented,
@@ -62,6 +67,8 @@ const TOO_MUCH = new GrpcStatus(
   'Too many bytes wait on this node; make fewer large calls at once, and try again.',
 )
 const TOO_MANY = new GrpcStatus(CODES.exhausted, `Make at most ${STREAMS_MAX} calls at once.`)
+const TOO_MANY_CRUMBS = `the client has sent more than ${CRUMBS_MAX} small frames in a second`
+const TOO_MANY_CANCELS = 'the client has opened and cancelled more than 1000 calls at once'
 const LATE = new GrpcStatus(CODES.late, `A message must arrive within ${ARRIVE_WITHIN_TICKS} s.`)
 
 export class Http2Channel implements GrpcChannel {
@@ -70,6 +77,7 @@ export class Http2Channel implements GrpcChannel {
   readonly #options: ChannelOptions
   readonly #session: ServerHttp2Session
   readonly #share: BacklogShare
+  readonly #resets: ResetAllowance | undefined
   readonly #flows = new Set<Flow>()
   /** These have a message or a refusal, and wait for the next turn of the connection. */
   readonly #due: Flow[] = []
@@ -85,14 +93,16 @@ export class Http2Channel implements GrpcChannel {
   #ownBytes = 0
   #workedMs = 0
   #crumbs = 0
+  #opened = 0
   #isClosed = false
 
   constructor(socket: Socket, receiver: Receiver, options: ChannelOptions) {
     this.#socket = socket
-    this.#receiver = receiver
+    this.#resets = HAS_FIXED_RESET_LIMIT ? new ResetAllowance(options.clock) : undefined
+    this.#receiver = this.#resets?.guard(receiver) ?? receiver
     this.#options = options
     this.#share = new BacklogShare(options.backlog)
-    this.#session = openSession(socket, receiver)
+    this.#session = openSession(socket, this.#receiver)
     this.#session.on('stream', (stream, headers) => this.#accept(stream, headers))
   }
 
@@ -135,7 +145,11 @@ export class Http2Channel implements GrpcChannel {
   #accept(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     // An error closes the stream, or is that of the session.
     stream.on('error', ignore)
+    // A timer for each turn would slow down every call, so the count starts over only from here.
+    if ((this.#opened += 1) === STREAMS_MAX) setImmediate(() => (this.#opened = 0))
+    if (this.#opened > OPENED_IN_TURN_MAX) return this.#stopFlood(TOO_MANY_CANCELS)
     if (this.#isClosed || isOver(stream)) return
+    this.#resets?.count(headers['user-agent'])
     const { ':method': method, ':path': path, ':scheme': scheme = '' } = headers
     const flow: Flow = {
       stream,
@@ -160,7 +174,7 @@ export class Http2Channel implements GrpcChannel {
   #read(flow: Flow, piece: Buffer): void {
     const { inflow, isArriving } = flow
     const isCrumb = piece.length < CRUMB_BYTES && (inflow.length > 0 || !isArriving)
-    if (isCrumb && (this.#crumbs += 1) > CRUMBS_MAX) return this.#stopFlood()
+    if (isCrumb && (this.#crumbs += 1) > CRUMBS_MAX) return this.#stopFlood(TOO_MANY_CRUMBS)
     if (!isArriving) return
     const wasWhole = inflow.surplus >= 0
     inflow.add(piece)
@@ -172,8 +186,8 @@ export class Http2Channel implements GrpcChannel {
   }
 
   /** Node.js reads up to 2 MiB of a socket before it serves others, and only this stops it. */
-  #stopFlood(): void {
-    this.#receiver.ended(`the client has sent more than ${CRUMBS_MAX} small frames in a second`)
+  #stopFlood(fault: string): void {
+    this.#receiver.ended(fault)
     this.#session.destroy()
   }
 

@@ -8,6 +8,7 @@ import { performServerHandshake, type ServerHttp2Session, type ServerOptions } f
 import type { Socket } from 'node:net'
 import { pause, systemClock } from '@rollcall/runtime'
 import type { Receiver } from '../channel.ts'
+import { NO_RESET_LIMIT } from './stream-resets.ts'
 
 export const STREAMS_MAX = 256
 const WINDOW_BYTES = 1_024 * 1_024
@@ -20,6 +21,7 @@ const OPTIONS: ServerOptions = {
   // In MB. Beyond it, Node.js refuses even the checks of a client that is reading a large list.
   // The channel has its own limits.
   maxSessionMemory: 65_535,
+  ...NO_RESET_LIMIT,
 }
 /** Node.js needs three turns of the event loop to write the end of a stream, and TLS adds some. */
 const LAST_TURNS = 8

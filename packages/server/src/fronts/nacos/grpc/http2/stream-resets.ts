@@ -1,0 +1,85 @@
+/**
+ * Deals with the limit that Node.js puts on the streams that a client resets.
+ *
+ * The limit defends against clients that open and cancel streams in a loop. But it also counts the
+ * reset of a stream that has already ended, which old versions of grpc-js send after every call. So
+ * the channel lifts the limit where Node.js allows that, and counts new streams instead.
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import type { Receiver } from '../channel.ts'
+
+/** The limit of Node.js: this many resets at once, and then `RESETS_PER_SECOND`. */
+const RESETS_MAX = 1_000
+const RESETS_PER_SECOND = 33
+/** Node.js refills its allowance at other moments than this file does. */
+const TOLERANCE = 2 * RESETS_PER_SECOND
+/** A client that gets this far beyond the limit does not reset its calls. */
+const OVERDRAFT_MAX = 500
+/** More calls than a connection can make in a second. */
+const UNREACHABLE = 1_000_000
+
+/** The options of a session that lift the limit. Node.js ignores them before version 22.10. */
+export const NO_RESET_LIMIT = { streamResetBurst: UNREACHABLE, streamResetRate: UNREACHABLE }
+
+const TOO_MANY_RESETS = `this version of grpc-js resets each call that has ended, and Node.js before 22.10 closes a connection after ${RESETS_MAX} quick resets; run the node on a later Node.js, or update @grpc/grpc-js in the client`
+
+/** Whether this version of Node.js has no options for its limit. */
+export function hasFixedResetLimit(version: string): boolean {
+  const [major = 0, minor = 0] = version.split('.').map(Number)
+  return major < 22 || (major === 22 && minor < 10)
+}
+
+/** The `user-agent` of the clients that reset each call. A patch of grpc-js 1.10 has stopped that. */
+const RESETS_EACH_CALL = /\bgrpc-node-js\/1\.(?:\d|10)\./
+
+/**
+ * Estimates how many resets Node.js still accepts from a client that resets each call. Node.js
+ * reports neither these resets, nor that it has sent the client away for them.
+ */
+export class ResetAllowance {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  #left = RESETS_MAX
+  #countedMs = -Infinity
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
+  }
+
+  /** Counts a call, if its client will reset it. */
+  count(userAgent: string = ''): void {
+    if (!RESETS_EACH_CALL.test(userAgent)) return
+    this.#refill()
+    this.#left -= 1
+  }
+
+  /**
+   * Returns a receiver that does not take the client for gone if Node.js has probably sent it away.
+   * The instances of the client then stay until it has connected again.
+   */
+  guard(receiver: Receiver): Receiver {
+    const end = (report: () => void): void => {
+      this.#refill()
+      const isUsedUp = this.#left <= TOLERANCE && this.#left > -OVERDRAFT_MAX
+      if (isUsedUp) receiver.cutOff(TOO_MANY_RESETS)
+      else report()
+    }
+    return {
+      call: (message) => receiver.call(message),
+      receive: (message) => receiver.receive(message),
+      drained: () => receiver.drained(),
+      cutOff: (reason) => receiver.cutOff(reason),
+      lost: () => end(() => receiver.lost()),
+      ended: (fault) => (fault === undefined ? end(() => receiver.ended()) : receiver.ended(fault)),
+    }
+  }
+
+  #refill(): void {
+    const nowMs = this.#clock.monotonicMs()
+    const added = ((nowMs - this.#countedMs) / 1_000) * RESETS_PER_SECOND
+    this.#left = Math.min(RESETS_MAX, this.#left + added)
+    this.#countedMs = nowMs
+  }
+}
