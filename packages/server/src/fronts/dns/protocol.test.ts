@@ -121,6 +121,18 @@ test('limits the rate of each source, and leads it to TCP', async () => {
   )
 })
 
+test('answers 10,000 queries a second of a resolver, and any number from its own machine', async () => {
+  await using dns = await setUpDns()
+  fill(dns, 1)
+  const query = queryOf(WEB)
+  for (let n = 1; n < 10_000; n += 1) {
+    for (const source of [FAR, '127.0.0.1']) void dns.responder.respond(query, source, 'udp')
+  }
+  const local = { source: '127.0.0.1' }
+  const last = [dns.look(WEB), dns.look(WEB, 'A', local), dns.look(WEB, 'A', local)]
+  expect(last).toEqual(['10.0.0.0', '10.0.0.0', '10.0.0.0'])
+})
+
 test('counts further sources together when it knows too many', () => {
   const rate = new QueryRate()
   for (let n = 0; n < 65_536; n += 1) rate.count(`s${n}`, 0)
@@ -182,6 +194,19 @@ test('closes idle connections, the idlest at the limit, and all at the end', asy
     expect(open.filter(({ closed }) => closed)).toHaveLength(1)
   }
   await soon('all connections are closed', () => open.every(({ closed }) => closed))
+})
+
+test('answers more clients than it has TCP connections, if they all ask at once', async () => {
+  await using dns = await setUpDns()
+  await using server = await serve(dns)
+  const ask = () =>
+    new Promise<boolean>((resolve) => {
+      const socket = connect(server.port, '127.0.0.1').on('error', () => {})
+      socket.once('data', () => resolve(true)).once('close', () => resolve(false))
+      socket.write(framed(queryOf(WEB)))
+    })
+  const answered = await Promise.all(Array.from({ length: CONNECTIONS_MAX + 100 }, ask))
+  expect(answered.filter((isAnswered) => !isAnswered)).toEqual([])
 })
 
 test('names the option if the port is in use for UDP or TCP, and keeps neither', async () => {
