@@ -64,6 +64,14 @@ test.each([
   },
 )
 
+test('keeps an idle connection longer than a load balancer does, which is 60 s', async () => {
+  await using t = await setUp()
+  t.send('GET /healthz')
+  await t.statuses(1)
+  await soon('the connection is idle', () => (t.socket.timeout ?? 0) > 60_000)
+  expect(t.socket.timeout).toBeLessThan(120_000)
+})
+
 test.each(['end', 'reset'])('a wait ends when its client leaves by %s', async (how) => {
   await using t = await setUp()
   t.send(`GET ${POLL}`)

@@ -1,3 +1,4 @@
+import { QUEUE_LIMIT } from '@rollcall/protocol/errors'
 import { expect, test, vi } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
 
@@ -147,4 +148,15 @@ test('campaigns and new values never share a revision, but a candidate may leave
   expect(entered).toBeDefined()
   expect(proclaimed).toBe(entered)
   expect(left).toBeUndefined()
+})
+
+test('a queue takes 1,000 candidates, who can all repeat their campaigns when it is full', async () => {
+  const { harness, lease, campaign, queue } = await setUp()
+  await using _ = harness
+  const own = await lease()
+  await Promise.all(Array.from({ length: 1_000 }, (_, at) => campaign(`c${at}`, own)))
+  expect(queue()).toHaveLength(1_000)
+  expect(await campaign('c999', own)).toMatchObject({ created: false })
+  await expect(campaign('late', own)).rejects.toMatchObject({ details: { what: QUEUE_LIMIT } })
+  expect(await campaign('late', own, 'other')).toMatchObject({ created: true })
 })

@@ -36,6 +36,22 @@ test('a token is in use while its connection is open, and its expiry resets the 
   expect([lastUse()?.at, t.ids().length]).toEqual([startMs + 6_000, 1])
 })
 
+test('a connection serves a client with eight tokens, and refuses only a ninth token', async () => {
+  const names = Array.from({ length: 9 }, (_, at) => `team${at}`)
+  const rights = [{ area: 'services', prefix: '', may: 'read' }] as const
+  const access = accessText(Object.fromEntries(names.map((name) => [name, rights])))
+  await using t = await setUpApp({ access })
+  await using grpc = await setUpNacosGrpc(t)
+  const client = await grpc.connect()
+  const codes = []
+  for (const accessToken of [...names, 'team0']) {
+    codes.push(
+      (await client.call('ServiceQueryRequest', QUERY, { accessToken })).body['resultCode'],
+    )
+  }
+  expect(codes).toEqual([200, 200, 200, 200, 200, 200, 200, 200, 500, 200])
+})
+
 test('each call counts for the rate of writes, and the audit log has writes and refusals', async () => {
   const auditLog = memoryAudit()
   await using t = await setUpApp({

@@ -125,6 +125,17 @@ test('a dead or silent client is lost, and one that the node sends away is not',
   expect(s.ends).toEqual(['lost', 'lost', 'reset'])
 })
 
+test('keeps a client that only checks its connection, also through a stall of the node', async () => {
+  await using s = await setUp()
+  const client = await s.join({ acknowledges: false })
+  for (const stallMs of [0, 0, 0, 120_000, 0]) {
+    s.t.clock.stall(stallMs)
+    await s.t.clock.advance(10_000)
+    await client.ask('HealthCheckRequest')
+  }
+  expect(s.ends).toEqual([])
+})
+
 test('a stopping node answers the running calls, and closes without asking clients to move', async () => {
   await using s = await setUp()
   const [idle, busy] = [await s.join(), await s.join()]

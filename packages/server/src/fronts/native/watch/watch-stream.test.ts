@@ -54,7 +54,8 @@ test('keeps a client on a slow link that needs minutes for its snapshot', async 
   const topic = new CatalogTopic({ source, clock, turns: new Turns(clock) })
   const unread: (() => void)[] = []
   const raw = new Writable({ writev: (_chunks, read) => void unread.push(read) })
-  const limits = { queueMaxChanges: 9, queueMaxBytes: 9_000 }
+  const queues = new WatchQueues(UNLIMITED_MEMORY)
+  const limits = { queueMaxChanges: 9, queueMaxBytes: 9_000, queues }
   const hooks = { deliveredToken: String, hold: () => () => {}, onResync: () => {} }
   const stream = new WatchStream({ raw, topics: [topic], ...limits, ...hooks })
   stream.subscribe()

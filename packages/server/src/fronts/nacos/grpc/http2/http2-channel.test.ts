@@ -46,6 +46,13 @@ test('answers grpc-js beyond the windows and the table of headers', async () => 
   client.close()
 })
 
+test('answers a client that starts 1,500 calls at once, and queues them itself', async () => {
+  await using s = await setUpChannels()
+  const c = await s.join()
+  const codes = await Promise.all(Array.from({ length: 1_500 }, () => statusOf(c.call())))
+  expect([new Set(codes), c.served.end]).toEqual([new Set([0]), undefined])
+})
+
 test('refuses what is not one plain message for a method of Nacos', async () => {
   await using s = await setUpChannels()
   const c = await s.join()
