@@ -20,6 +20,14 @@ export function isOver(stream: ServerHttp2Stream): boolean {
   return stream.closed || stream.destroyed
 }
 
+/** Whether a call has got its status, so that a reset by its client cancels nothing. */
+export function hasStatus({ sentHeaders, sentTrailers }: ServerHttp2Stream): boolean {
+  return (
+    (sentTrailers ?? (sentHeaders as OutgoingHttpHeaders | undefined))?.['grpc-status'] !==
+    undefined
+  )
+}
+
 export function answerWith(stream: ServerHttp2Stream, message: Buffer): void {
   stream.respond(HEAD, WITH_TRAILER)
   stream.on('wantTrailers', succeed).end(message)

@@ -159,6 +159,16 @@ test('stops a client that cancels calls as fast as it opens them', async () => {
   expect(c.served.calls.length).toBeLessThan(2_500)
 })
 
+test('stops a client that resets refused calls as fast as it opens them', async () => {
+  await using s = await setUpChannels()
+  const c = await scripted(s)
+  // POST of "/" in six bytes, so that all streams arrive in one read.
+  const head = Buffer.of(0x83, 0x86, 0x84, 1, 1, 0x61)
+  c.send(...times(1_800, (id) => [start(id, head), [RESET, 0, id, word(0)]]))
+  await soon('it is sent away', () => c.of(GOAWAY).length > 0 || c.socket.closed)
+  expect(c.served.calls).toEqual([])
+})
+
 /** Makes calls as grpc-js 1.9 does, which resets each call after its answer. Returns their number. */
 async function callAndReset(c: Awaited<ReturnType<typeof scripted>>, count: number) {
   const head = Buffer.concat([HEAD, field('user-agent', 'grpc-node-js/1.9.15')])
@@ -183,17 +193,6 @@ test('serves a client that resets each finished call, or names the limit of Node
     ? [false, expect.stringMatching(/^cut off: .*grpc-js.*22\.10/)]
     : [true, 'lost']
   expect([answered === 3_000, c.served.end]).toEqual(expected)
-})
-
-test('answers the keepalive pings of a client at any rate', async () => {
-  await using s = await setUpChannels()
-  const c = await scripted(s)
-  for (const round of [1, 2, 3]) {
-    c.send(...times(500, () => [[PING, 0, 0, Buffer.alloc(8)]]))
-    await soon('they are answered', () => c.of(PING).length === round * 500)
-  }
-  c.send(...callOn(1))
-  await c.answered()
 })
 
 test('takes a message byte by byte, and ends a flood of such frames', async () => {

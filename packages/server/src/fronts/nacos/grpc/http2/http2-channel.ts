@@ -17,7 +17,7 @@ import {
   type GrpcChannel,
   type Receiver,
 } from '../channel.ts'
-import { answerWith, failWith, isOver, PushWriter } from './answers.ts'
+import { answerWith, failWith, hasStatus, isOver, PushWriter } from './answers.ts'
 import { BacklogShare, type Backlog } from './backlog.ts'
 import { Inflow } from './inflow.ts'
 import { endSession, openSession, STREAMS_MAX } from './session.ts'
@@ -53,8 +53,10 @@ const TURN_MS = 2
 const [STREAM_BYTES, STREAM_MS] = [2_048, 0.05]
 /** Limits the small frames in a tick, except those that begin a message. Each takes about 2 µs. */
 const [CRUMBS_MAX, CRUMB_BYTES] = [30_000, 1_024]
+/** Limits the calls that a client cancels in a tick. */
+const CANCELS_MAX = 1_000
 /** Only a client that cancels its calls can open more than `STREAMS_MAX` in one turn of the event loop. */
-const OPENED_IN_TURN_MAX = STREAMS_MAX + 1_000
+const OPENED_IN_TURN_MAX = STREAMS_MAX + CANCELS_MAX
 const HAS_FIXED_RESET_LIMIT = hasFixedResetLimit(versions.node)
 
 const UNKNOWN = new GrpcStatus(
@@ -68,7 +70,7 @@ const TOO_MUCH = new GrpcStatus(
 )
 const TOO_MANY = new GrpcStatus(CODES.exhausted, `Make at most ${STREAMS_MAX} calls at once.`)
 const TOO_MANY_CRUMBS = `the client has sent more than ${CRUMBS_MAX} small frames in a second`
-const TOO_MANY_CANCELS = 'the client has opened and cancelled more than 1000 calls at once'
+const TOO_MANY_CANCELS = `the client has cancelled more than ${CANCELS_MAX} calls in a second`
 const LATE = new GrpcStatus(CODES.late, `A message must arrive within ${ARRIVE_WITHIN_TICKS} s.`)
 
 export class Http2Channel implements GrpcChannel {
@@ -93,6 +95,7 @@ export class Http2Channel implements GrpcChannel {
   #ownBytes = 0
   #workedMs = 0
   #crumbs = 0
+  #cancels = 0
   #opened = 0
   #isClosed = false
 
@@ -117,6 +120,7 @@ export class Http2Channel implements GrpcChannel {
   tick(): void {
     this.#workedMs = 0
     this.#crumbs = 0
+    this.#cancels = 0
     for (const flow of this.#flows) {
       const { inflow, isArriving } = flow
       if (!isArriving || (flow === this.#pushing && inflow.length === 0)) continue
@@ -163,7 +167,7 @@ export class Http2Channel implements GrpcChannel {
     this.#ownBytes += flow.ownBytes
     this.#workedMs += STREAM_MS
     stream.on('data', (piece: Buffer) => this.#read(flow, piece))
-    stream.on('end', () => this.#complete(flow)).on('close', () => this.#drop(flow))
+    stream.on('end', () => this.#complete(flow)).on('close', () => this.#closed(flow))
     if (method === 'POST' && path === STREAM_PATH && !this.#pushing) {
       this.#pushing = flow
       this.#writer = new PushWriter(stream, () => this.#receiver.drained())
@@ -188,7 +192,8 @@ export class Http2Channel implements GrpcChannel {
   /** Node.js reads up to 2 MiB of a socket before it serves others, and only this stops it. */
   #stopFlood(fault: string): void {
     this.#receiver.ended(fault)
-    this.#session.destroy()
+    // Not the session: Node.js 20 aborts if that is destroyed while it handles a reset.
+    this.#socket.destroy()
   }
 
   #refusalOf(flow: Flow): GrpcStatus | undefined {
@@ -291,6 +296,12 @@ export class Http2Channel implements GrpcChannel {
     this.#arrivingBytes -= flow.inflow.length
     flow.inflow.clear()
     flow.isArriving = false
+  }
+
+  #closed(flow: Flow): void {
+    this.#drop(flow)
+    if (hasStatus(flow.stream) || this.#isClosed) return
+    if ((this.#cancels += 1) > CANCELS_MAX) this.#stopFlood(TOO_MANY_CANCELS)
   }
 
   #drop(flow: Flow): void {

@@ -3,7 +3,7 @@
  *
  * The limit defends against clients that open and cancel streams in a loop. But it also counts the
  * reset of a stream that has already ended, which old versions of grpc-js send after every call. So
- * the channel lifts the limit where Node.js allows that, and counts new streams instead.
+ * the channel lifts the limit where Node.js allows that, and counts cancelled calls itself.
  *
  * @module
  */
