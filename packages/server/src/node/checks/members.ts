@@ -46,7 +46,7 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
 function memoryRisks(memory: OwnMemberStatus['memory']): string[] {
   if (!memory || memory.bytes <= MEMORY_TOLERANCE * memory.limitBytes) return []
   return [
-    `The etcd of this node uses ${mebibytes(memory.bytes)} of memory, and its container or machine has only ${mebibytes(memory.limitBytes)} for it; give the node more memory, or find the program that writes the most with "rollcall audit", and make it write smaller values or less often.`,
+    `The etcd of this node uses ${mebibytes(memory.bytes)} of memory, and its container or machine has only ${mebibytes(memory.limitBytes)} for it; give the node more memory, or make programs write fewer keys, smaller values, or less often.`,
   ]
 }
 

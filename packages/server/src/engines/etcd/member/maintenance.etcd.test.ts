@@ -154,7 +154,7 @@ test('a leader hands over before it defragments', async () => {
 })
 
 test.each(RELEASES)('%s: the node displaces large entries from the raft log', async (release) => {
-  const memory = { nodeLimitBytes: 32 * MIB, machineBytes: 1_024 * MIB }
+  const memory = { nodeLimitBytes: 16 * MIB, machineBytes: 1_024 * MIB }
   const { member, url, overwrite } = await setUp({ release, memory })
   const position = async () => {
     const { raftIndex, header } = await ask(url, METHODS.status, {})
@@ -162,7 +162,7 @@ test.each(RELEASES)('%s: the node displaces large entries from the raft log', as
   }
   await using _running = start(member)
   await until('the member was measured', () => member.status().database && member.status().memory)
-  expect(member.status().memory?.limitBytes).toBe(496 * MIB)
+  expect(member.status().memory?.limitBytes).toBe(504 * MIB)
   expect(member.status().memory?.bytes).toBeGreaterThan(MIB)
   const { index } = await position()
   await overwrite(8)

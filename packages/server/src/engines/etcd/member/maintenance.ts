@@ -28,7 +28,7 @@ const CALL_MS = 5_000
 /** For compaction and defragmentation, which need about 5 s for each gigabyte of content. */
 const LONG_CALL_MS = 300_000
 /** Empty entries that are proposed at once, and so share a write to the disk. */
-const FILLERS_AT_ONCE = 100
+const FILLERS_AT_ONCE = 50
 const MIB = 1_024 * 1_024
 /** A smaller database is not worth the interruption. */
 const WORTH_BYTES = 100 * MIB

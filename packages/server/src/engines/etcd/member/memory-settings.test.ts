@@ -10,7 +10,7 @@ test.for([
   [8_192, '3.7.0', 6_000],
   [256, '3.5.16', 6_000],
 ] as const)('in a container of %d MiB, etcd %s keeps %d entries', ([mib, version, entries]) => {
-  expect(logLimitsOf(container(mib), version)).toEqual({ entries, maxBytes: (mib / 16) * MIB })
+  expect(logLimitsOf(container(mib), version)).toEqual({ entries, maxBytes: (mib / 8) * MIB })
 })
 
 test("etcd gets a quarter of a container, and of the operator's variables only those for Go", () => {

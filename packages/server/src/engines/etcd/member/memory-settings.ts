@@ -21,7 +21,8 @@ export const SNAPSHOT_ENTRIES = 1_000
  */
 const CATCH_UP_ENTRIES = { least: 1_000, most: 5_000 } as const
 const LIMIT_BYTES_PER_ENTRY = 256 * 1_024
-const LOG_SHARE = 1 / 8
+/** In a container, that is half of the share of etcd. A smaller log would be displaced more often. */
+const LOG_SHARE = 1 / 4
 
 /** Returns half of what the node's limit leaves. The other half is for the node's garbage and code. */
 export function memberLimitOf({ nodeLimitBytes, machineBytes }: MemberMemory): number {
