@@ -80,9 +80,9 @@ test('a long answer that is in time interrupts no other client', () => {
 
 test('the holders of one part share its guarantee', () => {
   const t = setUp(0, {})
-  const holders = [t.add('changeFeeds', 5, true), t.add('changeFeeds', 5)]
-  t.memory.fitBeside(78)
-  expect(holders.map(({ heldBytes }) => heldBytes)).toEqual([5, 2])
+  const holders = [t.add('changeFeeds', 5), t.add('changeFeeds', 5)]
+  t.memory.fitBeside(80)
+  expect(holders.map(({ heldBytes }) => heldBytes)).toEqual([1, 4])
 })
 
 test('the peak has what was granted or measured, until it is reset', () => {

@@ -129,8 +129,12 @@ export class WorkingMemory {
   #shrinkTo(allowedBytes: number, parts: readonly WorkingPart[]): boolean {
     if (this.heldBytes <= allowedBytes) return true
     for (const part of parts) {
-      for (const holder of this.#holders.get(part) ?? []) {
-        const bytes = Math.min(this.heldBytes - allowedBytes, this.#spareBytes(part))
+      const holders = this.#holders.get(part) ?? []
+      // A change feed that is emptied again and again could not even serve the watchers that keep up.
+      const keptBytes = this.#guaranteedBytes(part) / holders.length
+      for (const holder of holders) {
+        const spareBytes = Math.min(this.#spareBytes(part), holder.heldBytes - keptBytes)
+        const bytes = Math.min(this.heldBytes - allowedBytes, spareBytes)
         if (bytes > 0) holder.release(bytes)
       }
     }
