@@ -93,9 +93,13 @@ test.each([SECRETS.A, undefined])(
     const env = secret === undefined ? {} : { ROLLCALL_CLUSTER_SECRET: secret }
     await using server = await startServer({ env })
     const url = server.url.replace('http:', 'https:')
-    const refused = await runCli(['services'], { ROLLCALL_SERVER: url })
-    expect(refused).toMatchObject({ code: 1, stdout: '' })
-    const reason = () => server.stderr.find((line) => line.includes('http:// instead of https://'))
+    const advice = () => server.stderr.find((line) => line.includes('http:// instead of https://'))
+    // On a busy machine, the node may take one attempt for a client that gave up waiting.
+    const reason = async () => {
+      const refused = await runCli(['services'], { ROLLCALL_SERVER: url })
+      expect(refused).toMatchObject({ code: 1, stdout: '' })
+      return advice()
+    }
     expect(await until('the reason', reason)).toContain('refused a peer connection')
     expect(await runCli(['services'], { ROLLCALL_SERVER: server.url })).toMatchObject({ code: 0 })
   },

@@ -45,7 +45,7 @@ const HEADERS_MAX_BYTES = 131_072
 const HOST = /^host$/i
 const NOT_ONE_HOST = refusal('invalid_argument', 'Send exactly one "Host" header.')
 
-export interface HttpServerOptions extends TlsConnectionsOptions {
+export interface HttpServerOptions extends Omit<TlsConnectionsOptions, 'catchUp'> {
   readonly room: ConnectionRoom
   readonly requestBodies: Pick<RequestBodies, 'count'>
   readonly order: Pick<ServiceOrder, 'accepted' | 'hasTime' | 'queue' | 'lastTurnMs'>

@@ -9,7 +9,7 @@
 
 import type { Socket } from 'node:net'
 import type { Clock } from '@rollcall/runtime'
-import { CATCH_UP_MS } from '../order/catch-up.ts'
+import type { CatchUp } from '../order/catch-up.ts'
 import { plainOf } from './plain-socket.ts'
 
 /** Callers of a node wait at least this long. */
@@ -17,8 +17,8 @@ const SLOW_MS = 1_000
 const CLOSED_CODES: ReadonlySet<string | undefined> = new Set(['ECONNRESET', 'EPIPE'])
 
 export interface AbandonedHandshakesOptions {
-  /** The time since this process was last paused. */
-  readonly sinceStallMs: () => number
+  /** Tells whether connections may have waited at the port while this process was paused. */
+  readonly catchUp: Pick<CatchUp, 'isUnderWay'>
   readonly clock: Pick<Clock, 'monotonicMs'>
 }
 
@@ -37,11 +37,9 @@ export class AbandonedHandshakes {
 
   /** Returns the reason for the log if the other end gave up waiting, and otherwise undefined. */
   reasonOf({ code }: NodeJS.ErrnoException, socket: Socket): string | undefined {
-    const { sinceStallMs, clock } = this.#options
+    const { catchUp, clock } = this.#options
     if (!CLOSED_CODES.has(code)) return undefined
-    // The connection may have waited at the port during the pause.
-    if (sinceStallMs() < CATCH_UP_MS)
-      return 'this node was paused or overloaded; check its CPU and memory'
+    if (catchUp.isUnderWay) return 'this node was paused or overloaded; check its CPU and memory'
     const nowMs = clock.monotonicMs()
     if (nowMs - (this.#startedMs.get(plainOf(socket)) ?? nowMs) < SLOW_MS) return undefined
     return 'the handshake was slow; check the load of both ends, and the network between them'

@@ -85,6 +85,15 @@ test.each([
   expect(logged).toEqual([expect.stringMatching(`a peer gave up waiting.*${reason}.*127.0.0.1`)])
 })
 
+test('does not blame a slow start for a peer with another secret', async () => {
+  const { log, lines } = recordingLog()
+  await using t = await setUpApp({ certificate: () => Promise.resolve(own), log })
+  t.clock.stall(5_000)
+  await abandonHandshake((await t.listen()).port, () => {})
+  await soon('it is logged', () => lines.some((line) => line.includes('TLS handshake')))
+  expect(lines.join()).toContain('start both with the same --cluster-secret')
+})
+
 inLongRun(test)('two nodes with old secrets connect exactly if they share a secret', async () => {
   const secretOf = (letter: string) => letter.repeat(16)
   const nodes = await Promise.all(

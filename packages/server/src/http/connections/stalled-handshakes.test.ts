@@ -38,7 +38,7 @@ async function listen(accept: (socket: Socket) => void) {
 
 async function setUpNode(handshakeWithinMs = LIMIT_MS) {
   const { log, lines } = recordingLog()
-  const time = { clock: new FakeClock(), sinceStallMs: () => Infinity }
+  const time = { clock: new FakeClock(), catchUp: { isUnderWay: false } }
   const options = {
     certificate: () => Promise.resolve(certificate),
     handshakeWithinMs,

@@ -13,6 +13,7 @@ import type { Use } from '../../../http/connections/idle-connections.ts'
 import { BACKLOG, listenFailure, type ListenAt } from '../../../http/connections/listener.ts'
 import { plainOf } from '../../../http/connections/plain-socket.ts'
 import { HANDSHAKE_WITHIN_MS, startsTls } from '../../../http/connections/tls-connections.ts'
+import { CatchUp } from '../../../http/order/catch-up.ts'
 import type { NodeParts } from '../../shared/front.ts'
 import { configCalls } from '../config/calls.ts'
 import { namingCalls } from '../naming/calls.ts'
@@ -77,11 +78,13 @@ export class NacosGrpc implements AsyncDisposable {
       clock,
       log,
     }
-    const handshake = { handshakeWithinMs: HANDSHAKE_WITHIN_MS, protocols: ['h2'] }
+    const catchUp = new CatchUp(options)
+    const handshake = { handshakeWithinMs: HANDSHAKE_WITHIN_MS, protocols: ['h2'], catchUp }
     this.#secure =
       tls &&
       new ClientConnections({ ...options, ...tls, ...handshake }, (socket) => this.#serve(socket))
     this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket))
+    this.#server.on('listening', () => catchUp.listens())
     const max = Math.ceil(limits.connectionsMax * CONNECTIONS_SHARE)
     this.#room = new ConnectionRoom({ max, metrics, clock, log: given.log })
     metrics.nacosConnections.collect(() => this.#connections.size)
