@@ -64,6 +64,15 @@ test('keys that are deleted or shrink return their room', () => {
   expect(t.leak('pay', (n) => `c${n}`)).toBe(32)
 })
 
+test('a key that is created again starts from nothing', () => {
+  const t = setUp()
+  t.sizes.set('log', 500_000)
+  t.write('pay', 'log', 500_001)
+  t.sizes.delete('log')
+  t.reserve.sweep()
+  expect(t.write('pay', 'log', 500_000)).toBe(false)
+})
+
 test('a running write keeps its room, and returns it if the write fails', () => {
   const t = setUp()
   const [first, second] = [t.begin('pay', ['a'], 62_976), t.begin('pay', ['a'], 1)]
