@@ -84,7 +84,7 @@ export class LiveMemory {
     })
   }
 
-  /** Updates the level for this limit, which may be that of a smaller node, and the budget of this node. */
+  /** Updates the level for this limit, which may be that of a smaller node. */
   measure(limitBytes: number): void {
     const current = this.#current()
     this.#least = leastOf(this.#least, current)
@@ -92,8 +92,13 @@ export class LiveMemory {
     this.#sizes = leastOf(this.#least, this.#previous)
     this.#previous = this.#least
     this.#level = levelOf(this.#sizes.storedBytes / limitBytes, this.#level)
-    this.#working.fitBeside(this.#sizes.storedBytes)
     if (this.#needsCollection(current, limitBytes)) void this.collect()
+  }
+
+  /** Gives the working memory what the stored data leaves. `offHeapBytes` of that data take no room. */
+  fitWorkingMemory(offHeapBytes: number): void {
+    const { storedBytes } = this.#sizes
+    this.#working.fitBeside(storedBytes - Math.min(offHeapBytes, Math.max(0, storedBytes)))
   }
 
   /** Returns the bytes of the stored data after a new collection. */

@@ -295,6 +295,24 @@ test('large values that were deleted do not count as heap until they are collect
   expect(t.announced).toEqual(['data', undefined])
 })
 
+test.for([
+  [1_000, false],
+  [100, true],
+] as const)(
+  'large values leave the heap to the readers, if the machine has room: %i MiB',
+  async ([machineMib, areEnded]) => {
+    await using t = setUp({ machineMib })
+    const released: number[] = []
+    t.workingMemory.add('waiters', { heldBytes: 20 * MIB, release: (n) => released.push(n) })
+    t.contents.largeValueBytes = 70 * MIB
+    await t.refusedAt(110)
+    t.contents.largeValueBytes = 0
+    t.heap.garbageBytes = 70 * MIB
+    await t.refusedAt(40)
+    expect(released.length > 0).toBe(areEnded)
+  },
+)
+
 test('a second view of the catalog does not make the node full', async () => {
   await using t = setUp()
   await t.refusedAt(48)

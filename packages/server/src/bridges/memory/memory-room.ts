@@ -173,6 +173,7 @@ export class MemoryRoom implements Actor {
     const smallest = this.#smallestOf(this.#options.catalog.isShared ? absent : [])
     this.#live.measure(smallest.limitBytes)
     this.#own = { ...smallest, level: this.#levelFor(smallest) }
+    this.#live.fitWorkingMemory(this.#level.offHeapBytes)
     this.#fullest = running.reduce(
       (fullest, other) => (reaches(fullest.level, other.level) ? fullest : other),
       this.#own,

@@ -28,6 +28,7 @@ export class OwnLevel {
   readonly #live: Measurement
   readonly #clock: Pick<Clock, 'monotonicMs'>
   #level: Level = 'ok'
+  #offHeapBytes = 0
   #largeValuePeakBytes = 0
   /** A collection that started before this time has counted memory that is about to be freed. */
   #outdatedAtMs = Number.NEGATIVE_INFINITY
@@ -39,9 +40,14 @@ export class OwnLevel {
     this.#clock = clock
   }
 
+  /** The measured large values for which the machine has room beyond the limit of the heap. */
+  get offHeapBytes(): number {
+    return this.#offHeapBytes
+  }
+
   /** Call it after each measurement. */
   update(facts: LevelFacts): Level {
-    const { limitBytes, largeValueBytes, isReloading } = facts
+    const { limitBytes, machineLimitBytes, largeValueBytes, isReloading } = facts
     const hasDeleted = largeValueBytes < this.#largeValuePeakBytes - DELETED_SHARE * limitBytes
     if (hasDeleted || largeValueBytes > this.#largeValuePeakBytes) {
       this.#largeValuePeakBytes = largeValueBytes
@@ -51,7 +57,10 @@ export class OwnLevel {
       this.#outdatedAtMs = this.#clock.monotonicMs()
     }
     const level = this.#measuredLevel(facts)
-    this.#level = this.#measuredAtMs > this.#outdatedAtMs ? level : lowerOf(level, this.#level)
+    const isCurrent = this.#measuredAtMs > this.#outdatedAtMs
+    this.#level = isCurrent ? level : lowerOf(level, this.#level)
+    const offHeapBytes = Math.min(largeValueBytes, machineLimitBytes - limitBytes)
+    this.#offHeapBytes = isCurrent ? offHeapBytes : Math.max(offHeapBytes, this.#offHeapBytes)
     this.#measuredAtMs = this.#live.measuredAtMs
     return this.#level
   }
