@@ -22,10 +22,9 @@ export function isOver(stream: ServerHttp2Stream): boolean {
 
 /** Whether a call has got its status, so that a reset by its client cancels nothing. */
 export function hasStatus({ sentHeaders, sentTrailers }: ServerHttp2Stream): boolean {
-  return (
-    (sentTrailers ?? (sentHeaders as OutgoingHttpHeaders | undefined))?.['grpc-status'] !==
-    undefined
-  )
+  // Despite its type, `sentHeaders` is undefined before the answer.
+  const sent: (OutgoingHttpHeaders | undefined)[] = [sentTrailers, sentHeaders]
+  return sent.some((headers) => headers?.['grpc-status'] !== undefined)
 }
 
 export function answerWith(stream: ServerHttp2Stream, message: Buffer): void {
