@@ -6,8 +6,8 @@
 
 import { totalmem } from 'node:os'
 import { constants, PerformanceObserver } from 'node:perf_hooks'
-import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8'
-import { measureMemory } from 'node:vm'
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { measureMemory, runInNewContext } from 'node:vm'
 import { GROWTHS, MemoryRoom, WORKING_PARTS } from '../bridges/index.ts'
 import type { Heap, MemoryRoomOptions } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
@@ -58,6 +58,16 @@ export function ownMemoryFacts({ raft }: Pick<Config, 'raft'>): MemoryFacts {
   }
 }
 
+let collectGarbage: (() => void) | undefined
+
+/** Returns V8's `gc()`, which exists only in the contexts that are created while its option is set. */
+function exposeGc(): () => void {
+  setFlagsFromString('--expose-gc')
+  const gc = runInNewContext('gc') as () => void
+  setFlagsFromString('--no-expose-gc')
+  return gc
+}
+
 export const OWN_HEAP: Heap = {
   usedBytes() {
     const old = getHeapSpaceStatistics().filter(({ space_name: name }) => !name.startsWith('new_'))
@@ -67,6 +77,10 @@ export const OWN_HEAP: Heap = {
   async collect() {
     // The only call that starts an incremental collection. `gc()` would pause a large node for seconds.
     await measureMemory({ execution: 'eager' })
+  },
+  collectInPause() {
+    collectGarbage ??= exposeGc()
+    collectGarbage()
   },
   onCollection(listener) {
     const observer = new PerformanceObserver((list) => {

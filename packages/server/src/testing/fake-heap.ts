@@ -6,6 +6,7 @@ export class FakeHeap implements Heap {
   garbageBytes = 0
   /** Those that were requested. */
   collections = 0
+  pauses = 0
   #listener: ((event: 'started' | 'ended') => void) | undefined
 
   usedBytes(): number {
@@ -16,6 +17,11 @@ export class FakeHeap implements Heap {
     this.collections += 1
     this.garbageBytes = 0
     return Promise.resolve()
+  }
+
+  collectInPause(): void {
+    this.pauses += 1
+    this.garbageBytes = 0
   }
 
   onCollection(listener: (event: 'started' | 'ended') => void): Disposable {

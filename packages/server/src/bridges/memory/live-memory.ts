@@ -16,6 +16,8 @@ export interface Heap {
   usedBytes(): number
   /** Runs a full collection in the background. If one is running, it finishes that in one pause. */
   collect(): Promise<void>
+  /** Pauses the process, and frees all garbage. */
+  collectInPause(): void
   /** Reports each full collection, until the result is disposed. */
   onCollection(listener: (event: 'started' | 'ended') => void): Disposable
 }
@@ -26,6 +28,8 @@ const STEP_SHARE = 0.025
 const REST_FACTOR = 50
 const REST_MIN_MS = 2_000
 const REST_MAX_MS = 60_000
+/** A collection is overdue after this time. One that has a core for itself needs about a fifth of it. */
+const OVERDUE = { baseMs: 2_000, bytesPerMs: 100_000 } as const
 
 interface Sizes {
   readonly liveBytes: number
@@ -92,7 +96,8 @@ export class LiveMemory {
     this.#sizes = leastOf(this.#least, this.#previous)
     this.#previous = this.#least
     this.#level = levelOf(this.#sizes.storedBytes / limitBytes, this.#level)
-    if (this.#needsCollection(current, limitBytes)) void this.collect()
+    if (this.#isHeldUp(current, limitBytes)) this.#collectInPause()
+    else if (this.#needsCollection(current, limitBytes)) void this.collect()
   }
 
   /** Gives the working memory what the stored data leaves. `offHeapBytes` of that data take no room. */
@@ -111,6 +116,26 @@ export class LiveMemory {
     const restMs = Math.max(REST_MIN_MS, REST_FACTOR * (endedMs - startedMs))
     this.#restedAtMs = endedMs + Math.min(restMs, REST_MAX_MS)
     return Math.max(0, this.#least.storedBytes)
+  }
+
+  /**
+   * On a busy node with one core, a collection can take ten seconds. All garbage of that time survives
+   * it, and would then count as stored data, or fill the container.
+   */
+  #isHeldUp(current: Sizes, limitBytes: number): boolean {
+    const nowMs = this.#clock.monotonicMs()
+    const dueMs = this.#startedAtMs + OVERDUE.baseMs + current.liveBytes / OVERDUE.bytesPerMs
+    if (nowMs >= this.#busyUntilMs || nowMs < dueMs) return false
+    return (
+      current.storedBytes / limitBytes >= nextRefusal(this.#level) ||
+      current.liveBytes >= CEILING * this.#working.limitBytes
+    )
+  }
+
+  #collectInPause(): void {
+    this.#working.resetPeak()
+    this.#heap.collectInPause()
+    this.#note('ended')
   }
 
   #needsCollection(current: Sizes, limitBytes: number): boolean {

@@ -152,11 +152,31 @@ test('a node with room asks for no collection, and learns from those of V8', asy
 test('waits for a running collection, which another request would finish in one pause', async () => {
   await using t = setUp()
   t.heap.startCollection()
-  expect(await t.refusedAt(55)).toEqual([])
-  expect(t.heap.collections).toBe(0)
+  t.heap.liveBytes = 55 * MIB
+  expect(await t.refusedAfter(2_500)).toEqual([])
+  expect([t.heap.collections, t.heap.pauses]).toEqual([0, 0])
   t.heap.collectByItself()
   expect(await t.refusedAfter(200)).toEqual(['data'])
 })
+
+test.for([
+  ['could reach a mark', 35, 0, 1],
+  ['could fill the node', 25, 45, 1],
+  ['does no harm', 25, 0, 0],
+] as const)(
+  'an overdue collection whose garbage %s causes no refusal',
+  async ([, garbageMib, workingMib, pauses]) => {
+    await using t = setUp()
+    t.workingMemory.add('waiters', { heldBytes: workingMib * MIB, release() {} })
+    await t.refusedAt(20 + workingMib)
+    t.heap.startCollection()
+    t.heap.garbageBytes = garbageMib * MIB
+    await t.refusedAfter(3_500)
+    t.heap.collectByItself(t.heap.garbageBytes)
+    expect(await t.refusedAfter(200)).toEqual([])
+    expect([t.heap.pauses, t.announced]).toEqual([pauses, []])
+  },
+)
 
 test('a fast leak is refused without waiting for the rest between collections', async () => {
   await using t = setUp()
