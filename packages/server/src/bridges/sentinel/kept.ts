@@ -18,6 +18,8 @@ export class Kept<T extends Work> implements Disposable {
   readonly #clock: Pick<Clock, 'after'>
   readonly #limits: KeptLimits
   readonly #entries = new Map<string, { readonly work: T; readonly cancel: () => void }>()
+  /** The size at the last trim, without what was forgotten since. The budget reads it for each new connection. */
+  #countedSize = 0
 
   constructor(clock: Pick<Clock, 'after'>, limits: KeptLimits) {
     this.#clock = clock
@@ -54,10 +56,9 @@ export class Kept<T extends Work> implements Disposable {
 
   #trimTo(sizeMax: number): void {
     const { countMax } = this.#limits
-    let { size } = this
-    for (const [key, { work }] of this.#entries) {
-      if (this.#entries.size <= countMax && size <= sizeMax) return
-      size -= work.size
+    this.#countedSize = this.size
+    for (const key of this.#entries.keys()) {
+      if (this.#entries.size <= countMax && this.#countedSize <= sizeMax) return
       this.forget(key)
     }
   }
@@ -65,6 +66,8 @@ export class Kept<T extends Work> implements Disposable {
   forget(key: string): void {
     const entry = this.#entries.get(key)
     this.#entries.delete(key)
+    const leftSize = Math.max(0, this.#countedSize - (entry?.work.size ?? 0))
+    this.#countedSize = this.#entries.size === 0 ? 0 : leftSize
     entry?.cancel()
     entry?.work.stop?.abort()
   }
@@ -72,7 +75,7 @@ export class Kept<T extends Work> implements Disposable {
   /** Returns the work as a part of the working memory. `unitBytes` is the memory for a size of 1. */
   asHolder(unitBytes: number): MemoryHolder {
     return holderOf(
-      () => this.size * unitBytes,
+      () => this.#countedSize * unitBytes,
       (bytes) => this.#trimTo(this.size - bytes / unitBytes),
     )
   }
