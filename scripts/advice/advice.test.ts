@@ -28,6 +28,8 @@ const OF_OTHER_PROGRAMS =
 const FOREIGN = new Set([
   '--auto-compaction-mode',
   '--auto-compaction-retention',
+  '--expose-gc',
+  '--no-expose-gc',
   '--max-old-space-size',
   '--max-request-bytes',
   '--max-txn-ops',
