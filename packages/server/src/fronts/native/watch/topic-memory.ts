@@ -6,7 +6,7 @@
 
 import type { MemoryHolder } from '@rollcall/runtime'
 
-/** The heap that a topic needs, and each instance that it remembers, as measured on Node.js 20. */
+/** Estimates of the heap that a topic needs for itself, and for each instance that it remembers. */
 export const TOPIC_BYTES = { own: 4_000, ofInstance: 120 } as const
 
 export class TopicMemory implements MemoryHolder {
