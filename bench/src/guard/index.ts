@@ -5,7 +5,7 @@
  * @module
  */
 
-import { cpuUsTogether, median, untilIdle } from '../clients/contest.ts'
+import { cpuUsTogether, untilIdle } from '../clients/contest.ts'
 import { askEach, sideOf } from '../peers/duel.ts'
 import { leaveMeasuredCore, ourNode } from '../suite/measures.ts'
 import { isSelected, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
@@ -19,7 +19,11 @@ const WARM_UP_SECONDS = { quick: 1, full: 6 }
 /** CPU time has a resolution of 10 ms. */
 const SECONDS_MIN = 3
 const APPLICATIONS = 1_000
-const CHANGES = 3
+/**
+ * A change takes twice as long if a garbage collection falls into it, as it does for about every
+ * second change. A median would only tell which kind was in the majority, so the row takes the mean.
+ */
+const CHANGES = 8
 
 export const guardScenarios: readonly Scenario[] = [
   ...GUARDED.map((protocol) => ({
@@ -72,9 +76,10 @@ function storm(bench: Bench, protocol: Protocol): Promise<Row[]> {
 
 function waiters(bench: Bench): Promise<Row[]> {
   const plan = waitersOf(bench, 'consul')
-  return inTurns(bench, `consul: ${plan.waiters} waiters have a change`, async (contender) =>
-    median((await runWaiters(contender, plan, CHANGES)).map(({ afterMs }) => afterMs)),
-  )
+  return inTurns(bench, `consul: ${plan.waiters} waiters have a change`, async (contender) => {
+    const changes = await runWaiters(contender, plan, CHANGES)
+    return changes.reduce((sum, { afterMs }) => sum + afterMs, 0) / changes.length
+  })
 }
 
 /** In each round, both nodes start anew, one after the other. */
