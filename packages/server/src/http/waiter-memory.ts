@@ -14,7 +14,7 @@ export const WAITER_BYTES = {
   plain: 7_000,
   /** A long poll that keeps the objects of the framework. */
   routed: 12_000,
-  /** Each byte of the URL and the headers, which exist both as received and as parsed. */
+  /** An estimate for each byte of the URL and the headers, which exist as received and as parsed. */
   headByte: 2,
   /** Each service or key of a waiter that has many. */
   subject: 400,

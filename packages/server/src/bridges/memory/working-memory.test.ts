@@ -78,6 +78,20 @@ test('a long answer that is in time interrupts no other client', () => {
   expect(t.sizes()).toEqual({ waiters: 20 })
 })
 
+test('waiters are ended only after tombstones have stopped to shrink', () => {
+  const t = setUp(0, { waiters: 20 })
+  const tombstones = {
+    heldBytes: 30,
+    release: () => void (tombstones.heldBytes = Math.max(20, tombstones.heldBytes - 5)),
+  }
+  t.memory.add('tombstones', tombstones)
+  const waitersAfter = [1, 2, 3].map(() => {
+    t.memory.fitBeside(60)
+    return t.sizes()['waiters']
+  })
+  expect(waitersAfter).toEqual([20, 20, 10])
+})
+
 test('the holders of one part share its guarantee', () => {
   const t = setUp(0, {})
   const holders = [t.add('changeFeeds', 5), t.add('changeFeeds', 5)]

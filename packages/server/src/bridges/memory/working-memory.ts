@@ -52,7 +52,6 @@ const partsOf = (...kinds: readonly PartKind[]): readonly WorkingPart[] =>
 const CACHES = partsOf('cache')
 const CACHES_AND_TRANSFERS = partsOf('cache', 'transfer')
 const ALL_BUT_CLIENTS = partsOf('cache', 'transfer', 'safety')
-const TRANSFERS = partsOf('transfer')
 const CLIENTS = partsOf('client')
 
 export class WorkingMemory {
@@ -107,9 +106,13 @@ export class WorkingMemory {
   fitBeside(storedBytes: number): void {
     this.#storedBytes = storedBytes
     this.#peakBytes = Math.max(this.#peakBytes, this.heldBytes)
+    const bytesBefore = new Map(ALL_BUT_CLIENTS.map((part) => [part, this.bytesOf(part)]))
     this.#shrinkTo(this.#bytesBelow(CEILING), ALL_BUT_CLIENTS)
-    // The remaining transfers are in time, so no client is interrupted for their sake.
-    const briefBytes = TRANSFERS.reduce((sum, part) => sum + this.#spareBytes(part), 0)
+    // No client is interrupted for memory that will soon be free: the remaining transfers are in
+    // time, and a large part, such as the tombstones, frees only a portion at each measurement.
+    const briefBytes = [...bytesBefore]
+      .filter(([part, bytes]) => PARTS[part].kind === 'transfer' || this.bytesOf(part) < bytes)
+      .reduce((sum, [part]) => sum + this.#spareBytes(part), 0)
     this.#shrinkTo(this.#bytesBelow(LAST_RESORT_CEILING) + briefBytes, CLIENTS)
   }
 
