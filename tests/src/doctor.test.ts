@@ -40,9 +40,9 @@ test('finds lost nodes and separate catalogs in a cluster', async () => {
   await using cluster = await Cluster.start()
   const servers = ['--server', cluster.urls.join(',')]
   expect(await doctor(...servers)).toEqual([1, ['a catalog', 'b catalog', 'c catalog']])
-  expect((await runCli(['doctor', ...servers, '--ignore', 'catalog'])).stdout).toMatch(
-    /^Memory of a: .*\n {2}stored data.*\n {2}working memory: cached answers [^]*\nNo risks found in \d+ checks\.$/,
-  )
+  const { stdout, stderr } = await runCli(['doctor', ...servers, '--ignore', 'catalog'])
+  expect(stdout).toMatch(/^No risks found in \d+ checks\.$/)
+  expect(stderr).toMatch(/^Memory of a: .*\n {2}stored data.*\n {2}working memory: cached answers /)
   await cluster.node('c').kill9()
   const asked = ['--server', cluster.url('a'), '--ignore', 'catalog']
   const found = await until('the node is lost', async () => {

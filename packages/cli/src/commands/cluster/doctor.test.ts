@@ -77,15 +77,17 @@ test('shows the parts of the memory, as far as the release of a node reports the
     rollcall_member_memory_limit_bytes: 128,
   }
   const [total, verdict] = ['Memory of n1: 200.0 MiB of 256.0 MiB', 'No risks found in 5 checks.']
-  expect((await doctorWith(parts)).out).toEqual([
-    total,
-    '  stored data and the program: 190.0 MiB',
-    '  working memory: cached answers 8.0 MiB, gRPC buffers 2.0 MiB',
-    '  etcd, in addition: 40.0 MiB of 128.0 MiB',
-    verdict,
-  ])
-  expect((await doctorWith(ofAll)).out).toEqual([total, verdict])
-  expect((await doctorWith(parts, '--ignore', 'memory')).out).toEqual([verdict])
+  expect(await doctorWith(parts)).toMatchObject({
+    out: [verdict],
+    err: [
+      total,
+      '  stored data and the program: 190.0 MiB',
+      '  working memory: cached answers 8.0 MiB, gRPC buffers 2.0 MiB',
+      '  etcd, in addition: 40.0 MiB of 128.0 MiB',
+    ],
+  })
+  expect(await doctorWith(ofAll)).toMatchObject({ out: [verdict], err: [total] })
+  expect(await doctorWith(parts, '--ignore', 'memory')).toMatchObject({ out: [verdict], err: [] })
   const { text } = await doctorWith({ ...parts, rollcall_member_memory_bytes: 0 }, '--json')
   expect((JSON.parse(text) as { memory: unknown }).memory).toEqual([
     {
@@ -105,8 +107,8 @@ test('warns before the upgrade of a node that has much data and no memory limit'
   }
   expect(await doctorWith({ ...heap, nodejs_external_memory_bytes: 130 })).toMatchObject({
     code: 1,
+    err: ['Memory of n1: 180.0 MiB, including garbage'],
     out: [
-      'Memory of n1: 180.0 MiB, including garbage',
       expect.stringMatching(/^n1: This node uses up to 180 MiB.* at least 450 MiB.* 900 MiB\.$/),
     ],
   })

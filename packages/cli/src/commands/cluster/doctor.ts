@@ -41,11 +41,12 @@ export function addDoctor(program: Command, context: CommandContext): void {
     const checks = examined.flatMap((one) => one.checks).filter(isWanted)
     const risks = examined.flatMap((one) => one.risks).filter(({ check }) => isWanted(check))
     const memory = isWanted('memory') ? examined.flatMap((one) => one.memory ?? []) : []
-    const { out } = context.io
+    const { out, err } = context.io
     if (flags.json ?? wantsJson(context.env)) {
       out(jsonLine({ checks: checks.length, risks, ...(memory.length > 0 && { memory }) }))
     } else {
-      for (const line of memory.flatMap(memoryLines)) out(line)
+      // Scripts read each line of stdout as a risk.
+      for (const line of memory.flatMap(memoryLines)) err(line)
       if (risks.length === 0) out(`No risks found in ${checks.length} checks.`)
       for (const { node, message } of risks) out(node === null ? message : `${node}: ${message}`)
     }
