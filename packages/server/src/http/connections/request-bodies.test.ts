@@ -1,7 +1,12 @@
+import { IncomingMessage, ServerResponse } from 'node:http'
+import { Socket } from 'node:net'
+import { silentLog, UNLIMITED_MEMORY } from '@rollcall/runtime'
+import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { WorkingMemory } from '../../bridges/index.ts'
 import { dial, setUpApp, soon } from '../../testing/index.ts'
 import { recordingLog } from '../../testing/recording-log.ts'
+import { RequestBodies } from './request-bodies.ts'
 
 const LIMIT_BYTES = 1_000_000
 const PART = 'x'.repeat(100_000)
@@ -52,4 +57,24 @@ test('a node that is short of memory disconnects only as many slow senders as it
   await s.untilCounted(PART.length)
   expect(s.lines[0]).toMatch(/^warn: disconnected a slow sender .*short of memory/)
   expect((await s.t.ask('GET /v1/kv/a')).status).toBe(404)
+})
+
+test('a sender whose body is complete keeps its connection, and counts for 8 MiB at most', () => {
+  const clock = new FakeClock()
+  const options = { memory: UNLIMITED_MEMORY, clock, log: silentLog, onClose() {} }
+  const bodies = new RequestBodies(options)
+  const send = (bytes: number) => {
+    const request = new IncomingMessage(new Socket())
+    request.headers = { 'content-length': `${bytes}` }
+    bodies.count(request, new ServerResponse(request))
+    request.push(Buffer.alloc(bytes))
+    request.push(null)
+    return Object.assign(request, { complete: true })
+  }
+  send(100)
+  const { socket } = send(5 * 2 ** 20)
+  expect(bodies.heldBytes).toBe(8 * 2 ** 20)
+  clock.stall(10_000)
+  bodies.release(bodies.heldBytes)
+  expect(socket.destroyed).toBe(false)
 })
