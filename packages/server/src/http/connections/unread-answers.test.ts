@@ -52,6 +52,17 @@ test('an address that holds most of the bytes makes room for another at once', (
   expect(() => read({ from: '10.0.0.4' })).toThrow(/try again/)
 })
 
+test('readers that share a body share its bytes, so they do not make their address a hoarder', () => {
+  const { read } = setUp()
+  const body = {}
+  const readers = [1, 2, 3].map(() => read({ body }))
+  for (const from of ['10.0.0.2', '10.0.0.3', '10.0.0.4']) read({ from })
+  expect(() => read({ from: '10.0.0.5' })).toThrow(
+    expect.objectContaining({ code: 'unavailable', details: { limit: 4 * MIB } }),
+  )
+  expect(readers.filter(({ socket }) => socket.destroyed)).toEqual([])
+})
+
 test('never refuses the answer to a write', () => {
   const { unread, read } = setUp()
   for (let n = 0; n < 5; n += 1) read({ method: 'POST' })
