@@ -112,7 +112,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
 
     await expect(client.instance(at)).rejects.toMatchObject({
       code: 'unavailable',
-      message: `No registry server answered; tried ${dead} (ECONNREFUSED), ${unready.url} (not_ready).`,
+      message: `The test server answers not_ready. Tried ${dead} (ECONNREFUSED), ${unready.url} (not_ready).`,
       details: { servers: [dead, unready.url] },
       cause: expect.any(AggregateError),
     })

@@ -5,8 +5,8 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { isError, reasonOf } from '@rollcall/runtime'
-import { isRegistryError } from './problems.ts'
+import { getOrAdd, isError, reasonOf } from '@rollcall/runtime'
+import { hasReachedNode, isRegistryError } from './problems.ts'
 import type { Sender } from './sender.ts'
 import type { Server } from './servers.ts'
 
@@ -55,18 +55,47 @@ export function adviceIn({ details: { advice } }: RegistryError): string | undef
   return typeof advice === 'string' ? advice : undefined
 }
 
-/** Returns the error response of a single server, or one `unavailable` that names all servers. */
+/**
+ * Returns the error response of a single server, or one `unavailable` that names all servers. If
+ * nodes have answered, its message begins with their reasons.
+ */
 export function noServer(failures: readonly Failure[]): RegistryError {
   const [first] = failures
   if (failures.length === 1 && first && first.error.cause === undefined) return first.error
-  const tried = failures.map(({ server, error }) => `${server.url} (${shortReason(error)})`)
+  const tried = failures
+    .map(({ server, error }) => `${server.url} (${outcomeOf(error)})`)
+    .join(', ')
   const causes = failures.map(({ error }) => error)
+  const refusals = failures.filter(({ error }) => hasReachedNode(error))
+  const summary =
+    refusals.length === 0
+      ? `No registry server answered; tried ${tried}.`
+      : `${reasonsOf(refusals)} Tried ${tried}.`
   const advice = causes.map(adviceIn).find((one) => one !== undefined)
-  const message = `No registry server answered; tried ${tried.join(', ')}.${advice ? ` ${advice}` : ''}`
+  const message = advice ? `${summary} ${advice}` : summary
+  const reason = refusals.map(({ error }) => error.details['reason']).find(Boolean)
+  const servers = failures.map(({ server }) => server.url)
   return new RegistryError('unavailable', message, {
     cause: causes.length === 1 ? causes[0] : new AggregateError(causes, message),
-    details: { servers: failures.map(({ server }) => server.url), ...(advice && { advice }) },
+    details: { servers, ...(reason && { reason }), ...(advice && { advice }) },
   })
+}
+
+/** Returns each different message once. If there are several, each follows the first node that sent it. */
+function reasonsOf(refusals: readonly Failure[]): string {
+  const senders = new Map<string, Server>()
+  for (const { server, error } of refusals) getOrAdd(senders, error.message, () => server)
+  return [...senders]
+    .map(([message, { url }]) => (senders.size === 1 ? message : `${url}: ${message}`))
+    .join(' ')
+}
+
+/** Returns how the attempt at one server ended, in a word or two. */
+function outcomeOf(error: RegistryError): string {
+  if (error.cause !== undefined || hasReachedNode(error)) return shortReason(error)
+  // Without a cause, a proxy has answered in place of a node, or the time has run out.
+  const { status } = error.details
+  return typeof status === 'number' ? `HTTP ${status}` : 'timeout'
 }
 
 /** Returns the code of the root cause, or its message. */
