@@ -42,6 +42,7 @@ import { addProtection } from './commands/services/protection.ts'
 import { addServices } from './commands/services/services.ts'
 import { addWatch } from './commands/services/watch.ts'
 import { addWeight } from './commands/services/weight.ts'
+import { addVersion } from './commands/version.ts'
 import type { CommandContext } from './context.ts'
 import { addHelp, addHelpTexts } from './help/help.ts'
 import { warnAboutOptions } from './options/option-warnings.ts'
@@ -75,7 +76,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
   'Alibaba Sentinel': [addSentinel],
   'Operate a cluster': [addMembers, addDoctor, addBackup, addRestore],
   Access: [addLogin, addWhoami, addAccess, addCert, addAudit],
-  Help: [addCompletion, addHelp],
+  Help: [addCompletion, addVersion, addHelp],
 }
 
 /** Without `server`, the commands of a node have no options and cannot run. */

@@ -79,6 +79,7 @@ test('the help of a command lists its options with their environment variables',
 
 test('--version prints the version of the program, but is an option of register', async () => {
   expect(await run(['--version'])).toMatchObject({ code: 0, out: ['1.2.3'] })
+  expect(await run(['version'])).toMatchObject({ code: 0, out: ['1.2.3'] })
   const { err } = await run(['register', '--version'])
   expect(err).toEqual([expect.stringMatching(/--version <VERSION>' argument missing/)])
 })

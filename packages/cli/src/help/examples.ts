@@ -247,5 +247,6 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'source <(rollcall completion zsh)     # in ~/.zshrc, after compinit',
     'rollcall completion fish > ~/.config/fish/completions/rollcall.fish',
   ],
+  version: ['rollcall version'],
   help: ['rollcall help kv put'],
 }
