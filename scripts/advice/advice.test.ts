@@ -6,6 +6,7 @@
 
 import { expect, test } from 'vitest'
 import { COMMAND_TERMS, inCommandTerms } from '../../packages/cli/src/command-terms.ts'
+import { PAGE_TERMS } from '../../packages/dashboard/src/model/page-terms.ts'
 import { commandFaults, commandsAt, hasOption, looseOptions, ownersIn } from './testing/commands.ts'
 import {
   deployLines,
@@ -100,9 +101,9 @@ test('no command advises a request of HTTP, or a step that only a node can take'
 })
 
 test('each phrase that commands rewrite is part of a message', () => {
-  const messages = sources.filter(({ file }) => !file.startsWith('packages/cli/'))
+  const messages = sources.filter(({ file }) => !/^packages\/(?:cli|dashboard)\//.test(file))
   const isUsed = (phrase: string) => messages.some(({ text }) => text.includes(phrase))
-  expect(COMMAND_TERMS.filter(([phrase]) => !isUsed(phrase))).toEqual([])
+  expect([...COMMAND_TERMS, ...PAGE_TERMS].filter(([phrase]) => !isUsed(phrase))).toEqual([])
 })
 
 test.each([

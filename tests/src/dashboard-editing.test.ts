@@ -5,6 +5,7 @@
  */
 
 import { RollcallClient } from '@rollcall/client'
+import { inLongRun } from '@rollcall/runtime/testing'
 import type { Page } from 'playwright-core'
 import { afterAll, expect, test } from 'vitest'
 import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
@@ -225,4 +226,52 @@ test('a namespace has a Chinese name, and changes its kind while it is empty', a
   await sees(tab, 'contains 1 resource')
   expect(await act(tab, 'Turn into a branch')).not.toContain('is now a branch')
   expect(await client.namespaces.get(ns)).toMatchObject({ kind: 'leaf' })
+})
+
+/** Lets the node apply each write of the tab, and drops its answers until the user tries again. */
+async function saveThroughOutage(tab: Page, label: string): Promise<void> {
+  await tab.route(/\/registry\/v1\//, async (call) => {
+    if (call.request().method() === 'GET') return call.continue()
+    await call.fetch()
+    await call.abort()
+  })
+  await press(tab, label)
+  await sees(tab, 'may or may not be saved')
+  expect(await tab.getByRole('dialog').innerText()).not.toContain('idempotency')
+  await tab.unrouteAll({ behavior: 'wait' })
+  await press(tab, 'Try again')
+  await closed(tab)
+}
+
+test('a rule whose answer was lost is added once when the user tries again', async () => {
+  const at = { app: 'outage', kind: 'flow' } as const
+  await client.sentinel.putRules(at, [{ resource: 'first', count: 1 }])
+  const tab = await open('application?name=outage&tab=rules')
+  await press(tab, 'Add flow rule')
+  await tab.getByRole('dialog').getByLabel('Resource').first().fill('cart')
+  await tab.getByRole('dialog').getByLabel('Limit').first().fill('5')
+  await saveThroughOutage(tab, 'Save')
+  expect((await client.sentinel.rules(at)).rules).toMatchObject([{}, { resource: 'cart' }])
+})
+
+inLongRun(test)('a key and a resource whose answers were lost are saved once', async () => {
+  await client.kv.put('outage', 'old')
+  const [ofKey, ofResource] = [
+    await open('key?name=outage'),
+    await open('namespaces?ns=pool&type=machine'),
+  ]
+  await edit(ofKey, 'new')
+  await press(ofResource, 'Add resource')
+  await ofResource.getByRole('dialog').getByLabel('hostname').first().fill('outage-1')
+  await Promise.all([
+    saveThroughOutage(ofKey, 'Save'),
+    saveThroughOutage(ofResource, 'Add resource'),
+  ])
+  await sees(ofKey, 'Saved')
+  await sees(ofResource, 'Added')
+  expect(String((await client.kv.get('outage'))?.value)).toBe('new')
+  const { resources } = await client.resources.list({ type: 'machine', ns: 'pool' })
+  expect(resources.filter(({ properties }) => properties['hostname'] === 'outage-1')).toHaveLength(
+    1,
+  )
 })

@@ -7,6 +7,7 @@
 import { RegistryError } from '@rollcall/client/browser'
 import {
   API_BASE,
+  HEADERS,
   type Problem,
   type SentinelAdoptBody,
   type SentinelAdoption,
@@ -19,12 +20,15 @@ import {
   type SentinelRules,
   type SentinelRulesHistory,
 } from '@rollcall/protocol'
+import type { Attempt } from '../model/attempts.ts'
+import { UNCONFIRMED } from '../model/page-terms.ts'
 import { currentToken, SERVER } from './connection.ts'
 
 export type ListedApp = SentinelAppList['apps'][number]
 export type RulesAt = Pick<SentinelRules, 'app' | 'kind'>
 /** An empty value is not sent. */
 type Query = Readonly<Record<string, string | number>>
+type Content = Partial<Attempt> & { readonly body?: object }
 
 const TIMEOUT_MS = 15_000
 
@@ -69,20 +73,26 @@ export function readHistory(at: RulesAt): Promise<SentinelRulesHistory> {
 export function putRules(
   base: SentinelRules,
   rules: readonly SentinelRule[],
+  attempt: Attempt,
 ): Promise<SentinelRules> {
-  return send('PUT', rulesPath(base), { rules, ifRevision: base.revision })
+  return send('PUT', rulesPath(base), { body: { rules, ifRevision: base.revision }, ...attempt })
 }
 
-export function deleteRules(base: SentinelRules): Promise<unknown> {
-  return send('DELETE', rulesPath(base) + queryOf({ ifRevision: base.revision }))
+export function deleteRules(base: SentinelRules, attempt: Attempt): Promise<unknown> {
+  return send('DELETE', rulesPath(base) + queryOf({ ifRevision: base.revision }), attempt)
 }
 
-export function rollBackRules(base: SentinelRules, revision: number): Promise<SentinelRules> {
-  return send('POST', `${rulesPath(base)}/rollback`, { revision, ifRevision: base.revision })
+export function rollBackRules(
+  base: SentinelRules,
+  revision: number,
+  attempt: Attempt,
+): Promise<SentinelRules> {
+  const body = { revision, ifRevision: base.revision }
+  return send('POST', `${rulesPath(base)}/rollback`, { body, ...attempt })
 }
 
 export function adoptRules(app: string, body: SentinelAdoptBody): Promise<SentinelAdoption> {
-  return send('POST', `${appPath(app)}/adopt`, body)
+  return send('POST', `${appPath(app)}/adopt`, { body })
 }
 
 function appPath(app: string): string {
@@ -99,7 +109,8 @@ function queryOf(query: Query): string {
 }
 
 /** Throws `RegistryError`, as the SDK does. */
-async function send<Answer>(method: string, path: string, body?: object): Promise<Answer> {
+async function send<Answer>(method: string, path: string, content: Content = {}): Promise<Answer> {
+  const { body, idempotencyKey } = content
   const token = await currentToken()
   const response = await fetch(`${SERVER}${API_BASE}/sentinel/apps${path}`, {
     method,
@@ -107,6 +118,7 @@ async function send<Answer>(method: string, path: string, body?: object): Promis
     signal: AbortSignal.timeout(TIMEOUT_MS),
     headers: {
       ...(token !== undefined && { authorization: `Bearer ${token}` }),
+      ...(idempotencyKey !== undefined && { [HEADERS.idempotencyKey]: idempotencyKey }),
       ...(body && { 'content-type': 'application/json' }),
     },
     body: body ? JSON.stringify(body) : null,
@@ -117,6 +129,6 @@ async function send<Answer>(method: string, path: string, body?: object): Promis
   const { code, detail, details = {} } = (answer ?? {}) as Partial<Problem>
   if (code && detail)
     throw new RegistryError(code, detail, { details: details as RegistryError['details'] })
-  const doubt = method === 'GET' ? '' : ' It may have saved the change.'
-  throw new RegistryError('unavailable', `The node does not answer.${doubt}`)
+  if (method === 'GET') throw new RegistryError('unavailable', 'The node does not answer.')
+  throw new RegistryError('outcome_unknown', UNCONFIRMED)
 }

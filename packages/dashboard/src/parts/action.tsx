@@ -9,6 +9,8 @@ import type { Need } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay } from '../live/identity.ts'
 import { Store } from '../live/store.ts'
+import { Attempts, type Attempt } from '../model/attempts.ts'
+import { inPageTerms } from '../model/page-terms.ts'
 import { closeDialog, openDialog, type DialogOptions } from './dialog.tsx'
 import { optionsOf, submitting, VERBATIM } from './fields.tsx'
 import { Failure } from './page.tsx'
@@ -24,10 +26,13 @@ export interface Field {
   readonly kind?: 'number' | 'fraction' | readonly string[]
 }
 
-/** `run` receives the values of the fields. Without `done`, it resolves with what has happened. */
+/** Receives the values of the fields. It must pass `attempt` to a write that must not happen twice. */
+type Run<Result> = (values: readonly string[], attempt: Attempt) => Promise<Result>
+
+/** Without `done`, `run` resolves with what has happened. */
 type Work =
-  | { readonly run: (...values: string[]) => Promise<string>; readonly done?: undefined }
-  | { readonly run: (...values: string[]) => Promise<unknown>; readonly done: string }
+  | { readonly run: Run<string>; readonly done?: undefined }
+  | { readonly run: Run<unknown>; readonly done: string }
 
 export type Plan = Work & {
   readonly label: string
@@ -85,7 +90,7 @@ export function Outcome(): ReactNode {
     <div role="status">
       {text && (
         <p className="outcome">
-          {text} <button onClick={() => outcome.set('')}>Close</button>
+          {inPageTerms(text)} <button onClick={() => outcome.set('')}>Close</button>
         </p>
       )}
     </div>
@@ -96,11 +101,13 @@ export function Form(plan: Plan): ReactNode {
   const { label, effect, warning, fields = [], run, done, next, progress, children } = plan
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
+  const [attempts] = useState(() => new Attempts())
   const submit = async (form: HTMLFormElement): Promise<void> => {
     const inputs = form.querySelectorAll<HTMLInputElement>('input, textarea, select')
     setRunning(true)
     try {
-      const result = await run(...Array.from(inputs, ({ value }) => value))
+      const values = Array.from(inputs, ({ value }) => value)
+      const result = await attempts.run<unknown>((attempt) => run(values, attempt))
       if (next) location.assign(next)
       outcome.set(done ?? (result as string))
       if (form.isConnected) closeDialog()
@@ -130,7 +137,7 @@ export function Form(plan: Plan): ReactNode {
           {isRunning ? 'Close' : 'Cancel'}
         </button>
         <button className="primary" aria-disabled={isRunning}>
-          {label}
+          {attempts.isUnconfirmed ? 'Try again' : label}
         </button>
       </div>
     </form>

@@ -7,6 +7,7 @@
 import { originalName } from '@rollcall/protocol'
 import { Fragment, useEffect, useRef, type ComponentProps, type ReactNode } from 'react'
 import { withOriginalNames } from '../model/names.ts'
+import { inPageTerms } from '../model/page-terms.ts'
 import { Select } from './fields.tsx'
 import { refine, route, type Params } from './route.ts'
 
@@ -69,7 +70,7 @@ export function Failure({
   return (
     error && (
       <p className="notice" role="alert" ref={showInDialog}>
-        {withOriginalNames(error.message)}
+        {withOriginalNames(inPageTerms(error.message))}
       </p>
     )
   )

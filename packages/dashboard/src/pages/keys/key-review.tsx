@@ -17,6 +17,7 @@ import {
 import { readKey, type KeyRead } from './read-key.ts'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
+import { Attempts, type Attempt } from '../../model/attempts.ts'
 import { editableText } from '../../model/key-text.ts'
 import { outcome } from '../../parts/action.tsx'
 import { closeDialog } from '../../parts/dialog.tsx'
@@ -63,12 +64,13 @@ export function Review({ draft: first, edit }: ReviewProps): ReactNode {
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
   const [refusal, setRefusal] = useState<Verdict>()
+  const [attempts] = useState(() => new Attempts())
   const { value: foreseen } = useRead(() => verdictOf(draft), [draft])
   const { message, place, isRefused } = refusal ?? foreseen ?? {}
   const label = edit ? 'Save' : 'Roll back'
   const save = async (button: HTMLElement): Promise<void> => {
     try {
-      if (!(await write(draft, edit && read?.entry?.lease))) {
+      if (!(await attempts.run((attempt) => write(draft, edit && read?.entry?.lease, attempt)))) {
         setDraft({ ...draft, read: await readKey(key, { consistency: 'linearizable' }) })
         const reason = read?.entry
           ? 'Another client has changed this key'
@@ -118,7 +120,7 @@ export function Review({ draft: first, edit }: ReviewProps): ReactNode {
               void save(currentTarget).finally(() => setRunning(false))
             }}
           >
-            {label}
+            {attempts.isUnconfirmed ? 'Try again' : label}
           </button>
         )}
       </div>
@@ -184,14 +186,16 @@ function refusalIn(error: unknown): Verdict | undefined {
 async function write(
   { key, value, read, newFlags }: KeyDraft,
   lease: number | undefined,
+  attempt: Attempt,
 ): Promise<boolean> {
   const [modRevision, leased] = [read?.entry?.modRevision ?? 0, lease ? { lease } : {}]
   // Only a transaction can set flags.
   if (newFlags !== undefined) {
     const put = { key, value, flags: newFlags, ...leased }
-    return (await api().txn({ compares: [{ key, modRevision }], then: [{ put }] })).succeeded
+    return (await api().txn({ compares: [{ key, modRevision }], then: [{ put }] }, attempt))
+      .succeeded
   }
   const send = (): Promise<unknown> =>
-    api().kv.put(key, value, { ifRevision: modRevision, ...leased })
+    api().kv.put(key, value, { ifRevision: modRevision, ...leased, ...attempt })
   return (await unlessCode('revision_conflict', send)) !== undefined
 }

@@ -166,7 +166,7 @@ function Actions({
           holder &&
           `${heldSentence(holder)} A delete frees the lock at once, possibly before its client has stopped.`
         }
-        run={() => api().kv.delete(key, { ifRevision })}
+        run={(_, attempt) => api().kv.delete(key, { ifRevision, ...attempt })}
         done={`Deleted ${quoted(key)}.`}
       >
         <UndoWarning entry={entry} hasHistory={history.keeps > 0} />

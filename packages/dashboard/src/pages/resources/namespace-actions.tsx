@@ -69,10 +69,10 @@ function Add({ tree }: { readonly tree: NamespaceTree }): ReactNode {
         MATCH,
         { label: 'Comment (optional)' },
       ]}
-      run={async (...[name = '', word, match, comment = '']) => {
+      run={async ([name = '', word, match, comment = ''], attempt) => {
         const kind = word === KIND_WORDS.leaf ? 'leaf' : 'inner'
         const body = { name, kind, comment, ...(match && { match }) } as const
-        return `Created ${(await api().namespaces.create(path, body)).path}.`
+        return `Created ${(await api().namespaces.create(path, body, attempt)).path}.`
       }}
     />
   )
@@ -90,7 +90,9 @@ function ChangeKind({ tree }: { readonly tree: NamespaceTree }): ReactNode {
       warning={
         match ? 'Its hostname pattern is removed, since a branch has no machines.' : undefined
       }
-      run={() => api().namespaces.change(path, { kind, ifRevision, ...(match && { match: null }) })}
+      run={(_, attempt) =>
+        api().namespaces.change(path, { kind, ifRevision, ...(match && { match: null }) }, attempt)
+      }
       done={`${path} is now a ${word}.`}
     />
   )
@@ -112,9 +114,9 @@ function Edit({ tree }: { readonly tree: NamespaceTree }): ReactNode {
         ...(isLeaf ? [{ ...MATCH, value: tree.match ?? '' }] : []),
         { label: 'Comment (optional)', value: tree.comment },
       ]}
-      run={async (...values) => {
+      run={async (values, attempt) => {
         const patch = { comment: values.at(-1) ?? '', ...(isLeaf && { match: values[0] || null }) }
-        await api().namespaces.change(path, { ...patch, ifRevision })
+        await api().namespaces.change(path, { ...patch, ifRevision }, attempt)
         return `Saved ${path}.`
       }}
     />
@@ -131,8 +133,12 @@ function askToMove(tree: Subtree): void {
       { label: 'Parent (empty for the root)', value: parentOf(path) },
       { label: 'Name', value: name },
     ],
-    async run(parent, renamed) {
-      const moved = await api().namespaces.change(path, { parent, name: renamed, ifRevision })
+    async run([parent = '', renamed = ''], attempt) {
+      const moved = await api().namespaces.change(
+        path,
+        { parent, name: renamed, ifRevision },
+        attempt,
+      )
       location.assign(to('namespaces', { ns: moved.path }))
       return `Moved ${path} to ${moved.path}.`
     },

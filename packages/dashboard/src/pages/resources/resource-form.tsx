@@ -86,14 +86,14 @@ function AddForm({
           ? 'Namespaces that are created here from now on get a copy.'
           : `This adds one resource to ${isFixed ? ns : 'the namespace that you choose'}.`
       }
-      run={async () => {
+      run={async (_, attempt) => {
         const properties = propertiesOf(draft, fields)
         checkFields(described, properties)
         if (ns === '' && !isFixed) {
           const { placeMachine } = await import('../transfer/with-inventory.ts')
           return `Added ${quoted(properties['hostname'] ?? '')} to ${some(await placeMachine(properties))}.`
         }
-        const added = await api().resources.add({ type, ns, template }, { properties })
+        const added = await api().resources.add({ type, ns, template }, { properties }, attempt)
         return `Added ${quoted(nameOf(added))} to ${added.ns || 'the root'}.`
       }}
     >
@@ -158,12 +158,12 @@ function EditForm({
     <Form
       label="Edit"
       effect={`This changes ${name}, unless another client changes it first.`}
-      run={async () => {
+      run={async (_, attempt) => {
         const after = propertiesOf(draft, fields, before)
         checkFields(described, after, before)
         const patch = patchOf(before, after)
         if (Object.keys(patch).length === 0) return `Nothing has changed in ${name}.`
-        await api().resources.merge(resource, patch, { ifRevision })
+        await api().resources.merge(resource, patch, { ifRevision, ...attempt })
         return `Saved ${name}.`
       }}
     >

@@ -121,8 +121,8 @@ function Actions(resource: Placed): ReactNode {
           label="Move"
           effect={`This moves ${name} from ${ns} to another namespace with resources (a leaf). It keeps its id.`}
           fields={[{ label: 'Namespace', value: ns }]}
-          run={async (target) => {
-            await api().resources.move(type, { from: ns, to: target, ids: [id] })
+          run={async ([target = ''], attempt) => {
+            await api().resources.move(type, { from: ns, to: target, ids: [id] }, attempt)
             location.assign(toResource({ ...resource, ns: target }))
             return `Moved ${name} to ${target}.`
           }}

@@ -10,6 +10,7 @@ import { isGatewayKind, type SentinelRule, type SentinelRules } from '@rollcall/
 import { useState, type ReactNode } from 'react'
 import { writing } from '../../live/identity.ts'
 import { adoptRules, putRules, readLatest, type RulesAt } from '../../live/sentinel.ts'
+import type { Attempt } from '../../model/attempts.ts'
 import {
   itemsOf,
   labelAt,
@@ -85,9 +86,9 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
     setTarget({ ...moved, change: { title, before: base.rules } })
     return at
   }
-  const save = async (): Promise<string> => {
+  const save = async (attempt: Attempt): Promise<string> => {
     try {
-      await putRules(base, withRule(base.rules, index, rule))
+      await putRules(base, withRule(base.rules, index, rule), attempt)
       return `Saved the ${name}: ${ruleSentence(kind, rule)}.`
     } catch (thrown) {
       if (!hasCode(thrown, 'revision_conflict')) throw withLabel(thrown as Error, fields)
@@ -105,7 +106,7 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
     <Form
       label="Save"
       effect={`This ${index < 0 ? 'adds' : 'changes'} one ${name} on all machines.${isLocal ? ' Each machine counts its own calls.' : ''}`}
-      run={save}
+      run={(_, attempt) => save(attempt)}
     >
       <RuleInputs fields={fields.filter(({ isRare }) => !isRare)} onType={onType} />
       {kind === 'param' && (

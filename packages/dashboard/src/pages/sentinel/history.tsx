@@ -89,7 +89,7 @@ function RollBack({
           <Form
             label="Roll back"
             effect={`This replaces the ${name}s on all machines with those of revision ${revision}.`}
-            run={() => rollBackRules(base, revision)}
+            run={(_, attempt) => rollBackRules(base, revision, attempt)}
             done={`Rolled back to ${count(rules.length, name)}.`}
           >
             <RulesDifference kind={at.kind} before={base.rules} after={rules} />

@@ -86,7 +86,7 @@ function Kind({ base, q }: { readonly base: SentinelRules; readonly q: string })
             needs={writing('sentinel', app)}
             label="Stop managing"
             effect={`This deletes ${count(rules.length, `stored ${name}`)}. Running machines keep what they have, and a restarted one has only its own.`}
-            run={() => deleteRules(base)}
+            run={(_, attempt) => deleteRules(base, attempt)}
             done={`Rollcall no longer sends ${name}s.`}
           />
         )}
@@ -128,7 +128,7 @@ function columnsOf(base: SentinelRules): Column<Row>[] {
             needs={writing('sentinel', app)}
             label="Delete"
             effect={`This removes ${kind === 'api' ? 'the API group' : `a ${KIND_NAMES[kind]} of`} ${resourceOf(rule) ? quoted(resourceOf(rule)) : 'the application'} from all machines: ${ruleSentence(kind, rule)}.`}
-            run={() => putRules(base, rules.toSpliced(index, 1))}
+            run={(_, attempt) => putRules(base, rules.toSpliced(index, 1), attempt)}
             done={`Deleted the ${KIND_NAMES[kind]}.`}
           />
         </div>
@@ -147,7 +147,7 @@ function Adopt({ app }: { readonly app: string }): ReactNode {
         { label: 'Machine (IP:PORT)', example: 'any healthy one' },
         { label: 'Kinds that are already stored', kind: [KEEP, 'replace them'] },
       ]}
-      run={async (typed = '', stored) => {
+      run={async ([typed = '', stored]) => {
         const machine = typed.trim()
         const body = { ...(machine && { machine }), replace: stored !== KEEP }
         const { adopted, skipped, machine: from } = await adoptRules(app, body)

@@ -36,7 +36,7 @@ export function RegisterPersistent({
         { label: 'Check (optional)', value: 'tcp' },
         { label: 'Seconds between checks', kind: 'number', value: 10 },
       ]}
-      run={(...values) => register(env, values)}
+      run={(values) => register(env, values)}
     />
   )
 }

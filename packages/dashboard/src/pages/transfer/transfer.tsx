@@ -53,7 +53,7 @@ function askToExport(ns: string, types: readonly string[]): void {
         { label: 'Format', kind: [...FORMATS.keys()] },
       ],
       progress: <Progress>Reading the resources</Progress>,
-      async run(type, chosen) {
+      async run([type = '', chosen = '']) {
         const [format, ending] = FORMATS.get(chosen) ?? ['csv', 'csv']
         const { exportResources } = await import('./with-inventory.ts')
         const { file, count: sum } = await exportResources({ type, ns }, format)
