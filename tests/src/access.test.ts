@@ -7,6 +7,7 @@ import type { Diagnosis, PrincipalList } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { TestIssuer } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
+import { runCli } from './support/run-cli.ts'
 import { startServer, type Server } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 
@@ -134,4 +135,34 @@ test('a node that restarts while its issuer is down accepts its tokens, and doct
   await until('doctor reports the issuer', async () =>
     /"idp" has a problem.*status 503.*last keys/.test(await risksAt(node)) ? true : undefined,
   )
+})
+
+test('a node does not start with the token of a team, also after its removal', async () => {
+  await using folder = await temporaryFolder()
+  const file = join(folder.path, 'access.yaml')
+  const data = join(folder.path, 'data')
+  const args = ['--access', file]
+  const refusal = async () => {
+    const server = ['server', '--http', '127.0.0.1:0', '--data', data, ...args]
+    const { code, stderr } = await runCli(server, { ROLLCALL_TOKEN: 'team' })
+    expect(code).toBe(2)
+    return stderr
+  }
+  await writeFile(file, BOTH)
+  expect(await refusal()).toContain('belongs to the principal "team"')
+  {
+    await using node = await startServer({ data, args, env: { ROLLCALL_TOKEN: 'own' } })
+    await writeFile(file, OPERATORS + entry('own', 'reader'))
+    await until(
+      'doctor reports it',
+      async () => (await risksAt(node)).includes('"own"') || undefined,
+    )
+    await writeFile(file, OPERATORS)
+    await until(
+      'it is refused',
+      async () => (await get(node, '/kv', 'own')).status === 401 || undefined,
+    )
+    await node.stop()
+  }
+  expect(await refusal()).toContain('was once a token in the access file')
 })

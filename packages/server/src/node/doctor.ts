@@ -51,6 +51,8 @@ export interface DoctorOptions {
   readonly access?: AccessFile | undefined
   /** Of a running node. */
   readonly issuers?: { readonly risks: readonly string[] } | undefined
+  /** Of a running node. A command may have the token of a principal in the same variable. */
+  readonly root?: { readonly problem: string | undefined } | undefined
   readonly tls?: TlsState | undefined
 }
 
@@ -105,6 +107,7 @@ export async function findOwn(options: DoctorOptions): Promise<Findings> {
       ...accessRisks(config),
       ...(await accessFileRisks(config.access, options.access, clock.wallMs())),
       ...(options.issuers?.risks ?? []),
+      ...(options.root?.problem === undefined ? [] : [options.root.problem]),
     ],
     tls: plainTextRisks(config),
     address: [...addressRisks(config), ...grpcPortRisks(config)],

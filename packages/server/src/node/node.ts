@@ -32,19 +32,27 @@
 
 import { channel } from 'node:diagnostics_channel'
 import { join } from 'node:path'
-import { start, together, type Actor, type Reloads, type Surroundings } from '@rollcall/runtime'
+import {
+  start,
+  together,
+  type Actor,
+  type Clock,
+  type Reloads,
+  type Surroundings,
+} from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import type { NodeParts } from './parts.ts'
 import { SentinelHistories, WorkingMemory } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access/access.ts'
 import type { Admitting } from './access/access.ts'
+import { openRootToken } from './access/root-token.ts'
 import { gaugeBridges, gaugeMember, gaugeDisk, gaugeFiles, type NodeFiles } from './gauges.ts'
 import { createBridges, type Bridges, type BridgesOptions } from './bridges.ts'
 import { DataFolder } from './data-folder/data-folder.ts'
 import { Issuers } from './issuers/issuers.ts'
 import { openDns, openNacos } from './ports.ts'
-import { logRisks, openDoctor } from './doctor.ts'
+import { logRisks, openDoctor, type DoctorOptions } from './doctor.ts'
 import { createApp, type AppOptions } from '../fronts/app.ts'
 import { AnswerCache, budgetFor } from '../fronts/shared/answers/answer-cache.ts'
 import { TrafficPlans } from '../fronts/bilibili/index.ts'
@@ -78,6 +86,14 @@ export interface NodeOptions extends Surroundings {
   readonly onReady?: (url: string) => void
   /** Aborting ends the delay of a stop. */
   readonly hurry?: AbortSignal | undefined
+}
+
+interface CheckedSettings extends Pick<Admitting, 'issuers' | 'root'> {
+  /** What the checks of `doctor` need. */
+  readonly checking: DoctorOptions & {
+    readonly access: AccessFile | undefined
+    readonly clock: Clock
+  }
 }
 
 /** Open requests are aborted after this time. */
@@ -137,9 +153,7 @@ export class RegistryNode implements Actor {
   async #runParts(signal: AbortSignal, filesFailed: Promise<void>): Promise<void> {
     const { config, clock, random, log } = this.#options
     await using folder = await DataFolder.open(config.data, log)
-    const checking = { config, folder: folder.path, clock, tls: this.#tls, access: this.#access }
-    const issuers = new Issuers({ ...this.#options, ...checking, clock })
-    await logRisks(checking, log)
+    const { checking, root, issuers } = await this.#checkSettings(folder.path)
     await using trusting = start(issuers)
     const metrics = createMetrics()
     await using _metrics = atEnd(async () => {
@@ -167,13 +181,14 @@ export class RegistryNode implements Actor {
       ...bridges,
       ...records.forApp,
       issuers,
+      root,
       metrics,
       trafficPlans,
       sentinelMachines: bridges.calls.machines,
       cluster: cluster.view,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),
       peers: [...cluster.acceptors, ...(members ? [members.acceptor] : [])],
-      diagnose: openDoctor({ ...checking, issuers }, { ...shared, records }),
+      diagnose: openDoctor({ ...checking, issuers, root }, { ...shared, records }),
     })
     await using _port = atEnd(() => {
       // Browsers may wait for a node that stops before it was ready.
@@ -207,6 +222,15 @@ export class RegistryNode implements Actor {
     await using following = start(bridges.all)
     await using stopping = start(this.#delayedStop(signal))
     await Promise.race([stopping.ended, failed, following.ended])
+  }
+
+  /** Rejects if the root token must not be used, and logs the other risks of the configuration. */
+  async #checkSettings(folder: string): Promise<CheckedSettings> {
+    const { config, clock, log } = this.#options
+    const checking = { config, folder, clock, tls: this.#tls, access: this.#access }
+    const root = await openRootToken({ ...checking, log })
+    await logRisks(checking, log)
+    return { checking, root, issuers: new Issuers({ ...this.#options, ...checking }) }
   }
 
   /** Copies the instances of the peers, and merges those on disk. Returns false when the node has to stop. */

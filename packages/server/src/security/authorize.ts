@@ -13,6 +13,7 @@ import { CALLERS, type Caller } from './caller.ts'
 import type { IssuedTokens } from './bearers/issued-tokens.ts'
 import { clientAddress, forwardedMachine, networksOf } from './networks.ts'
 import { dateWords } from './file/static-tokens.ts'
+import type { RootToken } from './root-token.ts'
 import type { TokenUses } from './token-uses.ts'
 
 /** The paths at which gateways ask Nacos whether it is alive and ready. */
@@ -63,6 +64,8 @@ export interface AccessOptions {
   /** Without it, no token with a date is accepted. */
   readonly clock?: { wallMs(): number }
   readonly uses?: Pick<TokenUses, 'note'> | undefined
+  /** While it has a problem, `token` gives no rights. */
+  readonly root?: Pick<RootToken, 'problem'> | undefined
 }
 
 /** Without a token and without an access file, every request is allowed. */
@@ -92,7 +95,8 @@ export function createAuthorize(token: string | undefined, options: AccessOption
     }
     const listed = list?.byToken(shown)
     if (listed) return callerWith(listed, address, options)
-    if (root && isSame(Buffer.from(shown), root)) return at(address, CALLERS.root)
+    const isRoot = root && isSame(Buffer.from(shown), root) && options.root?.problem === undefined
+    if (isRoot) return at(address, CALLERS.root)
     if (!list) throw unauthenticated(WRONG_TOKEN, address)
     throw issued?.unverified(shown, list, address) ?? unauthenticated(UNKNOWN_TOKEN, address)
   }

@@ -110,3 +110,15 @@ test('a node without an access file has no notes', () => {
   uses.note(PAY, 'use', undefined)
   expect([uses.notes.size, uses.version]).toEqual([0, 0])
 })
+
+test('remembers the last 10,000 tokens that were removed, until they return', () => {
+  const { file, uses } = setUp()
+  uses.noteEarlier(PAY)
+  expect([...uses.removed]).toEqual([])
+  file.write(accessText({ shop: [] }))
+  expect([...uses.removed]).toEqual([PAY])
+  file.write(accessText({ pay: [] }))
+  expect([...uses.removed]).toEqual([hashToken('shop')])
+  for (let n = 0; n < 10_000; n += 1) uses.noteEarlier(`${n}`)
+  expect([uses.removed.size, [...uses.removed][0]]).toEqual([10_000, '0'])
+})

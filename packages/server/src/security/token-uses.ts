@@ -28,6 +28,7 @@ export interface TokenUsesOptions {
 
 const KINDS: readonly SightingKind[] = ['use', 'refusal']
 const MINUTE_MS = 60_000
+const REMOVED_MAX = 10_000
 
 export class TokenUses {
   /** Grows when the notes should be stored. */
@@ -37,6 +38,7 @@ export class TokenUses {
   /** The open requests of each token, with the address of the latest. */
   readonly #open = new Map<string, { count: number; address: string | undefined }>()
   readonly #news = new Set<TokenNote>()
+  readonly #removed = new Set<string>()
 
   constructor(options: TokenUsesOptions) {
     const { file } = options
@@ -48,6 +50,19 @@ export class TokenUses {
 
   get notes(): ReadonlyMap<string, TokenNote> {
     return this.#notes
+  }
+
+  /** The hashes of the last tokens that were removed from the access file, the oldest first. */
+  get removed(): ReadonlySet<string> {
+    return this.#removed
+  }
+
+  /** Takes a hash of an earlier version of the access file. It counts as removed if the present one lacks it. */
+  noteEarlier(hash: string): void {
+    if (this.#notes.has(hash)) return
+    this.#removed.add(hash)
+    const [oldest = hash] = this.#removed
+    if (this.#removed.size > REMOVED_MAX) this.#removed.delete(oldest)
   }
 
   note(hash: string, kind: SightingKind, address: string | undefined): void {
@@ -114,8 +129,13 @@ export class TokenUses {
 
   #follow({ tokens }: AccessList): void {
     const sinceMs = this.#options.clock.wallMs()
-    for (const hash of this.#notes.keys()) if (!tokens.has(hash)) this.#notes.delete(hash)
+    for (const hash of this.#notes.keys()) {
+      if (tokens.has(hash)) continue
+      this.#notes.delete(hash)
+      this.noteEarlier(hash)
+    }
     for (const hash of tokens.keys()) {
+      this.#removed.delete(hash)
       if (!this.#notes.has(hash)) this.#notes.set(hash, { hash, sinceMs })
     }
     this.version += 1

@@ -16,6 +16,7 @@ import {
   type AccessList,
   type Audit,
   type AuditEvent,
+  type RootToken,
 } from '../../security/index.ts'
 import { parseWithoutStall } from './access-thread.ts'
 import type { Issuers } from '../issuers/issuers.ts'
@@ -36,6 +37,7 @@ type Following = Pick<FollowedFilesOptions<AccessList>, 'clock' | 'log' | 'reloa
 
 export interface Admitting extends Pick<AppOptions, 'clock' | 'tokenUses'> {
   readonly issuers: Issuers
+  readonly root: RootToken | undefined
 }
 
 /** Reads an access file once. Rejects with `invalid_argument`. */
@@ -56,7 +58,7 @@ export async function openAccessFile(
 export function admissionOf(
   config: Config,
   file: AccessFile | undefined,
-  { clock, tokenUses: uses, issuers }: Admitting,
+  { clock, tokenUses: uses, issuers, root }: Admitting,
 ): Pick<AppOptions, 'admitBrowser' | 'authorize' | 'accessFile' | 'tokenUses' | 'issuers'> {
   const { http, advertise, origins, token, trustedProxies } = config
   return {
@@ -72,6 +74,7 @@ export function admissionOf(
       trustedProxies,
       clock,
       uses,
+      root,
     }),
     tokenUses: uses,
     accessFile: file,

@@ -1,0 +1,132 @@
+/**
+ * Keeps the last uses of tokens in `<data>/token-uses.ndjson`, one note per line, so that a restart
+ * does not make a token look unused. The hashes of removed tokens have a line too.
+ *
+ * @module
+ */
+
+import { createReadStream } from 'node:fs'
+import { rename, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { isSystemError, tryJson, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import type { TokenNote, TokenUses } from '../../security/index.ts'
+
+interface FileLocation {
+  /** The data folder. */
+  readonly folder: string
+  readonly log: Logger
+}
+
+interface TokenUseFileOptions extends FileLocation {
+  readonly uses: TokenUses
+  readonly clock: Pick<Clock, 'sleep' | 'monotonicMs'>
+}
+
+type Line = Partial<TokenNote> & Pick<TokenNote, 'hash'>
+
+const FILE_NAME = 'token-uses.ndjson'
+const LOOK_EVERY_MS = 200
+/** With very many tokens, writing takes at most a tenth of the time. */
+const REST_FACTOR = 10
+const REST_MAX_MS = 5_000
+const CHUNK_LENGTH = 65_536
+
+export class TokenUseFile implements Actor {
+  /** Whether the last write has succeeded. */
+  isStored = true
+  readonly #options: TokenUseFileOptions
+  readonly #path: string
+
+  constructor(options: TokenUseFileOptions) {
+    this.#options = options
+    this.#path = join(options.folder, FILE_NAME)
+  }
+
+  /** The notes of a token begin anew if its line is missing or damaged. */
+  async read(): Promise<void> {
+    const { uses } = this.#options
+    for await (const line of linesOf(this.#options)) {
+      if (isNote(line)) uses.restore(line)
+      uses.noteEarlier(line.hash)
+    }
+  }
+
+  /** Writes the file after news, and when `signal` aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { uses, clock } = this.#options
+    let [written, restMs] = [0, 0]
+    while (await clock.sleep(Math.max(LOOK_EVERY_MS, restMs), signal)) {
+      uses.noteOpen()
+      const [{ version }, startMs] = [uses, clock.monotonicMs()]
+      if (version !== written) await this.#write()
+      if (this.isStored) written = version
+      const tookMs = clock.monotonicMs() - startMs
+      restMs = this.isStored ? Math.min(REST_FACTOR * tookMs, REST_MAX_MS) : REST_MAX_MS
+    }
+    await this.#write()
+  }
+
+  async #write(): Promise<void> {
+    const path = this.#path
+    try {
+      await writeFile(`${path}.new`, this.#chunks(), { mode: 0o600, flush: true })
+      await rename(`${path}.new`, path)
+      this.isStored = true
+    } catch (error) {
+      if (!isSystemError(error)) throw error
+      if (this.isStored)
+        this.#options.log.warn(
+          { path, reason: error.message },
+          'could not store the uses of tokens',
+        )
+      this.isStored = false
+      // After a restart, the old file would claim that nobody has used a token since it was written.
+      await Promise.allSettled([rm(path), rm(`${path}.new`)])
+    }
+  }
+
+  *#chunks(): Iterable<string> {
+    const { removed, notes } = this.#options.uses
+    let chunk = [...removed].map((hash) => `${JSON.stringify({ hash })}\n`).join('')
+    for (const note of notes.values()) {
+      chunk += `${JSON.stringify(note)}\n`
+      if (chunk.length < CHUNK_LENGTH) continue
+      yield chunk
+      chunk = ''
+    }
+    yield chunk
+  }
+}
+
+/** Returns whether the node has seen this hash in its access file, before its present start. */
+export async function isInTokenUseFile(hash: string, location: FileLocation): Promise<boolean> {
+  for await (const line of linesOf(location)) if (line.hash === hash) return true
+  return false
+}
+
+/** Omits damaged lines. */
+async function* linesOf({ folder, log }: FileLocation): AsyncIterable<Line> {
+  const path = join(folder, FILE_NAME)
+  const stream = createReadStream(path)
+  try {
+    for await (const text of createInterface(stream)) {
+      const line = tryJson(text) as Partial<TokenNote> | null | undefined
+      if (typeof line?.hash === 'string') yield { ...line, hash: line.hash }
+    }
+  } catch (error) {
+    if (!isSystemError(error)) throw error
+    if (error.code === 'ENOENT') return
+    log.warn({ path, reason: error.message }, 'could not read the uses of tokens')
+  } finally {
+    stream.destroy()
+  }
+}
+
+function isNote(line: Line): line is TokenNote {
+  const sightings = [line.use, line.refusal].filter((one) => one !== undefined)
+  return (
+    Number.isInteger(line.sinceMs) &&
+    sightings.every((one) => Number.isInteger(one?.at) && typeof one.node === 'string')
+  )
+}
