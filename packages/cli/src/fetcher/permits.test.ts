@@ -30,7 +30,7 @@ const AWAY = new RegistryError('unavailable', 'No node answers.')
 test.each([
   [{ callableFrom: '*' }, undefined],
   [{ callableFrom: 'here' }, undefined],
-  [{ callableFrom: 'there' }, 'it has a loopback address of the machine there'],
+  [{ callableFrom: 'there' }, 'only a fetcher on the machine there may call its address'],
   [{ delivery: 'not_called', reason: 'not in --call-networks' }, 'not in --call-networks'],
   [{ delivery: 'unhealthy', reason: 'it sends no heartbeats' }, 'it sends no heartbeats'],
   [{ delivery: 'pending' }, expect.stringContaining('no node has confirmed')],

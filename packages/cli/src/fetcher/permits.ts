@@ -88,7 +88,7 @@ export class Permits {
     const { id, callableFrom, delivery, reason } = machine
     if (callableFrom === '*' || callableFrom === this.#options.hostname) return undefined
     if (callableFrom !== undefined)
-      return `it has a loopback address of the machine ${callableFrom}`
+      return `only a fetcher on the machine ${callableFrom} may call its address`
     if (delivery === 'not_called') return reason ?? 'the nodes may not call it'
     // Its heartbeats are late, or its node is away: the former answer holds.
     if (refusals.has(id) && refusals.get(id) === undefined) return undefined

@@ -39,6 +39,9 @@ test.for<Row>([
   [undefined, 'fd01::9', 80, LAN],
   ['127.0.0.1', '127.0.0.9', 80, {}],
   ['::1', '127.0.0.1', 80, {}],
+  ['127.0.0.1', '10.0.0.1', 80, {}],
+  ['::1', '::ffff:10.0.0.1', 80, OPEN],
+  ['10.0.0.1', '172.17.0.1', 80, { ...OPEN, ownAddresses: ['10.0.0.1', '172.17.0.1'] }],
   ['127.0.0.1', '::1', 80, {}],
   ['10.0.0.1', '127.0.0.1', 80, { ...OPEN, networks: ['127.0.0.1'] }],
   ['10.0.0.5', '10.0.0.5', 7070, CLUSTER],
@@ -71,7 +74,12 @@ const NEVER = [
 test.for<[...Row, says: string]>([
   ['10.0.0.5', '10.0.0.6', 80, {}, 'came from 10.0.0.5'],
   ['10.0.0.5', '10.2.0.1', 80, LAN, 'came from 10.0.0.5'],
-  ['127.0.0.1', '10.0.0.1', 80, {}, 'came from 127.0.0.1'],
+  ['127.0.0.1', '10.0.0.2', 80, {}, 'came from 127.0.0.1'],
+  ['10.0.0.5', '10.0.0.1', 80, {}, 'came from 10.0.0.5'],
+  [undefined, '10.0.0.1', 80, {}, 'through a proxy'],
+  ['127.0.0.1', '10.0.0.1', 80, { trustedProxies: ['127.0.0.1'] }, 'through a proxy'],
+  ['127.0.0.1', '10.0.0.1', 7070, {}, 'belongs to the registry'],
+  ['127.0.0.1', '10.0.0.1', 2379, { ...CLUSTER, networks: [] }, 'belongs to the registry'],
   [undefined, '10.0.0.5', 80, {}, 'through a proxy'],
   ['10.0.0.5', '10.0.0.5', 80, { trustedProxies: ['10.0.0.0/24'] }, 'through a proxy'],
   [undefined, '127.0.0.1', 80, EVERYWHERE, 'through a proxy'],
@@ -98,6 +106,28 @@ test('only a node on the registering machine calls loopback', () => {
   const other = new CallRule({ ...CALL_SETTINGS, ...EVERYWHERE, machine: 'there' })
   expect(other.refusal(origin, '127.0.0.1', 80)).toContain('from another machine')
 })
+
+test('a node on another machine with the same address does not call it for that client', () => {
+  const origin = new CallRule(CALL_SETTINGS).originOf('127.0.0.1')
+  const other = new CallRule({ ...CALL_SETTINGS, machine: 'there' })
+  expect(other.refusal(origin, '10.0.0.1', 80)).toContain('not in --call-networks')
+})
+
+test.for([
+  ['127.0.0.1', '127.0.0.1', EVERYWHERE, true],
+  ['127.0.0.1', '::ffff:10.0.0.1', {}, true],
+  ['127.0.0.1', '10.0.0.1', EVERYWHERE, false],
+  ['10.0.0.1', '10.0.0.1', {}, false],
+  ['127.0.0.1', '10.0.0.2', {}, false],
+  ['10.0.0.5', '10.0.0.1', {}, false],
+  ['127.0.0.1', 'localhost', {}, false],
+] as const)(
+  'a client at %s needs a node on its machine for %s with %j: %s',
+  ([from, to, settings, is]) => {
+    const rule = new CallRule({ ...CALL_SETTINGS, ...settings })
+    expect(rule.isLocalCall(rule.originOf(from), to)).toBe(is)
+  },
+)
 
 test('a name is refused, since only its address can be judged', () => {
   expect(refusalOf(['10.0.0.5', 'db.test', 80, EVERYWHERE])).toContain('no IP address')

@@ -90,9 +90,28 @@ export class CallRule {
       return `port ${port} of ${ip} belongs to the registry or its etcd, which --call-networks cannot allow`
     }
     if (isLoopback(ip)) return this.#loopbackRefusal(origin, ip)
-    if (ip === origin.address || this.#networks.find(ip)) return undefined
+    if (this.#isOpenToAllNodes(origin, ip) || this.#isOwnFor(origin, ip)) return undefined
     const came = origin.address === undefined ? 'through a proxy' : `from ${origin.address}`
     return `the registration came ${came}, and ${ip} is not in --call-networks`
+  }
+
+  /**
+   * Whether only the nodes on the machine of the client may call an address. That is so for loopback,
+   * and for an address of this machine that is allowed only because the client is on this machine too.
+   * Such an address may belong to a bridge, like that of Docker, which other machines have as well.
+   */
+  isLocalCall(origin: CallOrigin, address: string): boolean {
+    const ip = plain(address) ?? ''
+    return isLoopback(ip) || (this.#isOwnFor(origin, ip) && !this.#isOpenToAllNodes(origin, ip))
+  }
+
+  #isOpenToAllNodes(origin: CallOrigin, ip: string): boolean {
+    return ip === origin.address || this.#networks.find(ip) !== undefined
+  }
+
+  /** Whether both the client and the address are on this machine. */
+  #isOwnFor(origin: CallOrigin, ip: string): boolean {
+    return origin.machine === this.#settings.machine && this.#own.has(ip)
   }
 
   #loopbackRefusal(origin: CallOrigin, ip: string): string | undefined {

@@ -61,7 +61,7 @@ export async function define(body: PersistentBody, context: DefineContext): Prom
     target,
     ...endpointOf(target, facts.addresses[0]),
   }))
-  const areLoopback = await Promise.all(
+  const areLocal = await Promise.all(
     endpoints.map(async ({ target, host, port }) => {
       const addresses = isIP(host) === 0 ? await addressesOf(host) : [host]
       const refusals = addresses.map((address) =>
@@ -70,10 +70,10 @@ export async function define(body: PersistentBody, context: DefineContext): Prom
       const allowed = addresses.filter((_, at) => refusals[at] === undefined)
       if (allowed.length === 0 && refusals[0] !== undefined)
         throw forbiddenCheck(target, refusals[0])
-      return allowed.some(isLoopbackIp)
+      return allowed.some((address) => rule.isLocalCall(origin, address))
     }),
   )
-  return Object.assign(facts, { origin: asJson(origin), callsLoopback: areLoopback.includes(true) })
+  return Object.assign(facts, { origin: asJson(origin), callsLoopback: areLocal.includes(true) })
 }
 
 /**

@@ -119,7 +119,7 @@ export class AppMachines {
       const state = states.get(id)
       const reason = failures.get(node) ?? 'another node is taking it over'
       if (!state) return { ...facts, node, delivery: 'pending', reason }
-      // Only a loopback address has a machine in its origin.
+      // An origin names a machine only if no other machine may call the address.
       const callable = state.delivery !== 'not_called' && { callableFrom: origin?.machine ?? '*' }
       return { ...facts, node, ...callable, ...state }
     })

@@ -5,7 +5,7 @@
  */
 
 import type { CommandPort } from '@rollcall/sentinel'
-import { isLoopbackIp, type CallOrigin, type CallRule } from '../../security/index.ts'
+import type { CallOrigin, CallRule } from '../../security/index.ts'
 import { rankFor, type CallingNodes } from '../calls/calling-nodes.ts'
 import type { SentinelDirectory } from './directory.ts'
 import { machineAddressOf, recordOf, reportsGateway, type SentinelMachine } from './machine.ts'
@@ -63,9 +63,9 @@ export class SentinelCallers {
         this.#origins.set(content, origins.read(machine, content.metadata[ORIGIN_KEY]))
       }
       const origin = this.#origins.get(content)
-      // Only a loopback address has a machine in its origin.
+      // An origin names a machine only if no other machine may call the address.
       const near = nodes.live.filter((node) => node.machine === origin?.machine)
-      const able = near.length > 0 && isLoopbackIp(address.ip) ? near : nodes.live
+      const able = near.length > 0 ? near : nodes.live
       const node = rankFor(`${app}/${id}`, able)[0] ?? self
       return [{ ...machine, reportsGateway: reportsGateway(recordOf(shown)), origin, node }]
     })

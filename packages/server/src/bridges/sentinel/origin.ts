@@ -6,7 +6,7 @@
  */
 
 import { createHmac, scryptSync } from 'node:crypto'
-import { isLoopbackIp, type CallOrigin, type CallRule } from '../../security/index.ts'
+import type { CallOrigin, CallRule } from '../../security/index.ts'
 import type { SentinelMachine } from './machine.ts'
 
 type Named = Pick<SentinelMachine, 'app' | 'id' | 'ip'>
@@ -35,7 +35,7 @@ export class Origins {
     const origin = rule.originOf(from)
     const isOwn = origin.address === rule.originOf(named.ip).address
     const came = origin.address === undefined ? 'proxy' : isOwn ? 'own' : 'other'
-    const text = `${came}:${isLoopbackIp(named.ip) ? (origin.machine ?? '') : ''}`
+    const text = `${came}:${rule.isLocalCall(origin, named.ip) ? (origin.machine ?? '') : ''}`
     return `${text}:${signatureOf(named, text, this.#derived[0] ?? '')}`
   }
 

@@ -52,7 +52,7 @@ export const Definition = Type.Object({
   origin: Type.Optional(
     Type.Object({ address: Type.Optional(Type.String()), machine: Type.Optional(Type.String()) }),
   ),
-  /** Whether a check calls loopback, which only the nodes of `origin.machine` can do. */
+  /** Whether a check calls loopback, or another address that only the nodes of `origin.machine` may call. */
   callsLoopback: Type.Optional(Type.Boolean()),
 })
 export type Definition = Static<typeof Definition>
