@@ -6,9 +6,10 @@
 
 import type { ListedKey } from '@rollcall/client/browser'
 import { hasCode, invalidArgument, keyFormatOf, RegistryError, rightsOf } from '@rollcall/protocol'
-import { NACOS_PREFIX, NACOS_PUBLIC, type Identity } from '@rollcall/protocol'
+import { NACOS_PREFIX, NACOS_PUBLIC, unlessCode, type Identity } from '@rollcall/protocol'
 import { asFolder, commonFolder, keyFault, omitted, type FileKey } from './key-file.ts'
 import { pairOf, renamed, type KeyPair } from './key-pairs.ts'
+import { leftRuleNotes } from './left-rules.ts'
 import { readKeys, type KeyClient, type Place } from './read-keys.ts'
 
 interface Between {
@@ -76,6 +77,7 @@ export async function planKeys(
         `Your rights do not cover all of ${quoted(name)}. Keys that you may not read are omitted.`,
     ),
     ...unservedNotes(writes, identity?.env),
+    ...(writes.length > 0 ? await ruleNotes(client, request, sides) : []),
   ]
   return { ...sides, request, writes, problems, notes, readsAll: hidden?.length === 0 }
 }
@@ -85,6 +87,24 @@ function unservedNotes(writes: readonly KeyPair[], env = NACOS_PUBLIC): string[]
   const [folder, served] = [`${NACOS_PREFIX}${env}/`, `${NACOS_PREFIX}${NACOS_PUBLIC}/`]
   if (folder === served || !writes.some(({ wanted }) => wanted?.key.startsWith(folder))) return []
   return [`Nacos' clients will not see ${folder}: for the env of the node, they read ${served}.`]
+}
+
+async function ruleNotes(
+  { kv }: KeyClient,
+  { kind }: KeyRequest,
+  { source, target }: Sides,
+): Promise<string[]> {
+  if (!source || (kind !== 'copy' && kind !== 'move')) return []
+  // A note must not fail the transfer, for example at an earlier release that has no such rules.
+  const [syntax, retention] = await Promise.all([
+    unlessCode('any', () => kv.syntax.list()),
+    unlessCode('any', () => kv.retention.list()),
+  ])
+  const { rules = [], defaults = [] } = retention ?? {}
+  return leftRuleNotes(
+    { kind, from: source.name, to: target.name, isPrefix: source.isPrefix },
+    { syntax: syntax?.prefixes ?? [], retention: rules, defaults },
+  )
 }
 
 async function sidesOf(request: KeyRequest, read: Read): Promise<Sides> {

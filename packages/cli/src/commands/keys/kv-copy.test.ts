@@ -236,3 +236,21 @@ test('names all values that a rule of syntax refuses, also in a dry run', async 
   expect(await contentOf(r)).toEqual(keys)
   expect((await kv(r, 'copy --prefix a c')).code).toBe(0)
 })
+
+test('a move names the rules that stay behind, and its advice gives them to the target', async () => {
+  await using r = await setUp({ 'config/a.json': '1' })
+  for (const line of ['syntax set config/', 'retention set config/ --versions 3']) await kv(r, line)
+  await kv(r, 'put config/a.json 2')
+  const preview = await kv(r, 'move --prefix config/ settings/ --dry-run')
+  const { err } = await kv(r, 'move --prefix config/ settings/')
+  expect(err).toEqual(preview.err)
+  const advice = err.map((note) => note.replace(/.*run: rollcall kv /, '').replace('KEY', 'a.json'))
+  expect(advice).toEqual([
+    'syntax set settings/',
+    'retention set settings/ --versions 3',
+    'history config/a.json',
+  ])
+  for (const line of advice) expect((await kv(r, line)).code).toBe(0)
+  expect((await kv(r, 'put settings/a.json {')).code).not.toBe(0)
+  expect((await kv(r, 'copy --prefix settings/ config/')).err).toEqual([])
+})
