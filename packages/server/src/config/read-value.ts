@@ -4,6 +4,7 @@
  * @module
  */
 
+import { byteCountOf, durationMsOf } from '@rollcall/protocol'
 import { Value } from 'typebox/value'
 import { parseNetwork } from '../security/networks.ts'
 import { parseDomain, parseResolver } from './options/dns.ts'
@@ -42,6 +43,21 @@ const CREDENTIALS: Readonly<Record<string, string>> = {
   etcd: 'give a user and password with --etcd-user (ROLLCALL_ETCD_USER, etcdUser in the file)',
 }
 
+interface Unit {
+  readonly name: string
+  /** Converts a text such as `30s` or `64MiB` to this unit. */
+  readonly read: (text: string) => number | undefined
+}
+
+const MILLISECONDS: Unit = { name: 'milliseconds', read: durationMsOf }
+/** By the `unit` of a field. */
+const UNITS: Readonly<Record<string, Unit>> = {
+  ms: MILLISECONDS,
+  milliseconds: MILLISECONDS,
+  seconds: { name: 'seconds', read: (text) => (durationMsOf(text) ?? Number.NaN) / 1_000 },
+  bytes: { name: 'bytes', read: byteCountOf },
+}
+
 /** The problem with a setting. Has no full stop, since several are joined. */
 export interface SettingProblem {
   readonly problem: string
@@ -59,9 +75,7 @@ export function readTyped(setting: RawSetting): ConfigValue | SettingProblem {
   if (field.kind === 'list' && Array.isArray(raw)) return readList(setting, raw)
   if (fits(field, raw)) return raw
   if (raw === null || raw === '') return empty(setting)
-  const isScalar = typeof raw === 'number' || typeof raw === 'boolean'
-  const hint = field.kind === 'text' && isScalar ? '; put it in quotes' : ''
-  return misfit(setting, hint)
+  return misfit(setting, hintFor(field, raw))
 }
 
 /** Reads a value of the environment or of a flag, which is text. The value of a switch may be a boolean. */
@@ -70,7 +84,7 @@ export function readText(setting: RawSetting): ConfigValue | SettingProblem {
   if (raw === '') return empty(setting)
   if (field.kind === 'list' && typeof raw === 'string') return readList(setting, raw.split(','))
   const value = typeof raw === 'string' ? fromText(field, raw) : raw
-  return fits(field, value) ? value : misfit(setting)
+  return fits(field, value) ? value : misfit(setting, unitHint(field, String(raw)))
 }
 
 /** Returns the normalized items without duplicates. */
@@ -104,6 +118,25 @@ function fits(field: ConfigField, value: unknown): value is ConfigValue {
   if (parse) return typeof value === 'string' && parse(value) !== undefined
   // The mask comes from the output of `config print`. It must not become a secret that everyone knows.
   return !(field.secret && value === SECRET_MASK)
+}
+
+/** Advises adding or removing quotes only if the value is valid afterwards. */
+function hintFor(field: ConfigField, raw: unknown): string {
+  if (typeof raw === 'string') {
+    return fits(field, fromText(field, raw)) ? '; remove the quotes' : unitHint(field, raw)
+  }
+  if (typeof raw !== 'number' && typeof raw !== 'boolean') return ''
+  return fits(field, String(raw)) ? '; put it in quotes' : unitHint(field, String(raw))
+}
+
+/** Explains a duration that lacks its unit, and a number of milliseconds, seconds or bytes that has a unit. */
+function unitHint(field: ConfigField, text: string): string {
+  if (/^\d+$/.test(text)) return fits(field, `${text}s`) ? '; add the unit' : ''
+  const convert = UNITS[field.unit ?? '']
+  if (!convert || !/^[\d.]+ ?[a-z]+$/i.test(text)) return ''
+  const value = convert.read(text)
+  const advice = `; give the number of ${convert.name} without a unit`
+  return fits(field, value) ? `${advice}, which is ${String(value)}` : advice
 }
 
 function empty({ label, field }: RawSetting): SettingProblem {
