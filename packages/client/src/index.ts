@@ -14,6 +14,7 @@
 export * from './common-exports.ts'
 export type {
   SentinelAdoption,
+  SentinelRemoval,
   SentinelApp,
   SentinelAppList,
   SentinelHistory,

@@ -12,6 +12,7 @@ import {
   type SentinelAppList,
   type SentinelHistory,
   type SentinelMetrics,
+  type SentinelRemoval,
   type SentinelResources,
   type SentinelRule,
   type SentinelRuleKind,
@@ -122,6 +123,28 @@ export class Sentinel {
   ): Promise<SentinelAdoption> {
     const request = { params: { app: storedName(app) }, body: choice, signal: options.signal }
     return (await this.#calls.send('POST /sentinel/apps/{app}/adopt', request)).body
+  }
+
+  /**
+   * Removes the machine `IP:PORT` from the list, until its next heartbeat. `removed` is empty if it is
+   * not listed. Throws `route_not_found` at a node before 0.6.0.
+   */
+  async removeMachine(
+    app: string,
+    machine: string,
+    { signal }: Pick<WriteOptions, 'signal'> = {},
+  ): Promise<SentinelRemoval> {
+    const request = { params: { app: storedName(app), machine }, signal }
+    return (await this.#calls.send('DELETE /sentinel/apps/{app}/machines/{machine}', request)).body
+  }
+
+  /** Removes all machines that send no heartbeats. Throws `route_not_found` at a node before 0.6.0. */
+  async removeUnhealthy(
+    app: string,
+    { signal }: Pick<WriteOptions, 'signal'> = {},
+  ): Promise<SentinelRemoval> {
+    const request = { params: { app: storedName(app) }, signal }
+    return (await this.#calls.send('DELETE /sentinel/apps/{app}/unhealthy-machines', request)).body
   }
 
   /** Reads the resources that the machines of an application know. */

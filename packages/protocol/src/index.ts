@@ -252,6 +252,7 @@ export {
   SENTINEL_RULE_KINDS,
   SentinelAdoptBody,
   SentinelAdoption,
+  SentinelRemoval,
   SentinelApp,
   SentinelAppList,
   SentinelHistory,

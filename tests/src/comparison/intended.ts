@@ -42,6 +42,12 @@ const CANCEL_DELETES_CHECKPOINT = because(
   [{ place: 'status', old: 200, new: 204 }],
 )
 
+const ROUTES_REMOVE_MACHINES = because(
+  "The routes with which an operator removes Sentinel's machines are new.",
+  /: DELETE \/registry\/v1\/sentinel\/apps\/\{app\}\/(?:unhealthy-)?machines/,
+  [{ place: 'status', old: 404, new: /^(?:200|4\d\d)$/ }],
+)
+
 const ROUTE_DELETES_CHECKPOINT = because(
   'The route with which an operator deletes a checkpoint is new.',
   /: DELETE \/registry\/v1\/groups\/\{name\}\/shards\/\{shard\}\/checkpoint/,
@@ -58,5 +64,6 @@ export const INTENDED: readonly IntendedDifference[] = [
   ...CLIENT_CHANGES_A_FIELD,
   ...CANCEL_DELETES_CHECKPOINT,
   ...ROUTE_DELETES_CHECKPOINT,
+  ...ROUTES_REMOVE_MACHINES,
   ...ONE_DATA_CENTRE,
 ]

@@ -174,6 +174,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 
   'sentinel list': ['rollcall sentinel list', 'rollcall sentinel list --search 10.0.0.7'],
   'sentinel get': ['rollcall sentinel get shop', 'rollcall sentinel get shop --wait 30s'],
+  'sentinel remove': [
+    'rollcall sentinel remove shop 10.0.0.7:8719',
+    'rollcall sentinel remove shop --unhealthy',
+  ],
   'sentinel rules get': ['rollcall sentinel rules get shop flow > flow.json'],
   'sentinel rules set': [
     'rollcall sentinel rules set shop flow --file flow.json',

@@ -181,6 +181,8 @@ const SENTINEL: Table<Client['sentinel']> = {
   history: [_, READ],
   rollback: [_, only(...COMPARED.names, 'to')],
   adopt: [_, _, WRITE],
+  removeMachine: [_, _, only('signal')],
+  removeUnhealthy: [_, only('signal')],
   resources: [_, only('search', 'limit', 'signal')],
   metrics: [_, only('search', 'limit', 'resource', 'signal')],
   metricsHistory: [_, only('sinceMs', 'search', 'limit', 'resource', 'signal')],

@@ -15,6 +15,7 @@ import {
   type SentinelAppList,
   type SentinelHistory,
   type SentinelMetrics,
+  type SentinelRemoval,
   type SentinelResources,
   type SentinelRule,
   type SentinelRules,
@@ -93,6 +94,14 @@ export function rollBackRules(
 
 export function adoptRules(app: string, body: SentinelAdoptBody): Promise<SentinelAdoption> {
   return send('POST', `${appPath(app)}/adopt`, { body })
+}
+
+export function removeMachine(app: string, machine: string): Promise<SentinelRemoval> {
+  return send('DELETE', `${appPath(app)}/machines/${encodeURIComponent(machine)}`)
+}
+
+export function removeUnhealthy(app: string): Promise<SentinelRemoval> {
+  return send('DELETE', `${appPath(app)}/unhealthy-machines`)
 }
 
 function appPath(app: string): string {

@@ -49,6 +49,7 @@ export { ReplaceAnswer, ReplaceBody, Resource, ResourceList } from '../resources
 export { ResourceOperation, ResourcePatch, SearchAnswer, SearchHit } from '../resources/resource.ts'
 export { TransferAnswer, TransferBody } from '../resources/resource.ts'
 export { SentinelAdoptBody, SentinelAdoption, SentinelApp } from '../sentinel/sentinel.ts'
+export { SentinelRemoval } from '../sentinel/sentinel.ts'
 export { SentinelAppList, SentinelMachine, SentinelMetrics } from '../sentinel/sentinel.ts'
 export { SentinelHistory } from '../sentinel/sentinel.ts'
 export { SentinelPoint, SentinelResources, SentinelRollbackBody } from '../sentinel/sentinel.ts'

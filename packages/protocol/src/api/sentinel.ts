@@ -1,11 +1,12 @@
 import { Type, type TInteger, type TOptional } from 'typebox'
-import { Optional } from '../schemas.ts'
+import { Field, Optional } from '../schemas.ts'
 import { SENTINEL_RULE_KINDS, SentinelAdoptBody, SentinelAdoption } from '../sentinel/sentinel.ts'
 import {
   SentinelApp,
   SentinelAppList,
   SentinelHistory,
   SentinelMetrics,
+  SentinelRemoval,
 } from '../sentinel/sentinel.ts'
 import { SentinelResources, SentinelRollbackBody, SentinelRules } from '../sentinel/sentinel.ts'
 import { SentinelRulesBody, SentinelRulesHistory } from '../sentinel/sentinel.ts'
@@ -85,6 +86,25 @@ export const SENTINEL_ROUTES = {
     answers: { 200: SentinelAdoption },
     errors: ['instance_not_found', 'unavailable'],
     example: { path: shop, body: {} },
+  },
+  'DELETE /sentinel/apps/{app}/machines/{machine}': {
+    id: 'removeSentinelMachine',
+    summary: 'Remove a machine from the list of an application',
+    description:
+      'A machine that still runs returns with its next heartbeat. `removed` is empty if the application has no such machine.',
+    needs: 'write sentinel',
+    params: { ...params, machine: Field.String('`IP:PORT`, as in the `id` of the machine.') },
+    answers: { 200: SentinelRemoval },
+    example: { path: { ...shop, machine: '10.0.0.7:8719' } },
+  },
+  'DELETE /sentinel/apps/{app}/unhealthy-machines': {
+    id: 'removeUnhealthySentinelMachines',
+    summary: 'Remove all machines of an application that send no heartbeats',
+    description: 'Healthy machines and the stored rules stay.',
+    needs: 'write sentinel',
+    params,
+    answers: { 200: SentinelRemoval },
+    example: { path: shop },
   },
   'GET /sentinel/apps/{app}/resources': {
     id: 'listSentinelResources',

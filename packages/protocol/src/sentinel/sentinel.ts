@@ -104,6 +104,12 @@ export const SentinelAdoption = Type.Object({
 })
 export type SentinelAdoption = Static<typeof SentinelAdoption>
 
+export const SentinelRemoval = Type.Object({
+  app: Type.String(),
+  removed: Field.Array(MachineId, 'The machines that this request has removed.'),
+})
+export type SentinelRemoval = Static<typeof SentinelRemoval>
+
 export const SentinelAppList = pageOf({
   apps: Type.Array(
     Type.Object({
@@ -128,7 +134,7 @@ export const SentinelMachine = Type.Object({
   lastHeartbeatAt: Field.Integer('Epoch milliseconds.'),
   node: Optional.String('The node that calls it.'),
   callableFrom: Optional.String(
-    'Where a fetcher may call it: `*` for anywhere, or for a loopback address the host name of its machine. Absent unless its node may call it.',
+    'Where a fetcher may call it: `*` for anywhere, or the host name of its machine if only that machine may call it, as with a loopback address. Absent unless its node may call it.',
   ),
   delivery: Type.Enum([...DELIVERY_STATES], { description: 'Whether it has the stored rules.' }),
   reason: Optional.String('Why it is not `current`, or why some rules do not apply to it.'),

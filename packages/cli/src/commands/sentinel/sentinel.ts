@@ -23,6 +23,7 @@ import {
 } from './sentinel-delivery.ts'
 import { addSentinelFetch } from './sentinel-fetch.ts'
 import { addSentinelMetrics } from './sentinel-metrics.ts'
+import { addSentinelRemove } from './sentinel-remove.ts'
 import { addSentinelRules } from './sentinel-rules.ts'
 
 type Listed = SentinelAppList['apps'][number]
@@ -35,6 +36,7 @@ export function addSentinel(program: Command, context: CommandContext): void {
     .description('the applications of Alibaba Sentinel: machines, rules and metrics')
   addList(sentinel, context)
   addGet(sentinel, context)
+  addSentinelRemove(sentinel, context)
   addSentinelRules(sentinel, context)
   addSentinelAdopt(sentinel, context)
   addSentinelMetrics(sentinel, context)

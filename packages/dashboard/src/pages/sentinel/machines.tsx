@@ -1,15 +1,18 @@
 /**
- * The machines of an application, and whether they have its rules.
+ * The machines of an application, whether they have its rules, and the removal of dead machines.
  *
  * @module
  */
 
 import type { DeliveryState, RollState, SentinelApp, SentinelMachine } from '@rollcall/protocol'
-import type { ReactNode } from 'react'
+import { useMemo, type ReactNode } from 'react'
+import { writing } from '../../live/identity.ts'
+import { removeMachine, removeUnhealthy } from '../../live/sentinel.ts'
 import { matcher } from '../../model/filter.ts'
+import { Action } from '../../parts/action.tsx'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
-import { Ago } from '../../parts/text.tsx'
+import { Ago, count } from '../../parts/text.tsx'
 
 /** In the order of the list. */
 const STATES: Readonly<Record<DeliveryState, readonly [text: string, look: RollState]>> = {
@@ -20,6 +23,7 @@ const STATES: Readonly<Record<DeliveryState, readonly [text: string, look: RollS
   current: ['current', 'up'],
 }
 const ORDER = Object.keys(STATES)
+const RETURNS = 'The stored rules stay, and a machine that sends a heartbeat again returns.'
 
 const COLUMNS: readonly Column<SentinelMachine>[] = [
   { title: 'Machine', cell: ({ id }) => <b>{id}</b>, note: ({ hostname }) => hostname },
@@ -46,13 +50,52 @@ export function Machines({ app, q }: { readonly app: SentinelApp; readonly q: st
   const machines = app.machines
     .filter(matches)
     .sort((left, right) => ORDER.indexOf(left.delivery) - ORDER.indexOf(right.delivery))
+  const columns = useMemo(() => [...COLUMNS, removeColumn(app.app)], [app.app])
   return (
-    <Table
-      label="Machines"
-      rows={{ value: machines }}
-      columns={COLUMNS}
-      keyOf={({ id }) => id}
-      empty={q ? 'No machine matches.' : 'No machine has reported.'}
-    />
+    <>
+      <RemoveUnhealthy {...app} />
+      <Table
+        label="Machines"
+        rows={{ value: machines }}
+        columns={columns}
+        keyOf={({ id }) => id}
+        empty={q ? 'No machine matches.' : 'No machine has reported.'}
+      />
+    </>
+  )
+}
+
+/** A healthy machine has no button, since its next heartbeat would add it again. */
+function removeColumn(app: string): Column<SentinelMachine> {
+  return {
+    title: 'Change',
+    look: 'end',
+    cell: ({ id, healthy }) =>
+      !healthy && (
+        <Action
+          needs={writing('sentinel', app)}
+          label="Remove"
+          effect={`This removes ${id} from the list. ${RETURNS}`}
+          run={() => removeMachine(app, id)}
+          done={`Removed ${id}.`}
+        />
+      ),
+  }
+}
+
+function RemoveUnhealthy({ app, machines }: SentinelApp): ReactNode {
+  const unhealthy = machines.filter(({ healthy }) => !healthy).length
+  if (unhealthy === 0) return undefined
+  const run = async (): Promise<string> =>
+    `Removed ${count((await removeUnhealthy(app)).removed.length, 'unhealthy machine')}.`
+  return (
+    <div className="actions">
+      <Action
+        needs={writing('sentinel', app)}
+        label="Remove unhealthy machines"
+        effect={`This removes ${count(unhealthy, 'machine')} without heartbeats from the list, whatever the filter shows. ${RETURNS}`}
+        run={run}
+      />
+    </div>
   )
 }

@@ -249,6 +249,28 @@ describe('a removal', () => {
     expect(s.healths('shop')).toHaveLength(2)
   })
 
+  test.for([2, 30])(
+    'removes %d unhealthy machines, and spares healthy ones and other applications',
+    async (count) => {
+      const s = await setUp()
+      const dead = Array.from({ length: count }, (_, at) => `10.0.1.${10 + at}`)
+      s.beat('cart', '10.0.1.10')
+      await s.pass(MINUTE_MS, '10.0.0.1', ...dead)
+      expect(await s.directory.removeUnhealthy('shop')).toEqual([])
+      await s.pass(2 * MINUTE_MS, '10.0.0.1')
+      const removing = s.directory.removeUnhealthy('shop')
+      // This machine comes back while the removal runs.
+      await s.pass(MINUTE_MS, '10.0.0.1', '10.0.1.11')
+      expect(await removing).toEqual(dead.map((ip) => `${ip}:8719`))
+      expect(s.healths('shop')).toEqual([
+        ['10.0.0.1', true],
+        ['10.0.1.11', true],
+      ])
+      expect(s.catalog.sentinel.apps.get('shop')?.size).toBe(2)
+      expect(s.healths('cart')).toEqual([['10.0.1.10', false]])
+    },
+  )
+
   test('happens only by request by default', async () => {
     const s = await setUp()
     s.beat('shop')

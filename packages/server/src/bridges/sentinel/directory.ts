@@ -200,23 +200,19 @@ export class SentinelDirectory implements Actor {
    * Removes a machine until its next heartbeat. Returns false if it does not exist. Rejects with the
    * errors of the catalog.
    */
-  async remove(
-    app: string,
-    address: MachineAddress,
-    { principal }: WriteContext = {},
-  ): Promise<boolean> {
-    const { instances, catalog } = this.#options
-    const id = sentinelIdOf(address)
-    const shown = Array.from(this.#shown(app)).filter((instance) => instance.id === id)
-    const isStored = catalog.sentinel.apps.get(app)?.has(id) === true
-    for (const { zone } of shown) {
-      const ref = { env: SENTINEL_ENV, zone, service: app, id }
-      instances.cancel(ref, undefined, { principal })
-      // Otherwise, another node could still see the machine, and write its record again.
-      await instances.shipped(ref)
-    }
-    if (isStored) await catalog.sentinel.put({ app, id }, undefined)
-    return isStored || shown.length > 0
+  async remove(app: string, address: MachineAddress, context: WriteContext = {}): Promise<boolean> {
+    return (await this.#remove(app, [sentinelIdOf(address)], context)).length > 0
+  }
+
+  /** Like `remove`, for the machine with the id `IP:PORT`. Returns that id, or nothing if it is unknown. */
+  removeById(app: string, id: string, context: WriteContext = {}): Promise<string[]> {
+    return this.#remove(app, [id], context)
+  }
+
+  /** Like `remove`, for all unhealthy machines of an application. Returns their ids. */
+  removeUnhealthy(app: string, context: WriteContext = {}): Promise<string[]> {
+    const unhealthy = this.#listing.machines(app).filter(({ isHealthy }) => !isHealthy)
+    return this.#remove(app, unhealthy.map(sentinelIdOf), context)
   }
 
   /** Updates the catalog until `signal` aborts. Rejects only for bugs. */
@@ -225,6 +221,31 @@ export class SentinelDirectory implements Actor {
       { run: (either) => this.#look(either) },
       { run: (either) => this.#review(either) },
     ).run(signal)
+  }
+
+  /**
+   * Cancels all instances before the first `await`. So a machine that sends a heartbeat during the
+   * removal stays listed, and the next review writes its record again.
+   */
+  async #remove(
+    app: string,
+    ids: readonly string[],
+    { principal }: WriteContext,
+  ): Promise<string[]> {
+    const { instances, catalog } = this.#options
+    const chosen = new Set(ids)
+    const refs = Array.from(this.#shown(app))
+      .filter(({ id }) => chosen.has(id) && machineAddressOf(id))
+      .map(({ zone, id }) => ({ env: SENTINEL_ENV, zone, service: app, id }))
+    const stored = ids.filter((id) => catalog.sentinel.apps.get(app)?.has(id))
+    for (const ref of refs) instances.cancel(ref, undefined, { principal })
+    // Otherwise, another node could still see a machine, and write its record again.
+    await Promise.all(refs.map((ref) => instances.shipped(ref)))
+    for (const some of chunksOf(stored, WRITES_AT_ONCE)) {
+      await Promise.all(some.map((id) => catalog.sentinel.put({ app, id }, undefined)))
+    }
+    const removed = new Set([...stored, ...refs.map(({ id }) => id)])
+    return ids.filter((id) => removed.has(id))
   }
 
   async #look(signal: AbortSignal): Promise<void> {

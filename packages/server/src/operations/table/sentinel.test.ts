@@ -14,6 +14,7 @@ const OF_MACHINES = { needs: 'write services shop in infra.sentinel', isSigned: 
 const machineLine = (port: number) => [
   { name: 'shop', env: 'infra.sentinel', id: `10.0.0.1:${port}` },
 ]
+const REMOVAL = { needs: 'write sentinel shop', isSigned: true, cost: 'removal' } as const
 const OF_RULES = {
   needs: 'write sentinel shop',
   isSigned: true,
@@ -39,6 +40,11 @@ async function scene({ planes: { catalog }, sentinel }: TestNode): Promise<Cases
       { ...OF_MACHINES, args: ['shop', beatOf('shop', 1)], returns: false, cost: 'removal' },
       { ...OF_MACHINES, args: ['shop', beatOf('shop')], audit: machineLine(8719), cost: 'removal' },
     ],
+    'sentinel.removeById': [
+      { ...REMOVAL, args: ['shop', '10.0.0.1:1'], audit: [] },
+      { ...REMOVAL, args: ['shop', '10.0.0.1:8719'], audit: machineLine(8719) },
+    ],
+    'sentinel.removeUnhealthy': { ...REMOVAL, args: ['shop'], audit: [] },
     'sentinel.find': { args: ['shop'], needs: 'read services shop in infra.sentinel' },
     'sentinel.names': {
       args: [],

@@ -23,6 +23,9 @@ const ruleSetLine = (
   written: { readonly hasChanged: boolean } | undefined,
 ): AuditSubject[] => (written?.hasChanged === false ? [] : [{ name, type: kind }])
 
+const machineLines = (name: string, ids: readonly string[]): AuditSubject[] =>
+  ids.map((id) => ({ name, env: SENTINEL_ENV, id }))
+
 /** The machines of an application are the instances of a service with its name. */
 export const sentinel = {
   beat: services.writesRoutinely((heartbeat) => appAsService(heartbeat.app), {
@@ -35,6 +38,15 @@ export const sentinel = {
     audit: ([name, { ip, port }], isRemoved) =>
       isRemoved === false ? [] : [{ name, env: SENTINEL_ENV, id: `${ip}:${port}` }],
     signedArgIndex: 2,
+  }),
+  // Sentinel's own protocol removes with the right of its clients, and the native API with that of an operator.
+  removeById: removes(oneName, {
+    audit: ([name, id], removed) => machineLines(name, removed ?? [id]),
+    signedArgIndex: 2,
+  }),
+  removeUnhealthy: removes(oneName, {
+    audit: ([name], removed) => (removed ? machineLines(name, removed) : [{ name }]),
+    signedArgIndex: 1,
   }),
   find: services.reads(appAsService),
   names: services.reads(

@@ -1,5 +1,6 @@
 /**
- * The machines of an application: whether they have the stored rules, and the adoption of their own.
+ * The machines of an application: whether they have the stored rules, the adoption of their own
+ * rules, and their removal.
  *
  * @module
  */
@@ -20,6 +21,16 @@ export const machineRoutes: FastifyPluginAsync = async (app) => {
   )
 
   route(app, 'POST /sentinel/apps/{app}/adopt', { preHandler: mustShareRules, handle: adopt })
+
+  route(app, 'DELETE /sentinel/apps/{app}/machines/{machine}', async ({ operations, params }) => ({
+    app: params.app,
+    removed: await operations.sentinel.removeById(params.app, params.machine),
+  }))
+
+  route(app, 'DELETE /sentinel/apps/{app}/unhealthy-machines', async ({ operations, params }) => ({
+    app: params.app,
+    removed: await operations.sentinel.removeUnhealthy(params.app),
+  }))
 }
 
 async function adopt(
