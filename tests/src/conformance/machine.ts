@@ -42,6 +42,11 @@ export class Machine implements AsyncDisposable {
     ].join('\n')
   }
 
+  /** The option with which `nsenter` enters only the network of the machine. */
+  get net(): string {
+    return `--net=/proc/${innerPid(this.#init)}/ns/net`
+  }
+
   /** The program ends with the machine. */
   start(command: readonly string[], env: ChildOptions['env'] = {}): Child {
     const child = this.#enter(command, env)
