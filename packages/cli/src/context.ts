@@ -5,6 +5,7 @@
  */
 
 import type { EventEmitter } from 'node:events'
+import type { Readable } from 'node:stream'
 import type { RegistryError } from '@rollcall/protocol'
 import type { Daemon, Lifetime } from './lifetime.ts'
 import type { ServerModule } from './server-module.ts'
@@ -46,8 +47,8 @@ export interface Context {
   readonly version: string
   /** Returns the signals that end a long-running command. The caller disposes the result. */
   readonly openLifetime: (daemon?: Daemon) => Lifetime
-  /** Reads all of standard input. Throws `limit_exceeded` if that is more than `maxBytes`. */
-  readonly readInput: (maxBytes: number) => Promise<Uint8Array>
+  /** Returns standard input. */
+  readonly openInput: () => Readable
   /** Asks a question, and returns whether the answer is yes. Absent unless a person is at a terminal. */
   readonly confirm?: ((question: string, signal: AbortSignal) => Promise<boolean>) | undefined
   /** For commands that run other programs. */

@@ -8,9 +8,9 @@ import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import process from 'node:process'
 import { isatty } from 'node:tty'
+import { fileAdvice } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { EXIT } from './errors.ts'
-import { readAll } from './io/input-file.ts'
 import { confirm, hasTerminal, standardIo } from './io/standard-io.ts'
 import { endWithNpx, openLifetime } from './lifetime.ts'
 import { runProgram } from './program.ts'
@@ -30,8 +30,9 @@ if (argv[0] === END_ORPHANS) {
 const { outputGone, writeInBackground, ...io } = standardIo({
   stdout: process.stdout,
   stderr: process.stderr,
-  fail: ({ message }) => {
-    process.stderr.write(`The output cannot be written (${message}).\n`)
+  fail: ({ code, message }) => {
+    const advice = fileAdvice(code, 'write')
+    process.stderr.write(`The output cannot be written (${code ?? message}); ${advice}.\n`)
     process.exit(EXIT.failed)
   },
 })
@@ -44,7 +45,7 @@ process.exitCode = await runProgram(argv, {
   hostname: hostname(),
   version: ownVersion(),
   loadServer,
-  readInput: (maxBytes) => readAll(process.stdin, maxBytes),
+  openInput: () => process.stdin,
   confirm: [0, 1, 2].every(isatty)
     ? (question, signal) => confirm(process, question, signal)
     : undefined,

@@ -169,3 +169,40 @@ export const REFUSAL_CODES: readonly string[] = ['forbidden', 'unauthenticated']
 export function isRefusalCode(code: string): boolean {
   return REFUSAL_CODES.includes(code)
 }
+
+const FILE_ADVICE: Readonly<Record<string, string | Record<'read' | 'write', string>>> = {
+  ENOENT: {
+    read: 'it does not exist, so check the path',
+    write: 'its folder does not exist, so create the folder or correct the path',
+  },
+  EACCES: {
+    read: 'this user may not read it, so check its permissions and those of its folders',
+    write: 'this user may not write there, so check the permissions of the file and its folder',
+  },
+  EPERM: 'the system does not permit this, so check the owner and the attributes of the file',
+  ENOSPC: 'the disk is full, so free some space or choose another disk',
+  EDQUOT: 'the disk quota of this user is used up, so delete files or choose another disk',
+  EFBIG: 'the file is too large, so raise "ulimit -f" or choose another file system',
+  EROFS: 'the file system is read-only, so choose another folder',
+  EISDIR: 'it is a folder, so name a file',
+  ENOTDIR: 'a part of the path is not a folder, so correct the path',
+  EEXIST: 'a file or a link is in the way, so remove it or choose another path',
+  ELOOP: 'its symbolic links form a loop, so correct them',
+  ENAMETOOLONG: 'the name is too long, so choose a shorter name',
+  EBUSY: 'it is in use or is a mount point, so choose another file, or mount its folder instead',
+  ENXIO: 'it is a socket or an absent device, so name a file or a pipe',
+  EPIPE: 'the reader has closed the pipe before the end, so check that program',
+  EMFILE: 'this process has too many open files, so raise "ulimit -n"',
+  EIO: 'the disk has reported an error, so check the log of the system',
+}
+
+/** Returns the cause of a file system error such as `ENOSPC`, and what to do, as a clause. */
+export function fileAdvice(code: string | undefined, access: 'read' | 'write'): string {
+  const advice = FILE_ADVICE[code ?? ''] ?? 'check the path and its disk'
+  return typeof advice === 'string' ? advice : advice[access]
+}
+
+/** Whether the code of a file system error means that there is no space left for this user. */
+export function isDiskFull(code: string | undefined): boolean {
+  return code === 'ENOSPC' || code === 'EDQUOT'
+}

@@ -6,7 +6,7 @@
  */
 
 import { readFile, stat } from 'node:fs/promises'
-import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
+import { fileAdvice, invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import type { Actor } from './actors.ts'
 import type { Clock } from './clock.ts'
 import { isSystemError } from './errors.ts'
@@ -153,7 +153,7 @@ async function readBytes(what: string, path: string): Promise<Uint8Array> {
   } catch (error) {
     if (!isSystemError(error)) throw error
     throw invalidArgument(
-      `Cannot read ${what} ${path} (${error.code}); check its path and permissions.`,
+      `Cannot read ${what} ${path} (${error.code}); ${fileAdvice(error.code, 'read')}.`,
       { path, cause: error.code ?? '' },
     )
   }

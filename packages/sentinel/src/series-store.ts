@@ -8,8 +8,16 @@ import { readFile } from 'node:fs/promises'
 import { Agent, request, type IncomingMessage } from 'node:http'
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https'
 import { certificateBlocks, decodePem, decodeText } from '@rollcall/protocol'
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
-import { fieldOf, LinkedSignal, messageOf, readUpTo, reasonOf, type Clock } from '@rollcall/runtime'
+import { fileAdvice, invalidArgument, RegistryError } from '@rollcall/protocol'
+import {
+  fieldOf,
+  isSystemError,
+  LinkedSignal,
+  messageOf,
+  readUpTo,
+  reasonOf,
+  type Clock,
+} from '@rollcall/runtime'
 
 export interface StoreSettings {
   /** May contain `USER:PASSWORD@`. */
@@ -149,6 +157,7 @@ async function headersIn(file: string | undefined): Promise<Record<string, strin
 
 function bytesOf(file: string): Promise<Uint8Array> {
   return readFile(file).catch((error: unknown) => {
-    throw invalidArgument(`Cannot read ${file} (${messageOf(error)}). Check its path and rights.`)
+    if (!isSystemError(error)) throw error
+    throw invalidArgument(`Cannot read ${file} (${error.code}); ${fileAdvice(error.code, 'read')}.`)
   })
 }

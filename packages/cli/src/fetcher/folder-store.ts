@@ -8,8 +8,14 @@
 
 import { existsSync, mkdirSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
-import { messageOf } from '@rollcall/runtime'
+import {
+  capitalized,
+  fileAdvice,
+  invalidArgument,
+  isDiskFull,
+  RegistryError,
+} from '@rollcall/protocol'
+import { isSystemError, messageOf } from '@rollcall/runtime'
 import { networkDiskOf } from '@rollcall/runtime/network-disk'
 import { open, type Database, type RootDatabase } from 'lmdb'
 import { DayFolder, type FolderSettings } from './day-folder.ts'
@@ -54,9 +60,11 @@ export class FolderStore implements Store {
       this.#positions = this.#root.openDB({ name: 'positions' })
       this.#counts = this.#root.openDB({ name: 'counts' })
     } catch (error) {
-      throw invalidArgument(
-        `Cannot write to ${path} (${messageOf(error)}). Give --store a folder of this user on a local disk.`,
-      )
+      const advice =
+        isSystemError(error) && isDiskFull(error.code)
+          ? `${capitalized(fileAdvice(error.code, 'write'))}.`
+          : 'Give --store a folder of this user on a local disk.'
+      throw invalidArgument(`Cannot write to ${path} (${messageOf(error)}). ${advice}`)
     }
     this.#outbox = new Outbox({ ...parts, ...COLLECTING, send: (writes) => this.#commit(writes) })
     this.#tidy()
@@ -143,7 +151,7 @@ export class FolderStore implements Store {
     } catch (error) {
       // The errors of LMDB and of the system have a code.
       if (!(error instanceof Error && 'code' in error)) throw error
-      const message = `Cannot write to ${this.name} (${error.message}). Check its disk and its rights.`
+      const message = `Cannot write to ${this.name} (${error.message}); ${fileAdvice(String(error.code), 'write')}.`
       throw new RegistryError('unavailable', message)
     }
   }

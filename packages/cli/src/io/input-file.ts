@@ -6,9 +6,10 @@
 
 import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
-import { invalidArgument, limitExceeded } from '@rollcall/protocol'
-import { isSystemError, readUpTo } from '@rollcall/runtime'
+import { limitExceeded } from '@rollcall/protocol'
+import { readUpTo } from '@rollcall/runtime'
 import type { Context } from '../context.ts'
+import { orUnreadable } from './file-errors.ts'
 
 /** Reads a whole file. Throws `limit_exceeded`, or `invalid_argument` if it cannot be read. */
 export function readInputFile(path: string, maxBytes: number): Promise<Uint8Array> {
@@ -21,13 +22,14 @@ export interface Input {
   readonly name: string
 }
 
-/** Reads a file, or standard input if no file is named. */
+/** Reads a file, or standard input if the file is `-` or undefined. */
 export async function readInput(
   file: string | undefined,
   maxBytes: number,
-  context: Pick<Context, 'readInput'>,
+  context: Pick<Context, 'openInput'>,
 ): Promise<Input> {
-  if (file === undefined) return { bytes: await context.readInput(maxBytes), name: 'The input' }
+  if (file === undefined || file === '-')
+    return { bytes: await readAll(context.openInput(), maxBytes), name: 'The input' }
   return { bytes: await readInputFile(file, maxBytes), name: `The file "${file}"` }
 }
 
@@ -36,21 +38,8 @@ export function filePath(file: string | undefined): string | undefined {
   return file === '-' ? undefined : file
 }
 
-/** Turns a system error of `read` into `invalid_argument`. */
-export async function orUnreadable<Result>(
-  path: string,
-  read: () => Promise<Result>,
-): Promise<Result> {
-  try {
-    return await read()
-  } catch (error) {
-    if (!isSystemError(error)) throw error
-    throw invalidArgument(`The file "${path}" cannot be read (${error.message}).`)
-  }
-}
-
 /** Throws `limit_exceeded` as soon as the stream exceeds `maxBytes`. */
-export async function readAll(stream: Readable, maxBytes: number): Promise<Uint8Array> {
+async function readAll(stream: Readable, maxBytes: number): Promise<Uint8Array> {
   return await readUpTo(stream, maxBytes, (n) => limitExceeded('bytes of input', maxBytes, n))
 }
 

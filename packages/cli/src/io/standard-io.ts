@@ -30,7 +30,7 @@ export interface StandardStreams {
   }
   readonly stderr: Writable & { readonly fd: number }
   /** Exits because the output cannot be written, for example on a full disk. */
-  readonly fail: (error: Error) => void
+  readonly fail: (error: NodeJS.ErrnoException) => void
 }
 
 /** A reader that closes the pipe is not an error. */

@@ -6,12 +6,13 @@
  */
 
 import { readFileSync } from 'node:fs'
-import { mkdir, rm, stat, writeFile } from 'node:fs/promises'
+import { lstat, mkdir, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { isLogin, type Login } from '@rollcall/client/sign-in'
 import { isSystemError, pause, systemClock, tryJson, unlessMissing } from '@rollcall/runtime'
 import type { Environment } from '../context.ts'
-import { WholeFile } from '../io/whole-file.ts'
+import { orUnwritable } from '../io/file-errors.ts'
+import { openOutput } from '../io/output-file.ts'
 
 export interface StoredLogin extends Login {
   readonly servers: readonly string[]
@@ -45,9 +46,11 @@ export class LoginFile {
     const replaced = all.filter((login) => servers.some((url) => has(login, url)))
     const logins = all.filter((login) => !replaced.includes(login))
     if (next) logins.push({ ...next, servers })
-    if (logins.length === 0) await rm(this.path, { force: true })
+    // Removing a link would leave the tokens in the file behind it.
+    const isLink = (await unlessMissing(lstat(this.path)))?.isSymbolicLink() === true
+    if (logins.length === 0 && !isLink) await rm(this.path, { force: true })
     else {
-      await using file = await WholeFile.open(this.path)
+      await using file = await openOutput(this.path)
       await file.write(Buffer.from(`${JSON.stringify(logins, undefined, 2)}\n`))
       await file.finish()
     }
@@ -57,8 +60,10 @@ export class LoginFile {
   /** Excludes other commands. An issuer may end a login whose refresh token is used twice. */
   async locked<T>(work: () => Promise<T>): Promise<T> {
     const lock = `${this.path}.lock`
-    await mkdir(dirname(lock), { recursive: true, mode: 0o700 })
-    while (!(await tryLock(lock))) await pause(systemClock, LOCK_POLL_MS)
+    await orUnwritable(this.path, async () => {
+      await mkdir(dirname(lock), { recursive: true, mode: 0o700 })
+      while (!(await tryLock(lock))) await pause(systemClock, LOCK_POLL_MS)
+    })
     try {
       return await work()
     } finally {

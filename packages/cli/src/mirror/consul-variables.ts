@@ -10,7 +10,8 @@ import type { ServerCheck } from '@rollcall/client/http'
 import { certificateBlocks, invalidArgument } from '@rollcall/protocol'
 import { setIn } from '../client-options.ts'
 import type { Environment } from '../context.ts'
-import { orUnreadable, readInputFile } from '../io/input-file.ts'
+import { orUnreadable } from '../io/file-errors.ts'
+import { readInputFile } from '../io/input-file.ts'
 
 const CA_FILES_MAX = 2_000
 const CA_FILE_MAX_BYTES = 4 * 1_024 * 1_024

@@ -6,11 +6,12 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdir, open, readFile, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { certificateBlocks, decodePem, invalidArgument } from '@rollcall/protocol'
+import { certificateBlocks, decodePem, fileAdvice, invalidArgument } from '@rollcall/protocol'
 import { isSystemError, tryOr } from '@rollcall/runtime'
-import { WholeFile } from '../io/whole-file.ts'
+import { orUnwritable } from '../io/file-errors.ts'
+import { openOutput, type OutputFile } from '../io/output-file.ts'
 import type { Authority } from '../server-module.ts'
 import type { Files } from './cluster-files.ts'
 
@@ -50,30 +51,32 @@ export class SetUpFolder {
     const created: string[] = []
     try {
       for (const [name, text] of Object.entries(files)) {
-        const path = join(this.path, name)
-        const folder = await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-        if (folder !== undefined) created.push(folder)
-        await writeFile(path, text, { flag: 'wx', mode: 0o600 })
-        created.push(path)
+        await orUnwritable(this.shown(name), () => createFile(join(this.path, name), text, created))
       }
     } catch (error) {
       for (const path of created) await rm(path, { recursive: true, force: true })
-      throw this.#refusal('write to', '', error)
+      throw error
     }
   }
 
-  /** Replaces each file at once, and keeps its owner and mode, with which a node may read it in place. */
+  /**
+   * Replaces each file atomically, and keeps its owner and mode, with which a node may read it in
+   * place. Writes all files before it replaces the first, so that a full disk does not leave a new key
+   * beside an old certificate.
+   */
   async replace(files: Files): Promise<void> {
-    for (const [name, text] of Object.entries(files)) {
-      const path = join(this.path, name)
-      try {
-        await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-        await using file = await WholeFile.open(path, await stat(path).catch(() => undefined))
+    const written: OutputFile[] = []
+    try {
+      for (const [name, text] of Object.entries(files)) {
+        const path = join(this.path, name)
+        await orUnwritable(this.shown(name), () => createFolderOf(path))
+        const file = await openOutput(path, { keepsAccess: true })
+        written.push(file)
         await file.write(Buffer.from(text))
-        await file.finish()
-      } catch (error) {
-        throw this.#refusal('write', name, error)
       }
+      for (const file of written) await file.finish()
+    } finally {
+      for (const file of written) await file[Symbol.asyncDispose]()
     }
   }
 
@@ -110,16 +113,28 @@ export class SetUpFolder {
     try {
       return decodePem(await readFile(join(this.path, name)), this.shown(name))
     } catch (error) {
-      throw this.#refusal('read', name, error)
+      if (!isSystemError(error)) throw error
+      const advice =
+        error.code === 'ENOENT'
+          ? 'name the folder that "rollcall init" has written'
+          : fileAdvice(error.code, 'read')
+      throw invalidArgument(`Cannot read ${this.shown(name)} (${error.code}); ${advice}.`)
     }
   }
+}
 
-  #refusal(verb: string, name: string, error: unknown): unknown {
-    if (!isSystemError(error)) return error
-    const advice =
-      verb === 'read' ? 'name the folder that "rollcall init" has written' : 'check its permissions'
-    return invalidArgument(`Cannot ${verb} ${this.shown(name)} (${error.code}); ${advice}.`)
-  }
+/** Adds each file and folder that it creates to `created`, also if it then fails. */
+async function createFile(path: string, text: string, created: string[]): Promise<void> {
+  const folder = await createFolderOf(path)
+  if (folder !== undefined) created.push(folder)
+  await using file = await open(path, 'wx', 0o600)
+  created.push(path)
+  await file.writeFile(text)
+}
+
+/** Returns the topmost folder that it has created. */
+function createFolderOf(path: string): Promise<string | undefined> {
+  return mkdir(dirname(path), { recursive: true, mode: 0o700 })
 }
 
 /** Throws `invalid_argument` unless the text has certificates, and all can be read. */

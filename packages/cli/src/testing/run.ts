@@ -7,7 +7,6 @@
 import { EventEmitter } from 'node:events'
 import { Readable } from 'node:stream'
 import type { Context, Environment } from '../context.ts'
-import { readAll } from '../io/input-file.ts'
 import type { Lifetime } from '../lifetime.ts'
 import { runProgram } from '../program.ts'
 import type { ServerModule } from '../server-module.ts'
@@ -94,7 +93,7 @@ export function begin(argv: readonly string[], options: RunOptions = {}): Run {
         },
       }
     },
-    readInput: (maxBytes) => readAll(Readable.from([Buffer.from(options.input ?? '')]), maxBytes),
+    openInput: () => Readable.from([Buffer.from(options.input ?? '')]),
     confirm: options.confirm,
     own: { signals, hasTerminal: () => false, writeInBackground: () => {}, entry: '/dev/null' },
     loadServer: () =>

@@ -5,7 +5,13 @@
  */
 
 import { readFileSync, statSync } from 'node:fs'
-import { decodeText, invalidArgument, LIMITS, type RegistryError } from '@rollcall/protocol'
+import {
+  decodeText,
+  fileAdvice,
+  invalidArgument,
+  LIMITS,
+  type RegistryError,
+} from '@rollcall/protocol'
 import { isSystemError, type Logger } from '@rollcall/runtime'
 import { isRegistryError } from './problems.ts'
 
@@ -41,7 +47,7 @@ function readToken(path: string): string {
     if (!isSystemError(error)) throw error
     // A token that was given in place of its path must not appear in a log.
     const shown = /[./\\]/.test(path) ? ` ${path}` : ''
-    throw unusable(`${shown} cannot be read (${error.code}); check its path and permissions`)
+    throw unusable(`${shown} cannot be read (${error.code}); ${fileAdvice(error.code, 'read')}`)
   }
   if (!bytes)
     throw unusable(` ${path} is not a small regular file (at most ${FILE_MAX_BYTES / 1_024} KiB)`)

@@ -325,7 +325,9 @@ test('reports a file that cannot be read together with other problems', () => {
     throw Object.assign(new Error('no such file'), { code: 'ENOENT' })
   }
   const problems = problemsOf({ readFile, flags: { config: 'gone.yaml', zone: '/' } })
-  expect(problems[0]).toBe('the file gone.yaml cannot be read (ENOENT)')
+  expect(problems[0]).toBe(
+    'the file gone.yaml cannot be read (ENOENT); it does not exist, so check the path',
+  )
   expect(problems).toHaveLength(2)
 })
 

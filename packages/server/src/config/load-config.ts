@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { fileAdvice, invalidArgument, RegistryError } from '@rollcall/protocol'
 import { envLayer, type Environment } from './env-layer.ts'
 import { CONFIG_FILE_OPTION, FIELDS } from './fields.ts'
 import { fileLayer } from './file-layer.ts'
@@ -92,7 +92,7 @@ function fileLayers({ flags, env, readFile }: ConfigSources): Layer[] {
     if (error instanceof RegistryError) return [brokenFile(error.message.replace(/\.$/, ''))]
     const code = systemCode(error)
     if (code === undefined) throw error
-    return [brokenFile(`the file ${path} cannot be read (${code})`)]
+    return [brokenFile(`the file ${path} cannot be read (${code}); ${fileAdvice(code, 'read')}`)]
   }
   return [fileLayer(path, text)]
 }

@@ -12,6 +12,7 @@ import { join } from 'node:path'
 import {
   decodePem,
   foldName,
+  fileAdvice,
   invalidArgument,
   NACOS_HISTORY,
   readSentinelRules,
@@ -188,7 +189,7 @@ function readPem(option: string, path: string): Buffer {
     if (error instanceof RegistryError) throw error
     const { code = 'unknown' } = error as NodeJS.ErrnoException
     throw invalidArgument(
-      `The file of ${option}, "${path}", cannot be read (${code}); check the path and its permissions.`,
+      `The file of ${option}, "${path}", cannot be read (${code}); ${fileAdvice(code, 'read')}.`,
     )
   }
 }

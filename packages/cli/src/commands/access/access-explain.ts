@@ -9,9 +9,10 @@ import { Argument, type Command } from 'commander'
 import { AREAS, DISCOVERY_SERVICE, invalidArgument, shownName } from '@rollcall/protocol'
 import { storedName, withShownNames } from '@rollcall/protocol'
 import type { AccessRule, Area, Decision, Need } from '@rollcall/protocol'
-import { isSystemError, tryJson } from '@rollcall/runtime'
+import { tryJson } from '@rollcall/runtime'
 import { registrySettings, wantsJson } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
+import { orUnreadable } from '../../io/file-errors.ts'
 import { EXIT, isRegistryError } from '../../errors.ts'
 import { jsonLine } from '../../io/output.ts'
 import type { AccessList, Bearer, ServerModule } from '../../server-module.ts'
@@ -175,10 +176,5 @@ function bearerSentence({ subject: { id, user }, principals }: Bearer): string {
 }
 
 async function tokenIn(path: string): Promise<string> {
-  try {
-    return (await readFile(path, 'utf8')).trim()
-  } catch (error) {
-    if (!isSystemError(error)) throw error
-    throw invalidArgument(`Cannot read the token in ${path} (${error.code}); check its path.`)
-  }
+  return (await orUnreadable(path, () => readFile(path, 'utf8'))).trim()
 }

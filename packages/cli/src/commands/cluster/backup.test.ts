@@ -1,5 +1,6 @@
+import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises'
+import { lstat, mkdtemp, readFile, readdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -79,6 +80,47 @@ test('prints a backup to a pipe, and to a terminal only with "-"', async () => {
   ).toBeGreaterThan(100)
 })
 
+test.each(['backup', 'kv export --file', 'resource export machine --file'])(
+  '%s writes through a link and a pipe, and explains a missing folder',
+  async (line) => {
+    const command = line.split(' ')
+    await using s = await setUp()
+    const [link, pipe] = [join(s.folder, 'link'), join(s.folder, 'pipe')]
+    await symlink(s.file, link)
+    execFileSync('mkfifo', [pipe])
+    expect((await s.registry.run([...command, link])).code).toBe(0)
+    const [piped, { code }] = await Promise.all([
+      readFile(pipe),
+      s.registry.run([...command, pipe]),
+    ])
+    expect([code, piped.length]).toEqual([0, (await readFile(s.file)).length])
+    expect([(await lstat(link)).isSymbolicLink(), (await lstat(pipe)).isFIFO()]).toEqual([
+      true,
+      true,
+    ])
+    expect(await s.registry.run([...command, join(s.folder, 'missing/file')])).toMatchObject({
+      code: 2,
+      err: [expect.stringMatching(/missing.file \(ENOENT\); its folder does not exist/)],
+    })
+  },
+)
+
+test('restores from a pipe, also after a preview, and from standard input', async () => {
+  await using s = await setUp()
+  const { bytes } = await s.registry.run(['backup'])
+  execFileSync('mkfifo', [s.file])
+  const atTerminal = { confirm: () => expect.unreachable() }
+  const restoring = restoreWith(s.registry, [s.file], atTerminal)
+  await writeFile(s.file, bytes)
+  expect((await restoring).text).toMatch(/^Restored 2 keys/)
+  const restoreInput = (input: Buffer) => restoreWith(s.registry, ['-'], { input })
+  expect((await restoreInput(gzipSync(bytes))).text).toMatch(/^Restored 2 keys/)
+  for (const broken of [bytes.subarray(0, -200), Buffer.alloc(0), Buffer.alloc(100_000, 'y\n')]) {
+    expect((await restoreInput(broken)).code).toBe(1)
+  }
+  expect((await restoreWith(s.registry, ['-'], atTerminal)).err.join()).toContain('is a terminal')
+})
+
 test('prints the results of backup and restore as JSON', async () => {
   await using s = await setUp()
   const saved = await s.registry.run(['backup', s.file, '--json'])
@@ -127,6 +169,10 @@ test.each([
   await writeFile(s.file, 'the backup of yesterday')
   expect((await run(['backup', s.file], { env })).code).toBe(1)
   expect(await readFile(s.file, 'utf8')).toBe('the backup of yesterday')
+  const link = join(s.folder, 'latest')
+  await symlink(s.file, link)
+  expect((await run(['backup', link], { env })).code).toBe(1)
+  expect(await readFile(link, 'utf8')).toBe('the backup of yesterday')
   expect(existsSync(`${s.file}.partial`)).toBe(false)
 })
 

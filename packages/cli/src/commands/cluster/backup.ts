@@ -12,43 +12,55 @@ import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { unlessInterrupted } from '../../errors.ts'
-import { filePath } from '../../io/input-file.ts'
+import { openOutput, outputPath, type OutputFile } from '../../io/output-file.ts'
 import { byteText } from '../../io/output.ts'
-import { WholeFile } from '../../io/whole-file.ts'
 
 const PRINT_EVERY_MS = 2_000
+const NOT_WRITTEN = 'no file was written'
 
 export function addBackup(program: Command, context: CommandContext): void {
   const command = program
     .command('backup')
     .description('save the whole catalog')
-    .argument('[file]', 'created once the backup is complete; default, and `-`: standard output')
+    .argument(
+      '[file]',
+      'replaced once the backup is complete, or a pipe; default, and `-`: standard output',
+    )
   withClientOptions(command).action(async (path: string | undefined, flags: ClientFlags) => {
     if (path === undefined && context.io.isTerminal) {
       throw invalidArgument('Name a file, or pipe the output to another program.')
     }
-    const file = filePath(path)
+    const file = outputPath(path)
     if (file === undefined && flags.json) {
       context.warn('--json does not change a backup on standard output, only errors.')
     }
     await using call = await openCall(flags, context)
     using lifetime = context.openLifetime()
     const { signal } = lifetime
-    const result =
-      file === undefined ? 'the output is not a complete backup' : 'no file was written'
-    const interrupted = new RegistryError('unavailable', `The backup was interrupted; ${result}.`)
-    await unlessInterrupted(signal, interrupted, async () => {
+    // A wrong path fails before the download starts, and the node does not wait for a pipe's reader.
+    await using output =
+      file === undefined
+        ? undefined
+        : await unlessInterrupted(signal, interrupted(NOT_WRITTEN), () =>
+            openOutput(file, { signal }),
+          )
+    const result = output?.isAtomic ? NOT_WRITTEN : 'the output is not a complete backup'
+    await unlessInterrupted(signal, interrupted(result), async () => {
       const download = await call.client.backups.read({ signal, mayBeStale: true })
       if (download.isStale) context.warn(STALE_BACKUP)
-      if (file !== undefined) return await save(call, download, file)
+      if (output) return await save(call, download, output)
       // The reader may receive part of a backup before an error; the exit code shows that it is incomplete.
       for await (const chunk of download.chunks) await context.io.bytes(chunk)
     })
   })
 }
 
-async function save(call: Call, download: BackupDownload, path: string): Promise<void> {
-  await using file = await WholeFile.open(path)
+function interrupted(result: string): RegistryError {
+  return new RegistryError('unavailable', `The backup was interrupted; ${result}.`)
+}
+
+async function save(call: Call, download: BackupDownload, file: OutputFile): Promise<void> {
+  const { path } = file
   let bytes = 0
   let printedMs = systemClock.monotonicMs()
   for await (const chunk of download.chunks) {

@@ -4,8 +4,6 @@
  * @module
  */
 
-import { createReadStream } from 'node:fs'
-import { open } from 'node:fs/promises'
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
 import {
@@ -22,7 +20,7 @@ import { connect, withClientOptions, type ClientFlags } from '../../client-optio
 import { AFTER_RESTORE } from '../../command-terms.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered, unlessInterrupted } from '../../errors.ts'
-import { orUnreadable } from '../../io/input-file.ts'
+import { openBackupInput } from '../../io/backup-input.ts'
 import { jsonLine, tableLines } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
@@ -39,13 +37,12 @@ const ASK_EVERY_MS = 1_000
 /** Progress is printed whenever another tenth is complete. */
 const STEPS = 10
 const HEADINGS = ['ACTION', 'WHAT', 'NAMESPACE', 'NAME', 'DETAIL']
-const GZIP = Buffer.from([0x1f, 0x8b])
 
 export function addRestore(program: Command, context: CommandContext): void {
   const command = program
     .command('restore')
     .description('replace the whole catalog, or one subtree, with a backup')
-    .argument('<file>', 'as `backup` wrote it, or compressed with gzip')
+    .argument('<file>', 'as `backup` wrote it, or compressed with gzip; `-`: standard input')
     .option(
       '--ns <PATH>',
       'only this namespace and those below; removes what was added there since',
@@ -63,7 +60,7 @@ export function addRestore(program: Command, context: CommandContext): void {
     if (flags.ns === '')
       throw invalidArgument('--ns is empty; give a path, or / for the whole tree.')
     const ns = flags.ns === undefined ? undefined : pathOf(flags.ns)
-    const { bytes, gzip } = await inspect(path)
+    await using file = await openBackupInput(path, context)
     await using connection = await connect(flags, context)
     using lifetime = context.openLifetime()
     const { client, json } = connection
@@ -71,7 +68,6 @@ export function addRestore(program: Command, context: CommandContext): void {
     const printing =
       json || ns !== undefined ? undefined : printProgress(client, context, over.signal)
     try {
-      const file = { open: () => createReadStream(path), bytes, gzip }
       const { signal } = lifetime
       const options = { ...present({ ns, consulServices: flags.consulServices }), signal }
       const send = (dryRun: boolean): Promise<Answer> =>
@@ -165,15 +161,6 @@ function interrupted(dryRun: boolean, ns: string | undefined): RegistryError {
   }
   const message = `The restore was interrupted. If the registry has received the whole file, it continues. ${AFTER_RESTORE}`
   return new RegistryError('outcome_unknown', message)
-}
-
-/** Throws `invalid_argument` if the file cannot be read. */
-function inspect(path: string): Promise<{ bytes: number; gzip: boolean }> {
-  return orUnreadable(path, async () => {
-    await using file = await open(path, 'r')
-    const { buffer } = await file.read(Buffer.alloc(GZIP.length), 0, GZIP.length, 0)
-    return { bytes: (await file.stat()).size, gzip: buffer.equals(GZIP) }
-  })
 }
 
 async function printProgress(

@@ -9,8 +9,7 @@ import { exportKeys } from '@rollcall/inventory/keys'
 import { countText, present } from '@rollcall/protocol'
 import { setRead, type Read } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
-import { writeExport } from '../../io/export-output.ts'
-import { filePath } from '../../io/input-file.ts'
+import { outputPath, writeOutput } from '../../io/output-file.ts'
 
 interface Flags {
   readonly file?: string
@@ -29,8 +28,8 @@ export function addKvExport(kv: Command, context: CommandContext): void {
   setRead(command, context, async (read: Read<Flags>, prefix: string | undefined) => {
     const query = { ...read.freshness, ...present({ prefix }) }
     const { parts, count } = await exportKeys(read.client, query, read.warn)
-    const file = filePath(read.flags.file)
-    await writeExport(parts, file, context)
+    const file = outputPath(read.flags.file)
+    await writeOutput(parts, file, context.io)
     if (file === undefined) return
     read.print({ file, count }, `Saved ${countText(count, 'key')} to ${file}.`)
   })

@@ -10,7 +10,7 @@ import { countText, invalidArgument, present } from '@rollcall/protocol'
 import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { filePath, readInput, type Input } from '../../io/input-file.ts'
+import { readInput, type Input } from '../../io/input-file.ts'
 import type { NacosExport } from '../../nacos-export/index.ts'
 import { carryOut, outcomeOf } from './kv-copy.ts'
 
@@ -47,7 +47,7 @@ export function addKvImport(kv: Command, context: CommandContext): void {
     .option('--dry-run', 'list the keys that would be written, and write nothing')
     .addHelpText('after', HELP)
   withClientOptions(command).action(async (flags: Flags) => {
-    const input = await readInput(filePath(flags.file), INPUT_MAX_BYTES, context)
+    const input = await readInput(flags.file, INPUT_MAX_BYTES, context)
     await using call = await openCall(flags, context)
     const { client } = call
     const archive = isZip(input.bytes) ? await readArchive(input, flags, client) : undefined

@@ -13,6 +13,7 @@ import { openCall, setRead, type Call, type Read } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered, isRegistryError, keyNotFound } from '../../errors.ts'
+import { readInput } from '../../io/input-file.ts'
 import { byteText, jsonLine, tableLines, timeText, withUsed } from '../../io/output.ts'
 import { ifRevisionOption, leaseId } from '../../options/numbers.ts'
 import { addKvWatchers } from '../services/consumers.ts'
@@ -94,7 +95,7 @@ function addPut(kv: Command, context: CommandContext): void {
     .option('--lease <ID>', 'delete the key when this lease ends', leaseId)
   withClientOptions(command).action(
     async (key: string, text: string | undefined, flags: PutFlags) => {
-      const value = text ?? (await context.readInput(LIMITS.kvValueMaxBytes))
+      const value = text ?? (await readInput(undefined, LIMITS.kvValueMaxBytes, context)).bytes
       await using call = await openCall(flags, context)
       const { ifRevision, lease } = flags
       const note = await beforeWrite(call, { key, does: 'put' })

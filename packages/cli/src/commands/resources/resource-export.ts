@@ -10,8 +10,7 @@ import type { ExportFormat } from '@rollcall/inventory'
 import { countText, invalidArgument, type Resource } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { writeExport } from '../../io/export-output.ts'
-import { filePath } from '../../io/input-file.ts'
+import { outputPath, writeOutput } from '../../io/output-file.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../../options/freshness.ts'
 import { pathOf } from '../../options/namespace-path.ts'
 
@@ -46,7 +45,7 @@ export function addResourceExport(resource: Command, context: CommandContext): v
 
 async function runExport(type: string, flags: Flags, context: CommandContext): Promise<void> {
   const { formatOfName, readSettled, writeResources } = await import('@rollcall/inventory')
-  const file = filePath(flags.file)
+  const file = outputPath(flags.file)
   const format = flags.format ?? (extname(file ?? '') === '' ? 'json' : formatOfName(file))
   if (format === undefined) {
     throw invalidArgument(
@@ -70,7 +69,7 @@ async function runExport(type: string, flags: Flags, context: CommandContext): P
     context.warn,
   )
   const primaryKey = (await client.types.get(type))?.primaryKey
-  await writeExport([writeResources(resources, { format, primaryKey })], file, context)
+  await writeOutput([writeResources(resources, { format, primaryKey })], file, context.io)
   if (file === undefined) return
   const count = resources.length
   const counted = countText(count, 'resource')

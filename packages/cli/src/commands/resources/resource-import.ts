@@ -10,7 +10,7 @@ import { countText, invalidArgument, present } from '@rollcall/protocol'
 import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { readInput } from '../../io/input-file.ts'
+import { filePath, readInput } from '../../io/input-file.ts'
 import { jsonLine } from '../../io/output.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
 import { numberOption } from '../../options/numbers.ts'
@@ -79,7 +79,8 @@ export function addResourceImport(resource: Command, context: CommandContext): v
 
 async function runImport(type: string, flags: Flags, context: CommandContext): Promise<void> {
   const inventory = await import('@rollcall/inventory')
-  const { file, format, encoding, delimiter, map: columns } = flags
+  const { format, encoding, delimiter, map: columns } = flags
+  const file = filePath(flags.file)
   const { key, update, place, prune, pruneMax, replace } = flags
   const ns = flags.ns === undefined ? undefined : pathOf(flags.ns)
   const options = { type, ns, key, update, place, prune, pruneMax, replace }

@@ -7,10 +7,11 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
-import { decodePem, invalidArgument, shellWord } from '@rollcall/protocol'
-import { isSystemError, systemClock } from '@rollcall/runtime'
+import { decodePem, shellWord } from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
 import { printerOf } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
+import { orUnreadable } from '../../io/file-errors.ts'
 import type { ServerModule } from '../../server-module.ts'
 import { clusterFiles, type Files } from '../../set-up/cluster-files.ts'
 import { parseNames, parseNodes, type NodeList } from '../../set-up/node-list.ts'
@@ -113,10 +114,7 @@ async function filesOf(
 
 /** Returns only the certificates, since the copies go to every client. */
 async function readAuthority(path: string): Promise<string> {
-  const bytes = await readFile(path).catch((error: unknown) => {
-    if (!isSystemError(error)) throw error
-    throw invalidArgument(`Cannot read --authority ${path} (${error.code}); check the path.`)
-  })
+  const bytes = await orUnreadable(path, () => readFile(path))
   return certificatesIn(decodePem(bytes, path), path).join('')
 }
 

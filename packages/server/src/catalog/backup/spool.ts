@@ -8,7 +8,7 @@
 import { createReadStream } from 'node:fs'
 import { mkdir, open, rm, type FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
-import { RegistryError, type ErrorDetails } from '@rollcall/protocol/errors'
+import { isDiskFull, RegistryError, type ErrorDetails } from '@rollcall/protocol/errors'
 import { isSystemError } from '@rollcall/runtime'
 import { diskSpace } from '../engine/disk-space.ts'
 
@@ -83,7 +83,7 @@ async function onDisk<T>(folder: string, act: () => Promise<T>): Promise<T> {
     return await act()
   } catch (error) {
     if (!isSystemError(error)) throw error
-    if (error.code === 'ENOSPC' || error.code === 'EDQUOT') throw full(folder, {})
+    if (isDiskFull(error.code)) throw full(folder, {})
     const message = `Writing the backup to "${folder}" failed (${error.message}); check the disk.`
     throw new RegistryError('unavailable', message, { cause: error })
   }

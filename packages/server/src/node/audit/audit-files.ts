@@ -11,7 +11,7 @@
 
 import { mkdir, open, rename, rm, stat, type FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { fileAdvice, invalidArgument, isDiskFull, RegistryError } from '@rollcall/protocol'
 import { isSystemError, Serial, unlessMissing } from '@rollcall/runtime'
 import type { AuditSearch, FoundLine } from '../../security/index.ts'
 import type { AuditSink } from './audit-log.ts'
@@ -46,8 +46,8 @@ export class AuditFiles implements AuditSink {
       await endLine(file)
     } catch (error) {
       if (!isSystemError(error)) throw error
-      if (error.code !== 'ENOSPC' && error.code !== 'EDQUOT') {
-        const message = `Cannot write the audit log ${path} (${error.code}); check its path and permissions.`
+      if (!isDiskFull(error.code)) {
+        const message = `Cannot write the audit log ${path} (${error.code}); ${fileAdvice(error.code, 'write')}.`
         throw invalidArgument(message, { path })
       }
     }
