@@ -30,6 +30,13 @@ export const PORTS = { http: 7070, etcd: 7071, dns: 8600, grpc: 8070 } as const
 const UNHEALTHY_AFTER = { ROLLCALL_SENTINEL_UNHEALTHY_AFTER_MS: '30000' }
 const JVM = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m'
 
+/** The machine that sends heartbeats, the node that gets them, and their application. */
+interface Sender {
+  readonly host: Host
+  readonly url: string
+  readonly app?: string
+}
+
 export class GuideSite extends Lan<Host> {
   static async open(): Promise<GuideSite> {
     const site = new GuideSite(await Switch.open(), await temporaryFolder())
@@ -91,7 +98,7 @@ export class GuideSite extends Lan<Host> {
   }
 
   /** Sends one heartbeat for each address, from a program that then dies. */
-  async beat(host: Host, url: string, app: string, addresses: readonly string[]): Promise<void> {
+  async beat({ host, url, app = 'shop' }: Sender, addresses: readonly string[]): Promise<void> {
     const urls = addresses.map(
       (address) => `'${url}/registry/machine?app=${app}&ip=${address.replace(':', '&port=')}'`,
     )

@@ -68,7 +68,7 @@ test("the README's command gets rules and metrics on a machine with a network ca
   await site.startNode('laptop', 'rollcall server --data laptop/data')
   const shop = site.startShop('laptop', /`(java -Dcsp\.sentinel[^`]*)`/.exec(readme)?.[1] ?? '')
   await untilMachines('laptop', { healthy: 1, dead: 0 })
-  await site.beat('laptop', 'http://127.0.0.1:7070', 'shop', DEAD_PODS)
+  await site.beat({ host: 'laptop', url: 'http://127.0.0.1:7070' }, DEAD_PODS)
   expect(await machinesOf('laptop', 'shop')).toContainEqual(
     expect.objectContaining({ id: `${site.on('laptop').address}:8719`, delivery: 'current' }),
   )
@@ -120,7 +120,7 @@ test('a production cluster serves a client on another machine, and one beside a 
 
 test('a client beside a node cannot make it call the ports of the registry', async () => {
   const addresses = Object.values(PORTS).map((port) => `${site.on('node1').address}:${port}`)
-  await site.beat('node1', 'https://localhost:7070', 'ports', addresses)
+  await site.beat({ host: 'node1', url: 'https://localhost:7070', app: 'ports' }, addresses)
   const refused = {
     delivery: 'not_called',
     reason: expect.stringContaining('belongs to the registry'),
@@ -132,8 +132,8 @@ test('a client beside a node cannot make it call the ports of the registry', asy
 
 test('dead machines of two nodes are removed on all nodes, with rights and an audit line each', async () => {
   logOnFailure()
-  await site.beat('web-1', 'https://node2:7070', 'shop', DEAD_PODS.slice(0, 15))
-  await site.beat('web-1', 'https://node3:7070', 'shop', DEAD_PODS.slice(15))
+  await site.beat({ host: 'web-1', url: 'https://node2:7070' }, DEAD_PODS.slice(0, 15))
+  await site.beat({ host: 'web-1', url: 'https://node3:7070' }, DEAD_PODS.slice(15))
   await untilMachines('desk', { healthy: 2, dead: 30 })
   const commands = commandsOf('Remove dead machines').replace('10.1.0.9:8719', DEAD_PODS[0] ?? '')
   const asAgent = `export ROLLCALL_TOKEN_FILE=cluster/agent/agent.token\n${commands}`
