@@ -1,4 +1,5 @@
 import { mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { readFileSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -40,6 +41,17 @@ test('a login goes only to its servers, and yields to an explicit token', async 
   expect(await sentBy('services', { ROLLCALL_TOKEN: 'own' })).toBe('Bearer own')
   expect(await sentBy(`services --server ${url},http://127.0.0.1:1`)).toBeUndefined()
   expect(await sentBy(`services --server ${url}/other`)).toBeUndefined()
+})
+
+test('a login file behind a link gets the token, and loses it at the logout', async () => {
+  const { env, url, file } = await setUp()
+  const target = join(env.HOME, 'kept.json')
+  mkdirSync(dirname(file.path), { recursive: true })
+  symlinkSync(target, file.path)
+  await file.locked(() => file.replace([url], login))
+  expect(readFileSync(target, 'utf8')).toContain(login.token)
+  await file.locked(() => file.replace([url]))
+  expect(readFileSync(target, 'utf8')).toBe('[]\n')
 })
 
 test('a damaged file and the lock of a killed command stop nothing', async () => {

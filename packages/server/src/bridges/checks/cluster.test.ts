@@ -226,6 +226,13 @@ test('only the registering machine checks loopback, and the status stays without
   expect(n2.explain('i0')).toContain('no node runs on its machine')
 })
 
+test('only the registering machine checks its network card for a client on loopback', async () => {
+  const { n1, n2, pass } = await setUp()
+  await n1.register(IDS, { ...BODY, addresses: ['tcp://10.0.0.1:81'] }, '127.0.0.1')
+  await pass(2_000)
+  expect([n2.homes(), n2.statuses()]).toEqual([['n1'], each('up')])
+})
+
 describe('checks that instances report', () => {
   const TTL = { key: 'ttl', ttlMs: 9_000, firstStatus: 'passing' } as const
   const REPORTING: PersistentBody = { addresses: BODY.addresses, persistent: true, reported: [TTL] }

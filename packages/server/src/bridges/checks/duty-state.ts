@@ -31,7 +31,7 @@ export interface Defined {
    * The nodes by rank for this instance: the first runs the checks, the second confirms failures.
    */
   readonly ranks: readonly string[]
-  /** False if the checks call loopback, and no live node is on that machine. */
+  /** False if the checks may be called only from the registering machine, and no live node is on it. */
   readonly canCheck: boolean
 }
 
