@@ -175,8 +175,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'sentinel list': ['rollcall sentinel list', 'rollcall sentinel list --search 10.0.0.7'],
   'sentinel get': ['rollcall sentinel get shop', 'rollcall sentinel get shop --wait 30s'],
   'sentinel remove': [
-    'rollcall sentinel remove shop 10.0.0.7:8719',
     'rollcall sentinel remove shop --unhealthy',
+    'rollcall sentinel remove shop 10.0.0.7:8719',
   ],
   'sentinel rules get': ['rollcall sentinel rules get shop flow > flow.json'],
   'sentinel rules set': [
