@@ -43,6 +43,12 @@ export const SENTINEL_ROWS: Readonly<Record<string, readonly Row[]>> = {
     { what: 'an unknown kind', code: 'invalid_argument', body: { kinds: ['flows'] } },
     { what: 'an unknown machine', code: 'instance_not_found', body: { machine: '127.0.0.1:1' } },
   ],
+  [`DELETE ${APPS}/{app}/machines/{machine}`]: [
+    bad('a name that is not escaped', `DELETE ${APPS}/a%20b/machines/10.0.0.7:8719`),
+  ],
+  [`DELETE ${APPS}/{app}/unhealthy-machines`]: [
+    bad('a name that is not escaped', `DELETE ${APPS}/a%20b/unhealthy-machines`),
+  ],
   [`PUT ${RULES}`]: [
     ...badPlaces('PUT'),
     ...badKeeping(),
