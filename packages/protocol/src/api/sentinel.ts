@@ -1,5 +1,5 @@
 import { Type, type TInteger, type TOptional } from 'typebox'
-import { Field, Optional } from '../schemas.ts'
+import { Optional } from '../schemas.ts'
 import { SENTINEL_RULE_KINDS, SentinelAdoptBody, SentinelAdoption } from '../sentinel/sentinel.ts'
 import {
   SentinelApp,
@@ -91,9 +91,9 @@ export const SENTINEL_ROUTES = {
     id: 'removeSentinelMachine',
     summary: 'Remove a machine from the list of an application',
     description:
-      'A machine that still runs returns with its next heartbeat. `removed` is empty if the application has no such machine.',
+      '`machine` is `IP:PORT`. A machine that still runs returns with its next heartbeat. `removed` is empty if the application has no such machine.',
     needs: 'write sentinel',
-    params: { ...params, machine: Field.String('`IP:PORT`, as in the `id` of the machine.') },
+    params: { ...params, machine: Name },
     answers: { 200: SentinelRemoval },
     example: { path: { ...shop, machine: '10.0.0.7:8719' } },
   },
