@@ -8,7 +8,7 @@ const KEY = { from: 'a/k', to: 'b/k', isPrefix: false }
 function adviceOf(rules: Partial<PrefixRules>, transfer: Partial<Transfer> = {}): string[] {
   const all = { syntax: [], retention: [], defaults: [], ...rules }
   return leftRuleNotes({ ...FOLDER, ...transfer }, all).flatMap((note) =>
-    note.split(/(?:run:| &&) rollcall kv /).slice(1),
+    note.replace(/.*run: rollcall kv /, '').split(' && rollcall kv '),
   )
 }
 
