@@ -6,7 +6,7 @@
  */
 
 import { open, type FileHandle } from 'node:fs/promises'
-import { isSystemError } from '@rollcall/runtime'
+import { invariant, isSystemError } from '@rollcall/runtime'
 
 const MAGIC = 0xed0cdaed
 /** Offsets in a page. Its elements follow the header. */
@@ -42,8 +42,26 @@ export async function readBuckets(
   }
 }
 
+/** Overwrites a value with zeros, in a file that no process uses. Returns false if it is not found. */
+export async function zeroValue(path: string, bucket: string, key: string): Promise<boolean> {
+  const file = await open(path, 'r+')
+  try {
+    const bolt = new BoltFile(file)
+    const value = (await bolt.buckets([bucket]))[0]?.get(key)
+    if (value) await file.write(Buffer.alloc(value.length), 0, value.length, bolt.positionOf(value))
+    return value !== undefined
+  } catch (error) {
+    if (error instanceof RangeError) return false
+    throw error
+  } finally {
+    await file.close()
+  }
+}
+
 class BoltFile {
   readonly #file: FileHandle
+  /** The position in the file from which each buffer was read. */
+  readonly #positions = new WeakMap<ArrayBufferLike, number>()
   #pageBytes = 0
   #readBytes = 0
 
@@ -54,6 +72,13 @@ class BoltFile {
   async buckets(names: readonly string[]): Promise<readonly Bucket[]> {
     const root = new Map(await this.#entries(await this.#root()))
     return await Promise.all(names.map((name) => this.#bucket(root.get(name))))
+  }
+
+  /** Returns the position in the file of a value of `buckets`. */
+  positionOf({ buffer, byteOffset }: Buffer): number {
+    const position = this.#positions.get(buffer)
+    invariant(position !== undefined, 'a value is a part of a page that was read')
+    return position + byteOffset
   }
 
   /** The root page of the last complete commit. */
@@ -96,6 +121,7 @@ class BoltFile {
     this.#readBytes += bytes
     if (this.#readBytes > READ_MAX_BYTES) throw new RangeError('The buckets are too large.')
     const { buffer, bytesRead } = await this.#file.read(Buffer.alloc(bytes), { position })
+    this.#positions.set(buffer.buffer, position)
     return buffer.subarray(0, bytesRead)
   }
 }

@@ -48,6 +48,7 @@ export interface EtcdSettings {
 /** The files of a member, below its folder. */
 export const FILES = {
   data: 'etcd',
+  database: join('etcd', 'member', 'snap', 'db'),
   wal: join('etcd', 'member', 'wal'),
   tls: { ca: 'peer-ca.pem', cert: 'peer-cert.pem', key: 'peer-key.pem' },
 } as const

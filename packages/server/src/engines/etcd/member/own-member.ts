@@ -4,9 +4,10 @@
  * @module
  */
 
+import { randomUUID } from 'node:crypto'
 import { lookup } from 'node:dns/promises'
 import { once } from 'node:events'
-import { chmod, mkdir, readdir, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, readdir, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import type { RegistryError } from '@rollcall/protocol/errors'
@@ -23,6 +24,7 @@ import { Endpoint } from '../client/endpoint.ts'
 import { unlessFailed } from '../client/etcd-failure.ts'
 import { METHODS } from '../client/methods.ts'
 import { ClientSocket, METRICS_NAME } from './client-socket.ts'
+import { copyDatabase } from './database-copy.ts'
 import { etcdArguments, FILES, type EtcdSettings, type MemberStart } from './etcd-arguments.ts'
 import { EtcdProcess, type EtcdExit } from './etcd-process.ts'
 import type { EtcdProgram } from './find-etcd.ts'
@@ -120,6 +122,10 @@ export class OwnMember implements Actor, AsyncDisposable {
     return this.#socket.url
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
   status(): OwnMemberStatus {
     const restarts = Math.max(0, this.#launches - 1)
     const database = this.#maintenance.status()
@@ -169,6 +175,21 @@ export class OwnMember implements Actor, AsyncDisposable {
   async inspect(read: Prepare): Promise<void> {
     await this.#use(await this.#launch({ kind: 'restart' }), read)
     await this.stop()
+  }
+
+  /**
+   * Like `inspect`, but needs no majority and leaves the data unchanged, since it runs a copy of the
+   * database as a new cluster. After a crash, the database lacks the writes of the last 100 ms.
+   */
+  async inspectCopy(read: Prepare): Promise<void> {
+    const copy = `${this.#options.folder}.copy`
+    try {
+      await copyDatabase(this.#options.folder, copy)
+      await this.#use(await this.#launch({ kind: 'found', token: randomUUID() }, copy), read)
+      await this.stop()
+    } finally {
+      await rm(copy, { recursive: true, force: true })
+    }
   }
 
   /** Resolves when the process of the last start has ended, with the reason and its remedy. */
@@ -227,13 +248,14 @@ export class OwnMember implements Actor, AsyncDisposable {
     return (await within(answered, { clock: this.#options.clock, ms })) === undefined
   }
 
-  async #launch(start: MemberStart): Promise<Launched> {
+  async #launch(start: MemberStart, folder = this.#options.folder): Promise<Launched> {
     const { tls, quotaBytes = QUOTA_BYTES, clock, log } = this.#options
     const { program, listen } = await this.check()
-    await this.#createFolder()
+    await this.#createFolder(folder)
     if (this.#isClosed) throw shuttingDown()
     const { version, path } = program
-    const settings = { ...this.#options, listen, hasTls: tls !== undefined, quotaBytes, version }
+    const hasTls = tls !== undefined
+    const settings = { ...this.#options, folder, listen, hasTls, quotaBytes, version }
     const process = EtcdProcess.start({
       program: path,
       args: etcdArguments(settings, start),
@@ -268,8 +290,8 @@ export class OwnMember implements Actor, AsyncDisposable {
     if (this.#process === process && this.#state === 'starting') this.#state = 'running'
   }
 
-  async #createFolder(): Promise<void> {
-    const { folder, tls } = this.#options
+  async #createFolder(folder: string): Promise<void> {
+    const { tls } = this.#options
     await mkdir(folder, { recursive: true, mode: 0o700 })
     if (!tls) return
     for (const part of ['ca', 'cert', 'key'] as const) {

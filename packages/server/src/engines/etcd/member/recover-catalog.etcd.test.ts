@@ -1,12 +1,20 @@
-import { cpSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLog, systemClock, systemRandom } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { contentOf, doAll, put } from '../../../testing/engine-contract/storage.ts'
 import { runEtcdEngine } from '../../../testing/etcd-engines.ts'
+import { METHODS } from '../client/methods.ts'
 import { recoverCatalog } from './move-catalog.ts'
-import { FOUND, setUpMember } from './testing/member-fixture.ts'
+import {
+  ask,
+  FOUND,
+  put as putAt,
+  RELEASES,
+  setUpMember,
+  valueAt,
+} from './testing/member-fixture.ts'
 
 const never = new AbortController().signal
 
@@ -58,6 +66,31 @@ test('an engine that has seen the lost writes, and a lost restore, continues abo
   await until('the engine writes', () => doAll(t.engine, put('new')).then(() => true))
   expect(Object.keys(await contentOf(t.engine))).toEqual(['kept', 'new'])
   expect(await t.engine.revision()).toBeGreaterThan(t.lostRevision)
+})
+
+test.each(RELEASES)('a member without a majority can be read from a copy (%s)', async (release) => {
+  const { options, open } = await setUpMember({ release })
+  const member = open()
+  await member.begin(FOUND)
+  for (let at = 0; at < 20; at += 1) await putAt(member.url, `value ${at}`)
+  // The second voter never starts.
+  await ask(member.url, METHODS.memberAdd, {
+    peerURLs: [`http://127.0.0.1:${await freePort()}`],
+    isLearner: false,
+  })
+  await member.stop()
+
+  const values: unknown[] = []
+  for (const value of ['first copy', 'second copy']) {
+    await member.inspectCopy(async (url) => {
+      values.push(await valueAt(url))
+      await putAt(url, value)
+      values.push(await valueAt(url))
+    })
+  }
+
+  expect(values).toEqual(['value 19', 'first copy', 'value 19', 'second copy'])
+  expect(existsSync(`${options.folder}.copy`)).toBe(false)
 })
 
 test('an engine refuses a member that has gone back without a recovery', async () => {

@@ -12,8 +12,6 @@ import { FILES } from './etcd-arguments.ts'
 import { bodyOf, type RaftTls } from './raft-api.ts'
 import type { ListedMember } from './version-step.ts'
 
-const DATABASE = join(FILES.data, 'member', 'snap', 'db')
-
 export interface ClusterFacts {
   /** For example `3.5.0`: the earliest release among the members, when all of them last ran. */
   readonly clusterVersion: string
@@ -28,7 +26,7 @@ export interface RunningFacts extends ClusterFacts {
 /** Returns undefined if the folder of the member has no readable database. */
 export async function readStored(folder: string): Promise<ClusterFacts | undefined> {
   const [cluster, members] =
-    (await readBuckets(join(folder, DATABASE), ['cluster', 'members'])) ?? []
+    (await readBuckets(join(folder, FILES.database), ['cluster', 'members'])) ?? []
   if (!cluster || !members) return undefined
   return {
     clusterVersion: cluster.get('clusterVersion')?.toString() ?? '',

@@ -1,0 +1,23 @@
+/**
+ * Prepares the database of a member for a new cluster with one member, in which it can be read. The
+ * member itself answers only with a majority, and exits when another member says that it was removed.
+ *
+ * @module
+ */
+
+import { copyFile, mkdir, rm } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { unavailable } from '../../../catalog/engine/refusals.ts'
+import { zeroValue } from './bolt-file.ts'
+import { FILES } from './etcd-arguments.ts'
+
+/** Replaces the folder `to` with a member that has only the database of the stopped member `from`. */
+export async function copyDatabase(from: string, to: string): Promise<void> {
+  const [source, copy] = [join(from, FILES.database), join(to, FILES.database)]
+  await rm(to, { recursive: true, force: true })
+  await mkdir(dirname(copy), { recursive: true, mode: 0o700 })
+  await copyFile(source, copy)
+  // etcd skips all log entries up to this index, and the log of a new cluster starts at 1.
+  if (await zeroValue(copy, 'meta', 'consistent_index')) return
+  throw unavailable(`The database "${source}" is damaged.`, 'member_failed')
+}
