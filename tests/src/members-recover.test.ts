@@ -4,7 +4,8 @@
  * @module
  */
 
-import { API_BASE } from '@rollcall/protocol'
+import { readFile, rm } from 'node:fs/promises'
+import { API_BASE, type Diagnosis } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson } from './support/http.ts'
@@ -20,6 +21,11 @@ async function tokenAt(url: string): Promise<number> {
     callJson<T>(`${url}${API_BASE}${path}`, { method: 'POST', body })
   const { id: lease } = await post<{ id: number }>('/leases', { ttlMs: 600_000 })
   return (await post<{ token: number }>('/locks/job/acquire', { lease, owner: `o${lease}` })).token
+}
+
+async function risksAt(nodes: MemberNodes, id: string): Promise<string> {
+  const { risks } = await callJson<Diagnosis>(`${nodes.server(id).url}${API_BASE}/doctor`)
+  return risks.map(({ message }) => message).join('\n')
 }
 
 test('after a recovery on a member that is behind, all nodes reload, and tokens grow', async () => {
@@ -67,5 +73,41 @@ test('after a recovery on a member that is behind, all nodes reload, and tokens 
   for (const id of ['n2', 'n3']) {
     await nodes.untilRead(id, 'new')
     expect(await nodes.statusOf(id, 'lost/0')).toBe(404)
+    const { file } = await nodes.logged(id, 'saved the catalog that this node had apart')
+    expect(await readFile(String(file), 'utf8')).toContain('lost/0')
+    expect(await risksAt(nodes, id)).toContain(String(file))
+    await rm(String(file))
+    expect(await risksAt(nodes, id)).not.toContain('given up')
   }
+})
+
+test('a node with a mistyped secret names the secret, and recovers only if the others are lost', async () => {
+  await using nodes = new MemberNodes({ ROLLCALL_CLUSTER_SECRET: 'the-secret-of-the-cluster' })
+  const join = await nodes.listOf(IDS)
+  const mistyped = { join, env: { ROLLCALL_CLUSTER_SECRET: 'the-secert-of-the-cluster' } }
+  const recover = () =>
+    runCli(['members', 'recover', '--force', '--server', nodes.server('n1').url])
+  await nodes.startAll(IDS)
+  await nodes.untilVoters('n1', 3)
+  await nodes.server('n1').stop()
+  await nodes.start('n1', mistyped)
+  await nodes.putSoon('n2', 'acknowledged')
+
+  for (const id of IDS) {
+    const risks = await until(`${id} names the secret`, async () => {
+      const text = await risksAt(nodes, id)
+      return text.includes('different values of --cluster-secret') ? text : undefined
+    })
+    expect(risks).not.toMatch(/members recover|members remove|is stopped|has lost/)
+  }
+  expect(await recover()).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('--cluster-secret'),
+  })
+
+  // A new node with another secret has the address of a lost member, and none of its data.
+  await nodes.stopAll(['n2', 'n3'])
+  await rm(nodes.dataOf('n2'), { recursive: true })
+  await nodes.start('n2', { join })
+  await until('n1 recovers', async () => (await recover()).code === 0 || undefined)
 })

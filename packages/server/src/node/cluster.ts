@@ -81,7 +81,9 @@ export class NodeCluster {
         this.#clash(clash(config.id, address))
       },
       onOtherZone: (address, zone) => {
-        if (config.join.includes(address)) this.#clash(otherZone(address, zone))
+        // The other node may have the wrong zone. `members/start-check.ts` has asked all nodes.
+        const isMistake = config.join.includes(address) && this.#options.voters().length < 3
+        if (isMistake) this.#clash(otherZone(address, zone))
       },
     })
     plane.core.connect(this.#replicator)

@@ -37,6 +37,7 @@ import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
 import { clockRisks, peerRisks, sitePolicyRisks, versionRisks, zoneRisks } from './checks/peers.ts'
 import { findInPrograms, type ProgramParts } from './checks/programs.ts'
+import { givenUpRisks } from './members/given-up.ts'
 import type { MemberCatalog } from './members/index.ts'
 import { MEMBER_FOLDER } from './members/records.ts'
 import { fileRisks, openFilesMax } from './open-files.ts'
@@ -65,7 +66,7 @@ export interface ClusterParts {
   /** The audit log and the scheduled backups. */
   readonly records: { readonly probes: readonly Probe[] }
   /** Set if the catalog is in a cluster of members. */
-  readonly members: Pick<MemberCatalog, 'own' | 'tls'> | undefined
+  readonly members: Pick<MemberCatalog, 'own' | 'tls' | 'neighbours'> | undefined
 }
 
 /** Logs the risks of the configuration and the machine. */
@@ -100,6 +101,7 @@ export async function findOwn(options: DoctorOptions): Promise<Findings> {
   const { config, folder, clock, tls = await readTlsState(config) } = options
   const disk = await readDisk(folder)
   const certificates = await readCertificates(config)
+  const givenUp = await givenUpRisks(folder)
   return {
     files: fileRisks(config.limits, openFilesMax()),
     disk: diskRisks(disk),
@@ -109,6 +111,7 @@ export async function findOwn(options: DoctorOptions): Promise<Findings> {
       ...(options.issuers?.risks ?? []),
       ...(options.root?.problem === undefined ? [] : [options.root.problem]),
     ],
+    ...(givenUp.length > 0 && { backups: givenUp }),
     tls: plainTextRisks(config),
     address: [...addressRisks(config), ...grpcPortRisks(config)],
     ...((certificates.length > 0 || tls) && {
@@ -141,14 +144,16 @@ function findInCluster(
   const zones = cluster.zones()
   const status = catalog.status()
   const policies = ofNodes(instances, ({ metadata }) => metadata['sites'] ?? 'all')
-  const hasPeers = hasOthers || members.some(({ isStopped }) => isStopped)
+  const strangers = ofCatalog?.neighbours.strangers ?? []
+  const running = strangers.flatMap(({ id }) => id ?? [])
+  const hasPeers = hasOthers || strangers.length > 0 || members.some(({ isStopped }) => isStopped)
   return {
     access: differentAccessRisks(ofNodes(instances, ({ metadata }) => publishedAccess(metadata))),
     memory: memory.fullest.level === 'ok' ? [] : [memory.describe()],
     catalog: catalogRisks({ status, hasOthers }),
     ...(status.engine === 'etcd' && {
       etcd: [
-        ...etcdRisks(status),
+        ...etcdRisks(status, running),
         ...(ofCatalog
           ? memberRisks({ members: status.cluster?.members ?? [], own: ofCatalog.own })
           : quotaRisks(status)),
@@ -156,7 +161,8 @@ function findInCluster(
     }),
     ...((hasPeers || peers.length + zones.length > 0) && {
       peers: [
-        ...peerRisks({ members, peers: zones.length > 0 ? [] : peers }),
+        ...strangers.map(({ message }) => message),
+        ...peerRisks({ members, peers: zones.length > 0 ? [] : peers, running }),
         ...zoneRisks(zones),
         ...(zones.length > 0 ? sitePolicyRisks(policies) : []),
       ],

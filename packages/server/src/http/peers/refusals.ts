@@ -5,7 +5,7 @@
  * @module
  */
 
-import { TLS_REASONS, type TlsFailure } from '../../security/index.ts'
+import { LACKS_SECRET, TLS_REASONS, type TlsFailure } from '../../security/index.ts'
 
 const CODES = {
   other_version: 4_001,
@@ -35,7 +35,7 @@ export const REFUSAL_BY_TLS: Readonly<Record<TlsFailure, PeerRefusal>> = {
 export type Lacking = 'self' | 'other' | 'both'
 
 const SECRET_MISSING: Readonly<Record<Lacking, string>> = {
-  self: 'this node has no --cluster-secret and the other node has one; start this node with the same secret',
+  self: LACKS_SECRET,
   other: TLS_REASONS.no_secret,
   both: 'neither node has a --cluster-secret, which is required since one of them has a --token; start both with the same secret',
 }

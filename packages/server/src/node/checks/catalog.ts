@@ -33,10 +33,16 @@ export function catalogRisks({ status, hasOthers }: CatalogFacts): string[] {
   return risks
 }
 
-export function etcdRisks({ cluster }: Pick<CatalogStatus, 'cluster'>): string[] {
+/** `running`: the nodes whose members seem failed because of a mistake that another risk names. */
+export function etcdRisks(
+  { cluster }: Pick<CatalogStatus, 'cluster'>,
+  running: readonly string[] = [],
+): string[] {
   const risks: string[] = []
   const { version = '', members = [] } = cluster ?? {}
-  const failed = members.filter(({ state }) => state === 'failed').map(({ id, name }) => name || id)
+  const failed = members
+    .filter(({ state, name }) => state === 'failed' && !running.includes(name))
+    .map(({ id, name }) => name || id)
   if (failed.length > 0) {
     risks.push(
       `etcd has lost ${failed.length} of ${members.length} members (${failed.join(', ')}); start each again, or replace it.`,

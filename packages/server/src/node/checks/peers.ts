@@ -16,14 +16,17 @@ export interface PeerFacts {
   readonly members: readonly ClusterNode[]
   /** The configured addresses of other nodes. */
   readonly peers: readonly string[]
+  /** The ids of nodes that seem stopped or lost, but run with a mistake that another risk names. */
+  readonly running?: readonly string[]
 }
 
-export function peerRisks(facts: PeerFacts): string[] {
-  const stopped = facts.members.flatMap(({ id, isStopped }) => {
+export function peerRisks({ members: all, peers, running = [] }: PeerFacts): string[] {
+  const members = all.filter(({ id }) => !running.includes(id))
+  const stopped = members.flatMap(({ id, isStopped }) => {
     if (!isStopped) return []
     return `${id} is stopped, but still has a vote in the catalog; start ${id} again, or remove it with "rollcall members remove ${id}".`
   })
-  return [...stopped, ...replicationRisks(facts)]
+  return [...stopped, ...replicationRisks({ members, peers: running.length > 0 ? [] : peers })]
 }
 
 function replicationRisks({ members, peers }: PeerFacts): string[] {

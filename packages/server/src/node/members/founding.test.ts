@@ -18,7 +18,7 @@ function factsOf(id: string, reports: readonly NodeReport[], more: Partial<Found
   const silent = new Map(
     asked.filter((at) => !answered.has(at)).map((at) => [at, `${at} is down.`]),
   )
-  const round = { reports, own: [`${id}:1`], silent }
+  const round = { reports, own: [`${id}:1`], silent, rejecting: new Map(), ofOtherZones: [] }
   const defaults = { hasOwnCatalog: false, record, file: 'cluster.json', waitedMs: 60_000 }
   return { id, join, peers, round, ...defaults, ...more }
 }

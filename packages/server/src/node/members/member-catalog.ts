@@ -11,6 +11,7 @@
  * @module
  */
 
+import { invalidArgument } from '@rollcall/protocol'
 import { deferred, together, untilAborted, type Actor, type Surroundings } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import { AnyMember, isRunningAt, Membership, formatMemberId } from '../../engines/etcd/index.ts'
@@ -18,6 +19,7 @@ import { readHistory, OwnMember, unlessFailed } from '../../engines/etcd/index.t
 import type { EtcdEngineOptions, EtcdMember, OwnMemberOptions } from '../../engines/etcd/index.ts'
 import type { OwnMemberStatus } from '../../engines/etcd/index.ts'
 import type { TunnelPlace } from '../../http/members/dial-tunnel.ts'
+import { isListening } from '../../http/members/rejection.ts'
 import { TunnelAcceptor } from '../../http/members/tunnel-acceptor.ts'
 import { Tunnel } from '../../http/members/tunnel.ts'
 import type { Absence } from '../../operations/catalog-members.ts'
@@ -33,6 +35,8 @@ import type { ClusterRecord, RecordFile } from './records.ts'
 import { assertMayRecover } from './recovery.ts'
 import { RivalWatch } from './rival-watch.ts'
 import { SocketFolder } from './socket-folder.ts'
+import { startProblemOf } from './start-check.ts'
+import type { Stranger } from './strangers.ts'
 
 export interface MemberCatalogOptions extends Surroundings {
   readonly config: MemberSettingsOptions['config'] &
@@ -225,7 +229,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const voters = (this.local?.members ?? []).flatMap(({ ID, name, isLearner }) => {
       return isLearner ? [] : formatMemberId(ID) === own?.memberId ? id : name
     })
-    assertMayRecover({ id, scheme, own, hasMajority, voters, reports })
+    const rejecting = await this.#rejectingVoters()
+    assertMayRecover({ id, scheme, own, hasMajority, voters, reports, rejecting })
     await this.local?.keeper.recover()
   }
 
@@ -280,6 +285,31 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     await this.#content.open()
     if (!this.local && this.#content.hasOwnCatalog) throw this.#content.ownCatalogRefusal()
     await this.local?.open()
+    const { own } = this.#rivals
+    if (!own) return
+    const { config, folder } = this.#options
+    const answers = await this.neighbours.askEach()
+    const remembered = this.identity?.nodes ?? []
+    const problem = startProblemOf({ own, config, folder, remembered, answers })
+    if (problem !== undefined) throw invalidArgument(problem)
+  }
+
+  /** A new node with another secret may have the address of a lost one, but then runs no member. */
+  async #rejectingVoters(): Promise<readonly Stranger[]> {
+    const others = this.#members.filter(({ name }) => name !== this.#options.config.id)
+    const found = await Promise.all(
+      this.#rejecting.map(async (stranger) => {
+        const { id } = stranger
+        const voters = others.filter(({ name, isLearner }) => !isLearner && name === (id ?? name))
+        const open = await Promise.all(voters.map(({ peerURLs: [url = ''] }) => isListening(url)))
+        return open.includes(true) ? [stranger] : []
+      }),
+    )
+    return found.flat()
+  }
+
+  get #rejecting(): readonly Stranger[] {
+    return this.neighbours.strangers.filter(({ cause }) => cause === 'secret')
   }
 
   get #members(): readonly EtcdMember[] {
@@ -310,6 +340,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   get #obstacle(): string | undefined {
     if (this.#memory.hasMajority) return undefined
     const { local, neighbours } = this
+    const rejecting = this.#rejecting.find(({ id }) => id !== undefined && this.voters.includes(id))
+    if (rejecting) return rejecting.message
     const running = local?.keeper.hasData === true ? [this.#options.config.id] : []
     return obstacleOf({
       own: local ? { problem: local.problem } : undefined,

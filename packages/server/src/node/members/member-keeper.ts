@@ -5,7 +5,7 @@
  * no data ─────────────────────▶ join or found a cluster (`entrance.ts`)
  * data ────────────────────────▶ restart it
  * a recovery was requested ────▶ restart it as the only member, with greater revisions
- * the others have recovered ───▶ set the data aside, and join
+ * the others have recovered ───▶ save the data as a backup, set it aside, and join
  * data of a cluster that was left ▶ save it as a backup, and join
  * removed ─────────────────────▶ stay without a member
  * ```
@@ -20,6 +20,7 @@ import { Backoff, withoutRepeats, type Logger, type Surroundings } from '@rollca
 import { type MemberHistory, type MemberStart, type OwnMember } from '../../engines/etcd/index.ts'
 import { expectedFailure, type ClusterMemory } from './cluster-memory.ts'
 import type { Entrance } from './entrance.ts'
+import { fileTime, givenUpPath } from './given-up.ts'
 import type { MemberContent } from './member-content.ts'
 import { MEMBER_FOLDER, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
 
@@ -88,6 +89,8 @@ export class MemberKeeper {
 
   /** Replaces the member, whose cluster was recovered without it. */
   async supersede(): Promise<void> {
+    // A second interruption would stop the process that writes the backup.
+    if (this.#isSuperseded) return
     this.#isSuperseded = true
     await this.#interrupt()
   }
@@ -174,24 +177,44 @@ export class MemberKeeper {
   /** Deletes nothing without a copy, since the data may contain acknowledged writes. */
   async #dropObsolete(): Promise<void> {
     const { folder, member, content, cluster, clock, log } = this.#options
-    const time = new Date(clock.wallMs()).toISOString().replaceAll(/[-:]|\.\d+/g, '')
+    const time = fileTime(clock.wallMs())
     const record = cluster.value
     if (record?.hasStrayMember === true) {
       if (this.#hasData) {
-        const file = join(folder, `catalog-${time}.backup`)
+        const file = givenUpPath(folder, time, 'backup')
         await member.inspect((url) => content.save(url, file))
         log.warn({ file }, 'saved the catalog that this node had apart from its cluster')
       }
       await this.#deleteData()
       await cluster.update((before) => ({ ...record, ...before, hasStrayMember: false }))
     } else if (this.#isSuperseded && this.#hasData) {
-      const kept = join(folder, `${MEMBER_FOLDER}-${time}`)
+      const kept = (await this.#saveSuperseded(givenUpPath(folder, time, 'backup')))
+        ? join(folder, `${MEMBER_FOLDER}-${time}`)
+        : givenUpPath(folder, time, 'unsaved')
       await rename(join(folder, MEMBER_FOLDER), kept)
       await this.#deleteData()
       log.warn({ folder: kept }, 'the catalog was recovered without this node, which joins it anew')
     }
     if (this.state === 'removed') await this.#deleteData()
     this.#isSuperseded = false
+  }
+
+  /** Returns false if it fails. The node joins nevertheless, since it also keeps the folder. */
+  async #saveSuperseded(file: string): Promise<boolean> {
+    const { member, content, log } = this.#options
+    try {
+      await member.inspectCopy((url) => content.save(url, file))
+      log.warn({ file }, 'saved the catalog that this node had apart from its cluster')
+      return true
+    } catch (error) {
+      // The node stops, and tries again at its next start.
+      if (member.isClosed) throw error
+      log.error(
+        { reason: expectedFailure(error) },
+        'cannot save the catalog that this node gives up',
+      )
+      return false
+    }
   }
 
   async #deleteData(): Promise<void> {

@@ -37,7 +37,13 @@ test('an address that has led to another node is never that of this node', async
 
 test('a node of another zone has answered and has no vote; another server has not answered', async () => {
   const { neighbours, address } = await setUp({ node: 'n2', zone: 'west' }, {})
-  expect(await neighbours.ask()).toEqual({ reports: [], own: [], silent: new Map() })
+  expect(await neighbours.ask()).toEqual({
+    reports: [],
+    own: [],
+    silent: new Map(),
+    rejecting: new Map(),
+    ofOtherZones: [expect.objectContaining({ node: 'n2', zone: 'west' })],
+  })
   expect((await neighbours.ask()).silent.get(address)).toContain('not as a node')
 })
 

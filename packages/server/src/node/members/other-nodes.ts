@@ -11,9 +11,12 @@ import type { MemberStatus } from '../../instances/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { askNodes, type NodeReport, type Round } from './reports.ts'
+import { strangersIn, type Stranger } from './strangers.ts'
 
 /** While nothing is wrong, reports change with the start of a node, and rarely otherwise. */
 const ASK_AGAIN_AFTER_MS = 30_000
+/** A silent node may return with a wrong secret or zone, which the instance plane does not report. */
+const ASK_SILENT_AFTER_MS = 5_000
 
 export interface OtherNodesOptions {
   readonly config: Pick<Config, 'id' | 'zone' | 'join' | 'peers'>
@@ -30,6 +33,7 @@ export class OtherNodes {
   readonly #foreign = new Set<string>()
   #view: Pick<ClusterView, 'members'> | undefined
   #areTunnelsClosed = false
+  #last: Round | undefined
   /** Which processes were alive at the last round, if that has left no question open. */
   #settled: { readonly alive: string; readonly atMs: number } | undefined
 
@@ -77,6 +81,14 @@ export class OtherNodes {
     return [...this.#reports.values()]
   }
 
+  /** According to the last round. */
+  get strangers(): readonly Stranger[] {
+    const { config, cluster } = this.#options
+    const round = this.#last
+    if (!round) return []
+    return strangersIn({ zone: config.zone, record: cluster.value, round, others: this.others })
+  }
+
   /** Whether a running node of the same cluster has a leader, according to its last report. */
   get isLeaderReported(): boolean {
     const token = this.#options.cluster.value?.token
@@ -97,7 +109,8 @@ export class OtherNodes {
   /** Whether a node has started or stopped since the last round, or its report may have changed. */
   get isOutdated(): boolean {
     const { alive, atMs = 0 } = this.#settled ?? {}
-    const isOld = this.#options.clock.monotonicMs() - atMs > ASK_AGAIN_AFTER_MS
+    const afterMs = this.#last?.silent.size === 0 ? ASK_AGAIN_AFTER_MS : ASK_SILENT_AFTER_MS
+    const isOld = this.#options.clock.monotonicMs() - atMs > afterMs
     return isOld || alive !== this.#aliveText()
   }
 
@@ -110,6 +123,7 @@ export class OtherNodes {
     for (const address of addresses) {
       if (!round.own.includes(address) && !round.silent.has(address)) this.#foreign.add(address)
     }
+    this.#last = round
     this.#forgetRemoved()
     for (const report of round.reports) this.#reports.set(report.node, report)
     const isOpen =
@@ -118,6 +132,15 @@ export class OtherNodes {
       ) || alive.some(({ id }) => !round.reports.some(({ node }) => node === id))
     this.#settled = isOpen ? undefined : { alive: before, atMs: clock.monotonicMs() }
     return { ...round, own: round.own.filter((address) => !this.#foreign.has(address)) }
+  }
+
+  /** Asks each address before this node starts, since nodes of two clusters may have the same id. */
+  async askEach(): Promise<ReadonlyMap<string, Round>> {
+    const { config, certificate } = this.#options
+    const rounds = [...new Set([...this.seeds, ...config.peers])].map(
+      async (address) => [address, await askNodes([address], { ...config, certificate })] as const,
+    )
+    return new Map(await Promise.all(rounds))
   }
 
   /** Keeps the report of another cluster with a member for this node: its catalog still exists. */

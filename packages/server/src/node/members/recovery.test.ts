@@ -11,6 +11,7 @@ const ALONE: RecoveryFacts = {
   hasMajority: false,
   voters: ['n1', 'n2', 'n3', 'n4', 'n5'],
   reports: [],
+  rejecting: [],
 }
 
 test.each<[string, Partial<RecoveryFacts>]>([
@@ -21,6 +22,7 @@ test.each<[string, Partial<RecoveryFacts>]>([
     'Most members of the catalog run (n1, n2, n3)',
     { reports: [waiting('n2', 1), waiting('n3', 1)] },
   ],
+  ['discard their writes. One. Two. If', { rejecting: [{ message: 'One.' }, { message: 'Two.' }] }],
   ['has not finished joining', { voters: ['n2', 'n3'] }],
   ['recover there, with --server http://n2:1', { reports: [waiting('n2', 51)] }],
 ])('refuses a recovery: %s', (text, facts) => {

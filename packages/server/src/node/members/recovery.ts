@@ -6,6 +6,7 @@
 
 import { RegistryError, type OwnMemberView } from '@rollcall/protocol'
 import type { NodeReport } from './reports.ts'
+import type { Stranger } from './strangers.ts'
 
 export interface RecoveryFacts {
   readonly id: string
@@ -19,6 +20,8 @@ export interface RecoveryFacts {
   readonly voters: readonly string[]
   /** Of the other nodes of this cluster. */
   readonly reports: readonly NodeReport[]
+  /** The voters that run with another cluster secret, so that their writes are unknown. */
+  readonly rejecting: readonly Pick<Stranger, 'message'>[]
 }
 
 /** Throws `precondition_failed` if a recovery cannot work, or would lose writes that still exist. */
@@ -28,7 +31,7 @@ export function assertMayRecover(facts: RecoveryFacts): void {
 }
 
 function problemOf(facts: RecoveryFacts): string | undefined {
-  const { id, scheme = 'http', own, hasMajority, voters, reports } = facts
+  const { id, scheme = 'http', own, hasMajority, voters, reports, rejecting } = facts
   if (hasMajority) {
     return 'The catalog has a majority and needs no recovery, which would lose writes. To get rid of a lost member, use "rollcall members remove".'
   }
@@ -38,6 +41,10 @@ function problemOf(facts: RecoveryFacts): string | undefined {
   }
   if (!voters.includes(id)) {
     return `The member of "${id}" has not finished joining, so it may lack any part of the catalog; recover on a node whose member has a vote.`
+  }
+  if (rejecting.length > 0) {
+    const causes = rejecting.map(({ message }) => message).join(' ')
+    return `Other members of the catalog are not lost, and a recovery would discard their writes. ${causes} If such a node does not belong to this cluster, stop it first.`
   }
   const up = reports.filter(({ member }) => member && isUp(member))
   const running = voters.filter((name) => name === id || up.some(({ node }) => node === name))

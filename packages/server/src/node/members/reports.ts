@@ -7,8 +7,9 @@
 
 import { API_BASE, hasCode, type Cluster, type OwnMemberView } from '@rollcall/protocol'
 import type { ClusterIdentity } from '../../engines/etcd/index.ts'
+import { rejectionBy, rejectionIn } from '../../http/members/rejection.ts'
 import { requestNode } from '../../http/members/request-node.ts'
-import type { NodeCertificate } from '../../security/index.ts'
+import { LACKS_SECRET, type NodeCertificate } from '../../security/index.ts'
 
 const ANSWER_WITHIN_MS = 2_000
 
@@ -33,6 +34,9 @@ export interface Round {
   readonly own: readonly string[]
   /** The addresses at which no node has answered, with the reason. */
   readonly silent: ReadonlyMap<string, string>
+  /** The addresses of running nodes that share no cluster secret with this node, with the reason. */
+  readonly rejecting: ReadonlyMap<string, string>
+  readonly ofOtherZones: readonly (NodeReport & { readonly zone: string })[]
 }
 
 export interface Asker {
@@ -45,15 +49,18 @@ export async function askNodes(addresses: readonly string[], asker: Asker): Prom
   const reports = new Map<string, NodeReport>()
   const own: string[] = []
   const silent = new Map<string, string>()
-  const answers = await Promise.all(addresses.map((address) => clusterAt(address, asker)))
-  for (const [at, answer] of answers.entries()) {
-    const address = addresses[at] ?? ''
-    if (typeof answer === 'string') silent.set(address, answer)
-    else if (answer.zone !== asker.zone) continue
-    else if (answer.node === asker.id) own.push(address)
-    else reports.set(answer.node, reportOf(address, answer))
+  const rejecting = new Map<string, string>()
+  const ofOtherZones: Round['ofOtherZones'][number][] = []
+  const answers = await Promise.all(addresses.map((address) => answerAt(address, asker)))
+  for (const { address, cluster, rejection } of answers) {
+    if (rejection !== undefined) rejecting.set(address, rejection)
+    if (typeof cluster === 'string') silent.set(address, cluster)
+    else if (cluster.zone !== asker.zone) {
+      ofOtherZones.push({ ...reportOf(address, cluster), zone: cluster.zone })
+    } else if (cluster.node === asker.id) own.push(address)
+    else reports.set(cluster.node, reportOf(address, cluster))
   }
-  return { reports: [...reports.values()], own, silent }
+  return { reports: [...reports.values()], own, silent, rejecting, ofOtherZones }
 }
 
 /** Whether a node stores a catalog in a member. A node of release 0.2.0 does not say so, but may. */
@@ -62,17 +69,29 @@ export function mayHaveData({ node, identity, members, member }: NodeReport): bo
   return identity !== undefined && (members.length === 0 || members.includes(node))
 }
 
-/** Returns the reason if there is no answer. */
-async function clusterAt(address: string, { certificate }: Asker): Promise<Cluster | string> {
+interface Answer {
+  readonly address: string
+  /** The reason if no node has described its cluster. */
+  readonly cluster: Cluster | string
+  readonly rejection: string | undefined
+}
+
+async function answerAt(address: string, { certificate }: Asker): Promise<Answer> {
   try {
     const request = { path: `${API_BASE}/cluster`, timeoutMs: ANSWER_WITHIN_MS } as const
     const answer = await requestNode({ address, certificate }, { method: 'GET', ...request })
     const cluster = answer.body as Partial<Cluster> | null | undefined
-    if (answer.status === 200 && typeof cluster?.node === 'string') return cluster as Cluster
-    return `The server at ${address} answered with HTTP status ${answer.status}, and not as a node of this cluster.`
+    if (answer.status === 200 && typeof cluster?.node === 'string') {
+      // A node with a secret and without a token answers everyone, but accepts no such peer.
+      const lacksSecret = !certificate && cluster.catalog?.member?.url.startsWith('https:') === true
+      const rejection = lacksSecret ? LACKS_SECRET : undefined
+      return { address, cluster: cluster as Cluster, rejection }
+    }
+    const reason = `The server at ${address} answered with HTTP status ${answer.status}, and not as a node of this cluster.`
+    return { address, cluster: reason, rejection: certificate ? undefined : rejectionIn(answer) }
   } catch (error) {
-    if (hasCode(error, 'unavailable')) return error.message
-    throw error
+    if (!hasCode(error, 'unavailable')) throw error
+    return { address, cluster: error.message, rejection: await rejectionBy(address, error.cause) }
   }
 }
 

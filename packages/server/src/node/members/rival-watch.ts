@@ -11,7 +11,7 @@ import type { LocalMember } from './local-member.ts'
 import type { OtherNodes } from './other-nodes.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { mayHaveData } from './reports.ts'
-import { isRival, judgeRivals, type Ruling } from './rivals.ts'
+import { isRival, judgeRivals, type OwnCluster, type Ruling } from './rivals.ts'
 
 const LOOK_EVERY_MS = 1_000
 
@@ -52,7 +52,8 @@ export class RivalWatch implements Actor {
     const { memory, neighbours, local, log } = this.#options
     const isCalm = memory.hasMajority && local?.hasLeader !== false && !this.#ruling
     if (!isCalm || neighbours.isOutdated) await neighbours.ask()
-    const ruling = this.#judge()
+    const { own } = this
+    const ruling = own && judgeRivals(own, neighbours.reports)
     if (ruling?.kind === 'superseded') await local?.keeper.supersede()
     if (ruling?.kind === 'follow') {
       neighbours.closeTunnels()
@@ -63,17 +64,17 @@ export class RivalWatch implements Actor {
     if (!ruling) this.#warn()
   }
 
-  #judge(): Ruling | undefined {
-    const { config, cluster, memory, neighbours, local } = this.#options
+  /** The cluster of this node; undefined if it has none, or is changing to another one. */
+  get own(): OwnCluster | undefined {
+    const { config, cluster, memory, local } = this.#options
     const identity = cluster.value
     if (!identity || identity.hasStrayMember === true) return undefined
     const hasData = local?.keeper.hasData === true
     const data = hasData ? { recoveredAtMs: local.view.recoveredAt ?? 0 } : undefined
     const members = memory.members.map(({ name }) => name).filter((name) => name !== '')
-    return judgeRivals({ id: config.id, identity, members, data }, neighbours.reports)
+    return { id: config.id, identity, members, data }
   }
 
-  /** The other cluster reports the problem itself, when it refuses writes. */
   #warn(): void {
     const { cluster, neighbours, log } = this.#options
     const identity = cluster.value
@@ -82,7 +83,7 @@ export class RivalWatch implements Actor {
       if (this.#warned.has(other.identity.token)) continue
       this.#warned.add(other.identity.token)
       const { node, address } = other
-      const reason = `The node "${node}" has founded a cluster of its own, which accepts no writes while it is connected to this one. If it does not join this cluster by itself, its log says what to do.`
+      const reason = `The node "${node}" has the catalog of another cluster. If it does not join this cluster by itself, "rollcall doctor" says what to do.`
       log.warn({ node, address, reason }, 'a peer is in another cluster')
     }
   }

@@ -46,6 +46,34 @@ test('a node never leaves other members behind', () => {
   })
 })
 
+const majorityOf = (identity: typeof OLD, members: string[]) =>
+  members.slice(1).map((node) => running(node, { identity, members }))
+
+test.each([
+  [
+    'a member with the folder of an older cluster',
+    [running('n3', { identity: OLD, members: ALL })],
+  ],
+  ['a further node with such a folder', [running('n4', { identity: OLD, members: ['n1', 'n4'] })]],
+  ['an older single node', [running('m1', { identity: OLD, members: ['m1'] })]],
+  ['an older majority', majorityOf(OLD, ['m1', 'm2', 'm3'])],
+  ['an older majority that lists its third member', majorityOf(OLD, ['n3', 'm2', 'm3'])],
+])('a majority keeps accepting writes when it meets %s', (_what, others) => {
+  const own = { id: 'n1', identity: YOUNG, members: ALL, data }
+  const second = running('n2', { identity: YOUNG, members: ALL })
+  expect(kindOf(own, second, ...others)).toBeUndefined()
+  // Half of the members are no majority.
+  expect(kindOf({ ...own, members: [...ALL, 'n5'] }, second, ...others)).toBeDefined()
+})
+
+test('a majority yields to the majority of a cluster to which one of its members belongs', () => {
+  const members = ['n1', 'm1']
+  const own = { id: 'n1', identity: YOUNG, members, data }
+  const second = running('m1', { identity: YOUNG, members })
+  expect(kindOf(own, second, ...majorityOf(OLD, ALL))).toBe('displaced')
+  expect(kindOf(own, second, ...majorityOf(OLD, ALL).slice(1))).toBeUndefined()
+})
+
 test('a node without a member follows when all members of its cluster have left it', () => {
   const own = { id: 'n4', identity: OLD, members: ['n1', 'n2'], data: undefined }
   const first = running('n1', { identity: YOUNG, members: ['n1'] })

@@ -36,7 +36,7 @@ export function judgeRivals(own: OwnCluster, reports: readonly NodeReport[]): Ru
   const rivals = reports.filter((other) => isRival(other, own))
   const successor = rivals.find((other) => other.hasLeader && mayFollow(own, { other, reports }))
   if (successor) return { kind: 'follow', by: successor }
-  const by = rivals.find((other) => yieldsTo(own, other))
+  const by = rivals.find((other) => yieldsTo(own, { other, reports }))
   if (!by) return undefined
   return isClaimed(own, by)
     ? { kind: 'displaced', by, reason: displaced(by) }
@@ -55,11 +55,23 @@ function isClaimed(own: OwnCluster, other: NodeReport): boolean {
   return isFirst && [own.id, ...own.members].some((name) => other.members.includes(name))
 }
 
-/** Both nodes come to the same result, also if both clusters were founded in the same millisecond. */
-function yieldsTo(own: OwnCluster, other: Rival): boolean {
+interface Meeting {
+  readonly other: Rival
+  readonly reports: readonly NodeReport[]
+}
+
+/** At most one of two nodes yields by age, also if both clusters were founded in the same millisecond. */
+function yieldsTo(own: OwnCluster, { other, reports }: Meeting): boolean {
   // A node without data of its own only repeats what it remembers.
   if (!mayHaveData(other)) return false
   if (own.members.includes(other.node) && !other.members.includes(own.id)) return false
+  const holders = [...(own.data ? [own.id] : []), ...holdersOf(own, reports)]
+  // A mistake on a single node can cause the meeting, so only another majority stops a majority.
+  if (isMajority(holders, own)) {
+    const isOwed = isClaimed({ ...own, members: holders }, other)
+    const isFirst = !own.members.includes(other.node)
+    return isFirst && isOwed && isMajority(holdersOf(other, reports), other)
+  }
   if (isClaimed(own, other)) return true
   const { token, foundedAtMs } = own.identity
   const { identity } = other
@@ -68,16 +80,30 @@ function yieldsTo(own: OwnCluster, other: Rival): boolean {
     : identity.foundedAtMs < foundedAtMs
 }
 
+/** Returns the other nodes that store the catalog of a cluster. */
+function holdersOf(
+  { identity }: Pick<OwnCluster, 'identity'>,
+  reports: readonly NodeReport[],
+): string[] {
+  const holders = reports.filter(
+    (one) => one.identity?.token === identity.token && mayHaveData(one),
+  )
+  return holders.map(({ node }) => node)
+}
+
+/** A single member does not count: it may have founded its cluster by mistake. */
+function isMajority(holders: readonly string[], { members }: Pick<OwnCluster, 'members'>): boolean {
+  const count = members.filter((name) => holders.includes(name)).length
+  return count > 1 && count > members.length / 2
+}
+
 function supersedes(other: NodeReport, { id, identity, data }: OwnCluster): boolean {
   const isLater = data !== undefined && (other.member?.recoveredAt ?? 0) > data.recoveredAtMs
   const isWithout = other.members.length > 0 && !other.members.includes(id)
   return isLater && isWithout && other.identity?.token === identity.token
 }
 
-function mayFollow(
-  own: OwnCluster,
-  { other, reports }: { readonly other: Rival; readonly reports: readonly NodeReport[] },
-): boolean {
+function mayFollow(own: OwnCluster, { other, reports }: Meeting): boolean {
   if (own.members.length === 0) return false
   const others = own.members.filter((name) => name !== own.id)
   if (own.data) return others.length === 0 && other.members.includes(own.id)

@@ -36,7 +36,7 @@ const SALT = 'rollcall-authority/1'
 const COST = { N: 65_536, r: 8, p: 1, maxmem: 128 * 1_024 * 1_024 }
 /** 128 bits more than the key, so that the remainder is uniformly distributed. */
 const SEED_BYTES = 48
-const NAME = 'CN=Rollcall cluster'
+export const AUTHORITY_NAME = 'CN=Rollcall cluster'
 /** The order of the curve P-256. */
 const ORDER = 0xffffffff_00000000_ffffffff_ffffffff_bce6faad_a7179e84_f3b9cac2_fc632551n
 
@@ -61,7 +61,9 @@ export async function issueCertificate(
   const trusted = [await certifyAuthority(authority.publicKey, authority)]
   const holder = { subject: 'CN=Rollcall node', publicKey: keys.publicKey, ...VALIDITY }
   const uses = ['serverAuth', 'clientAuth'] as const
-  const chain = [await certify({ ...holder, uses, hosts }, { subject: NAME, keys: authority })]
+  const chain = [
+    await certify({ ...holder, uses, hosts }, { subject: AUTHORITY_NAME, keys: authority }),
+  ]
   if (isLongSecret(oldSecret)) {
     const old = await deriveKeys(oldSecret)
     trusted.push(await certifyAuthority(old.publicKey, old))
@@ -86,8 +88,8 @@ function certifyAuthority(
   keys: webcrypto.CryptoKeyPair,
 ): Promise<string> {
   return certify(
-    { subject: NAME, publicKey, ...VALIDITY, uses: 'authority' },
-    { subject: NAME, keys },
+    { subject: AUTHORITY_NAME, publicKey, ...VALIDITY, uses: 'authority' },
+    { subject: AUTHORITY_NAME, keys },
   )
 }
 
@@ -146,6 +148,10 @@ export const TLS_REASONS: Readonly<Record<TlsFailure, string>> = {
   other_secret:
     'the two nodes have different values of --cluster-secret; start both with the same secret',
 }
+
+/** The opposite of `no_secret`: a node without a secret dials without TLS. */
+export const LACKS_SECRET =
+  'this node has no --cluster-secret and the other node has one; start this node with the same secret'
 
 /** Node.js reports errors of OpenSSL by their code or only by their text, depending on the moment. */
 const FAILURES: Readonly<Record<TlsFailure, RegExp>> = {

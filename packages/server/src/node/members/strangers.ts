@@ -1,0 +1,58 @@
+/**
+ * Describes the nodes that run, but cannot work with this node because one of the two has a wrong
+ * secret, zone or data folder. Without this, they would look like stopped nodes. Pure.
+ *
+ * @module
+ */
+
+import type { ClusterRecord } from './records.ts'
+import { mayHaveData, type Round } from './reports.ts'
+import { isRival } from './rivals.ts'
+
+export interface Stranger {
+  readonly cause: 'secret' | 'zone' | 'cluster'
+  /** Undefined for a node that does not say its id, at an address without a known node. */
+  readonly id: string | undefined
+  /** The cause and its remedy. */
+  readonly message: string
+}
+
+export interface StrangerFacts {
+  readonly zone: string
+  /** Undefined before this node has joined a cluster. */
+  readonly record: ClusterRecord | undefined
+  readonly round: Round
+  /** The other nodes of the instance plane. */
+  readonly others: readonly { readonly id: string; readonly address: string }[]
+}
+
+export function strangersIn(facts: StrangerFacts): Stranger[] {
+  return [...withOtherSecret(facts), ...inOtherZone(facts), ...inOtherCluster(facts)]
+}
+
+function withOtherSecret({ record, round, others }: StrangerFacts): Stranger[] {
+  return Array.from(round.rejecting, ([address, reason]) => {
+    const id =
+      record?.members?.find(({ http }) => http === address)?.name ??
+      others.find((other) => other.address === address)?.id
+    const node = id === undefined ? 'A node' : `The node "${id}"`
+    const message = `${node} runs at ${address}, but cannot connect to this node: ${reason}. If only one node differs from the others, correct that node.`
+    return { cause: 'secret', id, message }
+  })
+}
+
+function inOtherZone({ zone, record, round }: StrangerFacts): Stranger[] {
+  return round.ofOtherZones.flatMap((other) => {
+    if (!record || other.identity?.token !== record.token) return []
+    const message = `The node "${other.node}" belongs to the cluster of this node, but runs in zone "${other.zone}" instead of "${zone}"; start all nodes of the cluster with the same --zone.`
+    return { cause: 'zone', id: other.node, message }
+  })
+}
+
+function inOtherCluster({ record, round }: StrangerFacts): Stranger[] {
+  return round.reports.flatMap((other) => {
+    if (!record || !isRival(other, { identity: record }) || !mayHaveData(other)) return []
+    const message = `The node "${other.node}" at ${other.address} has the catalog of another cluster, so its keys and locks differ from those of this node. Check --data, --join and --peers of the node that was changed last. To separate two clusters that have met, change the cluster secret of one of them.`
+    return { cause: 'cluster', id: other.node, message }
+  })
+}
