@@ -36,14 +36,15 @@ export class OperatedCluster implements AsyncDisposable {
   readonly urls: string[] = []
   /** When nodes may have lost changes of instances. */
   readonly losses: Loss[] = []
+  /** The limit of each wait. */
+  readonly boundMs: number
   #option: '--join' | '--peers' = '--join'
   readonly #note: (line: string) => void
-  readonly #boundMs: number
 
   private constructor(nodes: Four, { boundMs, note }: Operating) {
     this.nodes = nodes
     this.#note = note
-    this.#boundMs = boundMs
+    this.boundMs = boundMs
     this.publish()
   }
 
@@ -125,8 +126,8 @@ export class OperatedCluster implements AsyncDisposable {
     throw new Error(`${command} ended with ${result.code}: ${result.stdout}${result.stderr}`)
   }
 
-  untilReady(node: OperatedNode): Promise<void> {
-    return this.until(() => unready(node))
+  untilReady(node: OperatedNode, query = ''): Promise<void> {
+    return this.until(() => unready(node, query))
   }
 
   /** Waits until the started nodes form a whole cluster. */
@@ -137,14 +138,14 @@ export class OperatedCluster implements AsyncDisposable {
   /** Waits until `look` returns no obstacle. Throws after the bound, and when a node ends by itself. */
   async until(look: () => Promise<string | undefined> | string | undefined): Promise<void> {
     const ending = new AbortController()
-    const late = systemClock.sleep(this.#boundMs, ending.signal).then(() => null)
+    const late = systemClock.sleep(this.boundMs, ending.signal).then(() => null)
     let obstacle = 'a node does not answer'
     try {
       for (;;) {
         for (const node of this.nodes) node.assertRuns()
         const seen = await Promise.race([late, Promise.resolve().then(look).catch(String)])
         if (seen === undefined) return
-        if (seen === null) throw new Error(`After ${this.#boundMs / 1_000} s, ${obstacle}`)
+        if (seen === null) throw new Error(`After ${this.boundMs / 1_000} s, ${obstacle}`)
         obstacle = seen
         await systemClock.sleep(LOOK_EVERY_MS, never)
       }

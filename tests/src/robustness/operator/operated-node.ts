@@ -26,6 +26,10 @@ export interface Line {
   readonly etcd: EtcdVersion
   /** The path of the `rollcall` command. */
   readonly command: string
+  /** The data folder. Disposing removes only the folder that the node was laid with. */
+  readonly data: string
+  /** Further options. */
+  readonly more: readonly string[]
 }
 
 export async function freeAddress(): Promise<string> {
@@ -41,6 +45,8 @@ export class OperatedNode implements AsyncDisposable {
   readonly #starts: { readonly heading: string; readonly child: Child }[] = []
   /** The processes of etcd, which end shortly after a killed node. */
   #orphans: readonly number[] = []
+  /** The variables of the last start. */
+  #env: Readonly<Record<string, string>> = {}
 
   private constructor(line: Line, folder: TemporaryFolder) {
     this.#line = line
@@ -48,9 +54,13 @@ export class OperatedNode implements AsyncDisposable {
   }
 
   /** Creates a node of this release with an empty folder, and does not start it. */
-  static async lay(line: Omit<Line, 'http' | 'command'>): Promise<OperatedNode> {
+  static async lay(line: Omit<Line, 'http' | 'command' | 'data' | 'more'>): Promise<OperatedNode> {
     const http = await freeAddress()
-    return new OperatedNode({ ...line, http, command: COMMAND }, await temporaryFolder())
+    const folder = await temporaryFolder()
+    return new OperatedNode(
+      { ...line, http, command: COMMAND, data: folder.path, more: [] },
+      folder,
+    )
   }
 
   get line(): Line {
@@ -82,12 +92,18 @@ export class OperatedNode implements AsyncDisposable {
   }
 
   /** Returns without waiting, since a node may need others to become ready. */
-  start(): void {
+  start(env: Readonly<Record<string, string>> = this.#env): void {
+    this.#env = env
     const args = this.#args()
-    const child = startCli(['server', ...args], {}, { command: this.#line.command })
+    const child = startCli(['server', ...args], env, { command: this.#line.command })
     const when = `${Math.round(systemClock.monotonicMs())} ms`
     this.#starts.push({ heading: `--- ${when}: ${this.#line.command} ${args.join(' ')}`, child })
     this.endedMs = Infinity
+  }
+
+  /** Allows the node to end by itself. */
+  expectEnd(): void {
+    this.endedMs = systemClock.monotonicMs()
   }
 
   /** Throws if the node has ended by itself. */
@@ -117,18 +133,19 @@ export class OperatedNode implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.isStarted && !this.child.hasEnded) await this.kill()
+    if (this.#starts.length > 0 && !this.child.hasEnded) await this.kill()
     await this.delete()
   }
 
   #args(): readonly string[] {
-    const { id, http, raft, others, secrets, etcd } = this.#line
+    const { id, http, raft, others, secrets, etcd, data, more } = this.#line
     const [secret, old] = secrets
-    const place = ['--id', id, '--http', http, '--data', this.#folder.path]
+    const place = ['--id', id, '--http', http, '--data', data]
     return [
       ...place,
       ...(raft === undefined ? [] : ['--raft', raft, '--etcd-bin', etcdOf(etcd)]),
       ...others,
+      ...more,
       ...(secret === undefined ? [] : ['--cluster-secret', secret]),
       ...(old === undefined ? [] : ['--old-cluster-secret', old]),
     ]

@@ -21,6 +21,14 @@ import {
   switchSecret,
 } from './steps/lines.ts'
 import { recoverInVain, removeOne, transfer } from './steps/members.ts'
+import {
+  wrongCertificate,
+  wrongId,
+  wrongSecret,
+  wrongZone,
+  wrongZoneFirst,
+} from './steps/mistakes.ts'
+import { wrongFolder, wrongFolderFirst, wrongJoin, wrongPeers } from './steps/other-clusters.ts'
 import { foundWithJoin, foundWithPeers, upgradeMembers, upgradePeers } from './steps/origins.ts'
 import { recover } from './steps/recovery.ts'
 import {
@@ -59,6 +67,15 @@ const STEPS: Readonly<Record<string, Step>> = {
   transfer,
   'recover-in-vain': recoverInVain,
   recover,
+  'wrong-secret': wrongSecret,
+  'wrong-certificate': wrongCertificate,
+  'wrong-id': wrongId,
+  'wrong-zone': wrongZone,
+  'wrong-zone-first': wrongZoneFirst,
+  'wrong-join': wrongJoin,
+  'wrong-peers': wrongPeers,
+  'wrong-folder': wrongFolder,
+  'wrong-folder-first': wrongFolderFirst,
 }
 
 export const STEP_NAMES: readonly string[] = Object.keys({ ...ORIGINS, ...STEPS })
