@@ -1,7 +1,7 @@
 # Three nodes, in any namespace. Enter your image below. docs/operate/containers.md has the commands
 # that create the ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls".
 #
-# "npm run chart" generates this file from helm/rollcall. Hash of both: 9d9fb702f92aec1c
+# "npm run chart" generates this file from helm/rollcall. Hash of both: f15c5f7526702470
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -62,6 +62,8 @@ spec:
     matchLabels: { app.kubernetes.io/name: rollcall }
   template:
     metadata:
+      annotations:
+        rollcall/template-hash: eaeeb1b89ea7c360
       labels:
         app.kubernetes.io/name: rollcall
     spec:

@@ -2,24 +2,18 @@
 {{- $name := include "rollcall.name" . }}
 {{- $selector := include "rollcall.nodeSelector" . }}
 {{- $replicas := int .Values.replicas }}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 
 {{- /* A member whose pod is gone keeps its vote, so fewer pods can cost the majority. */}}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
+{{- $running := dig "spec" "replicas" 0 $set | int }}
 {{- if and (gt $running $replicas) (ne $running (int .Values.shrinkFrom)) }}
 {{- fail (printf "%d nodes run, but replicas is %d. Set replicas=%d to keep them. To shrink the cluster, first remove the surplus members, and then set shrinkFrom=%d." $running $replicas $running $running) }}
 {{- end }}
 
-{{- $join := list }}
-{{- range until $replicas }}
-{{- $join = append $join (printf "%s-%d.%s-nodes.$(NAMESPACE).svc:7070" $name . $name) }}
-{{- end }}
-{{- $env := dict "ROLLCALL_JOIN" (join "," $join) }}
-{{- if .Values.dns.enabled }}{{ $_ := set $env "ROLLCALL_DNS" "0.0.0.0:8600" }}{{ end }}
-{{- if .Values.nacos.enabled }}{{ $_ := set $env "ROLLCALL_NACOS_GRPC" "0.0.0.0:8070" }}{{ end }}
-{{- range $key, $value := .Values.env }}
-{{- /* "toString" would write a large number with an exponent. */}}
-{{- $_ := set $env $key (ternary $value (toJson $value) (kindIs "string" $value)) }}
-{{- end -}}
+{{- $pod := include "rollcall.nodePod" . }}
+{{- $podMetadata := include "rollcall.podMetadata" (list . $selector) | fromYaml }}
+{{- $hash := list $podMetadata (fromYaml $pod) | toJson | sha256sum | trunc 16 }}
+{{- include "rollcall.checkRollout" (dict "root" . "set" $set "hash" $hash) -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -39,91 +33,14 @@ spec:
   replicas: {{ $replicas }}
   # A new catalog needs all nodes, and an existing one needs most of them.
   podManagementPolicy: Parallel
+  {{- /* No updateStrategy: an operator sets it to OnDelete during a repair, and an upgrade must keep that. */}}
   selector:
     matchLabels: {{ $selector }}
   template:
     metadata:
-      {{- include "rollcall.podMetadata" (list . $selector) | nindent 6 }}
+      {{- dict "annotations" (dict "rollcall/template-hash" $hash) | mergeOverwrite $podMetadata | toYaml | nindent 6 }}
     spec:
-      automountServiceAccountToken: false
-      {{- include "rollcall.pod" . | nindent 6 }}
-      # More than stopDelay and 10 s.
-      terminationGracePeriodSeconds: 30
-      # A volume stays in the zone of its first pod.
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: {{ $selector }}
-      affinity:
-        podAntiAffinity:
-          # Two nodes on one machine would take the majority with them.
-          {{- if eq .Values.antiAffinity "preferred" }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {{ $selector }}
-          {{- else }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {{ $selector }}
-          {{- end }}
-      containers:
-        - {{ include "rollcall.container" . | indent 10 | trim }}
-          args: [server, --config, /etc/rollcall/rollcall.yaml]
-          env:
-            - name: NAMESPACE
-              valueFrom:
-                fieldRef: { fieldPath: metadata.namespace }
-            {{- range $key, $value := $env }}
-            - name: {{ quote $key }}
-              value: {{ quote $value }}
-            {{- end }}
-          envFrom:
-            - secretRef: { name: {{ quote .Values.existing.clusterSecret }} }
-          ports:
-            - { name: https, containerPort: 7070 }
-            - { name: raft, containerPort: 7071 }
-            - { name: nacos-grpc, containerPort: 8070 }
-          startupProbe:
-            httpGet: { path: /healthz, port: https, scheme: HTTPS }
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 150
-          # Stops a rollout at the first pod whose member has not rejoined. Unlike ?catalog=1, it
-          # passes without a majority, which service discovery does not need.
-          readinessProbe:
-            httpGet: { path: '/readyz?rollout=1', port: https, scheme: HTTPS }
-            periodSeconds: 5
-            timeoutSeconds: 5
-          livenessProbe:
-            httpGet: { path: /healthz, port: https, scheme: HTTPS }
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          # The node takes half of the memory as its limit, and leaves the rest to etcd and garbage.
-          # A limit for the CPU would throttle its member, and cause elections.
-          resources:
-            {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            # No subPath: such files would never be updated.
-            - { name: config, mountPath: /etc/rollcall, readOnly: true }
-            - { name: data, mountPath: /var/lib/rollcall }
-            - { name: backups, mountPath: /var/backups/rollcall }
-            - { name: tmp, mountPath: /tmp }
-      volumes:
-        - name: config
-          projected:
-            defaultMode: 288 # 0440
-            sources:
-              - configMap: { name: {{ quote .Values.existing.configMap }} }
-              - secret: { name: {{ quote .Values.existing.tlsSecret }} }
-        - name: tmp
-          emptyDir: { medium: Memory, sizeLimit: 64Mi }
+      {{- $pod | nindent 6 }}
   # Kubernetes refuses every change of these, also of their labels.
   volumeClaimTemplates:
     {{- range $claim := list "data" "backups" }}

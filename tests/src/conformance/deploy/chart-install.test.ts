@@ -33,6 +33,8 @@ const RESTRICTED = { labels: { 'pod-security.kubernetes.io/enforce': 'restricted
 const OPERATOR = 'github.com/prometheus-operator/prometheus-operator@v0.92.1'
 /** The last release whose manifest was not generated from the chart. */
 const RELEASED = 'b25e749b'
+/** The first release with a chart. */
+const FIRST_CHART = '80a88800'
 
 let plane: ControlPlane
 
@@ -173,6 +175,115 @@ test('an upgrade adds nodes, and removes them only when it is told the former nu
     await expect(install(values)).rejects.toThrow('5 nodes run, but replicas is')
   await install({ shrinkFrom: 5 })
   await runPods(namespace, 3)
+})
+
+/** Reports that pods are not ready, and waits until their StatefulSet has noticed. */
+async function breakPods(namespace: string, ...names: readonly string[]): Promise<void> {
+  for (const pod of await plane.kubelet.pods(namespace))
+    if (names.includes(pod.metadata.name)) await plane.kubelet.setReady(pod, false)
+  await untilObserved(namespace)
+}
+
+/** Waits until the controller has acted on the present StatefulSet, and on the readiness of its pods. */
+async function untilObserved(namespace: string): Promise<void> {
+  type StatefulSet = {
+    metadata: { generation: number }
+    status: { observedGeneration: number; readyReplicas?: number }
+  }
+  await until('the controller is up to date', async () => {
+    const path = `/apis/apps/v1/namespaces/${namespace}/statefulsets/rollcall`
+    const { metadata, status } = await plane.api.call<StatefulSet>(path)
+    const pods = await plane.kubelet.pods(namespace)
+    const ready = pods.filter(({ status: { conditions } }) => conditions?.[0]?.status === 'True')
+    const isCounted = (status.readyReplicas ?? 0) === ready.length
+    return (status.observedGeneration === metadata.generation && isCounted) || undefined
+  })
+}
+
+async function stoppingPods(namespace: string): Promise<readonly string[]> {
+  await untilObserved(namespace)
+  const pods = await plane.kubelet.pods(namespace)
+  return pods.flatMap(({ metadata }) => (metadata.deletionTimestamp ? metadata.name : []))
+}
+
+function withTag(tag: string): object {
+  return { image: { repository: 'example.org/rollcall', tag } }
+}
+
+test('Helm refuses a rollout that would cost the majority, and the steps of its message repair the pod first', async () => {
+  const namespace = 'degraded'
+  await plane.addNamespace(namespace, RESTRICTED)
+  await shell(`git -C '${ROOT}' archive ${FIRST_CHART} deploy/helm | tar -x`)
+  const chart = join(plane.folder, 'deploy/helm/rollcall')
+  await installChart(plane.api, { namespace, chart, values: withTag('old') })
+  await runPods(namespace, 3)
+  await breakPods(namespace, 'rollcall-0')
+
+  const upgrade = () => installChart(plane.api, { namespace, values: withTag('new') })
+  const refusal = await upgrade().catch(String)
+  expect(refusal).toContain('would stop rollcall-2 while rollcall-0 is not ready')
+  expect(await stoppingPods(namespace)).toEqual([])
+
+  const [hold = '', replace = '', resume = ''] = refusal.match(/kubectl .*/g) ?? []
+  await shell(hold)
+  expect(await upgrade()).toContain(resume)
+  expect(await stoppingPods(namespace)).toEqual([])
+  await withKubelet(namespace, shell(replace))
+  await runPods(namespace, 3)
+  const tags = async () =>
+    (
+      await shell(
+        `kubectl -n ${namespace} get pods -o 'jsonpath={.items[*].spec.containers[0].image}'`,
+      )
+    ).match(/(?<=:)\w+/g)
+  expect(await tags()).toEqual(['new', 'old', 'old'])
+
+  await shell(resume)
+  await withKubelet(namespace, shell(`kubectl -n ${namespace} rollout status statefulset rollcall`))
+  expect(await tags()).toEqual(['new', 'new', 'new'])
+  expect(await upgrade()).not.toContain('OnDelete')
+})
+
+test('Helm accepts the upgrades of a degraded cluster that stop no pod of its majority', async () => {
+  const namespace = 'repairing'
+  await plane.addNamespace(namespace, RESTRICTED)
+  const install = (values: object) => installChart(plane.api, { namespace, values })
+  await install(withTag('good'))
+  await runPods(namespace, 3)
+
+  // The rollout of a bad image waits at the last pod, which is also the first that the next one replaces.
+  await install(withTag('bad'))
+  await becomes(() => stoppingPods(namespace), ['rollcall-2'])
+  await plane.kubelet.step(namespace)
+  await becomes(async () => (await plane.kubelet.pods(namespace)).length, 3)
+  await untilObserved(namespace)
+  await install(withTag('worse'))
+
+  // The first pod breaks too. Only a return to the former image leaves the last ready pod alone.
+  await breakPods(namespace, 'rollcall-0')
+  await expect(install(withTag('other'))).rejects.toThrow('would stop rollcall-1')
+  await install(withTag('good'))
+  expect(await stoppingPods(namespace)).not.toContain('rollcall-1')
+  await runPods(namespace, 3)
+
+  await breakPods(namespace, 'rollcall-0')
+  await install({ ...withTag('good'), service: { annotations: { team: 'infra' } } })
+  expect(await stoppingPods(namespace)).toEqual([])
+})
+
+test('five nodes can spare one pod during a rollout, but not two', async () => {
+  const namespace = 'five'
+  await plane.addNamespace(namespace, RESTRICTED)
+  const install = (tag: string) =>
+    installChart(plane.api, { namespace, values: { ...withTag(tag), replicas: 5 } })
+  await install('old')
+  await runPods(namespace, 5)
+  await breakPods(namespace, 'rollcall-0', 'rollcall-2')
+  await expect(install('new')).rejects.toThrow('rollcall-0 and rollcall-2 are not ready')
+  await runPods(namespace, 5)
+  await breakPods(namespace, 'rollcall-0')
+  await install('new')
+  await becomes(() => stoppingPods(namespace), ['rollcall-4'])
 })
 
 test('the size of new volumes changes after the StatefulSet is deleted without its pods', async () => {

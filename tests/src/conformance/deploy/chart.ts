@@ -37,6 +37,8 @@ export interface Release {
   readonly namespace?: string
   /** `image` has a default. */
   readonly values?: object
+  /** The folder of another version of the chart. */
+  readonly chart?: string
 }
 
 /** Returns the objects of a release. Rejects with the message of Helm. */
@@ -52,7 +54,7 @@ export function installChart(api: ApiServer, release: Release = {}): Promise<str
 /** Returns the stdout of a command of Helm whose next argument is the chart. */
 export async function helm(
   command: readonly string[],
-  { namespace = 'rollcall', values }: Release,
+  { namespace = 'rollcall', values, chart = CHART }: Release,
   api?: ApiServer,
 ): Promise<string> {
   await using folder = await temporaryFolder()
@@ -61,7 +63,7 @@ export async function helm(
   await writeFile(file, JSON.stringify({ image, ...values }))
   await using child = new Child({
     program: (await findProgram('helm')).path,
-    args: [...command, CHART, '--namespace', namespace, '--values', file],
+    args: [...command, chart, '--namespace', namespace, '--values', file],
     env: { HOME: folder.path, KUBECONFIG: api?.kubeconfig ?? join(folder.path, 'none') },
   })
   await child.succeed()
