@@ -14,7 +14,7 @@ const IDS = ['n1', 'n2', 'n3']
 const BROKEN = { args: ['--etcd-bin', '/nonexistent/etcd'] }
 
 test('only a node whose member is missing from a working catalog fails the probe of a rollout', async () => {
-  await using nodes = new MemberNodes()
+  await using nodes = new MemberNodes({ ROLLCALL_CLUSTER_SECRET: 'the-secret-of-three-nodes' })
   const join = await nodes.listOf(IDS)
   const probe = (id: string, query: string) =>
     call(`${nodes.server(id).url}/readyz?${query}`, REPEATED)
@@ -45,7 +45,7 @@ test('only a node whose member is missing from a working catalog fails the probe
   }
   for (const id of IDS) expect(nodes.server(id).stderr.join()).not.toContain('members recover')
 
-  // The last node stays in traffic, and returns to it after a restart.
+  // The last node stays in traffic.
   await Promise.all(['n2', 'n3'].map((id) => nodes.server(id).kill9()))
   const statuses = new Set<number>()
   await until('n1 advises a recovery', async () => {
@@ -53,8 +53,23 @@ test('only a node whose member is missing from a working catalog fails the probe
     return (await probe('n1', 'catalog=1')).text.includes('members recover') || undefined
   })
   expect([...statuses]).toEqual([200])
+
+  // While n2 is down, a rollout must not get past a new n3 that cannot join, or it would stop n1.
+  const stranger = { env: { ROLLCALL_CLUSTER_SECRET: 'the-secret-of-another-cluster' } }
+  for (const mistake of [BROKEN, stranger]) {
+    await nodes.start('n3', { join, ...mistake })
+    await nodes.logged('n3', 'fails the probe of a rollout')
+    expect((await probe('n3', 'rollout=1')).status).toBe(503)
+    expect((await probe('n1', 'rollout=1')).text).toBe('{"status":"ok"}')
+    await nodes.server('n3').stop()
+  }
+
+  // After a restart, the last node returns to traffic, and does not keep another node out of it.
   await nodes.server('n1').stop()
   await nodes.start('n1', { join })
   await untilPasses('n1', 'rollout=1')
+  expect((await probe('n1', 'rollout=1')).text).toContain('"hasJoined":false')
+  await nodes.start('n3', { join, ...BROKEN })
+  await untilPasses('n3', 'rollout=1')
   expect((await probe('n1', 'catalog=1')).status).toBe(503)
-}, 180_000)
+})

@@ -59,7 +59,7 @@ export {
   WAIT_PATTERN,
 } from './names.ts'
 export { present } from './present.ts'
-export { NotReady, Problem } from './problem.ts'
+export { type Health, NotReady, Problem } from './problem.ts'
 export {
   ChangeEvent,
   KvEvent,

@@ -19,7 +19,16 @@ export const Problem = Type.Object({
 })
 export type Problem = Static<typeof Problem>
 
-export const Health = Type.Object({ status: Type.Literal('ok', { description: 'Always `ok`.' }) })
+export const Health = Type.Object({
+  status: Type.Literal('ok', { description: 'Always `ok`.' }),
+  hasJoined: Type.Optional(
+    Type.Boolean({
+      description:
+        'Only for `/readyz?rollout=1`: false if the node passes because the catalog has had no majority since the node started. Otherwise absent.',
+    }),
+  ),
+})
+export type Health = Static<typeof Health>
 
 export const NotReady = Type.Object({
   status: Type.Literal('not_ready'),

@@ -155,7 +155,7 @@ A starting node is ready when it knows the instances, and has read the catalog o
         '1: the node is not ready while its catalog accepts no writes, or its own member has not rejoined.',
       ),
       rollout: flag(
-        '1: the node is not ready while its own member has not rejoined a catalog that has a majority.',
+        '1: the node is not ready while its own member has not rejoined, unless the catalog has lost its majority.',
       ),
     }),
     answers: { 200: Health, 503: NotReady },

@@ -12,6 +12,8 @@ export interface Absence {
   readonly reason: string
   /** Whether the other members have no majority either. */
   readonly isMajorityLost: boolean
+  /** Whether the member has been part of the catalog at any time since the node started. */
+  readonly hasJoined: boolean
 }
 
 export interface CatalogMembers {

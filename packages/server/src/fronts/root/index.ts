@@ -33,7 +33,9 @@ export const rootRoutes: Routes = async (app, options) => {
       if (absence && (isOn(query.catalog) || (isOn(query.rollout) && !absence.isMajorityLost))) {
         reasons.push({ part: 'member', reason: absence.reason })
       }
-      if (reasons.length === 0) return { status: 'ok' as const }
+      const isUnjoined = isOn(query.rollout) && absence?.hasJoined === false
+      if (reasons.length === 0)
+        return { status: 'ok' as const, ...(isUnjoined && { hasJoined: false }) }
       void reply.header('retry-after', 1)
       return new WithStatus(503, { status: 'not_ready' as const, reasons })
     },

@@ -1,16 +1,18 @@
-import { start } from '@rollcall/runtime'
+import { silentLog, start } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test, describe } from 'vitest'
 import { Attendance, obstacleOf } from './attendance.ts'
 
-function setUp(given: Partial<Record<'own' | 'others' | 'leader', boolean>>) {
-  const world = { own: false, others: false, leader: false, ...given }
+function setUp(given: Partial<Record<'own' | 'others' | 'leader' | 'expected', boolean>>) {
+  const world = { own: false, others: false, leader: false, expected: false, ...given }
   const clock = new FakeClock()
   const attendance = new Attendance({
     readsOwn: async () => world.own,
     readsOthers: async () => world.others,
     isLeaderReported: () => world.leader,
+    isExpected: async () => world.expected,
     clock,
+    log: silentLog,
   })
   const running = start(attendance)
   onTestFinished(async () => running[Symbol.asyncDispose]())
@@ -24,7 +26,7 @@ function setUp(given: Partial<Record<'own' | 'others' | 'leader', boolean>>) {
     }
     return [...states]
   }
-  return { during }
+  return { attendance, during }
 }
 
 test('a member stays absent while the others work, also during their elections', async () => {
@@ -52,6 +54,22 @@ test('a member that loses the majority is never absent, so its node stays in tra
   const { during } = setUp({ own: true, others: true, leader: true })
   expect(await during(500)).toEqual(['joined'])
   expect(await during(60_000, { own: false, others: false })).toEqual(['joined', 'no_majority'])
+})
+
+test('a starting node stays absent without a majority while the others expect it', async () => {
+  const { attendance, during } = setUp({ expected: true })
+  expect(await during(60_000)).toEqual(['absent'])
+  expect(await during(11_000, { expected: false })).toContain('no_majority')
+  expect(await during(60_000, { expected: true })).toEqual(['no_majority'])
+  expect(attendance.hasJoined).toBe(false)
+})
+
+test('a node that has been joined returns to traffic without a majority, whatever the others expect', async () => {
+  const { attendance, during } = setUp({ own: true, others: true, expected: true })
+  await during(500)
+  expect(await during(2_000, { own: false })).toContain('absent')
+  expect(await during(11_000, { others: false })).toEqual(['absent', 'no_majority'])
+  expect(attendance.hasJoined).toBe(true)
 })
 
 describe.each([{ problem: undefined }, undefined])('with the member %j', (own) => {

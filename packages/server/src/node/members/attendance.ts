@@ -5,7 +5,7 @@
  * @module
  */
 
-import { untilAborted, type Actor, type Clock } from '@rollcall/runtime'
+import { untilAborted, withoutRepeats, type Actor, type ClockAndLog } from '@rollcall/runtime'
 
 const READ_EVERY_MS = 1_000
 const RETRY_AFTER_MS = 250
@@ -19,19 +19,21 @@ const LOST_AFTER_MS = 10_000
  */
 export type AttendanceState = 'joined' | 'absent' | 'no_majority'
 
-export interface AttendanceOptions {
+export interface AttendanceOptions extends ClockAndLog {
   /** Whether the member of this node answers a linearizable read, which a learner never does. */
   readonly readsOwn: () => Promise<boolean>
   /** Whether the member of another node answers such a read. */
   readonly readsOthers: () => Promise<boolean>
   /** Whether another node reports a leader. */
   readonly isLeaderReported: () => boolean
-  readonly clock: Clock
+  /** Whether the other nodes show that this one is expected to join. See `expected-member.ts`. */
+  readonly isExpected: () => Promise<boolean>
 }
 
 export class Attendance implements Actor {
   readonly #options: AttendanceOptions
   #state: AttendanceState = 'absent'
+  #hasJoined = false
 
   constructor(options: AttendanceOptions) {
     this.#options = options
@@ -41,19 +43,33 @@ export class Attendance implements Actor {
     return this.#state
   }
 
+  /** Whether the member has been joined at any time since the node started. */
+  get hasJoined(): boolean {
+    return this.#hasJoined
+  }
+
   async run(signal: AbortSignal): Promise<void> {
     // A read without a majority lasts for seconds, and the node must not wait for it.
     await Promise.race([this.#watch(signal), untilAborted(signal)])
   }
 
   async #watch(signal: AbortSignal): Promise<void> {
-    const { isLeaderReported, clock } = this.#options
-    let majorityAtMs = clock.monotonicMs()
+    const { isLeaderReported, isExpected, clock } = this.#options
+    const log = withoutRepeats(this.#options.log, clock)
+    // A node that has just started must not take its own slowness for the loss of the majority.
+    let lostAtMs = clock.monotonicMs() + LOST_AFTER_MS
     do {
       const answered = await this.#read()
-      if (answered !== undefined || isLeaderReported()) majorityAtMs = clock.monotonicMs()
-      // A node that has just started must not take its own slowness for the loss of the majority.
-      const isLost = this.#state !== 'absent' || clock.monotonicMs() - majorityAtMs >= LOST_AFTER_MS
+      this.#hasJoined ||= answered === 'joined'
+      if (answered !== undefined || isLeaderReported())
+        lostAtMs = clock.monotonicMs() + LOST_AFTER_MS
+      let isLost = this.#state !== 'absent'
+      if (!isLost && clock.monotonicMs() >= lostAtMs) {
+        isLost = this.#hasJoined || !(await isExpected())
+        if (!isLost)
+          log.info({}, 'this node fails the probe of a rollout until its member has joined')
+        lostAtMs = clock.monotonicMs() + LOST_AFTER_MS
+      }
       this.#state = answered ?? (isLost ? 'no_majority' : 'absent')
     } while (await clock.sleep(this.#state === 'joined' ? READ_EVERY_MS : RETRY_AFTER_MS, signal))
   }

@@ -26,6 +26,7 @@ import type { Absence } from '../../operations/catalog-members.ts'
 import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import { ClusterMemory } from './cluster-memory.ts'
+import { isExpectedMember } from './expected-member.ts'
 import { LocalMember } from './local-member.ts'
 import { MemberContent } from './member-content.ts'
 import { memberSettings, type MemberSettingsOptions } from './member-settings.ts'
@@ -186,10 +187,14 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const { local } = this
     if (!local) return undefined
     const { ruling } = this.#rivals
-    if (ruling) return { reason: ruling.reason ?? NOT_JOINED, isMajorityLost: false }
-    const state = this.#attendance?.state
+    const { state, hasJoined = false } = this.#attendance ?? {}
+    if (ruling) return { reason: ruling.reason ?? NOT_JOINED, isMajorityLost: false, hasJoined }
     if (state === 'joined' && local.keeper.state === 'running') return undefined
-    return { reason: local.problem ?? NOT_JOINED, isMajorityLost: state === 'no_majority' }
+    return {
+      reason: local.problem ?? NOT_JOINED,
+      isMajorityLost: state === 'no_majority',
+      hasJoined,
+    }
   }
 
   /** The certificate of this node; undefined if the cluster has no secret. */
@@ -320,7 +325,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   }
 
   async #watchAttendance(signal: AbortSignal): Promise<void> {
-    const { config, clock } = this.#options
+    const { config, cluster, clock, log } = this.#options
     const tunnel = [this.#tunnel.url]
     // A node without a member only has the tunnel.
     using own = new AnyMember(this.local ? [this.local.process.url] : tunnel, clock)
@@ -331,7 +336,10 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       readsOwn: () => reads(own),
       readsOthers: () => reads(others),
       isLeaderReported: () => this.neighbours.isLeaderReported,
+      isExpected: async () =>
+        this.local !== undefined && (await isExpectedMember({ ...config, cluster: cluster.value })),
       clock,
+      log,
     })
     await this.#attendance.run(signal)
   }
