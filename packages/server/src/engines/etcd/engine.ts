@@ -194,7 +194,9 @@ export class EtcdEngine implements Engine, AsyncDisposable {
       await this.#local.ensure()
       await this.#keyLimit.take(this.#local.place, commit)
     }
-    return await this.#committer.commit(commit, bytes)
+    const result = await this.#committer.commit(commit, bytes)
+    this.#health.noteCommit()
+    return result
   }
 
   async range(query: RangeQuery): Promise<Range> {

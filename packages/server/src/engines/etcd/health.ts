@@ -43,6 +43,8 @@ export class Health {
   readonly #options: HealthOptions
   readonly #listeners = new Listeners()
   #broken: string | undefined
+  /** Whether `#broken` only says that no majority has answered. */
+  #isUnanswered = false
   #fails = 0
   #seen: MemberReport | undefined
   #warned = false
@@ -69,6 +71,16 @@ export class Health {
     return this.#listeners.add(listener)
   }
 
+  /**
+   * Call it after each commit, which proves a majority. A commit that has waited for an election
+   * succeeds up to a second before the next check, and the writes that follow it must not be refused.
+   */
+  noteCommit(): void {
+    this.#fails = 0
+    if (this.#isUnanswered) this.#set(this.#options.refusal?.())
+    this.#isUnanswered = false
+  }
+
   async run(signal: AbortSignal): Promise<void> {
     do await this.#look()
     while (await this.#options.clock.sleep(LOOK_EVERY_MS, signal))
@@ -86,6 +98,7 @@ export class Health {
       await local.ensure()
       const status = await this.#see(Number(header?.raft_term))
       this.#fails = 0
+      this.#isUnanswered = false
       const isFull = status?.errors.some((error) => error.includes('NOSPACE')) === true
       this.#set(isFull ? NO_SPACE : refuse?.())
     } catch (error) {
@@ -94,6 +107,7 @@ export class Health {
       this.#fails += 1
       const isPassing = error instanceof EtcdFailure && error.isPassing
       if (isPassing && this.#fails < FAILS) return
+      this.#isUnanswered = isPassing
       local.refreshLane()
       if (this.#seen) this.#seen = { ...this.#seen, leader: undefined }
       this.#set(refuse?.() ?? (isPassing ? obstacle?.() : undefined) ?? refusal.message)
