@@ -16,7 +16,7 @@ import { Network, type Machine } from './network.ts'
 /** Each try starts a process. */
 export const SLOWLY = { everyMs: 1_000 }
 /** `doctor` warns about the etcd of Debian, which stands in by default. */
-const DOCTOR = process.env['IMAGE_ETCD'] ? ['doctor'] : ['doctor', '--ignore', 'etcd']
+export const DOCTOR = process.env['IMAGE_ETCD'] ? ['doctor'] : ['doctor', '--ignore', 'etcd']
 
 export interface RunningNode {
   readonly node: DeployedNode
