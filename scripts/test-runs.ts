@@ -60,8 +60,8 @@ export const ONLY_LONG: readonly string[] = [
     'tests/src',
     `catalog-crash catalog-faults catalog-restore cluster-acceptance cluster-failover cluster-home-loss
      cluster-operate cluster-partition cluster-restart etcd-nodes etcd-restore faults lost-backups lost-catalog
-     members-apart members-founding members-joining members-moving members-recover members-rollout
-     nacos-connections one-owner robustness secret-rotation`,
+     members-apart members-disk members-founding members-joining members-moving members-recover
+     members-rollout nacos-connections one-owner robustness secret-rotation`,
   ),
   // The package `inventory` and the dashboard have the same imports.
   'packages/cli/src/commands/resources/resource-import.test.ts',

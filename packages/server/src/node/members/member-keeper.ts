@@ -7,6 +7,7 @@
  * a recovery was requested ────▶ restart it as the only member, with greater revisions
  * the others have recovered ───▶ save the data as a backup, set it aside, and join
  * data of a cluster that was left ▶ save it as a backup, and join
+ * the disk is full ────────────▶ wait for space (`space-wait.ts`)
  * removed ─────────────────────▶ stay without a member
  * ```
  *
@@ -23,6 +24,7 @@ import type { Entrance } from './entrance.ts'
 import { fileTime, givenUpPath } from './given-up.ts'
 import type { MemberContent } from './member-content.ts'
 import { MEMBER_FOLDER, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
+import { SpaceWait } from './space-wait.ts'
 
 const RESTART = { firstMs: 200, maxMs: 5_000 }
 
@@ -46,6 +48,7 @@ export interface MemberKeeperOptions extends Surroundings {
 export class MemberKeeper {
   readonly #options: MemberKeeperOptions
   readonly #log: Logger
+  readonly #spaceWait: SpaceWait
   #hasData = true
   #problem: string | undefined
   #isSuperseded = false
@@ -55,6 +58,7 @@ export class MemberKeeper {
   constructor(options: MemberKeeperOptions) {
     this.#options = options
     this.#log = withoutRepeats(options.log, options.clock)
+    this.#spaceWait = new SpaceWait(options)
   }
 
   /** The data of a cluster that this node has left does not count. */
@@ -100,7 +104,7 @@ export class MemberKeeper {
     const { member, onTried, clock, random } = this.#options
     const backoff = new Backoff({ ...RESTART, random })
     do {
-      if (this.#staysOut) continue
+      if (this.#staysOut || this.#spaceWait.shouldWait()) continue
       const startedMs = clock.monotonicMs()
       this.#isInterrupted = false
       const end = await this.#runOnce(sinceMs, signal).catch(expectedFailure)

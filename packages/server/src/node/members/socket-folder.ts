@@ -38,7 +38,10 @@ export class SocketFolder implements Actor, AsyncDisposable {
     const file = join(data, FILE)
     await removeOld(file)
     const path = await create()
-    await writeFile(file, path)
+    await writeFile(file, path).catch((error: unknown) => {
+      // The file only serves the cleanup, so a node on a full disk starts without it.
+      if (!isSystemError(error) || (error.code !== 'ENOSPC' && error.code !== 'EDQUOT')) throw error
+    })
     return new SocketFolder(path, clock)
   }
 

@@ -37,6 +37,8 @@ export interface EtcdExit {
   readonly reason: string
   /** Whether the cluster has removed the member, so that it can never run again. */
   readonly isRemoved: boolean
+  /** Whether the process has ended by itself after it found the disk full. */
+  readonly isDiskFull: boolean
 }
 
 export class EtcdProcess {
@@ -89,8 +91,8 @@ async function endOf(child: ChildProcess, log: Logger): Promise<EtcdExit> {
     // By then, all output was read.
     const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
     const reason = signal ?? exit.reason ?? `exit code ${code}`
-    return { reason, isRemoved: exit.isRemoved }
+    return { reason, isRemoved: exit.isRemoved, isDiskFull: signal === null && exit.isDiskFull }
   } catch (error) {
-    return { reason: String(error), isRemoved: false }
+    return { reason: String(error), isRemoved: false, isDiskFull: false }
   }
 }

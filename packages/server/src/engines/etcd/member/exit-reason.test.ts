@@ -36,7 +36,9 @@ test('reports a full disk, whatever failed because of it', () => {
   const error = 'write /data/0.wal: no space left on device'
   words.add(JSON.stringify({ level: 'warn', msg: 'failed to preallocate', error }))
   words.add(JSON.stringify({ level: 'fatal', msg: 'failed to create WAL' }))
-  expect(words.reason).toBe('no space left on device')
+  expect(words.isDiskFull).toBe(true)
+  expect(wordsOf('panic: write db: disk quota exceeded').isDiskFull).toBe(true)
+  expect(wordsOf(lost, 'no JSON').isDiskFull).toBe(false)
 })
 
 test.each([

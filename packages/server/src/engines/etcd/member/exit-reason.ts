@@ -9,7 +9,7 @@ import { REPAIR } from './version-step.ts'
 
 const FATAL: ReadonlySet<unknown> = new Set(['fatal', 'panic'])
 const REMOVED = 'the member has been permanently removed from the cluster'
-const FULL = 'no space left on device'
+const FULL = /no space left on device|disk quota exceeded/
 const CRASH = /^(?:panic|fatal error): (.+)/
 /** What to do after the failures that a change of the version causes, by their text. */
 const WAYS_OUT: readonly (readonly [RegExp, string])[] = [
@@ -39,10 +39,13 @@ export class ExitReason {
     return this.#isRemoved
   }
 
+  /** Whether a write has failed because the disk was full. The fatal line may name only its effect. */
+  get isDiskFull(): boolean {
+    return this.#isDiskFull
+  }
+
   /** The last fatal line, or otherwise the last line with an error; with the way out, if known. */
   get reason(): string | undefined {
-    // The fatal line only names the file that could not be written.
-    if (this.#isDiskFull) return FULL
     if (!this.#problem) return undefined
     const { isFatal, text } = this.#problem
     const way = WAYS_OUT.find(([pattern]) => isFatal && pattern.test(text))?.[1]
@@ -51,7 +54,7 @@ export class ExitReason {
 
   add(line: string): void {
     const problem = problemIn(line)
-    this.#isDiskFull ||= problem?.text.includes(FULL) === true
+    this.#isDiskFull ||= FULL.test(problem?.text ?? '')
     this.#isRemoved ||= problem?.text === REMOVED
     if (problem && (problem.isFatal || this.#problem?.isFatal !== true)) this.#problem = problem
   }

@@ -9,7 +9,7 @@ import { lookup } from 'node:dns/promises'
 import { once } from 'node:events'
 import { chmod, mkdir, readdir, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import type { RegistryError } from '@rollcall/protocol/errors'
 import {
   invariant,
@@ -19,6 +19,7 @@ import {
   type Clock,
   type Logger,
 } from '@rollcall/runtime'
+import { diskSpace } from '../../../catalog/engine/disk-space.ts'
 import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
 import { Endpoint } from '../client/endpoint.ts'
 import { unlessFailed } from '../client/etcd-failure.ts'
@@ -35,6 +36,7 @@ import { memoryAt, type RaftTls } from './raft-api.ts'
 const ASK_EVERY_MS = 50
 const ANSWER_WITHIN_MS = 1_000
 const MEMORY_EVERY_MS = 5_000
+const FULL_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT'])
 
 const QUOTA_BYTES = 8 * 1_024 ** 3
 const ANSWERS_WITHIN_MS = 60_000
@@ -97,6 +99,8 @@ export class OwnMember implements Actor, AsyncDisposable {
   #state: OwnMemberStatus['state'] = 'starting'
   #memory: OwnMemberStatus['memory']
   #launches = 0
+  /** Whether the last start or process has failed because the disk was full. */
+  #hasFoundDiskFull = false
   #version = ''
   #isClosed = false
 
@@ -130,6 +134,14 @@ export class OwnMember implements Actor, AsyncDisposable {
     const restarts = Math.max(0, this.#launches - 1)
     const database = this.#maintenance.status()
     return { state: this.#state, restarts, version: this.#version, database, memory: this.#memory }
+  }
+
+  /** Whether a full disk has stopped the member, and still has too little space for another start. */
+  lacksSpace(): boolean {
+    if (!this.#hasFoundDiskFull) return false
+    // The folder of a member that could not join does not exist.
+    const { freeBytes, reservedBytes } = diskSpace(dirname(this.#options.folder))
+    return freeBytes < reservedBytes
   }
 
   /** Whether the folder contains a member, which can only be restarted. */
@@ -251,7 +263,12 @@ export class OwnMember implements Actor, AsyncDisposable {
   async #launch(start: MemberStart, folder = this.#options.folder): Promise<Launched> {
     const { tls, quotaBytes = QUOTA_BYTES, clock, log } = this.#options
     const { program, listen } = await this.check()
-    await this.#createFolder(folder)
+    await this.#createFolder(folder).catch((error: unknown) => {
+      if (!isSystemError(error) || !FULL_CODES.has(error.code)) throw error
+      this.#state = 'failed'
+      this.#hasFoundDiskFull = true
+      throw diskFull(this.#options.folder)
+    })
     if (this.#isClosed) throw shuttingDown()
     const { version, path } = program
     const hasTls = tls !== undefined
@@ -266,8 +283,10 @@ export class OwnMember implements Actor, AsyncDisposable {
     this.#process = process
     this.#state = 'starting'
     this.#launches += 1
+    this.#hasFoundDiskFull = false
     const ended = new AbortController()
-    void process.ended.then(({ isRemoved }) => {
+    void process.ended.then(({ isRemoved, isDiskFull }) => {
+      this.#hasFoundDiskFull = isDiskFull
       this.#state = isRemoved ? 'removed' : 'failed'
       this.#socket.clear()
       ended.abort()
@@ -301,7 +320,7 @@ export class OwnMember implements Actor, AsyncDisposable {
     }
   }
 
-  #problemOf({ reason, isRemoved }: EtcdExit): RegistryError {
+  #problemOf({ reason, isRemoved, isDiskFull }: EtcdExit): RegistryError {
     const { folder } = this.#options
     if (isRemoved) {
       return unavailable(
@@ -309,6 +328,7 @@ export class OwnMember implements Actor, AsyncDisposable {
         'member_removed',
       )
     }
+    if (isDiskFull) return diskFull(folder)
     return unavailable(
       `The etcd of this node ended: ${reason.replace(/[.?]$/, '')}. If its data is damaged and the other members run, stop the node, delete the folder ${folder}, and start the node.`,
       'member_failed',
@@ -334,6 +354,11 @@ async function freeAddress(raft: string): Promise<string> {
       'member_failed',
     )
   }
+}
+
+function diskFull(folder: string): RegistryError {
+  const message = `The etcd of this node has stopped because the disk of the folder ${folder} is full; free some space, or enlarge the disk. The node then starts etcd again by itself.`
+  return unavailable(message, 'disk_full')
 }
 
 function noCluster(): RegistryError {
