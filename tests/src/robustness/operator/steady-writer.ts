@@ -7,6 +7,7 @@
 
 import { API_BASE, type KvList } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
+import { until } from '@rollcall/runtime/testing'
 import { call } from '../../support/http.ts'
 import { NodeClient } from '../traffic/node-client.ts'
 import { LINEARIZABLE } from '../traffic/traffic.ts'
@@ -56,7 +57,7 @@ export class SteadyWriter implements AsyncDisposable {
     const keys = this.#lanes.flatMap((lane) => lane.keys)
     for (const { url, line } of readers) {
       await using client = new NodeClient(() => url)
-      await client.read<KvList>(`/kv?limit=1&${LINEARIZABLE}`)
+      await until(`${line.id} is current`, () => client.read<KvList>(`/kv?limit=1&${LINEARIZABLE}`))
       const entries = await client.list(this.#prefix)
       const found = new Set(entries.map(({ key }) => key))
       const lost = keys.filter((key) => !found.has(key)).length
