@@ -13,7 +13,7 @@ import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promi
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { RegistryError } from '@rollcall/protocol'
+import { isDiskFull, RegistryError } from '@rollcall/protocol'
 import { isSystemError, type Actor, type Clock } from '@rollcall/runtime'
 
 const FILE = 'sockets'
@@ -40,7 +40,7 @@ export class SocketFolder implements Actor, AsyncDisposable {
     const path = await create()
     await writeFile(file, path).catch((error: unknown) => {
       // The file only serves the cleanup, so a node on a full disk starts without it.
-      if (!isSystemError(error) || (error.code !== 'ENOSPC' && error.code !== 'EDQUOT')) throw error
+      if (!isSystemError(error) || !isDiskFull(error.code)) throw error
     })
     return new SocketFolder(path, clock)
   }

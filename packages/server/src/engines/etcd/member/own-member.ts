@@ -10,7 +10,7 @@ import { once } from 'node:events'
 import { chmod, mkdir, readdir, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
-import type { RegistryError } from '@rollcall/protocol/errors'
+import { isDiskFull, type RegistryError } from '@rollcall/protocol/errors'
 import {
   invariant,
   isSystemError,
@@ -36,7 +36,6 @@ import { memoryAt, type RaftTls } from './raft-api.ts'
 const ASK_EVERY_MS = 50
 const ANSWER_WITHIN_MS = 1_000
 const MEMORY_EVERY_MS = 5_000
-const FULL_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT'])
 
 const QUOTA_BYTES = 8 * 1_024 ** 3
 const ANSWERS_WITHIN_MS = 60_000
@@ -264,7 +263,7 @@ export class OwnMember implements Actor, AsyncDisposable {
     const { tls, quotaBytes = QUOTA_BYTES, clock, log } = this.#options
     const { program, listen } = await this.check()
     await this.#createFolder(folder).catch((error: unknown) => {
-      if (!isSystemError(error) || !FULL_CODES.has(error.code)) throw error
+      if (!isSystemError(error) || !isDiskFull(error.code)) throw error
       this.#state = 'failed'
       this.#hasFoundDiskFull = true
       throw diskFull(this.#options.folder)
@@ -285,9 +284,9 @@ export class OwnMember implements Actor, AsyncDisposable {
     this.#launches += 1
     this.#hasFoundDiskFull = false
     const ended = new AbortController()
-    void process.ended.then(({ isRemoved, isDiskFull }) => {
-      this.#hasFoundDiskFull = isDiskFull
-      this.#state = isRemoved ? 'removed' : 'failed'
+    void process.ended.then((exit) => {
+      this.#hasFoundDiskFull = exit.isDiskFull
+      this.#state = exit.isRemoved ? 'removed' : 'failed'
       this.#socket.clear()
       ended.abort()
     })
@@ -320,7 +319,8 @@ export class OwnMember implements Actor, AsyncDisposable {
     }
   }
 
-  #problemOf({ reason, isRemoved, isDiskFull }: EtcdExit): RegistryError {
+  #problemOf(exit: EtcdExit): RegistryError {
+    const { reason, isRemoved } = exit
     const { folder } = this.#options
     if (isRemoved) {
       return unavailable(
@@ -328,7 +328,7 @@ export class OwnMember implements Actor, AsyncDisposable {
         'member_removed',
       )
     }
-    if (isDiskFull) return diskFull(folder)
+    if (exit.isDiskFull) return diskFull(folder)
     return unavailable(
       `The etcd of this node ended: ${reason.replace(/[.?]$/, '')}. If its data is damaged and the other members run, stop the node, delete the folder ${folder}, and start the node.`,
       'member_failed',
