@@ -22,8 +22,9 @@ export function isName(text: string): boolean {
 export const ADDRESS_PATTERN =
   '^[A-Za-z][A-Za-z0-9+.-]*://(\\[[0-9A-Fa-f:.%]+\\]|[A-Za-z0-9._-]+):[0-9]{1,5}(/\\S*)?$'
 
-export const HOST_NAME = /^[A-Za-z0-9._-]+$/
-export const HOST_NAME_PATTERN: string = HOST_NAME.source
+export const HOST_NAME_PATTERN = '^[A-Za-z0-9._-]+$'
+/** The annotation lets the SDK for browsers omit it. */
+export const HOST_NAME: RegExp = /* @__PURE__ */ new RegExp(HOST_NAME_PATTERN)
 
 /**
  * The name of a namespace, which is one step of a path. The catalog judges the characters beyond

@@ -57,8 +57,8 @@ export function untilAborted(signal: AbortSignal): Promise<void> {
   })
 }
 
-/** Spares the stack trace of a default reason. */
-const RUNG = new Error('The bell has rung.')
+/** Spares the stack trace of a default reason. The annotation lets the SDK for browsers omit it. */
+const RUNG = /* @__PURE__ */ new Error('The bell has rung.')
 
 /** Ends the sleep of a single loop early. A ring between two sleeps ends the next one at once. */
 export class Bell {

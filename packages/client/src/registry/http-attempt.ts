@@ -9,9 +9,13 @@ import { fieldOf } from '@rollcall/runtime'
 /** Methods that may be sent again, to another instance. */
 const REPEATABLE = new Set(['GET', 'HEAD', 'OPTIONS', 'PUT', 'DELETE'])
 const REDIRECTS = new Set([301, 302, 303, 307, 308])
-const BODY_HEADERS = ['type', 'length', 'encoding', 'language', 'location'].map(
-  (name) => `content-${name}`,
-)
+const BODY_HEADERS = [
+  'content-type',
+  'content-length',
+  'content-encoding',
+  'content-language',
+  'content-location',
+]
 const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie', 'host']
 
 export type Attempt =
