@@ -5,7 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { getOrAdd, isError, reasonOf } from '@rollcall/runtime'
+import { isError, reasonOf } from '@rollcall/runtime'
 import { hasReachedNode, isRegistryError } from './problems.ts'
 import type { Sender } from './sender.ts'
 import type { Server } from './servers.ts'
@@ -73,18 +73,16 @@ export function noServer(failures: readonly Failure[]): RegistryError {
       : `${reasonsOf(refusals)} Tried ${tried}.`
   const advice = causes.map(adviceIn).find((one) => one !== undefined)
   const message = advice ? `${summary} ${advice}` : summary
-  const reason = refusals.map(({ error }) => error.details['reason']).find(Boolean)
   const servers = failures.map(({ server }) => server.url)
   return new RegistryError('unavailable', message, {
     cause: causes.length === 1 ? causes[0] : new AggregateError(causes, message),
-    details: { servers, ...(reason && { reason }), ...(advice && { advice }) },
+    details: { servers, ...(advice && { advice }) },
   })
 }
 
-/** Returns each different message once. If there are several, each follows the first node that sent it. */
+/** Returns each different message once. If there are several, each follows a node that sent it. */
 function reasonsOf(refusals: readonly Failure[]): string {
-  const senders = new Map<string, Server>()
-  for (const { server, error } of refusals) getOrAdd(senders, error.message, () => server)
+  const senders = new Map(refusals.map(({ server, error }) => [error.message, server]))
   return [...senders]
     .map(([message, { url }]) => (senders.size === 1 ? message : `${url}: ${message}`))
     .join(' ')
