@@ -109,7 +109,7 @@ async function failHalfway({ store, path, write, clock }: ReturnType<typeof setU
   const writer = store.open(machine(), undefined)
   await write(writer, batchOf([line(0)]))
   const tomorrow = join(path, '2026-12-25.ndjson')
-  symlinkSync('/dev/full', tomorrow)
+  symlinkSync(join(path, 'missing', 'file'), tomorrow)
   const stop = new AbortController()
   const batch = batchOf([line(1, { passed: 2 }), line(86_400, { passed: 3 })])
   const written = writer.write(batch, stop.signal)
@@ -121,7 +121,7 @@ async function failHalfway({ store, path, write, clock }: ReturnType<typeof setU
 test('repeats a commit that the disk has refused, without its first attempt', async () => {
   const site = setUp()
   const { written } = await failHalfway(site)
-  expect(site.warnings).toEqual([expect.stringMatching(/retrying: Cannot write to .*ENOSPC/)])
+  expect(site.warnings).toEqual([expect.stringMatching(/retrying: Cannot write to .*ENOENT/)])
   await site.during(written)
   expect([site.passes(), site.passes('2026-12-25.ndjson')]).toEqual([[1, 2], [3]])
 })

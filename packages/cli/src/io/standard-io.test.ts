@@ -60,12 +60,12 @@ test('continues when the reader of stderr is gone', () => {
   expect(textOf(stdout)).toBe('a\n')
 })
 
-test('in the background, keeps the order of lines, and a full disk ends nothing', async () => {
+test('in the background, keeps the order of lines, and a failed write ends nothing', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-io-'))
   const file = join(folder, 'log')
   const { stdout, stderr, io, failures } = setUp()
-  stdout.fd = openSync('/dev/full', 'w')
   stderr.fd = openSync(file, 'w')
+  stdout.fd = openSync(file, 'r')
   io.writeInBackground()
   io.err('a')
   io.out('lost')

@@ -229,17 +229,17 @@ test('a kill at any moment of a write loses no change', async () => {
   }
 })
 
-test('a full disk only ends the journal, and the next snapshot begins another one', async () => {
+test('a failed write only ends the journal, and the next snapshot begins another one', async () => {
   const { node, clock, path, journals, names, newNode } = await setUpStarted()
   const name = journalNameOf(path())
-  symlinkSync('/dev/full', path(name))
+  symlinkSync(path('missing/file'), path(name))
   for (const id of ['d', 'e', 'f']) {
     node.register(id)
     await node.append()
   }
   expect(node.ids()).toEqual(['a', 'b', 'c', 'd', 'e', 'f'])
   const warnings = node.lines.filter((line) => line.startsWith('warn'))
-  expect(warnings).toEqual([expect.stringContaining('ENOSPC')])
+  expect(warnings).toEqual([expect.stringContaining('ENOENT')])
 
   await using _ = node.started()
   await clock.advance(30_000)

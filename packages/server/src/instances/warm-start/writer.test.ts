@@ -1,8 +1,9 @@
-import { existsSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import type { Clock } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import type { Entry } from '../table/entry.ts'
 import { LIMITS } from '@rollcall/protocol'
+import { systemDisk, type Disk } from './disk.ts'
 import { warmStartFiles } from './files.ts'
 import { readTable } from './reader.ts'
 import { setUp } from './testing/set-up.ts'
@@ -132,8 +133,15 @@ test('an entry that throws keeps the old file, and the error is not hidden', asy
 test('a full disk keeps the old file', async () => {
   const { job, files, path, names, bytes } = setUpWriter(10)
   writeFileSync(path(), 'the old one')
-  symlinkSync('/dev/full', files.unfinished)
-  await expect(writeTable(job, never)).rejects.toMatchObject({ code: 'ENOSPC' })
+  const full = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' })
+  const disk: Disk = {
+    ...systemDisk,
+    async open(name, flags) {
+      const file = await systemDisk.open(name, flags)
+      return Object.assign(file, { appendFile: () => Promise.reject(full) })
+    },
+  }
+  await expect(writeTable({ ...job, files: { ...files, disk } }, never)).rejects.toBe(full)
   expect(names()).toEqual(['instances.ndjson'])
   expect(bytes().toString()).toBe('the old one')
 })
