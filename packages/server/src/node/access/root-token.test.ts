@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { start } from '@rollcall/runtime'
@@ -27,7 +27,7 @@ async function setUp() {
     await start(stored)[Symbol.asyncDispose]()
     return { access, root }
   }
-  return { run, lines }
+  return { run, lines, folder }
 }
 
 test('a node refuses to start with the token of a principal, until that is corrected', async () => {
@@ -47,6 +47,21 @@ test('a removed token does not become root, however many starts later', async ()
   await expect(run('pay', 'shop')).rejects.toThrow('was once a token in the access file')
   await run('own', 'shop')
   await run('own', 'shop')
+  await expect(run('pay', 'shop')).rejects.toThrow('was once a token in the access file')
+})
+
+test('a removed token does not become root after the node has failed to store its file', async () => {
+  const { run, folder } = await setUp()
+  await run('own', 'pay', 'shop')
+  const obstacle = join(folder, 'token-uses.ndjson.new')
+  await mkdir(obstacle)
+  await run('own', 'shop')
+  await run('own', 'shop')
+  await expect(run('pay', 'shop')).rejects.toThrow('was once a token in the access file')
+
+  await rm(obstacle, { recursive: true })
+  await run('own', 'shop')
+  expect(await readdir(folder)).toEqual(['token-uses.ndjson'])
   await expect(run('pay', 'shop')).rejects.toThrow('was once a token in the access file')
 })
 

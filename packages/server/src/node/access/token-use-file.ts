@@ -26,6 +26,8 @@ interface TokenUseFileOptions extends FileLocation {
 type Line = Partial<TokenNote> & Pick<TokenNote, 'hash'>
 
 const FILE_NAME = 'token-uses.ndjson'
+/** The last file before a failed write. Its uses are outdated, so only its hashes are read. */
+const OUTDATED_NAME = 'token-uses.outdated'
 const LOOK_EVERY_MS = 200
 /** With very many tokens, writing takes at most a tenth of the time. */
 const REST_FACTOR = 10
@@ -69,9 +71,11 @@ export class TokenUseFile implements Actor {
 
   async #write(): Promise<void> {
     const path = this.#path
+    const outdated = join(this.#options.folder, OUTDATED_NAME)
     try {
       await writeFile(`${path}.new`, this.#chunks(), { mode: 0o600, flush: true })
       await rename(`${path}.new`, path)
+      await rm(outdated, { force: true })
       this.isStored = true
     } catch (error) {
       if (!isSystemError(error)) throw error
@@ -82,7 +86,7 @@ export class TokenUseFile implements Actor {
         )
       this.isStored = false
       // After a restart, the old file would claim that nobody has used a token since it was written.
-      await Promise.allSettled([rm(path), rm(`${path}.new`)])
+      await Promise.allSettled([rename(path, outdated).catch(() => rm(path)), rm(`${path}.new`)])
     }
   }
 
@@ -105,9 +109,13 @@ export async function isInTokenUseFile(hash: string, location: FileLocation): Pr
   return false
 }
 
-/** Omits damaged lines. */
 async function* linesOf({ folder, log }: FileLocation): AsyncIterable<Line> {
-  const path = join(folder, FILE_NAME)
+  for await (const { hash } of linesOfFile(join(folder, OUTDATED_NAME), log)) yield { hash }
+  yield* linesOfFile(join(folder, FILE_NAME), log)
+}
+
+/** Omits damaged lines. */
+async function* linesOfFile(path: string, log: Logger): AsyncIterable<Line> {
   const stream = createReadStream(path)
   try {
     for await (const text of createInterface(stream)) {
