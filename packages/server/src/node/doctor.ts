@@ -146,6 +146,7 @@ function findInCluster(
   const policies = ofNodes(instances, ({ metadata }) => metadata['sites'] ?? 'all')
   const strangers = ofCatalog?.neighbours.strangers ?? []
   const running = strangers.flatMap(({ id }) => id ?? [])
+  const lacksMajority = ofCatalog?.hasMajority === false
   const hasPeers = hasOthers || strangers.length > 0 || members.some(({ isStopped }) => isStopped)
   return {
     access: differentAccessRisks(ofNodes(instances, ({ metadata }) => publishedAccess(metadata))),
@@ -162,7 +163,7 @@ function findInCluster(
     ...((hasPeers || peers.length + zones.length > 0) && {
       peers: [
         ...strangers.map(({ message }) => message),
-        ...peerRisks({ members, peers: zones.length > 0 ? [] : peers, running }),
+        ...peerRisks({ members, peers: zones.length > 0 ? [] : peers, running, lacksMajority }),
         ...zoneRisks(zones),
         ...(zones.length > 0 ? sitePolicyRisks(policies) : []),
       ],

@@ -139,6 +139,10 @@ test.each([
     peerRisks({ members: with2({ state: 'lost', lastHeardMs: undefined }), peers }),
     ['no heartbeat of n2; start n2 again'],
   ],
+  [
+    peerRisks({ members: with2({ state: 'lost' }), peers, lacksMajority: true }),
+    ['start n2 again, since the catalog has no majority.'],
+  ],
   [peerRisks({ members: with2({ lag: 12_000 }), peers }), ['waiting for 12 s to be sent to n2']],
   [clockRisks(with2({ clockOffsetMs: -600_000 })), ['The clock of n2 is 10 min behind']],
   [clockRisks(with2({ clockOffsetMs: 61_000 })), ['The clock of n2 is 61 s ahead of']],

@@ -18,18 +18,28 @@ export interface PeerFacts {
   readonly peers: readonly string[]
   /** The ids of nodes that seem stopped or lost, but run with a mistake that another risk names. */
   readonly running?: readonly string[]
+  /** Whether the members of the catalog have no leader, so that none of them can be removed. */
+  readonly lacksMajority?: boolean
 }
 
-export function peerRisks({ members: all, peers, running = [] }: PeerFacts): string[] {
+export function peerRisks(facts: PeerFacts): string[] {
+  const { members: all, peers, running = [] } = facts
   const members = all.filter(({ id }) => !running.includes(id))
   const stopped = members.flatMap(({ id, isStopped }) => {
     if (!isStopped) return []
-    return `${id} is stopped, but still has a vote in the catalog; start ${id} again, or remove it with "rollcall members remove ${id}".`
+    return `${id} is stopped, but still has a vote in the catalog; ${remedyFor(id, facts)}.`
   })
-  return [...stopped, ...replicationRisks({ members, peers: running.length > 0 ? [] : peers })]
+  const unanswered = running.length > 0 ? [] : peers
+  return [...stopped, ...replicationRisks({ ...facts, members, peers: unanswered })]
 }
 
-function replicationRisks({ members, peers }: PeerFacts): string[] {
+function remedyFor(id: string, { lacksMajority }: PeerFacts): string {
+  if (lacksMajority === true) return `start ${id} again, since the catalog has no majority`
+  return `start ${id} again, or remove it with "rollcall members remove ${id}"`
+}
+
+function replicationRisks(facts: PeerFacts): string[] {
+  const { members, peers } = facts
   const own = members.find(({ self }) => self)?.address
   const others = othersIn(members)
   const configured = peers.filter((address) => address !== own)
@@ -41,7 +51,7 @@ function replicationRisks({ members, peers }: PeerFacts): string[] {
   return others.flatMap(({ id, state, lastHeardMs, lag }) => {
     if (state === 'lost') {
       const silence = lastHeardMs === undefined ? '' : ` for ${spanText(lastHeardMs)}`
-      return `This node has received no heartbeat of ${id}${silence}; start ${id} again, or remove it with "rollcall members remove ${id}".`
+      return `This node has received no heartbeat of ${id}${silence}; ${remedyFor(id, facts)}.`
     }
     if (lag <= LAG_MAX_MS) return []
     return `Changes have been waiting for ${spanText(lag)} to be sent to ${id}; check the network to ${id}, and its load.`
