@@ -1,4 +1,8 @@
-import { expect, test } from 'vitest'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { freePort } from '@rollcall/runtime/testing'
+import { expect, onTestFinished, test } from 'vitest'
 import { isExpectedMember, type ProbeResult } from './expected-member.ts'
 
 /** In these tests, the address of a node is what its probe returns. */
@@ -45,4 +49,27 @@ test.each([
 ])('a new node whose --join is "%s" is expected: %s', async (list, expected) => {
   const node = { id: 'own', cluster: undefined, join: list.split(' ') }
   expect(await isExpectedMember(node, probe)).toBe(expected)
+})
+
+/** Returns the address of a server that gives this answer to the probe of a rollout. */
+async function answering(status: number, body: object) {
+  const server = createServer(({ url }, response) => {
+    response.writeHead(url === '/readyz?rollout=1' ? status : 404, { connection: 'close' })
+    response.end(JSON.stringify(body))
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`
+}
+
+test('tells from their probes which nodes have joined, only pass, fail or are silent', async () => {
+  const joined = await answering(200, {})
+  const passing = await answering(200, { hasJoined: false })
+  const failing = await answering(503, {})
+  const silent = `127.0.0.1:${await freePort()}`
+  const expects = (...join: string[]) => isExpectedMember({ id: 'own', cluster: undefined, join })
+  expect(await expects(joined, passing, silent)).toBe(true)
+  expect(await expects(joined, silent, silent)).toBe(false)
+  expect(await expects(failing, failing)).toBe(true)
+  expect(await expects(failing, passing)).toBe(false)
 })

@@ -25,6 +25,15 @@ test.each<[string, Partial<RecoveryFacts>]>([
   ['discard their writes. One. Two. If', { rejecting: [{ message: 'One.' }, { message: 'Two.' }] }],
   ['has not finished joining', { voters: ['n2', 'n3'] }],
   ['recover there, with --server http://n2:1', { reports: [waiting('n2', 51)] }],
+  [
+    '"n3" has newer writes (revision 52, against 50 here)',
+    {
+      voters: ['n1', 'n5', 'n6'],
+      reports: [waiting('n2', 49), waiting('n3', 52), waiting('n4', 51)],
+    },
+  ],
+  ['"n2" has newer', { reports: [report('n2', { member: member('running', { revision: 51 }) })] }],
+  ['that has one. Its disk is full.', { own: member('failed', { reason: 'Its disk is full.' }) }],
 ])('refuses a recovery: %s', (text, facts) => {
   expect(() => assertMayRecover({ ...ALONE, ...facts })).toThrow(
     expect.objectContaining({
@@ -38,4 +47,9 @@ test('allows a recovery on the most current survivor, beside nodes that have los
   const emptied = ['n3', 'n4'].map((node) => report(node, { member: member('empty') }))
   const reports = [waiting('n2', 50), ...emptied]
   expect(() => assertMayRecover({ ...ALONE, reports })).not.toThrow()
+})
+
+test('allows a recovery while exactly half of the voters run', () => {
+  const facts = { ...ALONE, voters: ['n1', 'n2', 'n3', 'n4'], reports: [waiting('n2', 50)] }
+  expect(() => assertMayRecover(facts)).not.toThrow()
 })

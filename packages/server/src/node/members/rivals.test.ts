@@ -79,6 +79,10 @@ test('a node without a member follows when all members of its cluster have left 
   const first = running('n1', { identity: YOUNG, members: ['n1'] })
   expect(kindOf(own, first)).toBeUndefined()
   expect(kindOf(own, first, report('n2', { member: member('empty') }))).toBe('follow')
+  expect(kindOf(own, first, running('n2', { identity: OLD }))).toBeUndefined()
+  expect(kindOf(own, first, report('n2'))).toBeUndefined()
+  expect(kindOf(own, first, running('m1', { identity: YOUNG }))).toBeUndefined()
+  expect(kindOf({ ...own, members: [] }, first)).toBeUndefined()
 })
 
 test('only a later recovery without the member supersedes it', () => {
@@ -89,4 +93,23 @@ test('only a later recovery without the member supersedes it', () => {
   expect(kindOf(own, recovered(6, ['n1', 'n2']))).toBeUndefined()
   // An operator has removed it since the last recovery.
   expect(kindOf(own, recovered(5, ['n1']))).toBeUndefined()
+  // The recovered node does not know its members yet.
+  expect(kindOf(own, recovered(6, []))).toBeUndefined()
+})
+
+test('the recovery of another cluster supersedes no member', () => {
+  const own = { id: 'n2', identity: OLD, members: ALL, data }
+  const recovered = { members: ['m1'], member: member('running', { recoveredAt: 6 }) }
+  expect(kindOf(own, running('m1', { ...recovered, identity: YOUNG }))).toBeUndefined()
+  expect(kindOf(own, running('m1', recovered), report('m2'))).toBeUndefined()
+})
+
+test('a node does not yield to an older cluster of which it meets no data', () => {
+  const own = { id: 'n1', identity: YOUNG, members: ['n1'], data }
+  const older = { identity: OLD, members: ['m1'] }
+  expect(kindOf(own, report('m1', { ...older, member: member('empty') }))).toBeUndefined()
+  expect(judgeRivals(own, [running('m1', older)])).toMatchObject({
+    kind: 'separate',
+    reason: expect.stringContaining('have founded separate clusters'),
+  })
 })
