@@ -66,7 +66,7 @@ export interface ClusterParts {
   /** The audit log and the scheduled backups. */
   readonly records: { readonly probes: readonly Probe[] }
   /** Set if the catalog is in a cluster of members. */
-  readonly members: Pick<MemberCatalog, 'own' | 'tls' | 'neighbours'> | undefined
+  readonly members: Pick<MemberCatalog, 'own' | 'tls' | 'neighbours' | 'hasMajority'> | undefined
 }
 
 /** Logs the risks of the configuration and the machine. */
