@@ -30,6 +30,7 @@ import {
 import { BEAT_MS } from './constants.ts'
 import { MembershipLog } from './members/membership-log.ts'
 import { endMember, memberEntry } from './members/membership.ts'
+import { Departure } from './members/departure.ts'
 import { Dialling } from './members/dialling.ts'
 import { Forwarding } from './forwarding.ts'
 import { Inbox } from './inbox.ts'
@@ -60,6 +61,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly core: PlaneCore
   readonly #options: ReplicatorOptions
   readonly #transport: PeerTransport
+  readonly #departure: Departure
   readonly #dialling: Dialling
   readonly #inbox: Inbox
   readonly #laterFacts: FactsRepair
@@ -68,8 +70,6 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly #rejoinLog: RejoinLog
   #boot: Boot | undefined
   #isStarted = false
-  #isRemoved = false
-  #isLeaving = false
   #state = BEGINNING
 
   /** Pass it to `connect` of the core. It does not dial before `start`. */
@@ -78,7 +78,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.#options = options
     this.core = core
     this.#transport = shareChannels(this, options.transport)
-    const isReady = (): boolean => core.isServing && this.#state.ready && !this.#isLeaving
+    const isReady = (): boolean => core.isServing && this.#state.ready && !this.#departure.isLeaving
     this.zones = new Zones({
       core,
       settings: options.zones,
@@ -100,6 +100,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.batches = new Batches({ core, members, routes, rejoinLog })
     this.forwarding = new Forwarding({ core, routes, metrics })
     const { batches, forwarding } = this
+    this.#departure = new Departure({ core, batches, membershipLog: this.#membershipLog })
     this.#laterFacts = new FactsRepair({ core, routes, batches })
     this.#meetings = new Meetings(core, options)
     const isBooting = () => this.#boot !== undefined
@@ -151,16 +152,9 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     return this.#state
   }
 
-  /** Announces that this node leaves. Calls `done` when all responding peers have acknowledged it. */
+  /** See `Departure.leave`. */
   leave(done: () => void): void {
-    this.#isLeaving = true
-    const own = memberEntry(this.core, this.core.options.node)
-    if (!own) {
-      done()
-      return
-    }
-    endMember(this.core, own)
-    this.batches.whenShippedToAll(own, done)
+    this.#departure.leave(done)
   }
 
   /** Removes a node from the cluster. Returns whether it was alive; undefined when it is not a member. */
@@ -236,10 +230,10 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.#dialling.tick(nowMs, (node) => {
       this.#drop(node)
     })
-    this.#noticeRemoval()
+    this.#departure.tick()
     this.#membershipLog.tick(nowMs)
     this.#rejoinLog.tick(nowMs)
-    this.batches.tick(nowMs, this.#isLeaving)
+    this.batches.tick(nowMs, this.#departure.isLeaving)
     this.core.homes.review()
     this.replacements.tick(nowMs)
     this.isolation.update(nowMs, this.#boot !== undefined)
@@ -369,19 +363,10 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.#laterFacts.left(node)
   }
 
-  #noticeRemoval(): void {
-    // Before it serves, the node may have received the tombstone of its earlier process.
-    if (!this.core.isServing) return
-    const own = memberEntry(this.core, this.core.options.node)
-    const isRemoved = own?.record.life?.cancelled === true && !this.#isLeaving
-    if (isRemoved && !this.#isRemoved) this.#membershipLog.removed()
-    this.#isRemoved = isRemoved
-  }
-
   #review(): void {
     const state = replicationStateOf({
       isBooting: this.#boot !== undefined,
-      isRemoved: this.#isRemoved,
+      isRemoved: this.#departure.isRemoved,
       clock: clockAlarm(this.routes.links.values()),
     })
     if (state.reasons.join() === this.#state.reasons.join()) return
