@@ -77,7 +77,6 @@ export function withReason<Note extends { readonly detail?: string }>(
 
 /** Adds an event. Drops the oldest event when the history is full. */
 export function remember(history: History, event: HistoryEvent): History {
-  if (history.length === 0) return [event]
   // An array that is built with a spread has room for 16 more events.
   return history.slice(1 - HISTORY_MAX).concat(event)
 }

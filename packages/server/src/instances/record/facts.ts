@@ -132,10 +132,25 @@ export function isSameFacts(left: Facts, right: Facts): boolean {
   return true
 }
 
-/** Checks the types of all facts. Without closures, since a start calls it for every instance. */
+/** Checks the types of all facts. A start calls it for every instance, and a loop over the names is slower. */
 export function areFacts(facts: Readonly<Record<FactName, unknown>>): boolean {
-  for (const name of FACT_NAMES) if (!FACTS[name].isValid(facts[name])) return false
-  return true
+  return (
+    FACTS.hostname.isValid(facts.hostname) &&
+    FACTS.addresses.isValid(facts.addresses) &&
+    FACTS.version.isValid(facts.version) &&
+    FACTS.weight.isValid(facts.weight) &&
+    FACTS.tags.isValid(facts.tags) &&
+    FACTS.metadata.isValid(facts.metadata) &&
+    FACTS.status.isValid(facts.status) &&
+    FACTS.ttlMs.isValid(facts.ttlMs) &&
+    FACTS.statusReason.isValid(facts.statusReason) &&
+    FACTS.persistence.isValid(facts.persistence) &&
+    FACTS.foreign.isValid(facts.foreign) &&
+    FACTS.registrant.isValid(facts.registrant) &&
+    FACTS.connection.isValid(facts.connection) &&
+    FACTS.overlay.isValid(facts.overlay) &&
+    FACTS.clientValues.isValid(facts.clientValues)
+  )
 }
 
 /** Throws `limit_exceeded` when the metadata is too large. */

@@ -37,6 +37,7 @@ const FIRST_RELEASE_FACTS = FACT_NAMES.slice(0, 8)
 const LATER_FACTS = FACT_NAMES.slice(FIRST_RELEASE_FACTS.length)
 const CONTENT_FIELDS = FIRST_FACT_AT + FIRST_RELEASE_FACTS.length
 const PATCHED_FIELDS = CONTENT_FIELDS + 2
+const KNOWN_FIELDS = PATCHED_FIELDS + LATER_FACTS.length
 const LATER_FACTS_MAX = 64
 
 const LIVE_FIELDS = 5
@@ -113,10 +114,11 @@ export function overrideParts({ over, value }: Override, origins: OriginWriter):
  * facts, which `RecordCheck` does.
  */
 export function readRecord(parts: readonly unknown[], source: RecordSource): InstanceRecord {
-  const [life, content, override] = parts
+  const [lifePart, content, override] = parts
+  const life = isOmitted(lifePart) ? null : readLife(lifePart, source)
   return {
-    life: isOmitted(life) ? null : readLife(life, source),
-    content: isOmitted(content) ? null : readContent(content, source),
+    life,
+    content: isOmitted(content) ? null : readContent(content, source, life),
     override: isOmitted(override) ? null : readOverride(override, source),
   }
 }
@@ -154,39 +156,74 @@ function readLife(part: unknown, source: RecordSource): Life {
   const tombAtMs = reader.count(fields[6] ?? 0, LAST_WALL_MS)
   // Only an ended life has an end time.
   if (flags === 0 && tombAtMs !== 0) reader.refuse()
+  const lifetime = readStamp(fields, 0, source)
   return {
-    lifetime: readStamp(fields, 0, source),
+    lifetime,
     cancelled: (flags & CANCELLED) !== 0,
-    lifeVersion: readStamp(fields, 2, source),
+    lifeVersion: sharing(lifetime, readStamp(fields, 2, source)),
     evicted: (flags & EVICTED) !== 0,
     home: readOrigin(fields[4], source),
     tombAtMs,
   }
 }
 
-function readContent(part: unknown, source: RecordSource): Content {
+function readContent(part: unknown, source: RecordSource, life: Life | null): Content {
   const fieldsMax = PATCHED_FIELDS + LATER_FACTS_MAX
   const fields = source.reader.fields(part, CONTENT_FIELDS, fieldsMax)
-  const contentVersion = readStamp(fields, 2, source)
-  const hasClientVersion = fields.length > CONTENT_FIELDS
-  const content = contentOf(firstFactsOf(fields, source.registrant), {
-    lifetime: readStamp(fields, 0, source),
+  const lifetime = sharing(life?.lifetime, readStamp(fields, 0, source))
+  const contentVersion = sharing(lifetime, sharing(life?.lifeVersion, readStamp(fields, 2, source)))
+  const clientVersion =
+    fields.length > CONTENT_FIELDS
+      ? sharing(contentVersion, readStamp(fields, CONTENT_FIELDS, source))
+      : contentVersion
+  return contentOf(factsIn(fields, source), {
+    lifetime,
     contentVersion,
-    clientVersion: hasClientVersion ? readStamp(fields, CONTENT_FIELDS, source) : contentVersion,
+    clientVersion,
     registeredAtMs: fields[4] as number,
     upSinceMs: fields[5] as number,
-    unknownFacts: NO_FACTS,
+    unknownFacts: fields.length > KNOWN_FIELDS ? fields.slice(KNOWN_FIELDS) : NO_FACTS,
   })
-  return fields.length > PATCHED_FIELDS
-    ? withLaterFacts(content, fields.slice(PATCHED_FIELDS))
-    : content
 }
 
-function firstFactsOf(fields: readonly unknown[], registrant = ''): Facts {
-  const facts: Partial<Record<FactName, unknown>> = knownLaterFacts([])
-  for (const [at, name] of FIRST_RELEASE_FACTS.entries()) facts[name] = fields[FIRST_FACT_AT + at]
-  facts.registrant = registrant
+/** Names each fact, in the order of `FACTS`, since a loop over the names is several times slower. */
+function factsIn(fields: readonly unknown[], { registrant = '' }: RecordSource): Facts {
+  const hasLater = fields.length > PATCHED_FIELDS
+  const facts: Record<FactName, unknown> = {
+    hostname: fields[FIRST_FACT_AT],
+    addresses: fields[FIRST_FACT_AT + 1],
+    version: fields[FIRST_FACT_AT + 2],
+    weight: fields[FIRST_FACT_AT + 3],
+    tags: sharedTags(fields[FIRST_FACT_AT + 4]),
+    metadata: sharedMetadata(fields[FIRST_FACT_AT + 5]),
+    status: fields[FIRST_FACT_AT + 6],
+    ttlMs: fields[FIRST_FACT_AT + 7],
+    statusReason: fields[PATCHED_FIELDS] ?? FACTS.statusReason.absent,
+    persistence: fields[PATCHED_FIELDS + 1] ?? FACTS.persistence.absent,
+    foreign: fields[PATCHED_FIELDS + 2] ?? FACTS.foreign.absent,
+    registrant: hasLater ? (fields[PATCHED_FIELDS + 3] ?? FACTS.registrant.absent) : registrant,
+    connection: fields[PATCHED_FIELDS + 4] ?? FACTS.connection.absent,
+    overlay: fields[PATCHED_FIELDS + 5] ?? FACTS.overlay.absent,
+    clientValues: fields[PATCHED_FIELDS + 6] ?? FACTS.clientValues.absent,
+  }
   return facts as Facts
+}
+
+/** Instances without tags share one list, as at the node that accepted them. */
+function sharedTags(tags: unknown): unknown {
+  return Array.isArray(tags) && tags.length === 0 ? FACTS.tags.absent : tags
+}
+
+/** Instances without metadata share one object, as at the node that accepted them. */
+function sharedMetadata(metadata: unknown): unknown {
+  if (typeof metadata !== 'object' || metadata === null || Array.isArray(metadata)) return metadata
+  for (const key in metadata) if (Object.hasOwn(metadata, key)) return metadata
+  return FACTS.metadata.absent
+}
+
+/** Returns `known` if it is the same write. The stamps of a record are mostly equal, and each takes memory. */
+function sharing(known: Stamp | undefined, stamp: Stamp): Stamp {
+  return known?.at === stamp.at && known.by === stamp.by ? known : stamp
 }
 
 /** Returns the facts in `later` that this release knows, with defaults for missing facts. */

@@ -37,3 +37,18 @@ test('counts neither the last two events, nor the history of a dropped entry', (
 
   expect(it.histories.heldBytes).toBe(0)
 })
+
+test('entries that begin with the same event at the same time share it, and no later one', () => {
+  const it = setUp()
+  const historyOf = (id: string) => it.entry({ id })?.history
+  for (const id of ['a', 'b']) it.register({ id })
+  expect(historyOf('a')).toBe(historyOf('b'))
+  it.register({ id: 'c' }, { status: 'down', statusReason: 'no disk' })
+  expect(historyOf('c')).toMatchObject([{ detail: expect.stringContaining('no disk') }])
+  it.register({ id: 'd' })
+  it.clock.advanceNow(1)
+  it.register({ id: 'e' })
+  expect(historyOf('e')).not.toEqual(historyOf('d'))
+  it.change('a', 1)
+  expect(it.lengths('ab')).toEqual([2, 1])
+})

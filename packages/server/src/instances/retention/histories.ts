@@ -6,7 +6,7 @@
  */
 
 import { SizedQueue, type MemoryHolder } from '@rollcall/runtime'
-import { remember, type HistoryEvent } from '../reads/history.ts'
+import { remember, type History, type HistoryEvent } from '../reads/history.ts'
 import type { Entry } from '../table/entry.ts'
 import { excessBytes, RELEASE_MAX_BYTES } from './shares.ts'
 import { HISTORY_MIN, historyBytes } from './sizes.ts'
@@ -18,6 +18,8 @@ export class Histories implements MemoryHolder {
   /** The entries with more than `HISTORY_MIN` events, ordered by their last event. */
   readonly #long = new SizedQueue<Entry>()
   readonly #maxBytes: number
+  /** The history of the last new entry. */
+  #begun: History = []
 
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes
@@ -29,7 +31,7 @@ export class Histories implements MemoryHolder {
 
   /** Adds an event to the history of an entry. */
   add(entry: Entry, event: HistoryEvent): void {
-    entry.history = remember(entry.history, event)
+    entry.history = entry.history.length === 0 ? this.#begin(event) : remember(entry.history, event)
     if (entry.history.length <= HISTORY_MIN) return
     this.#long.delete(entry)
     this.#long.set(entry, SLOT_BYTES + historyBytes(entry.history.slice(0, -HISTORY_MIN)))
@@ -45,5 +47,14 @@ export class Histories implements MemoryHolder {
   /** Shortens the histories that have not changed for the longest time. */
   release(bytes: number): void {
     for (const entry of this.#long.oldest(Math.min(bytes, RELEASE_MAX_BYTES))) this.shorten(entry)
+  }
+
+  /** Entries that arrive together, in a sync, from disk or in bulk, share their first history. */
+  #begin(event: HistoryEvent): History {
+    const [last] = this.#begun
+    const isSame =
+      last?.atMs === event.atMs && last.event === event.event && last.detail === event.detail
+    if (!isSame) this.#begun = [event]
+    return this.#begun
   }
 }

@@ -10,7 +10,7 @@ import {
   WALL_MS,
 } from '../../testing/replication-harness.ts'
 import { HORIZON_MS, QUIET_MS } from '../constants.ts'
-import { bucketOf, Digest, recordHash } from './digest.ts'
+import { bucketOf, Digest, hashRecord, recordHash } from './digest.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { receive } from '../replication/receive.ts'
 
@@ -117,4 +117,11 @@ test('a member that was lost for hours is in the digest of all nodes or of none'
   late.run(HORIZON_MS + 60_000)
   expect(receive(late.plane.core, shipped, WAY)).toBe('merged')
   expect(late.plane.core.digest.root).toEqual(early.plane.core.digest.root)
+})
+
+test('hashes a record as all releases do, so that their digests are equal', () => {
+  const live = liveRecord({ verMs: 1_700_001_234_567 })
+  expect(hashRecord(keyOfId('a'), live)).toEqual([12_380, [2_716_730_192, 3_832_067_871]])
+  const ended = endedRecord('cancelled')
+  expect(hashRecord(keyOfId('b'), ended)).toEqual([5_511, [1_847_997_168, 2_851_737_971]])
 })

@@ -178,27 +178,40 @@ export function hashRecord(
   key = hashText(key, service)
   key = hashText(key, zone)
   key = finish(hashText(key, id))
-  let a = key
-  let b = finish(key ^ OTHER_SEED)
-  const take = (value: number) => {
-    a = mix(a, value)
-    b = mix(Math.imul(b, OTHER_SEED), value)
-  }
-  const takeStamp = (stamp: Stamp | undefined) => {
-    const at = stamp?.at ?? 0
-    take(at % WORD)
-    take(Math.floor(at / WORD))
-    take(stamp ? originHash(stamp.by) : 0)
-  }
-  takeStamp(life?.lifetime)
-  takeStamp(life?.lifeVersion)
-  take((life?.cancelled === true ? 1 : 0) + (life?.evicted === true ? 2 : 0))
+  const lanes = new Lanes(key)
+  lanes.addStamp(life?.lifetime)
+  lanes.addStamp(life?.lifeVersion)
+  lanes.add((life?.cancelled === true ? 1 : 0) + (life?.evicted === true ? 2 : 0))
   // Nodes may have different content for the same tombstone.
   const isLife = life !== null && !life.cancelled && !life.evicted
-  takeStamp(isLife ? content?.lifetime : undefined)
-  takeStamp(isLife ? content?.contentVersion : undefined)
-  takeStamp(override?.over)
-  return [key % BUCKETS, [finish(a), finish(b)]]
+  lanes.addStamp(isLife ? content?.lifetime : undefined)
+  lanes.addStamp(isLife ? content?.contentVersion : undefined)
+  lanes.addStamp(override?.over)
+  return [key % BUCKETS, [finish(lanes.a), finish(lanes.b)]]
+}
+
+/** The two halves of a hash while it is computed. */
+class Lanes {
+  a: number
+  b: number
+
+  constructor(key: number) {
+    this.a = key | 0
+    this.b = finish(key ^ OTHER_SEED) | 0
+  }
+
+  add(value: number): void {
+    this.a = mix(this.a, value)
+    this.b = mix(Math.imul(this.b, OTHER_SEED), value)
+  }
+
+  addStamp(stamp: Stamp | undefined): void {
+    const at = stamp?.at ?? 0
+    // The low word. A remainder would call the slow `fmod`.
+    this.add(at | 0)
+    this.add(Math.floor(at / WORD))
+    this.add(stamp ? originHash(stamp.by) : 0)
+  }
 }
 
 const SEED = 0x2f0b_4c47

@@ -203,3 +203,23 @@ test('the answer to a digest has the memory only for readers that accept it, als
   expect(carried(4)).toEqual({ ...relay, message: answer })
   expect(carried(5)).toEqual({ ...relay, message: { ...answer, memory } })
 })
+
+test('a record that was read shares its equal stamps and its empty facts, which saves memory', () => {
+  const read = (content: Content) => {
+    const record = { life: LIFE, content, override: null }
+    const message = new MessageDecoder().decode(encodeMessage(answer([{ key: KEY, record }])))
+    const copy = message?.kind === 'buckets-answer' ? message.records[0]?.record : undefined
+    expect(copy).toEqual(record)
+    return copy
+  }
+  const bare = { ...CONTENT, tags: [], metadata: {}, registrant: 'native  10.0.0.1' }
+  const [one, other] = [read(bare), read(bare)]
+  expect(one?.content?.lifetime).toBe(one?.life?.lifetime)
+  expect(one?.content?.contentVersion).toBe(one?.life?.lifeVersion)
+  expect(one?.content?.clientVersion).toBe(one?.life?.lifeVersion)
+  expect(one?.content?.tags).toBe(other?.content?.tags)
+  expect(one?.content?.metadata).toBe(other?.content?.metadata)
+  // Stamps with the same number may come from different nodes.
+  const byOther = { at: 9, by: { node: 'n2', inc: 7 } }
+  read({ ...CONTENT, contentVersion: byOther, clientVersion: byOther })
+})
