@@ -46,8 +46,6 @@ export class ChannelAcceptor implements PeerAcceptor {
     clientTracking: false,
     perMessageDeflate: false,
     maxPayload: MESSAGE_MAX_BYTES,
-    // One message in each turn of the event loop: a busy peer would otherwise delay all requests.
-    allowSynchronousEvents: false,
     verifyClient: ({ req }, decide) => {
       if (!isFromBrowser(req)) {
         decide(true)

@@ -14,6 +14,7 @@ import {
   SILENT_INTERVALS_MAX,
 } from './constants.ts'
 import { tlsFailureOf } from '../../security/index.ts'
+import { PacedMessages } from './paced-messages.ts'
 import { closeCode, refusalOf, REFUSAL_BY_TLS, type PeerRefusal } from './refusals.ts'
 
 /** How a channel ended. `byOther`: the other node refused the channel, not this one. */
@@ -55,12 +56,15 @@ export class Channel {
     this.#socket = socket
     this.#clock = clock
     this.#awaitStep()
+    const messages = new PacedMessages(socket, (text) => {
+      if (!this.#end) events.received(text)
+    })
     socket.on('open', () => this.heard())
     socket.on('message', (data, isBinary) => {
       this.heard()
       if (this.#end) return
       if (isBinary) this.refuse('garbage')
-      else events.received((data as Buffer).toString())
+      else messages.add(data as Buffer)
     })
     const onPing = () => {
       this.#hasReceived = true
@@ -70,6 +74,7 @@ export class Channel {
       this.#end ??= endOf(error)
     })
     socket.on('close', (code, text) => {
+      messages.flush()
       this.#cancelTimer()
       const reason = refusalOf(code)
       this.#end ??= reason

@@ -131,6 +131,9 @@ export class Dial implements Actor {
       ...tls,
       perMessageDeflate: false,
       maxPayload: HANDSHAKE_MAX_BYTES,
+      // Both ends skip a mask of zeros. Masks keep a proxy from taking a payload for an HTTP request,
+      // which JSON cannot contain, since it escapes line breaks.
+      generateMask: (mask) => void mask.fill(0),
       finishRequest(request) {
         request.once('socket', (tcp) => {
           tcp.once('connect', onReached).once('secureConnect', () => onStep())
