@@ -54,6 +54,9 @@ export const PROTECTED_SIZE_MIN = 10
 /** While a member is lost, a client that uses several nodes may be silent for this many ttls. */
 export const GRACE_TTLS = 3
 
+/** A node that is catching up with its peers hides an instance up to this much later. */
+export const CATCH_UP_MAX_MS = 600_000
+
 /** After this many renewals at one node, a client no longer counts as using several nodes. */
 export const ROAMING_RENEWALS = 30
 

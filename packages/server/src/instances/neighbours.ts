@@ -27,6 +27,8 @@ export interface Neighbours {
   lostAtMs(home: Origin, nowMs: number): number
   /** True when this node has heard of `node`, and so leaves the lapse of its instances to it. */
   isKnown(node: string): boolean
+  /** True while peers send more records than this node has merged so far. */
+  readonly isCatchingUp: boolean
   readonly isolation: Reach
   readonly zones?: OtherZones
   /** Called after a local write. `lifeOnly`: content and override did not change. */
@@ -50,6 +52,7 @@ export const NO_PEERS: Neighbours = {
   standing: () => 'lost',
   lostAtMs: (_home, nowMs) => nowMs,
   isKnown: () => false,
+  isCatchingUp: false,
   isolation: { isCutOff: false, isHolding: false, missesMember: false },
   wrote() {},
   forward: () => false,

@@ -106,6 +106,7 @@ export interface ScriptedNeighbours extends Neighbours {
   readonly standings: Map<string, Exclude<Standing, 'own'>>
   readonly known: Set<string>
   isolation: Reach
+  isCatchingUp: boolean
   /** True when renewals can be forwarded. */
   hasRoute: boolean
   readonly told: { readonly id: string; readonly lifeOnly: boolean }[]

@@ -8,7 +8,7 @@
  * @module
  */
 
-import { QUIET_MS, UNKNOWN } from '../constants.ts'
+import { CATCH_UP_MAX_MS, LOST_MS, QUIET_MS, UNKNOWN } from '../constants.ts'
 import { watchDeadline } from './deadline.ts'
 import type { Entry } from '../table/entry.ts'
 import { postponeLapse } from './grace.ts'
@@ -49,6 +49,11 @@ export function orphanDue(core: PlaneCore, entry: Entry, nowMs: number): void {
   const { hidden, hideAtMs } = entry
   const isHideDue = !hidden && hideAtMs !== UNKNOWN && nowMs >= hideAtMs
   if (isHideDue && postponeLapse(core, entry, { dueAtMs: hideAtMs, nowMs })) return
+  if (isHideDue && core.neighbours.isCatchingUp && nowMs < hideAtMs + CATCH_UP_MAX_MS) {
+    // The claim of the instance may be among the records that have not arrived yet.
+    core.wheel.schedule(entry, nowMs + LOST_MS)
+    return
+  }
   // No other node will decide, so protection decides as for an instance of this node.
   if (isHideDue && core.decidesLapse(entry) && !entry.record.content?.persistence) {
     core.updateProtection(entry)

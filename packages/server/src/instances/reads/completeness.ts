@@ -31,6 +31,11 @@ export class Completeness {
     this.hasBegunEmpty = false
   }
 
+  /** Call this while a boot copies records. Clients cannot register meanwhile, so that time does not count. */
+  postpone(nowMs: number): void {
+    this.#sinceMs = nowMs
+  }
+
   /** Call this when the node has the instances of its peers, or its own if it has no peers. */
   complete(): void {
     this.#isComplete = true

@@ -114,24 +114,20 @@ export class Batches {
     }
   }
 
-  /** Sends the queued records to a peer. With `beat`, sends a message even if the queue is empty. */
+  /** Sends the next batch to a peer. With `beat`, sends a message even if the queue is empty. */
   #flush(link: PeerLink, nowMs: number, beat: boolean): void {
     // Tries both routes while the direct route is uncertain.
     const isRelayed = !link.isDirect(nowMs) && this.#options.routes.canRelay(link.node, nowMs)
-    let isPending = beat
-    for (;;) {
-      const taken = link.outbox.take(nowMs)
-      if (taken.entries.length === 0 && !isPending) return
-      const isSent = this.#send(link, taken, { nowMs, direct: true })
-      const isRelaySent = isRelayed && this.#send(link, taken, { nowMs, direct: false })
-      if (!isSent && !isRelaySent) return
-      isPending = false
-      if (!taken.isFull) return
-    }
+    const taken = link.outbox.take(nowMs)
+    if (taken.entries.length === 0 && !beat) return
+    const isSent = this.#send(link, taken, { nowMs, direct: true })
+    const isRelaySent = isRelayed && this.#send(link, taken, { nowMs, direct: false })
+    // The next batch follows in a later turn of the event loop, so that heartbeats pass in between.
+    if (taken.isFull && (isSent || isRelaySent)) this.#flushSoon(nowMs)
   }
 
   acked(link: PeerLink, { seq, missing }: AckMessage, nowMs: number): void {
-    const sent = link.outbox.acked(seq, missing)
+    const sent = link.outbox.acked(seq, missing, nowMs)
     link.heardAckAtMs = nowMs
     if (!sent) return
     if (sent.direct) link.ackedAtMs = nowMs

@@ -77,6 +77,29 @@ const CASES: readonly Case[] = [
     ],
   },
   {
+    when: 'a sync has sent a page after 100 s: waits 30 s for the next one',
+    happened(boot) {
+      heard(boot, 'b')
+      boot.progressed(1_000 + 100_000)
+    },
+    ends: [
+      [129_999, undefined],
+      [130_000, 'alone'],
+    ],
+  },
+  {
+    when: 'the only peer disconnects during a long sync: waits 5 s from its last page',
+    happened(boot) {
+      heard(boot, 'b')
+      boot.progressed(1_000 + 100_000)
+      boot.gone('b')
+    },
+    ends: [
+      [104_999, undefined],
+      [105_000, 'alone'],
+    ],
+  },
+  {
     when: 'synced with one peer and connected to another: waits for the second sync',
     happened(boot) {
       synced(boot, 'b')

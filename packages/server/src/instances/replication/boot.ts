@@ -1,6 +1,6 @@
 /**
  * Decides when a node may serve after a start or a long stall: when it has synchronized with its
- * peers, or when no peer answers.
+ * peers, or when no peer answers. A sync that makes progress may take as long as it needs.
  *
  * @module
  */
@@ -14,6 +14,8 @@ export type BootEnd = 'peers' | 'alone'
 
 export class Boot {
   readonly #startedAtMs: number
+  /** Plane time of the start, or of the last page of a sync. */
+  #progressAtMs: number
   /** Configured addresses or known nodes that have not answered yet. */
   readonly #unanswered: Set<string>
   /** Unanswered addresses at which a process accepts connections. */
@@ -25,6 +27,7 @@ export class Boot {
   /** `expected`: addresses or nodes. */
   constructor(expected: Iterable<string>, nowMs: number) {
     this.#startedAtMs = nowMs
+    this.#progressAtMs = nowMs
     this.#unanswered = new Set(expected)
   }
 
@@ -60,6 +63,11 @@ export class Boot {
     if (this.#asked.delete(node) && !this.#synced.has(node)) this.#unanswered.add(node)
   }
 
+  /** Records that a peer has sent a page of a sync, and that more will follow. */
+  progressed(nowMs: number): void {
+    this.#progressAtMs = nowMs
+  }
+
   synced(node: string): void {
     this.#asked.add(node)
     this.#synced.add(node)
@@ -83,15 +91,16 @@ export class Boot {
   /** Returns undefined while the boot continues. */
   end(nowMs: number): BootEnd | undefined {
     const tookMs = nowMs - this.#startedAtMs
+    const silentMs = nowMs - this.#progressAtMs
     const isSynced = this.#synced.size > 0
     for (const node of this.#asked) {
       const isAwaited = !this.#synced.has(node) && !this.#unreadyAtMs.has(node)
-      if (isAwaited && tookMs < BOOT_MAX_MS) return undefined
+      if (isAwaited && silentMs < BOOT_MAX_MS) return undefined
     }
     if (this.#unanswered.size === 0) return isSynced ? 'peers' : 'alone'
     if (isSynced && tookMs >= BOOT_OTHERS_MS) return 'peers'
     const aloneAtMs = this.#reached.size > 0 ? BOOT_MAX_MS : BOOT_ALONE_MS
-    return tookMs >= aloneAtMs ? 'alone' : undefined
+    return silentMs >= aloneAtMs ? 'alone' : undefined
   }
 }
 

@@ -10,13 +10,16 @@ export const BEAT_MS = 1_000
 /** Minimum interval of batches, so that one batch contains a burst of changes. */
 export const BATCH_EVERY_MS = 5
 
-/** Records without an acknowledgement are sent again after this time. */
+/** Records without an acknowledgement are sent again after this time, or later if the peer is slow. */
 export const RESEND_MS = 300
+
+/** The longest wait for a slow peer before a message is sent again. */
+export const RESEND_MAX_MS = 2_000
 
 /** A direct route counts as working for this time after an acknowledgement. */
 export const ACK_FRESH_MS = 3_000
 
-/** A request of a sync is repeated after this time without an answer. */
+/** A request of a sync is repeated after this time without an answer, or later if the peer is slow. */
 export const SYNC_RETRY_MS = 400
 
 /** A sync fails after this time without an answer. */
@@ -34,7 +37,7 @@ export const BOOT_OTHERS_MS = 2_000
 /** How long a booting node waits for a first peer. */
 export const BOOT_ALONE_MS = 5_000
 
-/** How long a booting node waits for connected peers that do not answer. */
+/** How long a booting node waits for connected peers that do not answer. Each page of a sync restarts this time. */
 export const BOOT_MAX_MS = 30_000
 
 /** The node claims an instance when it could not deliver a renewal within ttl / `FORWARD_SHARE`. */
@@ -55,14 +58,20 @@ export const BATCH_BYTES = 524_288
 /** Maximum number of unacknowledged batches to one peer. */
 export const BATCHES_IN_FLIGHT_MAX = 4
 
-/** Maximum number of records that are queued for one peer. Beyond it the node drops the queue and starts a sync. */
-export const OUTBOX_MAX = 100_000
+/**
+ * Maximum number of records that are queued for one peer. Beyond it the node drops the queue and starts
+ * a sync, which visits the whole table. So it has room for the claims after the loss of a large node.
+ */
+export const OUTBOX_MAX = 500_000
 
 /** Maximum number of renewals in one message. */
 export const FORWARD_RENEWALS_MAX = 4_000
 
 /** Maximum number of records in one page of a sync. A page has at least one bucket. */
 export const PAGE_RECORDS_MAX = 1_000
+
+/** Maximum number of buckets in the request for one page. The answer lists those that did not fit. */
+export const PAGE_BUCKETS_MAX = 1_024
 
 /** Minimum number of buckets in a sync, since the peer may have far more records. */
 export const SYNC_BUCKETS_MIN = 1_024

@@ -305,3 +305,14 @@ test('does not count a renewal as sent without a channel', () => {
   expect(it.forwards()).toHaveLength(1)
   expect(it.metrics.counts.forwarded).toBe(1)
 })
+
+test('waits longer before it repeats a renewal to a slow home', () => {
+  const it = setUp()
+  it.link.outbox.sent(1, [], { atMs: 0, direct: true })
+  it.link.outbox.acked(1, [], 500)
+  it.renew()
+  it.pass(1_000, true)
+  expect(it.forwards()).toHaveLength(1)
+  it.pass(250, true)
+  expect(it.forwards()).toHaveLength(2)
+})

@@ -63,11 +63,12 @@ export class Forwarding {
   }
 
   tick(nowMs: number): void {
+    const { routes } = this.#options
     this.queue.expire(nowMs)
     const loads = new Map<string, Load>()
     for (const [entry, forward] of this.queue.due(nowMs)) {
       const home = this.#homeFor(entry, forward, nowMs)
-      if (home === undefined) continue
+      if (home === undefined || nowMs - forward.sentAtMs < routes.resendMs(home)) continue
       appendTo(loads, `${forward.hops} ${home}`, { entry, renewedAtMs: forward.renewedAtMs })
     }
     for (const [path, load] of loads) this.#send(path, load, nowMs)

@@ -4,8 +4,10 @@
  * @module
  */
 
+import { LOST_MS } from '../constants.ts'
 import { reincarnateAfter } from '../liveness/lapse.ts'
 import type { Batches, BatchesOptions } from './batches.ts'
+import { BATCH_RECORDS_MAX } from './constants.ts'
 import type { Forwarding } from './forwarding.ts'
 import type {
   BatchMessage,
@@ -26,9 +28,16 @@ export interface InboxOptions extends BatchesOptions {
 
 export class Inbox {
   readonly #options: InboxOptions
+  /** Plane time of the last message that was full, so that its sender probably has more. */
+  #fullAtMs = Number.NEGATIVE_INFINITY
 
   constructor(options: InboxOptions) {
     this.#options = options
+  }
+
+  /** See `Neighbours`. */
+  get isCatchingUp(): boolean {
+    return this.#options.core.time.lastMs - this.#fullAtMs < LOST_MS
   }
 
   /** Handles a message of an authenticated peer, for this node or for relaying. */
@@ -73,6 +82,7 @@ export class Inbox {
   ): void {
     const { core, routes, batches, forwarding } = this.#options
     const link = routes.links.get(from)
+    if (recordCountOf(message) >= BATCH_RECORDS_MAX) this.#fullAtMs = nowMs
     switch (message.kind) {
       case 'batch':
         this.#batch(from, message, nowMs)
@@ -149,4 +159,10 @@ export class Inbox {
       }
     }
   }
+}
+
+/** Returns the number of records that a message carries or compares. */
+function recordCountOf(message: DirectMessage): number {
+  if (message.kind === 'buckets') return message.held.length
+  return 'records' in message ? message.records.length : 0
 }

@@ -89,7 +89,7 @@ class World {
   /** Delivers one of the acknowledgements. */
   ack(at: number): void {
     const [ack] = this.acks.splice(at % Math.max(1, this.acks.length), 1)
-    if (ack) this.outbox.acked(ack.seq, ack.missing)
+    if (ack) this.outbox.acked(ack.seq, ack.missing, this.nowMs)
   }
 
   /** Stops losing messages. */

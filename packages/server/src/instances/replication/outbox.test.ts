@@ -2,14 +2,23 @@ import { expect, test } from 'vitest'
 import { endedRecord, liveRecord, looseEntry, WALL_MS } from '../../testing/replication-harness.ts'
 import type { Entry } from '../table/entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
-import { BATCH_BYTES, BATCH_RECORDS_MAX, OUTBOX_MAX, RESEND_MS } from './constants.ts'
+import { LOST_MS } from '../constants.ts'
+import {
+  BATCH_BYTES,
+  BATCH_RECORDS_MAX,
+  BATCHES_IN_FLIGHT_MAX,
+  RESEND_MAX_MS,
+  RESEND_MS,
+} from './constants.ts'
 import { Outbox } from './outbox.ts'
 
 const entriesOf = (count: number, record: InstanceRecord = liveRecord()) =>
   Array.from({ length: count }, (_, at) => looseEntry(`i${at}`, record))
 
+const OUTBOX_MAX = 10_000
+
 function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
-  const outbox = new Outbox()
+  const outbox = new Outbox(OUTBOX_MAX)
   for (const entry of entries) outbox.add(entry, lifeOnly)
   const [first = looseEntry('none', liveRecord())] = entries
   let seq = 0
@@ -30,34 +39,65 @@ test('repeats an entry after 300 ms, and not earlier', () => {
   expect(send(1_000 + RESEND_MS).entries).toHaveLength(1)
 })
 
+test('waits twice as long as a slow peer needs, up to a limit, and less when it recovers', () => {
+  const { outbox, first, send } = setUp()
+  const resendAfter = (roundTripMs: number) => {
+    outbox.add(first, false)
+    outbox.acked(send(0).seq, [], roundTripMs)
+    return outbox.resendMs
+  }
+  expect([100, 800, 0, 0, 4_000].map(resendAfter)).toEqual([
+    RESEND_MS,
+    1_600,
+    1_200,
+    900,
+    RESEND_MAX_MS,
+  ])
+  outbox.add(first, false)
+  send(10_000)
+  expect(outbox.take(10_000 + RESEND_MAX_MS - 1).entries).toHaveLength(0)
+  expect(outbox.take(10_000 + RESEND_MAX_MS).entries).toHaveLength(1)
+})
+
+test('sends further batches when those in flight count as lost, and still accepts their acknowledgements', () => {
+  const { outbox, send } = setUp(entriesOf((BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX))
+  const [first, second] = Array.from({ length: BATCHES_IN_FLIGHT_MAX }, () => send(0))
+  expect(outbox.take(4 * RESEND_MS - 1).entries).toHaveLength(0)
+  expect(outbox.take(4 * RESEND_MS).entries).toHaveLength(BATCH_RECORDS_MAX)
+  outbox.take(LOST_MS - 1)
+  expect(outbox.acked(first?.seq ?? 0, [], LOST_MS - 1)).toBeDefined()
+  outbox.take(LOST_MS)
+  expect(outbox.acked(second?.seq ?? 0, [], LOST_MS)).toBeUndefined()
+})
+
 test('sends an entry again at once when it changed after it was sent', () => {
   const { outbox, first, send } = setUp()
   const { seq } = send(1_000)
   first.record = liveRecord({ verMs: WALL_MS + 1 })
   outbox.add(first, true)
   expect(outbox.take(1_001).records[0]?.record).toBe(first.record)
-  expect(outbox.acked(seq, [])?.entries).toEqual([first])
+  expect(outbox.acked(seq, [], 1_000)?.entries).toEqual([first])
   expect(outbox.has(first)).toBe(true)
   const again = send(1_002)
-  expect(outbox.acked(again.seq, [])?.direct).toBe(true)
+  expect(outbox.acked(again.seq, [], 1_000)?.direct).toBe(true)
   expect(outbox.size).toBe(0)
 })
 
 test('ignores a repeated acknowledgement', () => {
   const { outbox, first, send } = setUp()
   const { seq } = send(1_000)
-  outbox.acked(seq, [])
+  outbox.acked(seq, [], 1_000)
   outbox.add(first, false)
-  expect(outbox.acked(seq, [])).toBeUndefined()
+  expect(outbox.acked(seq, [], 1_000)).toBeUndefined()
   expect(outbox.has(first)).toBe(true)
-  expect(outbox.acked(99, [])).toBeUndefined()
+  expect(outbox.acked(99, [], 1_000)).toBeUndefined()
 })
 
 test('a late acknowledgement applies to both sendings of an entry', () => {
   const { outbox, send } = setUp()
   const { seq } = send(1_000)
   send(1_000 + RESEND_MS)
-  outbox.acked(seq, [])
+  outbox.acked(seq, [], 1_000)
   expect(outbox.size).toBe(0)
 })
 
@@ -65,7 +105,7 @@ test('sends only the life of a record when nothing else changed, until the peer 
   const { outbox, first, send } = setUp(undefined, true)
   const { seq, records } = send(1_000)
   expect(records[0]?.record).toEqual({ life: first.record.life, content: null, override: null })
-  outbox.acked(seq, [0])
+  outbox.acked(seq, [0], 1_000)
   expect(outbox.has(first)).toBe(true)
   expect(send(1_001).records[0]?.record).toBe(first.record)
 })
@@ -98,7 +138,7 @@ test('limits a batch to a thousand records', () => {
   const second = send(1_000)
   expect(second.entries).toEqual(entries.slice(BATCH_RECORDS_MAX))
   expect(second.isFull).toBe(false)
-  outbox.acked(second.seq, [])
+  outbox.acked(second.seq, [], 1_000)
   expect(outbox.size).toBe(BATCH_RECORDS_MAX)
   expect(send(1_000 + RESEND_MS).entries).toEqual(first.entries)
 })
@@ -132,7 +172,7 @@ test('drops a full outbox for a sync, and reports it once', () => {
   expect(outbox.has(last)).toBe(true)
   expect(outbox.takeOverflow()).toBe(true)
   expect(outbox.takeOverflow()).toBe(false)
-  expect(outbox.acked(seq, [])).toBeUndefined()
+  expect(outbox.acked(seq, [], 1_000)).toBeUndefined()
 })
 
 test('overflows sooner on a node with little memory', () => {

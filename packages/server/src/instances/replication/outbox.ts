@@ -12,11 +12,12 @@ import {
   BATCH_RECORDS_MAX,
   BATCHES_IN_FLIGHT_MAX,
   OUTBOX_MAX,
+  RESEND_MAX_MS,
   RESEND_MS,
 } from './constants.ts'
 import type { ShippedRecord } from './wire/messages.ts'
 import { roughBytes } from './wire/shipped-codec.ts'
-import { UNKNOWN } from '../constants.ts'
+import { LOST_MS, UNKNOWN } from '../constants.ts'
 
 interface Waiting {
   /** Plane time of the last sending, or `NEVER`. */
@@ -48,6 +49,10 @@ export interface SentBatch {
 const NEVER = -1_000_000
 /** A `Waiting`, and its slot in the map. */
 const WAITING_BYTES = 112
+/** After this many times `resendMs`, a batch counts as lost, and another one may take its place. */
+const LOST_AFTER_RESENDS = 4
+/** The weight of a faster acknowledgement in the round trip. A slower one replaces it. */
+const RECOVERY_WEIGHT = 0.25
 
 export class Outbox {
   /** Ordered by the time of the last sending. */
@@ -55,6 +60,7 @@ export class Outbox {
   readonly #inFlight = new Map<number, SentBatch>()
   readonly #sizeMax: number
   #overflowed = false
+  #roundTripMs = 0
 
   constructor(sizeMax: number = OUTBOX_MAX) {
     this.#sizeMax = Math.min(sizeMax, OUTBOX_MAX)
@@ -67,6 +73,14 @@ export class Outbox {
 
   get size(): number {
     return this.#waiting.size
+  }
+
+  /**
+   * How long to wait for an answer of the peer. It follows the time of its acknowledgements, since
+   * repeated messages would slow a busy peer down further.
+   */
+  get resendMs(): number {
+    return Math.min(Math.max(RESEND_MS, 2 * this.#roundTripMs), RESEND_MAX_MS)
   }
 
   has(entry: Entry): boolean {
@@ -105,10 +119,11 @@ export class Outbox {
   take(nowMs: number): NextBatch {
     this.#expire(nowMs)
     const taken = { entries: [] as Entry[], records: [] as ShippedRecord[], isFull: false }
-    if (this.#waiting.size === 0 || this.#inFlight.size >= BATCHES_IN_FLIGHT_MAX) return taken
+    if (this.#waiting.size === 0 || this.#awaited(nowMs) >= BATCHES_IN_FLIGHT_MAX) return taken
+    const { resendMs } = this
     let bytes = 0
     for (const [entry, { sentAtMs, lifeOnly }] of this.#waiting) {
-      if (nowMs - sentAtMs < RESEND_MS) continue
+      if (nowMs - sentAtMs < resendMs) continue
       const record = shippedOf(entry, partOf(entry, lifeOnly), nowMs)
       taken.entries.push(entry)
       taken.records.push(record)
@@ -141,10 +156,12 @@ export class Outbox {
    * Removes the entries of an acknowledged batch. Queues the complete records at `missing` again.
    * Returns the batch; undefined when the acknowledgement is too late.
    */
-  acked(seq: number, missing: readonly number[]): SentBatch | undefined {
+  acked(seq: number, missing: readonly number[], nowMs: number): SentBatch | undefined {
     const sent = this.#inFlight.get(seq)
     if (!sent) return undefined
     this.#inFlight.delete(seq)
+    const fasterMs = this.#roundTripMs - (nowMs - sent.atMs)
+    this.#roundTripMs -= fasterMs > 0 ? RECOVERY_WEIGHT * fasterMs : fasterMs
     sent.entries.forEach((entry, at) => {
       if (entry.record !== sent.records[at]) return
       const waiting = this.#waiting.get(entry)
@@ -154,10 +171,18 @@ export class Outbox {
     return sent
   }
 
-  /** Drops batches without an acknowledgement in time. Their entries stay in the queue. */
+  /** Returns the number of batches that do not count as lost yet. */
+  #awaited(nowMs: number): number {
+    const sinceMs = nowMs - LOST_AFTER_RESENDS * this.resendMs
+    let count = 0
+    for (const { atMs } of this.#inFlight.values()) count += Number(atMs > sinceMs)
+    return count
+  }
+
+  /** Drops batches that are too old for an acknowledgement. Their entries stay in the queue. */
   #expire(nowMs: number): void {
     for (const [seq, { atMs }] of this.#inFlight) {
-      if (nowMs - atMs >= RESEND_MS * 4) this.#inFlight.delete(seq)
+      if (nowMs - atMs >= LOST_MS) this.#inFlight.delete(seq)
     }
   }
 }

@@ -8,7 +8,7 @@ import {
   neighboursOf,
   WALL_MS,
 } from '../../testing/replication-harness.ts'
-import { HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS } from '../constants.ts'
+import { CATCH_UP_MAX_MS, HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS } from '../constants.ts'
 import type { Entry } from '../table/entry.ts'
 import { ALL } from '../protection/loss-set.ts'
 import { EMPTY_RECORD, POLICY_ID, type InstanceRecord } from '../record/record.ts'
@@ -283,6 +283,21 @@ test('shows the instances of a lost home for a ttl and then hides them, without 
   // Another node claims it.
   it.take(lifeOnly(liveRecord({ home: { node: 'n3', inc: 1 }, verMs: WALL_MS + 5 })))
   expect(it.ids()).toEqual(['a'])
+})
+
+test.each([
+  ['when it has caught up', 60_000, false],
+  ['after ten minutes in any case', CATCH_UP_MAX_MS - 5_000, true],
+])('a node that is catching up hides the instances of a lost home %s', (_when, ms, isStill) => {
+  const it = setUp()
+  it.standing('n2', 'lost')
+  it.take(liveRecord())
+  it.neighbours.isCatchingUp = true
+  it.run(TTL_MS + ms)
+  expect(it.ids()).toEqual(['a'])
+  it.neighbours.isCatchingUp = isStill
+  it.run(12_000)
+  expect(it.ids()).toEqual([])
 })
 
 test('the time until hiding runs after the loss of a home, and ends when the home is trusted again', () => {

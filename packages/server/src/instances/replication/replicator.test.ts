@@ -110,6 +110,13 @@ test('finds a second process with the id of a running peer, but not its next pro
   expect(it.a.replicator.takenAt(second)).toBeUndefined()
 })
 
+test('a process keeps its identity when it has read its disk, so that no peer takes it for a second one', () => {
+  const { replicator, plane } = testNodes().start('n1', ['n2'])
+  const before = replicator.identity()
+  plane.core.startAfter(before.inc + 1_000)
+  expect(replicator.identity()).toEqual(before)
+})
+
 test('a lost node has a growing lag and no digest', () => {
   const it = setUp()
   it.c.process.kill()

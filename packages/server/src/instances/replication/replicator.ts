@@ -68,6 +68,8 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly #meetings: Meetings
   readonly #membershipLog: MembershipLog
   readonly #rejoinLog: RejoinLog
+  /** Peers may connect before the disk is read, which changes the incarnation. They must recognize the process later. */
+  readonly #processInc: number
   #boot: Boot | undefined
   #isStarted = false
   #state = BEGINNING
@@ -77,6 +79,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     const { core, metrics } = options
     this.#options = options
     this.core = core
+    this.#processInc = core.feedOrigin.inc
     this.#transport = shareChannels(this, options.transport)
     const isReady = (): boolean => core.isServing && this.#state.ready && !this.#departure.isLeaving
     this.zones = new Zones({
@@ -122,6 +125,10 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
       isBooting: () => isBooting() || core.memory.isLoading,
       memory: () => this.#meetings.report(),
       direct: () => this.members.known(this.routes.direct(core.time.lastMs), core.time.lastMs),
+      resendMs: (node) => routes.resendMs(node),
+      progressed: () => {
+        this.#progressed()
+      },
       ended: (sync) => {
         this.#synced(sync)
       },
@@ -181,6 +188,10 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
 
   isKnown(node: string): boolean {
     return !this.isolation.isAlone && this.members.isKnown(node)
+  }
+
+  get isCatchingUp(): boolean {
+    return this.#inbox.isCatchingUp
   }
 
   wrote(entry: Entry, lifeOnly: boolean): void {
@@ -250,7 +261,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
 
   identity(): PeerIdentity {
     const { node, zone } = this.core.options
-    const { inc } = this.core.feedOrigin
+    const inc = this.#processInc
     return { node, zone, inc, address: this.#options.address(), version: PEER_VERSION }
   }
 
@@ -283,7 +294,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     if (isMember) this.#link(address, peer, nowMs)
     else if (peer.zone === zone) {
       this.#transport.disconnect(address)
-      if (peer.inc < this.core.feedOrigin.inc) this.#options.onClash(address)
+      if (peer.inc < this.#processInc) this.#options.onClash(address)
     } else if (this.#boot) this.#options.onOtherZone?.(address, peer.zone)
   }
 
@@ -305,6 +316,13 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   }
 
   // Events of the parts
+
+  #progressed(): void {
+    if (!this.#boot) return
+    const { time, completeness } = this.core
+    this.#boot.progressed(time.lastMs)
+    completeness.postpone(time.lastMs)
+  }
 
   #synced({ node, outcome, startedAtMs, whole, direct, memory }: EndedSync): void {
     const link = this.routes.links.get(node)

@@ -6,6 +6,7 @@
 
 import { getOrAdd } from '@rollcall/runtime'
 import type { Metrics } from '../../telemetry/index.ts'
+import { RESEND_MS } from './constants.ts'
 import type { DirectMessage } from './wire/messages.ts'
 import { PeerLink } from './peer-link.ts'
 import type { PeerIdentity, PeerTransport } from './peer-transport.ts'
@@ -81,6 +82,11 @@ export class Routes {
   /** True when a node can be reached, directly or through a relay. */
   hasRoute(to: string, nowMs: number): boolean {
     return this.links.get(to)?.isDirect(nowMs) === true || this.canRelay(to, nowMs)
+  }
+
+  /** Returns how long to wait for an answer of a node before a message is sent again. */
+  resendMs(to: string): number {
+    return this.links.get(to)?.outbox.resendMs ?? RESEND_MS
   }
 
   /** True when another peer can relay messages to a node. */

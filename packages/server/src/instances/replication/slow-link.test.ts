@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { testNodes } from '../../testing/replication-harness.ts'
+import { testNodes, type TestNode } from '../../testing/replication-harness.ts'
 
 test('a new node copies and follows a deployment over 20 Mbit/s', () => {
   const { start, run, throttle } = testNodes()
@@ -20,4 +20,66 @@ test('a new node copies and follows a deployment over 20 Mbit/s', () => {
   deploy('b')
   run(30_000)
   expect(second.ids()).toHaveLength(800)
+})
+
+/** A first node whose table takes more than a minute and a half to reach a second one. */
+function setUpLongSync() {
+  const nodes = testNodes()
+  nodes.throttle('n1', 'n2', 450)
+  const first = nodes.start('n1', [])
+  const metadata = { note: 'x'.repeat(40_000) }
+  const facts = { addresses: ['http://10.0.0.1:80'], ttlMs: 3_600_000, metadata }
+  for (let n = 0; n < 1_200; n += 1)
+    first.plane.register({ ref: { env: 'default', service: 'web', id: `i${n}` }, facts })
+  return { ...nodes, first, second: nodes.start('n2', ['n1']) }
+}
+
+test('a new node is not ready before it has all instances, however long its sync takes', () => {
+  const { second, run, queue, sent } = setUpLongSync()
+  while (second.boots.length === 0 && queue.nowMs < 600_000) run(1_000)
+  expect(queue.nowMs).toBeGreaterThan(100_000)
+  expect([second.boots, second.ids().length]).toEqual([['peers'], 1_200])
+  const copies = sent.flatMap(({ from, message }) =>
+    from === 'n1' && message.kind === 'buckets-answer' ? message.records : [],
+  )
+  expect(copies.length).toBeLessThan(1.2 * 1_200)
+})
+
+test('a node whose only peer fails during a long sync marks its lists as incomplete', () => {
+  const { first, second, run } = setUpLongSync()
+  run(95_000)
+  first.process.kill()
+  run(40_000)
+  expect(second.boots).toEqual(['alone'])
+  expect(second.ids().length).toBeLessThan(1_200)
+  expect(second.plane.gapToPeers).toBe('starting')
+})
+
+test('a node hides no instance whose claim waits behind other records, and a dead one afterwards', () => {
+  const { start, run, throttle } = testNodes()
+  const names = ['n1', 'n2', 'n3']
+  const [heir, observer, home] = names.map((name) => start(name, names)) as [
+    TestNode,
+    TestNode,
+    TestNode,
+  ]
+  const refOf = (id: string, service = 'web') => ({ env: 'default', service, id })
+  const facts = { addresses: ['http://10.0.0.1:80'], ttlMs: 9_000 }
+  run(3_000)
+  for (const id of ['alive', 'dead']) home.plane.register({ ref: refOf(id), facts })
+  run(1_000)
+  home.process.kill()
+  run(6_000)
+
+  throttle('n1', 'n2', 100)
+  for (let n = 0; n < 9_000; n += 1)
+    heir.plane.register({ ref: refOf(`i${n}`, 'other'), facts: { ...facts, ttlMs: 3_600_000 } })
+  const seen = new Set<string>()
+  for (let second = 0; second < 90; second += 1) {
+    heir.plane.renew(refOf('alive'))
+    run(1_000)
+    seen.add(observer.ids().join())
+  }
+  expect([...seen]).toEqual(['alive,dead', 'alive'])
+  expect(observer.replicator.isCatchingUp).toBe(false)
 })

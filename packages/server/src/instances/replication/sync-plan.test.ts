@@ -31,6 +31,8 @@ function setUp() {
     isBooting: () => false,
     memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
     direct: () => [],
+    resendMs: () => 0,
+    progressed() {},
     ended() {},
   })
   const link = (node: string) => {

@@ -49,6 +49,8 @@ function setUp(loses: (nth: number) => boolean = () => false) {
       isBooting: () => false,
       memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
       direct: () => ['n9'],
+      resendMs: () => 0,
+      progressed() {},
       ended: (sync) => void ended.push(sync),
     })
     return { name, syncs, told, ended, harness }

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
 import { keyOfId, liveRecord, neighboursOf, WALL_MS } from '../../testing/replication-harness.ts'
 import { BUCKETS } from '../table/digest.ts'
-import { RESTING_MS, SYNC_DEAD_MS, SYNC_RETRY_MS } from './constants.ts'
+import { PAGE_BUCKETS_MAX, RESTING_MS, SYNC_DEAD_MS, SYNC_RETRY_MS } from './constants.ts'
 import type { DigestAnswerMessage, DirectMessage } from './wire/messages.ts'
 import { receive } from './receive.ts'
 import { Syncs, type EndedSync } from './syncs.ts'
 
 /** Node `n1`. The test reads and answers its messages. */
-function setUp({ isBooting = false } = {}) {
+function setUp({ isBooting = false, resendMs = 0 } = {}) {
   const harness = setUpPlane()
   const { core } = harness.plane
   const neighbours = neighboursOf(harness.plane)
@@ -25,6 +25,8 @@ function setUp({ isBooting = false } = {}) {
     isBooting: () => isBooting,
     memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
     direct: () => ['n3'],
+    resendMs: () => resendMs,
+    progressed() {},
     ended: (sync) => void ended.push(sync),
   })
   const last = <K extends DirectMessage['kind']>(kind: K) => {
@@ -177,6 +179,8 @@ test('a booting node requests all buckets, and the hide times of equal records',
   const it = setUp({ isBooting: true })
   it.neighbours.standings.set('n2', 'lost')
   it.put('a')
+  // It has served before, and boots again after a stall.
+  it.core.isServing = true
   it.syncs.start('n3', true, true)
   expect(it.last('digest').sums).toHaveLength(2 * BUCKETS)
   const { sync } = it.last('digest')
@@ -194,6 +198,48 @@ test('a booting node requests all buckets, and the hide times of equal records',
   expect(marked).toMatchObject({ key: keyOfId('a'), orphan: { hideInMs: 60_000, hidden: false } })
   peer.syncs.answerBuckets('n1', { ...ask, withHideTimes: false })
   expect(peer.last('buckets-answer').records).toEqual([])
+})
+
+test('a new process does not request the hide times of records that it has just copied', () => {
+  const it = setUp({ isBooting: true })
+  it.neighbours.standings.set('n2', 'lost')
+  it.put('a')
+  it.syncs.start('n2', true, true)
+  it.answer()
+  expect(it.ended).toMatchObject([{ outcome: 'equal' }])
+})
+
+test('requests all buckets for the hide times of a lost home with more instances than buckets', () => {
+  const it = setUp({ isBooting: true })
+  it.neighbours.standings.set('n2', 'lost')
+  for (const id of ['a', 'b', 'c', 'd', 'e']) it.put(id)
+  it.core.isServing = true
+  it.syncs.start('n2', true, true)
+  it.answer({ buckets: 4 })
+  expect(it.last('buckets').wanted).toEqual([0, 1, 2, 3])
+})
+
+test('requests a limited number of buckets, and the next ones before it merges a page', () => {
+  const it = setUp()
+  it.syncs.start('n2', true, true)
+  it.answer({ differing: Array.from({ length: PAGE_BUCKETS_MAX + 1 }, (_, bucket) => bucket) })
+  const { sync, page, wanted } = it.last('buckets')
+  expect(wanted).toHaveLength(PAGE_BUCKETS_MAX)
+  const wantedAtMerge: (readonly number[])[] = []
+  it.core.changes.add(() => void wantedAtMerge.push(it.last('buckets').wanted))
+  const records = [{ key: keyOfId('a'), record: liveRecord() }]
+  const answer = { kind: 'buckets-answer' as const, sync, page, records, lacking: [], left: [] }
+  it.syncs.bucketsAnswered('n2', answer)
+  expect(wantedAtMerge).toEqual([[PAGE_BUCKETS_MAX]])
+})
+
+test('waits longer before it repeats a request to a slow peer', () => {
+  const it = setUp({ resendMs: 1_500 })
+  it.syncs.start('n2', true)
+  it.pass(1_400)
+  expect(it.sent).toHaveLength(1)
+  it.pass(100)
+  expect(it.sent).toHaveLength(2)
 })
 
 test('drops all syncs with a new incarnation', () => {

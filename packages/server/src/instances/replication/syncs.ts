@@ -7,7 +7,7 @@
  */
 
 import { instanceKeyText, type InstanceKey } from '../record/instance-key.ts'
-import { bucketOf, BUCKETS, recordHash } from '../table/digest.ts'
+import { bucketOf, BUCKETS, recordHash, type Sum } from '../table/digest.ts'
 import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { merge } from '../record/merge.ts'
@@ -15,6 +15,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import { EMPTY_RECORD } from '../record/record.ts'
 import {
   BATCH_BYTES,
+  PAGE_BUCKETS_MAX,
   PAGE_RECORDS_MAX,
   RESTING_MS,
   SYNC_BUCKETS_MIN,
@@ -51,6 +52,10 @@ export interface SyncPort {
   memory(): PeerMemory
   /** Nodes that this node reaches directly, and whose changes it has completely. */
   direct(): readonly string[]
+  /** How long to wait for an answer of a node. */
+  resendMs(node: string): number
+  /** Called after each page of a sync, other than the last. */
+  progressed(): void
   ended(sync: EndedSync): void
 }
 
@@ -139,8 +144,9 @@ export class Syncs {
   /** Repeats requests without an answer, and ends syncs with silent peers. */
   tick(nowMs: number): void {
     for (const run of this.#runs.values()) {
+      const retryMs = Math.max(SYNC_RETRY_MS, this.#port.resendMs(run.node))
       if (nowMs - run.heardAtMs >= SYNC_DEAD_MS) this.#end(run, 'failed')
-      else if (nowMs - run.askedAtMs >= SYNC_RETRY_MS) this.#ask(run)
+      else if (nowMs - run.askedAtMs >= retryMs) this.#ask(run)
     }
   }
 
@@ -154,7 +160,7 @@ export class Syncs {
       this.#end(run, 'unready')
       return
     }
-    const { digest, time } = this.#port.core
+    const { digest, time, isServing } = this.#port.core
     const rested = (bucket: number) =>
       run.whole || digest.hasRested(bucket, { buckets, restingMs: RESTING_MS, nowMs: time.lastMs })
     run.buckets = buckets
@@ -162,30 +168,41 @@ export class Syncs {
     run.memory = answer.memory
     run.todo = differing.filter(rested)
     run.differed = run.todo.length > 0
-    if (run.withHideTimes) run.todo = [...new Set([...run.todo, ...this.#orphaned(buckets)])]
+    // A new process has only copies of its peers' records, which came with their hide times.
+    if (run.withHideTimes && isServing)
+      run.todo = [...new Set([...run.todo, ...this.#orphaned(buckets)])]
     run.heardAtMs = time.lastMs
-    this.#askNextOrEnd(run)
+    if (run.todo.length > 0) this.#askNextPage(run)
+    else this.#finish(run)
   }
 
   bucketsAnswered(node: string, answer: BucketsAnswerMessage): void {
     const run = this.#runOf(node, answer.sync)
     if (!run?.todo || answer.page !== run.page) return
     const { core } = this.#port
+    run.todo = [...answer.left, ...run.todo]
+    run.asked = []
+    run.heardAtMs = core.time.lastMs
+    const isLast = run.todo.length === 0
+    // The peer prepares the next page while this node merges this one, which has other buckets.
+    if (!isLast) this.#askNextPage(run)
     for (const shipped of answer.records) this.#take(node, shipped)
     for (const key of answer.lacking) {
       const entry = core.table.find(key)
       if (entry) this.#port.queueFor(node, entry)
     }
-    run.todo = [...answer.left, ...run.todo]
-    run.asked = []
-    run.heardAtMs = core.time.lastMs
-    this.#askNextOrEnd(run)
+    if (isLast) this.#finish(run)
+    else this.#port.progressed()
   }
 
-  /** The buckets of entries with a lost home. */
+  /** The buckets of entries with a lost home. A large group is in nearly all, so its entries are not visited. */
   *#orphaned(buckets: number): Iterable<number> {
     for (const group of this.#port.core.homes.groups()) {
       if (group.standing !== 'lost') continue
+      if (group.size > buckets) {
+        for (let bucket = 0; bucket < buckets; bucket += 1) yield bucket
+        return
+      }
       for (let entry = group.head; entry; entry = entry.homeNext) yield bucketOf(entry, buckets)
     }
   }
@@ -203,11 +220,11 @@ export class Syncs {
     return run?.id === id ? run : undefined
   }
 
-  #askNextOrEnd(run: Run): void {
-    if (run.todo?.length === 0) {
-      this.#end(run, run.differed ? 'repaired' : 'equal')
-      return
-    }
+  #finish(run: Run): void {
+    this.#end(run, run.differed ? 'repaired' : 'equal')
+  }
+
+  #askNextPage(run: Run): void {
     run.page += 1
     this.#ask(run)
   }
@@ -238,7 +255,11 @@ export class Syncs {
       }
     }
     for (const bucket of wanted) add(bucket)
-    while (run.asked.length === 0 && todo.length > 0 && held.length < PAGE_RECORDS_MAX) {
+    while (
+      run.asked.length === 0 &&
+      wanted.length < PAGE_BUCKETS_MAX &&
+      held.length < PAGE_RECORDS_MAX
+    ) {
       const bucket = todo.shift()
       if (bucket === undefined) break
       wanted.push(bucket)
@@ -296,11 +317,8 @@ export class Syncs {
     for (const bucket of wanted) {
       if (records.length >= PAGE_RECORDS_MAX || bytes >= BATCH_BYTES) break
       for (const entry of core.digest.entries(bucket, buckets)) {
-        const [a, b] = recordHash(entry)
-        const hash = theirs.get(instanceKeyText(instanceKeyOf(entry)))
-        const isEqual = hash?.[0] === a && hash[1] === b
         const { life } = entry.record
-        if (!isEqual) {
+        if (!isAmong(entry, theirs)) {
           differing.push(entry)
           add(shippedOf(entry, entry.record, nowMs))
         } else if (withHideTimes && entry.hideAtMs !== UNKNOWN) {
@@ -316,4 +334,12 @@ export class Syncs {
       .map(({ key }) => key)
     this.#port.send(node, { kind: 'buckets-answer', sync, page, records, lacking, left })
   }
+}
+
+/** True when `hashes` has the hash of the entry's record. Its keys are results of `instanceKeyText`. */
+function isAmong(entry: Entry, hashes: ReadonlyMap<string, Sum>): boolean {
+  const theirs = hashes.size === 0 ? undefined : hashes.get(instanceKeyText(instanceKeyOf(entry)))
+  if (!theirs) return false
+  const [a, b] = recordHash(entry)
+  return theirs[0] === a && theirs[1] === b
 }

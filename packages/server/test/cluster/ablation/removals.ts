@@ -191,7 +191,7 @@ export function sentIsTaken(): void {
   replace(Outbox.prototype, 'sent', (original) => {
     return function (this: Outbox, ...sent) {
       original.apply(this, sent)
-      this.acked(sent[0], [])
+      this.acked(sent[0], [], sent[2].atMs)
     }
   })
 }
