@@ -140,3 +140,12 @@ test('a spare call can be cancelled while it waits', async () => {
   await waited
   expect(done).toEqual(['read'])
 })
+
+test('a turn serves urgent requests for 100 ms, so that the timers of the node run in between', async () => {
+  const { order, work, turns, count } = setUp()
+  for (let n = 0; n < 25; n += 1) order.queue(work('renewals', 10), 'urgent')
+  await turns(1)
+  expect(count('renewals')).toBe(10)
+  await turns(2)
+  expect(count('renewals')).toBe(25)
+})

@@ -11,6 +11,7 @@
 import { nextTick } from 'node:process'
 import { setImmediate } from 'node:timers'
 import { SLICE_MS, type Clock } from '@rollcall/runtime'
+import { writeBatch } from '../fast-path/write-batch.ts'
 
 /** The time for requests in a turn while connections arrive. */
 const ACCEPTING_TURN_MS = 0.2
@@ -18,6 +19,8 @@ const ACCEPTING_TURN_MS = 0.2
 const LEAD = 3
 /** A slice that a garbage collection has prolonged does not pause its kind of work for longer. */
 const PAUSE_MAX_MS = 10 * SLICE_MS
+/** A longer round of urgent requests would keep the node from sending its own heartbeats to its peers. */
+const URGENT_ROUND_MS = 10 * SLICE_MS
 
 type Act = () => void
 
@@ -117,7 +120,12 @@ export class ServiceOrder {
   async #serveUrgent(): Promise<void> {
     const startMs = this.clock.monotonicMs()
     // A connection may queue its next request at once, which must not prolong this round.
-    for (const act of Array.from(this.#urgent)) await run(this.#urgent, act)
+    for (const act of Array.from(this.#urgent)) {
+      await run(this.#urgent, act)
+      if (this.clock.monotonicMs() - startMs >= URGENT_ROUND_MS) break
+    }
+    // Their answers would otherwise wait for the end of the next turn.
+    writeBatch()
     this.#urgentDueMs = this.#dueAfter(startMs, SLICE_MS)
   }
 

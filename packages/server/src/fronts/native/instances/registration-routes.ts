@@ -11,6 +11,7 @@ import {
   type RegistrationItem,
   type RegistrationResult,
 } from '@rollcall/protocol'
+import { Slices } from '@rollcall/runtime'
 import { problemOf } from '../../../http/problem.ts'
 import { logRefusal } from '../../../http/callers/refusal-log.ts'
 import {
@@ -26,7 +27,7 @@ import type { Routes } from '../../shared/front.ts'
 
 type Request = RequestTo<'PUT /instances'>
 
-export const registrationRoutes: Routes = async (app, { log }) => {
+export const registrationRoutes: Routes = async (app, { clock, log }) => {
   route(app, 'PUT /instances', async (request) => {
     const items = request.body.instances
     checkLimit('registrations in one request', LIMITS.registrationsMax, items.length)
@@ -42,7 +43,9 @@ export const registrationRoutes: Routes = async (app, { log }) => {
     }
     const results: RegistrationResult[] = []
     const defining: Promise<unknown>[] = []
+    const slices = new Slices(clock)
     for (const [at, item] of items.entries()) {
+      if (slices.isOver()) await slices.pause()
       if (isDefinition(item)) {
         const defined = define(request, item).catch(refusal)
         defining.push(defined.then((result) => (results[at] = result)))
