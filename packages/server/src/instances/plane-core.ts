@@ -90,6 +90,8 @@ export class PlaneCore {
   shownCount = 0
   /** Services with a visible instance. */
   shownServices = 0
+  /** Grows when a service gets its first visible instance, or loses its last. */
+  listRevision = 0
   /** False while the node starts. Then the event loop may stall, since the node loads data. */
   isServing = false
   /** Counts every write, so that the warm start only writes a changed table. */
@@ -353,7 +355,9 @@ export class PlaneCore {
     const { service } = entry
     const shownBefore = service.shownCount
     this.table.recount(entry, change)
-    this.shownServices += Number(service.shownCount > 0) - Number(shownBefore > 0)
+    const gained = Number(service.shownCount > 0) - Number(shownBefore > 0)
+    this.shownServices += gained
+    if (gained !== 0) this.listRevision += 1
   }
 
   /** Runs `change`, then updates all that depends on the entry, and notifies listeners. */

@@ -277,6 +277,11 @@ export class InstancePlane implements Actor {
     return this.core.feed.revision
   }
 
+  /** Changes whenever `list` may name other services, unless its query has `isOwn` or `withEmpty`. */
+  get listRevision(): number {
+    return this.core.listRevision
+  }
+
   /** See `ChangeFeed.servicesSince`. */
   changedSince(revision: number): ServiceKey[] | undefined {
     return this.core.feed.servicesSince(revision)

@@ -62,7 +62,10 @@ test('only facts about the node are open to everybody', () => {
   const open = allRows().flatMap(([path, row]) => (typeof row === 'string' ? path : []))
   const below = (part: string, names: string) => names.split(' ').map((name) => `${part}.${name}`)
   expect(open).toEqual([
-    ...below('instances', 'place revision leadingMs gap gapToPeers token siteNames deliveredToken'),
+    ...below(
+      'instances',
+      'place revision listRevision leadingMs gap gapToPeers token siteNames deliveredToken',
+    ),
     ...below('catalog', 'readNow readable isShared kv.onRestart'),
     ...below('catalog.keyTexts', 'confirm onConfirmed'),
     ...below('catalog.namespaces', 'rootName onRestart'),

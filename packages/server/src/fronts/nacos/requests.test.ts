@@ -91,6 +91,10 @@ test('a prefix covers a group, and a cached list needs the right too', async () 
   const refused = await t.nacos('GET /v1/ns/instance/list', { ...ORDERS, ...as('shop', 'PAY') })
   expect([refused.status, refused.text]).toEqual([403, expect.stringContaining('PAY@@orders')])
   expect((await t.nacos('GET /v1/ns/service/list', as('shop', 'SHOP'))).body['count']).toBe(1)
+  expect((await t.nacos('GET /v1/ns/service/list', as('viewer', 'PAY'))).body['count']).toBe(1)
+  expect((await t.nacos('GET /v1/ns/service/list', as('shop', 'PAY'))).text).not.toContain(
+    'orders"',
+  )
 })
 
 test('the fast path compresses a list for the clients that accept it, and shows each change', async () => {

@@ -88,6 +88,7 @@ const names = {
 export const instances = {
   place: OPEN_PROPERTY,
   revision: OPEN_PROPERTY,
+  listRevision: OPEN_PROPERTY,
   leadingMs: OPEN_PROPERTY,
   gap: OPEN_PROPERTY,
   gapToPeers: OPEN_PROPERTY,

@@ -4,25 +4,27 @@
  * @module
  */
 
-import { andThen, getOrAdd, type Clock, type Later } from '@rollcall/runtime'
+import { andThen, getOrAdd, type Later } from '@rollcall/runtime'
 import { checkStarted } from '../../../operations/index.ts'
 import { lookUpsOfCall } from '../consumers.ts'
 import type { GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
-import { encodeAnswer, type Message, type MessageFields } from '../grpc/messages.ts'
+import { encodeAnswer, type Message } from '../grpc/messages.ts'
 import { serviceIn } from '../names.ts'
 import { flagIn } from '../values.ts'
 import { changeBatch, changeInstance, changePersistent } from './instance-calls.ts'
 import { clustersIn, NacosLists, type InstanceListQuery, type NacosList } from './lists.ts'
-import { serviceNames } from './service-list.ts'
+import { serviceNames, type ServiceNamePage } from './service-list.ts'
 import { Subscriptions } from './subscriptions.ts'
 
 const QUERY_ANSWER = 'QueryServiceResponse'
 const SUBSCRIBE_ANSWER = 'SubscribeServiceResponse'
+const LIST_ANSWER = 'ServiceListResponse'
 
 export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcPart {
   const lists = new NacosLists({ answers, clock })
   const subscriptions = new Subscriptions({ lists, clock, waiters })
   const [queryAnswer, subscribeAnswer] = [encoderOf(QUERY_ANSWER), encoderOf(SUBSCRIBE_ANSWER)]
+  const listAnswers = new WeakMap<ServiceNamePage, Message>()
 
   function query(request: GrpcRequest): Later<Message> {
     const { body, operations } = request
@@ -45,6 +47,16 @@ export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcP
     return andThen(lists.get(operations, asked), subscribeAnswer)
   }
 
+  /** Gateways remove the routes of services that are missing from the list. */
+  function listServices({ body, operations }: GrpcRequest): Later<Message> {
+    checkStarted(operations.instances)
+    return andThen(serviceNames(operations, answers, body), (page) =>
+      getOrAdd(listAnswers, page, () =>
+        encodeAnswer(LIST_ANSWER, { count: page.count, serviceNames: page.names }),
+      ),
+    )
+  }
+
   return {
     calls: {
       InstanceRequest: { answer: 'InstanceResponse', handle: changeInstance },
@@ -52,10 +64,7 @@ export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcP
       PersistentInstanceRequest: { answer: 'InstanceResponse', handle: changePersistent },
       ServiceQueryRequest: { answer: QUERY_ANSWER, handle: query },
       SubscribeServiceRequest: { answer: SUBSCRIBE_ANSWER, handle: subscribe },
-      ServiceListRequest: {
-        answer: 'ServiceListResponse',
-        handle: (request) => listServices(request, clock),
-      },
+      ServiceListRequest: { answer: LIST_ANSWER, handle: listServices },
     },
   }
 }
@@ -67,13 +76,6 @@ function queryOf(
 ): InstanceListQuery {
   const service = serviceIn(operations.instances.place.env, body)
   return { service, clusters: clustersIn(clusters), healthyOnly, form: 'grpc' }
-}
-
-/** Gateways remove the routes of services that are missing from the list. */
-function listServices({ body, operations }: GrpcRequest, clock: Clock): Later<MessageFields> {
-  checkStarted(operations.instances)
-  const page = serviceNames(operations, clock, body)
-  return andThen(page, ({ count, names }) => ({ count, serviceNames: names }))
 }
 
 function encoderOf(type: string): (list: NacosList) => Message {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { andThen, type Clock, type Later } from '@rollcall/runtime'
+import { andThen, type Later } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import {
   declareFrequent,
@@ -14,6 +14,7 @@ import {
 } from '../../../http/frequent-calls.ts'
 import { Memo } from '../../../http/memo.ts'
 import { checkStarted } from '../../../operations/index.ts'
+import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
@@ -35,7 +36,7 @@ const REMEMBERED_URL_MAX_LENGTH = 1_024
 const V2_PAGE_SIZE = 20
 
 export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void {
-  const { clock } = options
+  const { answers } = options
   const lists = new NacosLists(options)
   const queries = new Memo<InstanceListQuery>(QUERIES_MAX)
   for (const [form, url] of LISTS) {
@@ -57,11 +58,11 @@ export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void
   })
   get('/v2/ns/instance', async (request) => resultAnswer(await detailOf(request)))
   get('/v1/ns/service/list', async (request) => {
-    const { count, names } = await pageOf(request, clock)
+    const { count, names } = await pageOf(request, answers)
     return jsonAnswer({ count, doms: names })
   })
   get('/v2/ns/service/list', async (request) => {
-    const { count, names } = await pageOf(request, clock, V2_PAGE_SIZE)
+    const { count, names } = await pageOf(request, answers, V2_PAGE_SIZE)
     return resultAnswer({ count, services: names })
   })
 }
@@ -90,10 +91,14 @@ async function detailOf(request: PlainRequest): Promise<NacosHost> {
   return (await findHost(operations, { service, spot })).host
 }
 
-function pageOf(request: PlainRequest, clock: Clock, usualSize?: number): Later<ServiceNamePage> {
+function pageOf(
+  request: PlainRequest,
+  answers: AnswerCache,
+  usualSize?: number,
+): Later<ServiceNamePage> {
   const sent = new Parameters(request)
   checkStarted(request.operations.instances)
-  return serviceNames(request.operations, clock, {
+  return serviceNames(request.operations, answers, {
     namespace: sent.get('namespaceId'),
     groupName: sent.get('groupName'),
     pageNo: sent.get('pageNo'),

@@ -1,12 +1,14 @@
 /**
- * The names of the services of a group, page by page.
+ * The names of the services of a group, page by page. Clients poll them, so each page is kept until a
+ * service appears or disappears.
  *
  * @module
  */
 
-import { stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
-import type { Operations } from '../../../operations/index.ts'
-import { envOf, groupIn, prefixOf } from '../names.ts'
+import type { Later, Steps } from '@rollcall/runtime'
+import type { Instances, Operations, ServiceKey } from '../../../operations/index.ts'
+import type { AnswerCache, Sized } from '../../shared/answers/answer-cache.ts'
+import { envOf, groupIn, isShortened, prefixOf } from '../names.ts'
 import { numberIn } from '../values.ts'
 import { serviceAt } from './host.ts'
 
@@ -19,34 +21,66 @@ export interface SentPage {
   readonly pageSize?: unknown
 }
 
-export interface ServiceNamePage {
+/** Callers who get the same names get the same object. */
+export interface ServiceNamePage extends Sized {
   /** The number of services on all pages. */
   readonly count: number
-  readonly names: string[]
+  readonly names: readonly string[]
+  /** Whether a stored name was shortened. Its instances then have the original, so any change may matter. */
+  readonly dependsOnInstances: boolean
 }
+
+interface PageQuery {
+  readonly group: string
+  /** The index of the first name. */
+  readonly from: number
+  readonly size: number
+}
+
+/** The string, its slot, and its part of an encoded answer. */
+const NAME_BYTES = 40
+const BYTES_PER_CHARACTER = 4
 
 /** Omits the services that the caller may not read, and those of the registry itself. Throws `invalid_argument`. */
 export function serviceNames(
-  { instances }: Operations,
-  clock: Clock,
+  { instances, caller }: Operations,
+  answers: AnswerCache,
   sent: SentPage,
 ): Later<ServiceNamePage> {
   const group = groupIn(sent.groupName)
   const size = Math.max(0, numberIn('pageSize', sent.pageSize) ?? Number.MAX_SAFE_INTEGER)
   const from = (Math.max(1, numberIn('pageNo', sent.pageNo) ?? 1) - 1) * size
   const env = envOf(sent.namespace, instances.place.env)
+  // This call checks the rights of the caller. It reads no service until `collect` asks for one.
   const services = instances.list({ env, prefix: prefixOf(group) })
-  function* collect(): Steps<ServiceNamePage> {
-    const names: string[] = []
-    let count = 0
-    for (const key of services) {
-      yield 1
-      const service = serviceAt(instances, key)
-      if (service?.group !== group) continue
-      if (count >= from && names.length < size) names.push(service.name)
-      count += 1
+  const rights = instances.readable(env) ? caller.rights.digest : ''
+  const id = `nacos services ${JSON.stringify([env, group, from, size, rights])}`
+  return answers.get({
+    id,
+    version() {
+      const last = answers.last(id) as ServiceNamePage | undefined
+      return last?.dependsOnInstances ? `change ${instances.revision}` : instances.listRevision
+    },
+    make: () => collect(instances, services, { group, from, size }),
+  })
+}
+
+function* collect(
+  instances: Instances,
+  services: Iterable<ServiceKey>,
+  { group, from, size }: PageQuery,
+): Steps<ServiceNamePage> {
+  const page = { count: 0, names: [] as string[], dependsOnInstances: false, heldBytes: 0 }
+  for (const key of services) {
+    yield 1
+    page.dependsOnInstances ||= isShortened(key.service)
+    const service = serviceAt(instances, key)
+    if (service?.group !== group) continue
+    if (page.count >= from && page.names.length < size) {
+      page.names.push(service.name)
+      page.heldBytes += NAME_BYTES + BYTES_PER_CHARACTER * service.name.length
     }
-    return { count, names }
+    page.count += 1
   }
-  return stepwise(clock, collect())
+  return page
 }

@@ -137,6 +137,38 @@ test('lists the services of a group by pages, of which 0 is the first', async ()
   ).toEqual({ code: 0, message: 'success', data: { count: 1, services: ['d'] } })
 })
 
+test('a kept page of services follows each service that appears or disappears', async () => {
+  const t = await shared()
+  const names = async () =>
+    (await t.nacos('GET /v1/ns/service/list', { namespaceId: 'kept' })).body['doms']
+  const [a, b] = [
+    { env: 'kept', service: 'a', id: '1' },
+    { env: 'kept', service: 'b', id: '1' },
+  ]
+  t.register(a)
+  expect(await names()).toEqual(['a'])
+  const { listRevision } = t.plane
+  t.register({ ...a, id: '2' })
+  t.plane.cancel(a)
+  expect([t.plane.listRevision, await names()]).toEqual([listRevision, ['a']])
+  t.register(b)
+  expect(await names()).toEqual(['a', 'b'])
+  t.plane.cancel({ ...a, id: '2' })
+  expect(await names()).toEqual(['b'])
+})
+
+test('a kept page shows a long name as soon as an instance of Nacos supplies it', async () => {
+  const t = await shared()
+  const at = { namespaceId: 'long', serviceName: `providers:${'order.'.repeat(78)}Facade` }
+  const names = async () => (await t.nacos('GET /v1/ns/service/list', at)).body['doms']
+  const other = { ...serviceIn('default', { ...at, namespace: 'long' }).key, id: 'other' }
+  t.register(other)
+  expect(await names()).not.toEqual([at.serviceName])
+  await t.enter(at)
+  t.plane.cancel(other)
+  expect(await names()).toEqual([at.serviceName])
+})
+
 test('shows the instances of other protocols with a port, unless they are out of service', async () => {
   const t = await shared()
   const add = (id: string, addresses: string[], more = {}) =>
