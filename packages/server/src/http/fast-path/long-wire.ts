@@ -5,6 +5,7 @@
  */
 
 import type { Socket } from 'node:net'
+import { TLSSocket } from 'node:tls'
 import type { LongBody } from '../frequent-calls.ts'
 
 export interface LongWire {
@@ -16,12 +17,28 @@ export interface LongWire {
 
 /** Resolves when the socket has taken the whole answer, or has closed. */
 export async function writeLong(socket: Socket, { head, parts, sent }: LongWire): Promise<void> {
+  // A plain socket keeps a reference to the bytes that a slow reader has not taken. TLS keeps a copy.
+  const body =
+    Buffer.isBuffer(parts) || socket instanceof TLSSocket ? parts : (parts.whole ?? parts)
+  if (Buffer.isBuffer(body)) await writeAtOnce(socket, head, body)
+  else await writeInChunks(socket, head, body)
+  if (socket.writable) sent?.()
+}
+
+async function writeAtOnce(socket: Socket, head: string, body: Buffer): Promise<void> {
+  socket.cork()
   socket.write(head, 'latin1')
-  for await (const chunk of Buffer.isBuffer(parts) ? [parts] : parts.chunks()) {
+  const isTaken = socket.write(body)
+  socket.uncork()
+  if (!isTaken && socket.writable) await drained(socket)
+}
+
+async function writeInChunks(socket: Socket, head: string, body: LongBody): Promise<void> {
+  socket.write(head, 'latin1')
+  for await (const chunk of body.chunks()) {
     if (!socket.writable) return
     if (!socket.write(chunk)) await drained(socket)
   }
-  sent?.()
 }
 
 function drained(socket: Socket): Promise<void> {

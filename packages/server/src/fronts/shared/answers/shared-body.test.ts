@@ -64,3 +64,19 @@ test('clients that get the same further header share one answer', async () => {
   ])
   expect([second.isShared, second.body === plain.body]).toEqual([true, true])
 })
+
+test('a long text that the cache keeps also exists in one buffer, which counts as held', async () => {
+  const keptBodyOf = (texts: readonly string[]) => {
+    const slot = { clock: new FakeClock(), resized() {} }
+    return new SharedBody(slot, { status: 200, headers: {} }, texts.flatMap(piecesOf))
+  }
+  const body = keptBodyOf(LONG)
+  const beforeBytes = body.heldBytes
+  const { parts } = await body.answer(false)
+  expect(String(parts?.whole) === LONG.join('')).toBe(true)
+  expect(body.heldBytes - beforeBytes).toBe(parts?.length)
+
+  for (const other of [bodyOf(LONG), keptBodyOf(['a'.repeat(2 * 1_024 * 1_024 + 1)])]) {
+    expect((await other.answer(false)).parts?.whole).toBeUndefined()
+  }
+})

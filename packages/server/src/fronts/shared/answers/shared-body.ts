@@ -15,6 +15,8 @@ import { gzipOf, joinBuffers, lengthOf, type Piece } from './pieces.ts'
 export const PLAIN_MAX_BYTES = 16 * 1_024 * 1_024
 /** A longer answer has `parts`. */
 const JOINED_MAX_BYTES = 256 * 1_024
+/** Up to this length, the `parts` also exist in one buffer. Writing it takes about a millisecond. */
+const WHOLE_MAX_BYTES = 2 * 1_024 * 1_024
 /** Shorter pieces are written together, since each write is a call of the system. */
 const CHUNK_MIN_BYTES = 16_384
 /** Compressing this many bytes counts as one step of a slice. */
@@ -92,16 +94,25 @@ export class SharedBody {
   #answerOf(buffers: readonly Buffer[], headers: PlainAnswer['headers']): PlainAnswer {
     const { status } = this.#head
     const length = lengthOf(buffers)
-    const isShort = length <= JOINED_MAX_BYTES
-    // The fast path keeps another copy with its head.
-    if (isShort) this.#joinedBytes += buffers.length > 1 ? 2 * length : length
+    if (length <= JOINED_MAX_BYTES) {
+      // The fast path keeps another copy with its head.
+      this.#grow(buffers.length > 1 ? 2 * length : length)
+      const body = buffers.length > 1 ? joinBuffers(buffers) : (buffers[0] as Buffer)
+      return { status, headers, body, isShared: true }
+    }
+    const parts = this.#partsOf(buffers, (bytes) => bytes)
+    // A body that the cache does not keep has a single reader, for which joining would not pay.
+    const isJoined = length <= WHOLE_MAX_BYTES && this.#slot.resized !== undefined
+    this.#grow(isJoined ? length : 0)
+    if (!isJoined) return { status, headers, parts, isShared: true }
+    return { status, headers, parts: { ...parts, whole: joinBuffers(buffers) }, isShared: true }
+  }
+
+  /** Counts the pieces again, and further bytes that were joined from them. */
+  #grow(joinedBytes: number): void {
+    this.#joinedBytes += joinedBytes
     this.#heldBytes = this.#count()
     this.#slot.resized?.()
-    if (!isShort) {
-      return { status, headers, parts: this.#partsOf(buffers, (bytes) => bytes), isShared: true }
-    }
-    const body = buffers.length > 1 ? joinBuffers(buffers) : (buffers[0] as Buffer)
-    return { status, headers, body, isShared: true }
   }
 
   #count(): number {
