@@ -33,6 +33,7 @@ export function setClientOptions() {
 export function setNodeOptions() {
   const { execPath, execArgv, argv, env } = process
   if (IS_NODE_20) startSmall()
+  if (IS_NODE_20) skipInterpreter()
   limitCollections()
   if (OPTIONS.every((option) => execArgv.includes(option))) return
   // Node.js 22.15 and later. It would close the channel to a parent that used `fork`.
@@ -56,6 +57,14 @@ export function setNodeOptions() {
 function startSmall() {
   setFlagsFromString('--semi-space-growth-factor=1 --no-turbofan')
   LISTENING.subscribe(() => setFlagsFromString('--semi-space-growth-factor=2 --turbofan'))
+}
+
+/**
+ * After an outage, all clients reach a node whose code has never run. Compiling each function at its
+ * first call serves them with about a tenth less CPU time than interpreting it first.
+ */
+function skipInterpreter() {
+  LISTENING.subscribe(() => setFlagsFromString('--always-sparkplug'))
 }
 
 /**
