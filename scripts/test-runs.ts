@@ -59,7 +59,7 @@ export const ONLY_LONG: readonly string[] = [
   ...filesIn(
     'tests/src',
     `catalog-crash catalog-faults catalog-restore cluster-acceptance cluster-failover cluster-home-loss
-     cluster-operate cluster-partition cluster-restart etcd-nodes etcd-restore faults lost-backups lost-catalog
+     cluster-operate cluster-partition cluster-replacement cluster-restart etcd-nodes etcd-restore faults lost-backups lost-catalog
      members-apart members-disk members-founding members-joining members-moving members-recover
      members-rollout nacos-connections one-owner robustness secret-rotation`,
   ),

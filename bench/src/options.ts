@@ -28,7 +28,7 @@ export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
   --baseline PATH  in the suite clients, compare the barest request with that rollcall.js;
                    in storm and guard, measure it in place of the last release
   --alone          in the suite storm, measure no other server
-  --profile DIR    in the suite storm, write a CPU profile of each run of the node there
+  --profile DIR    in storm and cluster --only replacement, write CPU profiles of the nodes there
   --quick          short and small, to see that it works
   --no-build       measure what was compiled last
 `

@@ -12,11 +12,16 @@ import { agentRegistration, HEALTH, PASS, VALUE } from '../peers/consul-requests
 import { FIRST_BUILD, occurrences, type Duel } from '../peers/duel.ts'
 import * as eureka from '../peers/eureka-requests.ts'
 import * as nacos from '../peers/nacos-requests.ts'
+import type { Release } from '../tools/releases.ts'
 
-type GuardedCall = Pick<Duel, 'name' | 'request' | 'isRight' | 'isNew'>
+type GuardedCall = Pick<Duel, 'name' | 'request' | 'isRight' | 'isNew' | 'connections'>
 
 export interface GuardedProtocol {
   readonly name: string
+  /** The fastest release in these calls. Default: the last one. */
+  readonly release?: Release
+  /** Default: `INSTANCES`. */
+  readonly instances?: number
   /** Registers each instance before the calls. */
   readonly filling: Request
   /** New registrations are last, since they leave the nodes with different instances. */
@@ -32,9 +37,9 @@ const has =
   ({ text }) =>
     text.includes(part)
 const lists =
-  (part: string): Duel['isRight'] =>
+  (part: string, count: number = INSTANCES_EACH): Duel['isRight'] =>
   ({ text }) =>
-    occurrences(text, part) === INSTANCES_EACH
+    occurrences(text, part) === count
 const isOk: Duel['isRight'] = ({ status }) => status === 200
 
 const REGISTER = bySdk(jsonCall('PUT', INSTANCE, registration()))
@@ -44,6 +49,12 @@ const PUT = requestOf('Go', {
   path: `${API_BASE}/kv/config/orders-{service}`,
   body: { type: 'application/octet-stream', text: VALUE },
 })
+const LARGE_SERVICE = `${API_BASE}/services/large`
+const LARGE_INSTANCES = 1_000
+/** With 10,000 instances, Eureka's whole list has 350 KB with gzip. */
+const LISTED_INSTANCES = 10_000
+/** More readers of large answers would only wait for the core of wrk. */
+const LARGE_READERS = 8
 const AT_AGENT = agentRegistration(FIRST_BUILD)
 
 export const GUARDED: readonly GuardedProtocol[] = [
@@ -78,5 +89,33 @@ export const GUARDED: readonly GuardedProtocol[] = [
     name: 'nacos',
     filling: nacos.registration(FIRST_BUILD),
     calls: [{ name: 'read', request: nacos.LIST, isRight: lists(FIRST_BUILD) }],
+  },
+  {
+    name: 'large-service',
+    release: '0.4.0',
+    instances: LARGE_INSTANCES,
+    filling: bySdk(jsonCall('PUT', `${LARGE_SERVICE}/instances/i-{id}`, registration())),
+    calls: [
+      {
+        name: 'read',
+        request: bySdk({ method: 'GET', path: LARGE_SERVICE }),
+        isRight: lists('"status":"up"', LARGE_INSTANCES),
+        connections: LARGE_READERS,
+      },
+    ],
+  },
+  {
+    name: 'large-list',
+    release: '0.4.0',
+    instances: LISTED_INSTANCES,
+    filling: eureka.registration(FIRST_BUILD),
+    calls: [
+      {
+        name: 'read',
+        request: eureka.WHOLE_LIST,
+        isRight: lists(FIRST_BUILD, LISTED_INSTANCES),
+        connections: LARGE_READERS,
+      },
+    ],
   },
 ]

@@ -43,6 +43,15 @@ export function registrationOf({ ttlMs, isBare = false }: Workload, n: number): 
   return `{"addresses":["${address}"],${more}"ttlMs":${ttlMs}}`
 }
 
+/** Returns the JSON body that registers `size` instances, starting at number `first`. */
+export function registrationsOf(workload: Workload, first: number, size: number): string {
+  const instances = Array.from({ length: size }, (_, at) => {
+    const names = `"service":"${serviceOf(workload, first + at)}","id":"${idOf(first + at)}"`
+    return `{${names},${registrationOf(workload, first + at).slice(1)}`
+  })
+  return `{"instances":[${instances.join(',')}]}`
+}
+
 /** Returns the JSON body that renews `size` instances, starting at number `first`. */
 export function batchOf(workload: Workload, first: number, size: number): string {
   const instances = Array.from({ length: size }, (_, at) => ({

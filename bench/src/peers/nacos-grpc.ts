@@ -7,7 +7,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { invariant, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
-import { ask, compare, median, untilIdle, type Side } from '../clients/contest.ts'
+import { ask, compare, median, untilIdle, type CountingSide } from '../clients/contest.ts'
 import { filled, SERVICES } from '../clients/requests.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { atMost, isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
@@ -43,13 +43,22 @@ const queryOf = (n: number): Buffer =>
 
 export async function queries(bench: Bench, parties: NacosParties): Promise<Row[]> {
   if (!isSelected(bench.only, 'grpc-query')) return []
+  return await duel(bench, parties, queryLoad())
+}
+
+/** A server under queries of all its services. */
+export function querySide(party: NacosParty): CountingSide {
+  return sideOf(party, queryLoad())
+}
+
+function queryLoad(): Load {
   const messages = Array.from({ length: SERVICES }, (_, n) => queryOf(n))
-  return await duel(bench, parties, {
+  return {
     measure: 'query by gRPC',
     callsMax: Infinity,
     messageOf: (_client, n) => messages[n % SERVICES] ?? queryOf(n),
     instancesOf: ({ count }) => count / SERVICES,
-  })
+  }
 }
 
 /** A connection has one instance of a service, so each turn has new connections, with new addresses. */
@@ -84,7 +93,7 @@ function duel(bench: Bench, parties: NacosParties, load: Load): Promise<Row[]> {
   return compare(bench, { measure, ours: sideOf(parties.ours, load), rivals })
 }
 
-function sideOf(party: NacosParty, { callsMax, messageOf, instancesOf }: Load): Side {
+function sideOf(party: NacosParty, { callsMax, messageOf, instancesOf }: Load): CountingSide {
   let turns = 0
   const run = async (seconds: number): Promise<number> => {
     using clients = new NacosClients()
@@ -103,9 +112,17 @@ function sideOf(party: NacosParty, { callsMax, messageOf, instancesOf }: Load): 
     const rate = calls / passed()
     const list = String(await clients.unlessFailed(clients.call(0, queryOf(0))))
     invariant(occurrences(list, FIRST_BUILD) >= instancesOf(party), `A list is wrong: ${list}`)
+    side.requests += calls
     return rate
   }
-  return { pid: party.pid, run, warmUpSeconds: WARM_UP_SECONDS, quietMs: QUIET_MS }
+  const side = {
+    pid: party.pid,
+    run,
+    requests: 0,
+    warmUpSeconds: WARM_UP_SECONDS,
+    quietMs: QUIET_MS,
+  }
+  return side
 }
 
 /** The time from the request of a change until the last subscriber has it, and the size of a subscriber. */

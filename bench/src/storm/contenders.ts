@@ -9,7 +9,7 @@ import type { Server } from '../clients/contest.ts'
 import { realConsul } from '../peers/consul.ts'
 import { ourNode } from '../suite/measures.ts'
 import { MEASURED_CORE, type Bench } from '../suite/scenario.ts'
-import { commandOf, LAST_RELEASE } from '../tools/releases.ts'
+import { commandOf, LAST_RELEASE, type Release } from '../tools/releases.ts'
 import { RNACOS_ADVICE, rnacosName, startRnacos } from '../tools/rnacos.ts'
 import type { Aim, Protocol } from './protocols.ts'
 
@@ -34,15 +34,18 @@ export function ourContender(bench: Bench): Contender {
   return { name: 'Rollcall', start: () => startNode(bench) }
 }
 
-export async function releaseContender(bench: Bench): Promise<Contender> {
-  const { name, command } = await lastRelease(bench)
+export async function releaseContender(bench: Bench, release?: Release): Promise<Contender> {
+  const { name, command } = await baselineOf(bench, release)
   return { name, start: () => startNode({ ...bench, command, profile: undefined }) }
 }
 
 /** Returns the release that a change must not fall behind, or the `--baseline`. */
-export async function lastRelease(bench: Bench): Promise<{ name: string; command: string }> {
+export async function baselineOf(
+  bench: Bench,
+  release: Release = LAST_RELEASE,
+): Promise<{ name: string; command: string }> {
   if (bench.baseline !== undefined) return { name: 'baseline', command: bench.baseline }
-  return { name: LAST_RELEASE, command: await commandOf(LAST_RELEASE, bench.note) }
+  return { name: release, command: await commandOf(release, bench.note) }
 }
 
 async function peersOf(bench: Bench, protocol: Protocol): Promise<Contender[]> {

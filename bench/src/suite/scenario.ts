@@ -23,7 +23,7 @@ export interface Bench {
   readonly baseline: string | undefined
   /** In the suite `storm`: measures no other server. */
   readonly alone: boolean
-  /** In the suite `storm`: the folder for CPU profiles of our node. */
+  /** In `storm` and `replacement`: the folder for CPU profiles of our node. */
   readonly profile: string | undefined
   /** How often the sides of a comparison take turns. */
   readonly rounds: number

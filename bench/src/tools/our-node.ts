@@ -32,6 +32,10 @@ export interface OurNodeOptions {
   readonly token?: string
   /** Allows `collectGarbage`, with options of Node.js that a user does not set. Default: true. */
   readonly collects?: boolean
+  /** Default: `warn`. */
+  readonly logLevel?: 'info' | 'warn'
+  /** Default: a minute. */
+  readonly readyWithinMs?: number
   /** Called when the node listens, which is before it is ready. */
   readonly onListening?: (url: string) => Promise<unknown>
 }
@@ -42,7 +46,6 @@ const AS_COMMAND = ['--no-memory-reducer', '--no-parallel-scavenge']
 const COLLECTING = [`--import=${ROOT}tests/src/support/collect-garbage.mjs`]
 const ASK_EVERY_MS = 20
 const never = new AbortController().signal
-const QUIET = ['--log-level', 'warn']
 
 /** The memory of a process by kind, in bytes. */
 export interface Memory {
@@ -136,7 +139,8 @@ export function spawnOurNode(
   const args = ['server', '--id', id, '--http', http, '--data', data, ...(options.args ?? [])]
   const env = { ...options.env, ...(token !== undefined && { ROLLCALL_TOKEN: token }) }
   const command = options.command ?? COMMAND
-  return new Child({ args: [...nodeArgs, command, ...args, ...QUIET], core, env })
+  const logging = ['--log-level', options.logLevel ?? 'warn']
+  return new Child({ args: [...nodeArgs, command, ...args, ...logging], core, env })
 }
 
 /** Starts a node on loopback and waits until it is ready. */
@@ -148,9 +152,10 @@ export async function startOurNode(options: OurNodeOptions): Promise<OurNode> {
   // A node with TLS must allow plain clients too, for the calls that prepare and check a run.
   const listening = (line: string) =>
     /^listening on (http\S+)$/.exec(line)?.[1]?.replace('https:', 'http:')
-  const url = await child.line('where it listens', listening, READY_WITHIN_MS)
+  const { readyWithinMs = READY_WITHIN_MS } = options
+  const url = await child.line('where it listens', listening, readyWithinMs)
   await options.onListening?.(url)
-  await untilReady(url, child)
+  await untilReady(url, child, readyWithinMs)
   const readyAfterMs = systemClock.monotonicMs() - sinceMs
   return new OurNode({
     url,
@@ -163,8 +168,8 @@ export async function startOurNode(options: OurNodeOptions): Promise<OurNode> {
 }
 
 /** Waits until the node is ready. It listens before it has loaded its data. */
-async function untilReady(url: string, child: Child): Promise<void> {
-  const deadlineMs = systemClock.monotonicMs() + READY_WITHIN_MS
+async function untilReady(url: string, child: Child, withinMs: number): Promise<void> {
+  const deadlineMs = systemClock.monotonicMs() + withinMs
   for (;;) {
     const answer = await fetch(`${url}/readyz`)
     const text = await answer.text()

@@ -1,0 +1,92 @@
+/**
+ * Three nodes with `--peers` get their instances in bulk. Then one node is killed and starts again with
+ * its data, and another one is replaced by a node with an empty folder. Clients renew throughout.
+ *
+ * @module
+ */
+
+import { systemClock } from '@rollcall/runtime'
+import type { ClusterProbing, ClusterWaits } from '../drivers/cluster-probe.ts'
+import type { Fleet, FleetRenewals } from '../drivers/fleet.ts'
+import type { Workload } from '../instances/workload.ts'
+import { Driver } from '../tools/driver.ts'
+import { Leftovers } from '../tools/leftovers.ts'
+import { IDS, PeerNodes, STEP_WITHIN_MS, type NodeHarm, type PeerPlan } from './peer-nodes.ts'
+
+export interface ReplacementPlan extends PeerPlan {
+  readonly ttlMs: number
+  /** How long the run goes on after the last replacement, to see whether a node hides instances. */
+  readonly settleMs: number
+  readonly note?: (line: string) => void
+}
+
+export interface Step extends ClusterWaits {
+  readonly afterMs: number
+}
+
+export interface NodeReturn extends Step {
+  /** The instances that the node lacked when it first reported that it is ready. */
+  readonly lackedAtReady: number
+}
+
+export interface Harm extends NodeHarm {
+  /** Renewals of instances that a ready node did not know. */
+  readonly missing: number
+}
+
+export interface ReplacementResult {
+  readonly registration: Step
+  readonly restart: NodeReturn
+  readonly replacement: NodeReturn
+  /** The live heap of the node that has run throughout, at the end, less that at its start. */
+  readonly bytesPerInstance: number
+  readonly harm: Harm
+  /** The greatest delay of a renewal. */
+  readonly lateMaxMs: number
+}
+
+const INSTANCES_PER_SERVICE = 10
+const never = new AbortController().signal
+
+export async function runReplacement(plan: ReplacementPlan): Promise<ReplacementResult> {
+  await using started = new Leftovers()
+  const nodes = new PeerNodes(plan, started)
+  await nodes.startAll()
+  const emptyBytes = await nodes.liveBytes()
+  const { urls } = nodes
+  const services = plan.instances / INSTANCES_PER_SERVICE
+  const workload: Workload = { prefix: 'bench', services, ttlMs: plan.ttlMs }
+  const probing: ClusterProbing = { urls, workload }
+  const probe = started.use(new Driver('cluster-probe', 'any', probing))
+  await probe.report('started', STEP_WITHIN_MS)
+  const ask = <T>(driver: Driver, name: string): Promise<T> => {
+    driver.send(name)
+    return driver.report<T>(name, STEP_WITHIN_MS)
+  }
+  const step = async <T>(name: string, work: () => Promise<T>): Promise<T & Step> => {
+    await ask(probe, 'waits')
+    const sinceMs = systemClock.monotonicMs()
+    const result = await work()
+    const afterMs = systemClock.monotonicMs() - sinceMs
+    const measured = { ...result, afterMs, ...(await ask<ClusterWaits>(probe, 'waits')) }
+    plan.note?.(`${name}: ${JSON.stringify(measured)}`)
+    return measured
+  }
+
+  const fleetInput: Fleet = { urls, workload, count: plan.instances }
+  const fleet = started.use(new Driver('fleet', 'any', fleetInput))
+  const registration = await step('registration', async () => {
+    await fleet.report('registered', STEP_WITHIN_MS)
+    for (const id of IDS) await nodes.untilComplete(id)
+    return {}
+  })
+  const restart = await step('restart', () => nodes.killAndStart('c', 'with its data'))
+  const replacement = await step('replacement', () => nodes.killAndStart('b', 'empty'))
+  await systemClock.sleep(plan.settleMs, never)
+  const { missing, lateMaxMs } = await ask<FleetRenewals>(fleet, 'renewals')
+  const harm = { ...(await nodes.harm()), missing }
+  // Last, since the collection stalls the node for so long that its peers may take it for lost.
+  const bytesPerInstance = ((await nodes.liveBytes()) - emptyBytes) / plan.instances
+  if (plan.profile !== undefined) await nodes.stopAll()
+  return { registration, restart, replacement, bytesPerInstance, harm, lateMaxMs }
+}
