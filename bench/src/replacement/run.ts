@@ -24,12 +24,12 @@ export interface Step extends ClusterWaits {
   readonly afterMs: number
 }
 
-export interface NodeReturn extends Step {
+interface NodeReturn extends Step {
   /** The instances that the node lacked when it first reported that it is ready. */
   readonly lackedAtReady: number
 }
 
-export interface Harm extends NodeHarm {
+interface Harm extends NodeHarm {
   /** Renewals of instances that a ready node did not know. */
   readonly missing: number
 }
