@@ -7,6 +7,7 @@
 import type { Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import type { LongBody } from '../frequent-calls.ts'
+import { joinBatch } from './write-batch.ts'
 
 export interface LongWire {
   readonly head: string
@@ -26,10 +27,9 @@ export async function writeLong(socket: Socket, { head, parts, sent }: LongWire)
 }
 
 async function writeAtOnce(socket: Socket, head: string, body: Buffer): Promise<void> {
-  socket.cork()
+  joinBatch(socket)
   socket.write(head, 'latin1')
   const isTaken = socket.write(body)
-  socket.uncork()
   if (!isTaken && socket.writable) await drained(socket)
 }
 

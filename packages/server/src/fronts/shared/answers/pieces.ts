@@ -19,6 +19,8 @@ const DEFLATE_MIN_BYTES = 256
 const BLOCK_HEAD_BYTES = 5
 /** Prefers speed over size: bodies change often, and compression delays other requests. */
 const LEVEL = 3
+/** Sending a long list to its readers costs more than compressing the piece that has changed. */
+const LARGE_LEVEL = 6
 /** Up to this length, zlib gets less than half of its usual memory, which it clears for each call. */
 const SMALL_BYTES = 48 * 1_024
 /** Polynomials have the coefficient of x⁰ in the highest bit, as CRC-32 has. */
@@ -136,7 +138,7 @@ function deflated(plain: Buffer): Buffer {
   const isSmall = length <= SMALL_BYTES
   const blocks = deflateRawSync(plain, {
     finishFlush: constants.Z_SYNC_FLUSH,
-    level: LEVEL,
+    level: isSmall ? LEVEL : LARGE_LEVEL,
     windowBits: isSmall ? 13 : 15,
     memLevel: isSmall ? 5 : 8,
     // Node takes a buffer below 4 KiB from its pool.
