@@ -26,8 +26,8 @@ export type PlainRequest<Parts extends RouteGenericInterface = RouteGenericInter
 export interface LongBody {
   /** The bytes of all chunks. */
   readonly length: number
-  /** All bytes, if one write of them does not delay other work. */
-  readonly whole?: Buffer
+  /** All bytes in a few buffers, if writing them at once does not delay other work. */
+  readonly buffers?: readonly Buffer[]
   /** Called for each request. It must let other work run between its chunks. */
   chunks(): AsyncIterable<Buffer>
 }

@@ -18,19 +18,18 @@ export interface LongWire {
 
 /** Resolves when the socket has taken the whole answer, or has closed. */
 export async function writeLong(socket: Socket, { head, parts, sent }: LongWire): Promise<void> {
+  if (Buffer.isBuffer(parts)) await writeAtOnce(socket, head, [parts])
   // A plain socket keeps a reference to the bytes that a slow reader has not taken. TLS keeps a copy.
-  const body =
-    Buffer.isBuffer(parts) || socket instanceof TLSSocket ? parts : (parts.whole ?? parts)
-  if (Buffer.isBuffer(body)) await writeAtOnce(socket, head, body)
-  else await writeInChunks(socket, head, body)
+  else if (!parts.buffers || socket instanceof TLSSocket) await writeInChunks(socket, head, parts)
+  else await writeAtOnce(socket, head, parts.buffers)
   if (socket.writable) sent?.()
 }
 
-async function writeAtOnce(socket: Socket, head: string, body: Buffer): Promise<void> {
+async function writeAtOnce(socket: Socket, head: string, body: readonly Buffer[]): Promise<void> {
   joinBatch(socket)
   socket.write(head, 'latin1')
-  const isTaken = socket.write(body)
-  if (!isTaken && socket.writable) await drained(socket)
+  for (const bytes of body) socket.write(bytes)
+  if (socket.writableNeedDrain) await drained(socket)
 }
 
 async function writeInChunks(socket: Socket, head: string, body: LongBody): Promise<void> {

@@ -65,18 +65,19 @@ test('clients that get the same further header share one answer', async () => {
   expect([second.isShared, second.body === plain.body]).toEqual([true, true])
 })
 
-test('a long text that the cache keeps also exists in one buffer, which counts as held', async () => {
-  const keptBodyOf = (texts: readonly string[]) => {
-    const slot = { clock: new FakeClock(), resized() {} }
-    return new SharedBody(slot, { status: 200, headers: {} }, texts.flatMap(piecesOf))
+test('a text of up to 2 MiB has few buffers, for which only short pieces of a kept body are joined', async () => {
+  const formOf = async (texts: readonly string[], isKept = true) => {
+    const slot = { clock: new FakeClock(), ...(isKept && { resized() {} }) }
+    const body = new SharedBody(slot, { status: 200, headers: {} }, texts.flatMap(piecesOf))
+    const beforeBytes = body.heldBytes
+    const { buffers } = (await body.answer(false)).parts ?? {}
+    if (buffers) expect(String(Buffer.concat(buffers)) === texts.join('')).toBe(true)
+    return { count: buffers?.length, addedBytes: body.heldBytes - beforeBytes }
   }
-  const body = keptBodyOf(LONG)
-  const beforeBytes = body.heldBytes
-  const { parts } = await body.answer(false)
-  expect(String(parts?.whole) === LONG.join('')).toBe(true)
-  expect(body.heldBytes - beforeBytes).toBe(parts?.length)
-
-  for (const other of [bodyOf(LONG), keptBodyOf(['a'.repeat(2 * 1_024 * 1_024 + 1)])]) {
-    expect((await other.answer(false)).parts?.whole).toBeUndefined()
-  }
+  const short = Array.from({ length: 300 }, (_, at) => String(at).padEnd(1_000))
+  const limitBytes = 2 * 1_024 * 1_024
+  expect(await formOf(short)).toEqual({ count: 1, addedBytes: 300_000 })
+  expect(await formOf(short, false)).toEqual({ count: undefined, addedBytes: 0 })
+  expect(await formOf(['a'.repeat(limitBytes)])).toEqual({ count: 16, addedBytes: 0 })
+  expect(await formOf(['a'.repeat(limitBytes), 'b'])).toEqual({ count: undefined, addedBytes: 0 })
 })

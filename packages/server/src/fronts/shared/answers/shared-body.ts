@@ -15,8 +15,8 @@ import { gzipOf, joinBuffers, lengthOf, type Piece } from './pieces.ts'
 export const PLAIN_MAX_BYTES = 16 * 1_024 * 1_024
 /** A longer answer has `parts`. */
 const JOINED_MAX_BYTES = 256 * 1_024
-/** Up to this length, the `parts` also exist in one buffer. Writing it takes about a millisecond. */
-const WHOLE_MAX_BYTES = 2 * 1_024 * 1_024
+/** Up to this length, the `parts` can be written at once, which takes about a millisecond. */
+const ONE_WRITE_MAX_BYTES = 2 * 1_024 * 1_024
 /** Shorter pieces are written together, since each write is a call of the system. */
 const CHUNK_MIN_BYTES = 16_384
 /** Compressing this many bytes counts as one step of a slice. */
@@ -101,11 +101,15 @@ export class SharedBody {
       return { status, headers, body, isShared: true }
     }
     const parts = this.#partsOf(buffers, (bytes) => bytes)
+    const fitsOneWrite = length <= ONE_WRITE_MAX_BYTES
+    const hasShortPieces = length < buffers.length * CHUNK_MIN_BYTES
     // A body that the cache does not keep has a single reader, for which joining would not pay.
-    const isJoined = length <= WHOLE_MAX_BYTES && this.#slot.resized !== undefined
+    const isJoined = fitsOneWrite && hasShortPieces && this.#slot.resized !== undefined
     this.#grow(isJoined ? length : 0)
-    if (!isJoined) return { status, headers, parts, isShared: true }
-    return { status, headers, parts: { ...parts, whole: joinBuffers(buffers) }, isShared: true }
+    if (!isJoined && (hasShortPieces || !fitsOneWrite))
+      return { status, headers, parts, isShared: true }
+    const few = isJoined ? [joinBuffers(buffers)] : buffers
+    return { status, headers, parts: { ...parts, buffers: few }, isShared: true }
   }
 
   /** Counts the pieces again, and further bytes that were joined from them. */
