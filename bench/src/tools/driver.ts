@@ -5,8 +5,13 @@
  * @module
  */
 
-import { fileURLToPath } from 'node:url'
+import { createRequire } from 'node:module'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { Child, type Core } from '@rollcall/runtime/testing'
+
+const TSX = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href
+/** A test that starts a driver runs TypeScript in another way, so its options would not do. */
+const AS_TYPESCRIPT = ['--import', TSX, '--conditions=rollcall-source']
 
 export class Driver implements AsyncDisposable {
   readonly child: Child
@@ -17,8 +22,7 @@ export class Driver implements AsyncDisposable {
   /** Starts `drivers/<script>.ts`. */
   constructor(script: string, core: Core, input: object) {
     const file = fileURLToPath(new URL(`../drivers/${script}.ts`, import.meta.url))
-    // Use the same Node options, so that the driver can also run TypeScript.
-    const args = [...process.execArgv, file, JSON.stringify(input)]
+    const args = [...AS_TYPESCRIPT, file, JSON.stringify(input)]
     this.child = new Child({ args, core, hasInput: true })
     this.#script = script
   }
