@@ -61,7 +61,7 @@ function startSmall() {
 
 /**
  * After an outage, all clients reach a node whose code has never run. Compiling each function at its
- * first call serves them with about a tenth less CPU time than interpreting it first.
+ * first call serves them with less CPU time than interpreting it first.
  */
 function skipInterpreter() {
   LISTENING.subscribe(() => setFlagsFromString('--always-sparkplug'))

@@ -27,7 +27,7 @@ export interface Neighbours {
   lostAtMs(home: Origin, nowMs: number): number
   /** True when this node has heard of `node`, and so leaves the lapse of its instances to it. */
   isKnown(node: string): boolean
-  /** True while peers send more records than this node has merged so far. */
+  /** True while peers send full messages, so that further changes probably wait behind them. */
   readonly isCatchingUp: boolean
   readonly isolation: Reach
   readonly zones?: OtherZones

@@ -186,7 +186,7 @@ function readContent(part: unknown, source: RecordSource, life: Life | null): Co
   })
 }
 
-/** Names each fact, in the order of `FACTS`, since a loop over the names is several times slower. */
+/** Names each fact, in the order of `FACTS`, since a start calls it for every instance. */
 function factsIn(fields: readonly unknown[], { registrant = '' }: RecordSource): Facts {
   const hasLater = fields.length > PATCHED_FIELDS
   const facts: Record<FactName, unknown> = {

@@ -195,7 +195,7 @@ export class Syncs {
     else this.#port.progressed()
   }
 
-  /** The buckets of entries with a lost home. A large group is in nearly all, so its entries are not visited. */
+  /** The buckets of entries with a lost home. For a large group it returns all buckets, since hashing its entries would stall the node. */
   *#orphaned(buckets: number): Iterable<number> {
     for (const group of this.#port.core.homes.groups()) {
       if (group.standing !== 'lost') continue

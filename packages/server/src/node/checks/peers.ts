@@ -18,7 +18,7 @@ export interface PeerFacts {
   readonly peers: readonly string[]
   /** The ids of nodes that seem stopped or lost, but run with a mistake that another risk names. */
   readonly running?: readonly string[]
-  /** Whether the members of the catalog have no leader, so that none of them can be removed. */
+  /** Whether the catalog has no majority, so that no member can be removed. */
   readonly lacksMajority?: boolean
 }
 

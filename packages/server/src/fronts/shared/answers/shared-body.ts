@@ -15,7 +15,7 @@ import { gzipOf, joinBuffers, lengthOf, type Piece } from './pieces.ts'
 export const PLAIN_MAX_BYTES = 16 * 1_024 * 1_024
 /** A longer answer has `parts`. */
 const JOINED_MAX_BYTES = 256 * 1_024
-/** Up to this length, the `parts` can be written at once, which takes about a millisecond. */
+/** Up to this length, the `parts` may be written at once. A longer write would delay other requests. */
 const ONE_WRITE_MAX_BYTES = 2 * 1_024 * 1_024
 /** Shorter pieces are written together, since each write is a call of the system. */
 const CHUNK_MIN_BYTES = 16_384
