@@ -31,14 +31,22 @@ const RETRY_AFTER_MS = 250
 
 export interface ClusterMemoryOptions extends ClockAndLog {
   readonly cluster: RecordFile<ClusterRecord>
-  readonly neighbours: OtherNodes
+  readonly neighbours: Pick<OtherNodes, 'others'>
   /** The prefix of the catalog. */
   readonly prefix: string
-  readonly any: AnyMember
+  readonly any: Pick<AnyMember, 'ask'>
   /** Whether the node has a catalog from the time when it ran alone, which the file would hide. */
   readonly hasOwnCatalog: () => boolean
   /** Called whenever a majority has answered. */
   readonly onReached: () => void
+}
+
+/** What a majority has answered. */
+interface Reading {
+  readonly identity: ClusterIdentity
+  readonly members: readonly EtcdMember[]
+  /** The token that the file had when the read began. */
+  readonly token: string | undefined
 }
 
 export class ClusterMemory implements Actor {
@@ -74,19 +82,26 @@ export class ClusterMemory implements Actor {
     while (await clock.sleep(this.#hasMajority ? READ_EVERY_MS : RETRY_AFTER_MS, signal))
   }
 
-  /** Reads the cluster from any member, and returns whether it has a majority. */
+  /**
+   * Reads the cluster from any member, and returns whether it has a majority. Rejects if the file
+   * cannot be written; `hasMajority` is up to date even then.
+   */
   async refresh(): Promise<boolean> {
     const { any, hasOwnCatalog, onReached } = this.#options
-    this.#hasMajority = !hasOwnCatalog() && (await this.#read(any))
-    if (this.#hasMajority) onReached()
-    return this.#hasMajority
+    const reading = hasOwnCatalog() ? undefined : await this.#read(any)
+    this.#hasMajority = reading !== undefined
+    if (!reading) return false
+    await this.#save(reading)
+    onReached()
+    return true
   }
 
   /** Like `refresh`, from the own member before other nodes can use it. Rejects if it does not answer. */
   async refreshAt(url: string): Promise<void> {
     using member = new AnyMember([url], this.#options.clock)
-    if (await this.#read(member)) return
-    throw new RegistryError('unavailable', 'The etcd of this node does not answer.')
+    const reading = await this.#read(member)
+    if (!reading) throw new RegistryError('unavailable', 'The etcd of this node does not answer.')
+    await this.#save(reading)
   }
 
   /** Makes the cluster of another node that of this one. */
@@ -100,20 +115,22 @@ export class ClusterMemory implements Actor {
     })
   }
 
-  /** Gives a new cluster its identity. Returns false without a majority. */
-  async #read(from: AnyMember): Promise<boolean> {
+  /** Gives a new cluster its identity. Returns undefined without a majority. */
+  async #read(from: Pick<AnyMember, 'ask'>): Promise<Reading | undefined> {
     const { cluster, prefix, clock } = this.#options
     const token = cluster.value?.token
     const fresh = { token: randomUUID(), foundedAtMs: clock.wallMs() }
     const state = await unlessFailed(readCluster(from.ask, prefix, fresh))
-    if (!state) return false
-    await cluster.update((before) => {
+    return state && { ...state, token }
+  }
+
+  async #save({ identity, members, token }: Reading): Promise<void> {
+    await this.#options.cluster.update((before) => {
       // The node has changed to another cluster meanwhile.
       if (before && before.token !== token) return before
       // The other nodes read the identity in etcd, so it is valid even if the file has another.
-      return { ...before, ...state.identity, ...this.#placesOf(state.members, before) }
+      return { ...before, ...identity, ...this.#placesOf(members, before) }
     })
-    return true
   }
 
   /** A stopped node leaves the instance plane. The address of one with a member is kept nevertheless. */
