@@ -11,6 +11,8 @@ import { call, callJson, REPEATED } from './http.ts'
 import { startServer, type Server } from './spawn-server.ts'
 import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'
 
+const LOG_LINES_SHOWN = 10
+
 interface Place {
   http: string
   raft: string
@@ -82,12 +84,14 @@ export class MemberNodes implements AsyncDisposable {
     return this.#place(id).raft
   }
 
-  /** Writes a key as soon as the node accepts it. */
+  /** Writes a key as soon as the node accepts it. A timeout shows the last answer and the log. */
   async putSoon(id: string, key: string, body = key): Promise<void> {
-    await until(
-      `${id} accepts a write`,
-      async () => (await this.put(id, key, body)) === 200 || undefined,
-    )
+    await until(`${id} accepts a write`, async () => {
+      const { url, stderr } = this.server(id)
+      const { status, text } = await call(`${url}${API_BASE}/kv/${key}`, { method: 'PUT', body })
+      if (status === 200) return true
+      throw new Error([`${status} ${text}`, ...stderr.slice(-LOG_LINES_SHOWN)].join('\n'))
+    })
   }
 
   /** Waits until a node answers a read of the key with this value. */

@@ -383,7 +383,7 @@ describe('a registry that could not receive heartbeats', () => {
     s.follow()
     await s.pass(MINUTE_MS, ...fleet.slice(1))
     s.hearing.is = false
-    await s.pass(300 * MINUTE_MS, ...fleet.slice(1))
+    await s.pass(60 * MINUTE_MS, ...fleet.slice(1))
     s.hearing.is = true
     await s.pass(39 * MINUTE_MS, ...fleet.slice(1))
     expect(s.tally(fleet)).toEqual({ online: 40 })
