@@ -49,7 +49,7 @@ const RUN = process.env['TEST_RUN']
 const OMITTED = [
   '**/node_modules/**',
   ...(RUN === 'short' || RUN === 'long' ? omittedFrom(RUN) : []),
-  // `npm run release` runs these files as steps of their own.
+  // `npm run release` runs some files as steps of their own, and `.ci/run` omits the slowest.
   ...(process.env['TEST_OMITTED']?.split(',') ?? []),
 ]
 

@@ -17,8 +17,7 @@ import { setUp } from './setup.mjs'
 import { formatSummary, sumUp, tallyCheck } from './tally.mjs'
 import { selectThemes, themesOf } from './themes.mjs'
 
-// Stops a hanging theme, so that the summary is printed. The long run on two cores takes less than
-// half of this; the rest is for slow machines.
+// Stops a hanging theme, so that the summary is printed before CI ends the run.
 const BUDGET_MS = 70 * 60_000
 const RUN = process.argv[2] === '--long' ? 'long' : 'short'
 

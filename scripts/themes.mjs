@@ -132,7 +132,8 @@ export const THEMES = [
   // These tests mostly wait, while the other two mostly compute.
   { ...tests('etcd', 'etcd', workers(2)), stage: 'unit', needs: ['etcd'] },
   ...NODES.map(onNode),
-  { ...tests('process', 'process', workers(2)), needs: ['etcd', 'chromium'] },
+  // Idle nodes use CPU time too. On a slow machine, those of more workers would use most of it.
+  { ...tests('process', 'process', workers(1.5)), needs: ['etcd', 'chromium'] },
   tests('alone', 'process'),
 ]
 
