@@ -50,6 +50,7 @@ export interface HttpServerOptions extends Omit<TlsConnectionsOptions, 'catchUp'
   readonly requestBodies: Pick<RequestBodies, 'count'>
   readonly order: Pick<ServiceOrder, 'accepted' | 'hasTime' | 'queue' | 'lastTurnMs'>
   readonly isUrgent: FastConnectionOptions['isUrgent']
+  readonly unread: FastConnectionOptions['unread']
   /**
    * Closes a connection without traffic for this time, since its client no longer reads. Must exceed
    * the longest wait of an answer.

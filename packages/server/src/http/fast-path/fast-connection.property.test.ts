@@ -174,6 +174,7 @@ test(
     const limits = {
       room,
       requestBodies: { count() {} },
+      unread: { hold: () => () => {} },
       order,
       stuckAfterMs: 0,
       sinceStallMs: () => Infinity,

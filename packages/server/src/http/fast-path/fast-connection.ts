@@ -12,7 +12,7 @@ import { setImmediate } from 'node:timers'
 import type { Clock, Later } from '@rollcall/runtime'
 import type { CatchUp } from '../order/catch-up.ts'
 import { isLikeOthers, isWorkingLong, mayWorkLong } from '../long-requests.ts'
-import { writeLong, type LongWire } from './long-wire.ts'
+import { writeLong, writeUncounted, type LongWire, type SlowReading } from './long-wire.ts'
 import { isParserFull, takeHooks, type ParserHooks } from './parser-hooks.ts'
 import { parsePlainHead, type PlainHead } from './plain-head.ts'
 import { failNext, latestAnswer } from '../order/request-order.ts'
@@ -30,7 +30,7 @@ export type Respond = (
   connection: Pick<FastConnection, 'waitsWith'>,
 ) => Later<Wire> | undefined
 
-export interface FastConnectionOptions {
+export interface FastConnectionOptions extends Pick<SlowReading, 'unread'> {
   /** Returns undefined for a request that the parser must get. */
   readonly accept: (head: PlainHead, socket: Socket) => Respond | undefined
   /** Gives the socket to the HTTP server, which adds a listener for its data. */
@@ -196,6 +196,8 @@ export class FastConnection {
   #take(chunk: Buffer, waited: Waited = 'nothing'): void {
     const socket = this.#socket
     for (let bytes = chunk; socket.writable && !this.#isReleased;) {
+      // The next request must wait if the client does not take the previous answer.
+      if (socket.writableNeedDrain && !this.#isBusy) writeBatch()
       if (socket.isPaused() || isParserFull(socket)) {
         socket.pause().unshift(bytes)
         return
@@ -338,8 +340,16 @@ export class FastConnection {
 
   #sendLong(wire: LongWire, keepsAlive: boolean): void {
     const socket = this.#socket
+    if (wire.release) return this.#awaitTaken(writeLong(socket, wire), keepsAlive)
+    const onSlow = (taken: Promise<void>): void => this.#awaitTaken(taken, keepsAlive)
+    writeUncounted(socket, wire, { unread: this.#options.unread, onSlow })
+    if (this.#isLast || !keepsAlive) socket.destroySoon()
+  }
+
+  #awaitTaken(taken: Promise<void>, keepsAlive: boolean): void {
+    const socket = this.#socket
     this.#isBusy = true
-    writeLong(socket, wire).then(
+    taken.then(
       () => this.#settle(this.#isLast || !keepsAlive ? () => socket.destroySoon() : undefined),
       (error: unknown) => socket.destroy(error as Error),
     )

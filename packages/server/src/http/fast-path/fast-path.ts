@@ -16,6 +16,7 @@ import { credentialsOf, hasTokenInForm, type RequestHead } from '../callers/cred
 import { KEEP_ALIVE_MS, type Respond, type Wire } from './fast-connection.ts'
 import { FastRoute, type Compile, type UrlFields } from './fast-route.ts'
 import type { PlainAnswer, PlainRequest } from '../frequent-calls.ts'
+import { fitsOneWrite } from './long-wire.ts'
 import { Memo } from '../memo.ts'
 import { OpenCallers, type OpenCallersOptions } from '../callers/open-callers.ts'
 import type { PlainHead } from './plain-head.ts'
@@ -117,8 +118,8 @@ export class FastPath {
       const operations = operationsOf(caller)
       const request = { method, url, headers, params, query, body: parsed.body, socket, operations }
       let endWait: (() => void) | undefined
-      const finish = (answer: PlainAnswer): Wire => {
-        const wire = this.#counted(this.#encode(answer, head), socket, method)
+      const finish = (answer: PlainAnswer, isSentNow = false): Wire => {
+        const wire = this.#counted(this.#encode(answer, head), request, isSentNow)
         this.#observer(served, answer.status)(endWait ? undefined : clock.monotonicMs() - startMs)
         return wire
       }
@@ -128,7 +129,7 @@ export class FastPath {
         endWait = this.#follow({ credentials, caller }, waiting, socket)
         return waiting
       })
-      if (!(answer instanceof Promise)) return answer && finish(answer)
+      if (!(answer instanceof Promise)) return answer && finish(answer, true)
       return (endWait ? answer.finally(endWait) : answer).then(finish)
     }
   }
@@ -144,18 +145,26 @@ export class FastPath {
     return this.#open.add({ ...asker, onChange, onExpiry: () => waiting.stop() })
   }
 
-  /** Counts a long answer until it is sent. Throws `unavailable` if there is no room for it. */
-  #counted(wire: Wire, socket: Socket, method: string): Wire {
-    const isLong = typeof wire === 'object' && 'parts' in wire && wire.parts.length >= LONG_BYTES
-    if (!isLong || socket.destroyed) return wire
-    const { parts } = wire
-    const release = this.#options.unread.hold({ socket, body: parts, bytes: parts.length }, method)
-    socket.once('close', release)
-    const sent = (): void => {
-      socket.off('close', release)
-      release()
+  /**
+   * Counts a long answer until it is sent. Throws `unavailable` if there is no room for it. While all
+   * readers keep up, `writeUncounted` decides whether an answer must be counted.
+   */
+  #counted(
+    wire: Wire,
+    { socket, method }: Pick<PlainRequest, 'socket' | 'method'>,
+    isSentNow: boolean,
+  ): Wire {
+    if (typeof wire === 'string' || !('parts' in wire) || socket.destroyed) return wire
+    const { unread } = this.#options
+    if (isSentNow && unread.bytes === 0 && fitsOneWrite(wire, socket)) return wire
+    const { head, parts } = wire
+    const forget = unread.hold({ socket, body: parts, bytes: parts.length }, method)
+    socket.once('close', forget)
+    const release = (): void => {
+      socket.off('close', forget)
+      forget()
     }
-    return { ...wire, sent }
+    return { head, parts, release }
   }
 
   #targetOf({ method, url }: PlainHead): MatchedCall | undefined {
@@ -214,9 +223,10 @@ export class FastPath {
     }
     if (status === 204 || status === 304) return head + lastLines
     head += `content-length: ${parts?.length ?? Buffer.byteLength(body ?? '')}\r\n${lastLines}`
-    if (parts) return { head, parts }
+    if (parts) return { head: Buffer.from(head, 'latin1'), parts }
     if (body !== undefined && body.length >= LONG_BYTES) {
-      return { head, parts: typeof body === 'string' ? Buffer.from(body) : body }
+      const bytes = typeof body === 'string' ? Buffer.from(body) : body
+      return { head: Buffer.from(head, 'latin1'), parts: bytes }
     }
     if (typeof body !== 'object') return head + (body ?? '')
     const wire = Buffer.allocUnsafe(head.length + body.length)

@@ -1,40 +1,68 @@
 /**
- * Writes an answer in parts on the fast path.
+ * Writes a long answer on the fast path.
  *
  * @module
  */
 
 import type { Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
+import type { UnreadAnswers } from '../connections/unread-answers.ts'
 import type { LongBody } from '../frequent-calls.ts'
 import { joinBatch } from './write-batch.ts'
 
 export interface LongWire {
-  readonly head: string
+  readonly head: Buffer
   readonly parts: LongBody | Buffer
-  /** Called when the socket has taken the whole answer. */
-  readonly sent?: () => void
+  /** Ends the count of the answer as unread. Absent if it is not counted yet. */
+  readonly release?: () => void
+}
+
+/** Whether the answer can be given to the socket with one write. */
+export function fitsOneWrite({ parts }: LongWire, socket: Socket): boolean {
+  // A plain socket keeps a reference to the bytes that a slow reader has not taken. TLS keeps a copy.
+  return Buffer.isBuffer(parts) || (parts.buffers !== undefined && !(socket instanceof TLSSocket))
 }
 
 /** Resolves when the socket has taken the whole answer, or has closed. */
-export async function writeLong(socket: Socket, { head, parts, sent }: LongWire): Promise<void> {
-  if (Buffer.isBuffer(parts)) await writeAtOnce(socket, head, [parts])
-  // A plain socket keeps a reference to the bytes that a slow reader has not taken. TLS keeps a copy.
-  else if (!parts.buffers || socket instanceof TLSSocket) await writeInChunks(socket, head, parts)
-  else await writeAtOnce(socket, head, parts.buffers)
-  if (socket.writable) sent?.()
+export async function writeLong(socket: Socket, wire: LongWire): Promise<void> {
+  try {
+    if (fitsOneWrite(wire, socket)) {
+      joinBatch(socket)
+      writeAtOnce(socket, wire)
+      if (socket.writableNeedDrain) await drained(socket)
+    } else await writeInChunks(socket, wire)
+  } finally {
+    wire.release?.()
+  }
 }
 
-async function writeAtOnce(socket: Socket, head: string, body: readonly Buffer[]): Promise<void> {
-  joinBatch(socket)
-  socket.write(head, 'latin1')
-  for (const bytes of body) socket.write(bytes)
-  if (socket.writableNeedDrain) await drained(socket)
+export interface SlowReading {
+  readonly unread: Pick<UnreadAnswers, 'hold'>
+  /** Gets a promise that resolves when the socket has taken the rest, or has closed. */
+  readonly onSlow: (taken: Promise<void>) => void
 }
 
-async function writeInChunks(socket: Socket, head: string, body: LongBody): Promise<void> {
-  socket.write(head, 'latin1')
-  for await (const chunk of body.chunks()) {
+/**
+ * Writes an answer that fits one write and is not counted yet. The system usually takes all of it, so
+ * it is counted only if a part remains. Counting each answer would take a tenth of its CPU time.
+ */
+export function writeUncounted(socket: Socket, wire: LongWire, reading: SlowReading): void {
+  joinBatch(socket, () => {
+    if (socket.writableLength === 0 || socket.destroyed) return
+    const release = reading.unread.hold({ socket, body: wire.parts, bytes: wire.parts.length })
+    reading.onSlow(drained(socket).finally(release))
+  })
+  writeAtOnce(socket, wire)
+}
+
+function writeAtOnce(socket: Socket, { head, parts }: LongWire): void {
+  socket.write(head)
+  for (const bytes of Buffer.isBuffer(parts) ? [parts] : (parts.buffers ?? [])) socket.write(bytes)
+}
+
+async function writeInChunks(socket: Socket, { head, parts }: LongWire): Promise<void> {
+  socket.write(head)
+  for await (const chunk of Buffer.isBuffer(parts) ? [parts] : parts.chunks()) {
     if (!socket.writable) return
     if (!socket.write(chunk)) await drained(socket)
   }
