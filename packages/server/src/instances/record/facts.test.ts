@@ -1,7 +1,7 @@
 import { LIMITS } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
-import { completeFacts, type FactsRequest } from './facts.ts'
+import { areFacts, completeFacts, FACT_NAMES, type FactsRequest } from './facts.ts'
 
 const many = (count: number) => Array.from({ length: count }, (_, at) => `x${at}`)
 const pairs = (count: number) => Object.fromEntries(many(count).map((key) => [key, '']))
@@ -88,4 +88,11 @@ test('rejects new instances beyond the limit, but accepts known ones', () => {
   it.plane.cancel(it.ref({ id: 'i0' }))
   it.register({ id: 'c' })
   expect(() => it.register({ id: 'i0' })).toThrow(full)
+})
+
+test.each(FACT_NAMES)('the check of stored facts covers %s', (name) => {
+  const valid = facts({})()
+
+  expect(areFacts(valid)).toBe(true)
+  expect(areFacts({ ...valid, [name]: Symbol('no fact') })).toBe(false)
 })
