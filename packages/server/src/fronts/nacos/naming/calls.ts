@@ -24,7 +24,9 @@ export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcP
   const lists = new NacosLists({ answers, clock })
   const subscriptions = new Subscriptions({ lists, clock, waiters })
   const [queryAnswer, subscribeAnswer] = [encoderOf(QUERY_ANSWER), encoderOf(SUBSCRIBE_ANSWER)]
-  const listAnswers = new WeakMap<ServiceNamePage, Message>()
+  const listAnswer = encodedOnce(({ count, names }: ServiceNamePage) =>
+    encodeAnswer(LIST_ANSWER, { count, serviceNames: names }),
+  )
 
   function query(request: GrpcRequest): Later<Message> {
     const { body, operations } = request
@@ -50,11 +52,7 @@ export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcP
   /** Gateways remove the routes of services that are missing from the list. */
   function listServices({ body, operations }: GrpcRequest): Later<Message> {
     checkStarted(operations.instances)
-    return andThen(serviceNames(operations, answers, body), (page) =>
-      getOrAdd(listAnswers, page, () =>
-        encodeAnswer(LIST_ANSWER, { count: page.count, serviceNames: page.names }),
-      ),
-    )
+    return andThen(serviceNames(operations, answers, body), listAnswer)
   }
 
   return {
@@ -79,7 +77,13 @@ function queryOf(
 }
 
 function encoderOf(type: string): (list: NacosList) => Message {
-  const known = new WeakMap<NacosList, Message>()
-  return (list) =>
-    getOrAdd(known, list, () => encodeAnswer(type, ['"serviceInfo":', list.content, list.end]))
+  return encodedOnce((list) => encodeAnswer(type, ['"serviceInfo":', list.content, list.end]))
+}
+
+/** Returns a function that gives all callers the same message for the same content. */
+function encodedOnce<Content extends object>(
+  encode: (content: Content) => Message,
+): (content: Content) => Message {
+  const known = new WeakMap<Content, Message>()
+  return (content) => getOrAdd(known, content, () => encode(content))
 }

@@ -11,7 +11,7 @@ import {
   type RegistrationItem,
   type RegistrationResult,
 } from '@rollcall/protocol'
-import { Slices } from '@rollcall/runtime'
+import { inSlices } from '@rollcall/runtime'
 import { problemOf } from '../../../http/problem.ts'
 import { logRefusal } from '../../../http/callers/refusal-log.ts'
 import {
@@ -43,20 +43,18 @@ export const registrationRoutes: Routes = async (app, { clock, log }) => {
     }
     const results: RegistrationResult[] = []
     const defining: Promise<unknown>[] = []
-    const slices = new Slices(clock)
-    for (const [at, item] of items.entries()) {
-      if (slices.isOver()) await slices.pause()
+    await inSlices(clock, items.entries(), ([at, item]) => {
       if (isDefinition(item)) {
         const defined = define(request, item).catch(refusal)
         defining.push(defined.then((result) => (results[at] = result)))
-        continue
+        return
       }
       try {
         results[at] = register(request, item)
       } catch (error) {
         results[at] = refusal(error)
       }
-    }
+    })
     await Promise.all(defining)
     const refused = results.filter(({ problem }) => problem).length
     if (refused > 0) await operations.ownLimits.delayRefusal()

@@ -101,15 +101,18 @@ export class SharedBody {
       return { status, headers, body, isShared: true }
     }
     const parts = this.#partsOf(buffers, (bytes) => bytes)
-    const fitsOneWrite = length <= ONE_WRITE_MAX_BYTES
-    const hasShortPieces = length < buffers.length * CHUNK_MIN_BYTES
+    const few = this.#forOneWrite(buffers, length)
+    const isCopy = few !== undefined && few !== buffers
+    this.#grow(isCopy ? length : 0)
+    return { status, headers, parts: few ? { ...parts, buffers: few } : parts, isShared: true }
+  }
+
+  /** Returns the body in a few long buffers, or undefined if it must be written in chunks. */
+  #forOneWrite(buffers: readonly Buffer[], length: number): readonly Buffer[] | undefined {
+    if (length > ONE_WRITE_MAX_BYTES) return undefined
+    if (length >= buffers.length * CHUNK_MIN_BYTES) return buffers
     // A body that the cache does not keep has a single reader, for which joining would not pay.
-    const isJoined = fitsOneWrite && hasShortPieces && this.#slot.resized !== undefined
-    this.#grow(isJoined ? length : 0)
-    if (!isJoined && (hasShortPieces || !fitsOneWrite))
-      return { status, headers, parts, isShared: true }
-    const few = isJoined ? [joinBuffers(buffers)] : buffers
-    return { status, headers, parts: { ...parts, buffers: few }, isShared: true }
+    return this.#slot.resized ? [joinBuffers(buffers)] : undefined
   }
 
   /** Counts the pieces again, and further bytes that were joined from them. */
