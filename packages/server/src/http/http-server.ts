@@ -20,11 +20,8 @@ import { CONNECTION_BYTES, type ConnectionRoom } from './connections/connection-
 import type { Use } from './connections/idle-connections.ts'
 import { plainOf } from './connections/plain-socket.ts'
 import type { RequestBodies } from './connections/request-bodies.ts'
-import {
-  FastConnection,
-  KEEP_ALIVE_MS,
-  type FastConnectionOptions,
-} from './fast-path/fast-connection.ts'
+import type { FastConnectionOptions } from './fast-path/connection-options.ts'
+import { FastConnection, KEEP_ALIVE_MS } from './fast-path/fast-connection.ts'
 import { isUploadingLong, isWorkingLong } from './long-requests.ts'
 import { detachParser, findOtherInternals } from './fast-path/parser-hooks.ts'
 import { PROBLEM_TYPE, problemOf, refusal } from './problem.ts'

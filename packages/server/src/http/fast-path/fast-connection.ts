@@ -9,42 +9,16 @@
 
 import type { Socket } from 'node:net'
 import { setImmediate } from 'node:timers'
-import type { Clock, Later } from '@rollcall/runtime'
-import type { CatchUp } from '../order/catch-up.ts'
+import type { FastConnectionOptions, Respond, Wire } from './connection-options.ts'
 import { isLikeOthers, isWorkingLong, mayWorkLong } from '../long-requests.ts'
-import { writeLong, writeUncounted, type LongWire, type SlowReading } from './long-wire.ts'
+import { writeLong, writeUncounted, type LongWire } from './long-wire.ts'
 import { isParserFull, takeHooks, type ParserHooks } from './parser-hooks.ts'
 import { parsePlainHead, type PlainHead } from './plain-head.ts'
 import { failNext, latestAnswer } from '../order/request-order.ts'
-import type { ServiceOrder } from '../order/service-order.ts'
 import type { Use } from '../connections/idle-connections.ts'
 import { startsTls } from '../connections/tls-connections.ts'
 import type { FastWaiting } from '../waiting.ts'
 import { joinBatch, writeBatch } from './write-batch.ts'
-
-/** A complete answer. */
-export type Wire = Buffer | string | LongWire
-/** Runs the handler, and may throw or reject. Returns undefined if it has done nothing. */
-export type Respond = (
-  body: Buffer | undefined,
-  connection: Pick<FastConnection, 'waitsWith'>,
-) => Later<Wire> | undefined
-
-export interface FastConnectionOptions extends Pick<SlowReading, 'unread'> {
-  /** Returns undefined for a request that the parser must get. */
-  readonly accept: (head: PlainHead, socket: Socket) => Respond | undefined
-  /** Gives the socket to the HTTP server, which adds a listener for its data. */
-  readonly attachParser: (socket: Socket) => void
-  /** Whether the parser gets each connection for good, at its first bytes. */
-  readonly isParserAlone: boolean
-  /** Takes over a paused connection that starts with TLS. Omitted inside of TLS. */
-  readonly acceptTls?: (socket: Socket) => void
-  readonly catchUp: CatchUp
-  readonly order: Pick<ServiceOrder, 'hasTime' | 'queue' | 'lastTurnMs'>
-  /** Whether these bytes begin with an urgent request. */
-  readonly isUrgent: (bytes: Buffer) => boolean
-  readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
-}
 
 /** How long a connection may be idle between requests. */
 export const KEEP_ALIVE_MS = 75_000

@@ -1,0 +1,37 @@
+/**
+ * What a connection of the fast path needs from the server, and the form of its answers.
+ *
+ * @module
+ */
+
+import type { Socket } from 'node:net'
+import type { Clock, Later } from '@rollcall/runtime'
+import type { CatchUp } from '../order/catch-up.ts'
+import type { ServiceOrder } from '../order/service-order.ts'
+import type { FastWaiting } from '../waiting.ts'
+import type { LongWire, SlowReading } from './long-wire.ts'
+import type { PlainHead } from './plain-head.ts'
+
+/** A complete answer. */
+export type Wire = Buffer | string | LongWire
+/** Runs the handler, and may throw or reject. Returns undefined if it has done nothing. */
+export type Respond = (
+  body: Buffer | undefined,
+  connection: { waitsWith(waiting: FastWaiting): void },
+) => Later<Wire> | undefined
+
+export interface FastConnectionOptions extends Pick<SlowReading, 'unread'> {
+  /** Returns undefined for a request that the parser must get. */
+  readonly accept: (head: PlainHead, socket: Socket) => Respond | undefined
+  /** Gives the socket to the HTTP server, which adds a listener for its data. */
+  readonly attachParser: (socket: Socket) => void
+  /** Whether the parser gets each connection for good, at its first bytes. */
+  readonly isParserAlone: boolean
+  /** Takes over a paused connection that starts with TLS. Omitted inside of TLS. */
+  readonly acceptTls?: (socket: Socket) => void
+  readonly catchUp: CatchUp
+  readonly order: Pick<ServiceOrder, 'hasTime' | 'queue' | 'lastTurnMs'>
+  /** Whether these bytes begin with an urgent request. */
+  readonly isUrgent: (bytes: Buffer) => boolean
+  readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
+}
