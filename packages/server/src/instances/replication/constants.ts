@@ -22,6 +22,9 @@ export const ACK_FRESH_MS = 3_000
 /** A request of a sync is repeated after this time without an answer, or later if the peer is slow. */
 export const SYNC_RETRY_MS = 400
 
+/** The longest wait for a page before its request is repeated. */
+export const SYNC_RETRY_MAX_MS = 4_000
+
 /** A sync fails after this time without an answer. */
 export const SYNC_DEAD_MS = 5_000
 
@@ -72,6 +75,12 @@ export const PAGE_RECORDS_MAX = 1_000
 
 /** Maximum number of buckets in the request for one page. The answer lists those that did not fit. */
 export const PAGE_BUCKETS_MAX = 1_024
+
+/**
+ * A request asks for this many times as many buckets as fitted into the previous page. Pages should be
+ * full, since the time until a request is repeated assumes answers of a similar size.
+ */
+export const PAGE_GROWTH = 2
 
 /** Minimum number of buckets in a sync, since the peer may have far more records. */
 export const SYNC_BUCKETS_MIN = 1_024

@@ -30,6 +30,8 @@ export class PeerLink {
   needsSync = false
   /** Plane time before which no new sync starts, after a failed one. */
   syncAgainAtMs = 0
+  /** True if the peer answered the last sync with the message that it is booting. */
+  isBooting = false
   /** The number of consecutive comparisons in which the digests differed although no change was queued. */
   mismatches = 0
   digestEqual: boolean | undefined

@@ -327,6 +327,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   #synced({ node, outcome, startedAtMs, whole, direct, memory }: EndedSync): void {
     const link = this.routes.links.get(node)
     this.#options.metrics.peerSyncs[outcome].inc()
+    if (link) link.isBooting = outcome === 'unready'
     if (outcome === 'failed' || outcome === 'unready') {
       if (outcome === 'failed') this.#boot?.failed(node)
       else this.#boot?.unready(node, this.core.time.lastMs)

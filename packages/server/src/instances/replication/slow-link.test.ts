@@ -23,9 +23,9 @@ test('a new node copies and follows a deployment over 20 Mbit/s', () => {
 })
 
 /** A first node whose table takes more than a minute and a half to reach a second one. */
-function setUpLongSync() {
+function setUpLongSync(bytesPerMs = 450) {
   const nodes = testNodes()
-  nodes.throttle('n1', 'n2', 450)
+  nodes.throttle('n1', 'n2', bytesPerMs)
   const first = nodes.start('n1', [])
   const metadata = { note: 'x'.repeat(40_000) }
   const facts = { addresses: ['http://10.0.0.1:80'], ttlMs: 3_600_000, metadata }
@@ -34,16 +34,19 @@ function setUpLongSync() {
   return { ...nodes, first, second: nodes.start('n2', ['n1']) }
 }
 
-test('a new node is not ready before it has all instances, however long its sync takes', () => {
-  const { second, run, queue, sent } = setUpLongSync()
-  while (second.boots.length === 0 && queue.nowMs < 600_000) run(1_000)
-  expect(queue.nowMs).toBeGreaterThan(100_000)
-  expect([second.boots, second.ids().length]).toEqual([['peers'], 1_200])
-  const copies = sent.flatMap(({ from, message }) =>
-    from === 'n1' && message.kind === 'buckets-answer' ? message.records : [],
-  )
-  expect(copies.length).toBeLessThan(1.2 * 1_200)
-})
+test.for([400, 450, 500])(
+  'a new node is not ready before it has all instances, however long its sync takes: %i kB/s',
+  (rate) => {
+    const { second, run, queue, sent } = setUpLongSync(rate)
+    while (second.boots.length === 0 && queue.nowMs < 600_000) run(1_000)
+    expect(queue.nowMs).toBeGreaterThan(100_000)
+    expect([second.boots, second.ids().length]).toEqual([['peers'], 1_200])
+    const copies = sent.flatMap(({ from, message }) =>
+      from === 'n1' && message.kind === 'buckets-answer' ? message.records : [],
+    )
+    expect(copies.length).toBeLessThan(1.2 * 1_200)
+  },
+)
 
 test('a node whose only peer fails during a long sync marks its lists as incomplete', () => {
   const { first, second, run } = setUpLongSync()

@@ -84,6 +84,17 @@ test('syncs the changes of an unreachable node with a peer that reaches it', () 
   expect(far.begin()).toEqual(['n3 whole'])
 })
 
+test('waits for a doubted node that is booting, unless only another peer reaches it', () => {
+  const it = setUp()
+  it.n3.direct = new Set(['n2'])
+  it.hear('n2')
+  it.n2.isBooting = true
+  it.n2.syncAgainAtMs = 21_000
+  expect(it.begin()).toEqual([])
+  it.n2.ackedAtMs = 10_000
+  expect(it.begin()).toEqual(['n3 whole'])
+})
+
 test('waits when no peer reaches a doubted node', () => {
   const it = setUp()
   it.hear('n9')

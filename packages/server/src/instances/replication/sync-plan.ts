@@ -65,7 +65,8 @@ function lacksMember({ core, members }: SyncPlanOptions, nowMs: number): boolean
 /** Returns a peer that has all changes of a node: the node itself, or a peer that reaches it directly. */
 function sourceFor(routes: Routes, node: string, nowMs: number): PeerLink | undefined {
   const own = routes.links.get(node)
-  if (own?.isDirect(nowMs) === true && nowMs >= own.syncAgainAtMs) return own
+  // No peer can have synchronized with a node that is still booting.
+  if (own?.isDirect(nowMs) === true && (own.isBooting || nowMs >= own.syncAgainAtMs)) return own
   for (const link of routes.links.values()) {
     if (link.isDirect(nowMs) && link.direct.has(node)) return link
   }

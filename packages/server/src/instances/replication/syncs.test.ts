@@ -118,6 +118,49 @@ test('requests the buckets that did not fit into a page again, first', () => {
   expect(it.last('buckets')).toMatchObject({ page: 2, wanted: [4, 5] })
 })
 
+test('asks for twice as many buckets as fitted into the previous page', () => {
+  const it = setUp()
+  it.syncs.start('n2', true)
+  it.answer({ differing: Array.from({ length: 1_024 }, (_, bucket) => bucket) })
+  const answerFirst = (count: number) => {
+    const { sync, page, wanted } = it.last('buckets')
+    const rest = { records: [], lacking: [], left: wanted.slice(count) }
+    it.syncs.bucketsAnswered('n2', { kind: 'buckets-answer', sync, page, ...rest })
+    return it.last('buckets').wanted
+  }
+
+  expect(answerFirst(3)).toEqual([3, 4, 5, 6, 7, 8])
+  expect(answerFirst(6)).toHaveLength(12)
+  expect(answerFirst(0)).toEqual([9, 10])
+  expect(answerFirst(2)).toEqual([11, 12, 13, 14])
+})
+
+test.for([
+  { tookMs: 1_000, left: [4], retryMs: 2_000 },
+  { tookMs: 3_000, left: [4], retryMs: 4_000 },
+  { tookMs: 1_000, left: [], retryMs: SYNC_RETRY_MS },
+])('waits $retryMs ms after a page of $tookMs ms that left $left', ({ tookMs, left, retryMs }) => {
+  const it = setUp()
+  it.syncs.start('n2', true)
+  it.answer({ differing: Array.from({ length: PAGE_BUCKETS_MAX + 1 }, (_, bucket) => bucket) })
+  const { sync, page } = it.last('buckets')
+  it.pass(tookMs)
+  it.syncs.bucketsAnswered('n2', {
+    kind: 'buckets-answer',
+    sync,
+    page,
+    records: [],
+    lacking: [],
+    left,
+  })
+  const count = it.sent.length
+
+  it.pass(retryMs - 100)
+  expect(it.sent).toHaveLength(count)
+  it.pass(100)
+  expect(it.sent).toHaveLength(count + 1)
+})
+
 test('a booting node answers that it is not ready', () => {
   const booting = setUp({ isBooting: true })
   booting.put('a')

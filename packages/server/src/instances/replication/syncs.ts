@@ -16,10 +16,12 @@ import { EMPTY_RECORD } from '../record/record.ts'
 import {
   BATCH_BYTES,
   PAGE_BUCKETS_MAX,
+  PAGE_GROWTH,
   PAGE_RECORDS_MAX,
   RESTING_MS,
   SYNC_BUCKETS_MIN,
   SYNC_DEAD_MS,
+  SYNC_RETRY_MAX_MS,
   SYNC_RETRY_MS,
 } from './constants.ts'
 import type {
@@ -83,9 +85,13 @@ interface Run {
   buckets: number
   page: number
   asked: readonly number[]
+  /** The most buckets that the next request may ask for. */
+  askedMax: number
   differed: boolean
   direct: readonly string[]
   memory: PeerMemory | undefined
+  /** How long the previous page took if it was full, and otherwise 0. */
+  fullPageMs: number
   askedAtMs: number
   heardAtMs: number
 }
@@ -131,9 +137,11 @@ export class Syncs {
       buckets: 0,
       page: 0,
       asked: [],
+      askedMax: PAGE_BUCKETS_MAX,
       differed: false,
       direct: [],
       memory: undefined,
+      fullPageMs: 0,
       askedAtMs: nowMs,
       heardAtMs: nowMs,
     }
@@ -144,7 +152,9 @@ export class Syncs {
   /** Repeats requests without an answer, and ends syncs with silent peers. */
   tick(nowMs: number): void {
     for (const run of this.#runs.values()) {
-      const retryMs = Math.max(SYNC_RETRY_MS, this.#port.resendMs(run.node))
+      // On a slow link, a page that is sent twice delays the next page, which is then repeated too.
+      const pageMs = Math.min(2 * run.fullPageMs, SYNC_RETRY_MAX_MS)
+      const retryMs = Math.max(SYNC_RETRY_MS, pageMs, this.#port.resendMs(run.node))
       if (nowMs - run.heardAtMs >= SYNC_DEAD_MS) this.#end(run, 'failed')
       else if (nowMs - run.askedAtMs >= retryMs) this.#ask(run)
     }
@@ -181,7 +191,9 @@ export class Syncs {
     if (!run?.todo || answer.page !== run.page) return
     const { core } = this.#port
     run.todo = [...answer.left, ...run.todo]
+    run.askedMax = nextPageSize(run, answer.left.length)
     run.asked = []
+    run.fullPageMs = answer.left.length > 0 ? core.time.lastMs - run.heardAtMs : 0
     run.heardAtMs = core.time.lastMs
     const isLast = run.todo.length === 0
     // The peer prepares the next page while this node merges this one, which has other buckets.
@@ -257,7 +269,7 @@ export class Syncs {
     for (const bucket of wanted) add(bucket)
     while (
       run.asked.length === 0 &&
-      wanted.length < PAGE_BUCKETS_MAX &&
+      wanted.length < run.askedMax &&
       held.length < PAGE_RECORDS_MAX
     ) {
       const bucket = todo.shift()
@@ -334,6 +346,15 @@ export class Syncs {
       .map(({ key }) => key)
     this.#port.send(node, { kind: 'buckets-answer', sync, page, records, lacking, left })
   }
+}
+
+/**
+ * Returns the number of buckets for the next request. A request lists the records that this node has
+ * in its buckets, and that work is repeated for each bucket that does not fit into the answer.
+ */
+function nextPageSize({ asked, askedMax }: Run, leftCount: number): number {
+  const fitted = leftCount > 0 ? asked.length - leftCount : askedMax
+  return Math.min(PAGE_BUCKETS_MAX, Math.max(1, fitted) * PAGE_GROWTH)
 }
 
 /** True when `hashes` has the hash of the entry's record. Its keys are results of `instanceKeyText`. */
