@@ -26,6 +26,7 @@ import { findShown, instanceNotFound, resolve } from './table/find.ts'
 import { superseded } from './record/lifetime.ts'
 import { evictOrHide, lastRenewedWallMs, onStall, sweep } from './liveness/lapse.ts'
 import { heardOf, type Heard } from './liveness/overdue.ts'
+import type { OmittedAlias } from './names/name-index.ts'
 import { ServiceNames } from './names/service-names.ts'
 import { PersistentRecords } from './writes/persistent.ts'
 import { load, type LoadTally } from './loading/load.ts'
@@ -314,6 +315,10 @@ export class InstancePlane implements Actor {
   /** All services with a record, including those without a visible instance. */
   serviceKeys(): Iterable<ServiceKey> {
     return this.core.table.serviceKeys()
+  }
+
+  omittedAliases(): Iterable<OmittedAlias> {
+    return this.core.table.names.omittedAliases()
   }
 
   roll(key: ServiceKey): Roll {

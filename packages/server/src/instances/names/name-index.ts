@@ -6,7 +6,7 @@
  */
 
 import { foldedEnds, foldName } from '@rollcall/protocol'
-import { Listeners } from '@rollcall/runtime'
+import { Listeners, SmallMap } from '@rollcall/runtime'
 import type { Entry, ServiceTable } from '../table/entry.ts'
 
 /** Reads the other names of an instance from its fact `foreign`. All results are stored names. */
@@ -18,11 +18,16 @@ export interface Aliases {
   readonly foundBy: string
 }
 
+export interface OmittedAlias {
+  readonly service: string
+  readonly alias: string
+}
+
 /**
  * Maps a name to its services. It counts references, since many instances may add the same alias.
  */
 class ServicesByKey {
-  readonly #all = new Map<string, Map<ServiceTable, number>>()
+  readonly #all = new Map<string, SmallMap<ServiceTable, number>>()
 
   of(name: string): Iterable<ServiceTable> {
     return this.#all.get(foldName(name))?.keys() ?? []
@@ -30,10 +35,12 @@ class ServicesByKey {
 
   count(keys: Iterable<string>, service: ServiceTable, by: 1 | -1): void {
     for (const key of keys) {
-      const counts = this.#all.get(key) ?? new Map<ServiceTable, number>()
+      const counts = this.#all.get(key) ?? new SmallMap<ServiceTable, number>()
       const count = (counts.get(service) ?? 0) + by
-      if (count > 0) this.#all.set(key, counts.set(service, count))
-      else if (counts.delete(service) && counts.size === 0) this.#all.delete(key)
+      if (count > 0) counts.set(service, count)
+      else counts.delete(service)
+      if (counts.size > 0) this.#all.set(key, counts)
+      else this.#all.delete(key)
     }
   }
 }
@@ -48,10 +55,19 @@ export class NameIndex {
   readonly aliasChanges = new Listeners<[key: string]>()
   /** Only the visible entries that have aliases. */
   readonly #aliases = new Map<Entry, readonly string[]>()
+  /** Only the visible entries from which aliases were omitted. */
+  readonly #omitted = new Map<Entry, readonly string[]>()
   readonly #reader: Aliases
 
   constructor(reader: Aliases) {
     this.#reader = reader
+  }
+
+  /** Returns the aliases that visible instances of this zone have registered without the right to them. */
+  *omittedAliases(): Iterable<OmittedAlias> {
+    for (const [{ service }, aliases] of this.#omitted) {
+      for (const alias of aliases) yield { service: service.name, alias }
+    }
   }
 
   /** Adds (1) or removes (-1) a service. */
@@ -76,6 +92,9 @@ export class NameIndex {
     if (after.length > 0) this.#aliases.set(entry, after)
     else this.#aliases.delete(entry)
     for (const key of after) this.aliasChanges.notify(key)
+    const omitted = entry.homeZone ? [] : this.#reader.omittedIn(foreign)
+    if (omitted.length > 0) this.#omitted.set(entry, omitted)
+    else this.#omitted.delete(entry)
   }
 }
 

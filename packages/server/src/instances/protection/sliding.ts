@@ -5,10 +5,12 @@
  */
 
 const BUCKETS = 8
+const NO_VALUES: number[] = []
 
 /** The buckets of a window, and one more that is being filled. */
 class Ring {
-  protected readonly values: number[] = []
+  /** Empty until the first use, since most services never lose an instance. */
+  protected values: number[] = NO_VALUES
   readonly #widthMs: number
   #newest = 0
 
@@ -18,6 +20,8 @@ class Ring {
 
   /** Moves the window to `nowMs`, and returns the index of the newest bucket. New buckets start with `initial`. */
   protected advance(nowMs: number, initial: number): number {
+    // An array that grows by itself would have room for 17 values.
+    if (this.values === NO_VALUES) this.values = new Array<number>(BUCKETS + 1).fill(0)
     const bucket = Math.floor(nowMs / this.#widthMs)
     const passed = Math.min(bucket - this.#newest, BUCKETS + 1)
     for (let step = 0; step < passed; step += 1)

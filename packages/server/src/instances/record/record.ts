@@ -8,6 +8,7 @@
 import type { InstanceStatus, Protocol } from '@rollcall/protocol'
 import type { InstanceKey } from './instance-key.ts'
 import { isSameFacts, type Facts } from './facts.ts'
+import { sharedRegistrant } from './registrant.ts'
 import type { Origin, Stamp } from './stamp.ts'
 
 /** Whether the instance is alive, and which node is its home. */
@@ -91,7 +92,7 @@ export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Co
     statusReason: facts.statusReason,
     persistence: facts.persistence,
     foreign: facts.foreign,
-    registrant: facts.registrant,
+    registrant: sharedRegistrant(facts.registrant),
     connection: facts.connection,
     overlay: facts.overlay,
     clientValues: facts.clientValues,

@@ -28,6 +28,14 @@ export function registrantText({ protocol, principal, address }: Registering): s
   return protocol === undefined ? '' : [protocol, principal, address].join(' ')
 }
 
+let lastRegistrant = ''
+
+/** Returns the string of the previous call if it is equal, so that the instances of a bulk request share it. */
+export function sharedRegistrant(text: string): string {
+  if (text !== lastRegistrant) lastRegistrant = text
+  return lastRegistrant
+}
+
 export function registrantOf(facts: RegistrantFacts): Registrant {
   const [, principal, address] = facts.registrant.split(' ')
   return {

@@ -52,3 +52,18 @@ test('entries that begin with the same event at the same time share it, and no l
   it.change('a', 1)
   expect(it.lengths('ab')).toEqual([2, 1])
 })
+
+test('entries that change together share the event, and the history if they shared it before', () => {
+  const it = setUp()
+  const historyOf = (id: string) => it.entry({ id })?.history ?? []
+  for (const id of ['a', 'b']) it.register({ id })
+  it.clock.advanceNow(1)
+  it.register({ id: 'c' })
+
+  for (const id of ['a', 'b', 'c']) it.register({ id }, { version: '2' })
+
+  expect(historyOf('b')).toBe(historyOf('a'))
+  expect(historyOf('c')[1]).toBe(historyOf('a')[1])
+  expect(historyOf('c')[0]).not.toEqual(historyOf('a')[0])
+  expect(it.lengths('abc')).toEqual([2, 2, 2])
+})

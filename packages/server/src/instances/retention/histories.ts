@@ -18,8 +18,9 @@ export class Histories implements MemoryHolder {
   /** The entries with more than `HISTORY_MIN` events, ordered by their last event. */
   readonly #long = new SizedQueue<Entry>()
   readonly #maxBytes: number
-  /** The history of the last new entry. */
-  #begun: History = []
+  /** The history of the entry that got the last event, before and after that event. */
+  #lastBefore: History = []
+  #lastAfter: History = []
 
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes
@@ -31,7 +32,7 @@ export class Histories implements MemoryHolder {
 
   /** Adds an event to the history of an entry. */
   add(entry: Entry, event: HistoryEvent): void {
-    entry.history = entry.history.length === 0 ? this.#begin(event) : remember(entry.history, event)
+    entry.history = this.#extend(entry.history, event)
     if (entry.history.length <= HISTORY_MIN) return
     this.#long.delete(entry)
     this.#long.set(entry, SLOT_BYTES + historyBytes(entry.history.slice(0, -HISTORY_MIN)))
@@ -49,12 +50,18 @@ export class Histories implements MemoryHolder {
     for (const entry of this.#long.oldest(Math.min(bytes, RELEASE_MAX_BYTES))) this.shorten(entry)
   }
 
-  /** Entries that arrive together, in a sync, from disk or in bulk, share their first history. */
-  #begin(event: HistoryEvent): History {
-    const [last] = this.#begun
+  /**
+   * Entries that change together share their event, and their whole history if it was the same before.
+   * That happens in a sync, in a bulk request, and when a node takes over the instances of a lost peer.
+   */
+  #extend(history: History, event: HistoryEvent): History {
+    const last = this.#lastAfter.at(-1)
     const isSame =
       last?.atMs === event.atMs && last.event === event.event && last.detail === event.detail
-    if (!isSame) this.#begun = [event]
-    return this.#begun
+    if (!isSame || history !== this.#lastBefore) {
+      this.#lastBefore = history
+      this.#lastAfter = remember(history, isSame ? last : event)
+    }
+    return this.#lastAfter
   }
 }

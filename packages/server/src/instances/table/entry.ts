@@ -11,6 +11,7 @@ import {
   type TrafficFacts,
   type TrafficState,
 } from '@rollcall/protocol'
+import { SmallMap } from '@rollcall/runtime'
 import { UNKNOWN } from '../constants.ts'
 import type { LossSet } from '../protection/loss-set.ts'
 import { addressInId, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
@@ -192,10 +193,10 @@ export class ServiceTable {
   losses: LossSet<Entry> | undefined
   /** Entries that are visible only because this node is cut off, the oldest first. Created when that happens. */
   isolated: Set<Entry> | undefined
-  readonly #zones = new Map<string, Zone>()
+  readonly #zones = new SmallMap<string, Zone>()
   /** The entries whose id is an address with a suffix, by that address. Created with the first. */
   #suffixed: Map<string, readonly Entry[]> | undefined
-  readonly #shownByZone = new Map<string, number>()
+  readonly #shownByZone = new SmallMap<string, number>()
 
   /** The revision of the node when this table was created. It has no earlier changes. */
   readonly createRevision: number
@@ -248,15 +249,13 @@ export class ServiceTable {
 
   /** A fast path for services with a single zone, which are nearly all. */
   onlyZone(id: string): Entry | undefined {
-    if (this.#zones.size !== 1) return undefined
-    for (const { entries } of this.#zones.values()) return entries.get(id)
-    return undefined
+    return this.#zones.only()?.entries.get(id)
   }
 
   /** The entries of an id, at most one per zone. */
   withId(id: string): Entry[] {
     const found: Entry[] = []
-    for (const { entries } of this.#zones.values()) {
+    for (const [, { entries }] of this.#zones) {
       const entry = entries.get(id)
       if (entry) found.push(entry)
     }
@@ -264,7 +263,7 @@ export class ServiceTable {
   }
 
   *entries(): Iterable<Entry> {
-    for (const { entries } of this.#zones.values()) yield* entries.values()
+    for (const [, { entries }] of this.#zones) yield* entries.values()
   }
 
   addRemote(remote: RemoteEntry): void {
@@ -292,7 +291,7 @@ export class ServiceTable {
 
   /** The number of visible instances in each zone. */
   shownByZone(): ReadonlyMap<string, number> {
-    return this.#shownByZone
+    return new Map(this.#shownByZone)
   }
 
   /** The visible instances with the status `up`, including the reserve. */

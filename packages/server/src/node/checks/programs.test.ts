@@ -22,6 +22,11 @@ test('finds an omitted alias, unless it is the default of the client', async () 
   expect(await find(t)).toEqual({
     aliases: [expect.stringContaining('"orders" under its vipAddress "shop"')],
   })
+
+  await post({ instanceId: 'a', vipAddress: 'orders' })
+  expect(await find(t)).toHaveProperty('aliases')
+  await t.ask('DELETE /eureka/apps/ORDERS/b', as('shop'))
+  expect(await find(t)).toEqual({})
 })
 
 test('finds a principal that has nearly used its share', async () => {

@@ -8,12 +8,12 @@
 import { CONSUL_NODE_SERVICE, faultsText, type CheckName } from '@rollcall/protocol'
 import { Slices, type Clock } from '@rollcall/runtime'
 import type { ConsulBridge } from '../../bridges/consul/index.ts'
-import { omittedAliasesOf, type Limits, type Shortfalls } from '../../bridges/index.ts'
+import type { Limits, Shortfalls } from '../../bridges/index.ts'
 import type { InstancePlane } from '../../instances/index.ts'
 import type { Findings } from './findings.ts'
 
 export interface ProgramParts {
-  readonly instances: Pick<InstancePlane, 'serviceKeys' | 'snapshot'>
+  readonly instances: Pick<InstancePlane, 'omittedAliases'>
   readonly shortfalls: Pick<Shortfalls, 'of'>
   readonly limits: Pick<Limits, 'accounts' | 'sharesOf'>
   readonly consul: Pick<ConsulBridge, 'deserted'>
@@ -62,15 +62,11 @@ function refusalRisks({ shortfalls }: ProgramParts): string[] {
 async function aliasRisks({ instances, clock }: ProgramParts): Promise<string[]> {
   const slices = new Slices(clock)
   const risks = new Set<string>()
-  for (const key of Array.from(instances.serviceKeys())) {
-    for (const { record } of instances.snapshot(key).own) {
-      for (const alias of omittedAliasesOf(record.content.foreign)) {
-        if (HOST_AND_PORT.test(alias)) continue
-        risks.add(
-          `Clients do not find "${key.service}" under its vipAddress "${alias}", which its principal may not write; allow that in the access file and restart the application, or change its vipAddress.`,
-        )
-      }
-      if (slices.isOver()) await slices.pause()
+  for (const { service, alias } of instances.omittedAliases()) {
+    if (!HOST_AND_PORT.test(alias)) {
+      risks.add(
+        `Clients do not find "${service}" under its vipAddress "${alias}", which its principal may not write; allow that in the access file and restart the application, or change its vipAddress.`,
+      )
     }
     if (slices.isOver()) await slices.pause()
   }
