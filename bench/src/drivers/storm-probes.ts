@@ -1,6 +1,6 @@
 /**
- * Driver: sends heartbeats and probes on open and on new connections, from the command `start` to
- * `stop`. It reports the longest wait of each kind, including those that have not ended.
+ * Driver: sends heartbeats and probes on open and on new connections, and ordinary reads on an open one,
+ * from the command `start` to `stop`. It reports the longest wait of each kind, including those that have not ended.
  *
  * @module
  */
@@ -20,7 +20,7 @@ export interface Probing extends Aim {
 }
 
 /** `late` is how late this process woke up. If that is near a wait, the machine was busy. */
-export type Wait = 'openHeartbeat' | 'openProbe' | 'newHeartbeat' | 'newProbe' | 'late'
+export type Wait = 'openHeartbeat' | 'openProbe' | 'openRead' | 'newHeartbeat' | 'newProbe' | 'late'
 export type WaitsMs = Readonly<Record<Wait, number>>
 
 const OPEN_PAUSE_MS = 10
@@ -31,19 +31,29 @@ const INSTANCE = SERVICES - 1
 const { protocol, url, grpcPort, probePath, lastWithinMs } = input() as Probing
 // Only the agent of Consul takes heartbeats, so this instance is never in its catalog alone.
 const target: Aim & Target = { protocol, url, grpcPort, requests: 0 }
-const longestMs = { openHeartbeat: 0, openProbe: 0, newHeartbeat: 0, newProbe: 0, late: 0 }
+const longestMs = {
+  openHeartbeat: 0,
+  openProbe: 0,
+  openRead: 0,
+  newHeartbeat: 0,
+  newProbe: 0,
+  late: 0,
+}
 const underWay = new Map<Promise<unknown>, () => void>()
 const stopping = new AbortController()
 
 listen()
 const registrant = applicationOn(INSTANCE, target)
+const reader = applicationOn(INSTANCE, target)
 const prober = new Connection(url)
 await registrant.register(INSTANCE, BUILD)
 await Promise.all([mustSucceed(prober, 'GET', probePath), newHeartbeat(), newProbe()])
+await reader.readService(INSTANCE)
 report('ready', {})
 await command('start')
 void repeat(OPEN_PAUSE_MS, () => timed('openHeartbeat', () => registrant.heartbeat(INSTANCE)))
 void repeat(OPEN_PAUSE_MS, () => timed('openProbe', () => mustSucceed(prober, 'GET', probePath)))
+void repeat(OPEN_PAUSE_MS, () => timed('openRead', () => reader.readService(INSTANCE)))
 void repeat(NEW_EVERY_MS, () => {
   void timed('newHeartbeat', newHeartbeat)
   void timed('newProbe', newProbe)

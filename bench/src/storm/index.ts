@@ -22,14 +22,14 @@ const START_RATIOS_MAX = new Map([
   [1_000, 0.5],
   [3_000, 0.2],
 ])
-const WAIT_RATIO_MAX = 0.1
 const CHANGE_RATIO_MAX = 0.2
-/** Each wait, and the wait of Consul from which its target follows. */
-const WAITS: readonly (readonly [text: string, wait: Wait, ofConsul: Wait])[] = [
-  ['heartbeat on an open', 'openHeartbeat', 'newHeartbeat'],
-  ['heartbeat on a new', 'newHeartbeat', 'newHeartbeat'],
-  ['probe on an open', 'openProbe', 'newProbe'],
-  ['probe on a new', 'newProbe', 'newProbe'],
+/** Each wait, and its target as a share of one of Consul's waits. */
+const WAITS: readonly (readonly [text: string, wait: Wait, ratioMax: number, ofConsul: Wait])[] = [
+  ['heartbeat on an open', 'openHeartbeat', 0.1, 'newHeartbeat'],
+  ['heartbeat on a new', 'newHeartbeat', 0.1, 'newHeartbeat'],
+  ['probe on an open', 'openProbe', 0.1, 'newProbe'],
+  ['probe on a new', 'newProbe', 0.1, 'newProbe'],
+  ['read on an open', 'openRead', 0.05, 'newHeartbeat'],
 ]
 
 export const stormScenarios: readonly Scenario[] = PROTOCOLS.flatMap((protocol) => [
@@ -75,11 +75,11 @@ async function storm(
       notes: unfinished.map(([name]) => `${name} ran out of time in a run, and needs longer`),
       details: detailsOf(results, ['afterMs', 'cpuMs', 'requests', 'loadCpuMs', 'watchesAfterMs']),
     },
-    ...WAITS.map(([text, wait, ofConsul]) => ({
+    ...WAITS.map(([text, wait, waitRatioMax, ofConsul]) => ({
       measure: `${what}: longest wait of a ${text} connection`,
       ...compared(results, ({ waitsMs }) => waitsMs[wait]),
       targets: targetsOf(results, ({ waitsMs }) => waitsMs[wait], {
-        ratioMax: WAIT_RATIO_MAX,
+        ratioMax: waitRatioMax,
         theirsMs: ({ waitsMs }) => waitsMs[ofConsul],
         where: ' on a new one',
       }),

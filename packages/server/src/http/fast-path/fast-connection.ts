@@ -48,6 +48,7 @@ interface Unfinished {
 
 export class FastConnection {
   readonly #socket: Socket
+  readonly #openedMs: number
   readonly #options: FastConnectionOptions
   #hasParser = false
   #hooks: ParserHooks | undefined
@@ -69,6 +70,7 @@ export class FastConnection {
 
   constructor(socket: Socket, options: FastConnectionOptions) {
     this.#socket = socket
+    this.#openedMs = options.clock.monotonicMs()
     this.#options = options
     socket.setTimeout(SILENCE_MAX_MS)
     socket.on('data', this.#onData).on('end', this.#onEnd)
@@ -201,7 +203,7 @@ export class FastConnection {
     this.#isBusy = true
     this.#held = bytes
     this.#queuedMs = clock.monotonicMs()
-    order.queue(this.#takeQueued, isUrgent(bytes) ? 'urgent' : 'ordinary')
+    order.queue(this.#takeQueued, isUrgent(bytes) ? 'urgent' : 'ordinary', this.#openedMs)
   }
 
   readonly #takeQueued = (): void => {

@@ -12,6 +12,7 @@ import { nextTick } from 'node:process'
 import { setImmediate } from 'node:timers'
 import { SLICE_MS, type Clock } from '@rollcall/runtime'
 import { writeBatch } from '../fast-path/write-batch.ts'
+import { OrdinaryQueue } from './ordinary-queue.ts'
 
 /** The time for requests in a turn while connections arrive. */
 const ACCEPTING_TURN_MS = 0.2
@@ -28,7 +29,7 @@ export class ServiceOrder {
   /** The given clock, whose `spare` calls follow this order. */
   readonly clock: Clock
   readonly #urgent = new Set<Act>()
-  readonly #ordinary = new Set<Act>()
+  readonly #ordinary = new OrdinaryQueue()
   readonly #spare = new Set<Act>()
   /** When this turn began its work. Undefined until it has any. */
   #begunMs: number | undefined
@@ -75,9 +76,13 @@ export class ServiceOrder {
     return usedMs < (this.#isAccepting ? ACCEPTING_TURN_MS : SLICE_MS)
   }
 
-  /** Calls `serve` when the request is due. The requests of one class keep their order. */
-  queue(serve: Act, kind: 'urgent' | 'ordinary'): void {
-    ;(kind === 'urgent' ? this.#urgent : this.#ordinary).add(serve)
+  /**
+   * Calls `serve` when the request is due. The requests of one class and connection keep their order.
+   * `openedMs` is the time at which that connection was accepted; by default it counts as new.
+   */
+  queue(serve: Act, kind: 'urgent' | 'ordinary', openedMs = Number.POSITIVE_INFINITY): void {
+    if (kind === 'urgent') this.#urgent.add(serve)
+    else this.#ordinary.add(serve, openedMs, this.clock.monotonicMs())
     this.#begin()
   }
 
@@ -121,7 +126,8 @@ export class ServiceOrder {
     const startMs = this.clock.monotonicMs()
     // A connection may queue its next request at once, which must not prolong this round.
     for (const act of Array.from(this.#urgent)) {
-      await run(this.#urgent, act)
+      this.#urgent.delete(act)
+      await run(act)
       if (this.clock.monotonicMs() - startMs >= URGENT_ROUND_MS) break
     }
     // Their answers would otherwise wait for the end of the next turn.
@@ -134,11 +140,12 @@ export class ServiceOrder {
     const startMs = this.clock.monotonicMs()
     const [spare] = this.#spare
     if (spare && (this.#ordinary.size === 0 || startMs >= this.#spareDueMs)) {
-      await run(this.#spare, spare)
+      this.#spare.delete(spare)
+      await run(spare)
       this.#spareDueMs = this.#dueAfter(startMs, PAUSE_MAX_MS)
     } else {
-      for (const act of this.#ordinary) {
-        await run(this.#ordinary, act)
+      for (let act = this.#ordinary.take(); act; act = this.#ordinary.take()) {
+        await run(act)
         if (this.clock.monotonicMs() - startMs >= SLICE_MS) break
       }
     }
@@ -153,8 +160,7 @@ export class ServiceOrder {
 }
 
 /** Resolves after `act` and all that follows it through promises, since that is a part of its time. */
-function run(queue: Set<Act>, act: Act): Promise<void> {
-  queue.delete(act)
+function run(act: Act): Promise<void> {
   act()
   // A tick that a microtask has queued runs when no microtask is left.
   return new Promise((resolve) => queueMicrotask(() => nextTick(resolve)))

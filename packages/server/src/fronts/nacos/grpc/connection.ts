@@ -24,7 +24,7 @@ export interface ConnectionOptions {
   /** Whether load balancers may cut connections, since the probes of the node fail. */
   readonly isLeaving: () => boolean
   readonly metrics: Pick<Metrics, 'nacosPushes' | 'nacosCloses'>
-  readonly clock: Pick<Clock, 'after'>
+  readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
   readonly log: Logger
 }
 
@@ -63,6 +63,7 @@ export class ClientConnection implements Connection, Receiver {
   readonly id: string
   readonly address: string | undefined
   readonly socket: Socket
+  readonly openedMs: number
   labels = NO_LABELS
   clientVersion = ''
   isSetUp = false
@@ -81,6 +82,7 @@ export class ClientConnection implements Connection, Receiver {
     this.id = options.nextId()
     this.address = socket.remoteAddress
     this.socket = socket
+    this.openedMs = options.clock.monotonicMs()
     this.#options = options
     this.#channel = options.openChannel(socket, this)
   }

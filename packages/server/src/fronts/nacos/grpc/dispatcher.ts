@@ -108,7 +108,9 @@ export class Dispatcher {
       return connection.isSetUp && !connection.isReset ? HEALTHY : GO_ELSEWHERE
     if (!connection.isSetUp) return NOT_SET_UP_ANSWER
     if (order.hasTime()) return this.#serve(connection, payload)
-    const due = new Promise<void>((resolve) => order.queue(resolve, 'ordinary'))
+    const due = new Promise<void>((resolve) =>
+      order.queue(resolve, 'ordinary', connection.openedMs),
+    )
     return due.then(() => this.#serve(connection, payload))
   }
 
