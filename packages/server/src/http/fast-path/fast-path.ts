@@ -17,7 +17,7 @@ import type { Respond, Wire } from './connection-options.ts'
 import { KEEP_ALIVE_MS } from './fast-connection.ts'
 import { FastRoute, type Compile, type UrlFields } from './fast-route.ts'
 import type { PlainAnswer, PlainRequest } from '../frequent-calls.ts'
-import { fitsOneWrite } from './long-wire.ts'
+import { mayGoUncounted } from './long-wire.ts'
 import { Memo } from '../memo.ts'
 import { OpenCallers, type OpenCallersOptions } from '../callers/open-callers.ts'
 import type { PlainHead } from './plain-head.ts'
@@ -157,7 +157,7 @@ export class FastPath {
   ): Wire {
     if (typeof wire === 'string' || !('parts' in wire) || socket.destroyed) return wire
     const { unread } = this.#options
-    if (isSentNow && unread.bytes === 0 && fitsOneWrite(wire, socket)) return wire
+    if (isSentNow && unread.bytes === 0 && mayGoUncounted(wire, socket)) return wire
     const { head, parts } = wire
     const forget = unread.hold({ socket, body: parts, bytes: parts.length }, method)
     socket.once('close', forget)

@@ -17,20 +17,28 @@ export interface LongWire {
   readonly release?: () => void
 }
 
+const UNCOUNTED_MAX_BYTES = 2 * 1_024 * 1_024
+
+/** Whether `writeUncounted` may write the answer. */
+export function mayGoUncounted(wire: LongWire, socket: Socket): boolean {
+  return wire.parts.length <= UNCOUNTED_MAX_BYTES && fitsOneWrite(wire, socket)
+}
+
 /** Whether the answer can be given to the socket with one write. */
-export function fitsOneWrite({ parts }: LongWire, socket: Socket): boolean {
+function fitsOneWrite({ parts }: LongWire, socket: Socket): boolean {
   // A plain socket keeps a reference to the bytes that a slow reader has not taken. TLS keeps a copy.
   return Buffer.isBuffer(parts) || (parts.buffers !== undefined && !(socket instanceof TLSSocket))
 }
 
 /** Resolves when the socket has taken the whole answer, or has closed. */
 export async function writeLong(socket: Socket, wire: LongWire): Promise<void> {
+  const { head, parts } = wire
   try {
-    if (fitsOneWrite(wire, socket)) {
+    if (Buffer.isBuffer(parts) || fitsOneWrite(wire, socket)) {
       joinBatch(socket)
       writeAtOnce(socket, wire)
       if (socket.writableNeedDrain) await drained(socket)
-    } else await writeInChunks(socket, wire)
+    } else await writeInChunks(socket, head, parts)
   } finally {
     wire.release?.()
   }
@@ -44,7 +52,7 @@ export interface SlowReading {
 
 /**
  * Writes an answer that fits one write and is not counted yet. The system usually takes all of it, so
- * it is counted only if a part remains. Counting each answer would take a tenth of its CPU time.
+ * it is counted only if a part remains. That saves the cost of counting for readers that keep up.
  */
 export function writeUncounted(socket: Socket, wire: LongWire, reading: SlowReading): void {
   joinBatch(socket, () => {
@@ -60,9 +68,9 @@ function writeAtOnce(socket: Socket, { head, parts }: LongWire): void {
   for (const bytes of Buffer.isBuffer(parts) ? [parts] : (parts.buffers ?? [])) socket.write(bytes)
 }
 
-async function writeInChunks(socket: Socket, { head, parts }: LongWire): Promise<void> {
+async function writeInChunks(socket: Socket, head: Buffer, body: LongBody): Promise<void> {
   socket.write(head)
-  for await (const chunk of Buffer.isBuffer(parts) ? [parts] : parts.chunks()) {
+  for await (const chunk of body.chunks()) {
     if (!socket.writable) return
     if (!socket.write(chunk)) await drained(socket)
   }
