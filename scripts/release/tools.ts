@@ -9,6 +9,7 @@
 
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { FASTEST } from '../../bench/src/guard/fastest.ts'
 import { findProgram, PROGRAM_NAMES } from '../../bench/src/tools/conda.ts'
 import { debianTools } from '../../bench/src/tools/debian-packages.ts'
 import { commandOf, LAST_RELEASE, RELEASES, type Release } from '../../bench/src/tools/releases.ts'
@@ -103,10 +104,13 @@ function nodeVersion(name: NodeName): Tool {
 }
 
 function earlierRelease(release: Release): Tool {
-  const ofLast: readonly Group[] = release === LAST_RELEASE ? ['long', 'comparison', 'guard'] : []
+  const isFastest = Object.values(FASTEST).some((fastest) => fastest.release === release)
+  const ofEarlier: readonly Group[] = isFastest ? ['guard'] : []
+  const groups: readonly Group[] =
+    release === LAST_RELEASE ? ['long', 'comparison', 'guard'] : ofEarlier
   return {
     name: `Rollcall ${release}`,
-    neededBy: ['upgrade', ...ofLast],
+    neededBy: ['upgrade', ...groups],
     provide: (note) => commandOf(release, note),
   }
 }

@@ -12,14 +12,11 @@ import { agentRegistration, HEALTH, PASS, VALUE } from '../peers/consul-requests
 import { FIRST_BUILD, occurrences, type Duel } from '../peers/duel.ts'
 import * as eureka from '../peers/eureka-requests.ts'
 import * as nacos from '../peers/nacos-requests.ts'
-import type { Release } from '../tools/releases.ts'
 
 type GuardedCall = Pick<Duel, 'name' | 'request' | 'isRight' | 'isNew' | 'connections'>
 
 export interface GuardedProtocol {
   readonly name: string
-  /** The fastest release in these calls. Default: the last one. */
-  readonly release?: Release
   /** Default: `INSTANCES`. */
   readonly instances?: number
   /** Registers each instance before the calls. */
@@ -92,7 +89,6 @@ export const GUARDED: readonly GuardedProtocol[] = [
   },
   {
     name: 'large-service',
-    release: '0.4.0',
     instances: LARGE_INSTANCES,
     filling: bySdk(jsonCall('PUT', `${LARGE_SERVICE}/instances/i-{id}`, registration())),
     calls: [
@@ -106,7 +102,6 @@ export const GUARDED: readonly GuardedProtocol[] = [
   },
   {
     name: 'large-list',
-    release: '0.4.0',
     instances: LISTED_INSTANCES,
     filling: eureka.registration(FIRST_BUILD),
     calls: [

@@ -1,6 +1,6 @@
 /**
- * The guard: the main calls, the storms, the waiters and a sync, each beside a release. It fails if one of
- * them is more than a tenth worse.
+ * The guard: the main calls, the storms, the waiters and a sync, each beside the last release and the
+ * fastest one. It fails if one of them is more than a tenth worse.
  *
  * @module
  */
@@ -12,11 +12,13 @@ import { registration as nacosRegistration } from '../peers/nacos-requests.ts'
 import { runSync } from '../replacement/sync.ts'
 import { leaveMeasuredCore, ourNode } from '../suite/measures.ts'
 import { isSelected, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
-import { baselineOf, ourContender, releaseContender, type Contender } from '../storm/contenders.ts'
+import { baselineOf, ourContender, type Contender } from '../storm/contenders.ts'
 import type { Protocol } from '../storm/protocols.ts'
 import { runStorm, runWaiters, stormOf, waitersOf } from '../storm/runs.ts'
 import { GUARDED, INSTANCES, type GuardedProtocol } from './calls.ts'
-import { verdictOf, type Costs } from './verdict.ts'
+import { Leftovers } from '../tools/leftovers.ts'
+import { FASTEST } from './fastest.ts'
+import { verdictOf, type Baseline, type Costs } from './verdict.ts'
 
 const WARM_UP_SECONDS = { quick: 1, full: 6 }
 /** CPU time has a resolution of 10 ms. */
@@ -46,19 +48,38 @@ export const guardScenarios: readonly Scenario[] = [
   { name: 'sync', about: 'a new node copies the instances of its peer', run: sync },
 ].map((scenario) => Object.assign(scenario, { failsIfMissed: true }))
 
+/** The baselines of a scenario, and the commands to measure: ours, and then that of each baseline. */
+interface Field {
+  readonly baselines: readonly Baseline[]
+  readonly commands: readonly string[]
+}
+
+async function fieldOf(bench: Bench, scenario: string): Promise<Field> {
+  const releases: (Baseline & { readonly command: string })[] = [await baselineOf(bench)]
+  const fastest = FASTEST[scenario]
+  if (fastest && bench.baseline === undefined)
+    releases.push({ ...fastest, ...(await baselineOf(bench, fastest.release)) })
+  return {
+    baselines: releases,
+    commands: [bench.command, ...releases.map(({ command }) => command)],
+  }
+}
+
 async function calls(bench: Bench, protocol: GuardedProtocol): Promise<Row[]> {
   leaveMeasuredCore()
-  const { name: release, command } = await baselineOf(bench, protocol.release)
-  await using ours = await ourNode(bench, { collects: false })
-  await using theirs = await ourNode({ ...bench, command }, { collects: false })
+  const { baselines, commands } = await fieldOf(bench, protocol.name)
   const { instances: count = INSTANCES } = protocol
-  const parties = [ours, theirs].map(({ url, pid }) => ({ url, pid, count }))
+  await using nodes = new Leftovers()
+  const parties = await inSequence(commands, async (command) => {
+    const { url, pid } = nodes.use(await ourNode({ ...bench, command }, { collects: false }))
+    return { url, pid, count }
+  })
   await Promise.all(parties.map((party) => askEach(party, protocol.filling)))
   const rows: Row[] = []
   for (const call of protocol.calls) {
     if (!isSelected(bench.only, `${protocol.name}-${call.name}`)) continue
     const sides = await Promise.all(parties.map((party) => sideOf(bench, party, call)))
-    rows.push(await cpuRow(bench, sides, { what: `${protocol.name}, ${call.name}`, release }))
+    rows.push(await cpuRow(bench, sides, { what: `${protocol.name}, ${call.name}`, baselines }))
     for (const { pid } of parties) await untilIdle(pid)
   }
   return rows
@@ -66,73 +87,75 @@ async function calls(bench: Bench, protocol: GuardedProtocol): Promise<Row[]> {
 
 async function grpcQueries(bench: Bench): Promise<Row[]> {
   leaveMeasuredCore()
-  const release = await releaseContender(bench)
-  await using ours = await ourContender(bench).start()
-  await using theirs = await release.start()
-  const parties = [ours, theirs].map(({ url, pid, grpcPort }) => {
+  const { baselines, commands } = await fieldOf(bench, 'grpc')
+  await using nodes = new Leftovers()
+  const parties = await inSequence(commands, async (command) => {
+    const { url, pid, grpcPort } = nodes.use(await ourContender({ ...bench, command }).start())
     return { url, pid, grpcPort, count: INSTANCES }
   })
   await Promise.all(parties.map((party) => askEach(party, nacosRegistration(FIRST_BUILD))))
-  const names = { what: 'nacos, query by gRPC', release: release.name }
-  return [await cpuRow(bench, parties.map(querySide), names)]
+  return [await cpuRow(bench, parties.map(querySide), { what: 'nacos, query by gRPC', baselines })]
 }
 
-/** `sides`: our node, and then the release. */
+/** `sides`: our node, and then each baseline. */
 async function cpuRow(
   bench: Bench,
   sides: readonly CountingSide[],
-  { what, release }: Readonly<Record<'what' | 'release', string>>,
+  { what, baselines }: { readonly what: string; readonly baselines: readonly Baseline[] },
 ): Promise<Row> {
   await cpuUsTogether(sides, WARM_UP_SECONDS[bench.quick ? 'quick' : 'full'])
-  const measureRound = async (): Promise<Costs> => {
-    const seconds = Math.max(bench.seconds, SECONDS_MIN)
-    const [our = Number.NaN, their = Number.NaN] = await cpuUsTogether(sides, seconds)
-    return [our, their]
-  }
-  const { rounds } = bench
   return await verdictOf({
     measure: `${what}: CPU time`,
     unit: ' µs',
-    release,
-    rounds,
-    measureRound,
+    baselines,
+    rounds: bench.rounds,
+    measureRound: () => cpuUsTogether(sides, Math.max(bench.seconds, SECONDS_MIN)),
   })
 }
 
 async function sync(bench: Bench): Promise<Row[]> {
-  const { name: release, command } = await baselineOf(bench)
+  const { baselines, commands } = await fieldOf(bench, 'sync')
   const instances = SYNCED_INSTANCES[bench.quick ? 'quick' : 'full']
-  const measureRound = async (): Promise<Costs> => [
-    await runSync(bench.command, instances),
-    await runSync(command, instances),
-  ]
+  const measureRound = (): Promise<Costs> =>
+    inSequence(commands, (command) => runSync(command, instances))
   const measure = `a new node copies ${instances} instances: CPU time of both nodes`
-  return [await verdictOf({ measure, unit: ' ms', release, rounds: bench.rounds, measureRound })]
+  return [await verdictOf({ measure, unit: ' ms', baselines, rounds: bench.rounds, measureRound })]
 }
 
 function storm(bench: Bench, protocol: Protocol): Promise<Row[]> {
   const plan = stormOf(bench, protocol, APPLICATIONS)
   const measure = `${protocol}, ${plan.applications} applications: all have started after`
-  return inTurns(bench, measure, async (contender) => (await runStorm(contender, plan)).afterMs)
+  const names = { scenario: `storm-${protocol}`, measure }
+  return inTurns(bench, names, async (contender) => (await runStorm(contender, plan)).afterMs)
 }
 
 function waiters(bench: Bench): Promise<Row[]> {
   const plan = waitersOf(bench, 'consul')
-  return inTurns(bench, `consul: ${plan.waiters} waiters have a change`, async (contender) => {
+  const names = { scenario: 'waiters', measure: `consul: ${plan.waiters} waiters have a change` }
+  return inTurns(bench, names, async (contender) => {
     const changes = await runWaiters(contender, plan, CHANGES)
     return changes.reduce((sum, { afterMs }) => sum + afterMs, 0) / changes.length
   })
 }
 
-/** In each round, both nodes start anew, one after the other. */
+/** In each round, all nodes start anew, one after the other. */
 async function inTurns(
   bench: Bench,
-  measure: string,
+  { scenario, measure }: Readonly<Record<'scenario' | 'measure', string>>,
   timeMs: (contender: Contender) => Promise<number>,
 ): Promise<Row[]> {
   leaveMeasuredCore()
-  const [ours, release] = [ourContender(bench), await releaseContender(bench)]
-  const measureRound = async (): Promise<Costs> => [await timeMs(ours), await timeMs(release)]
-  const { rounds } = bench
-  return [await verdictOf({ measure, unit: ' ms', release: release.name, rounds, measureRound })]
+  const { baselines, commands } = await fieldOf(bench, scenario)
+  const measureRound = (): Promise<Costs> =>
+    inSequence(commands, (command) => timeMs(ourContender({ ...bench, command })))
+  return [await verdictOf({ measure, unit: ' ms', baselines, rounds: bench.rounds, measureRound })]
+}
+
+async function inSequence<T>(
+  commands: readonly string[],
+  run: (command: string) => Promise<T>,
+): Promise<T[]> {
+  const results: T[] = []
+  for (const command of commands) results.push(await run(command))
+  return results
 }

@@ -9,7 +9,7 @@ function judge(...ours: number[]): Promise<Row> {
   return verdictOf({
     measure: 'read',
     unit: ' µs',
-    release: '0.4.0',
+    baselines: [{ name: '0.4.0' }],
     rounds: 3,
     measureRound() {
       const cost = ours.shift()
@@ -46,4 +46,19 @@ test('marks a worse row in the table, and fails the run', async () => {
     expect(hasFailed(scenario, [good, worse])).toBe(true)
   }
   expect(hasFailed({}, [worse])).toBe(false)
+})
+
+test.for([
+  { costs: [130, 130, 100], met: [true, true] },
+  { costs: [140, 130, 100], met: [true, false] },
+  { costs: [120, 100, 100], met: [false, true] },
+])('judges $costs against the last release and against the fastest one', async ({ costs, met }) => {
+  const row = await verdictOf({
+    measure: 'read',
+    unit: ' µs',
+    baselines: [{ name: '0.5.0' }, { name: '0.3.0', acceptedLoss: 1.2 }],
+    rounds: 3,
+    measureRound: () => Promise.resolve(costs),
+  })
+  expect(row.targets?.map(({ isMet }) => isMet)).toEqual(met)
 })

@@ -15,32 +15,60 @@ const RATIO_MAX = 1.1
  */
 const FURTHER_ROUNDS = 12
 
-/** The costs of both nodes in one round. Less is better. */
-export type Costs = readonly [ours: number, release: number]
+/** The costs in one round: those of our node, and then those of each baseline. Less is better. */
+export type Costs = readonly number[]
+
+export interface Baseline {
+  readonly name: string
+  /** The factor by which later releases were made slower on purpose. Default: 1. */
+  readonly acceptedLoss?: number | undefined
+}
 
 export interface Trial {
   readonly measure: string
   readonly unit: string
-  /** The name of the release. */
-  readonly release: string
+  readonly baselines: readonly Baseline[]
   readonly rounds: number
   readonly measureRound: () => Promise<Costs>
 }
 
-/** Returns a row whose target is missed if the median of the rounds is more than a tenth worse. */
+interface Comparison {
+  readonly text: string
+  readonly ratios: readonly number[]
+  readonly ratioMax: number
+  readonly isMet: boolean
+}
+
+/** Returns a row with a target for each baseline, which is missed if the median of the rounds is more than a tenth worse. */
 export async function verdictOf(trial: Trial): Promise<Row> {
-  const { measure, unit, release, rounds, measureRound } = trial
+  const { measure, unit, baselines, rounds, measureRound } = trial
   const costs: Costs[] = []
-  const ratios = (): number[] => costs.map(([ours, theirs]) => ours / theirs)
-  const isMet = (): boolean => ratios().every(Number.isFinite) && median(ratios()) <= RATIO_MAX
+  const costsOf = (at: number): number[] => costs.map((round) => round[at] ?? Number.NaN)
+  const compare = ({ name, acceptedLoss = 1 }: Baseline, at: number): Comparison => {
+    const theirs = costsOf(at + 1)
+    const ratios = costsOf(0).map((ours, round) => ours / (theirs[round] ?? Number.NaN))
+    const ratioMax = RATIO_MAX * acceptedLoss
+    return {
+      text: `${median(ratios).toFixed(2)} × ${name} (${figureText({ value: median(theirs), unit })})`,
+      ratios,
+      ratioMax,
+      isMet: ratios.every(Number.isFinite) && median(ratios) <= ratioMax,
+    }
+  }
   while (costs.length < rounds) costs.push(await measureRound())
-  if (!isMet()) while (costs.length < rounds + FURTHER_ROUNDS) costs.push(await measureRound())
-  const theirs = figureText({ value: median(costs.map(([, cost]) => cost)), unit })
+  if (!baselines.map(compare).every(({ isMet }) => isMet))
+    while (costs.length < rounds + FURTHER_ROUNDS) costs.push(await measureRound())
+  const comparisons = baselines.map(compare)
   return {
     measure,
-    ours: { value: median(costs.map(([cost]) => cost)), unit },
-    compared: [`${median(ratios()).toFixed(2)} × ${release} (${theirs})`],
-    targets: [{ text: `≤ ${RATIO_MAX}`, isMet: isMet() }],
-    details: { ratios: ratios().map(numberText).join(' ') },
+    ours: { value: median(costsOf(0)), unit },
+    compared: comparisons.map(({ text }) => text),
+    targets: comparisons.map(({ ratioMax, isMet }) => ({
+      text: `≤ ${numberText(ratioMax)}`,
+      isMet,
+    })),
+    details: {
+      ratios: comparisons.map(({ ratios }) => ratios.map(numberText).join(' ')).join('; '),
+    },
   }
 }

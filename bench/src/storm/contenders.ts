@@ -34,8 +34,8 @@ export function ourContender(bench: Bench): Contender {
   return { name: 'Rollcall', start: () => startNode(bench) }
 }
 
-export async function releaseContender(bench: Bench, release?: Release): Promise<Contender> {
-  const { name, command } = await baselineOf(bench, release)
+async function releaseContender(bench: Bench): Promise<Contender> {
+  const { name, command } = await baselineOf(bench)
   return { name, start: () => startNode({ ...bench, command, profile: undefined }) }
 }
 
