@@ -33,6 +33,14 @@ test('earlier and later connections take turns, so that neither group starves', 
   expect(it.serveAll()).toBe('a x b y c d')
 })
 
+test('the requests of a connection keep their order while the node stays behind', () => {
+  const it = setUp()
+  it.add('first', { openedMs: 10, nowMs: 10 })
+  it.add('second', { openedMs: 10, nowMs: 11 })
+
+  expect(it.serveAll()).toBe('first second')
+})
+
 test('a connection counts as earlier once the node has caught up', () => {
   const it = setUp()
   it.add('first', { openedMs: 10, nowMs: 10 })

@@ -95,6 +95,17 @@ test('waits for a doubted node that is booting, unless only another peer reaches
   expect(it.begin()).toEqual(['n3 whole'])
 })
 
+test('after a failed sync with a doubted node, asks another peer until the retry time', () => {
+  const begunWith = (syncAgainAtMs: number) => {
+    const it = setUp()
+    it.n3.direct = new Set(['n2'])
+    it.hear('n2')
+    it.n2.syncAgainAtMs = syncAgainAtMs
+    return it.begin()
+  }
+  expect([20_001, 20_000].map(begunWith)).toEqual([['n3 whole'], ['n2 whole']])
+})
+
 test('waits when no peer reaches a doubted node', () => {
   const it = setUp()
   it.hear('n9')

@@ -141,6 +141,7 @@ test.for([
   { tookMs: 1_000, left: [], retryMs: SYNC_RETRY_MS },
 ])('waits $retryMs ms after a page of $tookMs ms that left $left', ({ tookMs, left, retryMs }) => {
   const it = setUp()
+  it.pass(1_000)
   it.syncs.start('n2', true)
   it.answer({ differing: Array.from({ length: PAGE_BUCKETS_MAX + 1 }, (_, bucket) => bucket) })
   const { sync, page } = it.last('buckets')
