@@ -11,8 +11,8 @@
 type Act = () => void
 
 export class OrdinaryQueue {
-  readonly #ofEarlier = new Set<Act>()
-  readonly #ofLater = new Set<Act>()
+  readonly #ofEarlier = new Fifo()
+  readonly #ofLater = new Fifo()
   /** Changes only while no request waits, so that the requests of a connection keep their order. */
   #behindSinceMs = 0
   #wasEarlierLast = false
@@ -33,9 +33,27 @@ export class OrdinaryQueue {
     const isEarlier =
       this.#ofEarlier.size > 0 && (!this.#wasEarlierLast || this.#ofLater.size === 0)
     this.#wasEarlierLast = isEarlier
-    const queue = isEarlier ? this.#ofEarlier : this.#ofLater
-    const [serve] = queue
-    if (serve) queue.delete(serve)
-    return serve
+    return isEarlier ? this.#ofEarlier.take() : this.#ofLater.take()
+  }
+}
+
+class Fifo {
+  readonly #acts = new Set<Act>()
+  /** A new iterator for each request would first skip the slots of all deleted ones. */
+  readonly #oldest = this.#acts.values()
+
+  get size(): number {
+    return this.#acts.size
+  }
+
+  add(act: Act): void {
+    this.#acts.add(act)
+  }
+
+  take(): Act | undefined {
+    // An iterator that has reached the end would not see later requests.
+    const act = this.size > 0 ? this.#oldest.next().value : undefined
+    if (act) this.#acts.delete(act)
+    return act
   }
 }
