@@ -11,7 +11,9 @@ const statusOf = async (line: string) => (await t.ask(line)).status
 afterAll(() => t[Symbol.asyncDispose]())
 afterEach(async () => {
   for (const { app, instanceId } of (await listAt(t)).instances) {
-    await t.ask(`DELETE /eureka/apps/${encodeURIComponent(app)}/${encodeURIComponent(instanceId)}`)
+    const path = `/eureka/apps/${encodeURIComponent(app)}/${encodeURIComponent(instanceId)}`
+    await t.ask(`DELETE ${path}/status`)
+    await t.ask(`DELETE ${path}`)
   }
 })
 
@@ -194,6 +196,30 @@ describe('an override', () => {
     await register(t)
     expect(await nativeStatus()).toBe('up')
   })
+
+  test('that was set through this API ends with a cancel', async () => {
+    await register(t)
+    await t.ask(`PUT ${A}/status?value=OUT_OF_SERVICE`)
+    await t.ask(`DELETE ${A}`)
+    await register(t)
+    expect(await nativeStatus()).toBe('up')
+  })
+
+  test.each(['alone', 'before', 'after'])(
+    'of an operator holds through a cancel: %s',
+    async (order) => {
+      const byEureka = () => t.ask(`PUT ${A}/status?value=OUT_OF_SERVICE`)
+      await register(t)
+      if (order === 'after') await byEureka()
+      await t.api('PATCH /services/orders/instances/a', {
+        body: { statusOverride: 'out_of_service' },
+      })
+      if (order === 'before') await byEureka()
+      await t.ask(`DELETE ${A}`)
+      await register(t)
+      expect(await nativeStatus()).toBe('out_of_service')
+    },
+  )
 
   test.each(['UP', 'STARTING'])('UP of an instance that is %s hides no failure', async (status) => {
     await register(t, { status })

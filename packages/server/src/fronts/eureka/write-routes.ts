@@ -104,7 +104,7 @@ function register(request: Request): PlainAnswer {
   // As in the original, no override keeps an instance up whose client reports a problem.
   if (before === 'up' && facts.status !== 'up') instances.set(ref, { statusOverride: null })
   else if (!before && override && override !== 'up')
-    instances.set(ref, { statusOverride: override })
+    instances.set(ref, { statusOverride: override, protocol: 'eureka' })
   return REGISTERED
 }
 
@@ -138,15 +138,17 @@ function renew(request: Request): PlainAnswer {
   return sent > stored ? NOT_FOUND : OK
 }
 
-/** Ends the override too: a deployment takes an instance out of service, and then restarts it. */
+/**
+ * Also ends an override that was set through this protocol: a deployment takes an instance out of
+ * service, and then restarts it. The drain of an operator holds.
+ */
 async function cancel({ instances, found }: Target): Promise<void> {
   const key = instanceKeyOf(found)
   if (found.record.content.persistence) {
     const message = `Instance "${key.id}" of "${key.service}" is persistent. Remove it with "rollcall cancel".`
     throw refusal('already_exists', message)
   }
-  if (!found.homeZone && statusOverride(found.record)) instances.set(key, { statusOverride: null })
-  await instances.cancelAnywhere(key)
+  await instances.cancelAnywhere(key, undefined, { protocol: 'eureka' })
 }
 
 async function setStatus({ instances, found, query }: Target): Promise<void> {
@@ -154,7 +156,10 @@ async function setStatus({ instances, found, query }: Target): Promise<void> {
   if (status === effectiveStatus(found.record)) return
   // Scripts end an override with `UP`. An override `up` would hide the next problem of the instance.
   const isEnd = status === 'up' && ownStatus(found.record) === 'up'
-  await instances.setAnywhere(instanceKeyOf(found), { statusOverride: isEnd ? null : status })
+  await instances.setAnywhere(instanceKeyOf(found), {
+    statusOverride: isEnd ? null : status,
+    protocol: 'eureka',
+  })
 }
 
 async function removeOverride({ instances, found, query }: Target): Promise<void> {
