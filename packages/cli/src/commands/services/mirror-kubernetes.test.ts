@@ -2,74 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { RollcallClient } from '@rollcall/client'
-import { deferred } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
 import { linkSites } from '@rollcall/server/testing'
 import type { Service, Slice } from '../../mirror/kubernetes/objects.ts'
 import { ApiServer, recorded, recordedStatus } from '../../testing/kubernetes/api-server.ts'
-import { openRegistry } from '../../testing/registry.ts'
-import { run, type Run } from '../../testing/run.ts'
-
-const EXPORT = ['--only', 'from-rollcall', '--export', 'billing,pay*', '--into', 'machines']
-
-const withoutHash = (line: string) => line.replace(/-mirror-\w+/, '')
-
-async function setUp() {
-  const api = await ApiServer.open()
-  const registry = await openRegistry()
-  const client = new RollcallClient({ servers: [registry.url] })
-  const runs: Run[] = []
-  // Long answers of the node wait for turns of its clock.
-  const end = deferred()
-  const turns = registry.t.withTurns(end.promise)
-  onTestFinished(async () => {
-    for (const one of runs) one.stop()
-    const codes = await Promise.all(runs.map(({ code }) => code))
-    await Promise.all([client.close(), api[Symbol.asyncDispose]()])
-    end.resolve()
-    await turns
-    await registry[Symbol.asyncDispose]()
-    expect(codes.filter((code) => code !== 0)).toEqual([])
-  })
-  const words = ['mirror', 'kubernetes', api.http.url, '--name', 'east']
-  const start = (...options: readonly string[]) => {
-    const running = registry.begin([...words, '--interval', '100ms', ...options])
-    runs.push(running)
-    return running
-  }
-  const once = async (...options: readonly string[]) => {
-    const { code, out, err } = registry.begin([...words, ...options])
-    return { code: await code, out: out.map(withoutHash).sort(), err }
-  }
-  const instances = async (service: string, env?: string) => {
-    const view = await client.service(service, env ? { env } : {}).catch(() => undefined)
-    return view?.instances.toSorted((a, b) => a.id.localeCompare(b.id)) ?? []
-  }
-  const states = async (service: string, env?: string) =>
-    (await instances(service, env)).map(({ id, status }) => `${withoutHash(id)} ${status}`)
-  const register = (service: string, id: string, ...addresses: readonly string[]) =>
-    client.register({ service, id }, { addresses: [...addresses] })
-  const slices = (service: string) =>
-    api.objects.endpointslices.filter(
-      ({ metadata }) =>
-        metadata.namespace === 'machines' && metadata.name.startsWith(`${service}-`),
-    )
-  const endpoints = (service: string) =>
-    slices(service)
-      .flatMap((slice) => slice.endpoints ?? [])
-      .map(({ addresses, conditions }) => `${addresses[0]} ${conditions?.ready}`)
-      .sort()
-  return { api, registry, client, start, once, instances, states, register, slices, endpoints }
-}
-
-function becomes(read: () => unknown) {
-  return expect.poll(read, { timeout: 20_000, interval: 10 })
-}
-
-function said({ err }: Run, pattern: RegExp) {
-  return until(`the mirror says ${pattern}`, () => err.find((line) => pattern.test(line)))
-}
+import { becomes, said, setUp, withoutHash } from '../../testing/kubernetes/mirror-set-up.ts'
+import { run } from '../../testing/run.ts'
 
 describe('into Rollcall', () => {
   test('a dry run names each pod of the annotated Services and namespaces, and writes nothing', async () => {
@@ -181,6 +118,27 @@ describe('into Rollcall', () => {
     await becomes(() => states('search')).toEqual(['private-1 up', 'search-1 up'])
   })
 
+  test('a name passes to another namespace only by an annotation, and not by a deletion', async () => {
+    const { api, start, states } = await setUp()
+    const mirror = start()
+    await becomes(() => states('search')).toEqual(['search-1 up'])
+    const service = api.find('services', 'shop/search') as Service
+    const slice = api.find('endpointslices', 'shop/private-9wf87') as Slice
+    const place = { name: 'search', namespace: 'default' }
+    const labels = { 'kubernetes.io/service-name': 'search' }
+    api.put('endpointslices', { ...slice, metadata: { ...place, labels } })
+    api.put('services', { ...service, metadata: { ...service.metadata, ...place } })
+
+    api.remove('services', 'shop/search')
+    await said(mirror, /^Skipping the Service default\/search\. shop\/search had the same name/)
+    await becomes(() => states('search')).toEqual([])
+    api.put('services', service)
+    await becomes(() => states('search')).toEqual(['search-1 up'])
+
+    api.annotate('shop/search', { 'rollcall/name': 'old-search' })
+    await becomes(() => states('search')).toEqual(['private-1 up'])
+  })
+
   test('a pod that has registered itself has no copy', async () => {
     const { start, once, states, register } = await setUp()
     await register('db', 'own', 'postgres://198.51.100.7:5432')
@@ -277,6 +235,19 @@ describe('into Rollcall', () => {
     expect(await states('search')).toHaveLength(1)
   })
 
+  test('leaves the copies that a mirror of the same cluster makes of other namespaces', async () => {
+    const { start, once, states } = await setUp()
+    start('--namespace', 'pay')
+    start('--namespace', 'shop', '--keep', '0s')
+    await becomes(() => states('api', 'prod')).toHaveLength(2)
+    await becomes(() => states('search')).toHaveLength(1)
+
+    const ofShop = await once('--namespace', 'shop', '--remove', '--dry-run')
+
+    expect(ofShop.out).toContain('Rollcall: remove search search-1')
+    expect(ofShop.out.filter((line) => line.includes('api'))).toEqual([])
+  })
+
   test('leaves the copies that a mirror of the same cluster has made at another site', async () => {
     await using api = await ApiServer.open()
     await using sites = await linkSites(['here', 'there'])
@@ -290,184 +261,4 @@ describe('into Rollcall', () => {
 
     expect(out.map(withoutHash)).toEqual(['Rollcall: remove db here'])
   })
-})
-
-describe('into Kubernetes', () => {
-  test('keeps a Service with slices, which stays when it is empty, until --remove', async () => {
-    const { api, client, start, once, register, slices, endpoints } = await setUp()
-    await register('billing', 'a', 'http://198.51.100.101:8080')
-    await register('billing', 'b', 'http://198.51.100.102:8081')
-    await register('unchosen', 'a', 'http://198.51.100.103:8080')
-    const mirror = start(...EXPORT)
-    await becomes(() => endpoints('billing')).toEqual([
-      '198.51.100.101 true',
-      '198.51.100.102 true',
-    ])
-    const { uid } = api.find('services', 'machines/billing')?.metadata ?? {}
-    expect(slices('billing')).toMatchObject(
-      [1, 2].map(() => ({ metadata: { ownerReferences: [{ uid }] } })),
-    )
-
-    await client.patch({ service: 'billing', id: 'a' }, { statusOverride: 'out_of_service' })
-    await client.cancel({ service: 'billing', id: 'b' })
-    await becomes(() => endpoints('billing')).toEqual(['198.51.100.101 false'])
-    await client.cancel({ service: 'billing', id: 'a' })
-    await becomes(() => slices('billing')).toEqual([])
-    mirror.stop()
-    await mirror.code
-
-    expect(api.writes.filter((write) => write.includes('services'))).toEqual([
-      'POST machines/services',
-    ])
-    const { out } = await once('--remove', '--only', 'from-rollcall', '--into', 'machines')
-    expect(out).toEqual(['Kubernetes (machines): remove billing (Service)'])
-    expect(api.find('services', 'machines/billing')).toBeUndefined()
-  })
-
-  test('reports once what Kubernetes cannot hold or somebody else owns, and exports the rest', async () => {
-    const { api, start, register, endpoints } = await setUp()
-    api.put('services', { metadata: { name: 'payroll', namespace: 'machines' }, spec: {} })
-    await register('payroll', 'a', 'http://198.51.100.101:80')
-    await register('pay_out', 'a', 'http://198.51.100.101:80')
-    await register('billing', 'named', 'http://db.example.com:80')
-    const mirror = start(...EXPORT)
-    await becomes(() => mirror.err).toHaveLength(4)
-
-    await register('billing', 'a', 'http://198.51.100.101:80')
-
-    await becomes(() => endpoints('billing')).toEqual(['198.51.100.101 true'])
-    expect(
-      mirror.err
-        .slice(1)
-        .map((line) => line.split(':')[0])
-        .sort(),
-    ).toEqual([
-      'Cannot export "named" of "billing"',
-      'Cannot export "pay_out"',
-      'Cannot export "payroll"',
-    ])
-    expect(api.writes).toEqual(['POST machines/services', 'POST machines/endpointslices'])
-  })
-
-  test('neither changes nor removes the Services of a mirror with another name', async () => {
-    const { api, start, once, register, endpoints } = await setUp()
-    await register('billing', 'a', 'http://198.51.100.101:80')
-    await register('payroll', 'a', 'http://198.51.100.102:80')
-    const into = ['--only', 'from-rollcall', '--into', 'machines']
-    const west = start(...into, '--export', 'payroll', '--name', 'west')
-    await becomes(() => endpoints('payroll')).toHaveLength(1)
-    west.stop()
-    await west.code
-
-    const east = start(...EXPORT)
-    await said(east, /^Cannot export "payroll"/)
-    await becomes(() => endpoints('billing')).toHaveLength(1)
-    east.stop()
-    await east.code
-    await once('--remove', ...into)
-
-    expect(api.find('services', 'machines/billing')).toBeUndefined()
-    expect(api.find('services', 'machines/payroll')).toBeDefined()
-    expect(endpoints('payroll')).toEqual(['198.51.100.102 true'])
-  })
-
-  test('keeps a slice that another owner has added to its Service', async () => {
-    const { api, start, register, slices, endpoints } = await setUp()
-    await register('billing', 'a', 'http://198.51.100.101:80')
-    start(...EXPORT)
-    await becomes(() => slices('billing')).toHaveLength(1)
-    const [own = expect.unreachable()] = slices('billing')
-    const labels = { ...own.metadata.labels, 'rollcall/owner': 'west' }
-    const metadata = { name: 'added-by-west', namespace: 'machines', labels }
-    api.put('endpointslices', { ...own, metadata })
-
-    await register('billing', 'b', 'http://198.51.100.102:80')
-    await becomes(() => endpoints('billing')).toHaveLength(2)
-    // This write starts only after the previous write has deleted its unused slices.
-    await register('billing', 'c', 'http://198.51.100.103:80')
-    await becomes(() => endpoints('billing')).toHaveLength(3)
-
-    expect(api.find('endpointslices', 'machines/added-by-west')).toBeDefined()
-  })
-
-  test('leaves a Service alone that somebody else creates just before the write', async () => {
-    const { api, start, register } = await setUp()
-    await register('billing', 'a', 'http://198.51.100.101:80')
-    api.interfere = ({ method }) => {
-      const metadata = { name: 'billing', namespace: 'machines' }
-      if (method === 'POST') api.put('services', { metadata, spec: {} })
-      return undefined
-    }
-
-    await said(start(...EXPORT), /^Cannot export "billing"/)
-
-    expect(api.writes).toEqual(['POST machines/services'])
-  })
-
-  test('copies no copy back, in either direction, and two replicas agree', async () => {
-    const { api, start, states, register, endpoints } = await setUp()
-    const metadata = { name: 'machines', annotations: { 'rollcall/mirror': 'true' } }
-    api.put('namespaces', { metadata })
-    const mirrors = [1, 2].map(() => start('--export', '*', '--into', 'machines'))
-    await becomes(() => states('search')).toHaveLength(1)
-
-    for (const at of [1, 2, 3]) {
-      await register('billing', `m${at}`, `http://198.51.100.10${at}:80`)
-      await becomes(() => endpoints('billing')).toHaveLength(at)
-    }
-    api.remove('services', 'shop/search')
-    await becomes(() => states('search')).toEqual([])
-
-    expect(await states('billing')).toEqual(['m1 up', 'm2 up', 'm3 up'])
-    expect(api.find('services', 'machines/db')).toBeUndefined()
-    const lines = mirrors.flatMap(({ out, err }) => [...out, ...err])
-    expect(lines.filter((line) => /remove (?!search)|Cannot|refuses/.test(line))).toEqual([])
-  })
-
-  test('removes no endpoint while the node may lack instances', async () => {
-    const { registry, client, start, register, endpoints } = await setUp()
-    await register('billing', 'a', 'http://198.51.100.101:80')
-    const mirror = start(...EXPORT, '--keep', '0s')
-    await becomes(() => endpoints('billing')).toHaveLength(1)
-
-    const { completeness, time } = registry.t.plane.core
-    completeness.startOver(time.nowMs())
-    await client.cancel({ service: 'billing', id: 'a' })
-    await said(mirror, /^Keeping the copies .* may lack instances, because it is starting/)
-    expect(endpoints('billing')).toHaveLength(1)
-    completeness.complete()
-
-    await becomes(() => endpoints('billing')).toEqual([])
-  })
-
-  test('writes the Service again after its deletion, and after a refusal', async () => {
-    const { api, start, register, slices } = await setUp()
-    await register('billing', 'a', 'http://198.51.100.101:80')
-    const mirror = start(...EXPORT, '--ttl', '9s')
-    await becomes(() => slices('billing')).toHaveLength(1)
-
-    api.interfere = ({ method }) => (method === 'GET' ? undefined : recordedStatus('403'))
-    api.remove('services', 'machines/billing')
-    await said(mirror, /^Cannot write to Kubernetes \(machines\)/)
-    api.interfere = () => undefined
-    await said(mirror, /accepts writes again/)
-
-    const { uid } = api.find('services', 'machines/billing')?.metadata ?? {}
-    expect(slices('billing')).toMatchObject([{ metadata: { ownerReferences: [{ uid }] } }])
-  })
-})
-
-test.each([
-  [['http://127.0.0.1:2'], /^Give each cluster a --name/],
-  [['http://127.0.0.1:2', '--name', 'east-'], /^Give each cluster a --name/],
-  [['--name', 'east'], /^Outside of a pod, give the URL/],
-  [['--name', 'east', '--namespace', 'a/b'], /^A namespace of Kubernetes has/],
-  [['--name', 'east', '--export', 'a'], /give both --export and --into/],
-  [['--name', 'east', '--into', 'a'], /give both --export and --into/],
-  [['--name', 'east', '--only', 'from-rollcall'], /give both --export and --into/],
-])('refuses %j', async (words, message) => {
-  const { code, err } = await run(['mirror', 'kubernetes', ...words])
-
-  expect(code).not.toBe(0)
-  expect(err.join().replace(/^error: /i, '')).toMatch(message)
 })

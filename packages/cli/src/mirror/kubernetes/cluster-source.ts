@@ -45,6 +45,8 @@ export class ClusterSource implements Source {
   /** Only node ports need them, and the right to read them. */
   #machines: FollowedList<Machine> | undefined
   #chosen: Survey['chosen'] = new Map()
+  /** For each `nameOf`, the Service that has got that name without an annotation, by `fullNameOf`. */
+  readonly #holders = new Map<string, string>()
   /** The same entries in each reading spare the planner their hashes. */
   readonly #originals = new WeakMap<Service, { version: string; entries: SideEntry[] }>()
 
@@ -126,25 +128,34 @@ export class ClusterSource implements Source {
     for (const key of isCurrent ? scope.seen.services : []) certain.add(key)
   }
 
-  /** Of Services with equal names, the one that has copies keeps the name, or else the oldest. */
+  /**
+   * Of Services with equal names, the one that has copies gets the name, or else the oldest. It keeps
+   * the name while it is deleted, so that the callers of production never reach the pods of staging.
+   */
   #withoutRivals<One extends Chosen>(chosen: readonly One[], origins: ReadonlySet<string>): One[] {
     const rankOf = ({ service }: One): string =>
       `${origins.has(fullNameOf(service)) ? 0 : 1} ${service.metadata.creationTimestamp} ${fullNameOf(service)}`
-    const holders = new Map<string, Service>()
+    this.#releaseNames()
     return chosen
       .map((one) => ({ one, rank: rankOf(one) }))
       .sort((a, b) => compareText(a.rank, b.rank))
       .flatMap(({ one }) => {
         const { service, choice } = one
-        const key = `${choice.env} ${choice.name}`
-        const holder = choice.isNamed ? service : getOrAdd(holders, key, () => service)
-        if (holder === service) return one
-        this.#skip(
-          service,
-          `${fullNameOf(holder)} has the same name. Set rollcall/name or rollcall/env.`,
-        )
+        const own = fullNameOf(service)
+        const holder = choice.isNamed ? own : getOrAdd(this.#holders, nameOf(choice), () => own)
+        if (holder === own) return one
+        const has = this.#chosen.has(holder) ? 'has' : 'had'
+        this.#skip(service, `${holder} ${has} the same name. Set rollcall/name or rollcall/env.`)
         return []
       })
+  }
+
+  /** Frees the names of Services whose annotations now give them another name or env. */
+  #releaseNames(): void {
+    for (const [name, holder] of this.#holders) {
+      const choice = this.#chosen.get(holder)?.choice
+      if (choice && nameOf(choice) !== name) this.#holders.delete(name)
+    }
   }
 
   #originalsOf(chosen: Chosen): SideEntry[] {
@@ -162,6 +173,10 @@ export class ClusterSource implements Source {
   #skip(service: Service, reason: string): void {
     this.#options.report.once(`Skipping the Service ${fullNameOf(service)}. ${reason}`)
   }
+}
+
+function nameOf({ env, name }: Chosen['choice']): string {
+  return `${env} ${name}`
 }
 
 /** A mirror that may not read namespaces can still follow the annotations of Services. */

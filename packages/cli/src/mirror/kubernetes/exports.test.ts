@@ -109,3 +109,18 @@ test('a slice has one family, one list of ports and 1,000 endpoints, and gives i
   expect(slices.flatMap(copiesIn)).toEqual(copies.toSorted((a, b) => (a.id < b.id ? -1 : 1)))
   expect(slicesOf(copies.toReversed(), SERVICE)).toEqual(slices)
 })
+
+test('a port keeps the name that it has in the Service when its scheme changes', () => {
+  const service = { ...SERVICE, spec: { ports: [port('http', 8080), port('grpc', 9090)] } }
+  const portsAt = (...addresses: string[]) =>
+    slicesOf(exported([at(...addresses)]).entries, service).flatMap(({ ports }) => ports)
+
+  expect(portsAt('https://198.51.100.1:8080')).toEqual([port('http', 8080)])
+  expect(portsAt('https://198.51.100.1:8443')).toEqual([port('https', 8443)])
+  expect(portsAt('udp://198.51.100.1:8080')).toEqual([port('udp', 8080, 'UDP')])
+  expect(portsAt('grpc://198.51.100.1:8080')).toEqual([port('grpc', 8080)])
+  expect(portsAt('https://198.51.100.1:8080', 'http://198.51.100.1:80')).toEqual([
+    port('https', 8080),
+    port('http', 80),
+  ])
+})

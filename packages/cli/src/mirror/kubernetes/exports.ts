@@ -81,17 +81,36 @@ export function copiesIn({ metadata, endpoints, ports }: Slice): SideEntry[] {
 export function servicePortsOf(copies: readonly SideEntry[], before: readonly Port[]): Port[] {
   const all = [...before]
   for (const port of sorted(copies).flatMap((copy) => endpointIn(copy).ports)) {
-    const isRival = (one: Port) => one.port === port.port && one.protocol === port.protocol
-    if (!all.some((one) => one.name === port.name || isRival(one))) all.push(port)
+    if (!all.some((one) => one.name === port.name || isSameNumber(one, port))) all.push(port)
   }
   return all
 }
 
+/**
+ * Kubernetes matches the ports of a Service and of its slices by name. If the Service has the number of
+ * a port under another name, as after a change from `http` to `https`, the port takes that name.
+ */
+function withNamesOf(servicePorts: readonly Port[], copy: SideEntry): SideEntry {
+  const endpoint = endpointIn(copy)
+  const has = (ports: readonly Port[], { name }: Port): boolean =>
+    ports.some((one) => one.name === name)
+  const ports = endpoint.ports.map((port) => {
+    const known = servicePorts.find((one) => isSameNumber(one, port))
+    const isRenamed = known && !has(servicePorts, port) && !has(endpoint.ports, known)
+    return isRenamed ? { ...port, name: known.name } : port
+  })
+  return { ...copy, fields: { ...endpoint, ports } }
+}
+
+function isSameNumber(left: Port, right: Port): boolean {
+  return left.port === right.port && left.protocol === right.protocol
+}
+
 /** A slice has one family of addresses and one list of ports. Equal copies give equal slices. */
-export function slicesOf(copies: readonly SideEntry[], { metadata }: Service): Slice[] {
+export function slicesOf(copies: readonly SideEntry[], { metadata, spec }: Service): Slice[] {
   const { name, uid, labels } = metadata
   const groups = new Map<string, SideEntry[]>()
-  for (const copy of sorted(copies)) {
+  for (const copy of sorted(copies).map((one) => withNamesOf(spec.ports ?? [], one))) {
     const { ip, ports } = endpointIn(copy)
     appendTo(groups, [isIP(ip), ...ports.map((one) => `${one.name}:${one.port}`)].join(), copy)
   }

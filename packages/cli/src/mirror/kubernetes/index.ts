@@ -39,8 +39,8 @@ export function kubernetesPairings(
   const pairings: Pairing[] = []
   if (only !== 'from-rollcall') {
     const bell = new Bell()
-    const rollcall = new RollcallSide({ ...options, endpoint: native })
     const namespaces = options.namespace && [...new Set(options.namespace)]
+    const rollcall = new RollcallSide({ ...options, namespaces, endpoint: native })
     const side = new ClusterSource({ ...options, namespaces, rollcall, endpoint: cluster, bell })
     const [source, target] = [
       { name: 'Kubernetes', side },

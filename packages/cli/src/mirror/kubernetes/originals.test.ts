@@ -31,7 +31,7 @@ test('a Service inherits the annotations of its namespace, except for its name a
     env: 'prod',
     name: 'x',
     port: 'x',
-    tags: 'a,,b ',
+    tags: String.raw`a,,b , entrypoints=web\,websecure,\d`,
     'meta-k': 'v',
   }
   const all = Object.fromEntries(
@@ -42,7 +42,7 @@ test('a Service inherits the annotations of its namespace, except for its name a
     name: 'private',
     isNamed: false,
     env: 'test',
-    tags: ['a', 'b'],
+    tags: ['a', 'b', 'entrypoints=web,websecure', String.raw`\d`],
     metadata: { k: 'v' },
     address: 'pods',
   })

@@ -69,11 +69,16 @@ export function choiceOf(service: Service, ofNamespace: Texts = {}): Choice | st
   if (type === 'ExternalName') return 'An ExternalName has no instances.'
   const isReachable = address === 'node-ports' ? ports[0]?.nodePort : type === 'LoadBalancer'
   if (address !== 'pods' && !isReachable) return `Its type has no ${address}.`
-  const tags = (all['rollcall/tags'] ?? '').split(',').flatMap((tag) => tag.trim() || [])
+  const tags = tagsIn(all['rollcall/tags'] ?? '')
   const pairs = Object.entries(all).filter(([key]) => key.startsWith(META))
   const metadata = Object.fromEntries(pairs.map(([key, text]) => [key.slice(META.length), text]))
   const isNamed = name !== undefined
   return { name: name ?? service.metadata.name, isNamed, env, tags, metadata, firstPort, address }
+}
+
+/** Commas separate the tags, unless a backslash precedes them. */
+function tagsIn(text: string): string[] {
+  return text.split(/(?<!\\),/).flatMap((tag) => tag.trim().replaceAll('\\,', ',') || [])
 }
 
 /** `cluster` is the name of the mirror. `machines` has the nodes, by `fullNameOf`. */

@@ -16,6 +16,8 @@ import { ServiceReader, type ReaderOptions } from './service-reader.ts'
 export interface RollcallOptions extends ReaderOptions {
   readonly name: string
   readonly ttlMs: number
+  /** The namespaces of Kubernetes that the mirror copies. Absent: all. */
+  readonly namespaces: readonly string[] | undefined
 }
 
 interface Digest {
@@ -47,9 +49,7 @@ export class RollcallSide implements Side {
 
   constructor(options: RollcallOptions) {
     this.#options = options
-    this.#reader = new ServiceReader(options, (service, all) =>
-      digestOf(service, all, options.name),
-    )
+    this.#reader = new ServiceReader(options, (service, all) => digestOf(service, all, options))
   }
 
   async read(): Promise<SideReading> {
@@ -122,11 +122,19 @@ export class RollcallSide implements Side {
   }
 }
 
-function digestOf(service: string, instances: readonly Instance[], cluster: string): Digest {
+function digestOf(
+  service: string,
+  instances: readonly Instance[],
+  { name, namespaces }: RollcallOptions,
+): Digest {
   // Another site may have a mirror of the same cluster.
   const local = instances.filter(({ homeZone }) => homeZone === undefined)
+  // A mirror of the same cluster may copy other namespaces.
+  const isInScope = (origin = ''): boolean =>
+    namespaces?.some((namespace) => origin.startsWith(`${namespace}/`)) ?? true
   const copies = local
-    .filter(({ metadata }) => metadata[KUBERNETES_KEYS.cluster] === cluster)
+    .filter(({ metadata }) => metadata[KUBERNETES_KEYS.cluster] === name)
+    .filter(({ metadata }) => isInScope(metadata[KUBERNETES_KEYS.service]))
     .map(({ id, env, zone, status, metadata, clientValues }) => ({
       service,
       id,
