@@ -36,6 +36,7 @@ export type {
   ServiceSummary,
   ServiceView,
   SessionView,
+  SiteChoice,
 } from '@rollcall/protocol'
 export type { Logger } from '@rollcall/runtime'
 export type { Deleted, ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'

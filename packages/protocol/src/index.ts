@@ -315,6 +315,7 @@ export {
   ServiceList,
   ServiceSummary,
   ServiceView,
+  SiteChoice,
   type ProtectionAction,
 } from './services/service.ts'
 export {
@@ -329,8 +330,14 @@ export {
   withoutBrackets,
   type Whereabouts,
 } from './addresses.ts'
-export { FAILING_STATES, shareText, SPILL_BELOW } from './services/traffic.ts'
-export { sharesOf, TRAFFIC_STATES, trafficRankOf, trafficStateOf } from './services/traffic.ts'
+export { offeredWeightOf, offerOf, sharesOf, type OfferFacts } from './services/offer.ts'
+export {
+  FAILING_STATES,
+  shareText,
+  TRAFFIC_STATES,
+  trafficRankOf,
+  trafficStateOf,
+} from './services/traffic.ts'
 export type { TrafficFacts, TrafficState } from './services/traffic.ts'
 export { ServiceTimeline, TimelineEvent } from './services/timeline.ts'
 export { capitalized, closest, countText, unicodeEscape } from './text/words.ts'

@@ -10,7 +10,7 @@ import { Namespace } from './resources/namespace.ts'
 import { Resource } from './resources/resource.ts'
 import { Field, Optional } from './schemas.ts'
 import { Instance } from './services/instance.ts'
-import { Protected } from './services/service.ts'
+import { Protected, SiteChoice } from './services/service.ts'
 
 /** Why a watcher no longer sees an instance. `filtered`: it no longer matches the filter. */
 export const REMOVAL_REASONS = ['cancelled', 'evicted', 'hidden', 'filtered'] as const
@@ -41,6 +41,7 @@ export const SnapshotEvent = Type.Object({
   revision: Type.Integer(),
   token: Type.String(),
   protected: Protected,
+  sites: Type.Optional(SiteChoice),
   instances: Type.Array(Instance),
 })
 export type SnapshotEvent = Static<typeof SnapshotEvent>
@@ -57,6 +58,7 @@ export const ChangeEvent = Type.Object({
   env: Type.String(),
   revision: Type.Integer(),
   token: Type.String(),
+  sites: Type.Optional(SiteChoice),
   upserted: Type.Array(Instance),
   removed: Type.Array(Removal),
 })

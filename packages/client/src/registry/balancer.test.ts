@@ -88,8 +88,8 @@ test('ignores the success of a request that is older than the failure', () => {
 
 test('prefers an instance that the request has not tried', () => {
   const balancer = new Balancer({ random: () => 0 })
-  expect(balancer.choose([a, b], 0, [a])).toBe(b)
-  expect(balancer.choose([a, b], 0, [a, b])).toBe(a)
+  expect(balancer.choose([a, b], 0, { tried: [a] })).toBe(b)
+  expect(balancer.choose([a, b], 0, { tried: [a, b] })).toBe(a)
 })
 
 test('uses all instances if all have failed', () => {

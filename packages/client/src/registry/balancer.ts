@@ -1,15 +1,14 @@
 /**
- * Chooses an instance for the next request: live, in the zone of the caller, by weight, and not one
- * that has just failed. The order of preference is that of `trafficRankOf`.
+ * Chooses an instance for the next request, by weight, among those that `offerOf` offers to the caller.
+ * It avoids instances that have just failed.
  *
  * @module
  */
 
-import type { Instance } from '@rollcall/protocol'
+import { offeredWeightOf, offerOf, type Instance, type SiteChoice } from '@rollcall/protocol'
 import type { Random } from '@rollcall/runtime'
 import { placeOf } from '../services/missing-instances.ts'
 
-const SPILL_BELOW = 0.5
 const SKIP_FIRST_MS = 1_000
 const SKIP_MAX_MS = 60_000
 /** After this time without a failure, the next one counts as the first again. */
@@ -24,10 +23,16 @@ interface Failures {
 
 export interface BalancerOptions {
   readonly random: Random
-  /** Instances in this zone are preferred; by default, those at the site of the registry node. */
+  /** Within the site of the caller, instances in this zone are preferred. */
   readonly zone?: string | undefined
   /** Other zones are used too while a smaller share of the preferred instances is usable. */
   readonly spillBelow?: number | undefined
+}
+
+interface ChoiceContext {
+  /** The instances that have failed this request. */
+  readonly tried?: readonly Instance[]
+  readonly sites?: SiteChoice | undefined
 }
 
 export class Balancer {
@@ -38,33 +43,21 @@ export class Balancer {
     this.#options = options
   }
 
-  /** Returns undefined if no instance is up. `tried`: the instances that have failed this request. */
+  /** Returns undefined if no instance is offered. */
   choose(
-    instances: Iterable<Instance>,
+    instances: readonly Instance[],
     nowMs: number,
-    tried: readonly Instance[] = [],
+    { tried = [], sites }: ChoiceContext = {},
   ): Instance | undefined {
-    const all = [...instances]
-    let usable = all.filter(({ status }) => status === 'up')
-    usable = preferred(
-      usable,
-      (instance) => !tried.some((each) => placeOf(each) === placeOf(instance)),
-    )
     // If all have failed, all are used: the fault may be at the caller.
-    usable = preferred(usable, (instance) => !this.#isSkipped(instance, nowMs))
-    const { zone, spillBelow = SPILL_BELOW } = this.#options
-    const isNear = (instance: Instance): boolean =>
-      zone === undefined ? instance.homeZone === undefined : instance.zone === zone
-    // The caller may reach its own zone although the registry does not.
-    usable = preferred(
-      usable,
-      (instance) => isNear(instance) || instance.unreachableSince === undefined,
-    )
-    usable = preferred(usable, ({ heldSince }) => heldSince === undefined)
-    // Healthy standby instances with the weight 0 are no sign that the zone is failing.
-    const spills = usable.filter(isNear).length < spillBelow * all.filter(isNear).length
-    usable = preferred(usable, ({ weight }) => weight > 0)
-    return this.#byWeight(spills ? usable : preferred(usable, isNear))
+    const penaltyOf = (instance: Instance): number =>
+      2 * Number(tried.some((each) => placeOf(each) === placeOf(instance))) +
+      Number(this.#isSkipped(instance, nowMs))
+    const { zone, spillBelow, random } = this.#options
+    const [offered = []] = offerOf(instances, { sites, zone, spillBelow, penaltyOf })
+    const total = offered.reduce((sum, instance) => sum + offeredWeightOf(instance), 0)
+    let left = random() * total
+    return offered.find((instance) => (left -= offeredWeightOf(instance)) < 0) ?? offered[0]
   }
 
   /**
@@ -117,28 +110,8 @@ export class Balancer {
       this.#failures.delete(place)
     }
   }
-
-  #byWeight(instances: readonly Instance[]): Instance | undefined {
-    const total = instances.reduce((sum, instance) => sum + weightOf(instance), 0)
-    let left = this.#options.random() * total
-    return instances.find((instance) => (left -= weightOf(instance)) < 0) ?? instances[0]
-  }
-}
-
-/** Instances with the weight 0 are left only if all have it, and then share equally. */
-function weightOf({ weight, exactWeight = weight }: Instance): number {
-  return exactWeight || 1
 }
 
 function skippedUntilMs({ count, lastMs }: Failures): number {
   return lastMs + Math.min(SKIP_FIRST_MS * 2 ** (count - 1), SKIP_MAX_MS)
-}
-
-/** Returns the instances that fulfil the condition, or all if none does. */
-function preferred(
-  instances: readonly Instance[],
-  condition: (instance: Instance) => boolean,
-): Instance[] {
-  const fulfilling = instances.filter(condition)
-  return fulfilling.length > 0 ? fulfilling : [...instances]
 }

@@ -5,7 +5,13 @@
  * @module
  */
 
-import { reachableAddresses, RegistryError, statedMachine, type Instance } from '@rollcall/protocol'
+import {
+  reachableAddresses,
+  RegistryError,
+  statedMachine,
+  type Instance,
+  type SiteChoice,
+} from '@rollcall/protocol'
 import { isError, LinkedSignal, messageOf, type ClockAndLog } from '@rollcall/runtime'
 import { shortReason } from '../http/unanswered.ts'
 import { placeOf } from '../services/missing-instances.ts'
@@ -50,6 +56,7 @@ export class Service {
   readonly #options: ServiceOptions
   readonly #listeners = new Set<ChangeListener>()
   #instances: ReadonlyMap<string, Instance> = new Map()
+  #sites: SiteChoice | undefined
   #isListed = false
   /** Resolves with the first list; undefined while the service is not followed. */
   #following: Promise<void> | undefined
@@ -140,9 +147,9 @@ export class Service {
       return among(reachableAddresses(instance.addresses, isElsewhere))
     }
     const addressed = [...this.#instances.values()].filter((each) => addressOf(each) !== undefined)
-    const instance = balancer.choose(addressed, clock.monotonicMs(), tried)
+    const instance = balancer.choose(addressed, clock.monotonicMs(), { tried, sites: this.#sites })
     const address = instance && addressOf(instance)
-    if (instance === undefined || address === undefined) throw this.#noneUsable(among)
+    if (instance === undefined || address === undefined) throw this.#noneUsable(among, addressed)
     return { address, instance }
   }
 
@@ -201,6 +208,8 @@ export class Service {
       known: () => this.#instances.values(),
       take: (event) => {
         this.#instances = after(this.#instances, event)
+        // A node that has just started may not know the other sites yet.
+        this.#sites = event.data.sites ?? this.#sites
         this.#isListed = true
         onListed()
         for (const listener of this.#listeners) this.#call(listener)
@@ -221,11 +230,15 @@ export class Service {
     this.#options.log.error({ service: this.name, reason: messageOf(error) }, message)
   }
 
-  #noneUsable(among: AddressChoice): RegistryError {
+  #noneUsable(among: AddressChoice, addressed: readonly Instance[]): RegistryError {
     const { name } = this
     const count = this.#instances.size
-    const found = count === 0 ? 'is registered' : `of ${count} is up`
-    const ups = [...this.#instances.values()].filter(({ status }) => status === 'up')
+    const isUp = ({ status }: Instance): boolean => status === 'up'
+    // An instance that is up and has an address is missing from the offer only because of its site.
+    const isElsewhere = addressed.some(isUp)
+    const where = isElsewhere ? ' at this site' : ''
+    const found = count === 0 ? 'is registered' : `of ${count} is up${where}`
+    const ups = isElsewhere ? [] : [...this.#instances.values()].filter(isUp)
     const details = { service: name }
     const hidden = ups.find(({ addresses }) => among(addresses) !== undefined)
     if (hidden) {

@@ -24,6 +24,21 @@ export const Protected = Type.Union(
 )
 export type Protected = Static<typeof Protected>
 
+export const SiteChoice = Type.Object(
+  {
+    policy: Type.Enum(['all', 'own-first', 'own'], {
+      description: 'The option `--sites` of the node, or `own` if the service must not fall back.',
+    }),
+    fallback: Optional.String("The site that callers use in place of the node's own."),
+    others: Type.Array(Type.String(), { description: 'The sites that are linked to the node.' }),
+  },
+  {
+    description:
+      'Which sites a caller should use, whatever the filters. Absent if no other site has the service.',
+  },
+)
+export type SiteChoice = Static<typeof SiteChoice>
+
 export const ServiceSummary = Type.Object({
   service: Type.String(),
   env: Type.String(),
@@ -46,6 +61,7 @@ export const ServiceView = Type.Object({
   revision: Type.Integer(),
   token: Field.String('Opaque; send it as `after` to get only later changes.'),
   protected: Protected,
+  sites: Type.Optional(SiteChoice),
   instances: Type.Array(Instance),
 })
 export type ServiceView = Static<typeof ServiceView>

@@ -1,6 +1,6 @@
 /**
- * Whether an instance gets traffic. DNS, `explain`, the counts of lists, the commands and the dashboard
- * decide by these functions, and `pick()` of the SDK chooses in the same order. Pure.
+ * The state of a single instance, as far as it matters for traffic. `offer.ts` chooses among the
+ * instances of a service. Pure.
  *
  * @module
  */
@@ -52,29 +52,6 @@ export function trafficRankOf(instance: TrafficFacts): number {
     2 * Number(heldSince !== undefined) +
     Number(weight === 0)
   )
-}
-
-/** Callers also use other sites while a smaller share of the instances at their own is usable. */
-export const SPILL_BELOW = 0.5
-
-/**
- * Returns the share of each instance of a service in its traffic, from 0 to 1. That is the traffic of the
- * callers at the site of the node, unless they prefer one of its zones.
- */
-export function sharesOf(instances: readonly TrafficFacts[]): number[] {
-  const best = instances.reduce((least, one) => Math.min(least, trafficRankOf(one)), Infinity)
-  const isUsable = (one: TrafficFacts): boolean => best < Infinity && trafficRankOf(one) === best
-  const here = instances.filter(({ homeZone }) => homeZone === undefined)
-  // Healthy standby instances with the weight 0 are no sign that the site is failing.
-  const healthy = here.filter((one) => trafficRankOf({ ...one, weight: 1 }) <= best)
-  const spills = !here.some(isUsable) || healthy.length < SPILL_BELOW * here.length
-  const weights = instances.map((one) => {
-    if (!isUsable(one) || (one.homeZone !== undefined && !spills)) return 0
-    // Instances with the weight 0 share equally.
-    return (one.exactWeight ?? one.weight) || 1
-  })
-  const total = weights.reduce((sum, weight) => sum + weight, 0)
-  return weights.map((weight) => weight && weight / total)
 }
 
 /** Formats a share as a percentage. Only no traffic is 0%, and only all of it is 100%. */

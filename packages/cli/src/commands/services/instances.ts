@@ -57,7 +57,7 @@ export function addInstances(program: Command, context: CommandContext): void {
     const { out } = call.io
     if (call.json) return out(jsonLine(view))
     const overdue = await overdueIn(view, call.client)
-    for (const line of instanceLines(view.instances, overdue.instances, call.io)) out(line)
+    for (const line of instanceLines(view, overdue.instances, call.io)) out(line)
     for (const warning of warningsOf(overdue, service)) call.warn(warning)
     const protection = protectedText(view.protected)
     if (protection !== undefined) out(protection)
@@ -95,12 +95,12 @@ function warningsOf({ count, unanswered }: OverdueList, service: string): string
 
 /** A script gets all in columns. A terminal has no room for them, and gets further tables. */
 function instanceLines(
-  instances: readonly Instance[],
+  { instances, sites }: ServiceView,
   overdue: readonly OverdueInstance[],
   io: Io,
 ): string[] {
   const late = new Map(overdue.map((one) => [placeOf(one), one]))
-  const shares = sharesOf(instances)
+  const shares = sharesOf(instances, sites)
   const isEven = new Set(instances.map((one) => one.exactWeight ?? one.weight)).size < 2
   const rows = instances.map((one, at) => {
     const share = isEven ? '-' : shareText(shares[at] ?? 0)

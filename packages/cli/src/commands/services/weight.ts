@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import { hasCode, invalidArgument, LIMITS, shareText, sharesOf } from '@rollcall/protocol'
-import { storedName, withShownNames, type Instance } from '@rollcall/protocol'
+import { storedName, withShownNames, type Instance, type ServiceView } from '@rollcall/protocol'
 import { openCall } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
@@ -47,8 +47,8 @@ export function addWeight(program: Command, context: CommandContext): void {
     const instance = isIdle
       ? before
       : await client.patch(before, patch).catch(withFractionAdvice(weight))
-    const all = (await client.service(service, { env: instance.env }))?.instances ?? []
-    call.print(instance, withShownNames(sentences(instance, all) + idle))
+    const view = await client.service(service, { env: instance.env })
+    call.print(instance, withShownNames(sentences(instance, view) + idle))
     if (weight === 0) await warnIfLast(call, service)
   })
 }
@@ -65,11 +65,11 @@ function withFractionAdvice(weight: number | undefined): (error: unknown) => nev
   }
 }
 
-function sentences(instance: Instance, all: readonly Instance[]): string {
+function sentences(instance: Instance, view: ServiceView | undefined): string {
   const { service, id, env, zone, clientValues, exactWeight = instance.weight } = instance
   const own = clientValues?.weight
   const origin = own === undefined ? '' : `, set by an operator; its client has ${own}`
-  const others = all.filter((one) => one.id !== id || one.zone !== zone)
-  const [share = 0] = sharesOf([instance, ...others])
+  const others = view?.instances.filter((one) => one.id !== id || one.zone !== zone) ?? []
+  const [share = 0] = sharesOf([instance, ...others], view?.sites)
   return `${service} ${id} in ${env}/${zone} has the weight ${exactWeight}${origin}. It gets ${shareText(share)} of the traffic.`
 }

@@ -165,7 +165,7 @@ function Instances({
       new Set((await api().service(service, { ...filters, env }))?.instances.map(placeOf)),
     [roll?.revision, JSON.stringify(filters)],
   )
-  const shares = sharesOf(value?.instances ?? [])
+  const shares = sharesOf(value?.instances ?? [], value?.sites)
   const instances = value?.instances.map((one, at) => ({
     ...withOverdue(one, roll),
     share: shares[at],

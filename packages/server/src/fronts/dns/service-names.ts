@@ -193,7 +193,6 @@ export class ServiceRecords {
       selector,
       zone,
       domain,
-      ownZone: operations.instances.place.zone,
       endpointOf: this.#endpointOf,
       offered: (instance) => offeredTo(operations, instance),
     }

@@ -1,10 +1,10 @@
 /**
- * Chooses the usable instances of a service as `pick()` does, and encodes their records.
+ * Selects the instances of a service that a query names, and encodes their offer as records.
  *
  * @module
  */
 
-import { foldedEnds, SPILL_BELOW, trafficRankOf } from '@rollcall/protocol'
+import { foldedEnds, offeredWeightOf, offerOf, type OfferFacts } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
 import { secondFamilyOf } from '../../bridges/consul/index.ts'
 import {
@@ -37,18 +37,14 @@ export interface Selection {
   /** A tag, or else a scheme. */
   readonly selector: string | undefined
   readonly zone: string | undefined
-  readonly ownZone: string
   readonly domain: string
   readonly endpointOf: EndpointOf
   /** The addresses of an instance that are of use to the caller. */
   readonly offered: (instance: ShownInstance) => readonly string[]
 }
 
-interface Member {
-  readonly instance: ShownInstance
+interface Member extends OfferFacts {
   readonly endpoints: readonly EncodedEndpoint[]
-  /** 0 in the zone of the node, 1 in another zone at its site, 2 at another site. */
-  readonly distance: number
 }
 
 /** Returns undefined if no instance matches. */
@@ -108,7 +104,7 @@ function* instancesIn(
 function memberOf(
   instance: ShownInstance,
   { tag, scheme }: Readonly<Record<'tag' | 'scheme', string | undefined>>,
-  { ownZone, offered, endpointOf }: Selection,
+  { offered, endpointOf }: Selection,
 ): Member | undefined {
   const { content } = instance.record
   const isWhole = scheme === undefined || content.tags.some((one) => one.toLowerCase() === tag)
@@ -120,41 +116,32 @@ function memberOf(
   const second = secondFamilyOf(content)
   if (first && second !== undefined) places.push({ ...first, host: second })
   const endpoints = places.map(endpointOf).filter(fits)
-  const atSite = instance.zone === ownZone ? 0 : 1
-  return { instance, endpoints, distance: instance.homeZone ? 2 : atSite }
+  const { status, weight, heldSince, homeZone, unreachableSince } = trafficFactsOf(instance)
+  const exactWeight = exactWeightOf(content)
+  return { status, weight, exactWeight, heldSince, homeZone, unreachableSince, endpoints }
 }
 
 function* recordsOf(members: readonly Member[], selection: Selection): Steps<RecordSet> {
   const reachable = yield* filtered(members, ({ endpoints }) => endpoints.length > 0)
-  const usable = yield* usableOf(reachable)
-  const tiers: Member[][] = []
-  let spills = false
-  for (const own of [0, 1, 2]) {
-    const isThere = ({ distance }: Member): boolean => distance === own
-    const tier = yield* filtered(usable, isThere)
-    if (tier.length === 0) continue
-    if (tiers.length === 0)
-      spills = tier.length < SPILL_BELOW * (yield* filtered(reachable, isThere)).length
-    tiers.push(tier.slice(0, RECORDS_MAX))
-  }
+  const offer = offerOf(reachable)
+  yield reachable.length
+  // Addresses have no priority, so those of the own site come first even while it is failing.
+  const usable = offer.flat()
+  const own = yield* filtered(usable, ({ homeZone }) => homeZone === undefined)
+  const remote = yield* filtered(usable, ({ homeZone }) => homeZone !== undefined)
+  const tiers = [own, remote].flatMap((tier) =>
+    tier.length > 0 ? [tier.slice(0, RECORDS_MAX)] : [],
+  )
   const hosts = new Map<string, EncodedRecord>()
   const ofType = (type: DnsHost['type']): Tiers | undefined =>
     tiersOf(tiers.map((tier) => newHosts(tier, type, hosts)))
   const [a, aaaa] = [ofType('a'), ofType('aaaa')]
   const cname = (a ?? aaaa) ? undefined : ofType('cname')
-  // With one priority, an answer that is too small for all instances is drawn from all zones.
-  const byPriority = spills ? [tiers.flat()] : tiers
+  // With one priority, an answer that is too small for all instances is drawn from all sites.
+  const byPriority = offer.length === 1 ? [tiers.flat()] : tiers
   const srv = tiersOf(yield* srvRecords(byPriority, { domain: selection.domain, hosts }))
   const hasHostNames = srv?.some((tier) => tier.some(({ hostName }) => hostName !== undefined))
   return { a, aaaa, cname, srv, hasHostNames }
-}
-
-function* usableOf(members: readonly Member[]): Steps<Member[]> {
-  const ranks = members.map(({ instance }) => trafficRankOf(trafficFactsOf(instance)))
-  yield members.length
-  const best = ranks.reduce((least, rank) => Math.min(least, rank), Infinity)
-  yield members.length
-  return best === Infinity ? [] : yield* filtered(members, (_, at) => ranks[at] === best)
 }
 
 /** The record of each host that is already in a list. */
@@ -177,9 +164,8 @@ function* srvRecords(
   tiers: readonly Member[][],
   { hosts, domain }: { hosts: Hosts; domain: string },
 ): Steps<Tiers> {
-  const weightOf = ({ instance }: Member): number => exactWeightOf(instance.record.content) || 1
-  const heaviest = Math.max(1, ...tiers.map((tier) => Math.max(...tier.map(weightOf))))
-  const lightest = Math.min(1, ...tiers.map((tier) => Math.min(...tier.map(weightOf))))
+  const heaviest = Math.max(1, ...tiers.map((tier) => Math.max(...tier.map(offeredWeightOf))))
+  const lightest = Math.min(1, ...tiers.map((tier) => Math.min(...tier.map(offeredWeightOf))))
   const step = Math.min(WEIGHT_STEP / lightest, UINT16_MAX / heaviest)
   const places = new Set<string>()
   const lists: EncodedRecord[][] = []
@@ -190,7 +176,7 @@ function* srvRecords(
       const [endpoint] = member.endpoints
       if (endpoint?.port === undefined || places.has(endpoint.place)) continue
       places.add(endpoint.place)
-      const weight = Math.max(1, Math.round(weightOf(member) * step))
+      const weight = Math.max(1, Math.round(offeredWeightOf(member) * step))
       const bytes = endpoint.srvBytes({ priority: at + 1, weight, domain })
       const { type, text } = endpoint.host
       records.push(

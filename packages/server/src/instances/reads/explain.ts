@@ -82,7 +82,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   const heartbeats = new OverdueText(query.overdue, core.options.clock.wallMs())
   const entry = bestEntry(entriesOf(core, query), heartbeats)
   const overdue = entry && heartbeats.of(entry)
-  const traffic = entry?.isShown() === true ? trafficOf(entry) : undefined
+  const traffic = entry?.isShown() === true ? trafficOf(core, entry) : undefined
   const more =
     traffic && entry?.isShown() === true
       ? heartbeats.sentences(entry) +

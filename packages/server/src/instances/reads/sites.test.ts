@@ -117,7 +117,7 @@ test('the policy "own" and the services of the registry never fall back', () => 
 
 test('explain says which site a caller gets, once another site has the service', () => {
   const t = linkSites(['east', 'west'], OWN_FIRST)
-  const gets = ' At the site "east", clients of other registries and of DNS get'
+  const gets = ' At the site "east", clients get'
   expect(whyAt(t.east)).toBe('')
   t.east.put('e')
   expect(whyAt(t.east)).toBe('')
@@ -132,6 +132,28 @@ test('explain says which site a caller gets, once another site has the service',
   mixed.west.put('w')
   expect(idsAt(mixed.east)).toBe('e,w')
   expect(whyAt(mixed.east)).toBe(
-    `${gets} the instances of all sites; --sites own-first keeps them apart.`,
+    ` At the site "east", clients of other registries and of DNS get the instances of all sites; --sites own-first keeps them apart.`,
   )
+})
+
+test('a service that forbids the fall-back stays at its site under the policy "all" too', () => {
+  const t = linkSites(['east', 'west'])
+  const view = () => t.east.plane.snapshot(DB, 'chosen')
+  t.east.put('e', DOWN)
+  expect(view().sites).toBeUndefined()
+  t.west.put('w')
+  expect([idsAt(t.east), view().sites]).toEqual(['e,w', { policy: 'all', others: ['west'] }])
+
+  t.west.put('w', { tags: ['rollcall-no-fallback'] })
+  expect([idsAt(t.east), view().sites?.policy]).toEqual(['e', 'own'])
+  t.west.put('w')
+  expect([idsAt(t.east), view().chosenAt]).toEqual(['e,w', view().revision])
+})
+
+test('explain gives no share to the instances of a site that callers do not get', () => {
+  const t = linkSites(['east', 'west'], OWN_FIRST)
+  t.east.put('a')
+  for (const id of ['b', 'c']) t.east.put(id, DOWN)
+  t.west.put('w')
+  expect(t.east.plane.explain({ ...DB, id: 'w' }).sentence).toContain('gets no traffic')
 })

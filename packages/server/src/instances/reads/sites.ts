@@ -1,18 +1,19 @@
 /**
- * Which site a caller gets, if its protocol cannot prefer one. The site of an instance is the zone of
+ * Which site a caller gets. The site of an instance is the zone of
  * the nodes that hold it, and that of a caller is the zone of this node. ADR 55 has the reasons.
  *
  * @module
  */
 
-import { isReserved } from '@rollcall/protocol'
+import { isReserved, type SiteChoice } from '@rollcall/protocol'
 import type { PlaneCore } from '../plane-core.ts'
 import { trafficFactsOf, type ServiceTable, type ShownInstance } from '../table/entry.ts'
 import { NO_FALLBACK, SiteTally } from '../table/site-tally.ts'
 
 /**
  * `chosen`: the site that the node offers. `own-and-chosen`: also the own site during a fall-back,
- * for readers that must see its failed instances. Under the policy `all`, both mean all sites.
+ * for readers that must see its failed instances. Under the policy `all`, both mean all sites,
+ * unless the service forbids the fall-back.
  */
 export type SiteScope = 'chosen' | 'own-and-chosen' | { readonly site: string }
 
@@ -24,48 +25,63 @@ export interface SiteView {
 
 /** Returns the visible instances of a service in a scope, or without one those of all sites. */
 export function siteView(core: PlaneCore, service: ServiceTable, scope?: SiteScope): SiteView {
-  const { zone, sites } = core.options
+  const { zone } = core.options
   if (typeof scope === 'object')
     return { instances: atSites(service, zone, [scope.site]), chosenAt: 0 }
-  const tally = scope === undefined || sites === 'all' ? undefined : tallyOf(core, service)
+  const tally = scope && tallyOf(core, service)
   if (!tally) return { instances: service.shown(), chosenAt: 0 }
-  const chosen = tally.fallback ?? zone
+  const { policy, fallback: chosen = zone, chosenAt } = tally
+  if (policy === 'all') return { instances: service.shown(), chosenAt }
   const instances = atSites(service, zone, scope === 'chosen' ? [chosen] : [zone, chosen])
-  return { instances, chosenAt: tally.chosenAt }
+  return { instances, chosenAt }
+}
+
+/** Returns the choice for callers that apply it themselves; undefined for a service that has been at one site only. */
+export function siteChoiceOf(core: PlaneCore, service: ServiceTable): SiteChoice | undefined {
+  const tally = tallyOf(core, service)
+  if (!tally) return undefined
+  const { policy, fallback } = tally
+  const others = [...(core.neighbours.zones?.names() ?? [])]
+  return { policy, ...(fallback !== undefined && { fallback }), others }
 }
 
 /** The sentence of `explain`. Empty unless another site has an instance of the service. */
 export function siteText(core: PlaneCore, service: ServiceTable | undefined): string {
   if (!service || service.shownCount === service.ownCount) return ''
-  const { zone, sites } = core.options
-  const gets = ` At the site "${zone}", clients of other registries and of DNS get`
-  const tally = sites === 'all' ? undefined : tallyOf(core, service)
-  if (!tally) return `${gets} the instances of all sites; --sites own-first keeps them apart.`
+  const gets = ` At the site "${core.options.zone}", clients`
+  const tally = tallyOf(core, service)
+  if (!tally || tally.policy === 'all')
+    return `${gets} of other registries and of DNS get the instances of all sites; --sites own-first keeps them apart.`
   if (tally.fallback !== undefined)
-    return `${gets} the site "${tally.fallback}", because their own has no usable instance.`
+    return `${gets} get the site "${tally.fallback}", because their own has no usable instance.`
   if (tally.betterSite() === undefined)
-    return `${gets} only their own site, because no other has an instance in a better state.`
-  return `${gets} only their own site, although it has no usable instance: ${whyStays(core, service)}.`
+    return `${gets} get only their own site, because no other has an instance in a better state.`
+  return `${gets} get only their own site, although it has no usable instance: ${whyStays(core, service)}.`
 }
 
 /** Returns the tally with the current choice; undefined for a service that has been at one site only. */
 function tallyOf(core: PlaneCore, service: ServiceTable): SiteTally | undefined {
   if (!service.tally) {
     if (!service.remotes) return undefined
-    service.tally = new SiteTally()
+    service.tally = new SiteTally(core.options.sites)
     for (const one of service.shown())
       service.tally.count(trafficFactsOf(one), one.record.content, 1)
   }
   const { tally } = service
-  const fallback = whyStays(core, service) === undefined ? tally.betterSite() : undefined
-  if (fallback !== tally.fallback) [tally.fallback, tally.chosenAt] = [fallback, service.revision]
+  const policy = whyStays(core, service) === undefined ? core.options.sites : 'own'
+  const fallback = policy === 'own-first' ? tally.betterSite() : undefined
+  if (fallback !== tally.fallback || (policy === 'all') !== (tally.policy === 'all'))
+    tally.chosenAt = service.revision
+  tally.policy = policy
+  tally.fallback = fallback
   return tally
 }
 
-/** Returns undefined if the service may fall back. */
+/** Returns undefined if the callers of the service may use other sites. */
 function whyStays({ options }: PlaneCore, { name, tally }: ServiceTable): string | undefined {
   if (options.sites === 'own') return 'this node runs with --sites own'
-  if (isReserved(name)) return 'the services of the registry never fall back'
+  if (isReserved(name))
+    return options.sites === 'all' ? undefined : 'the services of the registry never fall back'
   return tally?.isMarked ? `an instance forbids the fall-back with "${NO_FALLBACK}"` : undefined
 }
 

@@ -5,9 +5,11 @@
  */
 
 import { shareText, sharesOf, trafficStateOf, type TrafficState } from '@rollcall/protocol'
+import type { PlaneCore } from '../plane-core.ts'
 import { clientValuesOf } from '../record/edits.ts'
 import { exactWeightOf } from '../record/weight.ts'
 import { trafficFactsOf, type Entry, type ShownInstance } from '../table/entry.ts'
+import { siteChoiceOf } from './sites.ts'
 
 export interface Traffic {
   readonly state: TrafficState
@@ -22,11 +24,12 @@ export function stateOf(instance: ShownInstance): TrafficState {
   return trafficStateOf(trafficFactsOf(instance))
 }
 
-export function trafficOf(entry: Entry & ShownInstance): Traffic {
+export function trafficOf(core: PlaneCore, entry: Entry & ShownInstance): Traffic {
   if (entry.service.shownCount > SHARES_MAX) return { state: stateOf(entry) }
   const all = [...entry.service.shown()]
   const shares = sharesOf(
     all.map((one) => ({ ...trafficFactsOf(one), exactWeight: exactWeightOf(one.record.content) })),
+    siteChoiceOf(core, entry.service),
   )
   return { state: stateOf(entry), share: shares[all.indexOf(entry)] ?? 0 }
 }

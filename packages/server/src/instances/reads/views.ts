@@ -4,14 +4,14 @@
  * @module
  */
 
-import type { TrafficState } from '@rollcall/protocol'
+import type { SiteChoice, TrafficState } from '@rollcall/protocol'
 import type { ServiceKey } from '../record/instance-key.ts'
 import type { ShownInstance, ServiceTable } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { ProtectionState } from '../protection/protection.ts'
 import { tokenOf } from '../changes/resume.ts'
 import { inEnvOrder } from '../table/table.ts'
-import { siteView, type SiteScope, type SiteView } from './sites.ts'
+import { siteChoiceOf, siteView, type SiteScope, type SiteView } from './sites.ts'
 
 /** One service. `instances` reads the live table: consume it before you await. */
 export interface ServiceSnapshot extends ServiceKey, SiteView {
@@ -25,6 +25,8 @@ export interface ServiceSnapshot extends ServiceKey, SiteView {
   /** The resume token for this snapshot. */
   readonly token: string
   readonly protected: ProtectionState | null
+  /** For callers that get the instances of all sites, and choose among them. */
+  readonly sites: SiteChoice | undefined
   /** Only those that the nodes of this zone hold. Use them for the catalog, which belongs to one zone. */
   readonly own: Iterable<ShownInstance>
 }
@@ -61,6 +63,7 @@ export function snapshot(core: PlaneCore, key: ServiceKey, scope?: SiteScope): S
     protected: service ? core.protection.stateOf(service, nowMs) : null,
     instances: view?.instances ?? [],
     chosenAt: view?.chosenAt ?? 0,
+    sites: service && siteChoiceOf(core, service),
     own: service?.shown(service.entries()) ?? [],
   }
 }

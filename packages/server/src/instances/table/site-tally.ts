@@ -4,7 +4,7 @@
  * @module
  */
 
-import { trafficRankOf, type TrafficFacts } from '@rollcall/protocol'
+import { trafficRankOf, type SiteChoice, type TrafficFacts } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
 import type { Facts } from '../record/facts.ts'
 
@@ -14,12 +14,18 @@ export const NO_FALLBACK = 'rollcall-no-fallback'
 const OWN = ''
 
 export class SiteTally {
-  /** The other site that readers last got, and the revision of the service at that choice. */
+  /** The last choice for the readers of the service. */
+  policy: SiteChoice['policy']
   fallback: string | undefined
+  /** The revision of the service at which readers last got other sites than before. */
   chosenAt = 0
   /** The number of instances at each site, by their rank. */
   readonly #byRank = new Map<number, Map<string, number>>()
   #marked = 0
+
+  constructor(policy: SiteChoice['policy']) {
+    this.policy = policy
+  }
 
   get isMarked(): boolean {
     return this.#marked > 0

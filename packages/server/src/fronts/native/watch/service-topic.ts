@@ -4,9 +4,10 @@
  * @module
  */
 
-import type { ChangeEvent, Removal } from '@rollcall/protocol'
+import { isDeepStrictEqual } from 'node:util'
+import type { ChangeEvent, Removal, SiteChoice } from '@rollcall/protocol'
 import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
-import type { Changed, Instances, ServiceChanges, ServiceKey } from '../../../operations/index.ts'
+import type { Instances, ServiceChanges, ServiceKey } from '../../../operations/index.ts'
 import type { InstanceFilter } from '../../shared/requests/instance-filter.ts'
 import { presentInstance } from '../../shared/answers/present-instance.ts'
 import type { ServiceBodies, ServiceBody } from '../../shared/answers/service-bodies.ts'
@@ -40,6 +41,8 @@ export class ServiceTopic implements WatchTopic {
   #fitting = new Set<string>()
   /** Until `#fitting` is complete, any instance may have matched. */
   #isComplete = false
+  /** The choice of sites that all watchers have. A change of it is an event, whatever the filter. */
+  #sites: SiteChoice | undefined
   #unsubscribe: (() => void) | undefined
   /** Watchers that connect together share it. It is as large as the service, so it is not kept longer. */
   #snapshot: WeakRef<{ readonly body: ServiceBody; readonly frame: TopicFrame }> | undefined
@@ -65,6 +68,7 @@ export class ServiceTopic implements WatchTopic {
       this.#unsubscribe = instances.subscribe(key, (changes) => {
         this.#publish(changes)
       })
+      this.#sites = instances.snapshot(key).sites
       this.#look(this.#fitting)
     }
     this.#listeners.add(listener)
@@ -122,21 +126,25 @@ export class ServiceTopic implements WatchTopic {
   }
 
   /** Has removals for all instances that do not match now: a superfluous removal is harmless. */
-  #missedFrame({ revision, changed }: ServiceChanges): TopicFrame | undefined {
-    return this.#changeFrame(revision, changed, () => true)
+  #missedFrame(changes: ServiceChanges): TopicFrame | undefined {
+    return this.#changeFrame(changes, () => true)
   }
 
-  #publish({ revision, changed }: ServiceChanges): void {
+  #publish(changes: ServiceChanges): void {
+    const { instances, key } = this.#options
+    const { sites } = instances.snapshot(key)
+    const hasNewSites = !isDeepStrictEqual(sites, this.#sites)
+    this.#sites = sites
     const wasSeen = (name: string): boolean => this.#fitting.delete(name) || !this.#isComplete
-    const encoded = this.#changeFrame(revision, changed, wasSeen)
+    const encoded = this.#changeFrame(changes, wasSeen, hasNewSites)
     if (!encoded) return
     for (const listener of this.#listeners) listener.change(encoded)
   }
 
   #changeFrame(
-    revision: number,
-    changed: Changed,
+    { revision, changed }: ServiceChanges,
     wasSeen: (name: string) => boolean,
+    hasNewSites = false,
   ): TopicFrame | undefined {
     const { instances, filter, key } = this.#options
     const upserted: ChangeEvent['upserted'] = []
@@ -152,10 +160,19 @@ export class ServiceTopic implements WatchTopic {
       }
     }
     this.#countFitting()
-    if (upserted.length + removed.length === 0) return undefined
+    if (upserted.length + removed.length === 0 && !hasNewSites) return undefined
     const token = instances.token(revision)
     const { service, env } = key
-    const event: ChangeEvent = { service, env, revision, token, upserted, removed }
+    const { sites } = instances.snapshot(key)
+    const event: ChangeEvent = {
+      service,
+      env,
+      revision,
+      token,
+      ...(sites && { sites }),
+      upserted,
+      removed,
+    }
     return withId([frame('change', event)], token, changed.size)
   }
 

@@ -39,7 +39,7 @@ export interface ServiceBody extends Encoded {
   readonly known: boolean
   readonly revision: number
   readonly token: string
-  /** JSON of the fields before the instances: from `"service"` to `"protected"`. */
+  /** JSON of the fields before the instances: from `"service"` to `"sites"`. */
   readonly head: string
   /** The offset of the instances in `json`. Revision and token precede them and change more often. */
   readonly instancesAt: number
@@ -93,7 +93,7 @@ function* encodeService(
   filter: InstanceFilter,
   slot: Slot,
 ): Steps<ServiceBody> {
-  const { env, service, known, revision, token } = snapshot
+  const { env, service, known, revision, token, sites } = snapshot
   const [near, far] = [new LongText(), new LongText()]
   for (const shown of snapshot.instances) {
     const list = shown.zone === filter.near ? near : far
@@ -101,7 +101,14 @@ function* encodeService(
     yield 1
   }
   if (far.hasItems) near.addItem(far)
-  const fields = { service, env, revision, token, protected: presentProtection(snapshot.protected) }
+  const fields = {
+    service,
+    env,
+    revision,
+    token,
+    protected: presentProtection(snapshot.protected),
+    sites,
+  }
   const head = JSON.stringify(fields).slice(1, -1)
   const before = `{${head},"instances":[`
   const headers = { 'content-type': JSON_TYPE, ...tokenHeaders(token), vary: VARY }
