@@ -60,10 +60,59 @@ const ONE_DATA_CENTRE = because(
   [{ place: 'body', old: ['east', 'west'], new: ['dc1'] }],
 )
 
+const ANYTHING = /./
+
+const DRAIN_OUTLASTS_EUREKA = because(
+  'The drain of an operator holds when a Eureka application deregisters and registers again.',
+  /^lifecycle: eureka(?:-xml)?-patched, (?:cancelled > native explain|registered after the cancel)/,
+  [
+    {
+      place: /[sS]tatus(?:\[0\]\.#text)?$|\.state$/,
+      old: /^"(?:up|UP|UNKNOWN)"$/,
+      new: /^"out_of_service"$/i,
+    },
+    { place: /\.status$/, old: 1, new: 2 },
+    { place: /\.(?:upCount|share)$/, old: 1, new: 0 },
+    { place: /apps__hashcode/, old: 'UP_1_', new: 'OUT_OF_SERVICE_1_' },
+    { place: 'body.verdict', old: 'visible', new: 'held_by_status' },
+    { place: 'body.sentence', old: /is registered and up/, new: /an operator has overridden/ },
+    { place: 'body.history', old: /override_lifted/, new: /^(?!.*override_lifted)/ },
+    { place: /\.Checks$/, old: ANYTHING, new: /critical/ },
+    { place: /\.(?:hosts|data)$/, old: /10\.0\.0\.5/, new: /^(?:\[\]|"")$/ },
+    { place: 'body.code', old: 200, new: 404 },
+    { place: 'body.message', old: '', new: /has no instance with this status/ },
+    { place: 'status', old: 'NOERROR', new: 'NXDOMAIN' },
+  ],
+)
+
+const EUREKA_ENDS_ITS_OVERRIDE = because(
+  "An override that was set through Eureka's API names that protocol, and is lifted after the cancel, as with Nacos and Consul.",
+  /^lifecycle: eureka(?:-xml)?-updated, .* > native explain$/,
+  [
+    {
+      place: 'body.sentence',
+      old: /status of its client\./,
+      new: /until it is deregistered with eureka/,
+    },
+    { place: /^body\.history\[\d\]\.event$/, old: 'override_lifted', new: 'cancelled' },
+    { place: /^body\.history\[\d\]\.event$/, old: 'cancelled', new: 'override_lifted' },
+    { place: /^body\.history\[\d\]\.detail$/, old: /client without a session/, new: undefined },
+  ],
+)
+
+const EXPLAIN_FINDS_THE_CANCEL = because(
+  '`explain` says who has cancelled an instance, also if the deregistration has lifted an override.',
+  /^lifecycle: .* > native explain$/,
+  [{ place: 'body.sentence', old: /no details are known/, new: /was cancelled at <ISO time> \(b/ }],
+)
+
 export const INTENDED: readonly IntendedDifference[] = [
   ...CLIENT_CHANGES_A_FIELD,
   ...CANCEL_DELETES_CHECKPOINT,
   ...ROUTE_DELETES_CHECKPOINT,
   ...ROUTES_REMOVE_MACHINES,
   ...ONE_DATA_CENTRE,
+  ...DRAIN_OUTLASTS_EUREKA,
+  ...EUREKA_ENDS_ITS_OVERRIDE,
+  ...EXPLAIN_FINDS_THE_CANCEL,
 ]

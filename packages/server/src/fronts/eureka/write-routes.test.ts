@@ -201,6 +201,7 @@ describe('an override', () => {
     await register(t)
     await t.ask(`PUT ${A}/status?value=OUT_OF_SERVICE`)
     await t.ask(`DELETE ${A}`)
+    expect(t.plane.explain(t.ref(ORDERS)).sentence).toContain('a client without a session')
     await register(t)
     expect(await nativeStatus()).toBe('up')
   })

@@ -377,8 +377,10 @@ function ttlText({ content }: InstanceRecord): string {
 /** A restart empties the history, so fall back to the principal in the record. */
 function cancelDetail(entry: Entry): string {
   const principal = entry.record.life?.principal
-  const isLast = entry.history.at(-1)?.event === 'cancelled'
-  return principal === undefined || isLast ? lastDetail(entry) : byPrincipal(principal)
+  // A deregistration may lift an override right after its cancel.
+  const last = entry.history.findLast(({ event }) => event !== 'override_lifted')
+  if (last?.event === 'cancelled' && last.detail !== undefined) return last.detail
+  return principal === undefined ? lastDetail(entry) : byPrincipal(principal)
 }
 
 function lastDetail({ history }: Entry): string {
