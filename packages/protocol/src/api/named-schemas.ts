@@ -64,5 +64,11 @@ export { RegistrationsAnswer, RegistrationsBody } from '../services/batches.ts'
 export { Instance, InstanceCheck, InstanceStatus, PatchBody } from '../services/instance.ts'
 export { RegisterBody } from '../services/instance.ts'
 export { OverdueInstance, OverdueList, Protected, ProtectionAnswer } from '../services/service.ts'
-export { ProtectionBody, ServiceList, ServiceSummary, ServiceView } from '../services/service.ts'
+export {
+  ProtectionBody,
+  ServiceList,
+  ServiceSummary,
+  ServiceView,
+  SiteChoice,
+} from '../services/service.ts'
 export { ServiceTimeline, TimelineEvent } from '../services/timeline.ts'

@@ -26,8 +26,6 @@ type LinkedSites<Zone extends string> = Readonly<Record<Zone, Site>> & AsyncDisp
 
 interface SitesSetUp extends Pick<AppSetUp, 'sites'> {
   readonly zoneServices?: readonly string[]
-  /** The most records in an answer of DNS. */
-  readonly answersMax?: number
 }
 
 const STEP_MS = 250

@@ -7,7 +7,7 @@
 
 import type { Clock, Random } from '@rollcall/runtime'
 import { oncePerRights, type Operations } from '../../operations/index.ts'
-import { isDefaultDatacenter } from '../shared/servers.ts'
+import { isDefaultDatacenter, knowsSites } from '../shared/servers.ts'
 import { awaitBuilt, whenBuilt } from './building.ts'
 import { HostNames, type AddressType } from './host-names.ts'
 import { consulNode, MachineNames, type NodeNameOptions } from './machine-names.ts'
@@ -229,9 +229,8 @@ function domainOf(name: string, { domains, ttl }: AuthorityOptions): Domain {
 /** On a node without links and with the policy `all`, a data centre is a zone that instances declare. */
 function siteNamed({ zone, mayBeDatacenter }: Name, { instances }: Operations): string | undefined {
   if (zone === undefined || !mayBeDatacenter) return undefined
-  const sites = instances.siteNames()
-  const hasSites = sites.length > 1 || instances.place.sites !== 'all'
-  return hasSites ? sites.find((site) => spells(zone, site)) : undefined
+  if (!knowsSites({ instances })) return undefined
+  return instances.siteNames().find((site) => spells(zone, site))
 }
 
 /** The folded zones in which the caller can see an instance. */

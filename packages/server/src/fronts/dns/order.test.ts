@@ -37,30 +37,3 @@ test('standby instances with the weight 0 are no sign that a site is failing', a
   for (const n of [2, 3]) t.east.put(`10.0.0.${n}`, { weight: 0 })
   expect(prioritiesAt(t.east)).toEqual(['1', '2'])
 })
-
-test('answers a new subset of a large service each time, the nearest instances first', async () => {
-  await using t = await linkSites(BOTH)
-  t.west.put(FAR)
-  for (let n = 1; n <= 120; n += 1)
-    t.east.register({ service: 'db', id: `i${n}` }, { addresses: [`http://10.0.0.${n}:80`] })
-  for (const type of ['A', 'SRV'] as const) {
-    const responses = Array.from({ length: 10 }, () =>
-      t.east.dns.ask('db.service.rollcall', type, { transport: 'tcp' }),
-    )
-    const subsets = responses.map(({ answers }) => new Set(answers.map(dataOf)))
-    expect(new Set(subsets.map(({ size }) => size))).toEqual(new Set([100]))
-    expect(responses.some(({ flag_tc: isTruncated }) => isTruncated)).toBe(false)
-    expect(new Set(subsets.flatMap((subset) => [...subset])).size).toBe(120)
-  }
-})
-
-test('draws a subset of SRV records from all sites when most of the nearest have failed', async () => {
-  await using t = await linkSites(BOTH, { answersMax: 1 })
-  t.west.put(FAR)
-  t.east.put('10.0.0.1')
-  const drawn = () =>
-    new Set(Array.from({ length: 20 }, () => t.east.dns.look('_db._tcp.rollcall', 'SRV')))
-  expect(drawn().size).toBe(1)
-  for (const n of [2, 3]) t.east.put(`10.0.0.${n}`, DOWN)
-  expect(drawn().size).toBe(2)
-})

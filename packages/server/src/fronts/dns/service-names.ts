@@ -15,6 +15,7 @@ import {
   type SiteScope,
 } from '../../operations/index.ts'
 import { fixedInstance } from '../shared/answers/present-instance.ts'
+import { knowsSites } from '../shared/servers.ts'
 import { StillBuilding } from './building.ts'
 import { createEndpoints, type EndpointOf } from './endpoints.ts'
 import { readingsOf, type Name, type ServiceLabels } from './names.ts'
@@ -193,6 +194,7 @@ export class ServiceRecords {
       selector,
       zone,
       domain,
+      ownZone: preferredZoneOf(operations),
       endpointOf: this.#endpointOf,
       offered: (instance) => offeredTo(operations, instance),
     }
@@ -250,4 +252,12 @@ function offeredTo(
 
 function hasLoopback({ record }: ShownInstance): boolean {
   return record.content.addresses.some(isLoopbackAddress)
+}
+
+/**
+ * On a node that knows sites, the zone of the node is only the name of its site. The pods of that site
+ * declare other zones, and must not count as more distant than its machines.
+ */
+function preferredZoneOf(operations: Operations): string | undefined {
+  return knowsSites(operations) ? undefined : operations.instances.place.zone
 }

@@ -37,6 +37,8 @@ export interface Selection {
   /** A tag, or else a scheme. */
   readonly selector: string | undefined
   readonly zone: string | undefined
+  /** The declared zone whose instances come first. Without it, those of the node's site do. */
+  readonly ownZone: string | undefined
   readonly domain: string
   readonly endpointOf: EndpointOf
   /** The addresses of an instance that are of use to the caller. */
@@ -118,26 +120,28 @@ function memberOf(
   const endpoints = places.map(endpointOf).filter(fits)
   const { status, weight, heldSince, homeZone, unreachableSince } = trafficFactsOf(instance)
   const exactWeight = exactWeightOf(content)
-  return { status, weight, exactWeight, heldSince, homeZone, unreachableSince, endpoints }
+  const { zone } = instance
+  return { status, weight, exactWeight, heldSince, homeZone, unreachableSince, zone, endpoints }
 }
 
 function* recordsOf(members: readonly Member[], selection: Selection): Steps<RecordSet> {
   const reachable = yield* filtered(members, ({ endpoints }) => endpoints.length > 0)
-  const offer = offerOf(reachable)
+  const { ownZone } = selection
+  const offer = offerOf(reachable, { zone: ownZone })
   yield reachable.length
-  // Addresses have no priority, so those of the own site come first even while it is failing.
+  // Address records have no priority, so the nearest come first even while most of them have failed.
+  const isNear = ({ homeZone, zone }: Member): boolean =>
+    homeZone === undefined && (ownZone === undefined || zone === ownZone)
   const usable = offer.flat()
-  const own = yield* filtered(usable, ({ homeZone }) => homeZone === undefined)
-  const remote = yield* filtered(usable, ({ homeZone }) => homeZone !== undefined)
-  const tiers = [own, remote].flatMap((tier) =>
-    tier.length > 0 ? [tier.slice(0, RECORDS_MAX)] : [],
-  )
+  const near = yield* filtered(usable, isNear)
+  const far = yield* filtered(usable, (member) => !isNear(member))
+  const tiers = [near, far].flatMap((tier) => (tier.length > 0 ? [tier.slice(0, RECORDS_MAX)] : []))
   const hosts = new Map<string, EncodedRecord>()
   const ofType = (type: DnsHost['type']): Tiers | undefined =>
     tiersOf(tiers.map((tier) => newHosts(tier, type, hosts)))
   const [a, aaaa] = [ofType('a'), ofType('aaaa')]
   const cname = (a ?? aaaa) ? undefined : ofType('cname')
-  // With one priority, an answer that is too small for all instances is drawn from all sites.
+  // With one priority, an answer that is too small for all instances is drawn from all of them.
   const byPriority = offer.length === 1 ? [tiers.flat()] : tiers
   const srv = tiersOf(yield* srvRecords(byPriority, { domain: selection.domain, hosts }))
   const hasHostNames = srv?.some((tier) => tier.some(({ hostName }) => hostName !== undefined))

@@ -118,6 +118,7 @@ test('offers held and unreachable instances only if there is no other', async ()
         serviceRecords(all.slice(start), {
           selector: undefined,
           zone: undefined,
+          ownZone: 'z1',
           domain: 'd',
           endpointOf: createEndpoints(0),
           offered: ({ record }) => record.content.addresses,
@@ -127,6 +128,21 @@ test('offers held and unreachable instances only if there is no other', async ()
       ?.flat()
       .map(({ bytes }) => bytes.at(-1))
   expect([0, 1, 2].map(offeredFrom)).toEqual([[1], [2], [3]])
+})
+
+test('shuffles within a zone, and puts the own zone first until most of it has failed', async () => {
+  await using dns = await setUpDns()
+  dns.app.register({ id: 'far', zone: 'z2' }, at('10.0.1.1'))
+  for (const id of [1, 2, 3]) dns.app.register({ id: `i${id}` }, at(`10.0.0.${id}`))
+  const orders = Array.from({ length: 60 }, () =>
+    dns.ask('web.service.rollcall').answers.map(dataOf),
+  )
+  expect(new Set(orders.map((order) => order[3]))).toEqual(new Set(['10.0.1.1']))
+  expect(new Set(orders.map(String)).size).toBe(6)
+  const priorities = () => dns.look('web.service.rollcall', 'SRV').match(/\d(?= 256)/g)
+  expect(priorities()).toEqual(['1', '1', '1', '2'])
+  for (const id of [1, 2]) dns.app.register({ id: `i${id}` }, at('10.0.0.9', { status: 'down' }))
+  expect(priorities()).toEqual(['1', '1'])
 })
 
 test('finds names that are no host names, and never mixes two services', async () => {
@@ -251,6 +267,32 @@ test('a name with dots is a service or an alias, then a tag, and then a name wit
     protocol: 'eureka',
   })
   expect(look()).toBe('10.0.0.1, 10.0.0.3')
+})
+
+test('answers a new subset of a large service each time, the nearest instances first', async () => {
+  await using dns = await setUpDns()
+  dns.app.register({ id: 'far', zone: 'z2' }, at('10.0.1.1'))
+  for (let n = 1; n <= 120; n += 1) dns.app.register({ id: `i${n}` }, at(`10.0.0.${n}`))
+  for (const type of ['A', 'SRV'] as const) {
+    const responses = Array.from({ length: 10 }, () =>
+      dns.ask('web.service.rollcall', type, { transport: 'tcp' }),
+    )
+    const subsets = responses.map(({ answers }) => new Set(answers.map(dataOf)))
+    expect(new Set(subsets.map(({ size }) => size))).toEqual(new Set([100]))
+    expect(responses.some(({ flag_tc: isTruncated }) => isTruncated)).toBe(false)
+    expect(new Set(subsets.flatMap((subset) => [...subset])).size).toBe(120)
+  }
+})
+
+test('draws a subset of SRV records from all zones when most of the nearest have failed', async () => {
+  await using dns = await setUpDns({ answersMax: 1 })
+  dns.app.register({ id: 'far', zone: 'z2' }, at('10.0.1.1'))
+  dns.app.register({ id: 'near' }, at('10.0.0.1'))
+  const drawn = () =>
+    new Set(Array.from({ length: 20 }, () => dns.look('_web._tcp.rollcall', 'SRV')))
+  expect(drawn().size).toBe(1)
+  for (const id of ['a', 'b']) dns.app.register({ id }, at('10.0.0.9', { status: 'down' }))
+  expect(drawn().size).toBe(2)
 })
 
 test('keeps tags and zones apart that differ only in punctuation', async () => {

@@ -10,6 +10,11 @@ import { hostAndPortOf, type Operations } from '../../operations/index.ts'
 /** The data centre of a caller that names no site. It is the same on all nodes, since clients change nodes. */
 export const DATACENTER = 'dc1'
 
+/** False on a node without links and with the policy `all`, whose zone is just one that instances may declare. */
+export function knowsSites({ instances }: Pick<Operations, 'instances'>): boolean {
+  return instances.place.sites !== 'all' || instances.siteNames().length > 1
+}
+
 /** Whether each site is a data centre with the name of its zone, also for callers that name none. */
 export function hasSiteNames({ instances }: Operations): boolean {
   return instances.place.sites !== 'all' && instances.siteNames().length > 1
