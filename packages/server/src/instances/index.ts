@@ -5,7 +5,7 @@
  * @module
  */
 
-export type { Changed, ServiceChanges } from './changes/change-feed.ts'
+export type { ServiceChanges } from './changes/change-feed.ts'
 export type { Silence } from './liveness/overdue.ts'
 export { instanceKeyOf, trafficFactsOf, type ShownInstance } from './table/entry.ts'
 export { cancelledRevision } from './writes/persistent.ts'

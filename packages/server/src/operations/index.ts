@@ -121,7 +121,6 @@ export {
   whereToAsk,
 } from '../instances/index.ts'
 export type {
-  Changed,
   FactsRequest,
   InstanceKey,
   InstanceRef,
