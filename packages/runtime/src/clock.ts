@@ -32,18 +32,24 @@ export const systemClock: Clock = {
         clearImmediate(immediate)
       }
     }
-    let timer: ReturnType<typeof setTimeout>
-    const wait = (leftMs: number): void => {
-      const next = leftMs > TIMER_MAX_MS ? () => wait(leftMs - TIMER_MAX_MS) : act
-      timer = setTimeout(next, Math.min(leftMs, TIMER_MAX_MS))
-      if (kind === 'background') timer.unref()
-    }
-    wait(ms)
+    if (ms > TIMER_MAX_MS) return afterSeveralTimers(ms, act, kind)
+    const timer = setTimeout(act, ms)
+    if (kind === 'background') timer.unref()
     return () => {
       clearTimeout(timer)
     }
   },
   sleep: (ms, signal) => sleepOn(systemClock, ms, signal),
+}
+
+const afterSeveralTimers: Clock['after'] = (ms, act, kind) => {
+  const waitForRest = (): void => {
+    cancel = systemClock.after(ms - TIMER_MAX_MS, act, kind)
+  }
+  let cancel = systemClock.after(TIMER_MAX_MS, waitForRest, kind)
+  return () => {
+    cancel()
+  }
 }
 
 /** Implements `Clock.sleep` with `after`, for the authors of clocks. */

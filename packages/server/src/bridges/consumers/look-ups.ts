@@ -17,6 +17,7 @@ import type { ServiceKey } from '../../instances/index.ts'
 import type { Caller } from '../../security/index.ts'
 import { missingService, servicesMeant, type NamedInstances } from './meanings.ts'
 import type { Catalog } from '../../catalog/index.ts'
+import { OpenWatch, type WatchedKey } from './open-watch.ts'
 import type {
   IsCurrent,
   NameKind,
@@ -59,11 +60,6 @@ export interface Watched {
   readonly isCurrent?: IsCurrent
 }
 
-export interface OpenWatch extends Disposable {
-  /** A long poll without `isCurrent` calls this when it answers with the present state. */
-  answered(): void
-}
-
 export interface ReadingCaller {
   readonly caller: Caller
   readonly protocol: ReadingProtocol
@@ -104,33 +100,21 @@ export class LookUps implements Who {
   /** The caller waits for changes until the result is disposed. */
   watch({ services = [], keys = [], prefixes = [], isCurrent }: Watched): OpenWatch {
     const kind = KIND_OF[this.protocol]
-    const uses = Array.from(services, ({ env, service }) =>
-      this.#open({ kind, env, name: service }),
-    )
-    const names = [...keys, ...prefixes]
-    const ofKeys = names.map((name, at) =>
-      this.#open({ kind: at < keys.length ? 'key' : 'prefix', env: '', name }),
-    )
-    if (isCurrent) for (const use of ofKeys) if (use) (use.probes ??= new Set()).add(isCurrent)
-    const noteSent = (isSent: IsCurrent): void => {
-      const revision = this.#memory.catalog?.readNow()?.revision ?? 0
-      for (const [at, use] of ofKeys.entries()) {
-        if (use && isSent(names[at] ?? '')) use.sentRevision = revision
-      }
+    const watched = {
+      services: [...services]
+        .map(({ env, service }) => this.#open({ kind, env, name: service }))
+        .filter((use) => use !== undefined),
+      keys: [...this.#openKeys('key', keys), ...this.#openKeys('prefix', prefixes)],
+      isCurrent,
     }
-    return {
-      answered: () => noteSent(() => true),
-      [Symbol.dispose]: () => {
-        if (isCurrent) noteSent(isCurrent)
-        const nowS = this.#memory.nowS()
-        for (const use of [...uses.splice(0), ...ofKeys.splice(0)]) {
-          if (!use) continue
-          use.watches -= 1
-          use.lastS = nowS
-          if (isCurrent) use.probes?.delete(isCurrent)
-        }
-      },
-    }
+    return new OpenWatch(watched, this.#memory)
+  }
+
+  #openKeys(kind: 'key' | 'prefix', names: readonly string[]): WatchedKey[] {
+    return names.flatMap((name) => {
+      const use = this.#open({ kind, env: '', name })
+      return use ? [{ name, use }] : []
+    })
   }
 
   #open(wanted: AskedName): NameUse | undefined {

@@ -30,6 +30,11 @@ export interface BlockingRead {
   listen(wake: () => void): () => void
 }
 
+export interface BlockingQuery {
+  readonly query: Pick<Query, 'index' | 'waitMs'>
+  readonly watched: BlockingRead
+}
+
 /**
  * Answers a read, at once if it has no index. Throws what `read` throws, and `too_many_watchers`.
  * A node that stops answers with `shutting_down`.
@@ -37,7 +42,7 @@ export interface BlockingRead {
 export async function answerBlocking(
   waiting: Waiting,
   { waits, limits, clock }: Pick<ConsulOptions, 'waits' | 'limits' | 'clock'>,
-  { query, ...watched }: BlockingRead & { readonly query: Pick<Query, 'index' | 'waitMs'> },
+  { query, watched }: BlockingQuery,
 ): Promise<PlainAnswer> {
   const startMs = clock.monotonicMs()
   const waitMs = query.index === 0 ? 0 : Math.min(query.waitMs, limits.waitMaxMs)

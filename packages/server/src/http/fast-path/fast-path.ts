@@ -118,15 +118,17 @@ export class FastPath {
       if (!parsed) return undefined
       const operations = operationsOf(caller)
       const request = { method, url, headers, params, query, body: parsed.body, socket, operations }
+      let hasWaited = false
       let endWait: (() => void) | undefined
       const finish = (answer: PlainAnswer, isSentNow = false): Wire => {
         const wire = this.#counted(this.#encode(answer, head), request, isSentNow)
-        this.#observer(served, answer.status)(endWait ? undefined : clock.monotonicMs() - startMs)
+        this.#observer(served, answer.status)(hasWaited ? undefined : clock.monotonicMs() - startMs)
         return wire
       }
       const answer = route.call.handle(request, () => {
         const waiting = new FastWaiting(operations, head.endAt)
         connection.waitsWith(waiting)
+        hasWaited = true
         endWait = this.#follow({ credentials, caller }, waiting, socket)
         return waiting
       })
@@ -135,13 +137,16 @@ export class FastPath {
     }
   }
 
-  /** Ends a wait when its token expires, or its caller gets other rights. Returns a cancel function. */
+  /**
+   * Ends a wait when its token expires, or its caller gets other rights. Returns a cancel function, or
+   * undefined on a node without an access file.
+   */
   #follow(
     asker: { readonly credentials: Credentials; readonly caller: Caller },
     waiting: FastWaiting,
     socket: Socket,
-  ): () => void {
-    if (!this.#options.accessFile) return () => {}
+  ): (() => void) | undefined {
+    if (!this.#options.accessFile) return undefined
     const onChange = (): void => void socket.destroy()
     return this.#open.add({ ...asker, onChange, onExpiry: () => waiting.stop() })
   }

@@ -14,7 +14,7 @@ import {
 import type { Waiting } from '../../../http/waiting.ts'
 import type { Catalog, Watched } from '../../../operations/index.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
-import { answerBlocking, type BlockingResult } from '../blocking.ts'
+import { answerBlocking, type BlockingRead, type BlockingResult } from '../blocking.ts'
 import type { ConsulOptions, Named } from '../options.ts'
 import { Query } from '../query.ts'
 
@@ -85,8 +85,7 @@ async function readChanged(
   using noted = read.watched && lookUpsOf(request, 'consul').watch(read.watched)
   await fresh(catalog, query)
   const failures: unknown[] = []
-  const answer = await answerBlocking(waiting, options, {
-    query,
+  const watched: BlockingRead = {
     read: () => {
       if (failures.length > 0) throw failures[0]
       return readingOf(catalog, read, query.index)
@@ -101,7 +100,8 @@ async function readChanged(
         ? allOf(stop, onCutOff(catalog, options.clock, fail))
         : stop
     },
-  })
+  }
+  const answer = await answerBlocking(waiting, options, { query, watched })
   noted?.answered()
   return answer
 }

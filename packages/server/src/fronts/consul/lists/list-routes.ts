@@ -71,11 +71,12 @@ async function readChanged(
   const reader = await ListReader.open(options, asked)
   // A client that has left in the meantime must not take the place of a watcher.
   const leftMs = request.socket.destroyed ? 0 : waitMs - restMs
-  return await answerBlocking(waiting, options, {
-    query: { index, waitMs: leftMs },
-    read: () => reader.read(),
-    listen: (wake) => reader.listen(wake),
-  }).finally(() => reader.close())
+  const query = { index, waitMs: leftMs }
+  try {
+    return await answerBlocking(waiting, options, { query, watched: reader })
+  } finally {
+    reader.close()
+  }
 }
 
 function isBlind({ selection, operations }: ListQuery): boolean {
