@@ -81,6 +81,12 @@ export function markedProtocol(metadata: object): 'consul' | 'nacos' | undefined
   return 'rollcall.enabled' in metadata ? 'nacos' : undefined
 }
 
+/**
+ * Releases before 0.6.0 stored the overrides of this protocol like an operator's, and its
+ * deregistration ended both. It still ends the overrides that such a release has set.
+ */
+export const ONCE_UNLABELLED_PROTOCOL = 'eureka'
+
 /** The metadata of an instance that the mirror has copied from Kubernetes. The last two are `NAMESPACE/NAME`. */
 export const KUBERNETES_KEYS = {
   cluster: 'kubernetes-cluster',

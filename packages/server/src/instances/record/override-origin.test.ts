@@ -5,6 +5,7 @@ import { encodeMessage, MessageDecoder } from '../replication/wire/message-codec
 import { FIRST_PEER_VERSION } from '../replication/wire/peer-version.ts'
 import { encodeInstance, InstanceDecoder } from '../warm-start/codec.ts'
 import { setUp } from '../warm-start/testing/set-up.ts'
+import { overrideNote } from '../reads/history.ts'
 import { overrideProtocol, stampThrough, storedOverrideProtocol } from './override-origin.ts'
 
 const NAME = 'instances-journal-0.ndjson'
@@ -74,4 +75,42 @@ test.for([
   { setBy: 'operator', protocol: undefined },
 ])('a mark decides only if the catalog does not say who has set an override: %j', (row) => {
   expect(storedOverrideProtocol(row.setBy, { 'rollcall.maintenance': '' })).toBe(row.protocol)
+})
+
+/** Returns a plane with a drain whose stamp has this origin. */
+function setUpEarlierDrain(node: string) {
+  const t = setUpPlane()
+  t.register()
+  const over = { at: t.plane.core.stamps.next(undefined).at, by: { node, inc: 1 } }
+  const entry = t.plane.core.table.find(t.plane.resolve(t.ref())) ?? expect.unreachable()
+  t.plane.core.write(
+    entry,
+    { override: { over, value: 'out_of_service' } },
+    overrideNote({ over, value: 'out_of_service' }),
+  )
+  return t
+}
+
+test.each([
+  ['set-by:operator:n0', 'eureka', null],
+  ['n0', 'eureka', null],
+  ['set-by:operator:n0', 'consul', 'out_of_service'],
+  ['set-by:nacos:n0', 'eureka', 'out_of_service'],
+] as const)(
+  'an earlier release has drained as %s: a deregistration with %s leaves %s',
+  async (origin, protocol, left) => {
+    const t = setUpEarlierDrain(origin)
+    await t.plane.cancelAnywhere(t.ref(), undefined, { protocol })
+
+    expect(t.record()?.override?.value).toBe(left)
+  },
+)
+
+test('an operator takes over the drain of an earlier release, in a form that 0.5.0 reads', async () => {
+  const t = setUpEarlierDrain('set-by:operator:n0')
+  t.plane.set(t.ref(), { statusOverride: 'out_of_service' })
+  await t.plane.cancelAnywhere(t.ref(), undefined, { protocol: 'eureka' })
+
+  expect(t.record()?.override?.value).toBe('out_of_service')
+  expect(t.record()?.override?.over.by.node).toMatch(/^set-by:operator:/)
 })

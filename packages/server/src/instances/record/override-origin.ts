@@ -5,16 +5,24 @@
  * @module
  */
 
-import { LIMITS, markedProtocol, PROTOCOLS, type Protocol } from '@rollcall/protocol'
+import {
+  LIMITS,
+  markedProtocol,
+  ONCE_UNLABELLED_PROTOCOL,
+  PROTOCOLS,
+  type Protocol,
+} from '@rollcall/protocol'
 import type { InstanceRecord } from './record.ts'
 import { protocolOf } from './registrant.ts'
 import type { Stamp } from './stamp.ts'
 
 const OPERATOR = 'operator'
+/** Release 0.5.0 reads this label as `operator`, which it also wrote for one protocol. */
+const CERTAIN_OPERATOR = `${OPERATOR}:certain`
 const LABELLED = /^set-by:([^:]+):/
 
 /** Without a protocol, the stamp is that of an operator. */
-export function stampThrough({ at, by }: Stamp, protocol: string = OPERATOR): Stamp {
+export function stampThrough({ at, by }: Stamp, protocol: string = CERTAIN_OPERATOR): Stamp {
   const node = `set-by:${protocol}:${by.node}`.slice(0, LIMITS.nameMaxLength)
   return { at, by: { node, inc: by.inc } }
 }
@@ -33,7 +41,16 @@ export function overrideProtocol({ override, content }: InstanceRecord): string 
 
 /** Whether a deregistration through this protocol ends the override of a record. */
 export function hasOverrideOf(record: InstanceRecord, protocol: Protocol | undefined): boolean {
-  return protocol !== undefined && overrideProtocol(record) === protocol
+  if (protocol === undefined) return false
+  if (protocol === ONCE_UNLABELLED_PROTOCOL && isOfUncertainOrigin(record)) return true
+  return overrideProtocol(record) === protocol
+}
+
+/** Whether a release before 0.6.0 has set the override, for an operator or for `ONCE_UNLABELLED_PROTOCOL`. */
+export function isOfUncertainOrigin(record: InstanceRecord): boolean {
+  const { override } = record
+  if (!override?.value || overrideProtocol(record) !== undefined) return false
+  return !override.over.by.node.startsWith(`set-by:${CERTAIN_OPERATOR}:`)
 }
 
 /** If a checked instance was registered as `out_of_service`, returns the protocol of that registration. */

@@ -18,6 +18,7 @@ import { withOverlay } from '../record/overlay.ts'
 import {
   disablingProtocol,
   hasOverrideOf,
+  isOfUncertainOrigin,
   overrideProtocol,
   stampThrough,
 } from '../record/override-origin.ts'
@@ -125,7 +126,8 @@ function patchedOverride(
   const before = overrideProtocol(record)
   const isSame = (override?.value ?? null) === value && value !== 'protection_ended'
   const setBy = isSame && protocol !== undefined ? before : protocol
-  if (isSame && setBy === before && isLatest(core, override?.over)) return undefined
+  const isTakenOver = setBy !== before || (protocol === undefined && isOfUncertainOrigin(record))
+  if (isSame && !isTakenOver && isLatest(core, override?.over)) return undefined
   const over = core.stamps.next(override?.over)
   return { over: value === null ? over : stampThrough(over, setBy), value }
 }
