@@ -109,6 +109,9 @@ export const Explanation = Type.Object({
     ConsumerSummary.properties,
     'The consumers of a service without an instance up, for those who may write it.',
   ),
+  weightWarning: Optional.String(
+    'If the weights of the service differ: the end of `sentence`, which names the consumers that may not follow them. Only for those who may write the service.',
+  ),
   history: Type.Array(HistoryEvent, { description: 'Up to 64 events, oldest first.' }),
   node: Field.String('The node that answers.'),
 })

@@ -19,7 +19,13 @@ export {
   TextFields,
 } from './record/foreign.ts'
 export type { Aliases } from './names/name-index.ts'
-export { clientValuesOf, clientValuesText, metadataWithWeight } from './record/edits.ts'
+export {
+  clientValuesOf,
+  clientValuesText,
+  metadataWithAnyWeight,
+  metadataWithWeight,
+} from './record/edits.ts'
+export type { Weighting } from './reads/traffic-text.ts'
 export { exactWeightOf, WEIGHT_KEY, weighted } from './record/weight.ts'
 export {
   overrideProtocol,

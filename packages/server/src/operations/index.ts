@@ -99,6 +99,7 @@ export {
   clientValuesOf,
   effectiveStatus,
   exactWeightOf,
+  metadataWithAnyWeight,
   metadataWithWeight,
   ownStatus,
   trafficFactsOf,

@@ -68,3 +68,30 @@ test.for([
   expect(code).not.toBe(0)
   expect(err.join(' ')).toContain(says)
 })
+
+test('the command and explain name the consumers that will not follow a weight', async () => {
+  await using it = await setUp()
+  const as = (consumer: string) => ({ headers: { 'x-rollcall-consumer': consumer } })
+  await it.t.api('GET /services/web', as('cart'))
+  expect((await it.line('weight web a 0')).err).toEqual([])
+
+  await it.t.ask('GET /v1/health/service/web', as('billing'))
+  await it.t.ask('GET /eureka/apps', as('shipping'))
+  const warning =
+    'Consul clients still call an instance with the weight 0, which affects billing. ' +
+    'Eureka clients still call an instance with the weight 0, which may affect shipping. ' +
+    'To stop the traffic from all clients, drain the instance.'
+  expect((await it.line('weight web a 0')).err.join()).toContain(warning)
+  expect((await it.out('explain web a')).join()).toContain(warning)
+  expect((await it.out('explain web')).join()).toContain(warning)
+  expect((await it.out('explain web b')).join()).toContain('Consul clients ignore weights unless')
+  expect((await it.line('weight web a 0.1')).err.join()).toContain(
+    'Consul clients get each weight rounded to a whole number of at least 1 and ignore weights unless',
+  )
+
+  await it.line('drain web a')
+  expect((await it.out('explain web a')).join()).not.toContain('Consul')
+  expect((await it.out('explain web b')).join()).not.toContain('Consul')
+  await it.line('undrain web a')
+  expect((await it.line('weight web a 1')).err).toEqual([])
+})

@@ -5,11 +5,21 @@
  */
 
 import type { Command } from 'commander'
-import { hasCode, invalidArgument, LIMITS, shareText, sharesOf } from '@rollcall/protocol'
-import { storedName, withShownNames, type Instance, type ServiceView } from '@rollcall/protocol'
-import { openCall } from '../../action.ts'
+import {
+  hasCode,
+  invalidArgument,
+  LIMITS,
+  shareText,
+  sharesOf,
+  storedName,
+  withShownNames,
+  type Instance,
+  type ServiceView,
+} from '@rollcall/protocol'
+import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
+import { isRegistryError } from '../../errors.ts'
 import { warnIfLast } from './drain.ts'
 import { withSuggestion } from './similar-names.ts'
 
@@ -18,7 +28,8 @@ type Flags = ClientFlags & { readonly reset?: true }
 const HELP = `
 Clients divide their requests by weight, which may have a fraction such as 0.1. The weight holds as
 long as the process of the instance runs. With the weight 0, an instance gets traffic only if no other
-one is up, but some clients ignore weights; "rollcall drain" stops the traffic of all.`
+one is up. Some clients ignore weights, and the command names those that have looked the service up.
+"rollcall drain" stops the traffic from all clients.`
 
 const NOTHING_TO_RESET = ' The node knows no weight of an operator for it, so nothing changes.'
 
@@ -50,7 +61,19 @@ export function addWeight(program: Command, context: CommandContext): void {
     const view = await client.service(service, { env: instance.env })
     call.print(instance, withShownNames(sentences(instance, view) + idle))
     if (weight === 0) await warnIfLast(call, service)
+    await warnIfIgnored(call, instance)
   })
+}
+
+/** The command has succeeded, so a node that cannot answer this causes no error. */
+async function warnIfIgnored({ client, warn }: Call, instance: Instance): Promise<void> {
+  const { env, service, zone, id } = instance
+  try {
+    const { weightWarning } = await client.explain({ env, service, zone, id })
+    if (weightWarning !== undefined) warn(withShownNames(weightWarning))
+  } catch (error) {
+    if (!isRegistryError(error)) throw error
+  }
 }
 
 function parseWeight(text: string): number {

@@ -15,6 +15,7 @@ import {
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import type { ShownInstance } from '../../model/health.ts'
+import { withOriginalNames } from '../../model/names.ts'
 import { ask, type Plan } from '../../parts/action.tsx'
 import { SetByOperator } from '../../parts/instance.tsx'
 
@@ -67,8 +68,10 @@ export function needOf({ service, env }: Instance): Need {
 export function weightPlans(instance: Instance): Plan[] {
   const id = originalName(instance.id)
   const own = instance.clientValues?.weight
-  const set = async (patch: PatchBody): Promise<string> =>
-    `${id} now has the weight ${weightOf(await api().patch(instance, patch))}.`
+  const set = async (patch: PatchBody): Promise<string> => {
+    const weight = weightOf(await api().patch(instance, patch))
+    return `${id} now has the weight ${weight}. ${await warningOf(instance)}`.trim()
+  }
   const change: Plan = {
     label: 'Change weight',
     effect: `Clients divide their requests by weight, which may be a fraction such as 0.1. ${id} keeps the new one as long as ${instance.persistent ? 'it is registered' : 'its process runs'}.`,
@@ -79,6 +82,14 @@ export function weightPlans(instance: Instance): Plan[] {
   if (own === undefined) return [change]
   const effect = `${id} gets the weight of its client again, which is ${own}.`
   return [change, { label: 'Reset weight', effect, run: () => set({ resetWeight: true }) }]
+}
+
+/** Names the consumers that ignore the weight. The weight is saved, so a failure here is no error. */
+async function warningOf({ env, service, zone, id }: Instance): Promise<string> {
+  const explanation = await api()
+    .explain({ env, service, zone, id })
+    .catch(() => undefined)
+  return withOriginalNames(explanation?.weightWarning ?? '')
 }
 
 function weightOf({ weight, exactWeight = weight }: Instance): number {

@@ -14,7 +14,7 @@ import {
   type ServiceDependencies,
 } from '@rollcall/protocol'
 import { holderOf, stepwise, type Actor, type Clock, type Steps } from '@rollcall/runtime'
-import type { InstancePlane, MemberStatus, ServiceKey } from '../../instances/index.ts'
+import type { InstancePlane, MemberStatus, ServiceKey, Weighting } from '../../instances/index.ts'
 import type { NodeShares, Shares, Topic } from '../calls/node-shares.ts'
 import {
   AddressIndex,
@@ -38,6 +38,7 @@ import { sourcesOf } from './meanings.ts'
 import { usageOf, type ServiceUsage } from './usage.ts'
 import type { WorkingMemory } from '../memory/working-memory.ts'
 import { usesThatFit, UseTable } from './use-table.ts'
+import { protocolsIgnoring, weightWarning, type ProtocolConsumers } from './weight-support.ts'
 
 export interface ConsumersOptions {
   readonly instances: CallerMemory['instances'] & IndexedInstances & Pick<InstancePlane, 'list'>
@@ -131,6 +132,26 @@ export class Consumers implements Actor {
     if (this.#countsOf(key).up > 0) return undefined
     const { env, service, services, total, unnamed } = await this.of(key, { among, limit: 1 })
     return total > 0 ? { env, service, services, total, unnamed } : undefined
+  }
+
+  /** Names the consumers that may not follow the weights of a service; undefined if there are none. */
+  async weightWarningFor(
+    key: ServiceKey,
+    weighting: Weighting,
+    { among }: ConsumersQuery = {},
+  ): Promise<string | undefined> {
+    const { env, service } = key
+    const shares = await this.#askAll(this.#consumers, { env, service })
+    const consumers: ProtocolConsumers[] = []
+    for (const protocol of protocolsIgnoring(weighting)) {
+      const summaryOf = async (part: 'named' | 'readAll'): Promise<ConsumerSummary> => {
+        const groups = withProtocol(groupsIn(shares, part), protocol)
+        return { env, service, ...(await this.#list(groups, { among, limit: 1 })) }
+      }
+      const named = await summaryOf('named')
+      consumers.push({ protocol, named, readAll: await summaryOf('readAll') })
+    }
+    return weightWarning(weighting, consumers)
   }
 
   async dependenciesOf(
@@ -273,4 +294,13 @@ export class Consumers implements Actor {
 
 function groupsIn({ answers }: Shares<CallersShare>, part: 'named' | 'readAll'): CallerGroup[] {
   return [...answers.values()].flatMap((share) => share[part])
+}
+
+function withProtocol(groups: readonly CallerGroup[], protocol: string): CallerGroup[] {
+  return groups
+    .map((group) => ({
+      ...group,
+      callers: group.callers.filter(([, , used]) => used === protocol),
+    }))
+    .filter(({ callers }) => callers.length > 0)
 }

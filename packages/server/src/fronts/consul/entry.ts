@@ -23,8 +23,14 @@ import {
   registrationIn,
 } from '../../bridges/consul/index.ts'
 import type { MaintenanceKey, NodeFields, Registration } from '../../bridges/consul/index.ts'
-import { checksOf, placesOf, statusOverride } from '../../operations/index.ts'
-import type { ShownInstance } from '../../operations/index.ts'
+import {
+  checksOf,
+  metadataWithAnyWeight,
+  metadataWithWeight,
+  placesOf,
+  statusOverride,
+  type ShownInstance,
+} from '../../operations/index.ts'
 import { DATACENTER } from '../shared/servers.ts'
 
 type Texts = Readonly<Record<string, string>>
@@ -151,7 +157,12 @@ function nodeOf(registration: Registration, datacenter: string): ConsulNode {
 }
 
 function serviceOf({ service, record }: ShownInstance, registration: Registration): ConsulService {
-  const { tags, metadata, weight } = record.content
+  const { content } = record
+  const { tags, weight } = content
+  // Spring's weighted balancer ignores `Weights`, and reads the key `weight`.
+  const metadata = hasRegistration(content)
+    ? metadataWithWeight(content)
+    : metadataWithAnyWeight(content)
   const {
     [CHECKS_METADATA_KEY]: _checks,
     [MAINTENANCE_KEY]: _ofService,

@@ -6,6 +6,8 @@
 
 import { inBrackets, originalName } from '@rollcall/protocol'
 import {
+  metadataWithAnyWeight,
+  metadataWithWeight,
   statusOverride,
   wallMsOf,
   type HostAndPort,
@@ -55,6 +57,8 @@ export function presentEurekaRow(row: Row, renewedAtMs?: number): object {
   const fields = target ? fieldsFor(row, target) : (storedFields(content.foreign) ?? { ipAddr: '' })
   const { dataCenterInfo: center, leaseInfo: lease } = fields
   const override = statusOverride(record)
+  // Spring's weighted balancer reads the key `weight`.
+  const metadata = target ? metadataWithAnyWeight(content) : metadataWithWeight(content)
   const updatedAtMs = Math.max(wallMsOf(content.contentVersion), row.removedAtMs)
   const shown: Record<string, unknown> = {
     instanceId: row.id === row.ownId ? fields.instanceId : row.id,
@@ -78,7 +82,7 @@ export function presentEurekaRow(row: Row, renewedAtMs?: number): object {
       evictionTimestamp: row.removedAtMs,
       serviceUpTimestamp: content.upSinceMs,
     },
-    metadata: nonEmpty(usable(content.metadata)) ?? NO_PAIRS,
+    metadata: nonEmpty(usable(metadata)) ?? NO_PAIRS,
   }
   for (const name of TEXTS) shown[name] = fields[name]
   shown['isCoordinatingDiscoveryServer'] = String(fields.isCoordinatingDiscoveryServer ?? false)

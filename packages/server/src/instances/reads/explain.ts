@@ -12,9 +12,9 @@ import type {
   SimilarName,
   TrafficState,
   Verdict,
-  ZoneView,
 } from '@rollcall/protocol'
-import { gapOf, type Gap } from './completeness.ts'
+import { verdictOfAbsent, type Finding, type OtherPlace } from './absence.ts'
+import { gapOf } from './completeness.ts'
 import { trafficFactsOf, type Entry, type ShownInstance } from '../table/entry.ts'
 import { byPrincipal, cancelText, principalText, reasonText, type History } from './history.ts'
 import { lastRenewedWallMs } from '../liveness/lapse.ts'
@@ -32,12 +32,19 @@ import { checksOf, type Checker } from '../record/persistence.ts'
 import { overrideProtocol } from '../record/override-origin.ts'
 import { registrantOf } from '../record/registrant.ts'
 import { OverdueText } from './overdue-text.ts'
-import { editsText, stateOf, trafficOf, trafficText, type Traffic } from './traffic-text.ts'
+import {
+  editsText,
+  stateOf,
+  trafficOf,
+  trafficText,
+  weightingOf,
+  type Traffic,
+  type Weighting,
+} from './traffic-text.ts'
 import { similarNames } from './similar.ts'
 import { siteText } from './sites.ts'
 import { inEnvOrder } from '../table/table.ts'
 import { whyAbsent } from '../zones/remote.ts'
-import { whereToAsk } from '../zones/selection.ts'
 
 export interface ExplainQuery extends ServiceKey {
   readonly zone?: string | undefined
@@ -49,18 +56,14 @@ export interface ExplainQuery extends ServiceKey {
   readonly overdue?: OverdueList | undefined
 }
 
-interface OtherPlace {
-  readonly env: string
-  readonly zone: string
-  readonly id: string
-}
-
 export interface Explanation {
   readonly verdict: Verdict
   /** The verdict in words. */
   readonly sentence: string
   readonly instance: ShownInstance | undefined
   readonly traffic: Traffic | undefined
+  /** Undefined if weights make no difference. */
+  readonly weighting: Weighting | undefined
   /** Only if the heartbeat of `instance` is overdue. */
   readonly overdue: OverdueInstance | undefined
   /** Other places with a visible instance of that name. */
@@ -111,16 +114,15 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
     sentence: `${subject(query)} ${because}${more}${siteText(core, core.table.service(query))}`,
     instance: entry?.isShown() === true ? entry : undefined,
     traffic,
+    weighting:
+      entry?.isShown() === true
+        ? weightingOf(entry.service, query.id === undefined ? undefined : entry)
+        : undefined,
     overdue,
     elsewhere,
     similar,
     history: entry?.history ?? [],
   }
-}
-
-interface Finding {
-  readonly verdict: Verdict
-  readonly because: string
 }
 
 function verdictOf(core: PlaneCore, entry: Entry, overdue: OverdueInstance | undefined): Finding {
@@ -275,60 +277,6 @@ function othersText(core: PlaneCore, query: ExplainQuery, best: Entry): string {
       ? `Its instance "${id}"`
       : `${others.length} other instances are not up. "${id}"`
   return ` ${which} ${RESERVE[state] ?? `is "${state}": ${whoSetStatus(record)}`}.`
-}
-
-interface Hints {
-  readonly elsewhere: readonly OtherPlace[]
-  readonly similar: readonly SimilarName[]
-  /** The zones that have the service, if this node does not copy it. */
-  readonly zones: readonly ZoneView[]
-  readonly gap: Gap | undefined
-  /** If the name is an alias of the first similar service: the protocols that can use it. */
-  readonly aliasFor: string | undefined
-}
-
-function verdictOfAbsent(
-  { env, zone }: ExplainQuery,
-  { elsewhere, similar, zones, gap, aliasFor }: Hints,
-): Finding {
-  if (zones.length > 0)
-    return { verdict: 'other_zone', because: `is not known on this node; ${whereToAsk(zones)}.` }
-  const places = elsewhere.map((at) => `env "${at.env}", zone "${at.zone}"`)
-  const where = [...new Set(places)].slice(0, 3).join('; ')
-  if (elsewhere.some((place) => place.env === env)) {
-    const because = `is not registered in zone "${zone ?? ''}", but in ${where}. Query that zone, or register the instance in zone "${zone ?? ''}".`
-    return { verdict: 'other_zone', because }
-  }
-  if (elsewhere.length > 0) {
-    const because = `is not registered in env "${env}", but in ${where}. Query that env, or correct the env of the client.`
-    return { verdict: 'other_env', because }
-  }
-  const [closest] = similar
-  if (closest) {
-    const advice = aliasFor
-      ? `This name is its alias, which only clients of ${aliasFor} can use.`
-      : 'Check the name and the env.'
-    const because = `is not known in env "${env}" on this node, but there is ${nameText(closest)}. ${advice}`
-    return { verdict: 'never_registered', because }
-  }
-  if (gap) {
-    const because = `is not known in env "${env}" on this node, which ${whyUnknown(gap)}. Ask another node, or ask again later.`
-    return { verdict: 'never_registered', because }
-  }
-  const because = `was not registered in env "${env}" on this node within the last two hours. Check the server address, the env and the service name of the client.`
-  return { verdict: 'never_registered', because }
-}
-
-function nameText({ env, service, zone, id }: SimilarName): string {
-  if (id === undefined) return `a service "${service}" in env "${env}"`
-  return `an instance "${id}" in env "${env}", zone "${zone ?? ''}"`
-}
-
-function whyUnknown(gap: Gap): string {
-  if (gap.reason === 'isolated') {
-    return 'reaches fewer than half of the members and may not have received it'
-  }
-  return `started ${Math.round(gap.forMs / 1_000)} s ago and may not have received it yet`
 }
 
 /** Returns the entry for the query; of several, the entry that is closest to being usable. */

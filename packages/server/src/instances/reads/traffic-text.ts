@@ -7,14 +7,26 @@
 import { shareText, sharesOf, trafficStateOf, type TrafficState } from '@rollcall/protocol'
 import type { PlaneCore } from '../plane-core.ts'
 import { clientValuesOf } from '../record/edits.ts'
+import { effectiveStatus } from '../record/record.ts'
 import { exactWeightOf } from '../record/weight.ts'
-import { trafficFactsOf, type Entry, type ShownInstance } from '../table/entry.ts'
+import {
+  trafficFactsOf,
+  type Entry,
+  type ServiceTable,
+  type ShownInstance,
+} from '../table/entry.ts'
 import { siteChoiceOf } from './sites.ts'
 
 export interface Traffic {
   readonly state: TrafficState
   readonly share?: number
 }
+
+/**
+ * What clients must understand to divide the traffic as the weights say: that the weight 0 means no
+ * traffic, weights with a fraction, or only whole weights.
+ */
+export type Weighting = 'zero' | 'fraction' | 'whole'
 
 const KEYS_MAX = 5
 /** A share needs a pass over the whole service, which must not delay heartbeats. */
@@ -32,6 +44,20 @@ export function trafficOf(core: PlaneCore, entry: Entry & ShownInstance): Traffi
     siteChoiceOf(core, entry.service),
   )
   return { state: stateOf(entry), share: shares[all.indexOf(entry)] ?? 0 }
+}
+
+/**
+ * Returns undefined if the instances that are up all have the same weight, or if `asked` is not up.
+ * Without `asked`, the result covers the whole service.
+ */
+export function weightingOf(service: ServiceTable, asked?: ShownInstance): Weighting | undefined {
+  if (asked && effectiveStatus(asked.record) !== 'up') return undefined
+  const weights = new Set<number>()
+  for (const { record } of service.shown())
+    if (effectiveStatus(record) === 'up') weights.add(exactWeightOf(record.content))
+  if (weights.size < 2) return undefined
+  if (asked ? asked.record.content.weight === 0 : weights.has(0)) return 'zero'
+  return [...weights].every((weight) => Number.isInteger(weight)) ? 'whole' : 'fraction'
 }
 
 /** Without `isAsked`, the instance stands for its service. */

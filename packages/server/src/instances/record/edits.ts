@@ -50,6 +50,15 @@ export function metadataWithWeight(facts: Edited): Weighted['metadata'] {
   return { ...facts.metadata, weight: String(facts.weight) }
 }
 
+/**
+ * Like `metadataWithWeight`, for an instance that has registered through another protocol than that of
+ * the reader. Its client could not know about the key, so its own weight is passed on too.
+ */
+export function metadataWithAnyWeight(facts: Edited): Weighted['metadata'] {
+  const metadata = metadataWithWeight(facts)
+  return facts.weight === 1 ? metadata : { weight: String(facts.weight), ...metadata }
+}
+
 export function withValues(facts: Weighted, values: Values): Weighted {
   const pairs = Object.entries({ ...facts.metadata, ...values.metadata })
   const kept = pairs.filter((pair): pair is [string, string] => pair[1] !== null)

@@ -310,6 +310,7 @@ const USES: Cases = {
   'consumers.watchersOf': { args: ['pay/a'], needs: 'write keys pay/a', returns: { key: 'pay/a' } },
   'consumers.usage': { args: [], needs: READ_ANY },
   'consumers.askingFor': [{ args: [WEB], as: READ, returns: undefined }],
+  'consumers.weightWarningFor': [{ args: [WEB, 'zero'], as: READ, returns: undefined }],
 }
 
 test.for(rowsAbout('services'))(

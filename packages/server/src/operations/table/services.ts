@@ -243,6 +243,12 @@ export const consumers = {
       ? scope.planes.consumers.askingFor(key, { among: readableBy(scope) })
       : undefined,
   ),
+  // Also a part of the answer to `explain`.
+  weightWarningFor: readsAsWriter(checkedLater, async (scope, key, weighting) =>
+    scope.may(service(key))
+      ? scope.planes.consumers.weightWarningFor(key, weighting, { among: readableBy(scope) })
+      : undefined,
+  ),
 } satisfies Rows<Planes['consumers']>
 
 /** Clients find the nodes in `infra.discovery`, so the right to read any service includes it. */

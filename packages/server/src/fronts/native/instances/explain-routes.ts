@@ -26,10 +26,14 @@ export const explainRoutes: Routes = async (app, options) => {
     const explained = instances.explain({ ...query, env, overdue: heartbeats })
     const { verdict, sentence, instance, overdue, elsewhere, similar, history } = explained
     const asking = askedBy ? ` It is asked for by ${consumersText(askedBy)}.` : ''
+    const weightWarning =
+      explained.weighting &&
+      (await consumers.weightWarningFor({ env, service }, explained.weighting))
     return {
       verdict,
-      sentence: sentence + asking,
+      sentence: sentence + asking + (weightWarning ? ` ${weightWarning}` : ''),
       askedBy,
+      weightWarning,
       ...(instance && { instance: presentInDetail(instance) }),
       ...(explained.traffic && { traffic: explained.traffic }),
       ...(overdue && { overdue }),

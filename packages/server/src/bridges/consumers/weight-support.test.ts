@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest'
+import { protocolsIgnoring, weightWarning } from './weight-support.ts'
+
+const callers = (unnamed: number) => ({
+  env: 'default',
+  service: 'web',
+  services: [],
+  total: unnamed,
+  unnamed,
+})
+
+test.each([
+  ['zero', ['bilibili', 'consul', 'eureka', 'article']],
+  ['whole', ['dns', 'consul', 'eureka', 'article']],
+  ['fraction', ['dns', 'bilibili', 'consul', 'eureka', 'article']],
+] as const)('the protocols that may not follow the weighting "%s"', (weighting, protocols) => {
+  expect(protocolsIgnoring(weighting)).toEqual(protocols)
+})
+
+test('a warning has a sentence for each protocol with consumers', () => {
+  const warning = weightWarning('fraction', [
+    { protocol: 'dns', named: callers(1), readAll: callers(0) },
+    { protocol: 'bilibili', named: callers(2), readAll: callers(1) },
+    { protocol: 'consul', named: callers(0), readAll: callers(0) },
+  ])
+  expect(warning).toBe(
+    'DNS clients get weights only in SRV records, which affects 1 caller. ' +
+      'bilibili clients get each weight rounded to a whole number of at least 1, which affects 2 callers, and may affect 1 caller. ' +
+      'To stop the traffic from all clients, drain the instance.',
+  )
+})
