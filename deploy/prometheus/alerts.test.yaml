@@ -235,6 +235,31 @@ tests:
       - eval_time: 30m
         alertname: RollcallZoneUnreachable
 
+  - name: RollcallMirrorStalled fires
+    interval: 1m
+    input_series:
+      - series: rollcall_risks{job="rollcall", instance="n1", check="mirrors"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RollcallMirrorStalled
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall }
+            exp_annotations:
+              summary: A mirror of rollcall has stopped or fails, so its copies may be outdated.
+              description: Run "rollcall doctor", which names the mirror and its problem.
+
+  - name: RollcallMirrorStalled is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_risks{job="rollcall", instance="n1", check="mirrors"}
+        values: '0x60'
+      - series: rollcall_risks{job="rollcall", instance="n1", check="disk"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMirrorStalled
+
   - name: RollcallNodeStalled fires
     interval: 1m
     input_series:

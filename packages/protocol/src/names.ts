@@ -49,6 +49,20 @@ export const MACHINE_SERVICE = 'infra.machine'
 export const DISCOVERY_SERVICE = 'infra.discovery'
 /** Has an instance for each node of Consul's API that exists apart from its services. */
 export const CONSUL_NODE_SERVICE = 'infra.consul-node'
+/** Has an instance for each `rollcall mirror`, with `MIRROR_KEYS` in its metadata. */
+export const MIRROR_SERVICE = 'infra.mirror'
+export const MIRROR_KEYS = {
+  system: 'system',
+  name: 'name',
+  scope: 'scope',
+  reportedAt: 'reported-at',
+  lastSuccess: 'last-success',
+} as const
+
+/** Whether the commands of Rollcall register the instances of this reserved service, like any client. */
+export function isRegisteredByCommands(service: string): boolean {
+  return service === MACHINE_SERVICE || service === MIRROR_SERVICE
+}
 
 export function isReserved(name: string): boolean {
   return name.startsWith(RESERVED_PREFIX)

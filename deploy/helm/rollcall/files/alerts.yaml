@@ -89,6 +89,14 @@ groups:
           summary: '{{ $labels.job }} receives no changes of the zone {{ $labels.zone }}.'
           description: It serves the last known instances of that zone. Check its nodes and the network.
 
+      - alert: RollcallMirrorStalled
+        expr: max by (job) (rollcall_risks{check="mirrors"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: A mirror of {{ $labels.job }} has stopped or fails, so its copies may be outdated.
+          description: Run "rollcall doctor", which names the mirror and its problem.
+
       - alert: RollcallNodeStalled
         expr: increase(rollcall_self_fences_total[15m]) > 0
         labels: { severity: warning }

@@ -40,7 +40,7 @@ securityContext:
 
 {{/*
 The spec of a pod that runs a command against the nodes. Takes a dict with root, args, resources and
-tokenSecret.
+tokenSecret. With hasReadyFile, the pod is ready while the command touches /run/rollcall/ready.
 */}}
 {{- define "rollcall.commandPod" -}}
 {{- $values := .root.Values -}}
@@ -59,11 +59,26 @@ containers:
         value: {{ $values.server | default (printf "https://%s:7070" (include "rollcall.host" .root)) | quote }}
       - { name: ROLLCALL_CA, value: /etc/rollcall/ca.crt }
       - { name: ROLLCALL_TOKEN_FILE, value: /etc/rollcall/token }
+    {{- if .hasReadyFile }}
+    # Stops a rollout at a pod that does not work. No liveness probe: a restart would not repair a side.
+    readinessProbe:
+      exec:
+        command: [sh, -c, 'find /run/rollcall -name ready -mmin -2 | grep -q .']
+      periodSeconds: 10
+      timeoutSeconds: 5
+    {{- end }}
     resources:
       {{- toYaml .resources | nindent 6 }}
     volumeMounts:
       - { name: config, mountPath: /etc/rollcall, readOnly: true }
+      {{- if .hasReadyFile }}
+      - { name: run, mountPath: /run/rollcall }
+      {{- end }}
 volumes:
+  {{- if .hasReadyFile }}
+  - name: run
+    emptyDir: { medium: Memory, sizeLimit: 1Mi }
+  {{- end }}
   - name: config
     projected:
       defaultMode: 288 # 0440

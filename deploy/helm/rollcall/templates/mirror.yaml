@@ -6,6 +6,9 @@
 {{- fail "Set both mirror.export and mirror.into, or neither." }}
 {{- end }}
 {{- $args := list "mirror" "kubernetes" (print "--name=" $cluster) }}
+{{- /* The image of an earlier release would refuse the option. */}}
+{{- $hasReadyFile := not (regexMatch "^v?0\\.[0-5]\\." .Values.image.tag) }}
+{{- if $hasReadyFile }}{{ $args = append $args "--ready-file=/run/rollcall/ready" }}{{ end }}
 {{- with $mirror.namespaces }}{{ $args = append $args (print "--namespace=" (join "," .)) }}{{ end }}
 {{- with $mirror.export }}{{ $args = concat $args (list (print "--export=" (join "," .)) (print "--into=" $mirror.into)) }}{{ end }}
 {{- $args = concat $args (default list $mirror.args) -}}
@@ -36,5 +39,5 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{ $selector }}
-      {{- include "rollcall.commandPod" (dict "root" . "args" $args "resources" $mirror.resources "tokenSecret" $mirror.tokenSecret) | nindent 6 }}
+      {{- include "rollcall.commandPod" (dict "root" . "args" $args "resources" $mirror.resources "tokenSecret" $mirror.tokenSecret "hasReadyFile" $hasReadyFile) | nindent 6 }}
 {{- end }}

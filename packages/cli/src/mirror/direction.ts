@@ -17,6 +17,7 @@ import {
 } from './copies.ts'
 import type { StepFailure, MirrorLog } from './mirror-log.ts'
 import { Planner, type StepOutcome, type PlannerOptions, type CopyStep } from './planner.ts'
+import type { RefusalOf } from './refused-services.ts'
 import type { SideReading, Side, Source } from './side.ts'
 
 const WRITES_AT_ONCE = 8
@@ -24,6 +25,8 @@ const WRITES_AT_ONCE = 8
 export interface NamedSide<Kind extends Source = Source> {
   readonly name: string
   readonly side: Kind
+  /** For a side whose lists omit what the token may not read, and that does not check this itself. */
+  readonly refusalOf?: RefusalOf | undefined
 }
 
 export interface DirectionOptions extends PlannerOptions {
@@ -103,6 +106,7 @@ export class Direction {
       return failure === undefined && clock.monotonicMs() < untilMs
     })
     if (steps.length > 0) report.writes(name, failure)
+    else if (this.#listed) report.hasNoWrites(name)
     return left === 0
   }
 

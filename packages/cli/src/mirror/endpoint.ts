@@ -24,6 +24,10 @@ const UNAVAILABLE: ReadonlySet<number> = new Set([401, 408, 429, 502, 503, 504])
 const TOO_MANY_REQUESTS = 429
 /** The pauses before the repetitions of a request that a rate limit has refused. */
 const LIMITED_PAUSES_MS = [100, 200, 400, 800, 1_600, 3_200]
+/** If a server asks for a longer pause, the request fails, so that the round can serve the other side. */
+const PAUSE_MAX_MS = 5_000
+/** A longer `Retry-After` could let all copies lapse. */
+const RETRY_AFTER_MAX_MS = 60_000
 
 export interface Server {
   /** Without credentials, and without a slash at the end. */
@@ -63,6 +67,8 @@ interface Call {
 export class Endpoint {
   readonly #options: EndpointOptions
   #first = 0
+  /** The servers that have answered 429 with `Retry-After`. They get no request until then. */
+  readonly #resting = new Map<Server, { readonly untilMs: number; readonly failure: string }>()
 
   constructor(options: EndpointOptions) {
     this.#options = options
@@ -126,13 +132,16 @@ export class Endpoint {
   }
 
   async #call(call: Call, isFinal: (answer: Answer) => boolean): Promise<Answer> {
-    const { clock, signal } = this.#options
-    for (const pauseMs of LIMITED_PAUSES_MS) {
+    const { clock, signal, servers } = this.#options
+    for (const backoffMs of LIMITED_PAUSES_MS) {
       try {
         return await this.#askEach(call, isFinal)
       } catch (error) {
         if (!isRateLimit(error)) throw error
       }
+      const restMs = Math.min(...servers.map((server) => this.#restMsOf(server)))
+      if (restMs > PAUSE_MAX_MS) break
+      const pauseMs = Math.max(backoffMs, Math.ceil(restMs))
       // Many requests pause at once, and Node.js warns of more than ten listeners on one signal.
       using linked = new LinkedSignal(signal)
       if (!(await clock.sleep(pauseMs, linked.signal))) throw reasonOf(signal)
@@ -146,6 +155,11 @@ export class Endpoint {
     let isLimited = true
     let status = 0
     for (const server of [...servers.slice(this.#first), ...servers.slice(0, this.#first)]) {
+      if (this.#restMsOf(server) > 0) {
+        failures.push(this.#resting.get(server)?.failure ?? '')
+        status = TOO_MANY_REQUESTS
+        continue
+      }
       try {
         const answer = await this.#ask(server, call)
         if (isFinal(answer)) {
@@ -155,6 +169,7 @@ export class Endpoint {
         failures.push(this.#failureOf(answer))
         status = answer.status
         isLimited &&= status === TOO_MANY_REQUESTS
+        if (status === TOO_MANY_REQUESTS) this.#noteRetryAfter(server, answer)
       } catch (error) {
         if (signal.aborted) throw reasonOf(signal)
         isLimited = false
@@ -164,6 +179,20 @@ export class Endpoint {
       }
     }
     throw new RegistryError('unavailable', failures.join(' '), { details: { isLimited, status } })
+  }
+
+  #restMsOf(server: Server): number {
+    return (this.#resting.get(server)?.untilMs ?? 0) - this.#options.clock.monotonicMs()
+  }
+
+  /** The header has a number of seconds, or a date. */
+  #noteRetryAfter(server: Server, answer: Answer): void {
+    const { clock } = this.#options
+    const text = answer.header('retry-after') ?? ''
+    const askedMs = /^\d+$/.test(text) ? Number(text) * 1_000 : Date.parse(text) - clock.wallMs()
+    if (Number.isNaN(askedMs)) return
+    const untilMs = clock.monotonicMs() + Math.min(askedMs, RETRY_AFTER_MAX_MS)
+    this.#resting.set(server, { untilMs, failure: this.#failureOf(answer) })
   }
 
   async #ask(server: Server, call: Call): Promise<Answer> {

@@ -23,6 +23,7 @@ import {
 import { serviceFilter } from './copies.ts'
 import { Endpoint } from './endpoint.ts'
 import { MirrorLog } from './mirror-log.ts'
+import { MirrorStatus } from './mirror-status.ts'
 import { Mirror } from './mirror.ts'
 import { pairingsOf, type SidesOptions } from './sides.ts'
 
@@ -46,6 +47,7 @@ export interface MirrorFlags extends ClientFlags, OtherFlags, Selection {
   readonly name?: string
   readonly dryRun?: true
   readonly remove?: true
+  readonly readyFile?: string
 }
 
 export interface MirrorCommand {
@@ -102,15 +104,21 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
       wants,
     })
     const mirrors = pairings.map((pairing) => new Mirror({ ...pairing, ...shared, keepMs }))
-    const inAll = async (work: (mirror: Mirror) => Promise<boolean>) =>
-      (await Promise.all(mirrors.map(work))).every(Boolean)
-    if (flags.dryRun) return await inAll((one) => one.dryRun({ isRemoval: flags.remove === true }))
-    if (flags.remove) return await inAll((one) => one.remove())
+    const status = new MirrorStatus({
+      ...shared,
+      system,
+      scope: scopeOf(flags),
+      readyFile: flags.readyFile,
+      intervalMs,
+      endpoint: native(),
+    })
+    if (flags.dryRun ?? flags.remove) return await runOnce(mirrors, status, flags)
     const [first, second] = [other, own].map(({ servers }) => servers.map(({ url }) => url).join())
     const part =
       system === 'nacos' ? `the namespace ${flags.namespace?.join() ?? NACOS_PUBLIC} of ` : ''
     report.note(`Mirroring ${part}${first} and ${second}. Ctrl-C stops.`)
-    await Promise.all(mirrors.map((one) => one.run({ intervalMs, signal })))
+    const rounds = mirrors.map((one) => one.run({ intervalMs, signal }))
+    await Promise.all([status.run(mirrors, signal), ...rounds])
     return true
   } catch (error) {
     if (signal.aborted && error === signal.reason) return false
@@ -120,4 +128,27 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
     running.abort()
     await Promise.all(senders.map((sender) => sender.close()))
   }
+}
+
+/** Carries out `--dry-run` or `--remove`. Returns false if that is not complete. */
+async function runOnce(
+  mirrors: readonly Mirror[],
+  status: MirrorStatus,
+  { dryRun, remove }: MirrorFlags,
+): Promise<boolean> {
+  const results = await Promise.all(
+    mirrors.map((one) => (dryRun ? one.dryRun({ isRemoval: remove === true }) : one.remove())),
+  )
+  const isComplete = results.every(Boolean)
+  if (isComplete && !dryRun) await status.cancel()
+  return isComplete
+}
+
+/** Returns the options that select what a mirror copies. Their order on the command line does not matter. */
+function scopeOf(flags: MirrorFlags): string {
+  const names = ['only', 'namespace', 'group', 'service', 'except', 'export', 'into'] as const
+  return names
+    .filter((name) => flags[name] !== undefined)
+    .map((name) => `--${name} ${[flags[name] ?? []].flat().sort().join()}`)
+    .join(' ')
 }

@@ -20,8 +20,8 @@ export interface StepFailure {
 export class MirrorLog {
   readonly #io: Pick<Io, 'out' | 'err'>
   readonly #json: boolean
-  /** The conditions that hold now. */
-  readonly #problems = new Set<string>()
+  /** The message of each condition that holds now, by the message for its end. */
+  readonly #problems = new Map<string, string>()
   readonly #notices = new Set<string>()
   /** The names of services, by side. */
   readonly #unreadable = new Map<string, ReadonlySet<string>>()
@@ -29,6 +29,11 @@ export class MirrorLog {
   constructor(io: Pick<Io, 'out' | 'err'>, { json }: { json: boolean }) {
     this.#io = io
     this.#json = json
+  }
+
+  /** The oldest problem that keeps copies from following their originals; undefined without one. */
+  get problem(): string | undefined {
+    return this.#problems.values().next().value
   }
 
   step({ action, copy: { service, id, status, renamed } }: CopyStep, side: string): void {
@@ -70,7 +75,12 @@ export class MirrorLog {
   writes(side: string, failure: StepFailure | undefined): void {
     const begin =
       failure && `Cannot write to ${side}, to ${wordsOf(failure.step)}. ${failure.reason}`
-    this.#condition(`${side} accepts writes again.`, begin)
+    this.#condition(writesResumed(side), begin)
+  }
+
+  /** No write to the side is due, so an earlier failure no longer matters. */
+  hasNoWrites(side: string): void {
+    this.#problems.delete(writesResumed(side))
   }
 
   doubts(side: string, doubt: string | undefined): void {
@@ -92,15 +102,19 @@ export class MirrorLog {
   #condition(end: string, begin: string | undefined): void {
     if (begin === undefined) {
       if (this.#problems.delete(end)) this.note(end)
-    } else if (!this.#problems.has(end)) {
-      this.#problems.add(end)
-      this.#say('warn', begin)
+      return
     }
+    if (!this.#problems.has(end)) this.#say('warn', begin)
+    this.#problems.set(end, begin)
   }
 
   #say(level: 'info' | 'warn', message: string): void {
     this.#io.err(this.#json ? jsonLine({ level, message }) : oneLine(message))
   }
+}
+
+function writesResumed(side: string): string {
+  return `${side} accepts writes again.`
 }
 
 function wordsOf({ action, copy }: CopyStep): string {

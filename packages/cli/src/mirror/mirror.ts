@@ -10,6 +10,7 @@ import type { CopyRoute } from './copies.ts'
 import { Direction, type DirectionOptions, type NamedSide, type Readings } from './direction.ts'
 import type { MirrorLog } from './mirror-log.ts'
 import type { PlannerOptions, CopyStep } from './planner.ts'
+import { hidingRefused } from './refused-services.ts'
 import type { SideReading } from './side.ts'
 
 /** Thousands of writes must not delay the next reading for long. */
@@ -33,6 +34,8 @@ export interface MirrorOptions extends Pairing, PlannerOptions, Pick<CopyRoute, 
 }
 
 export class Mirror {
+  /** The number of rounds that have ended. */
+  rounds = 0
   readonly #options: MirrorOptions
   readonly #directions: readonly Direction[]
 
@@ -51,6 +54,7 @@ export class Mirror {
     try {
       while (!signal.aborted) {
         const isBehind = await this.#round()
+        this.rounds += 1
         if (isBehind) continue
         await pause(clock, PAUSE_MIN_MS)
         await bell.wait(clock, intervalMs - PAUSE_MIN_MS, signal)
@@ -102,7 +106,9 @@ export class Mirror {
       const expected = outgoing?.planner.services() ?? new Set<string>()
       const wants = ways.find(({ source }) => source === named)?.wants ?? (() => false)
       try {
-        const reading = await named.side.read({ wants, expected, isLate })
+        const { side, refusalOf } = named
+        const listed = await side.read({ wants, expected, isLate })
+        const reading = refusalOf ? await hidingRefused(listed, expected, refusalOf) : listed
         readings.set(named, reading)
         report.reads(named.name, undefined)
         report.gaps(named.name, reading)

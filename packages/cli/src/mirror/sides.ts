@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, NACOS_PUBLIC } from '@rollcall/protocol'
+import { invalidArgument, NACOS_PUBLIC, nacosServiceName, storedName } from '@rollcall/protocol'
 import type { Address, System } from './addresses.ts'
 import { ConsulSide } from './consul-side.ts'
 import type { NamedSide } from './direction.ts'
@@ -12,9 +12,11 @@ import type { Endpoint } from './endpoint.ts'
 import { EurekaSide } from './eureka-side.ts'
 import { kubernetesPairings, type KubernetesOptions } from './kubernetes/index.ts'
 import type { Pairing } from './mirror.ts'
+import { partsOf } from './nacos-catalog.ts'
 import { NacosFrontSide } from './nacos-front-side.ts'
 import { NacosLogin } from './nacos-login.ts'
 import { NacosSide } from './nacos-side.ts'
+import { refusalToRead } from './refused-services.ts'
 import { readNodes } from './rollcall-nodes.ts'
 import type { Side } from './side.ts'
 
@@ -45,12 +47,20 @@ export async function pairingsOf(system: System, options: SidesOptions): Promise
   }))
 }
 
-function plainSides(system: System, { own, other, connect, ttlMs, renewMs }: SidesOptions): Pair {
+function plainSides(system: System, options: SidesOptions): Pair {
+  const { own, other, connect, ttlMs, renewMs } = options
   const [name, Kind] =
     system === 'eureka' ? (['Eureka', EurekaSide] as const) : (['Consul', ConsulSide] as const)
   const sideAt = (address: Address) =>
     new Kind(connect(address), { ttlMs, renewMs, isRollcall: address === own })
-  return { rollcall: { name: 'Rollcall', side: sideAt(own) }, other: { name, side: sideAt(other) } }
+  // `ConsulSide` checks its rights itself, since Consul's own lists have the same gaps.
+  const native = system === 'eureka' ? options.native() : undefined
+  const refusalOf =
+    native && ((app: string) => refusalToRead(native, { service: storedName(app.toLowerCase()) }))
+  return {
+    rollcall: { name: 'Rollcall', side: sideAt(own), refusalOf },
+    other: { name, side: sideAt(other) },
+  }
 }
 
 async function nacosSides(options: SidesOptions): Promise<Pair[]> {
@@ -75,6 +85,11 @@ async function nacosSides(options: SidesOptions): Promise<Pair[]> {
       rollcall: {
         name: named('Rollcall'),
         side: new NacosFrontSide({ ...place, endpoint: front, native }),
+        refusalOf: (service) =>
+          refusalToRead(native, {
+            service: storedName(nacosServiceName(partsOf(service))),
+            env: namespace === NACOS_PUBLIC ? undefined : storedName(namespace),
+          }),
       },
       other: {
         name: named('Nacos'),

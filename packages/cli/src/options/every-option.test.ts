@@ -56,6 +56,8 @@ const LATER: readonly RegExp[] = [
   /^mirror --(namespace|group)$/,
   // `mirror-kubernetes.test.ts`.
   /^mirror --(export|into)$/,
+  // `mirror-status.test.ts`.
+  /^mirror --ready-file$/,
 ]
 
 const PRELUDE: readonly (readonly [RegExp, Answer])[] = [
@@ -168,6 +170,8 @@ async function roundOf(options: readonly string[]) {
   const eureka = (app: string) =>
     standIn(({ method, path, headers, body }): Answer => {
       if (path === '/eureka/apps' && (readings += 1) > 2) running.stop()
+      // The report of its status may come before or after the stop.
+      if (path.includes('infra.mirror')) return { status: 200 }
       const { leaseInfo, metadata } =
         (body as { instance?: Record<string, unknown> } | undefined)?.instance ?? {}
       const seen = [app, method, path, headers.authorization, leaseInfo, metadata]

@@ -29,6 +29,7 @@ export const CHECKS = [
   'dns',
   'consul',
   'lodastack',
+  'mirrors',
 ] as const
 export type CheckName = (typeof CHECKS)[number]
 

@@ -62,6 +62,28 @@ describe('into Kubernetes', () => {
     expect(api.writes).toEqual(['POST machines/services', 'POST machines/endpointslices'])
   })
 
+  test('exports a Eureka instance with a host name by its ipAddr', async () => {
+    const { registry, start, endpoints } = await setUp()
+    const register = (instanceId: string | undefined, hostName: string, ipAddr: string) => {
+      const instance = { instanceId, hostName, ipAddr, app: 'BILLING', port: { $: 8080 } }
+      const body = { instance: { ...instance, dataCenterInfo: { name: 'MyOwn' } } }
+      return registry.t.ask('POST /eureka/apps/BILLING', { body })
+    }
+    await register('a', 'localhost', '198.51.100.101')
+    await register('b', 'localhost', '2001:db8::1')
+    await register(undefined, 'vm-3.example.com', '198.51.100.103')
+    await register('d', '198.51.100.104', '172.17.0.2')
+
+    start(...EXPORT)
+
+    await becomes(() => endpoints('billing')).toEqual([
+      '198.51.100.101 true',
+      '198.51.100.103 true',
+      '198.51.100.104 true',
+      '2001:db8::1 true',
+    ])
+  })
+
   test('neither changes nor removes the Services of a mirror with another name', async () => {
     const { api, start, once, register, endpoints } = await setUp()
     await register('billing', 'a', 'http://198.51.100.101:80')

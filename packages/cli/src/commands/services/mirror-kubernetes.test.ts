@@ -151,6 +151,93 @@ describe('into Rollcall', () => {
     await becomes(() => states('search')).toEqual(['own up'])
   })
 
+  test('a registration that is down or in another env hides no pod, but a drained one does', async () => {
+    const { client, start, states } = await setUp()
+    const addresses = ['http://198.51.100.6:8080']
+    const own = { service: 'search', id: 'own' }
+    await client.register({ ...own, env: 'lab' }, { addresses })
+    await client.register(own, { addresses, status: 'down' })
+    start()
+    await becomes(() => states('search')).toEqual(['own down', 'search-1 up'])
+
+    await client.patch(own, { statusOverride: 'out_of_service' })
+
+    await becomes(() => states('search')).toEqual(['own out_of_service'])
+  })
+
+  test.each([
+    ['shop/search', 'search', undefined, {}, { 'rollcall/mirror': 'ture' }],
+    [
+      'shop/search',
+      'find',
+      'lab',
+      { 'rollcall/name': 'find', 'rollcall/env': 'lab' },
+      { 'rollcall/env': 'l ab' },
+    ],
+    [
+      'shop/search',
+      'search',
+      undefined,
+      { 'rollcall/address': 'node-ports' },
+      { 'rollcall/address': 'nodes' },
+    ],
+    [
+      'shop/gateway',
+      'gateway',
+      undefined,
+      { 'rollcall/address': 'load-balancer' },
+      { 'rollcall/address': 'lb' },
+    ],
+    ['shop/orders', 'orders', undefined, { 'rollcall/port': 'grpc' }, { 'rollcall/port': 'gprc' }],
+  ])(
+    'the copies of %s follow their pods after a restart with a typo: %s %s %j %j',
+    async (...row) => {
+      const [origin, name, env, annotations, typo] = row
+      const { api, start, instances } = await setUp()
+      api.annotate(origin, annotations)
+      const first = start('--service', name)
+      await becomes(() => first.out.length).toBeGreaterThan(0)
+      first.stop()
+      await first.code
+      const [before] = await instances(name, env)
+
+      api.annotate(origin, typo)
+      for (const slice of api.objects.endpointslices) {
+        const conditions = { ready: false, serving: false }
+        const endpoints = slice.endpoints?.map((one) => ({ ...one, conditions })) ?? null
+        api.put('endpointslices', { ...slice, endpoints })
+      }
+      start('--service', name)
+
+      await becomes(() => instances(name, env)).toContainEqual(
+        expect.objectContaining({
+          id: before?.id,
+          addresses: before?.addresses,
+          status: 'starting',
+        }),
+      )
+    },
+  )
+
+  test('two mirrors with one name and different namespaces keep the copies of each other', async () => {
+    const { api, start, states } = await setUp()
+    api.annotate('shop/search', { 'rollcall/name': 'api', 'rollcall/env': 'prod' })
+    const options = ['--keep', '0s', '--service', 'api', '--namespace']
+    const other = api.objects.services.find(({ metadata }) => metadata.name === 'api')
+    const earlier = start(...options, other?.metadata.namespace ?? '')
+    await becomes(() => earlier.out).toHaveLength(2)
+    const later = start(...options, 'shop')
+    await becomes(() => states('api', 'prod')).toHaveLength(3)
+
+    // The later mirror removes its own ended pod, and by then has judged the other copies too.
+    const slice = api.find('endpointslices', 'shop/search-br5g9') as Slice
+    api.put('endpointslices', { ...slice, endpoints: null })
+    await becomes(() => later.out).toHaveLength(2)
+
+    expect(await states('api', 'prod')).toHaveLength(2)
+    expect(earlier.out).toHaveLength(2)
+  })
+
   test('removes nothing after 410, 403 or a part of a list, and then catches up', async () => {
     const { api, start, states } = await setUp()
     const mirror = start('--keep', '0s', '--service', 'db,search')

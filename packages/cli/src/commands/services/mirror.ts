@@ -76,6 +76,7 @@ function withMirrorOptions(command: Command): Command {
       '--name <NAME>',
       'mirrors with one name share their copies (default: the system; Kubernetes needs one)',
     )
+    .option('--ready-file <FILE>', 'touch this file after each successful round, for a probe')
     .addOption(durationOption('--interval', 'pause between two readings (default: 3s)'))
     .addOption(durationOption('--ttl', 'how long copies stay up without a mirror (default: 5m)'))
     .addOption(
@@ -139,6 +140,7 @@ function warnAboutUnused(system: string, flags: Flags, { env, warn }: CommandCon
     if (name in flags && !systems.includes(system)) warn(`--${name} has no effect with ${system}.`)
   }
   const once = flags.dryRun ? '--dry-run' : flags.remove && '--remove'
+  if (once && flags.readyFile !== undefined) warn(`--ready-file has no effect with ${once}.`)
   for (const name of ['interval', 'ttl', 'keep'] as const) {
     if (once && flags[name] !== undefined) warn(`--${name} has no effect with ${once}.`)
   }

@@ -9,8 +9,8 @@ import { appendTo, compareText, getOrAdd } from '@rollcall/runtime'
 import type { Question, SideEntry, SideReading, Source } from '../side.ts'
 import { FollowedList, type ListOptions } from './followed-list.ts'
 import { fullNameOf, OWNER_LABEL, pathOf, SERVICE_LABEL } from './objects.ts'
-import type { KubeObject, Machine, Service, Slice } from './objects.ts'
-import { choiceOf, originalsOf, type Chosen } from './originals.ts'
+import type { KubeObject, Machine, Service, Slice, Texts } from './objects.ts'
+import { choiceBehind, choiceOf, originalsOf, type Chosen } from './originals.ts'
 import type { RollcallSide } from './rollcall-side.ts'
 
 export interface ClusterOptions extends ListOptions {
@@ -114,18 +114,28 @@ export class ClusterSource implements Source {
     for (const [key, service] of services.items ?? []) {
       const { name, namespace, labels, annotations } = service.metadata
       if (labels?.[OWNER_LABEL]) continue
-      const stated = choiceOf(service, namespaces.items?.get(`/${namespace}`)?.metadata.annotations)
+      const inherited = namespaces.items?.get(`/${namespace}`)?.metadata.annotations
+      const stated = choiceOf(service, inherited)
       const isWrong = typeof stated === 'string'
       if (isWrong)
         this.#options.report.once(`Ignoring the annotations of the Service ${key}. ${stated}`)
       // A mistake in an annotation must not take a running service away.
-      const choice = isWrong ? this.#chosen.get(key)?.choice : stated
+      const choice = isWrong ? this.#lastValidChoice(service, inherited) : stated
       if (choice) chosen.set(key, { service, choice, slices: slicesOf.get(key) ?? [], isCurrent })
       if (!namespaces.items && !annotations?.['rollcall/mirror']) {
         undecided.add(annotations?.['rollcall/name'] ?? name)
       } else if (slicesOf.has(key) && (choice || !isWrong)) scope.seen.services.add(key)
     }
     for (const key of isCurrent ? scope.seen.services : []) certain.add(key)
+  }
+
+  /** After a restart of the mirror, only the copies in Rollcall show that choice. */
+  #lastValidChoice(service: Service, inherited: Texts | undefined): Chosen['choice'] | undefined {
+    const key = fullNameOf(service)
+    const known = this.#chosen.get(key)?.choice
+    if (known) return known
+    const copy = this.#options.rollcall.copyOf(key)
+    return copy && choiceBehind(copy, service, inherited)
   }
 
   /**

@@ -7,11 +7,14 @@
 
 import { Bell, type Clock } from '@rollcall/runtime'
 import { serviceFilter } from '../copies.ts'
+import type { NamedSide } from '../direction.ts'
 import type { Endpoint } from '../endpoint.ts'
 import type { MirrorLog } from '../mirror-log.ts'
 import type { Pairing } from '../mirror.ts'
+import { refusalToRead, type RefusalOf } from '../refused-services.ts'
 import type { SideEntry, Source } from '../side.ts'
 import { ClusterSource } from './cluster-source.ts'
+import { withEurekaIps } from './eureka-addresses.ts'
 import { exportsOf } from './exports.ts'
 import { NamespaceSide } from './namespace-side.ts'
 import { RollcallSide } from './rollcall-side.ts'
@@ -54,7 +57,7 @@ export function kubernetesPairings(
       namespace: into,
       endpoint: cluster,
     })
-    const source = { name: 'Rollcall', side: exportSource(native, side, options) }
+    const source = exportSource(native, side, options)
     const target = { name: `Kubernetes (${into})`, side }
     // Copies never lapse there, so those of a service that is no longer exported must be removed.
     pairings.push({ ways: [{ source, target, wants: () => true, isToRollcall: false }] })
@@ -66,14 +69,21 @@ function exportSource(
   endpoint: Endpoint,
   target: NamespaceSide,
   options: KubernetesOptions,
-): Source {
+): NamedSide {
   const skip = (sentence: string): void => options.report.once(sentence)
   const isChosen = serviceFilter(options.export ?? [], [])
-  const reader = new ServiceReader({ ...options, endpoint }, (name, instances) => ({
-    service: name.toLowerCase(),
-    entries: exportsOf(name, instances, skip),
-  }))
-  return {
+  /** Kubernetes has the names in lowercase, but rights apply to the names as they are registered. */
+  const spellings = new Map<string, string>()
+  const reader = new ServiceReader({ ...options, endpoint }, async (name, instances) => {
+    const service = name.toLowerCase()
+    if (service !== name) spellings.set(service, name)
+    return { service, entries: exportsOf(name, await withEurekaIps(instances, endpoint), skip) }
+  })
+  const refusalOf: RefusalOf = async (service) =>
+    isChosen(service)
+      ? refusalToRead(endpoint, { service: spellings.get(service) ?? service })
+      : undefined
+  const side: Source = {
     async read() {
       const digests = await reader.read('', isChosen)
       const { doubt, epoch } = reader
@@ -88,4 +98,5 @@ function exportSource(
       return { entries: free.flat(), writable: [], ended: [], epoch, doubt, hides, isCertain }
     },
   }
+  return { name: 'Rollcall', side, refusalOf }
 }

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { inBrackets, isName, KUBERNETES_KEYS, LIMITS } from '@rollcall/protocol'
-import { getOrAdd } from '@rollcall/runtime'
-import type { SideEntry } from '../side.ts'
+import { inBrackets, isName, KUBERNETES_KEYS, LIMITS, withoutBrackets } from '@rollcall/protocol'
+import { getOrAdd, itemsOf } from '@rollcall/runtime'
+import { stringIn, type SideEntry } from '../side.ts'
 import { fullNameOf, type Machine, type Port, type Service, type Slice } from './objects.ts'
 import type { SliceEndpoint, Texts } from './objects.ts'
 
@@ -74,6 +74,49 @@ export function choiceOf(service: Service, ofNamespace: Texts = {}): Choice | st
   const metadata = Object.fromEntries(pairs.map(([key, text]) => [key.slice(META.length), text]))
   const isNamed = name !== undefined
   return { name: name ?? service.metadata.name, isNamed, env, tags, metadata, firstPort, address }
+}
+
+/**
+ * Returns the choice from which an earlier mirror has made a copy, for a Service whose annotations
+ * are now wrong. Tags and metadata cannot be wrong, so they come from the present annotations.
+ */
+export function choiceBehind(
+  copy: SideEntry,
+  service: Service,
+  ofNamespace: Texts = {},
+): Choice | undefined {
+  const {
+    'rollcall/name': name,
+    'rollcall/port': _port,
+    ...others
+  } = service.metadata.annotations ?? {}
+  const [, host = '', port] =
+    /\/\/(.*):(\d+)/.exec(stringIn(itemsOf(copy.fields['addresses'])[0])) ?? []
+  const firstPort = service.spec.ports?.find((one) => copy.metadata[`port-${one.name}`] === port)
+  const hasEnv = 'rollcall/env' in { ...ofNamespace, ...others }
+  const annotations = {
+    ...others,
+    'rollcall/mirror': 'true',
+    'rollcall/address': addressKindOf(copy, service, withoutBrackets(host)),
+    ...((name !== undefined || copy.service !== service.metadata.name) && {
+      'rollcall/name': copy.service,
+    }),
+    ...(hasEnv && { 'rollcall/env': stringIn(copy.fields['env']) }),
+    ...(firstPort?.name !== undefined && { 'rollcall/port': firstPort.name }),
+  }
+  const metadata = { ...service.metadata, annotations }
+  const choice = choiceOf({ ...service, metadata }, ofNamespace)
+  return typeof choice === 'string' ? undefined : choice
+}
+
+function addressKindOf(copy: SideEntry, service: Service, host: string): Choice['address'] {
+  if (KUBERNETES_KEYS.pod in copy.metadata) return 'pods'
+  const ingress = service.status?.loadBalancer?.ingress ?? []
+  if (ingress.some(({ ip, hostname }) => (ip ?? hostname) === host)) return 'load-balancer'
+  const isAtNodePort = service.spec.ports?.some(({ nodePort }) =>
+    itemsOf(copy.fields['addresses']).some((address) => stringIn(address).endsWith(`:${nodePort}`)),
+  )
+  return isAtNodePort ? 'node-ports' : 'pods'
 }
 
 /** Commas separate the tags, unless a backslash precedes them. */

@@ -23,7 +23,7 @@ export interface RollcallOptions extends ReaderOptions {
 interface Digest {
   /** Those of this mirror. */
   readonly copies: readonly SideEntry[]
-  /** `placesOf` the instances that have registered themselves. */
+  /** `placesOf` the instances that have registered themselves, and that take the place of a copy. */
   readonly places: readonly string[]
 }
 
@@ -44,8 +44,11 @@ export class RollcallSide implements Side {
   readonly #origins = new Set<string>()
   /** The services that had copies at the start. */
   #inherited: ReadonlySet<string> | undefined
+  /** The env of the nodes; undefined while no service is known in it. */
+  #defaultEnv: string | undefined
   #names: ReadonlySet<string> = new Set()
   #digests: readonly Digest[] = []
+  #copyByOrigin: ReadonlyMap<string, SideEntry> = new Map()
 
   constructor(options: RollcallOptions) {
     this.#options = options
@@ -55,7 +58,8 @@ export class RollcallSide implements Side {
   async read(): Promise<SideReading> {
     await this.#readings.run(() => this.#refresh())
     const writable = this.#digests.flatMap(({ copies }) => copies)
-    for (const copy of writable) this.#noteOrigin(copy)
+    this.#copyByOrigin = new Map(writable.map((copy) => [originOf(copy), copy]))
+    for (const origin of this.#copyByOrigin.keys()) this.#origins.add(origin)
     return { entries: [], writable, ended: [], hides: () => false }
   }
 
@@ -65,15 +69,22 @@ export class RollcallSide implements Side {
     this.#names = names
     if (hasMore) await unlessCode('unavailable', () => this.read())
     const places = new Set(this.#digests.flatMap((digest) => digest.places))
-    const has = ({ service, fields }: SideEntry): boolean =>
-      places.size > 0 &&
-      placesOf(service, itemsOf(fields['addresses'])).some((at) => places.has(at))
+    const has = ({ service, fields }: SideEntry): boolean => {
+      if (places.size === 0) return false
+      const env = stringIn(fields['env'] ?? this.#defaultEnv)
+      return placesOf({ env, service }, itemsOf(fields['addresses'])).some((at) => places.has(at))
+    }
     return { origins: this.#origins, has }
+  }
+
+  /** Returns any copy of a Service from the last reading. `origin` is its `fullNameOf`. */
+  copyOf(origin: string): SideEntry | undefined {
+    return this.#copyByOrigin.get(origin)
   }
 
   async put(copy: SideEntry): Promise<void> {
     const { endpoint, ttlMs } = this.#options
-    this.#noteOrigin(copy)
+    this.#origins.add(originOf(copy))
     const { env: _env, zone: _zone, ...fields } = copy.fields
     const body = { ...fields, status: copy.status, metadata: copy.metadata, ttlMs }
     endpoint.check(await endpoint.send('PUT', pathOf(copy), body))
@@ -91,17 +102,16 @@ export class RollcallSide implements Side {
     return answer.status !== 404
   }
 
-  #noteOrigin({ metadata }: SideEntry): void {
-    this.#origins.add(metadata[KUBERNETES_KEYS.service] ?? '')
-  }
-
   async #refresh(): Promise<void> {
     const filter = `&env=*&metadata.${KUBERNETES_KEYS.cluster}=${this.#options.name}`
     const inherited = (this.#inherited ??= new Set(
       (await this.#reader.list(filter)).map(({ service }) => service),
     ))
     const needs = (service: string): boolean => this.#names.has(service) || inherited.has(service)
-    this.#digests = await this.#reader.read('&env=*', needs)
+    const digests = await this.#reader.read('&env=*', needs)
+    if (digests.some(({ places }) => places.length > 0))
+      this.#defaultEnv ??= (await this.#reader.list(''))[0]?.env
+    this.#digests = digests
   }
 
   async #renewAll(copies: readonly SideEntry[]): Promise<ReadonlySet<unknown>> {
@@ -122,6 +132,10 @@ export class RollcallSide implements Side {
   }
 }
 
+function originOf({ metadata }: SideEntry): string {
+  return metadata[KUBERNETES_KEYS.service] ?? ''
+}
+
 function digestOf(
   service: string,
   instances: readonly Instance[],
@@ -135,22 +149,34 @@ function digestOf(
   const copies = local
     .filter(({ metadata }) => metadata[KUBERNETES_KEYS.cluster] === name)
     .filter(({ metadata }) => isInScope(metadata[KUBERNETES_KEYS.service]))
-    .map(({ id, env, zone, status, metadata, clientValues }) => ({
+    .map(({ id, env, zone, status, addresses, metadata, clientValues }) => ({
       service,
       id,
       place: '',
       // The override of an operator is no difference that the mirror should correct.
       status: clientValues?.status ?? status,
       metadata,
-      fields: { env, zone },
+      fields: { env, zone, addresses },
     }))
-  const real = local.filter(({ metadata }) => metadata[FINGERPRINT_KEY] === undefined)
-  return { copies, places: real.flatMap(({ addresses }) => placesOf(service, addresses)) }
+  const places = local.filter(replacesCopy).flatMap((one) => placesOf(one, one.addresses))
+  return { copies, places }
 }
 
-/** Returns the service with the host and port of each address. */
-function placesOf(service: string, addresses: readonly unknown[]): string[] {
-  return addresses.map((address) => `${service} ${stringIn(address).split('/')[2]}`)
+/**
+ * A registration that is down may be left over from an earlier pod at the same address, so a ready pod
+ * still gets a copy. A drain must keep the pod out of the traffic.
+ */
+function replacesCopy({ metadata, status, statusOverride }: Instance): boolean {
+  const hasFailed = status === 'down' && statusOverride === undefined
+  return metadata[FINGERPRINT_KEY] === undefined && !hasFailed
+}
+
+/** Returns the env and the service with the host and port of each address. */
+function placesOf(
+  { env, service }: Pick<Instance, 'env' | 'service'>,
+  addresses: readonly unknown[],
+): string[] {
+  return addresses.map((address) => `${env} ${service} ${stringIn(address).split('/')[2]}`)
 }
 
 function pathOf({ service, id, fields: { env, zone } }: SideEntry): string {

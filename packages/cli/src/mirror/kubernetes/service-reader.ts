@@ -8,7 +8,7 @@
 import { eachOf } from '@rollcall/client/http'
 import { API_BASE, HEADERS, PAGE_MAX } from '@rollcall/protocol'
 import type { Instance, ServiceList, ServiceSummary, ServiceView } from '@rollcall/protocol'
-import { fieldOf, type Clock } from '@rollcall/runtime'
+import { fieldOf, type Clock, type Later } from '@rollcall/runtime'
 import { notUnderstood, segmentOf, type Endpoint } from '../endpoint.ts'
 
 const READS_AT_ONCE = 8
@@ -33,7 +33,7 @@ export class ServiceReader<Digest> {
   /** Changes after a failure, and with each reading that may lack instances. */
   epoch = 0
   readonly #options: ReaderOptions
-  readonly #digestOf: (service: string, instances: readonly Instance[]) => Digest
+  readonly #digestOf: (service: string, instances: readonly Instance[]) => Later<Digest>
   #known = new Map<string, Known<Digest>>()
   #listed: readonly ServiceSummary[] = []
   #listAtMs = 0
@@ -41,7 +41,7 @@ export class ServiceReader<Digest> {
   /** `digestOf` returns what the reader keeps of a service. */
   constructor(
     options: ReaderOptions,
-    digestOf: (service: string, instances: readonly Instance[]) => Digest,
+    digestOf: (service: string, instances: readonly Instance[]) => Later<Digest>,
   ) {
     this.#options = options
     this.#digestOf = digestOf
@@ -90,7 +90,7 @@ export class ServiceReader<Digest> {
     const path = `/services/${segmentOf(service)}?env=${segmentOf(env)}`
     const view = (await this.#get(path, 'instances')) as ServiceView
     const isConfirmed = revision === view.revision || (!this.doubt && revision === before?.revision)
-    return { revision, isConfirmed, digest: this.#digestOf(service, view.instances) }
+    return { revision, isConfirmed, digest: await this.#digestOf(service, view.instances) }
   }
 
   async #get(path: string, field: string): Promise<unknown> {

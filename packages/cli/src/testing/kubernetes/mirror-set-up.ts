@@ -14,10 +14,11 @@ import { ApiServer } from './api-server.ts'
 
 export const withoutHash = (line: string) => line.replace(/-mirror-\w+/, '')
 
-export async function setUp() {
+/** With `access`, the principals `admin` and `mirror` must exist. */
+export async function setUp(access?: string) {
   const api = await ApiServer.open()
-  const registry = await openRegistry()
-  const client = new RollcallClient({ servers: [registry.url] })
+  const registry = await openRegistry(access === undefined ? {} : { access })
+  const client = new RollcallClient({ servers: [registry.url], ...(access && { token: 'admin' }) })
   const runs: Run[] = []
   // Long answers of the node wait for turns of its clock.
   const end = deferred()
@@ -32,6 +33,7 @@ export async function setUp() {
     expect(codes.filter((code) => code !== 0)).toEqual([])
   })
   const words = ['mirror', 'kubernetes', api.http.url, '--name', 'east']
+  if (access) words.push('--token', 'mirror')
   const start = (...options: readonly string[]) => {
     const running = registry.begin([...words, '--interval', '100ms', ...options])
     runs.push(running)

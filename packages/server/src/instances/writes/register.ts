@@ -11,8 +11,8 @@ import {
   DISCOVERY_SERVICE,
   isForApplications,
   isOpenToChanges,
+  isRegisteredByCommands,
   isReserved,
-  MACHINE_SERVICE,
   reservedName,
   type Protocol,
 } from '@rollcall/protocol'
@@ -267,8 +267,8 @@ export function checkName(ref: Pick<InstanceRef, 'service'>, protocol?: string):
   if (!isOpenToChanges(ref.service) || isForApplications(protocol)) checkNewName(ref, protocol)
 }
 
-/** Rejects names under `infra.`, except for machines, which agents register. */
+/** Rejects names under `infra.`, except for those that agents and mirrors register. */
 export function checkNewName({ service }: Pick<InstanceRef, 'service'>, protocol?: string): void {
-  if (isReserved(service) && (service !== MACHINE_SERVICE || isForApplications(protocol)))
+  if (isReserved(service) && (!isRegisteredByCommands(service) || isForApplications(protocol)))
     throw reservedName(service)
 }

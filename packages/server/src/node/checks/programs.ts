@@ -5,15 +5,16 @@
  * @module
  */
 
-import { CONSUL_NODE_SERVICE, faultsText, type CheckName } from '@rollcall/protocol'
+import { CONSUL_NODE_SERVICE, faultsText, MIRROR_SERVICE, type CheckName } from '@rollcall/protocol'
 import { Slices, type Clock } from '@rollcall/runtime'
 import type { ConsulBridge } from '../../bridges/consul/index.ts'
 import type { Limits, Shortfalls } from '../../bridges/index.ts'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
 import type { Findings } from './findings.ts'
+import { mirrorRisks } from './mirrors.ts'
 
 export interface ProgramParts {
-  readonly instances: Pick<InstancePlane, 'omittedAliases'>
+  readonly instances: Pick<InstancePlane, 'omittedAliases' | 'place' | 'snapshot'>
   readonly shortfalls: Pick<Shortfalls, 'of'>
   readonly limits: Pick<Limits, 'accounts' | 'sharesOf'>
   readonly consul: Pick<ConsulBridge, 'deserted'>
@@ -37,6 +38,7 @@ export async function findInPrograms(parts: ProgramParts): Promise<Findings> {
     ['dns', dnsRisks(parts)],
     ['consul', await consulRisks(parts)],
     ['lodastack', lodastackRisks(parts)],
+    ['mirrors', mirrorRisks(ownMirrors(parts), parts.clock.wallMs())],
   ]
   return Object.fromEntries(
     found.flatMap(([check, risks]) => (risks.length > 0 ? [[check, shortened(check, risks)]] : [])),
@@ -106,4 +108,9 @@ function lodastackRisks({ shortfalls }: ProgramParts): string[] {
       ({ type, ns, name, faults }) =>
         `lodastack's services do not receive the ${type} ${JSON.stringify(name)} of the namespace "${ns}", since ${faultsText(faults)}; complete or delete it.`,
     )
+}
+
+/** The nodes of another site check the mirrors there. */
+function ownMirrors({ instances }: ProgramParts): ShownInstance[] {
+  return [...instances.snapshot({ env: instances.place.env, service: MIRROR_SERVICE }).own]
 }

@@ -1,0 +1,50 @@
+/**
+ * Finds the mirrors that have stopped or that fail. Each `rollcall mirror` registers itself about
+ * twice a minute, and its instance stays when the process ends.
+ *
+ * @module
+ */
+
+import { MIRROR_KEYS, MIRROR_SERVICE } from '@rollcall/protocol'
+import { wallMsOf, type ShownInstance } from '../../instances/index.ts'
+
+/** Longer than a slow mirror needs to report a problem, and shorter than the default ttl of its copies. */
+export const MIRROR_SILENT_MS = 180_000
+
+export function mirrorRisks(mirrors: readonly ShownInstance[], nowMs: number): string[] {
+  return mirrors.flatMap((mirror) => {
+    const { metadata, status, statusReason } = mirror.record.content
+    const isSilent = nowMs - reportedAtMsOf(mirror) > MIRROR_SILENT_MS
+    if (status === 'up' && !isSilent) return []
+    if (mirrors.some((other) => replaces(other, mirror))) return []
+    const command = JSON.stringify(`${nameOf(mirror)} ${metadata[MIRROR_KEYS.scope] ?? ''}`.trim())
+    const successMs = Date.parse(metadata[MIRROR_KEYS.lastSuccess] ?? '')
+    const since = Number.isNaN(successMs) ? 'its start' : new Date(successMs).toISOString()
+    const failure = `The mirror ${command} has had no successful round since ${since}, so its copies may be outdated.`
+    if (!isSilent) return `${failure} It reports: ${statusReason.replaceAll(/\s/g, ' ')}`
+    return `${failure} It no longer reports; start it, or read its log. If you have ended it on purpose, run "rollcall cancel ${MIRROR_SERVICE} ${mirror.id}".`
+  })
+}
+
+/**
+ * A mirror that is restarted with other options registers a new instance. That instance has the same
+ * name, and begins at about the time of the last report. Mirrors that were started together are no such pair.
+ */
+function replaces(later: ShownInstance, earlier: ShownInstance): boolean {
+  const startMs = later.record.content.registeredAtMs
+  return (
+    nameOf(later) === nameOf(earlier) &&
+    startMs - earlier.record.content.registeredAtMs > MIRROR_SILENT_MS &&
+    Math.abs(startMs - reportedAtMsOf(earlier)) <= MIRROR_SILENT_MS
+  )
+}
+
+function nameOf({ record: { content } }: ShownInstance): string {
+  const { system, name } = MIRROR_KEYS
+  return `rollcall mirror ${content.metadata[system]} --name ${content.metadata[name]}`
+}
+
+/** This time is from the clock of a node, so the clock of the mirror does not matter. */
+function reportedAtMsOf({ record }: ShownInstance): number {
+  return wallMsOf(record.content.contentVersion)
+}
