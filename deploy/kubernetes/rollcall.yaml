@@ -1,7 +1,7 @@
 # Three nodes, in any namespace. Enter your image below. docs/operate/containers.md has the commands
 # that create the ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls".
 #
-# "npm run chart" generates this file from helm/rollcall. Hash of both: f15c5f7526702470
+# "npm run chart" generates this file from helm/rollcall. Hash of both: ccfee7509d847bfe
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -48,6 +48,20 @@ service:
   annotations: {}
   # 0 lets Kubernetes choose. The port for Nacos is 1000 above this one.
   nodePort: 0
+  # Set it to Local for NodePort and LoadBalancer, so that the nodes see the address of each client.
+  externalTrafficPolicy: ''
+
+# Links this release to the nodes of other sites.
+link:
+  # Gives each node a Service of its own, at which the other sites reach it.
+  enabled: false
+  type: LoadBalancer
+  # "{node}" in a value becomes the name of the pod, such as rollcall-0.
+  annotations: {}
+  # The node port of the first node; the others follow. 0 lets Kubernetes choose.
+  nodePort: 0
+  # HOST:PORT of each node of the other sites.
+  peers: []
 
 dns:
   enabled: false

@@ -7,6 +7,7 @@
 {{- $join = append $join (printf "%s-%d.%s-nodes.$(NAMESPACE).svc:7070" $name . $name) }}
 {{- end }}
 {{- $env := dict "ROLLCALL_JOIN" (join "," $join) }}
+{{- with (default dict .Values.link).peers }}{{ $_ := set $env "ROLLCALL_PEERS" (join "," .) }}{{ end }}
 {{- if .Values.dns.enabled }}{{ $_ := set $env "ROLLCALL_DNS" "0.0.0.0:8600" }}{{ end }}
 {{- if .Values.nacos.enabled }}{{ $_ := set $env "ROLLCALL_NACOS_GRPC" "0.0.0.0:8070" }}{{ end }}
 {{- range $key, $value := .Values.env }}

@@ -3,6 +3,9 @@
 {{- $nodePort := int $service.nodePort }}
 {{- if and $nodePort (eq $service.type "ClusterIP") }}
 {{- fail "service.nodePort needs the service.type NodePort or LoadBalancer." }}
+{{- end }}
+{{- if and $service.externalTrafficPolicy (eq $service.type "ClusterIP") }}
+{{- fail "service.externalTrafficPolicy needs the service.type NodePort or LoadBalancer." }}
 {{- end -}}
 # For clients: leads to the nodes that are ready.
 apiVersion: v1
@@ -16,6 +19,9 @@ metadata:
 spec:
   {{- if ne $service.type "ClusterIP" }}
   type: {{ $service.type }}
+  {{- end }}
+  {{- with $service.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ . }}
   {{- end }}
   selector: {{ include "rollcall.nodeSelector" . }}
   ports:

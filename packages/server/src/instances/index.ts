@@ -25,6 +25,7 @@ export {
   metadataWithAnyWeight,
   metadataWithWeight,
 } from './record/edits.ts'
+export { LINK_ADVICE } from './zones/constants.ts'
 export type { Weighting } from './reads/traffic-text.ts'
 export { exactWeightOf, WEIGHT_KEY, weighted } from './record/weight.ts'
 export {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { seededRandom, silentLog } from '@rollcall/runtime'
+import { seededRandom } from '@rollcall/runtime'
 import { ALIASES } from '../bridges/aliases.ts'
 import type { DefinitionStore } from '../instances/plane-options.ts'
 import { Entry, type Standing, ServiceTable } from '../instances/table/entry.ts'
@@ -258,6 +258,7 @@ function startNode({
   ...machine
 }: NodeSetUp): TestNode {
   const { clock } = process
+  const { log, lines } = recordingLog()
   const plane = new InstancePlane({
     aliases: ALIASES,
     node: name,
@@ -266,7 +267,7 @@ function startNode({
     sites,
     clock,
     random: seededRandom(1),
-    log: silentLog,
+    log,
     metrics: createHandles(),
     definitions,
     memoryLimitBytes,
@@ -278,7 +279,6 @@ function startNode({
     },
   })
   const boots: BootEnd[] = []
-  const { log, lines } = recordingLog()
   const replicator = new Replicator({
     core: plane.core,
     transport: (listener) => network.attach({ ...machine, node: name, address, process }, listener),

@@ -40,6 +40,8 @@ test.each([
   [{ image: { repository: 'example.org:5000/rollcall:1.0' } }, 'repository'],
   [{ image: { repository: 'rollcall', tag: 1.1 } }, 'tag'],
   [{ service: { nodePort: 30_070 } }, 'needs the service.type'],
+  [{ service: { externalTrafficPolicy: 'Local' } }, 'needs the service.type'],
+  [{ link: { peers: ['west-0.example.org'] } }, 'peers'],
   [{ mirror: { enabled: true } }, 'Set mirror.name'],
   [{ mirror: { ...MIRROR, export: ['billing'] } }, 'Set both mirror.export and mirror.into'],
   [{ mirror: { ...MIRROR, into: 'machines' } }, 'Set both mirror.export and mirror.into'],
@@ -89,12 +91,12 @@ test.each([
 
 test('a release without nodes has only the mirror, which calls the given nodes', async () => {
   const server = 'https://node1:7070,https://node2:7070'
-  const mirror = { ...MIRROR, args: ['--dry-run'] }
+  const mirror = { ...MIRROR, args: ['--keep=10m'] }
   const objects = await renderChart({ values: { nodes: { enabled: false }, server, mirror } })
   const kinds = ['ServiceAccount', 'ClusterRole', 'ClusterRoleBinding', 'Deployment']
   expect(objects.map(({ kind }) => kind)).toEqual(kinds)
   expect(deploymentPod(objects, 'rollcall-mirror')).toMatchObject({
-    args: ['mirror', 'kubernetes', '--name=east', '--dry-run'],
+    args: ['mirror', 'kubernetes', '--name=east', '--ready-file=/run/rollcall/ready', '--keep=10m'],
     env: { ROLLCALL_SERVER: server },
   })
 })
@@ -117,5 +119,30 @@ test('the rule has the alerts with their templates, and they tell the two jobs a
       endpoint('/metrics', /^rollcall.*(?<!-services)$/),
       endpoint('/metrics/services', /^rollcall.*-services$/),
     ],
+  })
+})
+
+test('the mirror of an earlier image gets neither the ready file nor its probe', async () => {
+  const image = { repository: 'rollcall', tag: '0.5.0' }
+  const objects = await renderChart({ values: { image, mirror: MIRROR } })
+  expect(JSON.stringify(objectIn(objects, 'Deployment'))).not.toMatch(/ready/i)
+})
+
+test('each node of a linked release has a Service with its own name and node port', async () => {
+  const link = {
+    enabled: true,
+    type: 'NodePort',
+    nodePort: 30_100,
+    annotations: { host: '{node}.east' },
+  }
+  const objects = await renderChart({ values: { link } })
+  expect(objectIn(objects, 'Service', 'rollcall-2')).toMatchObject({
+    metadata: { annotations: { host: 'rollcall-2.east' } },
+    spec: {
+      type: 'NodePort',
+      externalTrafficPolicy: 'Local',
+      selector: { 'statefulset.kubernetes.io/pod-name': 'rollcall-2' },
+      ports: [{ port: 7070, nodePort: 30_102 }],
+    },
   })
 })

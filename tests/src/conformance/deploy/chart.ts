@@ -17,6 +17,7 @@ import type { ApiServer } from '../../../../bench/src/tools/kube-apiserver.ts'
 export const ALL_PARTS = {
   dns: { enabled: true },
   nacos: { enabled: true },
+  link: { enabled: true },
   mirror: {
     enabled: true,
     name: 'east',

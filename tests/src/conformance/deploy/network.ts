@@ -37,9 +37,12 @@ export class Network implements AsyncDisposable {
     this.#switch = plugs
   }
 
-  /** `hosts`: the path of the file that stands in for DNS. */
-  static async open(image: Image, hosts: string): Promise<Network> {
-    const network = new Network(image, hosts, await Switch.open())
+  /**
+   * `hosts`: the path of the file that stands in for DNS. The machines of `beside` are reachable, but
+   * have their own names. Both networks end together.
+   */
+  static async open(image: Image, hosts: string, beside?: Network): Promise<Network> {
+    const network = new Network(image, hosts, beside ? beside.#switch : await Switch.open())
     await network.publish({})
     return network
   }

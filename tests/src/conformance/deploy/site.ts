@@ -25,12 +25,17 @@ export interface RunningNode {
 }
 
 /** Runs the steps of the manual that need no cluster in a new folder. Returns the folder that they create. */
-export async function createConfiguration(cwd: string, isForPods: boolean): Promise<string> {
+export async function createConfiguration(
+  cwd: string,
+  isForPods: boolean,
+  further: string = '',
+): Promise<string> {
   await mkdir(cwd)
   const steps = [
     `rollcall() { '${process.execPath}' '${join(ROOT, COMMAND)}' "$@"; }`,
     manualCommands('2. Create the configuration'),
     isForPods ? manualCommands('Kubernetes').replaceAll(/^.*(kubectl|helm).*$/gm, '') : '',
+    further,
   ]
   await run(['sh', '-ec', steps.join('\n')], { cwd })
   return join(cwd, 'cluster')

@@ -30,3 +30,9 @@ export const SELECTED_MAX = 1_024
 
 /** Maximum number of instances in one message. Receivers of all releases reject more. */
 export const COPIES_MAX = 1_000
+
+/** A node warns if a linked zone has sent nothing for this long after the link. */
+export const FIRST_ANSWER_MS = 30_000
+
+export const LINK_ADVICE =
+  "the nodes of both zones must reach each other in both directions. If their --advertise addresses work only within a zone, as the names of Kubernetes do, give each node an address that the other zone can reach, and list all of them in that zone's --peers"

@@ -6,7 +6,7 @@
 
 import { DISCOVERY_SERVICE, type ZoneView } from '@rollcall/protocol'
 import { addressOf, schemeOf, type Scheme } from '../replication/members/membership.ts'
-import { UNREACHABLE_MS } from './constants.ts'
+import { FIRST_ANSWER_MS, LINK_ADVICE, UNREACHABLE_MS } from './constants.ts'
 import type { Send, ZoneNote } from './messages.ts'
 import type { Contact, Contacts } from './contacts.ts'
 import { Follower } from './follower.ts'
@@ -30,11 +30,14 @@ export class OtherZone {
   /** See `ZoneNote`. */
   epoch = 0
   readonly #options: OtherZoneOptions
+  /** When this node warns that the zone has never answered. Infinite after the warning. */
+  #warnAtMs: number
 
   constructor(options: OtherZoneOptions) {
     const self = options.core.options
     const { clock } = self
     this.#options = options
+    this.#warnAtMs = clock.monotonicMs() + FIRST_ANSWER_MS
     this.zone = options.zone
     this.selection = options.selection
     this.replica = new Replica(options)
@@ -72,7 +75,10 @@ export class OtherZone {
     // zone would depend on the node that a client asks.
     const isWaiting = !this.hasCopy && this.#options.contacts.hasOlderPeer
     if (this.isRemoved || isWaiting) this.follower.stop()
-    else this.follower.tick()
+    else {
+      this.follower.tick()
+      this.#warnIfNeverHeard()
+    }
     this.review()
     this.replica.tick()
   }
@@ -136,6 +142,14 @@ export class OtherZone {
       const url = record.content?.addresses[0] ?? ''
       return { zone: this.zone, node, address: addressOf(url), scheme: schemeOf(url), isListed }
     })
+  }
+
+  #warnIfNeverHeard(): void {
+    const { clock, log } = this.#options.core.options
+    if (clock.monotonicMs() < this.#warnAtMs) return
+    this.#warnAtMs = Infinity
+    if (this.hasCopy || this.follower.phase === 'syncing') return
+    log.warn({ zone: this.zone, reason: LINK_ADVICE }, 'a linked zone has never answered')
   }
 
   #nodes(): RemoteEntry[] {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { silentLog } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import { testNodes, type Machine, type TestNode } from '../../testing/replication-harness.ts'
-import { ZONES_MAX } from './constants.ts'
+import { FIRST_ANSWER_MS, ZONES_MAX } from './constants.ts'
 import { ZoneFile } from './zone-file.ts'
 
 const WEB = { env: 'default', service: 'web' }
@@ -360,4 +360,18 @@ test('the clocks of two zones may differ by hours', () => {
   run(20_000)
   for (const node of [e1, w1])
     expect([node.replicator.state.ready, node.ids()]).toEqual([true, ['e', 'w']])
+})
+
+test('a node warns once if a linked zone never answers, and not if it does', () => {
+  const warnings = ({ logged }: TestNode) =>
+    logged.filter((line) => line.includes('never answered'))
+  const it = testNodes()
+  const west = it.start('w1', [], WEST)
+  const east = it.start('e1', [], { zone: 'east' })
+  const north = it.start('n1', ['w1'], { zone: 'north' })
+  east.replicator.zones.learn({ zone: 'west', epoch: 0 })
+  it.run(FIRST_ANSWER_MS - 1_000)
+  expect(warnings(east)).toEqual([])
+  it.run(FIRST_ANSWER_MS * 2)
+  expect([east, west, north].map(warnings)).toEqual([[expect.stringContaining('--peers')], [], []])
 })

@@ -6,7 +6,7 @@
 
 import type { ZoneView } from '@rollcall/protocol'
 import type { ClusterNode } from '../../operations/cluster-view.ts'
-import type { MemberStatus } from '../../instances/index.ts'
+import { LINK_ADVICE, type MemberStatus } from '../../instances/index.ts'
 
 /** Usual delays are far below. */
 const LAG_MAX_MS = 5_000
@@ -63,6 +63,8 @@ export function zoneRisks(zones: readonly ZoneView[]): string[] {
     if (state === 'reachable') return []
     if (state === 'waiting_for_upgrade')
       return `Zone ${zone} is not copied yet; upgrade all nodes of this zone.`
+    if (state === 'connecting')
+      return `Zone ${zone} is linked, but has not been copied yet; ${LINK_ADVICE}.`
     const silence = lagMs === null ? '' : ` for ${spanText(lagMs)}`
     return `This node has received nothing from zone ${zone}${silence}; check the network in both directions, or remove the zone with "rollcall members remove-zone ${zone}".`
   })
