@@ -29,3 +29,18 @@ test('a warning has a sentence for each protocol with consumers', () => {
       'To stop the traffic from all clients, drain the instance.',
   )
 })
+
+test('there is no warning without a consumer', () => {
+  const idle = { protocol: 'consul', named: callers(0), readAll: callers(0) } as const
+  expect(weightWarning('zero', [idle])).toBeUndefined()
+})
+
+test.each([
+  ['zero', 'eureka', 'Eureka clients still call an instance with the weight 0,'],
+  ['fraction', 'eureka', 'at least 1 and ignore weights unless their balancer is configured'],
+  ['fraction', 'consul', 'Consul clients get each weight rounded'],
+  ['fraction', 'article', '"article" clients get no weights,'],
+] as const)('the weighting "%s" with %s', (weighting, protocol, text) => {
+  const consumers = { protocol, named: callers(1), readAll: callers(0) }
+  expect(weightWarning(weighting, [consumers])).toContain(text)
+})
