@@ -106,6 +106,21 @@ const EXPLAIN_FINDS_THE_CANCEL = because(
   [{ place: 'body.sentence', old: /no details are known/, new: /was cancelled at <ISO time> \(b/ }],
 )
 
+const WEIGHT_IN_METADATA = because(
+  "Eureka and Consul clients get the weight in the metadata, where Spring's balancer reads it.",
+  /Eureka|Consul|\/eureka\/|\/v1\/(?:health|catalog|agent)\//i,
+  [{ place: /(?:metadata(?:\[0\])?|Meta)\.weight$/, old: undefined, new: /"\d+"/ }],
+)
+
+const EXPLAIN_NAMES_WHO_IGNORES_WEIGHTS = because(
+  '`explain` names the consumers that may not follow the weights.',
+  /explain/,
+  [
+    { place: 'body.weightWarning', old: undefined, new: /drain the instance/ },
+    { place: 'body.sentence', old: ANYTHING, new: /from all clients, drain the instance\."$/ },
+  ],
+)
+
 export const INTENDED: readonly IntendedDifference[] = [
   ...CLIENT_CHANGES_A_FIELD,
   ...CANCEL_DELETES_CHECKPOINT,
@@ -115,4 +130,6 @@ export const INTENDED: readonly IntendedDifference[] = [
   ...DRAIN_OUTLASTS_EUREKA,
   ...EUREKA_ENDS_ITS_OVERRIDE,
   ...EXPLAIN_FINDS_THE_CANCEL,
+  ...WEIGHT_IN_METADATA,
+  ...EXPLAIN_NAMES_WHO_IGNORES_WEIGHTS,
 ]
