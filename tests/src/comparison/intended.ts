@@ -109,15 +109,9 @@ const EXPLAIN_FINDS_THE_CANCEL = because(
 const WEIGHT_IN_METADATA = because(
   "Eureka and Consul clients get the weight in the metadata, where Spring's balancer reads it.",
   /Eureka|Consul|\/eureka\/|\/v1\/(?:health|catalog|agent)\//i,
-  [{ place: /(?:metadata(?:\[0\])?|Meta)\.weight$/, old: undefined, new: /"\d+"/ }],
-)
-
-const EXPLAIN_NAMES_WHO_IGNORES_WEIGHTS = because(
-  '`explain` names the consumers that may not follow the weights.',
-  /explain/,
   [
-    { place: 'body.weightWarning', old: undefined, new: /drain the instance/ },
-    { place: 'body.sentence', old: ANYTHING, new: /from all clients, drain the instance\."$/ },
+    { place: /(?:metadata(?:\[0\])?|Meta)\.weight$/, old: undefined, new: /"\d+"/ },
+    { place: /(?:metadata(?:\[0\])?|Meta)\.weight(?:\[0\]\.#text)?$/, old: '2', new: '7' },
   ],
 )
 
@@ -131,5 +125,4 @@ export const INTENDED: readonly IntendedDifference[] = [
   ...EUREKA_ENDS_ITS_OVERRIDE,
   ...EXPLAIN_FINDS_THE_CANCEL,
   ...WEIGHT_IN_METADATA,
-  ...EXPLAIN_NAMES_WHO_IGNORES_WEIGHTS,
 ]

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { hidingRefused } from './refused-services.ts'
+import type { Endpoint } from './endpoint.ts'
+import { hidingRefused, refusalToRead } from './refused-services.ts'
 
 const entryOf = (service: string) => ({
   service,
@@ -37,4 +38,16 @@ test('asks only about missing services, and hides those that are refused or were
 test('keeps what the reading itself hides, and why', async () => {
   const reading = await read([], { hides: () => true, doubt: 'It is starting.' })
   expect(reading).toMatchObject({ hidden: ALL, doubt: 'It is starting.' })
+})
+
+test.each([
+  [403, undefined, 'GET /registry/v1/services/a%2Fb'],
+  [403, 'dev', 'GET /registry/v1/services/a%2Fb?env=dev'],
+  [404, undefined, undefined],
+])('the status %d in the env %s is the refusal %s', async (status, env, refusal) => {
+  const native = {
+    send: (method: string, path: string) => Promise.resolve({ status, text: `${method} ${path}` }),
+    unavailable: ({ text }: { text: string }) => new Error(text),
+  } as unknown as Endpoint
+  expect(await refusalToRead(native, { service: 'a/b', env })).toBe(refusal)
 })

@@ -50,3 +50,15 @@ test('a Consul client reads its own registration as it has sent it', async () =>
   await t.ask('PUT /v1/agent/service/register', { body })
   expect(await t.weights()).toEqual(['3', undefined])
 })
+
+test("a Eureka client's new value for the metadata weight wins, until the operator sets a weight again", async () => {
+  await using t = await setUp()
+  await register(t, { metadata: { weight: '5' } })
+  await t.patch({ weight: 7 })
+  await register(t, { metadata: { weight: '5' } })
+  expect(await t.weights()).toEqual(['7', '7'])
+  await register(t, { metadata: { weight: '6' } })
+  expect(await t.weights()).toEqual(['6', '6'])
+  await t.patch({ weight: 7 })
+  expect(await t.weights()).toEqual(['7', '7'])
+})

@@ -107,11 +107,13 @@ export function withEditsOf(before: Edited, client: Weighted, changesWin: boolea
     metadata: valuesAt(before, keys),
   })
   const takenBack = Object.keys(metadata).filter(isTakenBack)
+  const hasNewWeightKey =
+    changesWin && valueAt(asRegistered(before), 'weight') !== valueAt(client, 'weight')
   const clientValues = clientValuesText(client, edited, {
     at,
     hasWeight,
     keys,
-    isWeightKeyNewer: isWeightKeyNewer === true || takenBack.includes('weight'),
+    isWeightKeyNewer: isWeightKeyNewer === true || hasNewWeightKey,
   })
   const overlay = overlayWithout(before.overlay, takenBack)
   return { ...edited, clientValues, overlay }
