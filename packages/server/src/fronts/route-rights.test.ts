@@ -315,6 +315,9 @@ test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(
     await askForIncomplete(t)
     // Under the default policy, only a request that names a data centre reads the names of the sites.
     await t.ask('GET /v1/status/leader?dc=west', as('root'))
+    // Only different weights make `explain` ask who ignores them.
+    for (const weight of [1, 2]) t.register({ service: 'weighted', id: `w${weight}` }, { weight })
+    await t.ask('GET /registry/v1/explain?service=weighted', as('root'))
     expect.soft(ROWS.filter((row) => !t.used.has(row))).toEqual([])
     expect([...fast]).toEqual(
       expect.arrayContaining([
