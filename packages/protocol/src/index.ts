@@ -190,7 +190,7 @@ export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './keys/
 export { faultText, KEY_FORMATS, keyFormatOf } from './keys/format.ts'
 export type { KeyFormat, SyntaxFault } from './keys/format.ts'
 export { NACOS_HISTORY, NACOS_PREFIX, NACOS_TYPES } from './nacos/config.ts'
-export { nacosFlagsOf, nacosKey, nacosTypeOf } from './nacos/config.ts'
+export { nacosFlagsOf, nacosKey, nacosNameWarning, nacosTypeOf } from './nacos/config.ts'
 export type { NacosConfigType } from './nacos/config.ts'
 export {
   isNacosPublic,

@@ -8,5 +8,6 @@
 export { commonFolder, demandNoProblems, exportKeys, parseKeyFile } from './key-file.ts'
 export type { FileKey } from './key-file.ts'
 export { typeChange, type KeyPair } from './key-pairs.ts'
+export type { KeySelection } from './key-selection.ts'
 export { planKeys, type KeyPlan, type KeyRequest } from './plan-keys.ts'
 export { checkKeys, writeKeys, type KeysWritten } from './write-keys.ts'

@@ -8,6 +8,7 @@ import type { KvListQuery, ListedKey, RollcallClient } from '@rollcall/client/br
 import { base64Of, bytesOf, countText, decodeText, fromBase64 } from '@rollcall/protocol'
 import { invalidArgument, LIMITS, parseJsonText, withFlagsAsText } from '@rollcall/protocol'
 import { readSettled } from '../read-settled.ts'
+import { selecting, type KeySelection } from './key-selection.ts'
 
 export interface FileKey {
   readonly key: string
@@ -22,14 +23,16 @@ const FIELDS: readonly string[] = ['key', 'flags', 'value', 'namespace', 'partit
 /** Omits keys with a lease, since an import would make them permanent. */
 export async function exportKeys(
   { kv }: Pick<RollcallClient, 'kv'>,
-  query: KvListQuery,
+  { only, ...query }: KvListQuery & { readonly only?: KeySelection | undefined },
   warn: (sentence: string) => void,
 ): Promise<{ readonly parts: string[]; readonly count: number }> {
   const leased = new Set<string>()
+  const isSelected = selecting(only)
   const keys = await readSettled<ListedKey>(
     {
       read: async (page) => {
-        const { entries, next } = await kv.list({ ...query, ...page })
+        const { entries: all, next } = await kv.list({ ...query, ...page })
+        const entries = all.filter(isSelected)
         for (const { key, lease } of entries) if (lease !== undefined) leased.add(key)
         return { items: entries.filter(({ lease }) => lease === undefined), next }
       },

@@ -5,10 +5,21 @@
  */
 
 import type { ListedKey } from '@rollcall/client/browser'
-import { hasCode, invalidArgument, keyFormatOf, RegistryError, rightsOf } from '@rollcall/protocol'
-import { NACOS_PREFIX, NACOS_PUBLIC, unlessCode, type Identity } from '@rollcall/protocol'
+import {
+  countText,
+  hasCode,
+  invalidArgument,
+  keyFormatOf,
+  NACOS_PREFIX,
+  nacosNameWarning,
+  RegistryError,
+  rightsOf,
+  unlessCode,
+  type Identity,
+} from '@rollcall/protocol'
 import { asFolder, commonFolder, keyFault, omitted, type FileKey } from './key-file.ts'
 import { pairOf, renamed, type KeyPair } from './key-pairs.ts'
+import { selecting, type KeySelection } from './key-selection.ts'
 import { leftRuleNotes } from './left-rules.ts'
 import { readKeys, type KeyClient, type Place } from './read-keys.ts'
 
@@ -18,6 +29,8 @@ interface Between {
   readonly to: string
   /** Whether `from` and `to` are folders. */
   readonly isPrefix: boolean
+  /** Limits the keys of `from`. */
+  readonly only?: KeySelection | undefined
 }
 
 export type KeyRequest = {
@@ -28,7 +41,7 @@ export type KeyRequest = {
 } & (
   | Between
   | { readonly kind: 'import'; readonly keys: readonly FileKey[] }
-  | { readonly kind: 'delete'; readonly prefix: string }
+  | { readonly kind: 'delete'; readonly prefix: string; readonly only?: KeySelection | undefined }
 )
 
 interface Sides {
@@ -82,11 +95,16 @@ export async function planKeys(
   return { ...sides, request, writes, problems, notes, readsAll: hidden?.length === 0 }
 }
 
-/** For Nacos' clients, the env of the node is another name of the namespace `public`. */
-function unservedNotes(writes: readonly KeyPair[], env = NACOS_PUBLIC): string[] {
-  const [folder, served] = [`${NACOS_PREFIX}${env}/`, `${NACOS_PREFIX}${NACOS_PUBLIC}/`]
-  if (folder === served || !writes.some(({ wanted }) => wanted?.key.startsWith(folder))) return []
-  return [`Nacos' clients will not see ${folder}: for the env of the node, they read ${served}.`]
+/** Names the first key that Nacos clients cannot read, and counts the others. */
+function unservedNotes(writes: readonly KeyPair[], env: string | undefined): string[] {
+  const [first, ...others] = writes.flatMap(
+    ({ wanted, source }) =>
+      (wanted && nacosNameWarning(wanted.key, { env, source: source?.key })) ?? [],
+  )
+  if (first === undefined) return []
+  return others.length === 0
+    ? [first]
+    : [`${first} They cannot read ${countText(others.length, 'other key')} either.`]
 }
 
 async function ruleNotes(
@@ -115,8 +133,8 @@ async function sidesOf(request: KeyRequest, read: Read): Promise<Sides> {
     return { target, pairs: keys.map((one) => pairOf(one, stored?.get(one.key))), notes: [] }
   }
   if (request.kind !== 'delete') return await sidesBetween(request, read)
-  const target = { name: request.prefix, isPrefix: true, has: () => true }
-  if (target.name === '') throw invalidArgument('Name the folder to delete.')
+  const target = { name: request.prefix, isPrefix: true, has: selecting(request.only) }
+  if (target.name === '' && !request.only) throw invalidArgument('Name the folder to delete.')
   const stored = [...(await read(target)).values()]
   if (stored.length === 0) throw notFound(target)
   const notes = stored.some(isOwned)
@@ -151,7 +169,7 @@ async function sidesBetween(request: Between, read: Read): Promise<Sides> {
 }
 
 /** If one folder is inside the other, its keys do not count for the outer one. */
-function placesOf({ from, to, isPrefix }: Between): [Place, Place] {
+function placesOf({ from, to, isPrefix, only: selection }: Between): [Place, Place] {
   if (!isPrefix && (from === '' || to === '' || from.endsWith('/'))) {
     throw invalidArgument('Name two keys, or two folders with --prefix.')
   }
@@ -165,7 +183,9 @@ function placesOf({ from, to, isPrefix }: Between): [Place, Place] {
     isPrefix,
     has: ({ key }) => !(other.startsWith(name) && key.startsWith(other)),
   })
-  return [placeOf(source, target), placeOf(target, source)]
+  const whole = placeOf(source, target)
+  const isSelected = selecting(selection)
+  return [{ ...whole, has: (one) => whole.has(one) && isSelected(one) }, placeOf(target, source)]
 }
 
 function only(keys: readonly FileKey[], { name, isPrefix }: Omit<Place, 'has'>): Place {

@@ -6,7 +6,7 @@
  */
 
 import { invalidArgument } from '../errors.ts'
-import { NACOS_PUBLIC } from './names.ts'
+import { NACOS_DEFAULT_GROUP, NACOS_PUBLIC } from './names.ts'
 
 export const NACOS_PREFIX = 'nacos/'
 /** Configurations have a history, as in Nacos, unless a rule says otherwise. */
@@ -44,6 +44,33 @@ export function nacosKey(name: NacosConfigName, env: string): string {
   checkPart('group', group)
   checkPart('dataId', dataId)
   return `${NACOS_PREFIX}${namespace}/${group}/${dataId}`
+}
+
+interface NameContext {
+  /** The env of the node. */
+  readonly env: string | undefined
+  /** The key from which this one is copied. A missing group is probably its group. */
+  readonly source?: string | undefined
+}
+
+/** Returns a warning with the right name for a key below `nacos/` that no Nacos client can read. */
+export function nacosNameWarning(key: string, { env, source }: NameContext): string | undefined {
+  if (!key.startsWith(NACOS_PREFIX) || key.endsWith('/')) return undefined
+  const [namespace = '', group = '', ...folders] = key.split('/').slice(1, -1)
+  const [, , groupOfSource] = source?.startsWith(NACOS_PREFIX) ? source.split('/').slice(0, -1) : []
+  const right = [
+    namespace === '' || namespace === env ? NACOS_PUBLIC : namespace,
+    group || groupOfSource || NACOS_DEFAULT_GROUP,
+    ...folders,
+    key.slice(key.lastIndexOf('/') + 1),
+  ]
+  const name = NACOS_PREFIX + right.join('/')
+  if (name === key) return undefined
+  const reason =
+    namespace === env && env !== NACOS_PUBLIC
+      ? `the env of the node is the namespace "${NACOS_PUBLIC}" for them`
+      : `they read ${NACOS_PREFIX}NAMESPACE/GROUP/DATA_ID`
+  return `Nacos clients cannot read ${JSON.stringify(key)}, because ${reason}. Use ${JSON.stringify(name)}.`
 }
 
 /** Returns the type that the flags of a key name, or else its extension. The default is `text`. */

@@ -85,7 +85,7 @@ test("a configuration keeps its type under another group and name, for Nacos' cl
   expect((await kv(r, 'history nacos/prod/H/app')).text).toContain('deleted')
 
   const { env } = JSON.parse((await r.run(['whoami', '--json'])).text) as { env: string }
-  const warning = [expect.stringContaining('they read nacos/public/')]
+  const warning = [expect.stringContaining('Use "nacos/public/G/')]
   expect((await kv(r, 'copy --prefix nacos/dev nacos/public')).err).toEqual([])
   expect((await kv(r, `copy --prefix nacos/dev nacos/${env}`)).err).toEqual(warning)
   expect((await kv(r, `import --prefix nacos/${env}`, fileOf({ 'G/b': '' }))).err).toEqual(warning)
@@ -253,4 +253,17 @@ test('a move names the rules that stay behind, and its advice gives them to the 
   for (const line of advice) expect((await kv(r, line)).code).toBe(0)
   expect((await kv(r, 'put settings/a.json {')).code).not.toBe(0)
   expect((await kv(r, 'copy --prefix settings/ config/')).err).toEqual([])
+})
+
+test('put and copy warn of a name that Nacos clients cannot read, and give the right one', async () => {
+  await using r = await setUp({ 'nacos/prod/G/a': '1', 'nacos/prod/G/b': '1' })
+  const warningOf = async (line: string) => (await kv(r, line)).err.join()
+
+  expect(await warningOf('put nacos/default/G/x 1')).toContain('Use "nacos/public/G/x".')
+  expect(await warningOf('copy --prefix nacos/prod/G/ nacos/stage/')).toContain(
+    'Use "nacos/stage/G/a". They cannot read 1 other key either.',
+  )
+  expect(await warningOf('copy nacos/prod/G/a nacos/lab/a')).toMatch(/Use "nacos\/lab\/G\/a"\.$/)
+  expect(await warningOf('copy --prefix nacos/prod/ nacos/test/')).toBe('')
+  expect(await warningOf('put nacos/prod/G/x 1')).toBe('')
 })

@@ -6,8 +6,17 @@
 
 import { Option, type Command } from 'commander'
 import type { ListedKey } from '@rollcall/client'
-import { countText, invalidArgument, keyFormatOf, LIMITS, present } from '@rollcall/protocol'
-import { RegistryError, signerText } from '@rollcall/protocol'
+import {
+  countText,
+  invalidArgument,
+  keyFormatOf,
+  LIMITS,
+  NACOS_PREFIX,
+  nacosNameWarning,
+  present,
+  RegistryError,
+  signerText,
+} from '@rollcall/protocol'
 import { planKeys, writeKeys } from '@rollcall/inventory/keys'
 import { openCall, setRead, type Call, type Read } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
@@ -103,8 +112,16 @@ function addPut(kv: Command, context: CommandContext): void {
       const done = answer.created ? 'Created' : 'Changed'
       call.print(answer, `${done} ${key} at revision ${answer.modRevision}.`)
       note()
+      await warnOfNacosName(call, key)
     },
   )
+}
+
+async function warnOfNacosName({ client, warn }: Call, key: string): Promise<void> {
+  if (!key.startsWith(NACOS_PREFIX)) return
+  const identity = await ifAnswered(client.whoami())
+  const warning = nacosNameWarning(key, { env: identity?.env })
+  if (warning !== undefined) warn(warning)
 }
 
 function addDelete(kv: Command, context: CommandContext): void {

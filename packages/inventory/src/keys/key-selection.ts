@@ -1,0 +1,18 @@
+/**
+ * The keys and folders that a user has selected in a folder.
+ *
+ * @module
+ */
+
+/** Both have whole names. A key may have the name of a folder, and then does not stand for it. */
+export interface KeySelection {
+  readonly keys: readonly string[]
+  readonly folders: readonly string[]
+}
+
+/** Returns a test for keys. Without a selection, all keys pass. */
+export function selecting(only: KeySelection | undefined): (entry: { key: string }) => boolean {
+  if (!only) return () => true
+  const keys = new Set(only.keys)
+  return ({ key }) => keys.has(key) || only.folders.some((folder) => key.startsWith(folder))
+}
