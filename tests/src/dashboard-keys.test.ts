@@ -127,8 +127,8 @@ test('a draft outlasts a failure of the node, and the deletion of its key', asyn
   await client.kv.delete('outlasts')
   await sees(tab, 'since you began to edit it')
   await press(tab, 'Review')
-  await press(tab, 'Save')
-  await sees(tab, 'so nothing was saved')
+  await sees(tab, 'has deleted this key')
+  await press(tab, 'Create it again')
   await press(tab, 'Save')
   await sees(tab, 'It has 5 bytes')
 })
@@ -163,7 +163,7 @@ test('a new configuration gets its type, which a later edit can change', async (
   const typeOf = async () => (await fetch(configUrl('fresh'))).headers.get('config-type')
   const tab = await open('keys?name=nacos/public/G/')
   await press(tab, 'Add key')
-  await tab.getByLabel('Key', { exact: true }).fill('nacos/public/G/fresh')
+  await tab.getByLabel('Data id').fill('fresh')
   await tab.getByLabel('Type').selectOption('yaml')
   await typeValue(tab, 'a: 1')
   await sees(tab, 'Valid YAML')
@@ -174,12 +174,12 @@ test('a new configuration gets its type, which a later edit can change', async (
   await press(tab, 'Edit')
   await tab.getByLabel('Type').selectOption('properties')
   await client.kv.put('nacos/public/G/fresh', 'a: 2')
-  await press(tab, 'Review')
-  await press(tab, 'Save')
-  await sees(tab, 'so nothing was saved')
-  await press(tab, 'Save')
-  await sees(tab, 'Saved')
-  expect(await typeOf()).toBe('properties')
+  await sees(tab, 'since you began to edit it')
+  await save(tab)
+  expect([await typeOf(), String(await bytesOf('nacos/public/G/fresh'))]).toEqual([
+    'properties',
+    'a: 2',
+  ])
 })
 
 test('keys with odd names are added one after the other', async () => {
@@ -219,7 +219,7 @@ test('below a rule of syntax, a broken value cannot be saved, also if the rule i
 test('the list has the format, the size and the last change of each key', async () => {
   await publish('listed', 'a = 1', 'toml')
   const tab = await open('keys?name=nacos/public/G/')
-  await tab.getByRole('row', { name: /^listed TOML 5 bytes \d+ s ago/ }).waitFor()
+  await tab.getByRole('row', { name: / listed TOML 5 bytes \d+ s ago/ }).waitFor()
   expect(await flawsOf(tab, 'list')).toEqual([])
 })
 

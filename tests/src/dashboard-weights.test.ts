@@ -29,7 +29,7 @@ test('the keyboard sets a fraction on the page of a service, which holds until i
   await register('orders', 'o-2')
   const tab = await open('service?service=orders')
   const weightOf = (id: string) =>
-    tab.getByRole('row').filter({ hasText: id }).getByRole('cell').nth(2)
+    tab.getByRole('row').filter({ hasText: id }).getByRole('cell').nth(3)
   await weightOf('o-1').getByText('9 (90%)').waitFor()
   await tab.getByRole('button', { name: 'Change weight of o-1' }).press('Enter')
   await tab.getByRole('dialog').getByLabel('Weight').fill('0.25')

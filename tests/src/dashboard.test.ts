@@ -18,7 +18,7 @@ import { runSentinelSample } from './demo/sentinel.ts'
 import { registration } from './support/http.ts'
 import { startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'
-import { act, edit, editorOf, flawsOf, openTab, press, sees } from './support/tab.ts'
+import { act, edit, editorOf, flawsOf, openTab, press, sees, typeValue } from './support/tab.ts'
 
 const [server, browser] = await Promise.all([startServer(), launchChromium()])
 const context = await browser.newContext()
@@ -140,7 +140,7 @@ inLongRun(test)(
     expect(await row.locator('.reason').innerText()).toContain(String(port))
     await row.getByRole('link').click()
     await act(tab, 'Cancel registration')
-    await sees(tab, 'was cancelled at')
+    await sees(tab, /was cancelled \d+ s ago/)
   },
 )
 
@@ -265,7 +265,7 @@ inLongRun(test)('an operator changes and deletes an instance, and ends a protect
   expect(await act(tab, 'Change weight', { Weight: '5' })).toContain('now has the weight 5')
   expect(await client.instance(at)).toMatchObject({ status: 'up', weight: 5 })
   await act(tab, 'Delete')
-  await sees(tab, 'was cancelled at')
+  await sees(tab, /was cancelled \d+ s ago/)
   for (let id = 0; id < 12; id += 1)
     await client.register({ service: 'silent', id: `s${id}` }, registration({ ttlMs: 9_000 }))
   await tab.goto(`${server.url}/ui/#service?service=silent`)
@@ -297,10 +297,10 @@ test('an edit of a key keeps its lease and its line ends, and never overwrites a
   await client.kv.put('motd', 'old')
   const tab = await open('key?name=motd')
   await press(tab, 'Edit')
+  await typeValue(tab, 'mine')
   await client.kv.put('motd', 'of\r\nothers', { lease })
   await sees(tab, 'since you began to edit it')
   await press(tab, 'Review')
-  await press(tab, 'Save')
   await sees(tab, 'so nothing was saved')
   await tab.locator('dialog del', { hasText: 'others' }).waitFor()
   expect(await valueOf('motd')).toBe('of\r\nothers')

@@ -106,6 +106,26 @@ test('a person signs in to the dashboard, returns to the open page, and signs ou
   expect(provider.grants.at(-1)).toBe('revoked')
 })
 
+test('a login that ends during an edit is renewed in a window, and the draft stays', async () => {
+  provider.settings.lifetimeS = SHORT_LIFETIME_S
+  const tab = await open(`${server.url}/ui/#instance?service=pay-api&id=a`)
+  await press(tab, BUTTON)
+  await enter(tab, 'ada')
+  await press(tab, 'Change weight')
+  await tab.getByRole('spinbutton').fill('42')
+  provider.settings.knowsPeople = false
+  await sees(tab, 'Your unsaved input returns')
+  Object.assign(provider.settings, { knowsPeople: true, lifetimeS: 600 })
+  // The issuer has forgotten the person too.
+  await tab.context().clearCookies()
+
+  const [window] = await Promise.all([tab.waitForEvent('popup'), press(tab, BUTTON)])
+  await Promise.all([window.waitForEvent('close'), enter(window, 'ada')])
+  await tab.getByRole('dialog').getByRole('button', { name: 'Change weight' }).click()
+
+  await sees(tab, 'now has the weight 42')
+})
+
 test('rollcall login keeps the login in a private file, and commands use it', async () => {
   const { env, login, file } = await logIn()
   expect(login.stdout.join()).toContain('as "ada@example.org", with the rights of "payments"')

@@ -8,6 +8,7 @@
 import { RollcallClient } from '@rollcall/client/browser'
 import { CurrentLogin, isLogin, openProvider, type Login } from '@rollcall/client/sign-in'
 import { RegistryError } from '@rollcall/protocol'
+import { Store } from './store.ts'
 
 /** Without a slash at its end. Includes the path prefix of a proxy. */
 export const SERVER: string = new URL('..', location.href).href.replace(/\/$/, '')
@@ -18,22 +19,30 @@ export const NODE: { readonly servers: readonly string[]; readonly observer: tru
 }
 
 const KEY = `rollcall-credentials ${SERVER}`
-const kept = readKept()
+let token = tokenOf(readKept())
 
-export const CREDENTIALS: 'token' | 'login' | undefined =
-  kept === undefined ? undefined : typeof kept === 'string' ? 'token' : 'login'
-
-const login = isLogin(kept) ? new CurrentLogin(kept, { renew, wallMs: Date.now }) : undefined
+export const credentials = new Store(kindOf(readKept()))
 
 /** Throws if a login has ended, and cannot be renewed. */
 export async function currentToken(): Promise<string | undefined> {
-  return typeof kept === 'string' ? kept : await login?.token()
+  return typeof token === 'function' ? await token() : token
 }
 
 /** A new client each time, since a client completes the lists of a starting node from its earlier reads. */
 export function api(): RollcallClient {
-  const token = typeof kept === 'string' ? kept : login?.token.bind(login)
   return new RollcallClient({ ...NODE, ...(token !== undefined && { token }) })
+}
+
+/** Returns a client with credentials that the tab does not use yet. */
+export function apiWith(other: string | Login): RollcallClient {
+  return new RollcallClient({ ...NODE, token: tokenOf(other) ?? '' })
+}
+
+/** Goes on with the present page. The credentials must belong to the same person as the previous ones. */
+export function replaceCredentials(next: string | Login): void {
+  sessionStorage.setItem(KEY, JSON.stringify(next))
+  token = tokenOf(next)
+  credentials.set(kindOf(next))
 }
 
 /** The reload discards all data of the previous credentials. */
@@ -47,6 +56,17 @@ export function takeCredentials(): string | Login | undefined {
   const taken = readKept()
   sessionStorage.removeItem(KEY)
   return taken
+}
+
+function kindOf(kept: string | Login | undefined): 'token' | 'login' | undefined {
+  if (kept === undefined) return undefined
+  return typeof kept === 'string' ? 'token' : 'login'
+}
+
+function tokenOf(kept: string | Login | undefined): string | (() => Promise<string>) | undefined {
+  if (!isLogin(kept)) return kept
+  const login = new CurrentLogin(kept, { renew, wallMs: Date.now })
+  return () => login.token()
 }
 
 function readKept(): string | Login | undefined {

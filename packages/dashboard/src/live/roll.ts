@@ -5,7 +5,7 @@
  */
 
 import type { CatalogPart, KeyChange, NodeStatus, ServiceRoll } from '@rollcall/protocol'
-import { CREDENTIALS, currentToken, NODE } from './connection.ts'
+import { credentials, currentToken, NODE } from './connection.ts'
 import { serviceKey, merge, serve, type Access, type HubEvent } from './hub.ts'
 import { readIdentity, useMay } from './identity.ts'
 import { readSignIn } from './sign-in.ts'
@@ -52,7 +52,7 @@ export function useRollOf(key: Pick<ServiceRoll, 'env' | 'service'>): ServiceRol
 
 export async function followNode(): Promise<void> {
   // The node would refuse the stream, and write a line into its audit log for a mere visit.
-  if (CREDENTIALS === undefined && (await readSignIn()).needsToken === true) {
+  if (credentials.value === undefined && (await readSignIn()).needsToken === true) {
     trouble.set({ kind: 'refused', needsToken: true, message: 'This node needs a token.' })
     return
   }
@@ -72,21 +72,27 @@ export async function followNode(): Promise<void> {
   })
   port.start()
   void join()
-  if (CREDENTIALS === 'login') setInterval(() => void join(), CHECK_LOGIN_EVERY_MS)
+  credentials.subscribe(() => void join('anew'))
+  setInterval(() => {
+    if (credentials.value === 'login') void join()
+  }, CHECK_LOGIN_EVERY_MS)
   addEventListener('pagehide', () => port.postMessage(null))
   addEventListener('pageshow', ({ persisted }) => {
     if (persisted) location.reload()
   })
 }
 
-/** Returns a function that joins the stream of the current token, and returns whether it is a new one. */
-function joinWithToken(port: MessagePort): () => Promise<boolean> {
+/**
+ * Returns a function that joins the stream of the current token, and returns whether it did. Without
+ * `anew`, it joins only if the token has changed.
+ */
+function joinWithToken(port: MessagePort): (how?: 'anew') => Promise<boolean> {
   let joined: Access | undefined
-  return async () => {
+  return async (how) => {
     try {
       const token = await currentToken()
       if (loginFailure.value) loginFailure.set(undefined)
-      if (joined && joined.token === token) return false
+      if (joined && joined.token === token && how !== 'anew') return false
       joined = { ...NODE, ...(token !== undefined && { token }) }
       port.postMessage(joined)
       return true

@@ -7,6 +7,7 @@
 import { isLogin, openProvider, type Attempt, type Visit } from '@rollcall/client/sign-in'
 import { API_BASE, type SignInIssuer, type SignInIssuers } from '@rollcall/protocol'
 import { SERVER, setCredentials, takeCredentials } from './connection.ts'
+import { isSignInWindow, reportToTab } from './sign-in-window.ts'
 import { Store } from './store.ts'
 
 interface Pending extends Attempt {
@@ -36,8 +37,7 @@ export async function readSignIn(): Promise<SignInIssuers> {
 /** Leaves for the issuer. */
 export async function beginSignIn(issuer: SignInIssuer): Promise<void> {
   try {
-    if (!isSecureContext)
-      throw new Error('Signing in needs HTTPS. Open the dashboard with https://.')
+    demandSecureContext()
     const provider = await openProvider(issuer)
     // Otherwise, the issuer would at once sign in the person who has just signed out.
     const asksAgain = sessionStorage.getItem(SIGNED_OUT) !== null
@@ -46,6 +46,10 @@ export async function beginSignIn(issuer: SignInIssuer): Promise<void> {
   } catch (error) {
     signInFailure.set(error as Error)
   }
+}
+
+export function demandSecureContext(): void {
+  if (!isSecureContext) throw new Error('Signing in needs HTTPS. Open the dashboard with https://.')
 }
 
 /** Keeps the attempt for the return of the browser. */
@@ -59,6 +63,11 @@ function prepare({ url, attempt }: Visit, issuer: SignInIssuer): string {
 export async function finishSignIn(): Promise<boolean> {
   const returned = new URL(location.href)
   if (!returned.searchParams.has('state')) return false
+  if (isSignInWindow()) {
+    history.replaceState(null, '', location.pathname)
+    void reportToTab(returned)
+    return true
+  }
   const pending = JSON.parse(sessionStorage.getItem(PENDING) ?? 'null') as Pending | null
   sessionStorage.removeItem(PENDING)
   // The code stays out of the history.

@@ -24,10 +24,10 @@ export class Store<Value> {
 
   /** Renders again only when the selected part is another one. */
   useOnly<Part>(select: (value: Value) => Part): Part {
-    return useSyncExternalStore(this.#subscribe, () => select(this.#value))
+    return useSyncExternalStore(this.subscribe, () => select(this.#value))
   }
 
-  readonly #subscribe = (listener: () => void): (() => void) => {
+  readonly subscribe = (listener: () => void): (() => void) => {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }

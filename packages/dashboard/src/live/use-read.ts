@@ -6,7 +6,7 @@
 
 import { useEffect, useRef, useState } from 'react'
 import { everyMatch, matcher, type Texts } from '../model/filter.ts'
-import { connections, status } from './roll.ts'
+import { connections, status, trouble } from './roll.ts'
 import { Store } from './store.ts'
 
 const PAUSE_MS = 50
@@ -59,8 +59,11 @@ export function useRead<Value>(
   const [read, setRead] = useState<Read<Value>>({})
   const queue = useRef(Promise.resolve())
   const isHidden = hidden.use()
+  // A page stays while its user signs in again, and each of its reads would be a refusal in the audit log.
+  const needsToken = trouble.useOnly((problem) => problem?.kind === 'refused' && problem.needsToken)
+  const isPaused = isHidden || needsToken
   useEffect(() => {
-    let isWanted = !isHidden
+    let isWanted = !isPaused
     queue.current = queue.current.then(async () => {
       if (!isWanted) return
       const sinceMs = performance.now()
@@ -79,7 +82,7 @@ export function useRead<Value>(
     return () => {
       isWanted = false
     }
-  }, [...versions, isHidden, connections.use(), status.useOnly((node) => node?.catalog)])
+  }, [...versions, isPaused, connections.use(), status.useOnly((node) => node?.catalog)])
   return read
 }
 

@@ -1,29 +1,61 @@
 /**
- * The lines that differ between two texts.
+ * The lines that differ between two texts, and the words that differ in those lines.
  *
  * @module
  */
 
-import { structuredPatch } from 'diff'
+import { diffWordsWithSpace, structuredPatch, type StructuredPatchHunk } from 'diff'
 
 export interface DiffLine {
   /** A `note` says where the next lines are, or what is omitted. */
   readonly kind: 'same' | 'added' | 'removed' | 'note'
+  /** Without its line end. */
   readonly text: string
+  /** The text in parts, for a line that has replaced a similar one, or was replaced by one. */
+  readonly words?: readonly Words[] | undefined
+  /** Of a changed line, if the texts do not have the same line ends throughout. */
+  readonly end?: string | undefined
+}
+
+export interface Words {
+  readonly text: string
+  readonly isChanged: boolean
 }
 
 const CONTEXT_LINES = 3
 /** The search takes a time that grows with the square of this. */
 const EDITS_MAX = 1_000
+const WORD_EDITS_MAX = 40
+const WORDS_MAX_LENGTH = 20_000
 const LINES_MAX = 2_000
 const KINDS: Readonly<Record<string, DiffLine['kind']>> = {
   ' ': 'same',
   '+': 'added',
   '-': 'removed',
 }
+const LINE_END = /\r\n?|\n/g
+const END_NAMES: Readonly<Record<string, string>> = { '\n': 'LF', '\r\n': 'CRLF', '\r': 'CR' }
 
-/** Returns the changed lines with some around them; none for equal texts. */
+/** The name of each line end of both texts. */
+type Ends = Readonly<Record<'removed' | 'added', readonly string[]>>
+
+/**
+ * Returns the changed lines with some around them; none for equal texts. Other line ends do not make
+ * a line a changed one. A note describes them.
+ */
 export function differenceOf(before: string, after: string): DiffLine[] {
+  if (before === after) return []
+  const ends = { removed: endsIn(before), added: endsIn(after) }
+  const from = before.replaceAll(LINE_END, '\n')
+  const to = after.replaceAll(LINE_END, '\n')
+  const change = `${endsText(ends.removed)} before, ${endsText(ends.added)} after`
+  if (from === to) return [note(`The values differ only in their line ends: ${change}.`)]
+  const isUniform = new Set([...ends.removed, ...ends.added]).size < 2
+  if (isUniform) return changedLines(from, to, undefined)
+  return [note(`The line ends are ${change}.`), ...changedLines(from, to, ends)]
+}
+
+function changedLines(before: string, after: string, ends: Ends | undefined): DiffLine[] {
   // A missing line end is worth a note only if it is part of the change.
   const end = before.endsWith('\n') || after.endsWith('\n') ? '' : '\n'
   const ended = (text: string): string => text && text + end
@@ -32,21 +64,71 @@ export function differenceOf(before: string, after: string): DiffLine[] {
   if (!patch) {
     return [
       note('The values differ in too many lines to compare them.'),
-      ...limited(diffLines(before, 'removed'), LINES_MAX / 2),
-      ...limited(diffLines(after, 'added'), LINES_MAX / 2),
+      ...limited(allLines(before, 'removed'), LINES_MAX / 2),
+      ...limited(allLines(after, 'added'), LINES_MAX / 2),
     ]
   }
-  const lines = patch.hunks.flatMap(({ newStart, lines: marked }) => [
-    ...(newStart > 1 ? [note(`From line ${newStart}:`)] : []),
-    ...marked.map((line): DiffLine => {
-      const kind = KINDS[line.charAt(0)]
-      return kind ? { kind, text: line.slice(1) } : note('The line above has no line end.')
-    }),
-  ])
-  return limited(lines, LINES_MAX)
+  const lines = patch.hunks.flatMap((hunk) => linesOf(hunk, ends))
+  return withWords(limited(lines, LINES_MAX))
 }
 
-function diffLines(text: string, kind: DiffLine['kind']): DiffLine[] {
+function linesOf({ oldStart, newStart, lines }: StructuredPatchHunk, ends?: Ends): DiffLine[] {
+  const next = { removed: oldStart - 1, added: newStart - 1 }
+  const shown = lines.map((line): DiffLine => {
+    const kind = KINDS[line.charAt(0)]
+    const text = line.slice(1)
+    if (kind === 'removed' || kind === 'added')
+      return { kind, text, end: ends?.[kind][next[kind]++] }
+    if (!kind) return note('The line above has no line end.')
+    next.removed += 1
+    next.added += 1
+    return { kind, text }
+  })
+  return newStart > 1 ? [note(`From line ${newStart}:`), ...shown] : shown
+}
+
+/** Compares the first removed line of each change with its first added line, and so on. */
+function withWords(lines: readonly DiffLine[]): DiffLine[] {
+  const marked = [...lines]
+  let unpaired: number[] = []
+  for (const [at, line] of lines.entries()) {
+    if (line.kind === 'same') unpaired = []
+    if (line.kind === 'removed') unpaired.push(at)
+    const earlierAt = line.kind === 'added' ? (unpaired.shift() ?? -1) : -1
+    const earlier = lines[earlierAt]
+    const words = earlier && wordsOf(earlier.text, line.text)
+    if (!words) continue
+    marked[earlierAt] = { ...earlier, words: words.removed }
+    marked[at] = { ...line, words: words.added }
+  }
+  return marked
+}
+
+/** Returns undefined for lines that have no word in common, or that differ too much. */
+function wordsOf(before: string, after: string): Record<'removed' | 'added', Words[]> | undefined {
+  if (before.length + after.length > WORDS_MAX_LENGTH) return undefined
+  const parts = diffWordsWithSpace(before, after, { maxEditLength: WORD_EDITS_MAX })
+  if (!parts?.some(({ added, removed, value }) => !added && !removed && value.trim() !== ''))
+    return undefined
+  const without = (other: 'added' | 'removed'): Words[] =>
+    parts
+      .filter((part) => !part[other])
+      .map(({ value, added, removed }) => ({ text: value, isChanged: added || removed }))
+  return { removed: without('added'), added: without('removed') }
+}
+
+function endsIn(text: string): string[] {
+  return Array.from(text.matchAll(LINE_END), ([end]) => END_NAMES[end] ?? '')
+}
+
+/** Returns `CRLF`, or for mixed line ends `40 CRLF and 3 LF`. */
+function endsText(ends: readonly string[]): string {
+  const names = [...new Set(ends)]
+  if (names.length < 2) return names[0] ?? 'none'
+  return names.map((name) => `${ends.filter((end) => end === name).length} ${name}`).join(' and ')
+}
+
+function allLines(text: string, kind: DiffLine['kind']): DiffLine[] {
   return text === '' ? [] : text.split('\n').map((line) => ({ kind, text: line }))
 }
 

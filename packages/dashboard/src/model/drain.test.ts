@@ -18,7 +18,8 @@ test('a drain omits the instances of the registry, and those that are drained', 
 
 test('an undo restores only what the drain has changed', () => {
   expect(brief(undoOf(AFTER, drainOf(BEFORE)))).toEqual(['plain null', 'forced up'])
-  expect(undoOf(BEFORE, drainOf(BEFORE))).toEqual([])
+  expect(brief(undoOf(BEFORE, drainOf(BEFORE)))).toEqual(['plain null', 'forced up'])
+  expect(undoOf([instance('plain', { statusOverride: 'down' })], drainOf(BEFORE))).toEqual([])
   expect(brief(returnOf(AFTER))).toEqual(['plain null', 'forced null', 'earlier null'])
 })
 

@@ -46,12 +46,17 @@ export function drainOf(instances: readonly Instance[]): Override[] {
     .map((instance) => ({ instance, to: 'out_of_service' }))
 }
 
-/** Restores the overrides from before a drain, in the instances that are still drained. */
+/**
+ * Restores the overrides from before a drain. It also covers instances that do not look drained, since
+ * the list may come from a node that has not received the drain yet. It skips those that have got
+ * another override since.
+ */
 export function undoOf(instances: readonly Instance[], drain: readonly Override[]): Override[] {
   const before = new Map(drain.map(({ instance }) => [keyOfInstance(instance), instance]))
-  return instances.filter(isDrained).flatMap((instance) => {
+  return instances.flatMap((instance) => {
     const earlier = before.get(keyOfInstance(instance))
-    return earlier ? [{ instance, to: earlier.statusOverride ?? null }] : []
+    const isOurs = isDrained(instance) || instance.statusOverride === earlier?.statusOverride
+    return earlier && isOurs ? [{ instance, to: earlier.statusOverride ?? null }] : []
   })
 }
 

@@ -23,6 +23,36 @@ test('a difference has the changed lines, and three on each side', () => {
   )
 })
 
+test('a difference marks the changed words of a line that has replaced a similar one', () => {
+  const marked = (before: string, after: string) =>
+    differenceOf(before, after).map(({ words }) =>
+      words?.map(({ text, isChanged }) => (isChanged ? `[${text}]` : text)).join(''),
+    )
+  expect(marked('port: 80\nhost: a', 'port: 81\nhost: a \nnew')).toEqual([
+    'port: [80]',
+    'host: a',
+    'port: [81]',
+    'host: a[ ]',
+    undefined,
+  ])
+  expect(marked('a b', 'c d')).toEqual([undefined, undefined])
+  expect(marked('a 1\nsame', 'same\na 2')).toEqual([undefined, undefined, undefined])
+})
+
+test('other line ends are a note, and no changed lines', () => {
+  expect(shown('a\r\nb\r\n', 'a\nb\n')).toEqual([
+    'note The values differ only in their line ends: CRLF before, LF after.',
+  ])
+  expect(shown('a\r\nb\r\n', 'a\r\nc\r\n')).toEqual(['same a', 'removed b', 'added c'])
+  expect(differenceOf('a\r\nb\r\nc\r\n', 'a\r\nB\nc\r\n')).toMatchObject([
+    { text: 'The line ends are CRLF before, 2 CRLF and 1 LF after.' },
+    { kind: 'same' },
+    { text: 'b', end: 'CRLF' },
+    { text: 'B', end: 'LF' },
+    { kind: 'same' },
+  ])
+})
+
 test('a difference of any size is limited, and shows both values', () => {
   const lines = shown(numbered(5_000), numbered(5_000, 'x'))
   expect(lines).toHaveLength(2_003)

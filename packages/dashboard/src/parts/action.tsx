@@ -58,6 +58,20 @@ export function ask(plan: Plan, options?: DialogOptions): void {
   openDialog(plan.label, <Form {...plan} />, options)
 }
 
+/** Opens the dialog of an action whose plan needs a read first. */
+export function askAfter(label: string, load: () => Promise<Plan>): void {
+  openAfter(label, async () => <Form {...await load()} />)
+}
+
+function openAfter(label: string, load: () => Promise<ReactNode>): void {
+  const { visit } = route.value
+  outcome.set('')
+  load().then(
+    (content) => openDialog(label, content, { visit }),
+    ({ message }: Error) => outcome.set(`${label} failed: ${message}`),
+  )
+}
+
 /** Shows nothing to a principal without the right that the action needs. */
 export function Action({ needs, ...plan }: Plan & { readonly needs: Need }): ReactNode {
   return useMay()(needs) && <button onClick={() => ask(plan)}>{plan.label}</button>
@@ -73,15 +87,7 @@ export function LoadedAction({
   readonly label: string
   readonly load: () => Promise<ReactNode>
 }): ReactNode {
-  const open = (): void => {
-    const { visit } = route.value
-    outcome.set('')
-    load().then(
-      (content) => openDialog(label, content, { visit }),
-      ({ message }: Error) => outcome.set(`${label} failed: ${message}`),
-    )
-  }
-  return useMay()(needs) && <button onClick={open}>{label}</button>
+  return useMay()(needs) && <button onClick={() => openAfter(label, load)}>{label}</button>
 }
 
 export function Outcome(): ReactNode {

@@ -9,9 +9,10 @@ import { useLayoutEffect } from 'react'
 const QUESTION = 'Discard your input? It is not saved yet.'
 
 const editors = new Set<() => boolean>()
+let isDiscarding = false
 
 addEventListener('beforeunload', (event) => {
-  if (hasDraft()) event.preventDefault()
+  if (!isDiscarding && hasDraft()) event.preventDefault()
 })
 
 /** Guards a component while it is shown. `isUnsaved` is called when the user is about to leave. */
@@ -31,6 +32,11 @@ export function mayDiscard(): boolean {
   return confirm(QUESTION)
 }
 
-function hasDraft(): boolean {
+/** Lets the next reload happen without a question. */
+export function discardDrafts(): void {
+  isDiscarding = true
+}
+
+export function hasDraft(): boolean {
   return [...editors].some((isUnsaved) => isUnsaved())
 }

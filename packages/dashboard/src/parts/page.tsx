@@ -6,10 +6,10 @@
 
 import { originalName } from '@rollcall/protocol'
 import { Fragment, useEffect, useRef, type ComponentProps, type ReactNode } from 'react'
-import { withOriginalNames } from '../model/names.ts'
 import { inPageTerms } from '../model/page-terms.ts'
 import { Select } from './fields.tsx'
 import { refine, route, type Params } from './route.ts'
+import { Sentence } from './text.tsx'
 
 interface PageProps {
   readonly title: string
@@ -70,7 +70,9 @@ export function Failure({
   return (
     error && (
       <p className="notice" role="alert" ref={showInDialog}>
-        {withOriginalNames(inPageTerms(error.message))}
+        <span>
+          <Sentence text={inPageTerms(error.message)} />
+        </span>
       </p>
     )
   )
@@ -103,6 +105,22 @@ export function Card({
       <h2>{title}</h2>
       {children}
     </section>
+  )
+}
+
+/** A card with command lines, which opens on demand. */
+export function CommandCard({
+  title = 'On the command line',
+  children,
+}: {
+  readonly title?: string
+  readonly children: ReactNode
+}): ReactNode {
+  return (
+    <details className="card">
+      <summary>{title}</summary>
+      {children}
+    </details>
   )
 }
 

@@ -59,7 +59,9 @@ export type Params = Readonly<
       | 'since'
       | 'until'
       | 'refused'
-      | 'cursor',
+      | 'cursor'
+      | 'only'
+      | 'target',
       string
     >
   >

@@ -8,6 +8,7 @@ import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { memo, useLayoutEffect, useRef, useState, type ReactNode } from 'react'
 import { SCAN_MAX, type ListRead } from '../live/use-read.ts'
 import { Failure } from './page.tsx'
+import { Tick, type Selection } from './selection.tsx'
 import { useSteadyRows } from './steady-rows.ts'
 import { number } from './text.tsx'
 
@@ -31,6 +32,8 @@ export interface TableProps<Row> {
   readonly empty?: ReactNode
   /** For rows whose place has a meaning, which the pointer must not hold. */
   readonly isOrderFixed?: boolean
+  /** Gives each row a checkbox. */
+  readonly selection?: Selection<Row> | undefined
 }
 
 const ROW_PX = 44
@@ -56,6 +59,11 @@ export function Table<Row>(props: TableProps<Row>): ReactNode {
       <table aria-label={props.label} aria-rowcount={value.length + 1}>
         <thead>
           <tr aria-rowindex={1}>
+            {props.selection && (
+              <td className="tick">
+                <Tick selection={props.selection} rows={value} label="Select all" />
+              </td>
+            )}
             {props.columns.map(({ title, width, look }) => (
               <th key={title} className={look} style={{ width }}>
                 {title}
@@ -75,6 +83,7 @@ function Body<Row>({
   latest,
   columns,
   keyOf,
+  selection,
   isOrderFixed = !keyOf,
 }: TableProps<Row> & { readonly latest: readonly Row[] }): ReactNode {
   const { all, hold, release } = useSteadyRows(latest, keyOf)
@@ -107,6 +116,15 @@ function Body<Row>({
             data-index={index}
             aria-rowindex={index + 2}
           >
+            {selection && (
+              <td className="tick">
+                <Tick
+                  selection={selection}
+                  rows={[row]}
+                  label={`Select ${selection.nameOf(row)}`}
+                />
+              </td>
+            )}
             <KeptCells row={row} columns={columns} />
           </tr>
         )

@@ -7,6 +7,8 @@
 import { Fragment, type ReactNode } from 'react'
 import { SERVER } from '../live/connection.ts'
 import { now } from '../live/use-read.ts'
+import { withOriginalNames } from '../model/names.ts'
+import { partsOf } from '../model/sentence-times.ts'
 
 /** Avoids `Intl`, whose first use delays the first screen. */
 export function number(value: number): string {
@@ -56,6 +58,13 @@ export function Ago({ at }: { readonly at: number }): ReactNode {
     <time dateTime={date.toISOString()} title={date.toString()}>
       {text} ago
     </time>
+  )
+}
+
+/** A text of the node, with its names and times as the pages show them. */
+export function Sentence({ text }: { readonly text: string }): ReactNode {
+  return partsOf(text, Date.now()).map((part, at) =>
+    typeof part === 'number' ? <Ago key={at} at={part} /> : withOriginalNames(part),
   )
 }
 

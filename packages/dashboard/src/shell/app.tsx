@@ -5,7 +5,7 @@
  */
 
 import type { Area } from '@rollcall/protocol'
-import { Fragment, lazy, Suspense, useState, type ReactNode } from 'react'
+import { Fragment, lazy, Suspense, useMemo, useState, type ReactNode } from 'react'
 import { readingSome, useMay } from '../live/identity.ts'
 import { roll, status, trouble, useTotal } from '../live/roll.ts'
 import { AuditPage } from '../pages/access/audit.tsx'
@@ -26,11 +26,13 @@ import { ServicesPage } from '../pages/services/services.tsx'
 import { SessionPage } from '../pages/coordination/sessions.tsx'
 import { Outcome } from '../parts/action.tsx'
 import { Dialog } from '../parts/dialog.tsx'
+import { hasDraft } from '../parts/drafts.ts'
 import { Failure, Page } from '../parts/page.tsx'
 import { route, to, type PageName, type Params } from '../parts/route.ts'
 import { State } from '../parts/squares.tsx'
 import { count, number } from '../parts/text.tsx'
 import { openSearch } from './search.tsx'
+import { SignInAgain } from './sign-in-again.tsx'
 import { Account, SignIn, useSignIn } from './sign-in.tsx'
 
 type PageView = (params: Params) => ReactNode
@@ -102,14 +104,25 @@ function useEntries(): readonly Entry[] {
 }
 
 export function App(): ReactNode {
+  const signIn = useSignIn()
+  const isSignedOut = signIn !== undefined
+  const keepsPage = useMemo(() => isSignedOut && hasDraft(), [isSignedOut])
+  if (signIn && !keepsPage) return <SignIn {...signIn} />
+  return (
+    <>
+      <Shell isHidden={isSignedOut} />
+      {signIn && <SignInAgain {...signIn} />}
+    </>
+  )
+}
+
+function Shell({ isHidden }: { readonly isHidden: boolean }): ReactNode {
   const { page: asked, params, visit } = route.use()
   const offered = useEntries().map(([name]) => name)
   const page = location.hash === '' ? (offered[0] ?? asked) : asked
   const problem = trouble.use()
   const env = status.useOnly((node) => node?.env ?? 'default')
   const hasAnswered = roll.useOnly((all) => all !== undefined) || problem !== undefined
-  const signIn = useSignIn()
-  if (signIn) return <SignIn {...signIn} />
   const [Named, entry] = Object.hasOwn(PAGES, page) ? PAGES[page as PageName] : [UnknownPage]
   // The page of a machine also lists services.
   const isOffered =
@@ -118,7 +131,7 @@ export function App(): ReactNode {
     (page === 'machine' && offered.includes('services'))
   const Current = isOffered ? Named : ForbiddenPage
   return (
-    <div className="shell">
+    <div className="shell" hidden={isHidden}>
       <Navigation current={entry} />
       <main>
         <button className="find" onClick={openSearch}>

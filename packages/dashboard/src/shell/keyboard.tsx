@@ -48,7 +48,7 @@ function handle({ key, target }: KeyboardEvent): boolean {
 
 function move(within: ParentNode, from: Element, by: number): boolean {
   const targetOf = (row: Element | undefined): HTMLElement | null | undefined =>
-    row?.querySelector('a, button:not([tabindex="-1"]), input')
+    row?.querySelector('a, button:not([tabindex="-1"]), input:not([type=checkbox])')
   const rows = [...within.querySelectorAll('[data-index]')].filter(targetOf)
   const next = targetOf(rows[rows.findIndex((row) => row.contains(from)) + by])
   next?.focus()

@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from 'react'
 import type { SignInIssuer } from '@rollcall/protocol'
-import { CREDENTIALS, setCredentials } from '../live/connection.ts'
+import { credentials, setCredentials } from '../live/connection.ts'
 import { identity } from '../live/identity.ts'
 import { loginFailure, trouble } from '../live/roll.ts'
 import { beginSignIn, readSignIn, signInFailure, signOut } from '../live/sign-in.ts'
@@ -9,19 +9,27 @@ import { focus } from '../parts/dom.ts'
 import { submitting } from '../parts/fields.tsx'
 import { Failure } from '../parts/page.tsx'
 
-interface SignInProps {
+export interface SignInReason {
   readonly isNeeded: boolean
   /** Why the person has to sign in again. */
   readonly reason: string | undefined
 }
 
+interface SignInProps extends SignInReason {
+  readonly note?: string
+  /** By default, both ways reload the page. */
+  readonly onToken?: (token: string) => void
+  readonly onIssuer?: (issuer: SignInIssuer) => void
+}
+
 /** True while a user who needs no token signs in. */
-const isSigningIn = new Store(false)
+export const isSigningIn = new Store(false)
 
 /** Shows who is signed in. A node without a token or an access file has no principal to choose from. */
 export function Account(): ReactNode {
   const { principal, by = 'nothing', allRights = true } = identity.use() ?? {}
   const { subject, user = subject, principals = [principal] } = identity.use() ?? {}
+  const kind = credentials.use()
   const how = by === 'nothing' ? 'not signed in' : `by ${by}`
   const isOpen = by === 'nothing' && allRights
   return (
@@ -31,29 +39,32 @@ export function Account(): ReactNode {
           <b>{user ?? principal}</b> <small>{user ? `as ${principals.join(', ')}` : how}</small>
         </span>
       )}
-      {CREDENTIALS && <button onClick={() => void signOut()}>Sign out</button>}
-      {!CREDENTIALS && !isOpen && <button onClick={() => isSigningIn.set(true)}>Sign in</button>}
+      {kind && <button onClick={() => void signOut()}>Sign out</button>}
+      {!kind && !isOpen && <button onClick={() => isSigningIn.set(true)}>Sign in</button>}
     </>
   )
 }
 
 /** Undefined unless the sign-in replaces the pages. */
-export function useSignIn(): SignInProps | undefined {
+export function useSignIn(): SignInReason | undefined {
   const [problem, known, isAsked] = [trouble.use(), identity.use(), isSigningIn.use()]
   const [failed, ended] = [signInFailure.use(), loginFailure.use()]
+  const kind = credentials.use()
   // A person whom no principal matches has no identity.
   const refusal = problem?.kind === 'refused' && (problem.needsToken || !known) && problem.message
   const reason = [
     failed?.message,
     ended && `Your login has ended. ${ended.message}`,
-    CREDENTIALS === 'login' && refusal,
-    CREDENTIALS === 'token' && refusal && 'The node has refused this token.',
+    kind === 'login' && refusal,
+    kind === 'token' && refusal && 'The node has refused this token.',
   ].find((text) => typeof text === 'string')
   const isNeeded = problem?.kind === 'refused' && problem.needsToken
   return isNeeded || isAsked || reason ? { isNeeded, reason } : undefined
 }
 
-export function SignIn({ isNeeded, reason }: SignInProps): ReactNode {
+export function SignIn(props: SignInProps): ReactNode {
+  const { isNeeded, reason, note, onToken = setCredentials } = props
+  const { onIssuer = (issuer) => void beginSignIn(issuer) } = props
   const [issuers, setIssuers] = useState<readonly SignInIssuer[]>()
   useEffect(() => {
     void readSignIn().then((read) => setIssuers(read.issuers))
@@ -72,28 +83,38 @@ export function SignIn({ isNeeded, reason }: SignInProps): ReactNode {
           ? 'You stay signed in until you close this tab.'
           : `${lead} The browser keeps it until you close this tab.`}
       </p>
+      {note && <p>{note}</p>}
       <Failure error={reason === undefined ? undefined : { message: reason }} />
       {issuers.map((issuer, at) => (
         <button
           key={issuer.name}
           className="primary issuer"
           ref={at === 0 ? focus : undefined}
-          onClick={() => void beginSignIn(issuer)}
+          onClick={() => onIssuer(issuer)}
         >
           Sign in with {issuer.name}
         </button>
       ))}
-      <TokenForm isOnlyWay={!hasIssuers} canSkip={!isNeeded || CREDENTIALS !== undefined} />
+      <TokenForm
+        isOnlyWay={!hasIssuers}
+        canSkip={!isNeeded || credentials.value !== undefined}
+        onToken={onToken}
+      />
     </main>
   )
 }
 
+interface TokenFormProps {
+  readonly isOnlyWay: boolean
+  readonly canSkip: boolean
+  readonly onToken: (token: string) => void
+}
+
 /** The field has no name, so no form can put it into an address. */
-function TokenForm(props: { readonly isOnlyWay: boolean; readonly canSkip: boolean }): ReactNode {
-  const { isOnlyWay, canSkip } = props
+function TokenForm({ isOnlyWay, canSkip, onToken }: TokenFormProps): ReactNode {
   const [token, setTyped] = useState('')
   return (
-    <form onSubmit={submitting(() => setCredentials(token))}>
+    <form onSubmit={submitting(() => onToken(token))}>
       <label>
         {isOnlyWay ? 'Token' : 'Or paste a token'}
         <input
@@ -109,7 +130,7 @@ function TokenForm(props: { readonly isOnlyWay: boolean; readonly canSkip: boole
       <button className={isOnlyWay ? 'primary' : undefined}>Sign in</button>{' '}
       {canSkip && (
         <button type="button" onClick={() => void signOut()}>
-          {CREDENTIALS === 'login' ? 'Sign out' : 'Continue without a token'}
+          {credentials.value === 'login' ? 'Sign out' : 'Continue without a token'}
         </button>
       )}
     </form>

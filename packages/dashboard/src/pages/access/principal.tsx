@@ -9,7 +9,7 @@ import type { ReactNode } from 'react'
 import { localTime } from '../../model/audit.ts'
 import { claimText, isReached, usesOf } from '../../model/principals.ts'
 import { AuditLink } from '../../parts/audit-link.tsx'
-import { Card, Page } from '../../parts/page.tsx'
+import { Card, CommandCard, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
@@ -132,9 +132,9 @@ function Aside({ principal }: { readonly principal: PrincipalView }): ReactNode 
             </Card>
           ),
       )}
-      <Card title="On the command line">
+      <CommandCard>
         <Command verb="access tokens --principal" args={[name]} />
-      </Card>
+      </CommandCard>
     </>
   )
 }

@@ -13,7 +13,7 @@ import { useEvery, useRead } from '../../live/use-read.ts'
 import { ask, outcome } from '../../parts/action.tsx'
 import { saveFile } from '../../parts/dom.ts'
 import { Checkbox } from '../../parts/fields.tsx'
-import { Card, Page, Progress } from '../../parts/page.tsx'
+import { CommandCard, Page, Progress } from '../../parts/page.tsx'
 import { route } from '../../parts/route.ts'
 import { Command, count, quoted, size } from '../../parts/text.tsx'
 
@@ -50,11 +50,11 @@ export function BackupPage(): ReactNode {
       lead="A backup contains the catalog (keys, namespaces and rules) as it is at one moment. Of the instances it contains only the persistent ones, since clients register the others again."
       error={error}
       aside={
-        <Card title="On the command line">
+        <CommandCard>
           <p>The browser keeps the whole file in memory. The commands do not.</p>
           <Command verb="backup" args={['backup.ndjson']} />
           <Command verb="restore" args={['backup.ndjson']} />
-        </Card>
+        </CommandCard>
       }
     >
       <h2>Save</h2>

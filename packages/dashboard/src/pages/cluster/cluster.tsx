@@ -14,7 +14,7 @@ import { Action } from '../../parts/action.tsx'
 import { Card, Facts, Page } from '../../parts/page.tsx'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
-import { count, number, size, span, words } from '../../parts/text.tsx'
+import { count, number, Sentence, size, span, words } from '../../parts/text.tsx'
 
 /** Lags change without events. */
 const LAGS_MS = 10_000
@@ -101,7 +101,9 @@ export function ClusterPage(): ReactNode {
                 <p className="soft">{count(diagnosis.checks.length, 'check')} found none.</p>
               )}
               {diagnosis.risks.map(({ message }) => (
-                <p key={message}>{message}</p>
+                <p key={message}>
+                  <Sentence text={message} />
+                </p>
               ))}
             </Card>
           )}

@@ -6,9 +6,8 @@
 
 import { originalName, type Consumer, type Coverage, type Neighbour } from '@rollcall/protocol'
 import { Fragment, type ReactNode } from 'react'
-import { withOriginalNames } from '../../model/names.ts'
 import { to } from '../../parts/route.ts'
-import { Ago } from '../../parts/text.tsx'
+import { Ago, Sentence } from '../../parts/text.tsx'
 
 /** Look-ups cause no events, and each read asks every node. */
 export const CALLERS_MS = 15_000
@@ -57,7 +56,7 @@ export function Caveats({ of }: { readonly of: readonly (Coverage | undefined)[]
   const caveats = new Set(of.flatMap((answer) => answer?.caveats ?? []))
   return Array.from(caveats, (caveat) => (
     <p key={caveat} className="soft">
-      {withOriginalNames(caveat)}
+      <Sentence text={caveat} />
     </p>
   ))
 }

@@ -11,7 +11,7 @@ import { useMay, writing } from '../../live/identity.ts'
 import { useEvery, useRead, type Read } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
 import { listed, total, upCountOf } from '../../model/health.ts'
-import { Card, Failure } from '../../parts/page.tsx'
+import { Card, CommandCard, Failure } from '../../parts/page.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Command, count, number, some } from '../../parts/text.tsx'
 import { CALLERS_MS, Caveats, keyed, LastSeen, ServicesOf } from './callers.tsx'
@@ -108,9 +108,9 @@ export function AboutConsumers({
           </p>
           <Caveats of={[value.consumers, value.uses]} />
         </Card>
-        <Card title="On the command line">
+        <CommandCard>
           <Command verb="consumers" args={[service]} env={env} />
-        </Card>
+        </CommandCard>
       </>
     )
   )

@@ -12,7 +12,7 @@ import { useVersion } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { useEvery, useList, useRead } from '../../live/use-read.ts'
 import { Action } from '../../parts/action.tsx'
-import { Card, Facts, Page } from '../../parts/page.tsx'
+import { Card, CommandCard, Facts, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Command, count, quoted, span } from '../../parts/text.tsx'
@@ -108,9 +108,9 @@ export function SessionPage({ id = '' }: Params): ReactNode {
                 }}
               />
             </Card>
-            <Card title="On the command line">
+            <CommandCard>
               <Command verb="session get" args={[id]} />
-            </Card>
+            </CommandCard>
           </>
         )
       }

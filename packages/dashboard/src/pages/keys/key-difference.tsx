@@ -5,7 +5,7 @@
  */
 
 import { useMemo, type ReactNode } from 'react'
-import { differenceOf } from '../../model/difference.ts'
+import { differenceOf, type DiffLine } from '../../model/difference.ts'
 import { editableText } from '../../model/key-text.ts'
 import { size } from '../../parts/text.tsx'
 
@@ -36,10 +36,30 @@ export function Difference({ before, after }: Compared<string>): ReactNode {
   if (lines.length === 0) return <p className="soft">The values are equal.</p>
   return (
     <div className="difference" role="group" aria-label="Difference" tabIndex={0}>
-      {lines.map(({ kind, text }, at) => {
-        const Element = ELEMENTS[kind]
-        return <Element key={at}>{text}</Element>
-      })}
+      {lines.map((line, at) => (
+        <Line key={at} {...line} />
+      ))}
     </div>
+  )
+}
+
+function Line({ kind, text, words = [{ text, isChanged: false }], end }: DiffLine): ReactNode {
+  const Element = ELEMENTS[kind]
+  const isChange = kind === 'added' || kind === 'removed'
+  const blankAt = isChange ? text.trimEnd().length : text.length
+  let next = 0
+  return (
+    <Element data-end={end}>
+      {words.map(({ text: part, isChanged }, at) => {
+        const shown = part.slice(0, Math.max(0, blankAt - next))
+        next += part.length
+        return isChanged && shown ? <mark key={at}>{shown}</mark> : shown
+      })}
+      {blankAt < text.length && (
+        <mark title="Whitespace at the end of the line">
+          {text.slice(blankAt).replaceAll(/[^\t]/g, '·').replaceAll('\t', '→')}
+        </mark>
+      )}
+    </Element>
   )
 }

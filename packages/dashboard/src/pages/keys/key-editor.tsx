@@ -1,5 +1,5 @@
 /**
- * The value of a key in the editor, for reading or editing, and the page for a new key.
+ * The value of a key in the editor, for reading or editing.
  *
  * @module
  */
@@ -14,21 +14,21 @@ import {
   nacosTypeOf,
 } from '@rollcall/protocol'
 import type { KeyRead } from './read-key.ts'
-import { foldersAbove } from '../../model/key-text.ts'
 import { outcome } from '../../parts/action.tsx'
 import { openDialog } from '../../parts/dialog.tsx'
 import { useDraft } from '../../parts/drafts.ts'
-import { SelectField, submitting, TextField } from '../../parts/fields.tsx'
-import { Failure, Page } from '../../parts/page.tsx'
-import { refine, to } from '../../parts/route.ts'
+import { SelectField, submitting } from '../../parts/fields.tsx'
+import { Failure } from '../../parts/page.tsx'
 import { useCode, type Code } from './code/use-code.ts'
-import { Above } from './key-parts.tsx'
+import { rebased } from './key-draft.ts'
 import { faultSentence, Review } from './key-review.tsx'
 
 interface EditorProps {
   readonly name: string
   /** While it is edited, as it was when the edit began. Undefined for a new key. */
   readonly read?: KeyRead
+  /** The present state of the key, which another client may have changed during the edit. */
+  readonly latest?: KeyRead | undefined
   readonly text: string
   readonly isEditing: boolean
   /** Where the cursor starts. */
@@ -39,7 +39,7 @@ interface EditorProps {
 }
 
 export function KeyEditor(props: EditorProps): ReactNode {
-  const { name, read, text, isEditing, line, onEnd, children } = props
+  const { name, read, latest, text, isEditing, line, onEnd, children } = props
   const [type, setType] = useState<string>()
   const isConfig = name.startsWith(NACOS_PREFIX)
   const newFlags = isConfig ? nacosFlagsOf(name, type) : undefined
@@ -66,7 +66,8 @@ export function KeyEditor(props: EditorProps): ReactNode {
   }
   const review = (): void => {
     if (!view || !isEditing) return
-    const draft = { key: name, value: new TextEncoder().encode(view.text), read, newFlags }
+    const own = { key: name, value: new TextEncoder().encode(view.text), read, newFlags }
+    const draft = latest ? rebased(own, latest, 'edit') : own
     const edit = { onBack: view.focus.bind(view), onSaved: () => end('saved') }
     openDialog('Review', <Review {...{ draft, edit }} />)
   }
@@ -129,29 +130,5 @@ function Bar({
         </>
       )}
     </div>
-  )
-}
-
-/** The name of the key starts as `start`. */
-export function NewKeyPage({ start }: { readonly start: string }): ReactNode {
-  const [name, setName] = useState(start)
-  const onEnd: EditorProps['onEnd'] = (how) => {
-    if (how === 'saved') refine({ name, mode: '' })
-    else location.hash = to('keys', { name: foldersAbove(`${start}_`).at(-1)?.path ?? '' })
-  }
-  return (
-    <Page
-      title="Add key"
-      above={<Above name={`${start}_`} />}
-      lead={
-        name.startsWith(NACOS_PREFIX)
-          ? 'The name of a configuration is nacos/NAMESPACE/GROUP/DATA_ID.'
-          : 'The next step shows the value again, before anything is saved.'
-      }
-    >
-      <KeyEditor name={name} text="" isEditing onEnd={onEnd}>
-        <TextField label="Key" required value={name} onChange={setName} />
-      </KeyEditor>
-    </Page>
   )
 }

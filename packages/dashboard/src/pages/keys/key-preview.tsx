@@ -12,10 +12,12 @@ import { foldersAbove } from '../../model/key-text.ts'
 import { Checkbox } from '../../parts/fields.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { to } from '../../parts/route.ts'
+import { useSelection } from '../../parts/selection.tsx'
 import type { Column } from '../../parts/table.tsx'
 import { count, number, size } from '../../parts/text.tsx'
 import { KindTable, Preview, type Planned, type Work } from '../transfer/preview.tsx'
 import { ValueDifference } from './key-difference.tsx'
+import { ComparedTasks } from './key-selection.tsx'
 
 type Kind = KeyRequest['kind']
 type States = Readonly<Partial<Record<KeyPair['state'], string>>>
@@ -35,14 +37,17 @@ const PROBLEMS_SHOWN = 100
 export function KeyPreview({
   kind,
   version,
+  isReady = false,
   read,
 }: {
   readonly kind: Kind
   /** Changes with the request. */
   readonly version?: string
+  /** The user has chosen each key and the target already. The preview then starts at once, and overwrites. */
+  readonly isReady?: boolean
   readonly read: () => readonly [KeyRequest, warnings?: readonly string[]]
 }): ReactNode {
-  const [overwrites, setOverwrites] = useState(false)
+  const [overwrites, setOverwrites] = useState(isReady)
   const makePlan = async ({ signal }: Work): Promise<KeyPlan> => {
     const [request, warnings = []] = read()
     const plan = await planKeys(api(), { ...request, skipsChanged: !overwrites }, signal)
@@ -66,7 +71,7 @@ export function KeyPreview({
       )}
       <Preview
         key={`${overwrites} ${version}`}
-        {...{ noun: kind, isDraft: false, makePlan, apply, doneHref }}
+        {...{ noun: kind, isDraft: false, isReady, makePlan, apply, doneHref }}
         inWords={(message) => message.replace(/^Name two keys.*/, 'Name the target key.')}
         View={Changes}
       />
@@ -76,7 +81,7 @@ export function KeyPreview({
 
 function doneHref({ request, target: { name, isPrefix } }: KeyPlan): string {
   if (!isPrefix) return to('key', { name })
-  const isFolder = request.kind !== 'delete' && name.endsWith('/')
+  const isFolder = (request.kind !== 'delete' || request.only) && name.endsWith('/')
   return to('keys', { name: isFolder ? name : (foldersAbove(name).at(-1)?.path ?? '') })
 }
 
@@ -85,6 +90,8 @@ function Changes({ plan, onApply }: Planned<KeyPlan>): ReactNode {
   const [label, , states] = WORDS[request.kind]
   const wordOf = ({ state }: KeyPair): string => states[state] ?? state
   const changed = pairs.filter(({ state }) => state === 'changed').length
+  const selection = useSelection(pairs, ({ key }) => key)
+  const isSelectable = request.kind === 'compare' && request.isPrefix
   const more = problems.length - PROBLEMS_SHOWN
   const columns: readonly Column<KeyPair>[] = [
     { title: 'What', width: 'clamp(5rem, 12vw, 11rem)', cell: (pair) => <b>{wordOf(pair)}</b> },
@@ -119,7 +126,9 @@ function Changes({ plan, onApply }: Planned<KeyPlan>): ReactNode {
           {note}
         </p>
       ))}
+      {isSelectable && <ComparedTasks {...{ plan, selection }} />}
       <KindTable
+        selection={isSelectable ? selection : undefined}
         label="Keys"
         all={pairs}
         kinds={Object.values(states)}

@@ -9,15 +9,16 @@ import { hasCode, type KvEntry } from '@rollcall/client/browser'
 import {
   faultText,
   keyFormatOf,
+  nacosNameWarning,
   nacosTypeOf,
-  unlessCode,
   type KeyFormat,
   type SyntaxFault,
 } from '@rollcall/protocol'
-import { readKey, type KeyRead } from './read-key.ts'
+import { readKey } from './read-key.ts'
 import { api } from '../../live/connection.ts'
+import { status } from '../../live/roll.ts'
 import { useRead } from '../../live/use-read.ts'
-import { Attempts, type Attempt } from '../../model/attempts.ts'
+import { Attempts } from '../../model/attempts.ts'
 import { editableText } from '../../model/key-text.ts'
 import { outcome } from '../../parts/action.tsx'
 import { closeDialog } from '../../parts/dialog.tsx'
@@ -28,21 +29,16 @@ import { heldSentence, useHolder } from '../coordination/sessions.tsx'
 import { checkSyntax } from './code/check-syntax.ts'
 import type { Place } from './code/code-view.ts'
 import { UndoWarning } from './history-offer.tsx'
+import { CONCURRENT, Conflict } from './key-conflict.tsx'
 import { ValueDifference } from './key-difference.tsx'
-
-interface KeyDraft {
-  readonly key: string
-  readonly value: Uint8Array
-  /** What the write replaces. Undefined for a new key. */
-  readonly read: KeyRead | undefined
-  /** Those of another type of Nacos. Default: the key keeps its flags. */
-  readonly newFlags?: string | undefined
-}
+import { rebased, write, type KeyDraft } from './key-draft.ts'
 
 interface ReviewProps {
   readonly draft: KeyDraft
   /** Absent for a rollback, which writes without a lease, since no version has one. */
-  readonly edit?: { readonly onBack: (place?: Place) => void; readonly onSaved: () => void }
+  readonly edit?:
+    | { readonly onBack: (place?: Place) => void; readonly onSaved: () => void }
+    | undefined
 }
 
 /** What is wrong with the syntax of a value. */
@@ -52,14 +48,32 @@ interface Verdict {
   readonly isRefused?: boolean
 }
 
-const REFUSED = 'so nothing was saved. The difference now starts from its present value.'
-
 export function faultSentence(format: KeyFormat, fault: SyntaxFault): string {
   return `This is ${faultText(format, fault)}.`
 }
 
 export function Review({ draft: first, edit }: ReviewProps): ReactNode {
-  const [draft, setDraft] = useState(first)
+  const [{ draft, step }, setState] = useState({ draft: first, step: 0 })
+  const onChange = (next: KeyDraft): void => setState({ draft: next, step: step + 1 })
+  const { concurrent } = draft
+  // Each draft gets a new form, so that no verdict about an earlier value stays.
+  if (!concurrent || concurrent.kind === 'merged')
+    return <SaveForm key={step} {...{ draft, edit, onChange }} />
+  const onBack =
+    edit &&
+    (() => {
+      closeDialog()
+      edit.onBack()
+    })
+  return <Conflict {...{ draft, concurrent, onBack }} onDecide={onChange} />
+}
+
+interface SaveFormProps extends ReviewProps {
+  /** Gets the draft that results from the change of another client. */
+  readonly onChange: (draft: KeyDraft) => void
+}
+
+function SaveForm({ draft, edit, onChange }: SaveFormProps): ReactNode {
   const { key, value, read, newFlags } = draft
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
@@ -71,11 +85,9 @@ export function Review({ draft: first, edit }: ReviewProps): ReactNode {
   const save = async (button: HTMLElement): Promise<void> => {
     try {
       if (!(await attempts.run((attempt) => write(draft, edit && read?.entry?.lease, attempt)))) {
-        setDraft({ ...draft, read: await readKey(key, { consistency: 'linearizable' }) })
-        const reason = read?.entry
-          ? 'Another client has changed this key'
-          : 'This key exists already'
-        throw new Error(`${reason}, ${REFUSED}`)
+        if (!button.isConnected) throw new Error('Another client has changed this key.')
+        const latest = await readKey(key, { consistency: 'linearizable' })
+        return onChange(rebased(draft, latest, edit ? 'edit' : 'rollback'))
       }
       outcome.set(`Saved ${quoted(key)}.`)
       if (!button.isConnected) return
@@ -95,6 +107,7 @@ export function Review({ draft: first, edit }: ReviewProps): ReactNode {
   return (
     <div className="key-form">
       <Effect entry={read?.entry} name={key} type={newFlags && nacosTypeOf(key, newFlags)} />
+      {draft.concurrent && <Failure error={{ message: CONCURRENT.merged }} />}
       <Failure error={message ? { message } : undefined} />
       {foreseen ? (
         <ValueDifference before={read?.entry?.value} after={value} />
@@ -136,8 +149,10 @@ interface EffectProps {
 
 function Effect({ name, entry, type }: EffectProps): ReactNode {
   const holder = useHolder(entry)
-  const message =
-    holder && `${heldSentence(holder)} It keeps the lock, but its client may rely on the value.`
+  const env = status.useOnly((node) => node?.env)
+  const message = holder
+    ? `${heldSentence(holder)} It keeps the lock, but its client may rely on the value.`
+    : nacosNameWarning(name, { env })
   return (
     <>
       <p tabIndex={-1} ref={focus}>
@@ -180,22 +195,4 @@ function refusalIn(error: unknown): Verdict | undefined {
     return undefined
   const place = { line: error.details['line'], column: Number(error.details['column']) }
   return { message: error.message, place, isRefused: true }
-}
-
-/** Returns false if the key is no longer as it was read. */
-async function write(
-  { key, value, read, newFlags }: KeyDraft,
-  lease: number | undefined,
-  attempt: Attempt,
-): Promise<boolean> {
-  const [modRevision, leased] = [read?.entry?.modRevision ?? 0, lease ? { lease } : {}]
-  // Only a transaction can set flags.
-  if (newFlags !== undefined) {
-    const put = { key, value, flags: newFlags, ...leased }
-    return (await api().txn({ compares: [{ key, modRevision }], then: [{ put }] }, attempt))
-      .succeeded
-  }
-  const send = (): Promise<unknown> =>
-    api().kv.put(key, value, { ifRevision: modRevision, ...leased, ...attempt })
-  return (await unlessCode('revision_conflict', send)) !== undefined
 }

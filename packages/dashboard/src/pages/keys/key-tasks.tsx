@@ -24,8 +24,8 @@ export function isFolder(name: string): boolean {
   return name === '' || name.endsWith(SEPARATOR)
 }
 
-/** Returns the tasks that the principal may do there. */
-export function useTasks(name: string): Task[] {
+/** Returns the tasks that the principal may do with a key or a folder, or with selected keys of a folder. */
+export function useTasks(name: string, of: 'all' | 'selection' = 'all'): Task[] {
   const may = useMay()
   const mayWrite = may(writing('keys', name, isFolder(name) ? { below: 'some' } : {}))
   const offered: Record<Task, boolean> = {
@@ -35,6 +35,10 @@ export function useTasks(name: string): Task[] {
     import: mayWrite && isFolder(name),
     export: isFolder(name),
     delete: mayWrite && name.endsWith(SEPARATOR),
+  }
+  if (of === 'selection') {
+    const ofSelection = { copy: offered.copy, export: true, delete: mayWrite }
+    return (['copy', 'export', 'delete'] as const).filter((task) => ofSelection[task])
   }
   return (Object.keys(TASKS) as Task[]).filter((task) => offered[task])
 }

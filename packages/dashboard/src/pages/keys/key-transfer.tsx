@@ -5,20 +5,29 @@
  */
 
 import { useState, type ReactNode } from 'react'
-import { exportKeys, parseKeyFile, type KeyRequest } from '@rollcall/inventory/keys'
+import {
+  exportKeys,
+  parseKeyFile,
+  type KeyRequest,
+  type KeySelection,
+} from '@rollcall/inventory/keys'
 import { api } from '../../live/connection.ts'
 import { outcome } from '../../parts/action.tsx'
 import { saveFile } from '../../parts/dom.ts'
 import { TextField } from '../../parts/fields.tsx'
 import { Failure, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
-import { count, size } from '../../parts/text.tsx'
+import { count, quoted, size, some } from '../../parts/text.tsx'
 import { useFile } from '../transfer/preview.tsx'
 import { Above } from './key-parts.tsx'
 import { KeyPreview } from './key-preview.tsx'
+import { selectionIn } from './key-selection.tsx'
 import { isFolder, KeyTasks, useTasks, type Task } from './key-tasks.tsx'
 
 type Named = { readonly name: string }
+type Selected = Named & { readonly only: KeySelection | undefined }
+
+const NAMES_SHOWN = 10
 
 const LEADS: Readonly<Record<Task, string>> = {
   copy: 'A copy keeps types and flags. Nothing changes before you have seen the preview.',
@@ -29,32 +38,43 @@ const LEADS: Readonly<Record<Task, string>> = {
   delete: 'The preview counts and lists the keys. Nothing is deleted before you confirm it.',
 }
 
-export function TransferPage({ name = '', mode }: Params): ReactNode {
-  const task = useTasks(name).find((one) => one === mode) ?? 'compare'
+export function TransferPage({ name = '', mode, only: selected, target }: Params): ReactNode {
+  const only = selected === undefined ? undefined : selectionIn(name, selected)
+  const task = useTasks(name, only ? 'selection' : 'all').find((one) => one === mode)
+  const kind = task ?? (only ? 'export' : 'compare')
   const back = <a href={to(isFolder(name) ? 'keys' : 'key', { name })}>Back</a>
   return (
     <Page
       title={name || 'Keys'}
       above={name && <Above name={name} />}
-      lead={LEADS[task]}
+      lead={LEADS[kind]}
       actions={back}
     >
-      <div className="tabs">
-        <KeyTasks name={name} current={task} />
-      </div>
+      {only ? (
+        <SelectedNames name={name} only={only} />
+      ) : (
+        <div className="tabs">
+          <KeyTasks name={name} current={kind} />
+        </div>
+      )}
       <div className="import">
-        {task === 'export' ? (
-          <Export name={name} />
-        ) : task === 'import' ? (
+        {kind === 'export' ? (
+          <Export name={name} only={only} />
+        ) : kind === 'import' ? (
           <Import name={name} />
-        ) : task === 'delete' ? (
-          <KeyPreview kind={task} read={() => [{ kind: task, prefix: name }]} />
+        ) : kind === 'delete' ? (
+          <KeyPreview kind={kind} isReady={!!only} read={() => [{ kind, prefix: name, only }]} />
         ) : (
-          <Between name={name} kind={task} />
+          <Between {...{ name, only, kind }} knownTarget={target} />
         )}
       </div>
     </Page>
   )
+}
+
+function SelectedNames({ name, only }: Named & { readonly only: KeySelection }): ReactNode {
+  const names = [...only.folders, ...only.keys].map((one) => quoted(one.slice(name.length) || one))
+  return <p>This applies only to your selection: {some(names, NAMES_SHOWN) || 'nothing'}.</p>
 }
 
 function useText(label: string, first: string): readonly [string, ReactNode] {
@@ -62,19 +82,23 @@ function useText(label: string, first: string): readonly [string, ReactNode] {
   return [text.trim(), <TextField label={label} value={text} onChange={setText} />]
 }
 
-function Between({
-  name,
-  kind,
-}: Named & { readonly kind: 'copy' | 'move' | 'compare' }): ReactNode {
+interface BetweenProps extends Selected {
+  readonly kind: 'copy' | 'move' | 'compare'
+  /** The target of the comparison in which the user has selected the keys. */
+  readonly knownTarget: string | undefined
+}
+
+function Between({ name, only, kind, knownTarget }: BetweenProps): ReactNode {
   const isPrefix = isFolder(name)
-  const [target, field] = useText(isPrefix ? 'Target folder' : 'Target key', name)
+  const [target, field] = useText(isPrefix ? 'Target folder' : 'Target key', knownTarget ?? name)
   return (
     <>
       <div className="target">{field}</div>
       <KeyPreview
         kind={kind}
         version={target}
-        read={() => [{ kind, from: name, to: target, isPrefix }]}
+        isReady={target === knownTarget}
+        read={() => [{ kind, from: name, to: target, isPrefix, only }]}
       />
     </>
   )
@@ -108,14 +132,14 @@ function Import({ name }: Named): ReactNode {
   )
 }
 
-function Export({ name }: Named): ReactNode {
+function Export({ name, only }: Selected): ReactNode {
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
   const download = async (): Promise<void> => {
     setRunning(true)
     setError(undefined)
     const notes: string[] = []
-    const keys = await exportKeys(api(), { prefix: name }, (note) => notes.push(note))
+    const keys = await exportKeys(api(), { prefix: name, only }, (note) => notes.push(note))
     const file = new Blob(keys.parts)
     saveFile(file, `${['keys', ...name.split('/')].filter(Boolean).join('-')}.json`)
     outcome.set([`Exported ${count(keys.count, 'key')} (${size(file.size)}).`, ...notes].join(' '))

@@ -14,20 +14,22 @@ import { useRead } from '../../live/use-read.ts'
 import { editableText } from '../../model/key-text.ts'
 import { Action } from '../../parts/action.tsx'
 import { AuditLink } from '../../parts/audit-link.tsx'
-import { Card, Failure, Page } from '../../parts/page.tsx'
+import { CommandCard, Failure, Page } from '../../parts/page.tsx'
 import { refine, to, type Params } from '../../parts/route.ts'
 import { Command, quoted, size } from '../../parts/text.tsx'
 import { arrivalOf, useWatchers, Watchers } from '../consumers/watchers.tsx'
 import { LeaseLink } from '../coordination/leases.tsx'
 import { heldSentence, SessionLink, useHolder } from '../coordination/sessions.tsx'
 import { rulesSet, UndoWarning } from './history-offer.tsx'
-import { KeyEditor, NewKeyPage } from './key-editor.tsx'
+import { KeyEditor } from './key-editor.tsx'
 import { KeyHistory } from './key-history.tsx'
 import { Above, Changed, Changes } from './key-parts.tsx'
 import { KeyTasks } from './key-tasks.tsx'
+import { NewKeyPage } from './new-key.tsx'
 
 const HEX_BYTES = 1_024
-const CHANGED = 'Another client has changed this key since you began to edit it.'
+const CHANGED =
+  'Another client has changed this key since you began to edit it. The review merges both changes.'
 
 export function KeyPage({ mode, ...params }: Params): ReactNode {
   return mode === 'new' ? <NewKeyPage start={params.name ?? ''} /> : <StoredKey {...params} />
@@ -85,7 +87,7 @@ function StoredKey({ name = '', tab: asked, line, since, until }: Params): React
       )}
       {tab === '' && read && text !== undefined && (
         <KeyEditor
-          {...{ name, read, text, line }}
+          {...{ name, read, latest, text, line }}
           isEditing={Boolean(edited)}
           onEnd={() => setEdited(undefined)}
         />
@@ -106,9 +108,9 @@ function Aside({ name }: { readonly name: string }): ReactNode {
   return (
     <>
       <Changes matches={(key) => key === name} />
-      <Card title="On the command line">
+      <CommandCard>
         <Command verb="kv get" args={[name]} />
-      </Card>
+      </CommandCard>
     </>
   )
 }

@@ -16,11 +16,13 @@ import { SEPARATOR } from '../../model/key-text.ts'
 import { Select } from '../../parts/fields.tsx'
 import { Filter, Page } from '../../parts/page.tsx'
 import { refine, to, type Params } from '../../parts/route.ts'
+import { useSelection } from '../../parts/selection.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, size } from '../../parts/text.tsx'
 import { LeaseLink } from '../coordination/leases.tsx'
 import { SessionLink } from '../coordination/sessions.tsx'
 import { Above, Changed, Changes } from './key-parts.tsx'
+import { ListedTasks } from './key-selection.tsx'
 import { KeyTasks } from './key-tasks.tsx'
 import { ValueSearch } from './value-search.tsx'
 
@@ -142,13 +144,23 @@ function Keys({
     [contains, useVersion('keys')],
   )
   const columns = useMemo(() => columnsIn(prefix), [prefix])
+  const selection = useSelection(rows.value, rowKeyOf, ({ key }) => key)
   return (
-    <Table
-      label="Keys"
-      rows={rows}
-      columns={columns}
-      keyOf={({ key }) => key}
-      empty={contains ? 'No key matches.' : 'There are no keys here.'}
-    />
+    <>
+      <ListedTasks folder={prefix} selection={selection} />
+      <Table
+        selection={selection}
+        label="Keys"
+        rows={rows}
+        columns={columns}
+        keyOf={({ key }) => key}
+        empty={contains ? 'No key matches.' : 'There are no keys here.'}
+      />
+    </>
   )
+}
+
+/** A key may have the name of a folder. A tick at that key must not select the folder when the filter changes. */
+function rowKeyOf({ key, modRevision }: Row): string {
+  return `${modRevision === undefined ? 'folder' : 'key'} ${key}`
 }

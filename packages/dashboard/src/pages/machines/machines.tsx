@@ -19,7 +19,7 @@ import {
   type Machine,
 } from '../../model/machines.ts'
 import { byRank } from '../../model/order.ts'
-import { Card, Filter, Page } from '../../parts/page.tsx'
+import { CommandCard, Filter, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
@@ -104,10 +104,10 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
         </>
       }
       aside={
-        <Card title="With the agent">
+        <CommandCard title="With the agent">
           <p>The agent registers its machine, and the services that listen there.</p>
           <Command verb="agent" />
-        </Card>
+        </CommandCard>
       }
     >
       <Table

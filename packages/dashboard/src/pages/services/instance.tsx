@@ -18,14 +18,13 @@ import { api } from '../../live/connection.ts'
 import { useRollOf } from '../../live/roll.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
 import { checksOf, isOnLoopback, ON_LOOPBACK, shownStateOf, upCountOf } from '../../model/health.ts'
-import { withOriginalNames } from '../../model/names.ts'
 import { Action } from '../../parts/action.tsx'
 import { SetByOperator, Silence } from '../../parts/instance.tsx'
-import { Card, Facts, Page } from '../../parts/page.tsx'
+import { CommandCard, Facts, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
-import { Ago, Command, count, span, words } from '../../parts/text.tsx'
+import { Ago, Command, count, Sentence, span, words } from '../../parts/text.tsx'
 import { Affected } from '../consumers/affected.tsx'
 import { needOf, Weight, weightPlans, type InstanceWithShare } from './weight.tsx'
 
@@ -68,7 +67,7 @@ export function InstancePage({ env = '', service = '', zone, id = '' }: Params):
           <a href={to('service', { env, service })}>{originalName(service)}</a>
         </>
       }
-      lead={value && withOriginalNames(value.sentence)}
+      lead={value && <Sentence text={value.sentence} />}
       error={error}
       actions={
         instance &&
@@ -77,9 +76,9 @@ export function InstancePage({ env = '', service = '', zone, id = '' }: Params):
         )
       }
       aside={
-        <Card title="On the command line">
+        <CommandCard>
           <Command verb="explain" args={[service, id]} env={env} />
-        </Card>
+        </CommandCard>
       }
     >
       {instance && (
@@ -104,7 +103,7 @@ export function InstanceHistory({ history }: Pick<Explanation, 'history'>): Reac
             <Ago at={at} />
             <div>
               {EVENT_WORDS[event]}
-              <small>{detail}</small>
+              <small>{detail && <Sentence text={detail} />}</small>
             </div>
           </li>
         ))

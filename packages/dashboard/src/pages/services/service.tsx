@@ -5,11 +5,17 @@
  */
 
 import type { ReactNode } from 'react'
-import { originalName, isReserved, sharesOf, type ServiceRoll } from '@rollcall/protocol'
+import {
+  originalName,
+  isReserved,
+  sharesOf,
+  type ServiceRoll,
+  type ServiceView,
+} from '@rollcall/protocol'
 import { api, SERVER } from '../../live/connection.ts'
 import { useRollOf } from '../../live/roll.ts'
-import { useRead } from '../../live/use-read.ts'
-import { filtersOf, matcher, suggestionsOf } from '../../model/filter.ts'
+import { useRead, type Read } from '../../live/use-read.ts'
+import { matcher } from '../../model/filter.ts'
 import {
   listed,
   rankOfInstance,
@@ -18,18 +24,20 @@ import {
   withOverdue,
   type ShownInstance,
 } from '../../model/health.ts'
-import { withOriginalNames } from '../../model/names.ts'
+import { parseQuery, typedOf, wordsFor } from '../../model/instance-query.ts'
 import { byRank } from '../../model/order.ts'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { Badges, overdueText, Status } from '../../parts/instance.tsx'
-import { Card, Filter, Page } from '../../parts/page.tsx'
-import { route, to, toInstance, type Params } from '../../parts/route.ts'
+import { Card, CommandCard, Filter, Page } from '../../parts/page.tsx'
+import { to, toInstance, type Params } from '../../parts/route.ts'
+import { useSelection } from '../../parts/selection.tsx'
 import { Squares } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
-import { Ago, Command, count, number } from '../../parts/text.tsx'
+import { Ago, Command, count, number, Sentence } from '../../parts/text.tsx'
 import { AboutConsumers, BrokenDependencies, Consumers, useUsage } from '../consumers/consumers.tsx'
+import { DrainButton, DrainSelected, useMayDrain } from './drain.tsx'
 import { InstanceHistory } from './instance.tsx'
-import { InstanceFilters } from './instance-filters.tsx'
+import { InstanceFilter, QueryHint } from './instance-filter.tsx'
 import { GoneLately, Protection } from './losses.tsx'
 import { RegisterPersistent } from './persistent.tsx'
 import { WeightCell } from './weight.tsx'
@@ -53,6 +61,7 @@ const COLUMNS: readonly Column<ShownInstance & { readonly share: number | undefi
     cell: (instance) => (
       <>
         <Status instance={instance} />
+        <DrainButton instance={instance} />
         <div className="narrow">
           weight <WeightCell instance={instance} share={instance.share} />
         </div>
@@ -75,10 +84,15 @@ const COLUMNS: readonly Column<ShownInstance & { readonly share: number | undefi
   },
 ]
 
-export function ServicePage({ env = '', service = '', q = '', tab }: Params): ReactNode {
+export function ServicePage(params: Params): ReactNode {
+  const { env = '', service = '', q = '', tab } = params
   const showsConsumers = tab === 'consumers'
   const roll = useRollOf({ env, service })
   const usage = useUsage({ env, service }, showsConsumers)
+  const view = useRead(
+    async () => (showsConsumers ? undefined : await api().service(service, { env })),
+    [roll?.revision],
+  )
   const callers = usage.value?.consumers.total
   return (
     <Page
@@ -91,7 +105,14 @@ export function ServicePage({ env = '', service = '', q = '', tab }: Params): Re
       lead={roll && <Lead roll={roll} />}
       actions={
         <>
-          <Filter label={showsConsumers ? 'Filter callers' : 'Filter instances'} />
+          {showsConsumers ? (
+            <Filter label="Filter callers" />
+          ) : (
+            <InstanceFilter
+              label="Filter instances"
+              known={wordsFor(view.value?.instances ?? [])}
+            />
+          )}
           {!isReserved(service) && <RegisterPersistent env={env} service={service} />}
           <AuditLink area="services" name={service} env={env} />
         </>
@@ -100,18 +121,7 @@ export function ServicePage({ env = '', service = '', q = '', tab }: Params): Re
         showsConsumers ? (
           <AboutConsumers {...{ env, service, usage }} />
         ) : (
-          <>
-            {roll && <LastLoss roll={roll} />}
-            <Card title="Use it">
-              <Command verb="instances" args={[service]} env={env} />
-              {roll && (
-                <code className="command">
-                  curl '{SERVER}/registry/v1/services/{encodeURIComponent(service)}?env={env}'
-                </code>
-              )}
-            </Card>
-            {roll?.gone[0] && <GoneLately services={[roll]} limit={100} />}
-          </>
+          <AboutInstances {...{ env, service, roll }} />
         )
       }
     >
@@ -130,10 +140,31 @@ export function ServicePage({ env = '', service = '', q = '', tab }: Params): Re
         <>
           <BrokenDependencies usage={usage} />
           {roll && <Squares roll={roll} />}
-          <Instances {...{ env, service, q, roll }} />
+          <Instances {...{ env, service, roll, view }} typed={typedOf(params)} />
         </>
       )}
     </Page>
+  )
+}
+
+function AboutInstances({
+  env,
+  service,
+  roll,
+}: Pick<InstancesProps, 'env' | 'service' | 'roll'>): ReactNode {
+  return (
+    <>
+      {roll && <LastLoss roll={roll} />}
+      <CommandCard>
+        <Command verb="instances" args={[service]} env={env} />
+        {roll && (
+          <code className="command">
+            curl '{SERVER}/registry/v1/services/{encodeURIComponent(service)}?env={env}'
+          </code>
+        )}
+      </CommandCard>
+      {roll?.gone[0] && <GoneLately services={[roll]} limit={100} />}
+    </>
   )
 }
 
@@ -148,16 +179,21 @@ function Lead({ roll }: { readonly roll: ServiceRoll }): ReactNode {
   )
 }
 
+interface InstancesProps extends Required<Pick<Params, 'env' | 'service'>> {
+  /** The text of the filter. */
+  readonly typed: string
+  readonly roll: ServiceRoll | undefined
+  readonly view: Read<ServiceView | undefined>
+}
+
 function Instances({
   env,
   service,
-  q,
+  typed,
   roll,
-}: Required<Pick<Params, 'env' | 'service' | 'q'>> & {
-  readonly roll: ServiceRoll | undefined
-}): ReactNode {
-  const { value, error } = useRead(() => api().service(service, { env }), [roll?.revision])
-  const filters = filtersOf(route.use().params)
+  view: { value, error },
+}: InstancesProps): ReactNode {
+  const { text, filters, unfinished } = parseQuery(typed)
   // The shares need all instances, so the matching ones are a read of their own.
   const matches = useRead(
     async () =>
@@ -173,16 +209,20 @@ function Instances({
   const selected = filters
     ? matches.value && instances?.filter((one) => matches.value?.has(placeOf(one)))
     : instances
-  const rows = selected && byRank(selected.filter(matcher(q, textsOfInstance)), rankOfInstance)
+  const rows = selected && byRank(selected.filter(matcher(text, textsOfInstance)), rankOfInstance)
+  const selection = useSelection(rows, placeOf, ({ id }) => originalName(id))
+  const mayDrain = useMayDrain(instances?.[0])
   return (
     <>
-      <InstanceFilters known={suggestionsOf(instances ?? [])} />
+      <QueryHint unfinished={unfinished} />
+      <DrainSelected selection={selection} />
       <Table
         label="Instances"
         rows={{ value: rows, error: error ?? matches.error }}
         columns={COLUMNS}
         keyOf={placeOf}
-        empty={q || filters ? 'No instance matches.' : 'No instance is listed.'}
+        selection={mayDrain ? selection : undefined}
+        empty={text || filters ? 'No instance matches.' : 'No instance is listed.'}
       />
     </>
   )
@@ -201,7 +241,9 @@ function LastLoss({ roll: { env, service, gone } }: { readonly roll: ServiceRoll
   return (
     why && (
       <Card title={`Why is ${originalName(why.id)} not here?`}>
-        <p>{withOriginalNames(why.sentence)}</p>
+        <p>
+          <Sentence text={why.sentence} />
+        </p>
         <InstanceHistory history={why.history.slice(-5)} />
       </Card>
     )

@@ -9,7 +9,7 @@ import type { ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { roll } from '../../live/roll.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
-import { filtersOf, matcher, type TypedFilters } from '../../model/filter.ts'
+import { matcher } from '../../model/filter.ts'
 import {
   DOUBTS,
   isFailing,
@@ -23,14 +23,15 @@ import {
   warningsOf,
   type ShownState,
 } from '../../model/health.ts'
+import { parseQuery, typedOf, wordsFor, type InstanceQuery } from '../../model/instance-query.ts'
 import { byRank } from '../../model/order.ts'
 import { overdueText } from '../../parts/instance.tsx'
-import { Card, Choice, Filter, Page } from '../../parts/page.tsx'
+import { Choice, CommandCard, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { Legend, Squares } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count, number } from '../../parts/text.tsx'
-import { InstanceFilters } from './instance-filters.tsx'
+import { InstanceFilter, QueryHint } from './instance-filter.tsx'
 import { GoneLately, Protection } from './losses.tsx'
 import { RegisterPersistent } from './persistent.tsx'
 
@@ -40,7 +41,8 @@ const NONE_UP = 'none up'
 const MATCH_EVERY_MS = 2_000
 
 interface Row extends ServiceRoll {
-  readonly typed: TypedFilters
+  /** The words of the filter that the page of the service keeps. */
+  readonly exact: string
   /** Counts the instances that the filters select. */
   readonly match: ServiceSummary | undefined
 }
@@ -49,8 +51,8 @@ const COLUMNS: readonly Column<Row>[] = [
   {
     title: 'Service',
     width: 'clamp(10rem, 18vw, 24rem)',
-    cell: ({ env, service, groups, typed }) => (
-      <a href={to('service', { env, service, ...typed })}>
+    cell: ({ env, service, groups, exact }) => (
+      <a href={to('service', { env, service, q: exact })}>
         <bdi>{originalName(service)}</bdi> <span className="soft">{number(listed(groups))}</span>
       </a>
     ),
@@ -100,8 +102,8 @@ const COLUMNS: readonly Column<Row>[] = [
 ]
 
 export function ServicesPage(params: Params): ReactNode {
-  const { env = '', zone = '', q = '', state, tag = '', version = '', meta = '' } = params
-  const typed = { tag, version, meta }
+  const { env = '', zone = '', state } = params
+  const query = parseQuery(typedOf(params))
   const known = roll.use()
   if (!known) return <Page title="Services" />
   const all = [...known.values()]
@@ -109,17 +111,21 @@ export function ServicesPage(params: Params): ReactNode {
   const services = zone === '' ? ofEnv : ofEnv.flatMap((service) => inZone(service, zone))
   const groups = services.flatMap((service) => service.groups)
   const rows = services
-    .filter(matcher(q, textsOfService))
+    .filter(matcher(query.text, textsOfService))
     .filter((service) => !state || hasState(service, state))
     .sort((left, right) => (originalName(left.service) < originalName(right.service) ? -1 : 1))
-  const href = (of: string): string => to('services', { env, zone, ...typed, state: of })
+  const versions = [...new Set(services.flatMap((service) => service.versions))]
+  const href = (of: string): string => to('services', { env, zone, q: query.exact, state: of })
   return (
     <Page
       title="Services"
       lead={<Lead services={services} href={href} />}
       actions={
         <>
-          <Filter label="Filter services" />
+          <InstanceFilter
+            label="Filter services"
+            known={wordsFor(versions.map((version) => ({ version })))}
+          />
           <Choice label="Env" param="env" value={env} options={all.map((service) => service.env)} />
           <Choice
             label="Zone"
@@ -134,9 +140,9 @@ export function ServicesPage(params: Params): ReactNode {
       aside={
         <>
           <GoneLately services={services} />
-          <Card title="Add your own">
+          <CommandCard title="Add your own">
             <Command verb="register orders --port 8080" env={env} />
-          </Card>
+          </CommandCard>
         </>
       }
     >
@@ -146,7 +152,7 @@ export function ServicesPage(params: Params): ReactNode {
         .map((service) => (
           <Protection key={service.service} roll={service} />
         ))}
-      <InstanceFilters known={{ version: services.flatMap(({ versions }) => versions) }} />
+      <QueryHint {...query} />
       <Legend
         groups={groups}
         doubts={DOUBTS.filter((doubt) => services.some((one) => hasState(one, doubt)))}
@@ -158,7 +164,7 @@ export function ServicesPage(params: Params): ReactNode {
           <a href={href('')}>Show all</a>
         </p>
       )}
-      <Rows {...{ env, zone, typed }} services={rows} />
+      <Rows {...{ env, zone, query }} services={rows} />
     </Page>
   )
 }
@@ -167,13 +173,12 @@ export function ServicesPage(params: Params): ReactNode {
 function Rows({
   env,
   zone,
-  typed,
+  query: { filters, exact },
   services,
 }: Required<Pick<Params, 'env' | 'zone'>> & {
-  readonly typed: TypedFilters
+  readonly query: InstanceQuery
   readonly services: readonly ServiceRoll[]
 }): ReactNode {
-  const filters = filtersOf(typed)
   const tick = useEvery(filters ? MATCH_EVERY_MS : Infinity)
   const { value: matches, error } = useRead(async () => {
     if (!filters) return undefined
@@ -183,7 +188,7 @@ function Rows({
     return found
   }, [env, zone, JSON.stringify(filters), tick])
   const rows = services
-    .map((one) => ({ ...one, typed, match: filters && matches?.get(one.service) }))
+    .map((one) => ({ ...one, exact, match: filters && matches?.get(one.service) }))
     .filter(({ match }) => !filters || match)
   return (
     <Table

@@ -41,6 +41,8 @@ interface PreviewProps<Plan> {
   readonly noun: string
   /** Whether leaving the page would lose input. */
   readonly isDraft: boolean
+  /** Makes the plan without waiting for a click. */
+  readonly isReady?: boolean
   readonly makePlan: (work: Work) => Promise<Plan>
   /** Resolves with what has happened. */
   readonly apply: (plan: Plan, work: Work) => Promise<string>
@@ -107,6 +109,10 @@ export function Preview<Plan>(props: PreviewProps<Plan>): ReactNode {
       })
       .finally(() => setProgress(undefined))
   }
+  const preview = (): void => begin('Reading', async (work) => setPlan(await props.makePlan(work)))
+  useEffect(() => {
+    if (props.isReady) preview()
+  }, [])
   const apply = (checked: Plan): void =>
     begin('Writing', async (work) => {
       const done = await props.apply(checked, work)
@@ -119,11 +125,7 @@ export function Preview<Plan>(props: PreviewProps<Plan>): ReactNode {
       <div className="actions">
         <button
           className={plan || progress ? undefined : 'primary'}
-          onClick={() =>
-            progress
-              ? running.current?.abort()
-              : begin('Reading', async (work) => setPlan(await props.makePlan(work)))
-          }
+          onClick={() => (progress ? running.current?.abort() : preview())}
         >
           {progress ? 'Stop' : 'Preview'}
         </button>
@@ -141,7 +143,10 @@ export function Preview<Plan>(props: PreviewProps<Plan>): ReactNode {
   )
 }
 
-interface KindTableProps<Row> extends Pick<TableProps<Row>, 'label' | 'columns' | 'keyOf'> {
+interface KindTableProps<Row> extends Pick<
+  TableProps<Row>,
+  'label' | 'columns' | 'keyOf' | 'selection'
+> {
   readonly all: readonly Row[]
   readonly kinds: readonly string[]
   readonly kindOf: (row: Row) => string

@@ -1,0 +1,77 @@
+/**
+ * The rows of a table that the user has ticked, and the bar with the actions for them.
+ *
+ * @module
+ */
+
+import { useState, type ReactNode } from 'react'
+import { number } from './text.tsx'
+
+export interface Selection<Row> {
+  /** Only rows that are still listed, so that no action reaches a row that a filter hides. */
+  readonly rows: readonly Row[]
+  /** Names a row for screen readers. */
+  readonly nameOf: (row: Row) => string
+  readonly has: (row: Row) => boolean
+  readonly set: (rows: readonly Row[], isSelected: boolean) => void
+  readonly clear: () => void
+}
+
+export function useSelection<Row>(
+  listed: readonly Row[] | undefined,
+  keyOf: (row: Row) => string,
+  nameOf: (row: Row) => string = keyOf,
+): Selection<Row> {
+  const [keys, setKeys] = useState<ReadonlySet<string>>(new Set())
+  const has = (row: Row): boolean => keys.has(keyOf(row))
+  const set: Selection<Row>['set'] = (rows, isSelected) =>
+    setKeys((before) => {
+      const next = new Set(before)
+      for (const row of rows) {
+        if (isSelected) next.add(keyOf(row))
+        else next.delete(keyOf(row))
+      }
+      return next
+    })
+  const rows = keys.size === 0 ? [] : (listed?.filter(has) ?? [])
+  return { rows, nameOf, has, set, clear: () => setKeys(new Set()) }
+}
+
+interface TickProps<Row> {
+  readonly selection: Selection<Row>
+  readonly rows: readonly Row[]
+  readonly label: string
+}
+
+/** The checkbox for one row, or for all rows of a table. */
+export function Tick<Row>({ selection, rows, label }: TickProps<Row>): ReactNode {
+  return (
+    <label>
+      <input
+        type="checkbox"
+        aria-label={label}
+        checked={rows.every(selection.has)}
+        onChange={({ target }) => selection.set(rows, target.checked)}
+      />
+    </label>
+  )
+}
+
+/** Put it before the table, so that the keyboard reaches it however long the table is. */
+export function SelectionBar<Row>(props: {
+  readonly selection: Selection<Row>
+  readonly children: ReactNode
+}): ReactNode {
+  const { rows, clear } = props.selection
+  return (
+    rows.length > 0 && (
+      <div className="selection-bar" role="group" aria-label="Selection">
+        <b>{number(rows.length)} selected</b>
+        {props.children}
+        <button className="inline" onClick={clear}>
+          Clear
+        </button>
+      </div>
+    )
+  )
+}
