@@ -13,6 +13,8 @@ import { parse } from 'yaml'
 import { findProgram } from '../../../../bench/src/tools/conda.ts'
 import { renderManifest } from '../../../../scripts/chart/manifest.ts'
 import { deployed, deploymentPod, objectIn, podNodes } from '../../support/deployments.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
+import { run } from '../programs.ts'
 import { ALL_PARTS, helm, renderChart } from './chart.ts'
 
 const MIRROR = { enabled: true, name: 'east' }
@@ -145,4 +147,19 @@ test('each node of a linked release has a Service with its own name and node por
       ports: [{ port: 7070, nodePort: 30_102 }],
     },
   })
+})
+
+test("the mirror's probe passes only while its file is recent", async () => {
+  const objects = await renderChart({ values: { mirror: MIRROR } })
+  const [container] = objectIn(objects, 'Deployment').spec.template.spec.containers
+  const { exec } = container.readinessProbe as unknown as { exec: { command: string[] } }
+  await using folder = await temporaryFolder()
+  const probe = () => run(exec.command.map((word) => word.replace('/run/rollcall', folder.path)))
+  const touch = (time: string) => run(['touch', '--date', time, join(folder.path, 'ready')])
+
+  await expect(probe()).rejects.toThrow('ended with 1')
+  await touch('1 minute ago')
+  await probe()
+  await touch('3 minutes ago')
+  await expect(probe()).rejects.toThrow('ended with 1')
 })
