@@ -8,6 +8,8 @@ import type { KeyFormat, SyntaxFault } from '@rollcall/protocol'
 import { syntaxFaultOf } from '@rollcall/protocol/syntax'
 
 export interface Edited {
+  /** The name of the key. The YAML of a Nacos configuration cannot have Maven's placeholders. */
+  readonly key?: string | undefined
   /** That of the key. Without one, the values give the format. */
   readonly format: KeyFormat | undefined
   readonly before: string
@@ -21,7 +23,7 @@ export interface Checked {
 
 export function checked(edited: Edited): Checked {
   const format = edited.format ?? guessedFormat(edited)
-  return format ? { format, fault: syntaxFaultOf(format, edited.after) } : {}
+  return format ? { format, fault: syntaxFaultOf(format, edited.after, edited.key) } : {}
 }
 
 function guessedFormat({ before, after }: Edited): KeyFormat | undefined {

@@ -260,7 +260,7 @@ async function syntaxProblems({ kv }: KeyClient, writes: readonly KeyPair[]): Pr
   if (checked.length === 0) return []
   const { syntaxFaultOf, syntaxRefusal } = await import('@rollcall/protocol/syntax')
   return checked.flatMap(({ key, format, value }) => {
-    const fault = syntaxFaultOf(format, value)
+    const fault = syntaxFaultOf(format, value, key)
     return fault ? syntaxRefusal(key, format, fault).message : []
   })
 }

@@ -26,13 +26,13 @@ const SPRING = `spring:
     name: @project.artifactId@
   datasource:
     url: \${DB_URL:jdbc:mysql://\${DB_HOST:db-7}:3306/orders}
-hosts: [\${FIRST}, "\${SECOND}", @third@]
+hosts: [first, "\${SECOND}", @third@]
 mail: ops@example.com, dev@example.com
 base: &base { size: 1 }
 pool:
   <<: *base
   <<: *base
-  tag: !custom 1
+  tag: !!str 1
 ---
 spring.config.activate.on-profile: prod
 base: 2
@@ -41,7 +41,8 @@ base: 2
 const VALID = {
   json: '{\n  "city": "Köln",\n  "big": 123456789012345678901234567890\n}\n',
   yaml: SPRING,
-  properties: '# C:\\users\n ! \\u\npath=C:\\\\users\ncity=K\\u00f6ln\nlong=a\\\n  b\nalone\n\\U=1',
+  properties:
+    'a=1\n# C:\\users\n ! \\u\npath=C:\\\\users\ncity=K\\u00f6ln\nlong=a\\\n  b\nalone\n\\U=1',
   xml: '<?xml version="1.0" encoding="UTF-8"?>\n<a b="${c}">\n  <!-- Köln -->\n</a>\n',
   toml: '[db]\nid = 9223372036854775807\ntext = """\nKöln\n"""\n',
 } as const
@@ -75,9 +76,8 @@ test.each([
   ['yaml', 'map:\n  [a.b]: 1\n  [/**]: 2\n'],
   ['yaml', 'open: [\n"/a",\n"/b"\n]\n'],
   ['yaml', 'a:\n  key: "-----BEGIN\nabc\n-----END"#why\n'],
-  ['yaml', 'a: [${first:${second}}, "\uFFFD"]'],
+  ['yaml', 'a: ["${first:${second}}", "\uFFFD"]'],
   ['xml', latin1('<?xml version="1.0" encoding = "ISO-8859-1"?><a>Köln</a>')],
-  ['yaml', 'a: !Ref [b]\nc: !Sub { d: !!str 1 }'],
   ['properties', latin1('city=Köln')],
   ['xml', latin1('<?xml version="1.0" encoding=\'ISO-8859-1\'?><a>Köln</a>')],
   ['xml', Buffer.from('<?xml version="1.0" encoding="utf-16"?><a>Köln</a>')],
@@ -91,12 +91,12 @@ test.each([
   ['json', '{\r\n  "a": 1,\r\n}', '3:1 expected a name in double quotes'],
   ['json', '\uFEFF{"port": ${PORT}}', '1:10 expected a value'],
   ['json', latin1('{\n"a": "Köln"}'), '2:8 the bytes are no text in UTF-8'],
-  ['yaml', 'a:\n\tb: 1', '2:1 tab characters must not be used'],
+  ['yaml', 'a:\n\tb: 1', '2:1 a tab is not allowed here'],
   ['yaml', 'a: 1\n---\nb: c: d', '3:5 the indentation is wrong, or the value needs quotes'],
   ['yaml', 'a: ${B:c: d}', '1:9 the indentation is wrong'],
   ['yaml', 'a: 1\nb: [', '2:5 unexpected end of the stream'],
-  ['yaml', 'a: @b', '1:4 the indentation is wrong'],
-  ['yaml', 'a:\n  b: 1\n  "b": 2\nc: *d', '3:3 the key is repeated'],
+  ['yaml', 'a: @b', '1:4 a value that starts with @ needs quotes'],
+  ['yaml', 'a:\n  b: 1\n  "b": 2\nc: !d e', '3:3 the key is repeated'],
   ['yaml', 'include: *.xml', '1:15 a value that starts with * needs quotes'],
   ['yaml', 'a: &b 1\n---\nc: *b', '3:6 a value that starts with * needs quotes'],
   ['yaml', latin1('a: 1\n# Köln'), '2:4 the bytes are no text in UTF-8'],
@@ -119,10 +119,30 @@ test.each([
   ['yaml', 'password: |hunter2\n  a'],
   ['yaml', '"a"\nhunter2'],
   ['yaml', 'password: *hunter2'],
+  ['yaml', 'password: !hunter2'],
+  ['yaml', 'password: !hunter2^'],
+  ['yaml', 'password: !hunter2!a'],
   ['xml', '<a>&hunter2;</a>'],
   ['toml', 'password = hunter2'],
 ] as const)('%s: the reason for %j quotes no value', (format, value) => {
   expect(syntaxFaultOf(format, value)?.reason).toMatch(/^(?!.*hunter2)/s)
+})
+
+test("Maven's placeholder needs quotes only in the YAML of a Nacos configuration", () => {
+  const value = 'version: @project.version@'
+  expect(syntaxFaultOf('yaml', value, 'config/app.yml')).toBeUndefined()
+  expect(syntaxFaultOf('yaml', value, 'nacos/dev/G/app')).toMatchObject({
+    column: 10,
+    reason: expect.stringContaining('Maven does not fill in'),
+  })
+  expect(syntaxFaultOf('yaml', 'version: "@project.version@"', 'nacos/dev/G/app')).toBeUndefined()
+  expect(syntaxFaultOf('properties', value, 'nacos/dev/G/app')).toBeUndefined()
+  expect(syntaxFaultOf('toml', 'version = @project.version@')).toBeDefined()
+})
+
+test('in properties, a comment cannot follow a byte-order mark', () => {
+  for (const value of ['\uFEFF# C:\\users', Buffer.from('\uFEFF# C:\\users')])
+    expect(syntaxFaultOf('properties', value)).toMatchObject({ line: 1, column: 6 })
 })
 
 test('a reason is short and whole', () => {

@@ -6,11 +6,13 @@
  */
 
 import { parseXml, XmlError } from '@rgrove/parse-xml'
-import { DEFAULT_SCHEMA, loadAll, Type, YAMLException } from 'js-yaml'
 import { parse as parseToml, TomlError } from 'smol-toml'
 import { invalidArgument, type RegistryError } from '../errors.ts'
+import { NACOS_PREFIX } from '../nacos/config.ts'
 import { jsonFaultOf, placeOf, type TextFault } from '../text/json-text.ts'
 import { faultText, type KeyFormat, type SyntaxFault } from './format.ts'
+import { propertiesFaultOf } from './spring/properties.ts'
+import { yamlFaultOf } from './spring/yaml.ts'
 
 const PARSERS: Readonly<Record<KeyFormat, (text: string) => TextFault | SyntaxFault | undefined>> =
   {
@@ -23,27 +25,25 @@ const PARSERS: Readonly<Record<KeyFormat, (text: string) => TextFault | SyntaxFa
 
 const REASON_MAX_LENGTH = 200
 const DECLARED_ENCODING = /^<\?xml[^>]*\sencoding\s*=\s*["']([\w-]+)/
-/** Maven and Spring replace `@name@` and `${name}`, which YAML would take for its own signs. */
-const PLACEHOLDER = /@[\w.-]+@|\$\{(?:[^{}\n]|\{[^{}\n]*\})*\}/g
-const WITH_ANY_TAG = DEFAULT_SCHEMA.extend(
-  (['scalar', 'sequence', 'mapping'] as const).map((kind) => new Type('!', { kind, multi: true })),
-)
-const YAML_REASONS: readonly (readonly [RegExp, string])[] = [
-  [/\balias\b/, 'a value that starts with * needs quotes, or an anchor'],
-  [/^bad indentation/, 'the indentation is wrong, or the value needs quotes'],
-  [/^duplicated/, 'the key is repeated'],
-]
-/** A comment, an escape that Java refuses, or another escape. */
-const PROPERTIES_TOKEN = /^[ \t\f]*[#!].*|(\\u(?![\da-fA-F]{4}))|\\[^]/gm
+const MAVEN_PLACEHOLDER = /@([\w.-]+)@/g
 
-/** Returns the first fault. A byte-order mark of UTF-8 and all kinds of line ends are valid. */
+/**
+ * Returns the first fault. A byte-order mark of UTF-8 and all kinds of line ends are valid. In YAML,
+ * Maven's placeholder `@name@` needs no quotes, unless `key` names a Nacos configuration: an
+ * application reads that at run time, so Maven never fills it in.
+ */
 export function syntaxFaultOf(
   format: KeyFormat,
   value: Uint8Array | string,
+  key: string = '',
 ): SyntaxFault | undefined {
   const { decoded, isDamaged } =
     typeof value === 'string' ? { decoded: value, isDamaged: false } : decode(format, value)
-  const text = decoded.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n')
+  // In properties, Spring takes a byte-order mark for the start of a key, even before a `#`.
+  const unmarked = format === 'properties' ? decoded : decoded.replace(/^\uFEFF/, '')
+  const lines = unmarked.replaceAll(/\r\n?/g, '\n')
+  const mayBeFilledIn = format === 'yaml' && !key.startsWith(NACOS_PREFIX)
+  const text = mayBeFilledIn ? lines.replaceAll(MAVEN_PLACEHOLDER, '_$1_') : lines
   const offset = text.search(isDamaged ? /[\0\uFFFD]/ : /\0/)
   const found =
     offset < 0
@@ -66,7 +66,7 @@ export function syntaxRefusal(key: string, format: KeyFormat, fault: SyntaxFault
 
 /** Properties may have any encoding of single bytes, and XML the one that it declares. */
 function decode(format: KeyFormat, bytes: Uint8Array): { decoded: string; isDamaged: boolean } {
-  const lenient = new TextDecoder().decode(bytes)
+  const lenient = new TextDecoder('utf-8', { ignoreBOM: format === 'properties' }).decode(bytes)
   if (format === 'properties') return { decoded: lenient, isDamaged: false }
   const encoding = format === 'xml' ? DECLARED_ENCODING.exec(lenient)?.[1] : undefined
   try {
@@ -85,30 +85,6 @@ function parse(format: KeyFormat, text: string): TextFault | SyntaxFault | undef
     if (error instanceof RangeError) return { offset: 0, reason: 'it is nested too deeply' }
     throw error
   }
-}
-
-/** `js-yaml` accepts what Spring's parser accepts; the package `yaml` refuses some of those files. */
-function yamlFaultOf(text: string): TextFault | undefined {
-  const plain = text.replaceAll(PLACEHOLDER, (found) => found.replaceAll(/[@{}]/g, '_'))
-  try {
-    loadAll(plain, () => {}, { schema: WITH_ANY_TAG })
-    return undefined
-  } catch (error) {
-    if (!(error instanceof YAMLException)) throw error
-    const { mark, reason } = error
-    const [, plainer = reason] = YAML_REASONS.find(([pattern]) => pattern.test(reason)) ?? []
-    // The parser adds a line end to the text.
-    return { offset: Math.min(mark.position, text.length), reason: plainer }
-  }
-}
-
-/** Java takes any other line for a property. */
-function propertiesFaultOf(text: string): TextFault | undefined {
-  for (const { 1: escape, index } of text.matchAll(PROPERTIES_TOKEN)) {
-    if (escape === undefined) continue
-    return { offset: index, reason: '\\u needs four hexadecimal digits, and a backslash is \\\\' }
-  }
-  return undefined
 }
 
 function xmlFaultOf(text: string): SyntaxFault | undefined {

@@ -25,3 +25,23 @@ test('a new rule names the stored values that are broken, and refuses further on
   expect((await kv('syntax', 'delete', 'c/')).code).toBe(3)
   expect((await kv('put', 'c/a.yml', 'a: 1\na: 2')).code).toBe(0)
 })
+
+test("a Nacos configuration cannot have Maven's placeholder without quotes, but another key can", async () => {
+  await using r = await openRegistry()
+  const kv = (...words: string[]) => r.run(['kv', ...words])
+  const value = 'version: @project.version@'
+  const reason = expect.stringContaining(
+    'line 1, column 10: a value that starts with @ needs quotes',
+  )
+  await kv('put', 'nacos/dev/G/old.yml', value)
+  await kv('syntax', 'set', 'c/')
+  expect(await kv('syntax', 'set', 'nacos/')).toMatchObject({ code: 0, err: [reason] })
+
+  expect((await kv('put', 'c/a.yml', value)).code).toBe(0)
+  expect(await kv('put', 'nacos/dev/G/a.yml', value)).toMatchObject({ code: 2, err: [reason] })
+  expect(await kv('copy', '--prefix', 'c/', 'nacos/dev/G/', '--dry-run')).toMatchObject({
+    code: 2,
+    err: [reason],
+  })
+  expect((await kv('get', 'nacos/dev/G/old.yml')).code).toBe(0)
+})

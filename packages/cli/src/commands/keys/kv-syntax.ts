@@ -58,7 +58,7 @@ async function brokenBelow(client: Call['client'], prefix: string): Promise<Brok
   const broken: BrokenKey[] = []
   for await (const { key, flags, value = '' } of client.kv.every({ prefix })) {
     const format = keyFormatOf(key, flags)
-    const fault = format && syntaxFaultOf(format, value)
+    const fault = format && syntaxFaultOf(format, value, key)
     if (fault) broken.push({ key, problem: faultText(format, fault) })
   }
   return broken

@@ -9,7 +9,7 @@ export type Refusal = Pick<RegistryError, 'message' | 'details'>
 export function firstRefusal(values: readonly CheckedValue[]): Refusal | undefined {
   for (const { key, flags, value } of values) {
     const format = keyFormatOf(key, flags)
-    const fault = format && syntaxFaultOf(format, value)
+    const fault = format && syntaxFaultOf(format, value, key)
     if (!fault) continue
     const { message, details } = syntaxRefusal(key, format, fault)
     return { message, details }

@@ -20,7 +20,11 @@ export interface Code extends Checked {
 const PAUSE_MS = 400
 const UNLOADED = 'The node did not send the editor. Reload the tab.'
 
-export function useCode({ text, isEditing }: Shown, format: KeyFormat | undefined): Code {
+export function useCode(
+  { text, isEditing }: Shown,
+  format: KeyFormat | undefined,
+  key?: string,
+): Code {
   const host = useRef<HTMLDivElement>(null)
   const [view, setView] = useState<CodeView>()
   const [error, setError] = useState<Error>()
@@ -45,7 +49,7 @@ export function useCode({ text, isEditing }: Shown, format: KeyFormat | undefine
       // A new key is not broken before the first letter.
       if (after === '') setChecked({})
       else
-        checkSyntax({ format, before: text, after }, outdated.signal).then(setChecked, () =>
+        checkSyntax({ key, format, before: text, after }, outdated.signal).then(setChecked, () =>
           // The review checks again, and reports a failure.
           setChecked({}),
         )
@@ -55,6 +59,6 @@ export function useCode({ text, isEditing }: Shown, format: KeyFormat | undefine
       clearTimeout(timer)
       outdated.abort()
     }
-  }, [view, text, isEditing, format, edits])
+  }, [view, text, isEditing, format, key, edits])
   return { host, view, error, ...checked }
 }
