@@ -22,7 +22,7 @@ const TABS = [
 // prettier-ignore
 const VALUES = [
   '!Qaz2wsx', '"!Qaz2wsx"', '!Qaz@wsx#1', '!Q!az', '!!Qaz', '!', '! 1', '! "<<"', '!Ref b', '!Sub { b: c }', '!Ref [b]',
-  '!Ref []', '!Ref {}', '!vault |\n  b', '!<tag:yaml.org,2002:str> b', '!<b> c', '!!java.util.Date 1', '!!str', '!!str 010',
+  '!Ref []', '!Ref {}', '!vault |\n  b', '!<tag:yaml.org,2002:str> b', '!<b> c', '!<tag:yaml.org,2002:str>b', '!!java.util.Date 1', '!!str', '!!str 010',
   '!!str [b]', '!!str\n-', '!!str {b: c}', '!!int 1_0', '!!int b', '!!int 09', '!!int', '!!int "0x1f"', '!!float 1', '!!float b',
   '!!float 1:30.5', '!!bool maybe', '!!null b', '!!null [b]', '!!binary aGk=', '!!binary aGk', '!!binary a', '!!binary a*k=',
   '!!timestamp 2024-01-01', '!!timestamp 2024-01-01 10:00:00Z', '!!timestamp b', '!!seq [b]', '!!seq b', '!!seq {b: c}',
@@ -46,7 +46,9 @@ const KEYS = [
   '2024-01-01: a\n"2024-01-01": b', '[a]: 1\n[a]: 2', '[a]: 1\na: 2', '[a]: 1\n[b]: 2', '[[a]]: 1', '{a: 1}: 1\n{b: 1}: 2', '[]: 1',
   '{a: 1, b: 2}: 1\n{b: 2, a: 1}: 2', '~: 1', 'null: 1', 'a:\n  null: 1', '"null": 1', '~: 1\nnull: 2', '~: 1\n"": 2', '?\n: 1', ': 1', '"": 1', '? a\n? b',
   '? a\n: 1\n? a', '=: 1', '__proto__: 1\nconstructor: 2', 'a:\n- 404: b', 'a:\n- "404": b', 'a:\n- on: b', 'a:\n- b:\n    1: c',
-  'a:\n- [b.c]: d', 'a:\n- ~: b', 'a:\n- 2024-01-01: b', 'a: [1: b]', '- 1: a', 'a: &b {1: c}\nd: [*b]', 'a:\n- !!str 1: b', '!b a: 1',
+  'a:\n- [b.c]: d', 'a:\n- ~: b', 'a:\n- 2024-01-01: b', 'a: [1: b]', '- 1: a',
+  '[{1: a}]: 1', 'a: !!omap [b: [{1: c}]]', 'a: [!!set {1}]', 'a: ! [b]',
+  'a: &b {1: c}\nd: [*b]', 'a:\n- !!str 1: b', '!b a: 1',
   `${'k'.repeat(1_024)}: 1`, `${'k'.repeat(1_025)}: 1`, `? ${'k'.repeat(1_025)}\n: 1`, 'a\nb: 1', '"a":1',
 ]
 // prettier-ignore
@@ -54,7 +56,8 @@ const ALIASES = [
   'a: &b 1\nc: *b', 'a: *b', 'a: &b 1\n---\nc: *b', 'a: &b 1\nc: &b 2', 'a: &b k\n*b : 1', 'a: &b k\n*b: 1', 'a: &b a\n*b: 1', '&a b: 1\nc: *a',
   'a: &b [*b]', 'a: &b\n  c: *b', 'a: &b\nc: *b', 'a: &b 1\nc: !!str *b', 'a: &b {c: 1}\nd:\n  <<: *b\n  c: 2', 'a: &b {c: 1}\nd:\n  <<: *b\n  <<: *b',
   'a: &b {c: 1}\nd: {<<: [*b, *b]}', 'a:\n  <<: 1', 'a:\n  <<:', 'a:\n  <<: []', 'a:\n  <<: [1]', '"<<": 1', '<<: {a: 1, a: 2}', '<<: {a: !b c}',
-  '<<: {a: !b c}\na: 1', '<<: !b {a: 1}', 'a:\n- <<: {b: 1}', 'a: &b {c: 1}\nd:\n- <<: *b', '<<: &b {c: 1}\nd:\n- <<: *b', 'a: &b {1: c}\nd:\n- <<: *b', 'a: &b\n  [1]\nc: *b',
+  '<<: {a: !b c}\na: 1', '<<: !b {a: 1}', 'a: &b {c: {1: d}}\ne:\n- <<: *b\n  c: 2',
+  'a:\n- <<: {b: 1}', 'a: &b {c: 1}\nd:\n- <<: *b', '<<: &b {c: 1}\nd:\n- <<: *b', 'a: &b {1: c}\nd:\n- <<: *b', 'a: &b\n  [1]\nc: *b',
   `a: &b {c: 1}\nd: [${'*b, '.repeat(200)}]`,
 ]
 // prettier-ignore

@@ -40,6 +40,7 @@ const STRUCTURE_RULES: readonly Rule[] = [
     'more text follows the end of the value; check its quotes and brackets',
   ],
   [/[[{,]\s*:/, FLOW_REASON],
+  [/!<[^\s>]*>\S/, TAG_REASON],
   [/^ +---/m, INDENTATION_REASON],
   [/^%(?![\w-]+\s)/m, 'a value that starts with % needs quotes'],
 ]
@@ -138,7 +139,7 @@ class Layout {
 function withoutLastLines(source: string, style: 'plain' | 'block'): string {
   const blank = style === 'plain' ? ' \t\n' : ' \n'
   let length = source.length
-  while (blank.includes(source.charAt(length - 1))) length -= 1
+  while (length > 0 && blank.includes(source.charAt(length - 1))) length -= 1
   return source.slice(0, length)
 }
 

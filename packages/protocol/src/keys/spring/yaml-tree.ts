@@ -67,7 +67,7 @@ const WITH_ANY_TAG = new Schema(
   (['scalar', 'sequence', 'mapping'] as const).map((kind) => new Type('', { kind, multi: true })),
 )
 /** What may precede the content of a node: white space, a comment, an anchor or a tag. */
-const PRELUDE = /[ \t\n]+|#.*|&[^ \t\n,[\]{}]*|![^ \t\n]*/y
+const PRELUDE = /[ \t\n]+|#.*|&[^ \t\n,[\]{}]*|!<[^>]*>|![^ \t\n]*/y
 const ALIAS = /\*([^ \t\n,[\]{}]+)/y
 const STYLES: Readonly<Record<string, YamlScalar['style']>> = {
   '"': 'quoted',

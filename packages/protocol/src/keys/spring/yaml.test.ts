@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { placeOf } from '../../text/json-text.ts'
 import { yamlFaultOf } from './yaml.ts'
@@ -16,7 +17,13 @@ test.each([
   'a: !!set {b, 1}\nc: !!omap [1: d]\ne: !!pairs [f: 1, f: 2]\ng: !!seq [h]\ni: !!map {}\nj: !any []',
   'a: &b {c: 1}\nd:\n- <<: [*b, *b]\n  <<: *b\n  c: 2\n<<: {e: 1}\n"<<": 1',
   'a: &b key\n*b: 1',
+  '[{1: a}]: 1\nb: !!omap [c: [{1: d}]]\ne: ! [f]\ng: [!!set {1}]',
+  'a: &b {c: {1: d}}\ne:\n- <<: *b\n  c: 2',
   'a:\n|\n b',
+  'a:\n  b:\n  |\n   c',
+  'a: &base key\n*base: 1',
+  '-   &first a: 1\n    b: 2\n---\n~: 1\n---\n',
+  '\uFEFFa: [b, c]',
   '- a:\n  -\n- b: 1\n  c: 2',
   '---a: 1\u0085b: 2',
   '%YAML 1.1\n---\na: 1\n... # why\n---\na: 2\n...',
@@ -44,6 +51,10 @@ test.each([
   ['a: !!pairs [{b: 1, c: 2}]', '1:4 the value does not fit its tag'],
   ['a: !!omap [b: !c d]', '1:15 a value that starts with !'],
   ['a: !!str\n-', '1:4 the value does not fit its tag'],
+  ['a: !<tag:yaml.org,2002:str>b\n\nc: 1', '1:4 a value that starts with !'],
+  ['a: 1 # why\nb: [c, 1: d]', '2:8 inside a list'],
+  ['a: &b 1\nc: &b [*b]', '2:8 an alias cannot be inside'],
+  ['a:\n   - # why\n\n  # why\n  - b', '5:3 the indentation is wrong'],
   ['a: <<', '1:4 the value needs quotes'],
   ['a: ._', '1:4 the value needs quotes'],
   ['a: [${B}]', '1:6 a comma is missing, or a value between brackets'],
@@ -66,6 +77,7 @@ test.each([
   ['90: a\n1:30: b', '2:1 the key is repeated'],
   ['0: a\n-0: b', '2:1 the key is repeated'],
   ['1.0: a\n1.00: b', '2:1 the key is repeated'],
+  ['[a]: 1\n[a]: 2', '2:1 the key is repeated'],
   ['? a\n? a', '2:3 the key is repeated'],
   ['{a: 1, b: 2}: 1\n{b: 2, a: 1}: 2', '2:1 the key is repeated'],
   ['a: &b a\n*b: 1', '2:1 the key is repeated'],
@@ -87,4 +99,24 @@ test.each([
 test('aliases that would expand to billions of nodes are not expanded', () => {
   const levels = Array.from({ length: 40 }, (_, at) => `a${at + 1}: &a${at + 1} [*a${at}, *a${at}]`)
   expect(yamlFaultOf(['a0: &a0 b', ...levels, '*a40 : 1'].join('\n'))).toBeUndefined()
+})
+
+test('any mix of indicators gets a verdict, with an offset inside the text', () => {
+  const parts = [
+    ...'ab:-?!&*#|>"\'[]{},%\t\n ',
+    ': ',
+    '- ',
+    '!<a>',
+    '&a ',
+    '*a',
+    '<<',
+    '---',
+    '...',
+  ]
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom(...parts), { maxLength: 12 }), (chosen) => {
+      const text = chosen.join('')
+      expect(yamlFaultOf(text)?.offset ?? 0).toBeLessThanOrEqual(text.length)
+    }),
+  )
 })
