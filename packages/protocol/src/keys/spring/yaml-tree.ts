@@ -33,7 +33,7 @@ export interface YamlMapping extends Placed {
   readonly pairs: readonly YamlPair[]
 }
 
-export interface YamlAlias extends Placed {
+interface YamlAlias extends Placed {
   readonly kind: 'alias'
   /** Undefined if the alias is inside the node that it refers to. */
   readonly target: YamlNode | undefined

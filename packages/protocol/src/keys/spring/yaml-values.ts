@@ -60,7 +60,8 @@ class Values {
     for (const written of node.items) {
       const item = this.#resolved(written)
       if (item.kind !== 'mapping' || item.pairs.length !== 1) return this.#refuseValue(node)
-      for (const part of item.pairs.flat()) this.check(part, 'opaque')
+      // An ordered map becomes a mapping, but Spring does not look into a list of pairs.
+      this.check(item, type === 'omap' ? place : 'opaque')
     }
   }
 

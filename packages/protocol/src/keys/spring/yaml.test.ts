@@ -17,7 +17,7 @@ test.each([
   'a: !!set {b, 1}\nc: !!omap [1: d]\ne: !!pairs [f: 1, f: 2]\ng: !!seq [h]\ni: !!map {}\nj: !any []',
   'a: &b {c: 1}\nd:\n- <<: [*b, *b]\n  <<: *b\n  c: 2\n<<: {e: 1}\n"<<": 1',
   'a: &b key\n*b: 1',
-  '[{1: a}]: 1\nb: !!omap [c: [{1: d}]]\ne: ! [f]\ng: [!!set {1}]',
+  '[{1: a}]: 1\nb: !!pairs [c: [{1: d}]]\ne: ! [f]\ng: [!!set {1}]',
   'a: &b {c: {1: d}}\ne:\n- <<: *b\n  c: 2',
   'a:\n|\n b',
   'a:\n  b:\n  |\n   c',
@@ -55,6 +55,7 @@ test.each([
   ['a: 1 # why\nb: [c, 1: d]', '2:8 inside a list'],
   ['a: &b 1\nc: &b [*b]', '2:8 an alias cannot be inside'],
   ['a:\n   - # why\n\n  # why\n  - b', '5:3 the indentation is wrong'],
+  ['a: !!omap [b: [{1: c}]]', '1:17 inside a list'],
   ['a: <<', '1:4 the value needs quotes'],
   ['a: ._', '1:4 the value needs quotes'],
   ['a: [${B}]', '1:6 a comma is missing, or a value between brackets'],
@@ -103,7 +104,7 @@ test('aliases that would expand to billions of nodes are not expanded', () => {
 
 test('any mix of indicators gets a verdict, with an offset inside the text', () => {
   const parts = [
-    ...'ab:-?!&*#|>"\'[]{},%\t\n ',
+    ...Array.from('ab:-?!&*#|>"\'[]{},%\t\n '),
     ': ',
     '- ',
     '!<a>',
