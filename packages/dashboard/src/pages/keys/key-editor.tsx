@@ -44,7 +44,7 @@ export function KeyEditor(props: EditorProps): ReactNode {
   const isConfig = name.startsWith(NACOS_PREFIX)
   const newFlags = isConfig ? nacosFlagsOf(name, type) : undefined
   const flags = newFlags ?? read?.flags
-  const code = useCode({ text, isEditing }, keyFormatOf(name, flags))
+  const code = useCode({ text, isEditing }, keyFormatOf(name, flags), name)
   const { view } = code
   const hasEnded = useRef(false)
   const isChanged = (): boolean => type !== undefined || (view?.text ?? text) !== text

@@ -172,7 +172,7 @@ async function verdictOf({ key, value, read, newFlags }: KeyDraft): Promise<Verd
   const [before = '', after] = [read?.entry && editableText(read.entry.value), editableText(value)]
   if (after === undefined) return {}
   try {
-    const { format, fault } = await checkSyntax({ format: known, before, after })
+    const { format, fault } = await checkSyntax({ key, format: known, before, after })
     if (!format || !fault) return {}
     // The node does not guess a format.
     const rule = known && (await api().kv.syntax.list()).prefixes.find((one) => key.startsWith(one))
