@@ -255,6 +255,7 @@ export {
 export { readSentinelRules } from './sentinel/rules.ts'
 export {
   isGatewayKind,
+  SENTINEL_OTHER_RESOURCES,
   SENTINEL_RULE_KINDS,
   SentinelAdoptBody,
   SentinelAdoption,

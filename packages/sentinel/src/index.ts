@@ -14,5 +14,6 @@ export type { CallMachine, LogPage, LogPosition, LogProblem } from './metric-log
 export { dayFileName, dayFileOf, dayOf } from './day-files.ts'
 export type { DayFile, LossRow, SumRow } from './day-files.ts'
 export { COARSE, COUNTS, FINE, LOST_SECONDS, OTHER_RESOURCES } from './series.ts'
-export type { Count, Resolution } from './series.ts'
+export { RESTART_GAP_MS, type Count, type Resolution } from './series.ts'
+export { WaitingResources, type SavedCalls } from './waiting-resources.ts'
 export { SeriesStore, type StoreAnswer, type StoreSettings } from './series-store.ts'

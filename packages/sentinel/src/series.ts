@@ -14,6 +14,8 @@
  * @module
  */
 
+import { SENTINEL_OTHER_RESOURCES } from '@rollcall/protocol'
+
 export const COUNTS = ['passed', 'blocked', 'ended', 'failed', 'totalMs'] as const
 /** `totalMs` is the time of the calls that ended. Its series counts seconds. */
 export type Count = (typeof COUNTS)[number]
@@ -37,8 +39,14 @@ export const COARSE: Resolution = { stepMs: 300_000, idleMs: 300_000, names: nam
 /** A counter like those of `FINE`, without the label `resource`. */
 export const LOST_SECONDS = 'sentinel_lost_seconds_total'
 
+/**
+ * A counter restarts at 0 only after it has not grown for longer than this. So its growth is exact
+ * in every range up to this length.
+ */
+export const RESTART_GAP_MS = 7_200_000
+
 /** Stands for the resources of a machine beyond the limit. */
-export const OTHER_RESOURCES = '__other__'
+export const OTHER_RESOURCES: string = SENTINEL_OTHER_RESOURCES
 
 function namesWith(suffix: string): Resolution['names'] {
   return {

@@ -3,12 +3,17 @@
  * The same totals and lines give the same value at each time, however they are cut into batches.
  * Pure.
  *
+ * The number of resources is limited. Up to the limit, every resource gets counters. Beyond it, a
+ * busy resource gets them at once from a reserve, and idle resources are then dropped to free the
+ * reserve again. They are not dropped for rarely called resources, whose series would have no bound.
+ *
  * @module
  */
 
 import { fieldOf, itemsOf, ownText } from '@rollcall/runtime'
 import { COARSE, COUNTS, FINE, LOST_SECONDS, OTHER_RESOURCES } from '@rollcall/sentinel'
-import type { Count, MetricLine, Resolution } from '@rollcall/sentinel'
+import { RESTART_GAP_MS, WaitingResources } from '@rollcall/sentinel'
+import type { Count, MetricLine, Resolution, SavedCalls } from '@rollcall/sentinel'
 
 export interface Sample {
   readonly name: string
@@ -24,6 +29,8 @@ type SavedResource = [string, number, ...number[]]
 export interface Totals {
   readonly resources: readonly SavedResource[]
   readonly lostSeconds: number
+  /** Decides which resources enter the reserve next. Absent while no resource waits. */
+  readonly waiting?: readonly SavedCalls[]
 }
 
 interface Resource {
@@ -33,10 +40,14 @@ interface Resource {
   readonly counters: (Counter | undefined)[]
 }
 
-/** The totals must fit into a checkpoint of 64 KiB. */
-const SAVED_MAX_BYTES = 60_000
-const SAVED_NUMBERS_BYTES = 100
-/** A resource without calls for this long makes room. If it returns, its counters begin at 0. */
+/** The limit for all resources. Each resource counts with the bytes of its name and `bytesEach`. */
+const LIMIT = { maxBytes: 60_000, bytesEach: 100 }
+/**
+ * The limit with the reserve. With the waiting resources, it must fit into a checkpoint of 64 KiB.
+ * 80 bytes hold the time of a resource, and five totals that have 11 digits on average.
+ */
+const LIMIT_WITH_RESERVE = { maxBytes: 63_000, bytesEach: 80 }
+/** A resource without calls for this long is always dropped. If it returns, its counters begin at 0. */
 const FORGET_AFTER_MS = 86_400_000
 
 class Counter {
@@ -104,7 +115,9 @@ class Counter {
 
 export class Counters {
   readonly #resources = new Map<string, Resource>()
-  #savedBytes = 0
+  readonly #waiting: WaitingResources
+  #nameBytes = 0
+  #leftOut: string | undefined
   #lostSeconds: number
   #lostMs = 0
   /** The end of the coarse step of the newest line. */
@@ -114,6 +127,7 @@ export class Counters {
   constructor(totals: unknown) {
     const lostSeconds = fieldOf(totals, 'lostSeconds')
     this.#lostSeconds = typeof lostSeconds === 'number' ? lostSeconds : 0
+    this.#waiting = new WaitingResources(fieldOf(totals, 'waiting'))
     for (const saved of itemsOf(fieldOf(totals, 'resources')).filter(isSavedResource)) {
       const [name, calledMs, ...numbers] = saved
       const { counters } = this.#create(name, calledMs)
@@ -129,12 +143,19 @@ export class Counters {
       const numbers = COUNTS.map((_, at) => counters[at]?.total ?? 0)
       return [name, calledMs, ...numbers] satisfies SavedResource
     })
-    return { resources, lostSeconds: this.#lostSeconds }
+    const waiting = this.#waiting.saved()
+    return { resources, lostSeconds: this.#lostSeconds, ...(waiting.length > 0 && { waiting }) }
+  }
+
+  /** A resource whose calls the last `add` has counted as `OTHER_RESOURCES`, if there was any. */
+  get leftOut(): string | undefined {
+    return this.#leftOut
   }
 
   /** Returns the new samples. No later call may have a second before `completeMs`, unless it is late. */
   add(lines: readonly MetricLine[], completeMs: number): Sample[] {
     const out: Sample[] = []
+    this.#leftOut = undefined
     for (const line of lines) this.#addLine(line, out)
     const stepStartMs = stepStartOf(completeMs)
     this.#forEach((counter) => {
@@ -177,16 +198,19 @@ export class Counters {
     }
   }
 
-  #admit({ resource, atMs }: MetricLine): Resource {
-    const hasRoom = this.#savedBytes + savedBytesOf(resource) <= SAVED_MAX_BYTES
-    if (hasRoom) return this.#create(ownText(resource), atMs)
+  #admit({ resource, atMs, passed, blocked }: MetricLine): Resource {
+    const usedRatio = reserveUsedBy(this.#resources.size + 1, this.#nameBytes + bytesOf(resource))
+    if (usedRatio === 0 || this.#waiting.admits(resource, passed + blocked, usedRatio)) {
+      return this.#create(ownText(resource), atMs)
+    }
+    this.#leftOut ??= resource
     return this.#resources.get(OTHER_RESOURCES) ?? this.#create(OTHER_RESOURCES, atMs)
   }
 
   #create(name: string, calledMs: number): Resource {
     const resource = { name, calledMs, counters: [] }
     this.#resources.set(name, resource)
-    this.#savedBytes += savedBytesOf(name)
+    this.#nameBytes += bytesOf(name)
     return resource
   }
 
@@ -200,10 +224,19 @@ export class Counters {
       counter.flush(FINE, startMs, out)
       counter.flush(COARSE, startMs, out)
     })
-    for (const { name, calledMs } of this.#resources.values()) {
-      if (startMs - calledMs < FORGET_AFTER_MS) continue
+    this.#dropIdle(startMs)
+  }
+
+  /** While the reserve is in use, drops the resources that have been idle longest. */
+  #dropIdle(atMs: number): void {
+    const idle = [...this.#resources.values()]
+      .filter(({ calledMs }) => atMs - calledMs > RESTART_GAP_MS + COARSE.stepMs)
+      .sort((a, b) => a.calledMs - b.calledMs)
+    for (const { name, calledMs } of idle) {
+      const needsRoom = reserveUsedBy(this.#resources.size, this.#nameBytes) > 0
+      if (!needsRoom && atMs - calledMs < FORGET_AFTER_MS) return
       this.#resources.delete(name)
-      this.#savedBytes -= savedBytesOf(name)
+      this.#nameBytes -= bytesOf(name)
     }
   }
 
@@ -218,8 +251,15 @@ function stepStartOf(atMs: number): number {
   return Math.floor(atMs / COARSE.stepMs) * COARSE.stepMs
 }
 
-function savedBytesOf(name: string): number {
-  return Buffer.byteLength(JSON.stringify(name)) + SAVED_NUMBERS_BYTES
+function bytesOf(name: string): number {
+  return Buffer.byteLength(JSON.stringify(name))
+}
+
+/** Returns the part of the reserve that so many resources use: 0 within the limit, above 1 if too many. */
+function reserveUsedBy(count: number, nameBytes: number): number {
+  const excess = nameBytes + count * LIMIT.bytesEach - LIMIT.maxBytes
+  const free = LIMIT_WITH_RESERVE.maxBytes - nameBytes - count * LIMIT_WITH_RESERVE.bytesEach
+  return excess <= 0 ? 0 : excess / Math.max(excess + free, 0)
 }
 
 function isSavedResource(saved: unknown): saved is SavedResource {

@@ -329,12 +329,9 @@ test('counts the resources together that a checkpoint cannot hold, until old one
 
   const next = store.open(machine(), saved)
   await write(next, batchOf([line(86_399), line(86_400)]))
-  expect(receiver.last(PASSED)).toBe(1)
+  expect(receiver.last(PASSED)).toBe(2)
   expect(next.totals?.()).toMatchObject({
-    resources: [
-      ['__other__', ...Array(6).fill(expect.anything())],
-      ['/pay', NOW_MS + 86_400_000, 1, 0, 0, 0, 0],
-    ],
+    resources: [['/pay', NOW_MS + 86_400_000, 2, 0, 0, 0, 0]],
   })
 })
 

@@ -6,7 +6,8 @@
  */
 
 import { hasCode, invalidArgument, originalName, RegistryError } from '@rollcall/protocol'
-import type { SeriesStore, StoreAnswer } from '@rollcall/sentinel'
+import { withoutRepeats, type Logger } from '@rollcall/runtime'
+import { OTHER_RESOURCES, type SeriesStore, type StoreAnswer } from '@rollcall/sentinel'
 import { Counters, type Sample, type Totals } from './counters.ts'
 import { Outbox, type OutboxParts } from './outbox.ts'
 import { LOGGED_AFTER_MS } from './store.ts'
@@ -39,11 +40,13 @@ const REPEATED = /out.of.order|duplicate/i
 const OLD_HOLDS_MS = 60_000
 /** Like `LOGGED_AFTER_MS`, for a machine that pauses. */
 const SURELY_LOGGED_AFTER_MS = 60_000
+const WARN_OF_LIMIT_EVERY_MS = 3_600_000
 
 export class RemoteStore implements Store {
   readonly name: string
   readonly #store: Receiver
   readonly #parts: OutboxParts
+  readonly #quietLog: Logger
   readonly #outbox: Outbox<MachineSamples, Refusal | undefined>
   #old: { readonly atMs: number; readonly untilMs: number; readonly refusal: Refusal } | undefined
 
@@ -51,6 +54,7 @@ export class RemoteStore implements Store {
     this.name = store.shownUrl
     this.#store = store
     this.#parts = parts
+    this.#quietLog = withoutRepeats(parts.log, parts.clock)
     this.#outbox = new Outbox({ ...parts, ...COLLECTING, send: this.#send.bind(this) })
   }
 
@@ -72,12 +76,17 @@ export class RemoteStore implements Store {
     this.#parts.log.warn({ reason }, 'the store is away, starting all the same')
   }
 
-  open({ app, id }: Machine, saved: Checkpoint | undefined): MachineWriter {
+  open({ shard, app, id }: Machine, saved: Checkpoint | undefined): MachineWriter {
     const labels = [labelOf('app', originalName(app)), labelOf('machine', id)]
     return new SeriesWriter(saved, {
       clock: this.#parts.clock,
       send: (samples, signal) => this.#outbox.put({ labels, samples }, samples.length, signal),
       sendAlone: (samples, signal) => this.#sendAlone({ labels, samples }, signal),
+      warnOfLimit: (resource) => {
+        const example = JSON.stringify(resource.slice(0, REASON_MAX_LENGTH))
+        const reason = `${shard} has too many resources, so the calls of rarely used ones, such as ${example}, count as ${OTHER_RESOURCES}. If the names contain ids, remove the ids in the application, for example with Sentinel's UrlCleaner.`
+        this.#quietLog.warn({ app, machine: id, reason }, 'the limit of resources is reached')
+      },
     })
   }
 
@@ -136,12 +145,15 @@ interface SeriesWriterOptions {
   readonly send: Send
   /** In a request without other machines. */
   readonly sendAlone: Send
+  /** Gets the name of a resource that has no counters of its own. */
+  readonly warnOfLimit: (resource: string) => void
 }
 
 class SeriesWriter implements MachineWriter {
   readonly start: Progress | undefined
   readonly #options: SeriesWriterOptions
   readonly #counters: Counters
+  #warnedMs = -Infinity
 
   constructor(saved: Checkpoint | undefined, options: SeriesWriterOptions) {
     this.start = saved
@@ -162,8 +174,18 @@ class SeriesWriter implements MachineWriter {
       ...counters.add(lines, isLast ? Infinity : progress.readToMs - LOGGED_AFTER_MS),
       ...(lostSeconds > 0 ? counters.lose(lostSeconds, this.#options.clock.wallMs()) : []),
     ]
+    this.#warnIfAtLimit()
     const isRefused = samples.length > 0 && (await this.#options.send(samples, signal))
     return isRefused ? this.#sendByTime(samples, batch, signal) : []
+  }
+
+  #warnIfAtLimit(): void {
+    const { clock, warnOfLimit } = this.#options
+    const { leftOut } = this.#counters
+    if (leftOut === undefined) return
+    if (clock.monotonicMs() - this.#warnedMs < WARN_OF_LIMIT_EVERY_MS) return
+    this.#warnedMs = clock.monotonicMs()
+    warnOfLimit(leftOut)
   }
 
   /**

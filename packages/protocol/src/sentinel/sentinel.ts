@@ -198,6 +198,9 @@ const Steps = Type.Array(SentinelPoint, {
   description: 'One for each step that had calls, oldest first. `at` is the start of the step.',
 })
 
+/** In a history, this name stands for the resources beyond a limit. */
+export const SENTINEL_OTHER_RESOURCES = '__other__'
+
 export const SentinelHistory = Type.Object({
   app: Type.String(),
   source: Type.Enum(['folder', 'query', 'none'], {

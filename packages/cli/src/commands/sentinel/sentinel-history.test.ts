@@ -46,6 +46,25 @@ test('shows stored calls by resource and by step, with the changes of rules', as
   ])
 })
 
+test.each([
+  ['query', ['__other__'], '--resource /checkout', 'rarely used resources count as __other__'],
+  ['query', ['__other__'], '--search check', 'rarely used resources count as __other__'],
+  ['query', ['/pay'], '--resource /checkout', 'Other resources have calls'],
+  ['folder', ['__other__'], '--resource /checkout', 'Other resources have calls'],
+  ['query', [], '--resource /checkout', 'Check that "rollcall sentinel fetch" runs'],
+])('says why a %s with %j has no calls for %s', async (source, stored, filter, advice) => {
+  await using node = await standIn(({ target }) => {
+    const { pathname, searchParams } = new URL(target, 'http://node')
+    if (!pathname.endsWith('history')) return { status: 200, body: { machines: [{}], rules: [] } }
+    const wanted = searchParams.get('resource') ?? searchParams.get('search') ?? ''
+    const total = stored.filter((name) => name.includes(wanted)).length
+    const empty = { points: [], resources: [], changes: [], lostSeconds: 0 }
+    return { status: 200, body: { app: 'shop', source, from: 0, total, ...empty } }
+  })
+  const { code, err } = await run([...METRICS, '1h', ...filter.split(' '), '--server', node.url])
+  expect([code, err]).toEqual([0, [expect.stringContaining(advice)]])
+})
+
 test('asks until the sums are whole, and reports lost seconds', async () => {
   const changes = [
     { at: 0, kind: 'flow', revision: 3, principal: 'ann', resources: 'a b c d e f'.split(' ') },

@@ -10,6 +10,7 @@ import {
   countText,
   present,
   RegistryError,
+  SENTINEL_OTHER_RESOURCES as OTHER_RESOURCES,
   shellWord,
   type SentinelHistory,
   type SentinelMetrics,
@@ -98,14 +99,34 @@ async function showHistory(call: Call<Flags>, app: string): Promise<void> {
   const lines = resource === undefined ? resourceLines(answer, io) : stepLines(answer, io)
   print({ ...answer, missing: [] }, lines, call)
   if (isWithoutCalls) {
-    warn(
-      `No such calls are stored since ${timeText(answer.from)}. Check that "rollcall sentinel fetch" runs, and writes to where the node reads.`,
-    )
+    const advice = await adviceWithoutCalls(call, answer)
+    warn(`No such calls are stored since ${timeText(answer.from)}. ${advice}`)
   }
   if (answer.lostSeconds > 0) {
     const lost = countText(answer.lostSeconds, 'second')
     warn(`The sums lack ${lost} of machines; the log of the fetchers has the reasons.`)
   }
+}
+
+/** Finds out why a history is empty: the limit of the fetchers, the filter, or no fetcher. */
+async function adviceWithoutCalls(
+  call: Call<Flags>,
+  { app, source }: SentinelHistory,
+): Promise<string> {
+  const { since: sinceMs, search, resource } = call.flags
+  const hasCalls = async (filter: Pick<Flags, 'resource'>): Promise<boolean> => {
+    const { total } = await wholeHistory(call, app, present({ sinceMs, limit: 1, ...filter }))
+    return total > 0
+  }
+  const isFiltered = search !== undefined || resource !== undefined
+  // A folder has every resource under its own name.
+  if (isFiltered && source === 'query' && (await hasCalls({ resource: OTHER_RESOURCES }))) {
+    return `A machine has more resources than a fetcher keeps series for, so rarely used resources count as ${OTHER_RESOURCES}. See them with --resource ${OTHER_RESOURCES}, and remove ids from the names of resources in the application.`
+  }
+  if (isFiltered && (await hasCalls({}))) {
+    return 'Other resources have calls in that time. Omit --resource and --search to see their names.'
+  }
+  return 'Check that "rollcall sentinel fetch" runs, and writes to where the node reads.'
 }
 
 /** Asks until the sums are whole. Sets the exit code 1 if they are not after some minutes. */

@@ -76,7 +76,7 @@ export function ResourceCards({
             <a href={to('application', { name: app, resource, since })}>{resource}</a>
             <small>
               {resource === OTHERS
-                ? 'The resources beyond the limit of the fetchers'
+                ? 'Rarely used resources beyond the limit on the number of resources'
                 : rulesOn(resource, stored)}
             </small>
           </h2>

@@ -61,9 +61,11 @@ export function KeptCalls(props: CallsProps): ReactNode {
       )}
       {points.length === 0 && !incomplete && (
         <p className="soft">
-          No calls {(q || resource) && 'of such a resource '}are stored for the {last}. If there
-          were any, check that <a href={MANUAL}>a fetcher is running</a> and writes to the store of
-          this node.
+          No calls {(q || resource) && 'of such a resource '}are stored for the {last}.{' '}
+          {(q || resource) && value.source === 'query'
+            ? 'If a machine has more than about 500 resources, the calls of its rarely used ones are in the chart of __other__. If no resource has a chart,'
+            : 'If there were any,'}{' '}
+          check that <a href={MANUAL}>a fetcher is running</a> and writes to the store of this node.
         </p>
       )}
       {points.length > 0 && !resource && (

@@ -6,7 +6,7 @@
 
 import { RegistryError, type SentinelHistory, type SentinelPoint } from '@rollcall/protocol'
 import type { MemoryHolder } from '@rollcall/runtime'
-import { COUNTS } from '@rollcall/sentinel'
+import { COUNTS, RESTART_GAP_MS } from '@rollcall/sentinel'
 import type { MetricQuery } from '../traffic/sentinel-metrics.ts'
 import { busiestFirst } from '../traffic/share.ts'
 
@@ -35,7 +35,8 @@ export const WIDTH = COUNTS.length
 
 /** Each is a multiple of the steps of the series that it is read from. */
 const STEPS_MS = [10_000, 30_000, 300_000, 1_800_000]
-const LONGEST_STEP_MS = 7_200_000
+/** A longer step would lack the calls before the restart of a counter. */
+const LONGEST_STEP_MS = RESTART_GAP_MS
 const STEPS_MAX = 400
 
 /** Returns the whole steps that cover the time since `sinceMs` ago. */

@@ -170,6 +170,24 @@ test('sums resources beyond the limit under one name, and still finds each', asy
   expect(chart.resources).toMatchObject([{ resource: '__other__', points: [{ passed: 3 }] }])
 })
 
+test('shows a busy resource under its own name, although rare ones have filled the limit', async () => {
+  using t = setUp()
+  const rare = Array.from({ length: 2_100 }, (_, at) => sumLine(NOW, { resource: `r${at}` }))
+  const busy = sumLine(NOW, { resource: '/checkout', pass: 3, block: 2 })
+  writeFileSync(t.file, rare.join('') + busy.repeat(93))
+  const chart = await t.read({ limit: 1 })
+  expect(chart.resources).toMatchObject([{ resource: '/checkout', points: [{ passed: 273 }] }])
+  expect([passedIn(chart), chart.total]).toEqual([2_100 + 279, 2_002])
+  expect(await t.passed({ resource: '/checkout' })).toBe(279)
+})
+
+test('admits no more than 300 busy resources beyond the limit', async () => {
+  using t = setUp()
+  const lineOf = (_: unknown, at: number) => sumLine(NOW, { resource: `r${at}`, pass: 500 })
+  writeFileSync(t.file, Array.from({ length: 2_400 }, lineOf).join(''))
+  expect((await t.read()).total).toBe(2_301)
+})
+
 test('takes a missing folder for empty, and reports one that it cannot read', async () => {
   using t = setUp('metrics')
   expect(await t.read()).toMatchObject({ total: 0, points: [] })

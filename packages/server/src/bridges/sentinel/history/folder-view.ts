@@ -9,9 +9,9 @@ import {
   unlessMissing,
   type Clock,
 } from '@rollcall/runtime'
-import { dayFileOf, dayOf, OTHER_RESOURCES } from '@rollcall/sentinel'
+import { dayFileOf, dayOf, OTHER_RESOURCES, WaitingResources } from '@rollcall/sentinel'
 import { rankedBy, emptyRow, pointsOf, rangeOf, type Chart, type Range } from './chart.ts'
-import { linesOf } from './day-lines.ts'
+import { linesOf, type DayLine } from './day-lines.ts'
 import { FileSums } from './file-sums.ts'
 
 export interface FolderViewOptions {
@@ -24,9 +24,11 @@ export interface FolderViewOptions {
   readonly clock: Clock
 }
 
-/** The calls of further resources count as `OTHER_RESOURCES`. */
+/** The calls of further resources count as `OTHER_RESOURCES`, unless those resources are busy. */
 const RESOURCES_MAX = 2_000
-/** So do those that need more blocks than this, which takes files whose times overlap. */
+/** How many busy resources are admitted beyond `RESOURCES_MAX`. */
+const RESERVE = 300
+/** Beyond this many blocks, all calls count as `OTHER_RESOURCES`. That takes files whose times overlap. */
 export const VIEW_BLOCKS_MAX = 80_000
 /** Later lines are from a machine with a wrong clock. */
 const AHEAD_MAX_MS = 600_000
@@ -41,6 +43,7 @@ export class FolderView {
   readonly #options: FolderViewOptions
   readonly #files = new Map<string, FileSums>()
   readonly #passes = new Serial()
+  readonly #waiting = new WaitingResources()
   #nextPass: Promise<void> | undefined
   #names = new Set<string | undefined>()
   #bytes = 0
@@ -134,16 +137,22 @@ export class FolderView {
         const { resource, atMs } = line
         if (atMs > latestMs) continue
         if (resource === undefined) file.add(resource, line)
-        else if (keeps(resource)) file.add(this.#admit(resource, isFull), line)
+        else if (keeps(resource)) file.add(this.#admit(resource, line, isFull), line)
       }
       onGrowth()
     }
   }
 
   /** Returns the name under which the calls of a resource count. */
-  #admit(resource: string, isFull: boolean): string {
-    if (this.#names.size < RESOURCES_MAX) this.#names.add(resource)
-    if (!isFull && this.#names.has(resource)) return resource
+  #admit(resource: string, { counts }: DayLine, isFull: boolean): string {
+    const names = this.#names
+    if (!names.has(resource)) {
+      const [passed = 0, blocked = 0] = counts
+      const usedRatio = (names.size + 1 - RESOURCES_MAX) / RESERVE
+      const hasRoom = usedRatio <= 0 || this.#waiting.admits(resource, passed + blocked, usedRatio)
+      if (hasRoom) names.add(resource)
+    }
+    if (!isFull && names.has(resource)) return resource
     this.isCrowded = true
     return OTHER_RESOURCES
   }

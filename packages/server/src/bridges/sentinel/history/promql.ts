@@ -31,7 +31,8 @@ export function segmentsOf(range: Range, nowMs: number): Segment[] {
 
 /**
  * Divides a segment into days. A fetcher restarts the counters of a resource after a day without
- * calls, and the growth in a longer time would lack the calls before that.
+ * calls, and the growth in a longer time would lack the calls before that. On a machine that is at
+ * its limit of resources, a restart can come sooner, which only lowers the rank of that resource.
  */
 export function daysOf(segment: Segment): Segment[] {
   const days: Segment[] = []
