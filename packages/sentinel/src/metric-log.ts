@@ -49,6 +49,7 @@ export class MetricLog {
   position: LogPosition = { atMs: 0, lines: 0 }
   readonly #clock: Pick<Clock, 'wallMs' | 'monotonicMs'>
   #offsetMs = 0
+  #isOffsetAssumed = true
   #comparedMs = -Infinity
 
   constructor(clock: Pick<Clock, 'wallMs' | 'monotonicMs'>) {
@@ -60,11 +61,17 @@ export class MetricLog {
     return this.#offsetMs
   }
 
+  /** True until the machine has shown its clock. It cannot do so before it has a resource. */
+  get isOffsetAssumed(): boolean {
+    return this.#isOffsetAssumed
+  }
+
   /** Continues where another reader was, and gives the lines the same times as it would. */
-  resume(position: LogPosition, offsetMs: number): void {
+  resume(position: LogPosition, offsetMs: number, isOffsetAssumed = false): void {
     this.position = position
     this.#offsetMs = offsetMs
-    if (position.lines > 0) this.#comparedMs = this.#clock.monotonicMs()
+    this.#isOffsetAssumed = isOffsetAssumed || position.lines === 0
+    if (!this.#isOffsetAssumed) this.#comparedMs = this.#clock.monotonicMs()
   }
 
   /** Calls the machine at most once a minute. Only `clusterNode` shows its clock in every version. */
@@ -88,6 +95,7 @@ export class MetricLog {
     const { atMs, lines } = this.position
     if (lines === 0) this.position = { atMs: atMs + offsetMs - this.#offsetMs, lines }
     this.#offsetMs = offsetMs
+    this.#isOffsetAssumed = false
     return undefined
   }
 

@@ -26,6 +26,8 @@ function setUp({
     skewS: 0,
     isDown: false,
     refusesAll: false,
+    /** How `clusterNode` hides the clock. A process has no resources before its first call. */
+    hidesClock: undefined as 'no resources' | 'timeout' | undefined,
     isRegistryAway: false,
     calls: 0,
     doubts: [] as string[],
@@ -38,6 +40,9 @@ function setUp({
     await Promise.resolve((site.calls += 1))
     if (site.isDown) return { outcome: 'failed', reason: 'refused' }
     const timestamp = clock.wallMs() + site.skewS * 1_000
+    if (name !== 'metric' && site.hidesClock === 'timeout')
+      return { outcome: 'failed', reason: 'timeout' }
+    if (name !== 'metric' && site.hidesClock) return { outcome: 'answered', text: '[]' }
     if (name !== 'metric')
       return { outcome: 'answered', text: JSON.stringify([{ resource: 'r', timestamp }]) }
     const atMs = (second: number) => NOW_MS + (second + site.skewS) * 1_000
@@ -169,6 +174,39 @@ test.each([
   t.site.skewS = skewS
   await t.pass(130)
   expect(t.losses()).toEqual(losses)
+})
+
+test.each(['no resources', 'timeout'] as const)(
+  'counts no loss for a clock that was always behind, and could not be read at first: %s',
+  async (hidesClock) => {
+    const t = setUp({ startS: -300 })
+    Object.assign(t.site, { skewS: -122, hidesClock })
+    t.begin()
+    await t.pass(4)
+    t.site.hidesClock = undefined
+    await t.pass(70)
+    expect([t.losses(), t.stored().length, t.stored().at(-1)]).toEqual([[], 178 + 74, 73])
+
+    t.site.skewS -= 30
+    await t.pass(70)
+    expect(t.losses()).toMatchObject([{ seconds: 30 }])
+  },
+)
+
+test.each([
+  ['unknown', 'no resources', -122, []],
+  ['known', undefined, 0, [{ seconds: 122 }]],
+] as const)('tells the next owner that a clock is %s', async (_, hidesClock, skewS, losses) => {
+  const first = setUp({ startS: -300 })
+  Object.assign(first.site, { skewS, hidesClock })
+  first.begin()
+  await first.pass(0)
+  const next = setUp()
+  next.site.skewS = -122
+  next.begin(checkpointIn(Buffer.from(JSON.stringify(first.site.saves.at(-1)))))
+  await next.pass(70)
+  expect(next.losses()).toMatchObject(losses)
+  expect(next.site.batches.at(-1)?.progress).not.toHaveProperty('isOffsetAssumed')
 })
 
 test('says once that a log is shared, or its names are garbled', async () => {

@@ -42,16 +42,22 @@ export class MachineFetch {
   readonly #doubts = new Set<string>()
   #readToMs: number
 
-  constructor({ position, offsetMs, readToMs }: Progress, options: MachineFetchOptions) {
+  constructor(start: Progress, options: MachineFetchOptions) {
+    const { position, offsetMs, isOffsetAssumed, readToMs } = start
     this.#options = options
     this.#log = new MetricLog(options.clock)
-    this.#log.resume(position, offsetMs)
+    this.#log.resume(position, offsetMs, isOffsetAssumed)
     this.#readToMs = readToMs
   }
 
   get progress(): Progress {
-    const { position, offsetMs } = this.#log
-    return { position, offsetMs, readToMs: this.#readToMs }
+    const { position, offsetMs, isOffsetAssumed } = this.#log
+    return {
+      position,
+      offsetMs,
+      readToMs: this.#readToMs,
+      ...(isOffsetAssumed && { isOffsetAssumed }),
+    }
   }
 
   /** Resolves when the signal aborts. Returns the reason if the machine fails several times in a row. */
@@ -93,10 +99,11 @@ export class MachineFetch {
   /** Without its clock, the metrics of a machine are still worth having, so a failure is ignored. */
   async #compareClocks(): Promise<void> {
     const { call, delivery } = this.#options
-    const { offsetMs, position } = this.#log
+    const { offsetMs, isOffsetAssumed, position } = this.#log
     await this.#log.compareClocks(call)
     const backMs = offsetMs - this.#log.offsetMs
-    if (position.lines === 0 || backMs <= CLOCK_DRIFT_MS) return
+    // The first comparison shows that a clock differs, but not that it has been set.
+    if (isOffsetAssumed || position.lines === 0 || backMs <= CLOCK_DRIFT_MS) return
     const reason = 'its clock was set back, and Sentinel logs no second twice'
     delivery.lose({ seconds: backMs / 1_000, reason })
   }
