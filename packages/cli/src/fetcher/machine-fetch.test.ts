@@ -194,9 +194,9 @@ test.each(['no resources', 'timeout'] as const)(
 )
 
 test.each([
-  ['unknown', 'no resources', -122, []],
-  ['known', undefined, 0, [{ seconds: 122 }]],
-] as const)('tells the next owner that a clock is %s', async (_, hidesClock, skewS, losses) => {
+  { hidesClock: 'no resources', skewS: -122, losses: [] },
+  { hidesClock: undefined, skewS: 0, losses: [{ seconds: 122 }] },
+])('tells the next owner whether the clock is known: %o', async ({ hidesClock, skewS, losses }) => {
   const first = setUp({ startS: -300 })
   Object.assign(first.site, { skewS, hidesClock })
   first.begin()

@@ -52,12 +52,8 @@ export class MachineFetch {
 
   get progress(): Progress {
     const { position, offsetMs, isOffsetAssumed } = this.#log
-    return {
-      position,
-      offsetMs,
-      readToMs: this.#readToMs,
-      ...(isOffsetAssumed && { isOffsetAssumed }),
-    }
+    const progress = { position, offsetMs, readToMs: this.#readToMs }
+    return isOffsetAssumed && position.lines > 0 ? { ...progress, isOffsetAssumed } : progress
   }
 
   /** Resolves when the signal aborts. Returns the reason if the machine fails several times in a row. */

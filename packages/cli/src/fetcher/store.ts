@@ -23,7 +23,7 @@ export interface Progress {
   readonly position: LogPosition
   /** The clock of the machine minus that of the fetcher. */
   readonly offsetMs: number
-  /** Present if the machine has not shown its clock yet, so that `offsetMs` may be wrong. */
+  /** Present if lines were read before the machine showed its clock, so that `offsetMs` may be wrong. */
   readonly isOffsetAssumed?: true
   /** When the log had no further line; while a fetcher catches up, the time of the last line. */
   readonly readToMs: number

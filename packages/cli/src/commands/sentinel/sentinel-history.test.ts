@@ -47,12 +47,12 @@ test('shows stored calls by resource and by step, with the changes of rules', as
 })
 
 test.each([
-  ['query', ['__other__'], '--resource /checkout', 'rarely used resources count as __other__'],
-  ['query', ['__other__'], '--search check', 'rarely used resources count as __other__'],
-  ['query', ['/pay'], '--resource /checkout', 'Other resources have calls'],
-  ['folder', ['__other__'], '--resource /checkout', 'Other resources have calls'],
-  ['query', [], '--resource /checkout', 'Check that "rollcall sentinel fetch" runs'],
-])('says why a %s with %j has no calls for %s', async (source, stored, filter, advice) => {
+  ['--resource /checkout', { source: 'query', stored: ['__other__'] }, 'count as __other__'],
+  ['--search check', { source: 'query', stored: ['__other__'] }, 'count as __other__'],
+  ['--resource /checkout', { source: 'query', stored: ['/pay'] }, 'Other resources have calls'],
+  ['--resource /checkout', { source: 'folder', stored: ['__other__'] }, 'Other resources have'],
+  ['--resource /checkout', { source: 'query', stored: [] }, '"rollcall sentinel fetch" runs'],
+])('says why %s finds no calls in %j', async (filter, { source, stored }, advice) => {
   await using node = await standIn(({ target }) => {
     const { pathname, searchParams } = new URL(target, 'http://node')
     if (!pathname.endsWith('history')) return { status: 200, body: { machines: [{}], rules: [] } }
