@@ -66,9 +66,10 @@ test('limits the size and the time of an answer', async () => {
   await using server = await StandIn.open((_, response) => response.end('ten bytes.'))
   using store = await open({ url: server.url })
   await expect(store.post(CALL)).rejects.toThrow('failed (the answer is larger than 9 bytes).')
+  expect(await store.post({ ...CALL, isBodyOptional: true })).toEqual({ status: 200, text: '' })
   server.script = (_, response) => response.write('a')
   const late = store.post(CALL).catch((error: unknown) => error)
-  await until('it is asked', () => server.seen[1])
+  await until('it is asked', () => server.seen[2])
   await clock.advance(3_000)
   expect(await late).toMatchObject({
     code: 'unavailable',

@@ -36,6 +36,8 @@ export interface StoreRequest {
   readonly timeoutMs: number
   /** The limit for the answer. */
   readonly maxBytes: number
+  /** Whether the status is enough. A body that is too large or breaks off then counts as empty. */
+  readonly isBodyOptional?: boolean
   readonly signal?: AbortSignal
 }
 
@@ -95,7 +97,9 @@ export class SeriesStore implements Disposable {
     limited.limit(this.#parts.clock, call.timeoutMs, late)
     try {
       const response = await this.#send(call, limited.signal)
-      return { status: response.statusCode ?? 0, text: await bodyOf(response, call.maxBytes) }
+      const body = bodyOf(response, call.maxBytes)
+      const text = await (call.isBodyOptional ? body.catch(() => '') : body)
+      return { status: response.statusCode ?? 0, text }
     } catch (error) {
       const { reason, tls } = failureOf(limited.signal.aborted ? reasonOf(limited.signal) : error)
       const advice = tls === 'absent' ? ' It does not speak TLS: use http://.' : ''

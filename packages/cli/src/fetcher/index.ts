@@ -15,8 +15,8 @@ import { patiently } from '../errors.ts'
 import { jsonLine } from '../io/output.ts'
 import type { FolderSettings } from './day-folder.ts'
 import { Fetcher } from './fetcher.ts'
-import type { OutboxParts } from './outbox.ts'
 import { MACHINES_PER_FETCHER, MEMBER_VARIABLE, Pool } from './pool.ts'
+import type { RemoteStoreParts } from './remote-store.ts'
 import type { Store } from './store.ts'
 
 export interface FetchSettings {
@@ -44,7 +44,7 @@ export async function runFetch(settings: FetchSettings, context: FetchContext): 
   const parts = { clock: systemClock, random: systemRandom, log }
   const member = env[MEMBER_VARIABLE]
   own.writeInBackground()
-  await using store = await openStore(settings.store, parts)
+  await using store = await openStore(settings.store, { ...parts, version: context.version })
   if (member === undefined) await store.check(signal)
   const quietLog = withoutRepeats(log, systemClock)
   const note = (error: unknown): void =>
@@ -71,7 +71,10 @@ export async function runFetch(settings: FetchSettings, context: FetchContext): 
 }
 
 /** Each store has its own libraries. */
-async function openStore(settings: FetchSettings['store'], parts: OutboxParts): Promise<Store> {
+async function openStore(
+  settings: FetchSettings['store'],
+  parts: RemoteStoreParts,
+): Promise<Store> {
   if ('path' in settings) {
     const { FolderStore } = await import('./folder-store.ts')
     return new FolderStore(settings, parts)

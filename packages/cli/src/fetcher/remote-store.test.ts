@@ -1,11 +1,15 @@
+import { writeFileSync } from 'node:fs'
+import { createServer, type IncomingHttpHeaders } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
 import { escapeName, RegistryError } from '@rollcall/protocol'
 import { byRun } from '@rollcall/runtime/testing'
-import { COARSE, FINE } from '@rollcall/sentinel'
+import { COARSE, FINE, SeriesStore } from '@rollcall/sentinel'
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { RemoteStore } from './remote-store.ts'
 import type { Batch, Checkpoint, MachineWriter } from './store.ts'
-import { batchOf, createParts, line, machine, NEVER, NOW_MS } from './testing/parts.ts'
+import { batchOf, createParts, line, machine, NEVER, newFolder, NOW_MS } from './testing/parts.ts'
 import { Receiver } from './testing/receiver.ts'
 
 const PASSED = 'sentinel_passed_total shop 10.0.0.7:8719 /pay'
@@ -253,7 +257,7 @@ test.each([400, 401, 404, 429, 500, 503])(
   },
 )
 
-test.each([429, 500, 503])(
+test.each([307, 429, 500, 503])(
   'loses nothing while writes with samples get %i, although empty writes succeed',
   async (status) => {
     const { store, receiver, clock, during } = setUp()
@@ -267,6 +271,74 @@ test.each([429, 500, 503])(
     expect(receiver.last(PASSED)).toBe(1)
   },
 )
+
+test.each([400, 403, 404, 406, 413, 451])(
+  'does not retry samples that get %i, and stores those of other machines',
+  async (status) => {
+    const { store, receiver, during } = setUp()
+    const refused: string[] = []
+    receiver.script = (keys) => {
+      if (!keys.some((key) => key.endsWith('<script>'))) return undefined
+      refused.push(keys.join())
+      return { status, text: 'blocked' }
+    }
+    const writes = [
+      store.open(machine(1), undefined).write(batchOf([line(0, { resource: '<script>' })]), NEVER),
+      store.open(machine(), undefined).write(batchOf([line(0)]), NEVER),
+    ]
+    const reason = `the store refuses their samples (${status === 403 ? 'status 403' : 'blocked'})`
+    expect(await during(Promise.all(writes))).toEqual([[{ seconds: 1, reason }], []])
+    expect(receiver.last(PASSED)).toBe(1)
+    // The common request, and then one request for each of the three samples.
+    expect(refused).toHaveLength(4)
+  },
+)
+
+test.each([
+  [400, 'no'],
+  [401, 'the token is too old'],
+  [404, 'no'],
+])('sends only empty requests while every request gets %i', async (status, text) => {
+  const { store, receiver, clock, during, write } = setUp()
+  const sizes: number[] = []
+  receiver.script = (keys) => (sizes.push(keys.length), { status, text })
+  const writer = store.open(machine(), undefined)
+  const written = writer.write(batchOf([line(0)]), NEVER)
+  for (let step = 0; step < 18; step += 1) await clock.advance(5_000)
+  expect(sizes.filter((size) => size > 0)).toHaveLength(1)
+  expect(sizes.length).toBeLessThan(50)
+
+  receiver.script = () => undefined
+  expect(await during(written)).toEqual([])
+  receiver.requests = 0
+  await write(writer, batchOf([line(1)]))
+  expect([receiver.last(PASSED), receiver.requests]).toEqual([2, 1])
+})
+
+test('sends the headers of remote write 1.0, which a file of headers cannot replace', async () => {
+  const seen: IncomingHttpHeaders[] = []
+  const server = createServer(({ headers }, response) => {
+    seen.push(headers)
+    response.end('a body that the sender must ignore'.repeat(50_000))
+  })
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  onTestFinished(() => void server.close())
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const headersFile = join(newFolder(), 'headers')
+  writeFileSync(headersFile, 'User-Agent: x\nContent-Encoding: gzip\nX-Scope-OrgID: a\n')
+  const parts = createParts()
+  const series = await SeriesStore.open({ url, headersFile }, { ...parts, option: '' })
+  await using store = new RemoteStore(series, parts)
+  await store.check(NEVER)
+  expect(parts.warnings).toEqual([])
+  expect(seen[0]).toMatchObject({
+    'content-encoding': 'snappy',
+    'content-type': 'application/x-protobuf',
+    'user-agent': 'rollcall/1.2.3',
+    'x-prometheus-remote-write-version': '0.1.0',
+    'x-scope-orgid': 'a',
+  })
+})
 
 test('does not send what a fetcher has given up', async () => {
   const { store, receiver, clock } = setUp()

@@ -12,7 +12,12 @@ import { Counters, type Sample, type Totals } from './counters.ts'
 import { Outbox, type OutboxParts } from './outbox.ts'
 import { LOGGED_AFTER_MS } from './store.ts'
 import type { Batch, Checkpoint, Loss, Machine, MachineWriter, Progress, Store } from './store.ts'
-import { labelOf, WRITE_HEADERS, writeRequestOf, type MachineSamples } from './write-request.ts'
+import { labelOf, writeHeadersOf, writeRequestOf, type MachineSamples } from './write-request.ts'
+
+export interface RemoteStoreParts extends OutboxParts {
+  /** The version of Rollcall. */
+  readonly version: string
+}
 
 /** Why a store has refused a request. It may have taken a part of it. */
 interface Refusal {
@@ -28,8 +33,9 @@ const COLLECTING = { collectMs: 100, fullSize: 5_000, atOnce: 4 }
 const TIMEOUT_MS = 30_000
 const ANSWER_MAX_BYTES = 1_024 * 1_024
 const REASON_MAX_LENGTH = 200
-/** These judge the samples. All other failures are the store's own, and pass. */
-const REFUSING: ReadonlySet<number> = new Set([400, 409, 413, 422])
+const TOO_MANY_REQUESTS = 429
+/** The answer to a refused login may repeat the secret, and is never shown. */
+const REFUSED_LOGIN: ReadonlySet<number> = new Set([401, 403])
 /** A lower status at the start means that the command is set up wrongly. */
 const PASSING_FROM = 429
 const PATH_ADVICE =
@@ -45,12 +51,14 @@ const WARN_OF_LIMIT_EVERY_MS = 3_600_000
 export class RemoteStore implements Store {
   readonly name: string
   readonly #store: Receiver
-  readonly #parts: OutboxParts
+  readonly #parts: RemoteStoreParts
   readonly #quietLog: Logger
   readonly #outbox: Outbox<MachineSamples, Refusal | undefined>
   #old: { readonly atMs: number; readonly untilMs: number; readonly refusal: Refusal } | undefined
+  /** Whether the store has answered even an empty request with a client error. */
+  #refusesAll = false
 
-  constructor(store: Receiver, parts: OutboxParts) {
+  constructor(store: Receiver, parts: RemoteStoreParts) {
     this.name = store.shownUrl
     this.#store = store
     this.#parts = parts
@@ -110,29 +118,35 @@ export class RemoteStore implements Store {
   }
 
   async #send(parts: readonly MachineSamples[], signal: AbortSignal): Promise<Refusal | undefined> {
+    if (this.#refusesAll) await this.#probe(signal)
     const answer = await this.#post(parts, signal)
     if (answer.status < 300) return undefined
+    if (!isClientError(answer)) throw new RegistryError('unavailable', this.#failureOf(answer))
     const kind = OLD.test(answer.text) ? 'old' : REPEATED.test(answer.text) ? 'repeated' : 'other'
-    // A proxy or another program may answer 400 to everything, which must lose no sample.
-    const isRefusal =
-      REFUSING.has(answer.status) &&
-      (kind !== 'other' || (await this.#post([], signal)).status < 300)
-    if (!isRefusal) throw new RegistryError('unavailable', this.#failureOf(answer))
+    // With a wrong token or URL, every request fails, which must lose no sample.
+    if (kind === 'other' || REFUSED_LOGIN.has(answer.status)) await this.#probe(signal)
     const advice =
       kind === 'old' ? '; Prometheus takes older ones with out_of_order_time_window' : ''
     return { kind, reason: `the store refuses their samples (${shortText(answer)})${advice}` }
   }
 
-  #post(parts: readonly MachineSamples[], signal: AbortSignal): Promise<StoreAnswer> {
-    const limits = { timeoutMs: TIMEOUT_MS, maxBytes: ANSWER_MAX_BYTES, signal }
-    return this.#store.post({ headers: WRITE_HEADERS, body: writeRequestOf(parts), ...limits })
+  /** Sends an empty request. Rejects with `unavailable` unless the store accepts it. */
+  async #probe(signal: AbortSignal): Promise<void> {
+    const answer = await this.#post([], signal)
+    this.#refusesAll = isClientError(answer)
+    if (answer.status >= 300) throw new RegistryError('unavailable', this.#failureOf(answer))
   }
 
-  /** The answer to a refused login may repeat the secret. */
+  #post(parts: readonly MachineSamples[], signal: AbortSignal): Promise<StoreAnswer> {
+    const limits = { timeoutMs: TIMEOUT_MS, maxBytes: ANSWER_MAX_BYTES, isBodyOptional: true }
+    const headers = writeHeadersOf(this.#parts.version)
+    return this.#store.post({ headers, body: writeRequestOf(parts), signal, ...limits })
+  }
+
   #failureOf(answer: StoreAnswer): string {
     const { status } = answer
     const start = `${this.name} answered ${status}`
-    if (status === 401 || status === 403) {
+    if (REFUSED_LOGIN.has(status)) {
       return `${start}. Check --remote-headers, or USER:PASSWORD@ in the URL.`
     }
     const advice = /HTTPS/.test(answer.text) ? ' Use https://.' : PATH_ADVICE
@@ -236,7 +250,13 @@ function endOf({ position, offsetMs, readToMs }: Progress): number {
   return Math.max(position.atMs - offsetMs + 1_000, readToMs - SURELY_LOGGED_AFTER_MS)
 }
 
+/** Whether the status says that the same request will fail again. */
+function isClientError({ status }: StoreAnswer): boolean {
+  return status >= 400 && status < 500 && status !== TOO_MANY_REQUESTS
+}
+
 function shortText({ status, text }: StoreAnswer): string {
-  const plain = text.trimStart().startsWith('<') ? '' : text.replace(/\s+/g, ' ').trim()
+  const isHidden = REFUSED_LOGIN.has(status) || text.trimStart().startsWith('<')
+  const plain = isHidden ? '' : text.replace(/\s+/g, ' ').trim()
   return plain.slice(0, REASON_MAX_LENGTH) || `status ${status}`
 }

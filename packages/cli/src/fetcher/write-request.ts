@@ -16,12 +16,6 @@ export interface MachineSamples {
   readonly samples: readonly Sample[]
 }
 
-export const WRITE_HEADERS = {
-  'content-type': 'application/x-protobuf',
-  'content-encoding': 'snappy',
-  'x-prometheus-remote-write-version': '0.1.0',
-}
-
 /** The number of a field, shifted by three bits, and its wire type. */
 const TAG = {
   series: 0x0a,
@@ -34,6 +28,16 @@ const TAG = {
 }
 
 const nameLabels = new Map<string, Uint8Array>()
+
+/** Returns the headers that the specification requires. `version` is that of Rollcall. */
+export function writeHeadersOf(version: string): Readonly<Record<string, string>> {
+  return {
+    'content-type': 'application/x-protobuf',
+    'content-encoding': 'snappy',
+    'user-agent': `rollcall/${version}`,
+    'x-prometheus-remote-write-version': '0.1.0',
+  }
+}
 
 export function labelOf(name: string, text: string): Uint8Array {
   const writer = protobuf.Writer.create().uint32(TAG.name).string(name)

@@ -24,6 +24,7 @@ export function createParts() {
   const clock = new FakeClock(NOW_MS)
   return {
     clock,
+    version: '1.2.3',
     random: seededRandom(1),
     log: { ...silentLog, warn },
     warnings,
