@@ -45,7 +45,8 @@ export interface BusyShop {
   readonly logs: string
   /** Calls these resources in each second from now on. */
   readonly steady: (resources: readonly string[]) => Promise<void>
-  readonly once: (resource: string) => Promise<void>
+  /** Calls these resources in one second. */
+  readonly once: (...resources: readonly string[]) => Promise<void>
 }
 
 export interface BusyShopOptions {
@@ -161,7 +162,7 @@ export class FetchSite implements AsyncDisposable {
       child,
       logs,
       steady: (resources) => order('steady', resources),
-      once: (resource) => order('once', [resource]),
+      once: (...resources) => order('once', resources),
     }
     this.#shops.push(shop)
     // Sentinel drops a second of one resource if it has logged a later one of another. That can
@@ -196,6 +197,13 @@ export class FetchSite implements AsyncDisposable {
     const child = this.#rollcall([...words, '--json'], [this.httpOf(node)])
     await child.succeed()
     return JSON.parse(child.stdout.join('')) as Answer
+  }
+
+  /** Runs a command, which must succeed. Returns all that it has printed. */
+  async outputOf(words: readonly string[]): Promise<string> {
+    const child = this.#rollcall(words, [this.httpOf(1)])
+    await child.succeed()
+    return child.output
   }
 
   async get<Answer>(path: string, node = 1): Promise<Answer> {

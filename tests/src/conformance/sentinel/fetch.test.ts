@@ -9,6 +9,7 @@ import { descendantsOf } from '../../support/processes.ts'
 import { APP, FetchSite, GROUPS, killWithChildren, SLOWLY, untilInLog } from './fetch-site.ts'
 import type { BusyShop } from './fetch-site.ts'
 import { chartSums, counterSums, logFilesIn, loggedSums, missingIn, rowsIn } from './sums.ts'
+import type { Series, Sums } from './sums.ts'
 
 const RESOURCES = ['GET:/orders', 'limited', 'failing', '查询订单', 'say "\\d+" \\']
 const LOST = 'sentinel_lost_seconds_total'
@@ -224,4 +225,54 @@ test('a log that was deleted before it was fetched is counted as lost', async ()
   }
   expect((await chartOf(site, '1h', 1)).lostSeconds).toBeGreaterThanOrEqual(15)
   await expectNoCounterFalls(site)
+})
+
+test('a busy resource has a chart after 600 URLs with ids', { timeout: 400_000 }, async () => {
+  await using site = await FetchSite.open()
+  await site.startPrometheus()
+  await site.startNode(1, 'remote')
+  const options = { release: 'current', dashboard: site.httpOf(1) } as const
+  const [flooded, calm] = [await site.startShop(options), await site.startShop(options)]
+  const first = site.fetch('remote')
+  const ids = Array.from({ length: 600 }, (_, id) => `/orders/${id}`)
+  for (let at = 0; at < ids.length; at += 100) await flooded.once(...ids.slice(at, at + 100))
+  await untilLogged([first], /The limit of resources is reached: shop\S+ has too many resources/)
+  await stopAll([first])
+
+  const second = site.fetch('remote')
+  await Promise.all([flooded, calm].map((shop) => shop.steady(['/checkout'])))
+  await callFor(flooded, 3)
+  await Promise.all([flooded, calm].map((shop) => shop.steady([])))
+  const callsIn = (sums: Sums) => Object.values(sums).reduce((sum, calls) => sum + calls, 0)
+  const made = site.made()
+  const hasAll = async () => callsIn(await site.stored('remote')) === callsIn(made) || undefined
+  await until('Prometheus has all calls', hasAll, SLOWLY)
+  await stopAll([second])
+
+  const series = await site.series()
+  expect(series.filter(({ metric }) => metric['resource'] === '/checkout')).toSatisfy(
+    (found: Series[]) => new Set(found.map(({ metric }) => metric['machine'])).size === 2,
+  )
+  expect(callsIn(counterSums(series, '_5m'))).toBe(callsIn(made))
+  expect(await site.refusedWrites()).toBe(0)
+  await expectNoCounterFalls(site)
+  const chart = await chartOf(site, '1h', 1)
+  expect(chart.points.reduce((sum, { passed }) => sum + passed, 0)).toBe(callsIn(made))
+  // The calls before a resource counts as busy are in `__other__`.
+  const missing = missingIn(chartSums(chart), made)['passed /checkout'] ?? 0
+  expect(missing).toBeGreaterThanOrEqual(0)
+  expect(missing).toBeLessThan(40)
+
+  const stored = await site.stored('remote')
+  const rare = ids.find((id) => !(`passed ${id}` in stored)) ?? ''
+  const advice = await site.outputOf([
+    'sentinel',
+    'metrics',
+    APP,
+    '--since',
+    '1h',
+    '--resource',
+    rare,
+  ])
+  expect(advice).toContain('rarely used resources count as __other__')
 })
