@@ -25,6 +25,7 @@ test('tracks 100 resources, and then forgets those with the fewest calls', () =>
   const waiting = new WaitingResources()
   waiting.admits('busy', 9, 0.01)
   waiting.admits('without calls', 0, 0.01)
+  expect(waiting.saved()).toHaveLength(1)
   for (let id = 0; id < 99; id += 1) waiting.admits(`r${id}`, 2, 0.01)
   expect(waiting.saved()).toHaveLength(100)
   waiting.admits('last', 2, 0.01)
