@@ -119,7 +119,9 @@ export class SeriesStore implements Disposable {
     const url = new URL(this.#parts.url)
     if (path !== undefined) url.pathname = url.pathname.replace(/\/+$/, '') + path
     const own = await headersIn(this.#parts.headersFile)
-    const headers = { 'user-agent': 'rollcall', ...own, ...call.headers }
+    // A proxy may admit only a certain user agent, so the file can replace that header alone.
+    const agent = own['user-agent'] ?? call.headers['user-agent'] ?? 'rollcall'
+    const headers = { ...own, ...call.headers, 'user-agent': agent }
     const options = { method: 'POST', headers, agent: this.#parts.agent, signal }
     return new Promise((resolve, reject) => {
       const send = url.protocol === 'https:' ? tlsRequest : request

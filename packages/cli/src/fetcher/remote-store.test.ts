@@ -315,7 +315,7 @@ test.each([
   expect([receiver.last(PASSED), receiver.requests]).toEqual([2, 1])
 })
 
-test('sends the headers of remote write 1.0, which a file of headers cannot replace', async () => {
+test('sends the headers of remote write 1.0, of which a file can replace only the user agent', async () => {
   const seen: IncomingHttpHeaders[] = []
   const server = createServer(({ headers }, response) => {
     seen.push(headers)
@@ -325,7 +325,7 @@ test('sends the headers of remote write 1.0, which a file of headers cannot repl
   onTestFinished(() => void server.close())
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const headersFile = join(newFolder(), 'headers')
-  writeFileSync(headersFile, 'User-Agent: x\nContent-Encoding: gzip\nX-Scope-OrgID: a\n')
+  writeFileSync(headersFile, 'Content-Encoding: gzip\nX-Scope-OrgID: a\n')
   const parts = createParts()
   const series = await SeriesStore.open({ url, headersFile }, { ...parts, option: '' })
   await using store = new RemoteStore(series, parts)
@@ -338,6 +338,9 @@ test('sends the headers of remote write 1.0, which a file of headers cannot repl
     'x-prometheus-remote-write-version': '0.1.0',
     'x-scope-orgid': 'a',
   })
+  writeFileSync(headersFile, 'User-Agent: x\n')
+  await store.check(NEVER)
+  expect(seen.at(-1)).toMatchObject({ 'user-agent': 'x' })
 })
 
 test('does not send what a fetcher has given up', async () => {

@@ -33,7 +33,8 @@ const COLLECTING = { collectMs: 100, fullSize: 5_000, atOnce: 4 }
 const TIMEOUT_MS = 30_000
 const ANSWER_MAX_BYTES = 1_024 * 1_024
 const REASON_MAX_LENGTH = 200
-const TOO_MANY_REQUESTS = 429
+/** A timeout and a rate limit say nothing about the samples. */
+const PASSING: ReadonlySet<number> = new Set([408, 429])
 /** The answer to a refused login may repeat the secret, and is never shown. */
 const REFUSED_LOGIN: ReadonlySet<number> = new Set([401, 403])
 /** A lower status at the start means that the command is set up wrongly. */
@@ -252,7 +253,7 @@ function endOf({ position, offsetMs, readToMs }: Progress): number {
 
 /** Whether the status says that the same request will fail again. */
 function isClientError({ status }: StoreAnswer): boolean {
-  return status >= 400 && status < 500 && status !== TOO_MANY_REQUESTS
+  return status >= 400 && status < 500 && !PASSING.has(status)
 }
 
 function shortText({ status, text }: StoreAnswer): string {
