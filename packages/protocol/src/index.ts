@@ -187,7 +187,7 @@ export {
   RenewedLease,
 } from './keys/lease.ts'
 export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './keys/txn.ts'
-export { faultText, KEY_FORMATS, keyFormatOf } from './keys/format.ts'
+export { faultText, flagsToRestore, KEY_FORMATS, keyFormatOf, typeFlagsOf } from './keys/format.ts'
 export type { KeyFormat, SyntaxFault } from './keys/format.ts'
 export { NACOS_HISTORY, NACOS_PREFIX, NACOS_TYPES } from './nacos/config.ts'
 export { nacosFlagsOf, nacosKey, nacosNameWarning, nacosTypeOf } from './nacos/config.ts'

@@ -4,8 +4,9 @@
  * @module
  */
 
-import { RegistryError, type KvHistory, type KvPutAnswer } from '@rollcall/protocol'
+import { flagsToRestore, RegistryError, type KvHistory, type KvPutAnswer } from '@rollcall/protocol'
 import type { Deleted, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { Txn, TxnAnswer } from './txn.ts'
 
 type Compared = WriteOptions & { readonly ifRevision: number }
 
@@ -16,9 +17,17 @@ export interface VersionedKeys {
     key: string,
     revision: number,
     options: ReadOptions,
-  ): Promise<{ readonly deleted: boolean; readonly value?: Uint8Array }>
+  ): Promise<{ readonly deleted: boolean; readonly value?: Uint8Array; readonly flags?: string }>
   put(key: string, value: Uint8Array, options: Compared): Promise<KvPutAnswer>
   delete(key: string, options: Compared): Promise<Deleted>
+  txn(txn: Txn, options: WriteOptions): Promise<TxnAnswer>
+}
+
+interface TypedValue {
+  readonly key: string
+  readonly value: Uint8Array
+  /** The flags that store the type. */
+  readonly flags: string
 }
 
 export interface KvRollbackOptions {
@@ -50,14 +59,38 @@ export async function rollBack(
   if (history.keeps === 0) throw missing(key, 'has no history, since no rule of retention keeps it')
   const to = wanted ?? lastValueOf(history)
   const write = { ...abort, ifRevision: expected ?? history.modRevision }
-  const { deleted, value } = await kv.version(key, to, fresh)
+  const version = await kv.version(key, to, fresh)
+  const { deleted, value } = version
   if (deleted) {
     const { revision } = await kv.delete(key, write)
     if (revision === undefined) throw missing(key, 'is deleted already')
     return { key, to, deleted, revision }
   }
   if (!value) throw missing(key, `had a value at revision ${to} that was not kept; choose another`)
-  return { key, to, deleted, revision: (await kv.put(key, value, write)).modRevision }
+  const flags = flagsToRestore(history, version)
+  const revision =
+    flags === undefined
+      ? (await kv.put(key, value, write)).modRevision
+      : await putWithType(kv, { key, value, flags }, write)
+  return { key, to, deleted, revision }
+}
+
+/** Only a transaction can set flags. Returns its revision, or throws `revision_conflict` as a put does. */
+async function putWithType(
+  kv: VersionedKeys,
+  put: TypedValue,
+  { ifRevision: expected, ...options }: Compared,
+): Promise<number> {
+  const { key } = put
+  const { succeeded, revision, results } = await kv.txn(
+    { compares: [{ key, modRevision: expected }], then: [{ put }], otherwise: [{ get: { key } }] },
+    options,
+  )
+  if (succeeded) return revision
+  const [found] = results
+  const actual = found && 'get' in found ? (found.get?.modRevision ?? 0) : 0
+  const message = `"${key}" is at revision ${actual}, not at ${expected}; read it again.`
+  throw new RegistryError('revision_conflict', message, { details: { key, expected, actual } })
 }
 
 function lastValueOf({ key, modRevision, versions }: KvHistory): number {

@@ -16,6 +16,8 @@ import type { Calls } from '../http/calls.ts'
 import { everyItem } from '../http/pages.ts'
 import { follow, type WatchOptions } from '../http/reconnecting.ts'
 import { rollBack, type KvRollbackOptions, type KvRolledBack } from './kv-rollback.ts'
+import type { VersionedKeys } from './kv-rollback.ts'
+import { sendTxn } from './txn.ts'
 import { KvEventFeed, type KvWatchEvent, type KvWatchQuery } from './kv-watch.ts'
 
 export interface KvEntry {
@@ -152,7 +154,10 @@ export class Kv {
     return (await this.#calls.read('GET /kv-history/{key}', { params: { key } }, options)).body
   }
 
-  /** Lists who watches a key, or has done so in the last day. Needs the right to write it. */
+  /**
+   * Lists who watches a key, or has done so in the last day. `arrival` counts the running clients that
+   * have been sent its present version. Needs the right to write the key.
+   */
   async watchers(key: string, { limit }: { limit?: number } = {}): Promise<KeyWatchers> {
     return (await this.#calls.send('GET /kv-watchers/{key}', { params: { key }, query: { limit } }))
       .body
@@ -169,11 +174,18 @@ export class Kv {
   }
 
   /**
-   * Writes an earlier version again, without a lease. Throws `key_not_found` if there is none, and
-   * `revision_conflict` if the key changes meanwhile.
+   * Writes an earlier version again, without a lease. A Nacos configuration also gets the type of that
+   * version. Throws `key_not_found` if there is none, and `revision_conflict` if the key changes meanwhile.
    */
   rollback(key: string, options: KvRollbackOptions = {}): Promise<KvRolledBack> {
-    return rollBack(this, key, options)
+    const keys: VersionedKeys = {
+      history: (...args) => this.history(...args),
+      version: (...args) => this.version(...args),
+      put: (...args) => this.put(...args),
+      delete: (...args) => this.delete(...args),
+      txn: (...args) => sendTxn(this.#calls, ...args),
+    }
+    return rollBack(keys, key, options)
   }
 
   /**

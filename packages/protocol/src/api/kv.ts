@@ -125,7 +125,7 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
     id: 'getKeyHistory',
     summary: 'The last change and versions of a key, or one version with its value',
     description:
-      'To [roll back](../use/keys.md#history-and-rollback), put the value of a version with the `modRevision` of this answer as `ifRevision`. An unknown `revision` returns `key_not_found`.',
+      'To [roll back](../use/keys.md#history-and-rollback), put the value of a version with the `modRevision` of this answer as `ifRevision`. If the version has `flags`, put the value with these `flags` in a transaction that compares the `modRevision`, which also restores its type. An unknown `revision` returns `key_not_found`.',
     needs: 'read keys',
     ...OF_KEY,
     query: {

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { NACOS_PREFIX, nacosTypeOf } from '../nacos/config.ts'
+import { NACOS_PREFIX, NACOS_TYPES, nacosTypeOf } from '../nacos/config.ts'
+import type { KvHistory, KvVersion } from './kv.ts'
 
 /** The formats with their names for people. */
 export const KEY_FORMATS = {
@@ -23,6 +24,27 @@ export type KeyFormat = keyof typeof KEY_FORMATS
 export function keyFormatOf(key: string, flags?: string): KeyFormat | undefined {
   const types = [nacosTypeOf(key, key.startsWith(NACOS_PREFIX) ? flags : '0'), nacosTypeOf(key)]
   return types.find((type): type is KeyFormat => type in KEY_FORMATS)
+}
+
+/**
+ * Returns the flags that store the type of a Nacos configuration, and undefined for any other key.
+ * Flags that name no type belong to a Consul client. They leave the type to the extension, like `"0"`.
+ */
+export function typeFlagsOf(key: string, flags: string): string | undefined {
+  if (!key.startsWith(NACOS_PREFIX)) return undefined
+  return Number(flags) <= NACOS_TYPES.length ? flags : '0'
+}
+
+/**
+ * Returns the flags that a rollback must write to restore the type of a version. Returns undefined if
+ * the key already has that type, or if the version has no recorded type.
+ */
+export function flagsToRestore(
+  { modRevision, versions }: Pick<KvHistory, 'modRevision' | 'versions'>,
+  { flags }: Pick<KvVersion, 'flags'>,
+): string | undefined {
+  const presentFlags = modRevision === 0 ? '0' : versions[0]?.flags
+  return flags === presentFlags ? undefined : flags
 }
 
 /** Lines and columns count from 1. */

@@ -102,6 +102,9 @@ export const KvVersion = Type.Object({
   deleted: Field.Boolean('Whether the write deleted the key.'),
   bytes: Field.Integer('The length of the value.'),
   hasValue: Field.Boolean('Whether the value can be read.'),
+  flags: Optional.String(
+    'Only below `nacos/`: the flags that store the [type](nacos.md#configuration) of this version. Absent for a delete, and if the type was not recorded.',
+  ),
   valueBase64: Optional.String('Only with `revision`.'),
 })
 export type KvVersion = Static<typeof KvVersion>

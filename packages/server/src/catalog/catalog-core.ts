@@ -57,6 +57,12 @@ export interface CatalogNodes {
   hasEarlierRelease(): boolean
 }
 
+/**
+ * Returns the flags that store the type of a user's key: `"0"` if the given flags name no type, and
+ * undefined for a key that cannot have a type.
+ */
+export type TypeFlagsOf = (key: string, flags: string) => string | undefined
+
 export interface CatalogOptions extends Surroundings {
   /** The id of this node. Records of idempotent requests are stored under it. */
   readonly node: string
@@ -76,6 +82,8 @@ export interface CatalogOptions extends Surroundings {
   readonly foldName?: FoldName
   /** The history of the keys that no stored rule covers. It must be the same on all nodes. Default: none. */
   readonly defaultHistory?: readonly RetentionRule[]
+  /** Recognizes the keys whose flags store the type of their value. Default: no key has a type. */
+  readonly typeFlagsOf?: TypeFlagsOf
   /** Rejects if one of the values is not valid in its format. Default: all are valid. */
   readonly checkSyntax?: (values: readonly CheckedValue[]) => Promise<void>
   /** Throws for the properties of an `agent-rule` that an agent would refuse. */

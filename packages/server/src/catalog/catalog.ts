@@ -7,6 +7,7 @@ import { Leaders, Locks } from './elections/queues.ts'
 import type { EngineCluster } from './engine.ts'
 import { Groups } from './groups/groups.ts'
 import { History } from './history/history.ts'
+import { KeySubjects } from './history/key-subjects.ts'
 import { KvHistory } from './history/kv-history.ts'
 import { Holders } from './holders/holders.ts'
 import { Holds } from './concurrency/holds.ts'
@@ -115,7 +116,7 @@ export class Catalog implements Actor {
     const core = new CatalogCore(options)
     const idempotent = new IdempotentWrites(core)
     this.#core = core
-    this.#history = new History(core, ({ kv }) => kv)
+    this.#history = new History(core, (tables) => new KeySubjects(tables, options.typeFlagsOf))
     this.kvHistory = new KvHistory(core, this.#history)
     this.kvSyntax = new KvSyntax(core, this.#history)
     this.#kvParts = { core, idempotent, syntax: this.kvSyntax, history: this.kvHistory }

@@ -15,6 +15,7 @@ import {
   fileAdvice,
   invalidArgument,
   NACOS_HISTORY,
+  typeFlagsOf,
   readSentinelRules,
   RegistryError,
 } from '@rollcall/protocol'
@@ -69,6 +70,7 @@ export class NodeCatalog implements AsyncDisposable {
       hasPrincipals: config.access !== undefined,
       foldName,
       defaultHistory: [NACOS_HISTORY],
+      typeFlagsOf,
       checkSyntax: new SyntaxChecks(clock).check,
       checkAgentRule,
       readSentinelRules,

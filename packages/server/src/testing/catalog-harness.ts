@@ -8,7 +8,7 @@ import { randomUUID } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { foldName, NACOS_HISTORY, readSentinelRules } from '@rollcall/protocol'
+import { foldName, NACOS_HISTORY, readSentinelRules, typeFlagsOf } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import { seededRandom, silentLog, start, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
@@ -65,6 +65,7 @@ export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHar
       nodes: setUp.nodes,
       foldName,
       defaultHistory: [NACOS_HISTORY],
+      typeFlagsOf,
       checkSyntax: new SyntaxChecks(clock).check,
       checkAgentRule,
       readSentinelRules,

@@ -8,6 +8,7 @@ import type { Command } from 'commander'
 import {
   base64Of,
   countText,
+  nacosTypeOf,
   present,
   RegistryError,
   shellWord,
@@ -18,7 +19,7 @@ import {
 import { setAction, setRead, type Call, type Read } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered } from '../../errors.ts'
-import { jsonLine, tableLines, timeText } from '../../io/output.ts'
+import { jsonLine, tableLines, timeText, withUsed } from '../../io/output.ts'
 import { ifRevisionOption, numberOption } from '../../options/numbers.ts'
 import { localTime } from '../../options/times.ts'
 import { heldKey, warningOf } from './held-keys.ts'
@@ -97,7 +98,7 @@ function addHistory(kv: Command, context: CommandContext): void {
     if (flags.revision === undefined) {
       const history = await client.kv.history(key, read.freshness)
       return read.print(history, () => {
-        const table = tableLines(HEADINGS, versionRows(history), read.io)
+        const table = tableLines(...withUsed(HEADINGS, ['TYPE'], versionRows(history)), read.io)
         // A script gets one line for each version.
         return read.io.isTerminal ? [...table, ...unrecordedChange(history)] : table
       })
@@ -126,6 +127,7 @@ function versionRows(history: KvHistory): string[][] {
     signerText(version) ?? '-',
     version.deleted ? '-' : String(version.bytes),
     index === 0 && modRevision > 0 ? 'current' : versionState(version),
+    version.flags === undefined ? '-' : nacosTypeOf(key, version.flags),
   ])
 }
 

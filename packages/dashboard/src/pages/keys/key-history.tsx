@@ -5,7 +5,7 @@
  */
 
 import type { ReactNode } from 'react'
-import { signerText, type KvVersion } from '@rollcall/protocol'
+import { flagsToRestore, nacosTypeOf, signerText, type KvVersion } from '@rollcall/protocol'
 import type { KeyRead } from './read-key.ts'
 import { api } from '../../live/connection.ts'
 import { writing } from '../../live/identity.ts'
@@ -57,6 +57,7 @@ export function KeyHistory({ name, read, since, until }: HistoryProps): ReactNod
           <VersionChoice label="To" param="until" rows={rows} chosen={to} />
         </div>
       )}
+      {from && to && <TypeChange {...{ name, from, to }} />}
       {to && <Change key={`${from?.revision} ${to.revision}`} {...{ name, from, to }} />}
       <h2>Versions</h2>
       <p className="soft">The catalog keeps up to {count(keeps, 'earlier version')}.</p>
@@ -107,6 +108,21 @@ interface ChangeProps {
   readonly to: Row
 }
 
+function TypeChange({ name, from, to }: ChangeProps): ReactNode {
+  const [before, after] = [from && typeOf(name, from), typeOf(name, to)]
+  if (before === undefined || after === undefined || before === after) return null
+  return (
+    <p>
+      The type changes from {before} to {after}.
+    </p>
+  )
+}
+
+/** Returns undefined unless the version belongs to a Nacos configuration, and has a recorded type. */
+function typeOf(name: string, { flags }: KvVersion): string | undefined {
+  return flags === undefined ? undefined : nacosTypeOf(name, flags)
+}
+
 function Change({ name, from, to }: ChangeProps): ReactNode {
   const valueOf = async (row: Row | undefined): Promise<Uint8Array | undefined> =>
     row?.hasValue ? (await api().kv.version(name, row.revision)).value : undefined
@@ -122,9 +138,10 @@ function Change({ name, from, to }: ChangeProps): ReactNode {
 
 function columnsOf(name: string, read: KeyRead): readonly Column<Row>[] {
   const reviewOf = async ({ revision }: Row): Promise<ReactNode> => {
-    const { value } = await api().kv.version(name, revision)
+    const { value, ...version } = await api().kv.version(name, revision)
     if (!value) throw new Error('The value of this version is no longer kept.')
-    return <Review draft={{ key: name, value, read }} />
+    const newFlags = flagsToRestore(read.history, version)
+    return <Review draft={{ key: name, value, read, newFlags }} />
   }
   const show = ({ revision }: Row): void => {
     refine({ since: '', until: String(revision) })
@@ -146,6 +163,7 @@ function columnsOf(name: string, read: KeyRead): readonly Column<Row>[] {
         <>
           {row.at === undefined ? <span className="soft">time unknown</span> : <Ago at={row.at} />}
           {row.principal && <bdi> by {signerText(row)}</bdi>}
+          {row.flags !== undefined && <small>type {typeOf(name, row)}</small>}
         </>
       ),
     },

@@ -34,6 +34,8 @@ const VersionHead = Type.Object({
   bearer: Type.Optional(Bearer),
   /** The length of the value; absent for a delete. If fewer bytes follow, the value is not kept. */
   bytes: Type.Optional(Type.Integer({ minimum: 0 })),
+  /** The flags that store the type of the value. Releases before 0.6.0 omit and ignore them. */
+  flags: Type.Optional(Type.String()),
 })
 export type VersionHead = Static<typeof VersionHead>
 

@@ -67,7 +67,7 @@ export class HistoryTable implements Reducer {
     }
     const decoded = decodeVersion(record)
     if (!place || !decoded) return
-    const { atMs, principal, bearer, bytes } = decoded.head
+    const { atMs, principal, bearer, bytes, flags } = decoded.head
     const revision = versionRevisionOf(decoded.head, modRevision)
     const value = decoded.value && packValue(decoded.value)
     const cost = record.length + Math.max(HISTORY_LIMITS.bytesEach, key.length)
@@ -81,6 +81,7 @@ export class HistoryTable implements Reducer {
       principal,
       bearer,
       bytes,
+      flags,
       value,
     })
     this.#bytes += cost

@@ -7,7 +7,8 @@ import { unavailable } from '../refusals.ts'
 import { drawUuid } from '../uuid.ts'
 import type { ViewTables } from '../view/tables.ts'
 import { encodeHistoryRecord, type Signed } from './history-record.ts'
-import { editsOf, planVersions, type Edit, type Known, type Subjects } from './plan-versions.ts'
+import { editsOf, planVersions, presentOf } from './plan-versions.ts'
+import type { Edit, Known, Subjects } from './plan-versions.ts'
 import { Trimmer } from './trimmer.ts'
 import { historyOf, type Version } from './versions.ts'
 
@@ -40,7 +41,7 @@ export class History {
     const { table, subjects } = this.#known
     const earlier = table.keptOf(subject)
     if (earlier === 0) return []
-    return historyOf(table.of(subject), subjects.get(subject)).slice(0, earlier + 1)
+    return historyOf(table.of(subject), presentOf(subject, subjects)).slice(0, earlier + 1)
   }
 
   /** Sets or removes the rule of a prefix, and deletes the versions that are no longer kept. */

@@ -1,6 +1,7 @@
 /**
  * Adds the records of versions to a commit, as far as it has room. Each record states a fact that
- * holds whatever other nodes write, so none needs a compare.
+ * holds whatever other nodes write, so none needs a compare. The exception is the type of a put that
+ * sets none, which comes from the view. If the view was stale, the next change corrects the record.
  *
  * @module
  */
@@ -14,13 +15,18 @@ import type { HeldKey } from '../view/kv-table.ts'
 import { unpackValue } from '../view/packed-value.ts'
 import { encodeHistoryRecord, type Signed } from './history-record.ts'
 import type { HistoryTable } from './history-table.ts'
-import { changesOf, describes } from './versions.ts'
+import { changesOf, describes, type Present } from './versions.ts'
 
 /** The present values of the subjects of one family, by their stored keys. */
 export interface Subjects {
   get(stored: string): HeldKey | undefined
   /** Sorted, and starting with `stored`. */
   from(stored: string): Iterable<HeldKey>
+  /**
+   * Returns a function that gives the flags which store the type of a subject after these operations.
+   * Absent for a family without types.
+   */
+  typesAfter?(branch: readonly Operation[]): (stored: string) => string | undefined
 }
 
 export interface Known {
@@ -85,9 +91,14 @@ export function planVersions(
   const room = new Room(checkCommit(commit), then.length + otherwise.length)
   const added = { then: [...then], otherwise: [...otherwise] }
   const signed = { after, atMs, ...(principal && { principal }), ...(bearer && { bearer }) }
+  const types = {
+    then: known.subjects.typesAfter?.(then),
+    otherwise: known.subjects.typesAfter?.(otherwise),
+  }
   // Time and principal have priority over a value, which the next change can still copy.
   const heads = edits.flatMap(({ branch, subject, value, isVersion }) => {
-    const head = value ? { ...signed, bytes: value.length } : signed
+    const flags = types[branch]?.(subject)
+    const head = value ? { ...signed, bytes: value.length, ...(flags && { flags }) } : signed
     const put = {
       kind: 'put',
       key: versionKey(subject, id),
@@ -112,19 +123,27 @@ export function planVersions(
   return { before: inCommits(before.values()), commit: { ...commit, ...added } }
 }
 
+/** Returns undefined for a subject that does not exist. */
+export function presentOf(subject: string, subjects: Subjects): Present | undefined {
+  const held = subjects.get(subject)
+  const flags = held && subjects.typesAfter?.([])(subject)
+  return held && flags !== undefined ? { ...held, flags } : held
+}
+
 /** Divides operations among as few commits as the limits allow. */
 function inCommits(operations: Iterable<Operation>): Commit[] {
   const limits = { itemsMax: COMMIT_LIMITS.operations, maxBytes: COMMIT_LIMITS.bytes }
   return batchesOf([...operations], limits, operationBytes).map((then) => ({ compares: [], then }))
 }
 
-/** Returns the put that saves the present value of a subject, unless the history has it. */
+/** Returns the put that saves the present value and type of a subject, unless the history has both. */
 function copyOf(subject: string, { table, subjects }: Known): Operation | undefined {
-  const held = subjects.get(subject)
+  const held = presentOf(subject, subjects)
   if (held?.lease !== 0) return undefined
+  const { flags } = held
   const [newest] = changesOf(table.of(subject))
   const record = newest && describes(newest, held) ? newest : undefined
-  if (record?.value !== undefined) return undefined
+  if (record?.value !== undefined && record.flags === flags) return undefined
   const { revision = held.modRevision, atMs, principal, bearer } = record ?? {}
   const signed = {
     ...(atMs !== undefined && { atMs }),
@@ -136,7 +155,7 @@ function copyOf(subject: string, { table, subjects }: Known): Operation | undefi
     // Nodes that copy the same value write the same record.
     key: record?.key ?? versionKey(subject, String(revision)),
     value: encodeHistoryRecord(
-      { revision, ...signed, bytes: held.value.length },
+      { revision, ...signed, bytes: held.value.length, ...(flags && { flags }) },
       unpackValue(held.value),
     ),
   }

@@ -16,7 +16,12 @@ export interface Version extends Signed {
   readonly bytes: number | undefined
   /** Undefined for a delete, and if the value was not kept. */
   readonly value: PackedValue | undefined
+  /** The flags that store its type. Undefined if the subject has no type, or none was recorded. */
+  readonly flags?: string | undefined
 }
+
+/** The present value of a subject, and the flags that store its type. */
+export type Present = HeldKey & Pick<Version, 'flags'>
 
 export interface StoredVersion extends Version {
   /** The key of the record. */
@@ -37,7 +42,9 @@ export function changesOf(records: readonly StoredVersion[]): StoredVersion[] {
 }
 
 /** Whether a record describes the present value of its subject, with or without a copy of it. */
-export function describes(record: StoredVersion, held: HeldKey): boolean {
+export function describes(record: StoredVersion, held: Present): boolean {
+  // The record of the last write may have taken its type from a stale view, and still describes it.
+  if (!isSameType(record, held) && record.revision !== held.modRevision) return false
   if (record.value !== undefined) return isSameValue(record.value, held.value)
   // A restore creates all keys again, and may give each another revision.
   const isRestored = record.revision < record.written && held.createRevision === held.modRevision
@@ -45,14 +52,14 @@ export function describes(record: StoredVersion, held: HeldKey): boolean {
 }
 
 /** Returns the history, the newest version first. A present value is always the first. */
-export function historyOf(records: readonly StoredVersion[], held: HeldKey | undefined): Version[] {
+export function historyOf(records: readonly StoredVersion[], held: Present | undefined): Version[] {
   const changes = changesOf(records)
   const versions: Version[] = [...changes]
   if (held) {
-    const { value, modRevision: revision } = held
+    const { value, flags, modRevision: revision } = held
     const [newest] = changes
-    if (newest && describes(newest, held)) versions[0] = { ...newest, value }
-    else versions.unshift({ revision, bytes: value.length, value })
+    if (newest && describes(newest, held)) versions[0] = { ...newest, value, flags }
+    else versions.unshift({ revision, bytes: value.length, value, flags })
   }
   // Estimated revisions may be equal, but each version needs its own.
   let above = Infinity
@@ -70,5 +77,10 @@ function byAge(left: Version, right: Version): number {
 function isSameState(before: Version | undefined, after: Version): boolean {
   if (after.bytes === undefined) return before?.bytes === undefined
   if (before?.value === undefined || after.value === undefined) return false
-  return isSameValue(before.value, after.value)
+  return isSameType(before, after) && isSameValue(before.value, after.value)
+}
+
+/** A type that was not recorded counts as equal to any other. */
+function isSameType(left: Pick<Version, 'flags'>, right: Pick<Version, 'flags'>): boolean {
+  return left.flags === undefined || right.flags === undefined || left.flags === right.flags
 }

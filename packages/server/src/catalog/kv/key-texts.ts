@@ -124,14 +124,13 @@ export class KeyTexts {
 
   /** Writes nothing if the key has this value and these flags. */
   async put(key: string, value: Uint8Array, options: TextPut = {}): Promise<TextWritten> {
-    const { ifMd5, principal, bearer } = options
+    const { flags, ifMd5, principal, bearer } = options
     const isConditional = ifMd5 !== undefined
     if (isConditional) await this.#core.readable({ consistency: 'linearizable' })
     const found = this.get(key)
     if (isConditional && found && found.md5 !== ifMd5) return 'conflict'
-    const flags = options.flags ?? found?.flags ?? '0'
     const condition = isConditional && { ifRevision: found?.modRevision ?? 0 }
-    const step = { kind: 'put', key, value, flags, ...condition } as const
+    const step = { kind: 'put', key, value, flags, keepsFlags: true, ...condition } as const
     const { failures, hasWritten } = await this.#marked.apply([step], { principal, bearer })
     if (failures.length > 0) return 'conflict'
     return hasWritten ? 'written' : 'unchanged'

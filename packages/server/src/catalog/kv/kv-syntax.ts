@@ -11,11 +11,11 @@ import type { Commit, CommitResult, Operation } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import type { Signed } from '../history/history-record.ts'
 import type { History } from '../history/history.ts'
-import { decodeRecord, putRecord } from '../json-record.ts'
+import { putRecord } from '../json-record.ts'
 import { KV_PREFIX, SYNTAX_PREFIX, userKey } from '../key-schema.ts'
 import { KV_LIMITS } from '../limits.ts'
 import { checkText } from '../refusals.ts'
-import { markKey, MARKS } from '../sessions/records.ts'
+import { flagsWrittenBy } from '../sessions/records.ts'
 import type { SyntaxTable } from './syntax-table.ts'
 
 export class KvSyntax {
@@ -77,12 +77,10 @@ export class KvSyntax {
 
   async #refusalOf(branch: readonly Operation[]): Promise<RegistryError | undefined> {
     const { kv, marks, syntax } = this.#core.tables
-    const written = new Map(branch.map((one) => ['key' in one ? one.key : '', one]))
+    const written = flagsWrittenBy(branch)
     const flagsOf = (stored: string): string | undefined => {
-      const mark = written.get(markKey('f', userKey(stored)))
-      if (mark?.kind === 'put') return decodeRecord(MARKS.f, mark.value)?.flags
-      const held = mark ? undefined : kv.get(stored)
-      return held && marks.flagsOf(userKey(stored), held)
+      const held = kv.get(stored)
+      return written.get(userKey(stored)) ?? (held && marks.flagsOf(userKey(stored), held))
     }
     const values = branch.flatMap((one) =>
       one.kind === 'put' && isCovered(one, syntax)

@@ -6,6 +6,7 @@
  */
 
 import { checkLimit } from '@rollcall/protocol/errors'
+import type { TypeFlagsOf } from '../catalog-core.ts'
 import type { Commit, Compare, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { compareKeys } from '../engine/key-order.ts'
@@ -18,10 +19,12 @@ import { listMarked, type MarkedList } from './marked-list.ts'
 import type { MarkedKey } from './mark-table.ts'
 import { aliveKey, markKey, writeFlags, writeMark } from './records.ts'
 
-interface Content {
+export interface Content {
   readonly value: Uint8Array
-  /** See `MarkedKey`. */
-  readonly flags: string
+  /** See `MarkedKey`. If undefined, the flags become 0, unless they store the type of the key. */
+  readonly flags: string | undefined
+  /** If `flags` is undefined, the key keeps its flags even if they store no type. */
+  readonly keepsFlags?: boolean
 }
 
 /** `key` is a prefix for `list` and `deletePrefix`. A revision of 0 means that there is no key. */
@@ -51,6 +54,7 @@ export interface DraftSource {
   readonly mayUse: (session: string) => boolean
   /** The keys that a list shows. Default: all. */
   readonly readable: KeySelection | undefined
+  readonly typeFlagsOf: TypeFlagsOf | undefined
 }
 
 /** Stands for the revision of the commit, which is not known yet. */
@@ -154,8 +158,9 @@ export class KeyDraft {
   }
 
   #put(step: KeyStep & Content, found: MarkedKey | undefined, holder: string | undefined): Outcome {
-    const { key, value, flags } = step
-    if (found && found.holder === holder && hasContent(found, step)) return [found]
+    const { key, value } = step
+    const flags = flagsAfter(step, found, this.#source.typeFlagsOf)
+    if (found && found.holder === holder && hasContent(found, { value, flags })) return [found]
     const isAcquired = holder !== undefined && holder !== found?.holder
     const lockCount = (found?.lockCount ?? 0) + Number(isAcquired)
     // If an earlier step has deleted the key, the commit only puts it, so its creation stays.
@@ -243,8 +248,21 @@ function* withChanges(
   yield* written
 }
 
-/** Whether a put of this content would leave the key as it is. */
-export function hasContent(found: MarkedKey, { value, flags }: Content): boolean {
+/** Returns the flags that a key has after a put of this content. */
+export function flagsAfter(
+  { flags, keepsFlags }: Content,
+  found: MarkedKey | undefined,
+  typeFlagsOf: TypeFlagsOf | undefined,
+): string {
+  if (flags !== undefined || !found) return flags ?? '0'
+  return keepsFlags ? found.flags : (typeFlagsOf?.(found.key, found.flags) ?? '0')
+}
+
+/** Whether a put of this value and these flags would leave the key as it is. */
+export function hasContent(
+  found: MarkedKey,
+  { value, flags }: Pick<MarkedKey, 'value' | 'flags'>,
+): boolean {
   return found.lease === 0 && found.flags === flags && Buffer.compare(found.value, value) === 0
 }
 

@@ -10,10 +10,12 @@ import { checkFlags, checkKey, checkText, checkValue } from '../refusals.ts'
 import { WriteQueue } from '../concurrency/write-queue.ts'
 import type { IndexFloor } from './index-floor.ts'
 import {
+  flagsAfter,
   hasContent,
   isWriteStep,
   KeyDraft,
   PENDING,
+  type Content,
   type KeyStep,
   type StepFailure,
 } from './key-draft.ts'
@@ -113,20 +115,25 @@ export class MarkedKeys {
   /** Sets value and flags, unless they are unchanged. The holder stays. Needs no compare. */
   async put(
     key: string,
-    content: Pick<MarkedKey, 'value' | 'flags'>,
+    content: Pick<Content, 'value' | 'flags'>,
     signed: Signed = {},
   ): Promise<void> {
     checkStep({ kind: 'put', key, ...content })
+    const { value } = content
+    const { typeFlagsOf } = this.#core.options
     const isUnchanged = (): boolean => {
       const found = this.get(key)
-      return found !== undefined && hasContent(found, content)
+      if (!found) return false
+      return hasContent(found, { value, flags: flagsAfter(content, found, typeFlagsOf) })
     }
     if (isUnchanged()) {
       await this.#core.readable({ consistency: 'linearizable' })
       if (isUnchanged()) return
     }
-    const put = { kind: 'put', key: kvKey(key), value: content.value } as const
-    const then = [put, writeFlags(key, content.flags)]
+    const put = { kind: 'put', key: kvKey(key), value } as const
+    // The view may be stale, so a type is kept by not writing the flags at all.
+    const keepsType = content.flags === undefined && this.#hasOnlyTypeFlags(key)
+    const then = keepsType ? [put] : [put, writeFlags(key, content.flags ?? '0')]
     const { revision } = await this.#syntax.commit({ compares: [], then }, signed)
     await this.#core.waitForView(revision)
   }
@@ -145,6 +152,14 @@ export class MarkedKeys {
     return this.#queue.run({ exclusive: written }, () =>
       untilWon(this.#core, subject, () => this.#attempt(steps, options)),
     )
+  }
+
+  /** Whether the key can have a type, and has no flags with another meaning. */
+  #hasOnlyTypeFlags(key: string): boolean {
+    const { typeFlagsOf } = this.#core.options
+    if (typeFlagsOf?.(key, '0') === undefined) return false
+    const flags = this.get(key)?.flags ?? '0'
+    return typeFlagsOf(key, flags) === flags
   }
 
   async #attempt(steps: readonly KeyStep[], options: StepOptions): Promise<StepsAnswer | Lost> {
@@ -193,6 +208,7 @@ export class MarkedKeys {
       nowMs: this.#core.options.clock.monotonicMs(),
       mayUse: (id: string) => knownSession(tables, id, options) !== undefined,
       readable: options.readable,
+      typeFlagsOf: this.#core.options.typeFlagsOf,
     }
     return new KeyDraft(source, steps)
   }
@@ -218,5 +234,5 @@ function checkStep(step: KeyStep): void {
   } else checkKey(step.key)
   if (!('value' in step)) return
   checkValue(step.value)
-  checkFlags(step.flags)
+  if (step.flags !== undefined) checkFlags(step.flags)
 }

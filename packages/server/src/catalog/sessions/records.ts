@@ -15,7 +15,7 @@
 
 import { Type, type Static } from 'typebox'
 import type { Operation } from '../engine.ts'
-import { putRecord } from '../json-record.ts'
+import { decodeRecord, putRecord } from '../json-record.ts'
 import { FAMILY } from '../key-schema.ts'
 import { SESSION_LIMITS } from '../limits.ts'
 
@@ -81,6 +81,19 @@ export function writeMark<Kind extends MarkKind>(
 ): Operation {
   const stored = markKey(kind, key)
   return mark ? putRecord(stored, mark) : { kind: 'delete', key: stored }
+}
+
+/** Returns the flags that the operations of one branch set, by the user's key. */
+export function flagsWrittenBy(branch: readonly Operation[]): Map<string, string> {
+  const written = new Map<string, string>()
+  const prefix = markKey('f', '')
+  for (const operation of branch) {
+    if (operation.kind !== 'put' && operation.kind !== 'delete') continue
+    if (!operation.key.startsWith(prefix)) continue
+    const mark = operation.kind === 'put' ? decodeRecord(MARKS.f, operation.value) : undefined
+    written.set(operation.key.slice(prefix.length), mark?.flags ?? '0')
+  }
+  return written
 }
 
 export function writeFlags(key: string, flags: string): Operation {

@@ -144,7 +144,7 @@ async function put(request: PlainRequest<Named>): Promise<PlainAnswer> {
   if (key === '') throw missingKey()
   const condition = oneOf(query, ['cas', 'acquire', 'release'])
   const value = Buffer.isBuffer(request.body) ? request.body : NO_BYTES
-  const flags = query.has('flags') ? unsignedOf('flags', query.text('flags')) : '0'
+  const flags = query.has('flags') ? unsignedOf('flags', query.text('flags')) : undefined
   if (condition === undefined) {
     await catalog.marked.put(key, { value, flags })
     return YES

@@ -91,7 +91,9 @@ function stepOf(operation: BodyFields): KeyStep {
   const key = fields.text('Key') ?? ''
   const session = fields.text('Session') ?? ''
   const value = decodeBase64(fields.text('Value') ?? '', 'Value')
-  const content = { key, value, flags: numberIn(fields, 'Flags') }
+  const flags = numberIn(fields, 'Flags')
+  // The Go client sends `"Flags": 0` in every operation whose caller has set no flags.
+  const content = { key, value, flags: flags === '0' ? undefined : flags }
   const index = Number(numberIn(fields, 'Index'))
   const steps = new Map<string, KeyStep>([
     ['set', { kind: 'put', ...content }],

@@ -51,7 +51,8 @@ export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
   })
 }
 
-function presentVersion({ revision, atMs, principal, bearer, bytes, value }: Version): KvVersion {
+function presentVersion(version: Version): KvVersion {
+  const { revision, atMs, principal, bearer, bytes, value, flags } = version
   return {
     revision,
     ...(atMs !== undefined && { at: atMs }),
@@ -60,6 +61,7 @@ function presentVersion({ revision, atMs, principal, bearer, bytes, value }: Ver
     deleted: bytes === undefined,
     bytes: bytes ?? 0,
     hasValue: value !== undefined,
+    ...(flags !== undefined && { flags }),
   }
 }
 
