@@ -282,7 +282,7 @@ export {
   shownTarget,
   type Endpoint,
 } from './services/check.ts'
-export { consumersText } from './services/consumers-text.ts'
+export { arrivalText, consumersText } from './services/consumers-text.ts'
 export { Consumer, ConsumerSummary, Coverage, KeyWatchers } from './services/consumers.ts'
 export { Neighbour, ServiceConsumers, ServiceDependencies } from './services/consumers.ts'
 export { EVENT_WORDS, Explanation, HISTORY_EVENTS, SimilarName } from './services/explain.ts'

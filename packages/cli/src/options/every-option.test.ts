@@ -35,6 +35,8 @@ const LATER: readonly RegExp[] = [
   /^search --limit$/,
   // It counts the answer: `holders.test.ts`.
   /^(holders|session list) --count$/,
+  // It filters the answer: `consumers.test.ts`.
+  /^kv watchers --all$/,
   // It filters the answer: `access.test.ts`.
   /^access tokens --principal$/,
   // It reads the type before the file: `resource-import.test.ts`.

@@ -108,10 +108,26 @@ export const KeyWatchers = Type.Object({
       current: Optional.Boolean(
         'Whether it has been sent the present version, or that the key is missing. Absent if a node cannot tell.',
       ),
+      running: Optional.Boolean(
+        'Whether its watch is open, or it is [expected to ask again](consumers.md#running-watchers). A node of an earlier release omits it.',
+      ),
     }),
-    { description: 'Open watches first, then the latest.' },
+    { description: 'Open watches first, then the other running clients, then the latest.' },
   ),
   total: Type.Integer(),
+  arrival: Type.Optional(
+    Type.Object(
+      {
+        running: Field.Integer('The number of running watchers.'),
+        current: Field.Integer('How many of these have been sent the present version.'),
+        unknown: Field.Integer('For how many of these a node cannot tell.'),
+      },
+      {
+        description:
+          'Also counts the watchers beyond `limit`. A change has arrived when `current` equals `running`. A node of an earlier release omits it.',
+      },
+    ),
+  ),
   ...Coverage.properties,
 })
 export type KeyWatchers = Static<typeof KeyWatchers>

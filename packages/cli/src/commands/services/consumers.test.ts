@@ -37,12 +37,36 @@ test('lists consumers, dependencies and watchers, but not the commands of people
     'tax default MISSING name 1 TIME',
     'orders default 2 of 2 name 1 TIME',
   ])
-  expect((await registry.words('kv watchers config/db'))[1]).toBe(
+  expect((await registry.words('kv watchers config/db'))[3]).toBe(
     'billing@default name 127.0.0.1 anonymous native TIME prefix "config/" current',
   )
   expect((await registry.words('consumers orders --env lab'))[0]).toBe(
     'No caller of orders in env lab is known.',
   )
+})
+
+test('kv watchers judges the running clients, and lists the others with --all', async () => {
+  await using registry = await setUp()
+  const { t, words } = registry
+  await t.api('PUT /kv/config/db', { body: '2' })
+  const poll = (name: string) =>
+    t.api('GET /kv/config/db?after=0', { headers: { 'x-rollcall-consumer': name } })
+  await poll('web')
+  expect((await words('kv watchers config/db'))[0]).toContain('sent to 1 of 2 running clients.')
+  await t.clock.advance(31_000)
+  for (const name of ['web', 'shop']) await poll(name)
+  expect((await words('kv watchers config/db --limit 1')).slice(0, 7)).toEqual([
+    'The current version has been sent to all 2 running clients.',
+    '',
+    'SERVICE KNOWN BY ADDRESS PRINCIPAL PROTOCOL LAST WATCHES SENT',
+    expect.stringMatching(/this key current$/),
+    '1 more are not listed; --limit shows up to 1000.',
+    '',
+    'Not counted: 1 client that stopped watching in the last day; see --all.',
+  ])
+  expect((await words('kv watchers config/db --all'))[5]).toMatch(/^billing.* EARLIER stopped$/)
+  const [json = ''] = (await registry.run(['kv', 'watchers', 'config/db', '--json'])).out
+  expect(JSON.parse(json)).toHaveProperty('watchers.length', 3)
 })
 
 test('a script counts under the name in ROLLCALL_CONSUMER', async () => {

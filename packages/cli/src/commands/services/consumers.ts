@@ -6,7 +6,8 @@
  */
 
 import type { Command } from 'commander'
-import { consumersText, present, shownName, storedName, withShownNames } from '@rollcall/protocol'
+import { arrivalText, consumersText, countText, present } from '@rollcall/protocol'
+import { shownName, storedName, withShownNames } from '@rollcall/protocol'
 import type { Consumer, Coverage, KeyWatchers, ServiceConsumers } from '@rollcall/protocol'
 import type { ServiceDependencies } from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
@@ -15,6 +16,7 @@ import { tableLines, timeText, withUsed } from '../../io/output.ts'
 import { numberOption } from '../../options/numbers.ts'
 
 type Flags = { readonly limit?: number }
+type WatchersFlags = Flags & { readonly all?: true }
 
 const HEADINGS = ['SERVICE', 'KNOWN BY', 'ADDRESS', 'PRINCIPAL', 'PROTOCOL', 'LAST']
 
@@ -49,13 +51,12 @@ export function addDependencies(program: Command, context: CommandContext): void
 export function addKvWatchers(kv: Command, context: CommandContext): void {
   const command = kv
     .command('watchers')
-    .description(
-      'list who watches a key, or has done so in the last day, and which version each was sent',
-    )
+    .description('show whether the last change of a key has reached the clients that watch it')
     .argument('<key>')
-  setAction(withLimit(command), context, async (call: Call<Flags>, key: string) => {
+    .option('--all', 'also list the clients that have stopped watching in the last day')
+  setAction(withLimit(command), context, async (call: Call<WatchersFlags>, key: string) => {
     const answer = await call.client.kv.watchers(key, present({ limit: call.flags.limit }))
-    call.print(answer, () => watcherLines(answer, call.io))
+    call.print(answer, () => watcherLines(answer, call))
   })
 }
 
@@ -104,19 +105,25 @@ function* dependencyLines(answer: ServiceDependencies, io: Io): Iterable<string>
   yield* caveatLines(answer)
 }
 
-function* watcherLines(answer: KeyWatchers, io: Io): Iterable<string> {
-  const { watchers, total } = answer
-  const rows = watchers.map(({ prefix, current, ...one }) => [
+function* watcherLines(answer: KeyWatchers, { flags, io }: Call<WatchersFlags>): Iterable<string> {
+  const { watchers, total, arrival } = answer
+  const hiddenCount = flags.all ? 0 : total - (arrival?.running ?? total)
+  const shown = watchers.filter(({ running }) => flags.all ?? running !== false)
+  const rows = shown.map(({ prefix, current, running, ...one }) => [
     ...callerRow(one, undefined),
     prefix === undefined ? 'this key' : `prefix ${JSON.stringify(prefix)}`,
     current === undefined ? '-' : current ? 'current' : 'EARLIER',
+    running === false ? 'stopped' : '-',
   ])
-  if (total === 0) yield 'No watcher of this key is known.'
-  else
-    yield* [
-      ...tableLines([...HEADINGS, 'WATCHES', 'SENT'], rows, io),
-      ...omitted(total - rows.length),
-    ]
+  yield total === 0 ? 'No watcher of this key is known.' : arrivalText(answer)
+  if (rows.length > 0) {
+    const table = withUsed([...HEADINGS, 'WATCHES', 'SENT'], ['STATE'], rows)
+    yield* ['', ...tableLines(...table, io), ...omitted(total - hiddenCount - rows.length)]
+  }
+  if (hiddenCount > 0) {
+    const clients = countText(hiddenCount, 'client')
+    yield* ['', `Not counted: ${clients} that stopped watching in the last day; see --all.`]
+  }
   yield* caveatLines(answer)
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { useMemo, type ReactNode } from 'react'
-import type { KeyWatchers } from '@rollcall/protocol'
+import { arrivalText, type KeyWatchers } from '@rollcall/protocol'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { status } from '../../live/roll.ts'
@@ -34,13 +34,13 @@ export function useWatchers(name: string, revision: number | undefined): Read<Ke
   return { value: value?.revision === revision ? value?.answer : undefined, error }
 }
 
-/** For the name of the tab: `3`, or `2 of 3` while a watcher lacks the current version. */
+/** For the name of the tab: `3` running clients, or `2 of 3 current` while one lacks the current version. */
 export function arrivalOf(answer: KeyWatchers | undefined): string | undefined {
   if (!answer) return undefined
-  const { watchers, total } = answer
-  const sent = watchers.filter(({ current }) => current).length
-  const isBehind = watchers.length === total && watchers.some(({ current }) => current === false)
-  return isBehind ? `${number(sent)} of ${number(total)} current` : number(total)
+  if (!answer.arrival) return number(answer.total)
+  const { running, current, unknown } = answer.arrival
+  const isBehind = current + unknown < running
+  return isBehind ? `${number(current)} of ${number(running)} current` : number(running)
 }
 
 export function Watchers({
@@ -51,16 +51,16 @@ export function Watchers({
   const mayRead = useMay()(writing('keys', name))
   const env = status.useOnly((node) => node?.env)
   if (!mayRead) return <p className="soft">Only those who may write this key see who watches it.</p>
-  const { watchers = [], total = 0 } = value ?? {}
-  const unknown = watchers.filter(({ current }) => current === undefined).length
+  const { watchers = [], total = 0, arrival } = value ?? {}
+  const stoppedCount = total - (arrival?.running ?? total)
   return (
     <>
-      {total > 0 && (
+      {value && total > 0 && (
         <p role="status">
-          {count(total, 'client')} in the last day. The current version has been sent to{' '}
-          {number(watchers.filter(({ current }) => current).length)} of{' '}
-          {watchers.length < total ? `the latest ${number(watchers.length)}` : 'them'}.
-          {unknown > 0 && ` For ${number(unknown)}, the nodes cannot tell.`}
+          {arrivalText(value)}
+          {stoppedCount > 0 &&
+            ` Not counted: ${count(stoppedCount, 'client')} that stopped watching in the last day.`}
+          {watchers.length < total && ` The table shows the first ${number(watchers.length)}.`}
         </p>
       )}
       <Table
@@ -78,6 +78,12 @@ export function Watchers({
       )}
     </>
   )
+}
+
+function Delivery({ running, current }: Watcher): ReactNode {
+  if (running === false) return <span className="soft">stopped watching</span>
+  if (current === undefined) return <span className="soft">unknown</span>
+  return <State state={current ? 'up' : 'starting'}>{current ? 'sent' : 'not sent'}</State>
 }
 
 function columnsIn(env: string | undefined): readonly Column<Watcher>[] {
@@ -99,12 +105,7 @@ function columnsIn(env: string | undefined): readonly Column<Watcher>[] {
     {
       title: 'Current version',
       width: '8rem',
-      cell: ({ current }) =>
-        current === undefined ? (
-          <span className="soft">unknown</span>
-        ) : (
-          <State state={current ? 'up' : 'starting'}>{current ? 'sent' : 'not sent'}</State>
-        ),
+      cell: (one) => <Delivery {...one} />,
     },
     { title: 'Last seen', width: '6rem', look: 'end', cell: (one) => <LastSeen {...one} /> },
   ]

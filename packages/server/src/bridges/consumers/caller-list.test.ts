@@ -2,8 +2,10 @@ import { expect, test } from 'vitest'
 import { listCallers } from './caller-list.ts'
 import { WATCHING } from './shares.ts'
 
-/** Each pair is what one node says of the same caller. The key was changed at revision 7. */
-function isCurrent(...seen: (readonly [ageS: number, sentRevision?: number])[]) {
+type Seen = readonly [ageS: number, sentRevision?: number, pauseS?: number]
+
+/** Each entry is what one node says of the same caller. The key was changed at revision 7. */
+function listOf(seen: readonly Seen[]) {
   const groups = seen.map((one) => ({
     claim: '',
     callers: [['10.0.0.1', 'shop', 'native', ...one] as const],
@@ -12,9 +14,11 @@ function isCurrent(...seen: (readonly [ageS: number, sentRevision?: number])[]) 
   const steps = listCallers(groups, { ...naming, nowMs: 0, limit: 9, changedAt: 7 })
   for (;;) {
     const { done, value } = steps.next()
-    if (done === true) return value.callers.map(({ current }) => current)
+    if (done === true) return value
   }
 }
+
+const isCurrent = (...seen: Seen[]) => listOf(seen).callers.map(({ current }) => current)
 
 test.each([
   ['at a node that has the change', [[WATCHING, 7]], true],
@@ -55,4 +59,21 @@ test.each([
 ] as const)('a watcher %s', (_, seen, current) => {
   expect(isCurrent(...seen)).toEqual([current])
   expect(isCurrent(...seen.toReversed())).toEqual([current])
+})
+
+test.each<[string, Seen[], object]>([
+  ['has ended', [[31, 7, 0]], { running: 0, current: 0, unknown: 0 }],
+  ['is at a node that reports no pauses', [[900, -1]], { running: 1, current: 0, unknown: 0 }],
+  ['is at a node that reports no versions', [[900]], { running: 1, current: 0, unknown: 1 }],
+  [
+    'only one of its nodes still expects',
+    [
+      [40, 7, 0],
+      [100, -1, 60],
+    ],
+    { running: 1, current: 1, unknown: 0 },
+  ],
+])('counts a watcher that %s', (_, seen, arrival) => {
+  expect(listOf(seen).arrival).toEqual(arrival)
+  expect(listOf(seen.toReversed()).arrival).toEqual(arrival)
 })

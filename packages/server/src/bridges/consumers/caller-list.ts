@@ -4,10 +4,11 @@
  * @module
  */
 
-import type { Consumer, ConsumerSummary, Neighbour } from '@rollcall/protocol'
+import type { Consumer, ConsumerSummary, KeyWatchers, Neighbour } from '@rollcall/protocol'
 import { compareText, type Steps } from '@rollcall/runtime'
 import { serviceKeyText, type ServiceKey } from '../../instances/index.ts'
 import { servicesClaimed } from './meanings.ts'
+import { isRunning } from './running.ts'
 import { WATCHING, type CallerGroup } from './shares.ts'
 
 export interface Naming {
@@ -19,11 +20,18 @@ export interface Naming {
   readonly limit: number
   /** For the watchers of a key: the revision since which it has not changed. */
   readonly changedAt?: number | undefined
+  /** Whether the callers are the watchers of a key, each of which says whether it is running. */
+  readonly isOfKey?: boolean
 }
+
+type ListedCaller = KeyWatchers['watchers'][number]
+type Arrival = NonNullable<KeyWatchers['arrival']>
 
 export interface CallerList extends Omit<ConsumerSummary, keyof ServiceKey> {
   /** The first `limit`. */
-  readonly callers: (Consumer & { prefix?: string; current?: boolean })[]
+  readonly callers: ListedCaller[]
+  /** Counts all callers. Only meaningful for the watchers of a key. */
+  readonly arrival: Arrival
   readonly protocols: ReadonlySet<string>
 }
 
@@ -34,6 +42,7 @@ interface Row extends Pick<CallerGroup, 'prefix'> {
   readonly claimed: readonly ServiceKey[]
   readonly ageS: number
   readonly sent: number | undefined
+  running: boolean
 }
 
 export const NEIGHBOURS_MAX = 1_000
@@ -47,7 +56,8 @@ export function* listCallers(groups: readonly CallerGroup[], naming: Naming): St
   const protocols = new Set<string>()
   let first: CallerList['callers'] = []
   let unnamed = 0
-  for (const { claimed, ageS, sent, address, ...row } of rows.values()) {
+  const arrival: Arrival = { running: 0, current: 0, unknown: 0 }
+  for (const { claimed, ageS, sent, running, address, ...row } of rows.values()) {
     const by = claimed.length > 0 ? 'name' : 'address'
     const all = by === 'name' ? claimed : naming.servicesAt(address)
     const services = all.filter(naming.among)
@@ -55,13 +65,16 @@ export function* listCallers(groups: readonly CallerGroup[], naming: Naming): St
     for (const key of services) addCaller(neighbours, { ...key, by, callers: 1, ...activity })
     if (services.length === 0) unnamed += 1
     protocols.add(row.protocol)
+    const current = sent === undefined ? undefined : sent >= (naming.changedAt ?? 0)
+    if (running) addRunning(arrival, current)
     first.push({
       ...(address !== '' && { address }),
       ...row,
       services: services.slice(0, SERVICES_PER_CALLER_MAX),
       ...(services.length > 0 && { by }),
       ...activity,
-      ...(sent !== undefined && { current: sent >= (naming.changedAt ?? 0) }),
+      ...(current !== undefined && { current }),
+      ...(naming.isOfKey && { running }),
     })
     // One sort of all callers would be a long step.
     if (first.length === 2 * naming.limit) first = first.sort(byActivity).slice(0, naming.limit)
@@ -73,6 +86,7 @@ export function* listCallers(groups: readonly CallerGroup[], naming: Naming): St
     total: rows.size,
     unnamed,
     callers: first.sort(byActivity).slice(0, naming.limit),
+    arrival,
     protocols,
   }
 }
@@ -91,9 +105,11 @@ function* joined(groups: readonly CallerGroup[], defaultEnv: string): Steps<Map<
   for (const { claim, prefix, callers } of groups) {
     const claimed = servicesClaimed(claim, defaultEnv)
     const ofGroup = JSON.stringify([claimed, prefix])
-    for (const [address, principal, protocol, ageS, sent] of callers) {
+    for (const [address, principal, protocol, ageS, sent, pauseS] of callers) {
       const id = `${address} ${protocol} ${principal} ${ofGroup}`
       const known = rows.get(id)
+      // Each node knows only the pauses between its own polls, so any node may still expect the caller.
+      const running = known?.running === true || isRunning(ageS, pauseS)
       // Of two open watches, the one that is behind counts; of two that have ended, the other.
       const lead = ((sent ?? 0) - (known?.sent ?? 0)) * (ageS === WATCHING ? -1 : 1)
       if (!known || ageS < known.ageS || (ageS === known.ageS && lead > 0)) {
@@ -104,13 +120,20 @@ function* joined(groups: readonly CallerGroup[], defaultEnv: string): Steps<Map<
           claimed,
           ageS,
           sent,
+          running,
           ...(prefix !== undefined && { prefix }),
         })
-      }
+      } else known.running = running
       yield 1
     }
   }
   return rows
+}
+
+function addRunning(arrival: Arrival, current: boolean | undefined): void {
+  arrival.running += 1
+  if (current === undefined) arrival.unknown += 1
+  else if (current) arrival.current += 1
 }
 
 function addCaller(neighbours: Map<string, Neighbour>, one: Neighbour): void {
@@ -123,9 +146,10 @@ function addCaller(neighbours: Map<string, Neighbour>, one: Neighbour): void {
   if (one.by === 'name') sum.by = 'name'
 }
 
-function byActivity(one: Consumer, other: Consumer): number {
+function byActivity(one: ListedCaller, other: ListedCaller): number {
   return (
     Number(other.watching) - Number(one.watching) ||
+    Number(other.running === true) - Number(one.running === true) ||
     other.lastAt - one.lastAt ||
     compareText(one.address ?? '', other.address ?? '') ||
     compareText(one.protocol, other.protocol)

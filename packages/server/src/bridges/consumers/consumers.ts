@@ -21,7 +21,8 @@ import {
   type IndexedInstances,
   type SecondFamilyOf,
 } from '../locations/address-index.ts'
-import { activityOf, byName, listCallers, NEIGHBOURS_MAX, type CallerList } from './caller-list.ts'
+import { activityOf, byName, listCallers, NEIGHBOURS_MAX } from './caller-list.ts'
+import type { CallerList, Naming } from './caller-list.ts'
 import { CAVEATS, coverageOf } from './coverage.ts'
 import {
   addUsage,
@@ -174,11 +175,12 @@ export class Consumers implements Actor {
     const { catalog } = this.#options
     // The view of another node may lack the last change.
     const changedAt = catalog?.readNow() && catalog.marked.changedAt(key)
-    const { callers, total, services } = await this.#list(groups, query, changedAt)
+    const ofKey = { isOfKey: true, changedAt }
+    const { callers, total, arrival, services } = await this.#list(groups, query, ofKey)
     const byAddress = services.some(({ by }) => by === 'address')
     // Each zone has its own keys.
     const coverage = this.#coverage(shares, { byAddress, plainReads: true, zones: false })
-    return { key, watchers: callers, total, ...coverage }
+    return { key, watchers: callers, total, arrival, ...coverage }
   }
 
   /** Lists all services with their last use. Unlike the other answers, it covers only this node. */
@@ -227,7 +229,7 @@ export class Consumers implements Actor {
   async #list(
     groups: readonly CallerGroup[],
     query: ConsumersQuery,
-    changedAt?: number,
+    ofKey: Pick<Naming, 'isOfKey' | 'changedAt'> = {},
   ): Promise<CallerList> {
     const { instances, clock } = this.#options
     const { limit = DEFAULT_LIMIT, among = () => true } = query
@@ -238,7 +240,7 @@ export class Consumers implements Actor {
       servicesAt,
       among,
       limit,
-      changedAt,
+      ...ofKey,
       nowMs: clock.wallMs(),
     }
     return stepwise(clock, listCallers(groups, naming))

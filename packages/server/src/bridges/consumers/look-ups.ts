@@ -18,6 +18,7 @@ import type { Caller } from '../../security/index.ts'
 import { missingService, servicesMeant, type NamedInstances } from './meanings.ts'
 import type { Catalog } from '../../catalog/index.ts'
 import { OpenWatch, type WatchedKey } from './open-watch.ts'
+import { notePoll } from './running.ts'
 import type {
   IsCurrent,
   NameKind,
@@ -58,6 +59,8 @@ export interface Watched {
   readonly prefixes?: readonly string[]
   /** Omit it for a long poll by revision, which only waits while its caller has the present state. */
   readonly isCurrent?: IsCurrent
+  /** Whether the watch stays open after a change. A pause between two streams is no polling interval. */
+  readonly isStream?: boolean
 }
 
 export interface ReadingCaller {
@@ -98,7 +101,11 @@ export class LookUps implements Who {
   }
 
   /** The caller waits for changes until the result is disposed. */
-  watch({ services = [], keys = [], prefixes = [], isCurrent }: Watched): OpenWatch {
+  watch({ services = [], keys = [], prefixes = [], isCurrent, isStream }: Watched): OpenWatch {
+    if (!isStream) {
+      for (const name of keys) this.#notePoll({ kind: 'key', env: '', name })
+      for (const name of prefixes) this.#notePoll({ kind: 'prefix', env: '', name })
+    }
     const kind = KIND_OF[this.protocol]
     const watched = {
       services: [...services]
@@ -108,6 +115,11 @@ export class LookUps implements Who {
       isCurrent,
     }
     return new OpenWatch(watched, this.#memory)
+  }
+
+  #notePoll(wanted: AskedName): void {
+    const use = this.#table?.find(wanted, this)
+    if (use) notePoll(use, this.#memory.nowS())
   }
 
   #openKeys(kind: 'key' | 'prefix', names: readonly string[]): WatchedKey[] {

@@ -18,6 +18,7 @@ import {
   servicesMeant,
   sourcesOf,
 } from './meanings.ts'
+import { PrefixPollers } from './running.ts'
 import {
   chainOf,
   isRemembered,
@@ -27,6 +28,7 @@ import {
   type UsedName,
   type NameUse,
   type UseTable,
+  type Who,
 } from './use-table.ts'
 
 export interface Share {
@@ -38,7 +40,8 @@ export interface Share {
 
 /**
  * `ageS` is `WATCHING` for an open watch. A watcher of a key has its state at `sentRevision`, or an
- * earlier one if that is -1. Nodes of earlier releases omit it.
+ * earlier one if that is -1. `pauseS` is its recent pause between two polls. Nodes of earlier releases
+ * omit `pauseS`, or both.
  */
 type SharedCaller = readonly [
   address: string,
@@ -46,6 +49,7 @@ type SharedCaller = readonly [
   protocol: string,
   ageS: number,
   sentRevision?: number,
+  pauseS?: number,
 ]
 export const WATCHING = -1
 
@@ -85,12 +89,14 @@ export class ShareReader {
   readonly #table: UseTable
   readonly #memory: CallerMemory
   readonly #nowS: number
+  readonly #pollers: PrefixPollers
   #isFull = false
 
   constructor(table: UseTable, memory: CallerMemory) {
     this.#table = table
     this.#memory = memory
     this.#nowS = memory.nowS()
+    this.#pollers = new PrefixPollers(this.#nowS)
   }
 
   *consumersOf(key: ServiceKey): Steps<CallersShare> {
@@ -107,6 +113,7 @@ export class ShareReader {
   *watchersOf(key: string): Steps<CallersShare> {
     const fits = ({ kind, name }: UsedName): boolean =>
       kind === 'key' ? name === key : key.startsWith(name)
+    yield* this.#pollers.read(this.#table)
     const named = yield* this.#callers(['key', 'prefix'], fits, key)
     return { ...this.#share(['keys']), named, readAll: [] }
   }
@@ -160,7 +167,7 @@ export class ShareReader {
     return used.callers.length > 0 ? used : undefined
   }
 
-  /** With a `key`, each caller also has the revision at which it was sent that key. */
+  /** With a `key`, each caller also has the revision at which it was sent that key, and its pause. */
   *#callers(
     kinds: readonly NameKind[],
     fits: (subject: UsedName) => boolean,
@@ -174,7 +181,7 @@ export class ShareReader {
       this.#noteRefusal(subject.refusedS)
       const prefix = subject.kind === 'prefix' && { prefix: subject.name }
       for (const [claim, byAddress] of subject.uses) {
-        const callers = yield* this.#callersIn(byAddress, CALLERS_MAX - count, key)
+        const callers = yield* this.#callersIn(byAddress, CALLERS_MAX - count, { claim, key })
         if (callers.length > 0) groups.push({ claim, ...prefix, callers })
         count += callers.length
       }
@@ -185,7 +192,7 @@ export class ShareReader {
   *#callersIn(
     byAddress: ReadonlyMap<string, NameUse>,
     room: number,
-    key?: string,
+    { claim, key }: { readonly claim: string; readonly key: string | undefined },
   ): Steps<SharedCaller[]> {
     const callers: SharedCaller[] = []
     for (const [address, first] of byAddress) {
@@ -195,7 +202,7 @@ export class ShareReader {
         break
       }
       for (const use of this.#remembered(first)) {
-        const sent = key === undefined ? ([] as const) : this.#sentTo(use, key)
+        const sent = key === undefined ? ([] as const) : this.#sentTo(use, key, { address, claim })
         callers.push([address, use.principal, use.protocol, this.#ageOf(use), ...sent])
       }
       yield 1
@@ -204,7 +211,12 @@ export class ShareReader {
   }
 
   /** Several processes may be one caller, which is behind if one of them is. */
-  #sentTo({ watches, probes, sentRevision }: NameUse, key: string): [] | [revision: number] {
+  #sentTo(
+    use: NameUse,
+    key: string,
+    client: Pick<Who, 'address' | 'claim'>,
+  ): [] | [revision: number, pauseS: number] {
+    const { watches, probes, sentRevision } = use
     const { catalog } = this.#memory
     const revision = catalog?.readNow()?.revision
     if (!catalog || revision === undefined) return []
@@ -212,8 +224,9 @@ export class ShareReader {
       watches > 0
         ? [...(probes ?? [])].every((probe) => probe(key))
         : sentRevision >= catalog.marked.changedAt(key)
+    const pauseS = this.#pollers.pauseOf(use, client)
     // The revisions of separate catalogs cannot be compared.
-    return [isCurrent ? (catalog.isShared ? revision : Number.MAX_SAFE_INTEGER) : -1]
+    return [isCurrent ? (catalog.isShared ? revision : Number.MAX_SAFE_INTEGER) : -1, pauseS]
   }
 
   #remembered(first: NameUse): NameUse[] {

@@ -49,6 +49,10 @@ export interface NameUse extends Pick<Who, 'principal' | 'protocol'> {
   renamedS: number
   /** Of a watcher of keys: the revision up to which its ended watches have sent it all changes. */
   sentRevision: number
+  /** Of a client that polls keys: when its last poll began. */
+  polledS: number
+  /** Of a client that polls keys: how long it has recently paused between two polls. */
+  pauseS: number
   /** Its open watches that can be behind. */
   probes: Set<IsCurrent> | undefined
   /** Another principal or protocol at the same address. */
@@ -166,6 +170,8 @@ export class UseTable {
       hasWatched: false,
       renamedS: NEVER_S,
       sentRevision: 0,
+      polledS: NEVER_S,
+      pauseS: 0,
       probes: undefined,
       next,
     }

@@ -48,7 +48,7 @@ export class Listeners {
     })
     for (const [subject, copy] of added) {
       const isCurrent = (): boolean => listener.copy.state() === 'current'
-      const use = lookUps.watch({ keys: [copy.key], isCurrent })
+      const use = lookUps.watch({ keys: [copy.key], isCurrent, isStream: true })
       const leave = notices.add(connection, copy)
       const listener: Listener = { copy, cancelRecheck: undefined, leave, use }
       setCopy(listener, copy, request)

@@ -159,6 +159,7 @@ function begin(options: WatchOptions, hub: WatchHub, watched: Begun & Exchange):
     keys: listOf(request.query.key),
     prefixes: listOf(request.query.kv),
     isCurrent: () => stream.hasSentAll(),
+    isStream: true,
   })
   whenGone(request.raw, reply.raw, () => {
     noted[Symbol.dispose]()
