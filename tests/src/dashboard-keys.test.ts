@@ -278,6 +278,21 @@ test('a search shows what it has found so far, stops, and continues', async () =
   await sees(tab, 'Searched all values: 1,150 keys found')
 })
 
+test('a rollback restores the type of a configuration with its value', async () => {
+  await client.kv.syntax.set('nacos/public/G/retyped')
+  await publish('retyped', 'a: 1', 'yaml')
+  await publish('retyped', '{}', 'json')
+  const tab = await open('key?name=nacos/public/G/retyped&tab=history')
+  await sees(tab, 'The type changes from yaml to json.')
+  expect(await flawsOf(tab, 'history of types')).toEqual([])
+  await press(tab, 'Roll back')
+  await sees(tab, 'It gets the type yaml.')
+  await tab.getByRole('dialog').getByRole('button', { name: 'Roll back' }).click()
+  await sees(tab, 'Saved')
+  const served = await fetch(configUrl('retyped'))
+  expect([await served.text(), served.headers.get('config-type')]).toEqual(['a: 1', 'yaml'])
+})
+
 test('after a save, the watchers show by themselves who has been sent the new version', async () => {
   await publish('watched', 'a: 1', 'yaml')
   const listen = (content: string) =>
@@ -296,6 +311,6 @@ test('after a save, the watchers show by themselves who has been sent the new ve
   await tab.getByRole('row', { name: /nacos.* not sent/ }).waitFor()
   expect(await flawsOf(tab, 'watchers')).toEqual([])
   await listen('a: 2')
-  await sees(tab, 'has been sent to 1 of them')
+  await sees(tab, 'has been sent to the only running client')
   await tab.getByRole('cell', { name: 'sent', exact: true }).waitFor()
 })
