@@ -26,7 +26,8 @@ function story({ kvHistory }: Catalog, key = KEY): string[] {
 async function putAsOldNode({ engine, clock }: CatalogHarness, text: string, flags: string) {
   const value = Buffer.from(text)
   const record = encodeHistoryRecord({ atMs: clock.wallMs(), bytes: value.length }, value)
-  const version = { kind: 'put', key: versionKey(kvKey(KEY), text + flags), value: record } as const
+  const id = String(await engine.revision())
+  const version = { kind: 'put', key: versionKey(kvKey(KEY), id), value: record } as const
   const then = [{ kind: 'put', key: kvKey(KEY), value } as const, writeFlags(KEY, flags), version]
   await engine.commit({ compares: [], then })
   await clock.advance(0)
@@ -101,4 +102,13 @@ test.each([
   expect(story(t.catalog)).toEqual(['c:4', 'b:4', 'a:3'])
   await t.catalog.kv.delete(KEY)
   expect(story(t.catalog)).toEqual(['deleted:-', 'c:4', 'b:4', 'a:3'])
+})
+
+test('an equal value and type from an old node make no version', async () => {
+  await using t = await setUpCatalog()
+  await put(t.catalog, 'a', '3')
+  await putAsOldNode(t, 'a', '3')
+  await putAsOldNode(t, 'b', '3')
+  await putAsOldNode(t, 'b', '3')
+  expect(story(t.catalog)).toEqual(['b:3', 'a:3'])
 })
