@@ -257,7 +257,7 @@ test.each([400, 401, 404, 429, 500, 503])(
   },
 )
 
-test.each([307, 429, 500, 503])(
+test.each([307, 408, 429, 500, 503])(
   'loses nothing while writes with samples get %i, although empty writes succeed',
   async (status) => {
     const { store, receiver, clock, during } = setUp()
