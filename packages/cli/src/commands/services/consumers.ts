@@ -1,24 +1,17 @@
 /**
- * `rollcall consumers`, `dependencies` and `kv watchers`: who uses a service, what it uses, and who
- * watches a key.
+ * `rollcall consumers` and `dependencies`: who uses a service, and what it uses.
  *
  * @module
  */
 
 import type { Command } from 'commander'
-import { arrivalText, consumersText, countText, present } from '@rollcall/protocol'
-import { shownName, storedName, withShownNames } from '@rollcall/protocol'
-import type { Consumer, Coverage, KeyWatchers, ServiceConsumers } from '@rollcall/protocol'
-import type { ServiceDependencies } from '@rollcall/protocol'
+import { consumersText, present, shownName, storedName, withShownNames } from '@rollcall/protocol'
+import type { Consumer, ServiceConsumers, ServiceDependencies } from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext, Io } from '../../context.ts'
-import { tableLines, timeText, withUsed } from '../../io/output.ts'
-import { numberOption } from '../../options/numbers.ts'
-
-type Flags = { readonly limit?: number }
-type WatchersFlags = Flags & { readonly all?: true }
-
-const HEADINGS = ['SERVICE', 'KNOWN BY', 'ADDRESS', 'PRINCIPAL', 'PROTOCOL', 'LAST']
+import { tableLines, withUsed } from '../../io/output.ts'
+import { callerRow, caveatLines, HEADINGS, lastText, omitted } from './caller-lines.ts'
+import { withLimit, type LimitFlags } from './caller-lines.ts'
 
 const HELP = `
 It lists the clients of all protocols and of DNS, at all nodes, and needs the right to write the
@@ -31,7 +24,7 @@ export function addConsumers(program: Command, context: CommandContext): void {
     .description('list who watches a service, or has looked it up in the last day')
     .argument('<service>', '', storedName)
     .addHelpText('after', HELP)
-  setAction(withLimit(command), context, async (call: Call<Flags>, service: string) => {
+  setAction(withLimit(command), context, async (call: Call<LimitFlags>, service: string) => {
     const answer = await call.client.consumers(service, present({ limit: call.flags.limit }))
     call.print(answer, () => consumerLines(answer, call.io))
   })
@@ -46,23 +39,6 @@ export function addDependencies(program: Command, context: CommandContext): void
     const answer = await client.dependencies(service)
     print(answer, () => dependencyLines(answer, context.io))
   })
-}
-
-export function addKvWatchers(kv: Command, context: CommandContext): void {
-  const command = kv
-    .command('watchers')
-    .description('show whether the last change of a key has reached the clients that watch it')
-    .argument('<key>')
-    .option('--all', 'also list the clients that have stopped watching in the last day')
-  setAction(withLimit(command), context, async (call: Call<WatchersFlags>, key: string) => {
-    const answer = await call.client.kv.watchers(key, present({ limit: call.flags.limit }))
-    call.print(answer, () => watcherLines(answer, call))
-  })
-}
-
-function withLimit(command: Command): Command {
-  const description = 'list at most N callers, up to 1000 (default: 100)'
-  return command.addOption(numberOption('--limit <N>', description))
 }
 
 function* consumerLines(answer: ServiceConsumers, io: Io): Iterable<string> {
@@ -103,47 +79,4 @@ function* dependencyLines(answer: ServiceDependencies, io: Io): Iterable<string>
   if (rows.length > 0) yield* tableLines(...withUsed(headings, ['NOT UP'], rows), io)
   else yield withShownNames(`No dependency of ${answer.service} in env ${answer.env} is known.`)
   yield* caveatLines(answer)
-}
-
-function* watcherLines(answer: KeyWatchers, { flags, io }: Call<WatchersFlags>): Iterable<string> {
-  const { watchers, total, arrival } = answer
-  const hiddenCount = flags.all ? 0 : total - (arrival?.running ?? total)
-  const shown = watchers.filter(({ running }) => flags.all ?? running !== false)
-  const rows = shown.map(({ prefix, current, running, ...one }) => [
-    ...callerRow(one, undefined),
-    prefix === undefined ? 'this key' : `prefix ${JSON.stringify(prefix)}`,
-    current === undefined ? '-' : current ? 'current' : 'EARLIER',
-    running === false ? 'stopped' : '-',
-  ])
-  yield total === 0 ? 'No watcher of this key is known.' : arrivalText(answer)
-  if (rows.length > 0) {
-    const table = withUsed([...HEADINGS, 'WATCHES', 'SENT'], ['STATE'], rows)
-    yield* ['', ...tableLines(...table, io), ...omitted(total - hiddenCount - rows.length)]
-  }
-  if (hiddenCount > 0) {
-    const clients = countText(hiddenCount, 'client')
-    yield* ['', `Not counted: ${clients} that stopped watching in the last day; see --all.`]
-  }
-  yield* caveatLines(answer)
-}
-
-/** A service of another env than `ownEnv` is shown with its env. */
-function callerRow(one: Consumer, ownEnv: string | undefined): string[] {
-  const { services, by = '-', address = '-', principal, protocol } = one
-  const names = services.map(({ env, service }) =>
-    (env === ownEnv ? [service] : [service, env]).map(shownName).join('@'),
-  )
-  return [names.join(',') || '-', by, address, principal, protocol, lastText(one)]
-}
-
-function lastText({ watching, lastAt }: Pick<Consumer, 'watching' | 'lastAt'>): string {
-  return watching ? 'watching' : timeText(lastAt)
-}
-
-function omitted(count: number): string[] {
-  return count > 0 ? [`${count} more are not listed; --limit shows up to 1000.`] : []
-}
-
-function caveatLines({ caveats }: Coverage): string[] {
-  return ['', ...caveats.map((sentence) => `Note: ${sentence}`)]
 }
