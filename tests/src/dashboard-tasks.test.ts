@@ -130,8 +130,12 @@ test('a row drains its instance, and a selection several', async () => {
 
   await select(tab, 'all')
   expect(await flawsOf(tab, 'service')).toEqual([])
-  expect(await act(tab, 'Drain')).toMatch(/2 instances: b, c\. → No instance of shop is then up/)
-  await expect.poll(() => drainedIn('shop'), { timeout: 30_000 }).toEqual(['a', 'b', 'c'])
+  await press(tab, 'Drain')
+  await sees(tab, '2 instances: b, c.')
+  await sees(tab, 'No instance of shop is then up.')
+  await press(tab, 'Drain')
+  await sees(tab, 'Drained 2 instances.')
+  expect(await drainedIn('shop')).toEqual(['a', 'b', 'c'])
   await tab.getByRole('button', { name: 'Undrain c' }).waitFor()
 
   await select(tab, 'all')
