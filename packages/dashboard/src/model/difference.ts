@@ -17,7 +17,7 @@ export interface DiffLine {
   readonly end?: string | undefined
 }
 
-export interface Words {
+interface Words {
   readonly text: string
   readonly isChanged: boolean
 }
