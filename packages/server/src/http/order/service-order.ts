@@ -40,6 +40,10 @@ export class ServiceOrder {
   /** When urgent requests, and when all other work, are next served although connections arrive. */
   #urgentDueMs = Number.NEGATIVE_INFINITY
   #sliceDueMs = Number.NEGATIVE_INFINITY
+  /** The number of connections to accept before the next slice. See `leaveTurnToConnection`. */
+  #acceptsOwed = 0
+  /** When the next slice is served even if those connections have not been accepted. */
+  #sliceLatestMs = Number.NEGATIVE_INFINITY
   /** When spare work is next served although requests wait. */
   #spareDueMs = Number.NEGATIVE_INFINITY
 
@@ -66,7 +70,18 @@ export class ServiceOrder {
   /** Call this for each new connection. */
   accepted(): void {
     this.#hasAccepted = true
+    this.#acceptsOwed -= 1
     this.#begin()
+  }
+
+  /**
+   * Delays the next slice until one more connection has been accepted, if connections are waiting.
+   *
+   * Call this when serving a queued request whose main cost arises after its slice, as with HTTP/2.
+   * That cost would otherwise use up the pause between two slices, which is meant for new connections.
+   */
+  leaveTurnToConnection(): void {
+    this.#acceptsOwed += 1
   }
 
   /** Whether a request may be served as it is read. If not, give it to `queue`. */
@@ -115,8 +130,8 @@ export class ServiceOrder {
     this.#hadAccepted = this.#hasAccepted
     this.#hasAccepted = false
     if (this.#urgent.size > 0 && isDue(this.#urgentDueMs)) await this.#serveUrgent()
-    if (this.#ordinary.size + this.#spare.size > 0 && isDue(this.#sliceDueMs))
-      await this.#serveSlice()
+    const sliceDueMs = this.#acceptsOwed > 0 ? this.#sliceLatestMs : this.#sliceDueMs
+    if (this.#ordinary.size + this.#spare.size > 0 && isDue(sliceDueMs)) await this.#serveSlice()
     this.#lastTurnMs = this.#begunMs ?? nowMs
     this.#begunMs = undefined
     if (this.waiting + this.#spare.size > 0) this.#begin()
@@ -138,6 +153,7 @@ export class ServiceOrder {
   /** Serves ordinary requests for a slice, or one piece of spare work. */
   async #serveSlice(): Promise<void> {
     const startMs = this.clock.monotonicMs()
+    this.#acceptsOwed = 0
     const [spare] = this.#spare
     if (spare && (this.#ordinary.size === 0 || startMs >= this.#spareDueMs)) {
       this.#spare.delete(spare)
@@ -150,6 +166,7 @@ export class ServiceOrder {
       }
     }
     this.#sliceDueMs = this.#dueAfter(startMs, PAUSE_MAX_MS)
+    this.#sliceLatestMs = this.clock.monotonicMs() + PAUSE_MAX_MS
   }
 
   /** Returns when work that has run since `startMs` may run again, ahead of the work before it. */

@@ -3,7 +3,7 @@ import { connect as connectHttp2 } from 'node:http2'
 import { connect } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { createAuthority } from '@rollcall/runtime/testing'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { parseTlsFiles } from '../../../security/index.ts'
 import { accessText, memoryAudit, NacosClient, setUpApp, soon } from '../../../testing/index.ts'
 import { setUpNacosGrpc, TestIssuer, type AppSetUp } from '../../../testing/index.ts'
@@ -66,6 +66,18 @@ async function setUp(given: AppSetUp = {}, backlogMaxBytes = 2 ** 30) {
     },
   }
 }
+
+test('only a queued call leaves a turn to a new connection', async () => {
+  await using s = await setUp()
+  const { order } = s.t.options
+  using left = vi.spyOn(order, 'leaveTurnToConnection')
+  using hasTime = vi.spyOn(order, 'hasTime').mockReturnValue(true)
+  const client = await s.join()
+  expect(left).not.toHaveBeenCalled()
+  hasTime.mockReturnValue(false)
+  await client.ask('EchoRequest')
+  expect(left).toHaveBeenCalledOnce()
+})
 
 test('answers calls of any size, and refuses bad ones in the way that clients know', async () => {
   await using s = await setUp()

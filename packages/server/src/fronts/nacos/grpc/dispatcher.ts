@@ -111,7 +111,10 @@ export class Dispatcher {
     const due = new Promise<void>((resolve) =>
       order.queue(resolve, 'ordinary', connection.openedMs),
     )
-    return due.then(() => this.#serve(connection, payload))
+    return due.then(() => {
+      order.leaveTurnToConnection()
+      return this.#serve(connection, payload)
+    })
   }
 
   #serve(connection: ClientConnection, { type, headers, json }: Payload): Later<Buffer> {
