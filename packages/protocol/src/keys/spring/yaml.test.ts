@@ -121,3 +121,12 @@ test('any mix of indicators gets a verdict, with an offset inside the text', () 
     }),
   )
 })
+
+test.each([
+  ['a: @project.version@', 3, 'Maven does not fill in'],
+  ['a: *secret', expect.any(Number), 'starts with * needs quotes'],
+  ['\u0001a: 1', 0, 'control character'],
+  ['a: 1\na: 2\nb:\n\t\n', 5, ''],
+])('reports the first fault of %j with its cause', (text, offset, reason) => {
+  expect(yamlFaultOf(text)).toEqual({ offset, reason: expect.stringContaining(reason) })
+})
