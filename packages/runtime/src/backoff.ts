@@ -6,10 +6,18 @@
 
 import type { Random } from './random.ts'
 
-export interface BackoffOptions {
+export interface DelayBounds {
   readonly firstMs: number
   readonly maxMs: number
+}
+
+export interface BackoffOptions extends DelayBounds {
   readonly random: Random
+}
+
+/** Returns `firstMs` for attempt 0, and twice as much for each further attempt, up to `maxMs`. */
+export function exponentialDelayMs(attempt: number, { firstMs, maxMs }: DelayBounds): number {
+  return Math.min(maxMs, firstMs * 2 ** attempt)
 }
 
 /** Exponential backoff with full jitter: each wait is random up to a doubling bound. */
@@ -23,8 +31,8 @@ export class Backoff {
 
   /** Returns the delay before the next retry, at least half of `firstMs`. */
   nextMs(): number {
-    const { firstMs, maxMs, random } = this.#options
-    const bound = Math.min(maxMs, firstMs * 2 ** Math.min(this.#attempt, 30))
+    const { firstMs, random } = this.#options
+    const bound = exponentialDelayMs(this.#attempt, this.#options)
     this.#attempt += 1
     return Math.max(firstMs / 2, bound * random())
   }

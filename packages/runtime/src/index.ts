@@ -7,7 +7,7 @@
 
 export { repeating, start, together, type Actor, type Running } from './actors.ts'
 export type { ClockAndLog, Surroundings } from './actors.ts'
-export { Backoff } from './backoff.ts'
+export { Backoff, exponentialDelayMs } from './backoff.ts'
 export { sleepOn, systemClock, TIMER_MAX_MS, type Clock } from './clock.ts'
 export {
   invariant,

@@ -10,6 +10,7 @@
 import { constants, type Stats } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import { pause, systemClock, unlessRefused } from '@rollcall/runtime'
+import { exponentialDelayMs } from '@rollcall/runtime'
 
 const FLAGS = constants.O_WRONLY | constants.O_TRUNC | constants.O_NONBLOCK | constants.O_NOCTTY
 const PAUSE_MAX_MS = 50
@@ -55,10 +56,10 @@ async function whenReady<Result>(
   attempt: () => Promise<Result | undefined>,
   signal: AbortSignal | undefined,
 ): Promise<Result> {
-  for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
+  for (let failures = 0; ; failures += 1) {
     signal?.throwIfAborted()
     const result = await attempt()
     if (result !== undefined) return result
-    await pause(systemClock, pauseMs)
+    await pause(systemClock, exponentialDelayMs(failures, { firstMs: 1, maxMs: PAUSE_MAX_MS }))
   }
 }

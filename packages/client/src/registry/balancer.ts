@@ -7,6 +7,7 @@
 
 import { offeredWeightOf, offerOf, type Instance, type SiteChoice } from '@rollcall/protocol'
 import type { Random } from '@rollcall/runtime'
+import { exponentialDelayMs } from '@rollcall/runtime'
 import { placeOf } from '../services/missing-instances.ts'
 
 const SKIP_FIRST_MS = 1_000
@@ -113,5 +114,5 @@ export class Balancer {
 }
 
 function skippedUntilMs({ count, lastMs }: Failures): number {
-  return lastMs + Math.min(SKIP_FIRST_MS * 2 ** (count - 1), SKIP_MAX_MS)
+  return lastMs + exponentialDelayMs(count - 1, { firstMs: SKIP_FIRST_MS, maxMs: SKIP_MAX_MS })
 }

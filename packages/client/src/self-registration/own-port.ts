@@ -5,6 +5,7 @@
  */
 
 import type { Clock, Logger } from '@rollcall/runtime'
+import { exponentialDelayMs } from '@rollcall/runtime'
 import type { Host } from './host.ts'
 
 const LOOPBACKS = ['127.0.0.1', '[::1]']
@@ -71,12 +72,13 @@ export class OwnPort {
 
   /** Repeats `find` until the port answers. Returns undefined if `signal` aborts first. */
   async findLater(clock: Clock, signal: AbortSignal): Promise<string | undefined> {
-    let waitMs = RETRY_FIRST_MS
+    const retries = { firstMs: RETRY_FIRST_MS, maxMs: RETRY_MAX_MS }
+    let failures = 0
     let warnAtMs = clock.monotonicMs() + WARN_AFTER_MS
-    while (await clock.sleep(waitMs, signal)) {
+    while (await clock.sleep(exponentialDelayMs(failures, retries), signal)) {
       const url = await this.find()
       if (url !== undefined) return signal.aborted ? undefined : url
-      waitMs = Math.min(2 * waitMs, RETRY_MAX_MS)
+      failures += 1
       if (signal.aborted || clock.monotonicMs() < warnAtMs) continue
       warnAtMs = Infinity
       const reason = `Nothing answers at ${this.onCard}. Check the port, and let the program listen on all addresses.`

@@ -7,6 +7,7 @@
 
 import { isGatewayKind, type SentinelMachine, type SentinelRuleKind } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
+import { exponentialDelayMs } from '@rollcall/runtime'
 import type { SentinelRuleSets, StoredRules } from '../../catalog/index.ts'
 import type { CalledMachine } from './callers.ts'
 import { failureText, type Comparison, type CalledPort, type Shipment } from './shipment.ts'
@@ -123,7 +124,8 @@ export class Recipient {
   }
 
   get #pauseMs(): number {
-    if (this.#failures > 0) return Math.min(PAUSE_MIN_MS * 2 ** this.#failures, COMPARE_EVERY_MS)
+    if (this.#failures > 0)
+      return exponentialDelayMs(this.#failures, { firstMs: PAUSE_MIN_MS, maxMs: COMPARE_EVERY_MS })
     const isHeard = this.#parts.clock.monotonicMs() - this.#heardAtMs < HEARD_WITHIN_MS
     return isHeard ? HEARD_WITHIN_MS : COMPARE_EVERY_MS
   }

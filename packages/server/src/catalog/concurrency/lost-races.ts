@@ -6,6 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
+import { exponentialDelayMs } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Commit } from '../engine.ts'
 import { LOST_RACES_MAX } from '../limits.ts'
@@ -43,7 +44,10 @@ export async function untilWon<Answer>(
     if (!(answer instanceof Lost)) return answer
     if (losses === lossesMax) throw lostTooOften(what, expected, answer.revision)
     await core.waitForView(answer.revision)
-    const longestMs = PAUSE_MS * 2 ** Math.min(losses, LOST_RACES_MAX - 1)
+    const longestMs = exponentialDelayMs(losses, {
+      firstMs: PAUSE_MS,
+      maxMs: PAUSE_MS * 2 ** (LOST_RACES_MAX - 1),
+    })
     if (losses > 1) await clock.sleep(random() * longestMs, core.stopping.signal)
   }
 }

@@ -13,6 +13,7 @@ import {
   type Actor,
   type ClockAndLog,
 } from '@rollcall/runtime'
+import { exponentialDelayMs } from '@rollcall/runtime'
 import type { BackupContent, Catalog } from '../../catalog/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { BackupFolder, SavedBackup } from './backup-folder.ts'
@@ -66,12 +67,13 @@ export class ScheduledBackups implements Actor {
     await Promise.race([untilAborted(this.#ready.signal), untilAborted(signal)])
     let waitMs = lastMs === undefined ? 0 : lastMs + everyMs - clock.wallMs()
     if (waitMs <= 0) await this.#awaitCatalog(signal)
-    let retryMs = RETRY_FIRST_MS
+    let failures = 0
     while (await clock.sleep(Math.max(0, waitMs), signal)) {
       const startMs = clock.monotonicMs()
       const isDone = await this.#attempt(signal)
+      const retryMs = exponentialDelayMs(failures, { firstMs: RETRY_FIRST_MS, maxMs: RETRY_MAX_MS })
       waitMs = isDone ? startMs + everyMs - clock.monotonicMs() : Math.min(retryMs, everyMs)
-      retryMs = isDone ? RETRY_FIRST_MS : Math.min(2 * retryMs, RETRY_MAX_MS)
+      failures = isDone ? 0 : failures + 1
     }
   }
 

@@ -9,6 +9,7 @@ import { RegistryError } from '@rollcall/protocol'
 import { Pauses, together, tryJson, type ClockAndLog } from '@rollcall/runtime'
 import type { Actor, Reloads } from '@rollcall/runtime'
 import { FollowedFiles } from '@rollcall/runtime/files'
+import { exponentialDelayMs } from '@rollcall/runtime'
 import type { Issuer } from '../../security/index.ts'
 import { discover, fetchKeys } from './discovery.ts'
 import { KeptKeys, keySetOf, type KeySet, type PublishedKeys } from './published-keys.ts'
@@ -110,9 +111,13 @@ export class IssuerKeys implements Actor {
 
   async #refresh(signal: AbortSignal): Promise<void> {
     const pauses = new Pauses(this.#options.clock, this.#options.reloads)
-    for (let retryMs = FIRST_RETRY_MS; ; retryMs = Math.min(2 * retryMs, ASK_EVERY_MS)) {
+    let hasHadKeys = false
+    for (let attempt = 0; ; attempt += 1) {
       const isDone = await (this.#asking ?? this.#ask(undefined))
-      if (isDone || this.current.keys.length > 0) retryMs = ASK_EVERY_MS
+      hasHadKeys ||= isDone || this.current.keys.length > 0
+      const retryMs = hasHadKeys
+        ? ASK_EVERY_MS
+        : exponentialDelayMs(attempt, { firstMs: FIRST_RETRY_MS, maxMs: ASK_EVERY_MS })
       if (!(await pauses.sleep(isDone ? REFRESH_EVERY_MS : retryMs, signal))) return
     }
   }
