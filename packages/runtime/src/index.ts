@@ -28,6 +28,7 @@ export { UNLIMITED_MEMORY, type MemoryHolder, type MemoryShare } from './memory-
 export { ownText, withOwnTexts } from './own-text.ts'
 export { Pauses, Reloads } from './reloads.ts'
 export { Serial } from './serial.ts'
+export { SharedRun } from './shared-run.ts'
 export { SizedQueue } from './sized-queue.ts'
 export { SmallMap } from './small-map.ts'
 export { inLine, inSlices, SLICE_MS, Slices } from './slices.ts'

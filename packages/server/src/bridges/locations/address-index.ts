@@ -7,6 +7,7 @@
 
 import { isReserved } from '@rollcall/protocol'
 import { Slices, type Clock } from '@rollcall/runtime'
+import { SharedRun } from '@rollcall/runtime'
 import { normalIp } from '../../catalog/index.ts'
 import {
   serviceKeyText,
@@ -44,8 +45,7 @@ export class AddressIndex {
   readonly #byIp = new Map<string, Map<ServiceKey, number>>()
   readonly #services = new Map<string, Followed>()
   #changed: Map<string, ServiceKey> | undefined
-  #running: Promise<void> = Promise.resolve()
-  #next: Promise<void> | undefined
+  readonly #passes = new SharedRun(() => this.#catchUp())
 
   /** `addressesOf` returns IP addresses in their normal form. */
   constructor(instances: IndexedInstances, clock: Clock, addressesOf: AddressesOf) {
@@ -61,12 +61,7 @@ export class AddressIndex {
 
   /** Like `servicesAt`, for many addresses. */
   async current(): Promise<(ip: string) => ServiceKey[]> {
-    // A pass that already runs may have missed a change, so all new callers share the next one.
-    this.#next ??= this.#running.then(() => {
-      this.#next = undefined
-      return (this.#running = this.#catchUp())
-    })
-    await this.#next
+    await this.#passes.request()
     return (ip) => [...(this.#byIp.get(normalIp(ip) ?? '')?.keys() ?? [])]
   }
 

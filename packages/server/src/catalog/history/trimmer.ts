@@ -1,5 +1,6 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { appendTo, batchesOf, inSlices, type Clock } from '@rollcall/runtime'
+import { SharedRun } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import type { HistoryTable } from './history-table.ts'
@@ -15,8 +16,7 @@ export class Trimmer {
   readonly #core: CatalogCore
   #subjects = new Set<string>()
   #revision = 0
-  #next: Promise<void> | undefined
-  #last: Promise<void> = Promise.resolve()
+  readonly #passes = new SharedRun(() => this.#pass())
 
   constructor(core: CatalogCore) {
     this.#core = core
@@ -26,19 +26,16 @@ export class Trimmer {
   trim(subjects: Iterable<string>, revision: number): Promise<void> {
     for (const subject of subjects) this.#subjects.add(subject)
     this.#revision = Math.max(this.#revision, revision)
-    this.#next ??= this.#last.then(() => this.#pass())
-    this.#last = this.#next
-    return this.#next
+    return this.#passes.request()
   }
 
   settled(): Promise<void> {
-    return this.#last
+    return this.#passes.idle()
   }
 
   async #pass(): Promise<void> {
     const subjects = this.#subjects
     this.#subjects = new Set()
-    this.#next = undefined
     try {
       await this.#core.waitForView(this.#revision)
       const surplus = await surplusOf(this.#core.tables.history, subjects, this.#core.options.clock)

@@ -4,7 +4,7 @@ import {
   compareText,
   getOrAdd,
   inSlices,
-  Serial,
+  SharedRun,
   Slices,
   unlessMissing,
   type Clock,
@@ -42,9 +42,8 @@ export class FolderView {
   isCrowded = false
   readonly #options: FolderViewOptions
   readonly #files = new Map<string, FileSums>()
-  readonly #passes = new Serial()
+  readonly #passes = new SharedRun(() => this.#readFiles())
   readonly #waiting = new WaitingResources()
-  #nextPass: Promise<void> | undefined
   #names = new Set<string | undefined>()
   #bytes = 0
 
@@ -64,11 +63,7 @@ export class FolderView {
 
   /** Resolves when the sums have all that the files have now, or when the view is stopped. */
   refresh(): Promise<void> {
-    this.#nextPass ??= this.#passes.run(() => {
-      this.#nextPass = undefined
-      return this.#readFiles()
-    })
-    return this.#nextPass
+    return this.#passes.request()
   }
 
   async chart(matches: (resource: string) => boolean, limit: number): Promise<Chart> {
