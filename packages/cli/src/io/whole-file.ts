@@ -10,6 +10,7 @@ import { lstat, open, rename, rm, type FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { RegistryError } from '@rollcall/protocol'
 import { unlessMissing, unlessRefused } from '@rollcall/runtime'
+import { syncFolder } from '@rollcall/runtime/replace-file'
 
 export class WholeFile implements AsyncDisposable {
   readonly #path: string
@@ -69,13 +70,4 @@ export function isSameFile(left: Stats | undefined, right: Stats): boolean {
 
 function partialOf(path: string): string {
   return `${path}.partial`
-}
-
-/** Makes the rename survive a power failure. */
-async function syncFolder(path: string): Promise<void> {
-  // Windows cannot flush a folder.
-  if (process.platform === 'win32') return
-  // A user may have the right to add files to a folder, but not to open it.
-  await using folder = await unlessRefused(open(path, 'r'), ['EACCES'])
-  await folder?.sync()
 }

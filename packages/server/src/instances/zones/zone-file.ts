@@ -8,7 +8,6 @@
  */
 
 import { createReadStream } from 'node:fs'
-import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import {
@@ -18,6 +17,7 @@ import {
   type ClockAndLog,
   type Logger,
 } from '@rollcall/runtime'
+import { replaceFile } from '@rollcall/runtime/replace-file'
 import { BATCH_BYTES } from '../replication/constants.ts'
 import { encodeMessage, MessageDecoder } from '../replication/wire/message-codec.ts'
 import type { PageMessage, ZoneNote } from './messages.ts'
@@ -111,8 +111,7 @@ export class ZoneFile implements Actor {
   async #write(signal: AbortSignal): Promise<boolean> {
     if (!this.#isRead || this.#options.zones.others.size === 0) return false
     try {
-      await writeFile(`${this.#path}.new`, this.#lines(), { mode: 0o600, signal })
-      await rename(`${this.#path}.new`, this.#path)
+      await replaceFile(this.#path, this.#lines(), { signal })
       return true
     } catch (error) {
       if (signal.aborted) return false

@@ -6,10 +6,12 @@
  */
 
 import { createReadStream } from 'node:fs'
-import { rename, rm, writeFile } from 'node:fs/promises'
+import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { isSystemError, tryJson, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { unlessRefused } from '@rollcall/runtime'
+import { replaceFile } from '@rollcall/runtime/replace-file'
 import type { TokenNote, TokenUses } from '../../security/index.ts'
 
 interface FileLocation {
@@ -73,8 +75,7 @@ export class TokenUseFile implements Actor {
     const path = this.#path
     const outdated = join(this.#options.folder, OUTDATED_NAME)
     try {
-      await writeFile(`${path}.new`, this.#chunks(), { mode: 0o600, flush: true })
-      await rename(`${path}.new`, path)
+      await replaceFile(path, this.#chunks())
       await rm(outdated, { force: true })
       this.isStored = true
     } catch (error) {
@@ -86,7 +87,7 @@ export class TokenUseFile implements Actor {
         )
       this.isStored = false
       // After a restart, the old file would claim that nobody has used a token since it was written.
-      await Promise.allSettled([rename(path, outdated).catch(() => rm(path)), rm(`${path}.new`)])
+      await unlessRefused(rename(path, outdated).catch(() => rm(path)))
     }
   }
 

@@ -9,7 +9,8 @@ import { createReadStream } from 'node:fs'
 import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { hasCode } from '@rollcall/protocol'
-import { unlessMissing, unlessRefused } from '@rollcall/runtime'
+import { unlessMissing } from '@rollcall/runtime'
+import { syncFolder } from '@rollcall/runtime/replace-file'
 import { selfRegistrationOf } from '../../bridges/consul/index.ts'
 import { checkBackup, type BackupContent } from '../../catalog/index.ts'
 
@@ -88,8 +89,7 @@ export class BackupFolder {
         selfRegistrationOf,
       )
       await rename(this.#partial, path)
-      // Windows and some network file systems cannot sync a folder.
-      await unlessRefused(this.#syncNames(), ['EINVAL', 'ENOTSUP', 'EISDIR', 'EPERM'])
+      await syncFolder(this.path)
       this.#checked.set(path, { version: await versionOf(path), content: Promise.resolve(content) })
       return { ...content, path }
     } finally {
@@ -121,12 +121,6 @@ export class BackupFolder {
     await using file = await open(this.#partial, 'wx', 0o600)
     await writeFile(file, chunks, { signal })
     await file.sync()
-  }
-
-  /** The new name must be on the disk before older backups are deleted. */
-  async #syncNames(): Promise<void> {
-    await using folder = await open(this.path, 'r')
-    await folder.sync()
   }
 }
 

@@ -4,10 +4,11 @@
  * @module
  */
 
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { mkdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { isSystemError, Serial, tryJson } from '@rollcall/runtime'
+import { replaceFile } from '@rollcall/runtime/replace-file'
 import type { JWK } from 'jose'
 import { digestOf, type Issuer, type SignIn } from '../../security/index.ts'
 
@@ -76,8 +77,7 @@ export class KeptKeys {
       if (text === this.#onDisk) return
       try {
         await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 })
-        await writeFile(`${this.#path}.new`, text, { mode: 0o600, flush: true })
-        await rename(`${this.#path}.new`, this.#path)
+        await replaceFile(this.#path, text)
         this.#onDisk = text
         this.problem = undefined
       } catch (error) {

@@ -6,10 +6,10 @@
  */
 
 import { existsSync } from 'node:fs'
-import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { invalidArgument, type RegistryError } from '@rollcall/protocol'
 import type { Surroundings } from '@rollcall/runtime'
+import { replaceFile } from '@rollcall/runtime/replace-file'
 import { lastingContent, writeBackup } from '../../catalog/index.ts'
 import type { Config } from '../../config/index.ts'
 import { moveCatalog, openEtcdEngine, recoverCatalog } from '../../engines/etcd/index.ts'
@@ -70,9 +70,7 @@ export class MemberContent {
     await using engine = await openEtcdEngine({ ...this.#at(url), access: { endpoints: [url] } })
     await using snapshot = await engine.snapshot()
     const chunks = writeBackup(snapshot, { clock, createdMs: clock.wallMs() })
-    const unfinished = join(this.#options.folder, 'backup.new')
-    await writeFile(unfinished, chunks, { flush: true, mode: 0o600 })
-    await rename(unfinished, file)
+    await replaceFile(file, chunks, { temporaryPath: join(this.#options.folder, 'backup.new') })
   }
 
   /** Once a node is in a cluster, its old catalog has moved there, or was empty. */

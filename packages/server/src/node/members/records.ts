@@ -9,11 +9,12 @@
  * @module
  */
 
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { mkdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { RegistryError } from '@rollcall/protocol'
 import { Serial, tryJson, unlessMissing } from '@rollcall/runtime'
+import { replaceFile } from '@rollcall/runtime/replace-file'
 import { Type, type Static, type TSchema } from 'typebox'
 import { Value } from 'typebox/value'
 
@@ -97,10 +98,8 @@ export class RecordFile<T> {
 
   async #write(value: T): Promise<void> {
     if (isDeepStrictEqual(value, this.#value)) return
-    const unfinished = `${this.path}.new`
     await mkdir(dirname(this.path), { recursive: true, mode: 0o700 })
-    await writeFile(unfinished, `${JSON.stringify(value)}\n`, { flush: true, mode: 0o600 })
-    await rename(unfinished, this.path)
+    await replaceFile(this.path, `${JSON.stringify(value)}\n`)
     this.#value = value
   }
 
