@@ -245,16 +245,20 @@ export type Changed = ReadonlyMap<Entry, RemovalReason | undefined>
  * again has a new entry, and a watcher must not see it as both present and gone.
  */
 class ChangeSet {
-  readonly changed = new Map<Entry, RemovalReason | undefined>()
+  readonly #changed = new Map<Entry, RemovalReason | undefined>()
   readonly #byPlace = new Map<string, Entry>()
+
+  get changed(): Changed {
+    return this.#changed
+  }
 
   /** Adds a change that is newer than all others in the set. */
   add(entry: Entry, reason: RemovalReason | undefined): void {
     const place = placeOf(entry)
     const before = this.#byPlace.get(place)
-    if (before && before !== entry) this.changed.delete(before)
+    if (before && before !== entry) this.#changed.delete(before)
     this.#byPlace.set(place, entry)
-    this.changed.set(entry, reason)
+    this.#changed.set(entry, reason)
   }
 
   /** Adds a change that is older than all others in the set. */

@@ -39,7 +39,7 @@ function setUp() {
     },
   })
   neighbours.forget = (entry) => {
-    forwarding.queue.forget(entry)
+    forwarding.forget(entry)
   }
   neighbours.standing = (home) =>
     home.node === 'n1' ? 'lost' : members.standing(home, core.time.lastMs)
@@ -118,8 +118,8 @@ test('forwards a renewal to its home with the next tick, with its age', () => {
     { to: 'n2', message: { kind: 'forward', seq: 1, hops: 0, renewals: [{ key: A, ageMs: 250 }] } },
   ])
   expect(it.metrics.counts.forwarded).toBe(1)
-  it.forwarding.queue.acked(1)
-  expect(it.forwarding.queue.size).toBe(0)
+  it.forwarding.acked(1)
+  expect(it.forwarding.waiting).toBe(0)
   it.pass(2_000, true)
   expect(it.forwards()).toHaveLength(1)
 })
@@ -139,7 +139,7 @@ test('does not forward a renewal when the home is lost or unreachable', () => {
   lost.pass(5_000, false)
   lost.link.ackedAtMs = lost.core.time.lastMs
   expect(lost.renew()).toBe(false)
-  expect(lost.forwarding.queue.size).toBe(0)
+  expect(lost.forwarding.waiting).toBe(0)
 })
 
 test('does not forward a renewal to an earlier incarnation of this node', () => {
@@ -148,7 +148,7 @@ test('does not forward a renewal to an earlier incarnation of this node', () => 
   // The peer could relay messages to `n1`.
   it.link.direct = new Set(['n1'])
   expect(it.renew('b')).toBe(false)
-  expect(it.forwarding.queue.size).toBe(0)
+  expect(it.forwarding.waiting).toBe(0)
 })
 
 test('claims an instance when its renewal was not delivered for a third of its ttl, although the home is alive', () => {
@@ -158,7 +158,7 @@ test('claims an instance when its renewal was not delivered for a third of its t
   expect(it.homeOf()).toBe('n2')
   it.pass(250, true)
   expect(it.homeOf()).toBe('n1')
-  expect(it.forwarding.queue.size).toBe(0)
+  expect(it.forwarding.waiting).toBe(0)
   // The deadline starts at the renewal, not at the claim.
   it.run(TTL_MS - TTL_MS / 3 - 1_000)
   expect(it.ids()).toEqual(['a'])
@@ -198,7 +198,7 @@ test('does not claim an instance that it handed over while the new home is alive
   const it = handedOver()
   it.pass(TTL_MS / 3 + 500, true)
   expect(it.homeOf('b')).toBe('n2')
-  expect(it.forwarding.queue.size).toBe(0)
+  expect(it.forwarding.waiting).toBe(0)
 })
 
 test('claims an instance that it handed over when the new home is lost', () => {
@@ -220,7 +220,7 @@ test('a forwarded renewal moves the deadline by its age, and is not forwarded ag
   it.register({ id: 'b' })
   it.run(60_000)
   it.receive([{ key: keyOfId('b'), ageMs: 10_000 }])
-  expect(it.forwarding.queue.size).toBe(0)
+  expect(it.forwarding.waiting).toBe(0)
   it.run(TTL_MS - 10_000 - 1_000)
   expect(it.shown({ id: 'b' })).toBeDefined()
   it.run(2_500)
@@ -241,7 +241,7 @@ test('forwards a renewal for another home at most twice, and never claims its in
   it.pass(250, true)
   expect(it.last()).toMatchObject({ hops: 1, renewals: [{ ageMs: 350 }] })
   it.pass(TTL_MS / 3 + 500, true)
-  expect(it.forwarding.queue.size).toBe(0)
+  expect(it.forwarding.waiting).toBe(0)
   expect(it.homeOf()).toBe('n2')
 
   const far = setUp()
@@ -250,7 +250,7 @@ test('forwards a renewal for another home at most twice, and never claims its in
   expect(far.last()).toMatchObject({ hops: 2 })
   const farthest = setUp()
   farthest.receive([{ key: A, ageMs: 100 }], 2)
-  expect(farthest.forwarding.queue.size).toBe(0)
+  expect(farthest.forwarding.waiting).toBe(0)
 })
 
 test('does not claim an instance after forwarding the renewal of another node, even if the home is lost', () => {
@@ -258,7 +258,7 @@ test('does not claim an instance after forwarding the renewal of another node, e
   it.receive([{ key: A, ageMs: 100 }], 0)
   it.pass(6_000, false)
   expect(it.homeOf()).toBe('n2')
-  expect(it.forwarding.queue.size).toBe(0)
+  expect(it.forwarding.waiting).toBe(0)
 })
 
 test('ignores a forwarded renewal of an ended or unknown instance', () => {
@@ -268,7 +268,7 @@ test('ignores a forwarded renewal of an ended or unknown instance', () => {
     { key: A, ageMs: 0 },
     { key: keyOfId('nobody'), ageMs: 0 },
   ])
-  expect(it.forwarding.queue.size).toBe(0)
+  expect(it.forwarding.waiting).toBe(0)
 })
 
 test('drops the waiting renewal of an instance that has ended', () => {
@@ -277,7 +277,7 @@ test('drops the waiting renewal of an instance that has ended', () => {
   it.bring(endedRecord('cancelled', { home: HOME }))
   it.pass(250, true)
   expect(it.forwards()).toEqual([])
-  expect(it.forwarding.queue.size).toBe(0)
+  expect(it.forwarding.waiting).toBe(0)
 })
 
 test('groups renewals by home and hops, with at most 4,000 in a message', () => {

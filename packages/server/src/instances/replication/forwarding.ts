@@ -27,12 +27,32 @@ export interface ForwardingOptions {
 type Load = { readonly entry: Entry; readonly renewedAtMs: number }[]
 
 export class Forwarding {
-  readonly queue = new Forwards()
+  readonly #queue = new Forwards()
   readonly #options: ForwardingOptions
   #seq = 0
 
   constructor(options: ForwardingOptions) {
     this.#options = options
+  }
+
+  /** The number of renewals that no home has acknowledged yet. */
+  get waiting(): number {
+    return this.#queue.size
+  }
+
+  /** Drops the queued renewal of an entry, if it has one. */
+  forget(entry: Entry): void {
+    this.#queue.forget(entry)
+  }
+
+  /** Drops all queued renewals. */
+  clear(): void {
+    this.#queue.clear()
+  }
+
+  /** Handles a peer's acknowledgement of the message with this sequence number. */
+  acked(seq: number): void {
+    this.#queue.acked(seq)
   }
 
   /** Queues a renewal of an entry. Returns false when its home cannot be reached. */
@@ -41,13 +61,13 @@ export class Forwarding {
     const home = entry.record.life?.home
     if (!home || core.neighbours.standing(home) === 'lost') return false
     if (!routes.hasRoute(home.node, nowMs)) return false
-    this.queue.add(entry, { renewedAtMs: nowMs, nowMs, hops: 0, isFresh: true })
+    this.#queue.add(entry, { renewedAtMs: nowMs, nowMs, hops: 0, isFresh: true })
     return true
   }
 
   /** Sends the time of the last renewal to the new home of an entry. */
   handOver(entry: Entry, lastRenewalMs: number, nowMs: number): void {
-    this.queue.add(entry, { renewedAtMs: lastRenewalMs, nowMs, hops: 0, isFresh: false })
+    this.#queue.add(entry, { renewedAtMs: lastRenewalMs, nowMs, hops: 0, isFresh: false })
   }
 
   /** Handles forwarded renewals: applies them, or forwards them again. */
@@ -58,15 +78,15 @@ export class Forwarding {
       const entry = core.table.find(key)
       const renewedAtMs = nowMs - ageMs
       if (!entry || !receiveRenewal(core, entry, renewedAtMs) || hops >= HOPS_MAX) continue
-      this.queue.add(entry, { renewedAtMs, nowMs, hops: hops + 1, isFresh: false })
+      this.#queue.add(entry, { renewedAtMs, nowMs, hops: hops + 1, isFresh: false })
     }
   }
 
   tick(nowMs: number): void {
     const { routes } = this.#options
-    this.queue.expire(nowMs)
+    this.#queue.expire(nowMs)
     const loads = new Map<string, Load>()
-    for (const [entry, forward] of this.queue.due(nowMs)) {
+    for (const [entry, forward] of this.#queue.due(nowMs)) {
       const home = this.#homeFor(entry, forward, nowMs)
       if (home === undefined || nowMs - forward.sentAtMs < routes.resendMs(home)) continue
       appendTo(loads, `${forward.hops} ${home}`, { entry, renewedAtMs: forward.renewedAtMs })
@@ -79,14 +99,14 @@ export class Forwarding {
     const { core } = this.#options
     const { record } = entry
     if (!isLive(record) || entry.home?.standing === 'own') {
-      this.queue.forget(entry)
+      this.#queue.forget(entry)
       return undefined
     }
     const { home } = record.life
     const { ttlMs } = record.content
     const isLost = core.neighbours.standing(home) === 'lost'
     if (!isLost && !isOverdue(forward, ttlMs, nowMs)) return home.node
-    this.queue.forget(entry)
+    this.#queue.forget(entry)
     // Only the node that received the renewal of the client may claim the entry. A forwarding node does
     // not know whether it was delivered by another route. A former home may claim it only if the new home
     // is lost.
@@ -111,7 +131,7 @@ export class Forwarding {
         })),
       }
       if (routes.send(home.join(' '), message, nowMs) === 'none') continue
-      this.queue.sent(this.#seq, items, nowMs)
+      this.#queue.sent(this.#seq, items, nowMs)
       metrics.peerRenewalsForwarded.inc(items.length)
     }
   }

@@ -97,7 +97,7 @@ export class Inbox {
         routes.send(from, { kind: 'forward-ack', seq: message.seq }, nowMs)
         break
       case 'forward-ack':
-        forwarding.queue.acked(message.seq)
+        forwarding.acked(message.seq)
         break
       case 'digest':
         syncs.answerDigest(from, message, batches.beats())

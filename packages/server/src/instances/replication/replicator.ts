@@ -212,7 +212,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   }
 
   forget(entry: Entry): void {
-    this.forwarding.queue.forget(entry)
+    this.forwarding.forget(entry)
   }
 
   loaded(): void {
@@ -222,7 +222,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   fenced(): void {
     const nowMs = this.core.time.lastMs
     this.members.startOver(nowMs)
-    this.forwarding.queue.clear()
+    this.forwarding.clear()
     this.syncs.clear()
     const links = [...this.routes.links.values()]
     if (!this.#isStarted || links.length === 0) return
