@@ -19,7 +19,7 @@ export interface CheckedOffersOptions {
   readonly onChange: () => void
 }
 
-export interface Judged {
+export interface CheckedOffer {
   readonly registration: Registration
   /** False until its checks have passed, or have failed often enough. */
   readonly isDecided: boolean
@@ -52,7 +52,7 @@ export class CheckedOffers {
     for (const { key } of before) if (key !== undefined && !keys.has(key)) this.#runner.delete(key)
   }
 
-  judged(): readonly Judged[] {
+  judged(): readonly CheckedOffer[] {
     return this.#offers.map(({ registration, key }) => {
       const health = key === undefined ? undefined : this.#runner.healthOf(key)
       if (health?.status !== 'down') {

@@ -4,7 +4,7 @@ import { silentLog, start } from '@rollcall/runtime'
 import { FakeClock, instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { Predecessor } from './predecessor.ts'
-import { offersOf, type Naming } from './registrations.ts'
+import { offersOf, type NamingOptions } from './registrations.ts'
 import { SelfRegistration } from './self-registration.ts'
 import { rulesOf } from './testing/rules.ts'
 import { socketOn, surveyOf } from './testing/surveys.ts'
@@ -15,10 +15,10 @@ const inherited = offersOf(surveyOf([socketOn(80), socketOn(81)]), { rules })
   .map(({ registration }) => registration)
 
 /** A new agent, on a machine where the listener on port 81 has ended. */
-function setUp(naming: Naming) {
+function setUp(naming: NamingOptions) {
   const clock = new FakeClock()
   const calls: string[] = []
-  const state: { naming: Naming; problem?: Problem; error?: Error } = { naming }
+  const state: { naming: NamingOptions; problem?: Problem; error?: Error } = { naming }
   const note = (verb: string) => (at: InstanceAt & Partial<Registration>) => {
     const status = verb === 'put' ? ` ${at.body?.status}` : ''
     if (at.id !== 'box') calls.push(`${verb} ${at.service} ${at.id}${status}`)

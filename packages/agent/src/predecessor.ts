@@ -7,7 +7,7 @@
 import type { Registration, RollcallClient } from '@rollcall/client'
 import { MACHINE_SERVICE, RegistryError, type Instance } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
-import { machineId, take, type Naming, type Offer, type Survey } from './registrations.ts'
+import { machineId, take, type NamingOptions, type Offer, type Survey } from './registrations.ts'
 
 export interface PredecessorOptions {
   readonly client: Pick<RollcallClient, 'instance' | 'instancesOn' | 'cancel'>
@@ -66,7 +66,7 @@ export class Predecessor {
 export function withInherited(
   offers: readonly Offer[],
   inherited: readonly Registration[],
-  { survey, naming }: { readonly survey: Survey; readonly naming: Naming },
+  { survey, naming }: { readonly survey: Survey; readonly naming: NamingOptions },
 ): readonly Offer[] {
   if (naming.isIncomplete !== true) return offers
   const unnamed = survey.scan.sockets

@@ -50,7 +50,7 @@ const ANY_IPV4 = '0.0.0.0'
 const ANY_IPV6 = '::'
 
 /** How listeners become instances. */
-export interface Naming {
+export interface NamingOptions {
   /** The first that matches takes a listener. */
   readonly rules: readonly AgentRule[]
   /** True while the rules of the registry have not arrived. */
@@ -68,16 +68,19 @@ export interface Offer {
 }
 
 /** A listener, and what the rules make of it. */
-export interface Taken {
+export interface MatchedListener {
   readonly socket: ListeningSocket
   readonly rule: AgentRule | undefined
   /** Undefined if it is ignored. */
   readonly service: string | undefined
 }
 
-type Group = [Taken, ...Taken[]]
+type Group = [MatchedListener, ...MatchedListener[]]
 
-export function take(socket: ListeningSocket, { rules, withProgramNames }: Naming): Taken {
+export function take(
+  socket: ListeningSocket,
+  { rules, withProgramNames }: NamingOptions,
+): MatchedListener {
   const rule = ruleFor(rules, socket)
   if (rule?.ignore === true) return { socket, rule, service: undefined }
   const { name, application } = socket.process
@@ -86,7 +89,7 @@ export function take(socket: ListeningSocket, { rules, withProgramNames }: Namin
 }
 
 /** Returns the offer of the machine, then those of its services in order of their ports. */
-export function offersOf({ machine, scan }: Survey, naming: Naming): Offer[] {
+export function offersOf({ machine, scan }: Survey, naming: NamingOptions): Offer[] {
   const groups = new Map<string, { readonly service: string; readonly group: Group }>()
   for (const socket of scan.sockets) {
     const taken = take(socket, naming)

@@ -8,7 +8,7 @@ import type { Registration } from '@rollcall/client'
 import { checksText, inBrackets } from '@rollcall/protocol'
 import { unreadReason, type NamespaceRules } from './namespace-rules.ts'
 import { oneLine } from './plain-text.ts'
-import { take, type Naming, type Survey, type Taken } from './registrations.ts'
+import { take, type NamingOptions, type Survey, type MatchedListener } from './registrations.ts'
 
 const HEADINGS = ['SERVICE', 'INSTANCE', 'BIND', 'PID', 'USER', 'COMMAND']
 const ROWS_MAX = 25
@@ -68,7 +68,7 @@ const SHORT_ID_LENGTH = 12
 
 interface DryRun {
   readonly survey: Survey
-  readonly naming: Naming
+  readonly naming: NamingOptions
   readonly remote: Pick<NamespaceRules, 'problem' | 'namespaces'>
   readonly table: FormatTable
 }
@@ -91,7 +91,7 @@ export function dryRunLines({ survey, naming, remote, table }: DryRun): string[]
   ]
 }
 
-function takenRow({ socket, rule, service }: Taken): string[] {
+function takenRow({ socket, rule, service }: MatchedListener): string[] {
   const { address, port, process } = socket
   const { pid, executable, name, application, user = '', unit = '', container } = process
   const inside =

@@ -18,7 +18,7 @@ import { FollowedFiles } from '@rollcall/runtime/files'
 import { Announcer } from './announcer.ts'
 import { NamespaceRules } from './namespace-rules.ts'
 import { Predecessor } from './predecessor.ts'
-import { machineId, type Naming, type Survey } from './registrations.ts'
+import { machineId, type NamingOptions, type Survey } from './registrations.ts'
 import { dryRunLines, type FormatTable } from './report.ts'
 import { SelfRegistration } from './self-registration.ts'
 import { machineSurveyor } from './survey/surveyor.ts'
@@ -62,7 +62,7 @@ type Context = Required<Pick<AgentOptions, 'log' | 'clock' | 'random'>> & AgentO
 /** What the agent knows about its machine and its rules. */
 interface Sources {
   readonly survey: () => Promise<Survey>
-  readonly naming: () => Naming
+  readonly naming: () => NamingOptions
   readonly remote: NamespaceRules
 }
 

@@ -20,7 +20,7 @@ import {
 } from '@rollcall/runtime'
 import { CheckedOffers } from './checked-offers.ts'
 import { withInherited } from './predecessor.ts'
-import { offersOf, type Naming, type Survey } from './registrations.ts'
+import { offersOf, type NamingOptions, type Survey } from './registrations.ts'
 
 /** A survey costs a few milliseconds. */
 const LOOK_EVERY_MS = 2_000
@@ -48,7 +48,7 @@ export interface SelfRegistrationOptions extends Surroundings {
   readonly registrar: Pick<Registrar, 'put' | 'remove'>
   readonly survey: () => Promise<Survey>
   /** Returns the rules that apply now. */
-  readonly naming: () => Naming
+  readonly naming: () => NamingOptions
   readonly prober: Pick<Prober, 'probe'>
   /** Cancels an instance of the earlier agent that this one has not registered. */
   readonly cancelInherited?: (registration: Registration) => void
@@ -73,7 +73,7 @@ export class SelfRegistration implements Actor {
   /** The registrations of the earlier agent, while their listeners are wanted. */
   #inherited = new Map<string, Registration>()
   #survey: Survey | undefined
-  #naming: Naming | undefined
+  #naming: NamingOptions | undefined
   #cancelGathering: (() => void) | undefined
   #known = new Map<string, Known>()
   #isReplaced = false

@@ -5,7 +5,7 @@
  */
 
 import { LIMITS } from '@rollcall/protocol'
-import type { Timing } from './plan.ts'
+import type { CheckTiming } from './plan.ts'
 import type { Problem } from './problem.ts'
 
 export type Health = (
@@ -20,7 +20,7 @@ const UP: Health = { status: 'up' }
 export const UNCHECKED = { status: 'starting', reason: 'the first check has not ended' } as const
 
 /** The health that follows from one check. */
-export interface Standing {
+export interface CheckStanding {
   readonly health: Health
   /** The last results in a row that differ from `health`. */
   readonly against: number
@@ -28,10 +28,10 @@ export interface Standing {
 
 /** A check that has no result yet passes with its first success, and fails at its threshold. */
 export function afterResult(
-  before: Standing,
+  before: CheckStanding,
   problem: Problem | undefined,
-  { failures, successes }: Pick<Timing, 'failures' | 'successes'>,
-): Standing {
+  { failures, successes }: Pick<CheckTiming, 'failures' | 'successes'>,
+): CheckStanding {
   if (problem?.isOwnFault === true) return before
   const { health } = before
   const against = before.against + 1

@@ -23,7 +23,7 @@ export type Lookup = (name: string) => Promise<readonly string[]>
 /** No addresses: the name does not exist. */
 type Addresses = readonly string[]
 
-export interface Resolved {
+export interface HostLookup {
   /** Undefined if the resolver has never answered for this name. */
   readonly addresses: Addresses | undefined
   /** Why the resolver has not answered this time. */
@@ -32,7 +32,7 @@ export interface Resolved {
 
 interface Entry {
   addresses?: Addresses
-  pending?: Promise<Resolved> | undefined
+  pending?: Promise<HostLookup> | undefined
 }
 
 /** IPv4 comes first, since programs listen on it more often. */
@@ -56,7 +56,7 @@ export class HostNames {
   }
 
   /** Never rejects. Waits for `patienceMs` if there is an earlier answer, and else without a limit. */
-  resolve(name: string, patienceMs: number): Promise<Resolved> {
+  resolve(name: string, patienceMs: number): Promise<HostLookup> {
     if (this.#entries.size === REMEMBERED_MAX) this.#entries.clear()
     const entry = this.#entries.get(name) ?? {}
     this.#entries.set(name, entry)
@@ -70,7 +70,7 @@ export class HostNames {
     )
   }
 
-  async #ask(name: string, entry: Entry): Promise<Resolved> {
+  async #ask(name: string, entry: Entry): Promise<HostLookup> {
     try {
       entry.addresses = await this.#lookup(name)
     } catch (error) {

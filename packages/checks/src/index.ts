@@ -4,8 +4,8 @@
  * @module
  */
 
-export { planCheck, type CommandCheck, type PlannedCheck, type Timing } from './plan.ts'
-export { afterResult, UNCHECKED, worstOf, type Health, type Standing } from './health.ts'
+export { planCheck, type CommandCheck, type PlannedCheck, type CheckTiming } from './plan.ts'
+export { afterResult, UNCHECKED, worstOf, type Health, type CheckStanding } from './health.ts'
 export { Prober, type ProbeOptions, type ProbeRules } from './prober.ts'
 export { authorityOf } from './connection.ts'
 export { problemOfError, type Problem } from './problem.ts'

@@ -6,7 +6,7 @@
 
 import { CHECK_DEFAULTS, endpointOf, type Check, type Endpoint } from '@rollcall/protocol'
 
-export interface Timing {
+export interface CheckTiming {
   readonly intervalMs: number
   readonly timeoutMs: number
   readonly failures: number
@@ -14,7 +14,7 @@ export interface Timing {
 }
 
 /** Passes if the program exits with 0. The API has no form for it, so only local files define it. */
-export interface CommandCheck extends Partial<Timing> {
+export interface CommandCheck extends Partial<CheckTiming> {
   readonly target?: never
   /** The program and its arguments. No shell reads them. */
   readonly command: readonly [string, ...string[]]
@@ -46,7 +46,7 @@ export interface CommandSubject extends Pick<CommandCheck, 'command' | 'label' |
   readonly kind: 'command'
 }
 
-export interface PlannedCheck extends Timing {
+export interface PlannedCheck extends CheckTiming {
   readonly subject: NetworkSubject | CommandSubject
 }
 

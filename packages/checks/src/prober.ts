@@ -11,7 +11,7 @@ import { Attempt } from './attempt.ts'
 import { runCommand } from './command.ts'
 import { authorityOf, connectToOne, discard, secure } from './connection.ts'
 import { askHealth } from './grpc.ts'
-import { HostNames, systemLookup, type Lookup, type Resolved } from './host-names.ts'
+import { HostNames, systemLookup, type Lookup, type HostLookup } from './host-names.ts'
 import { send } from './http.ts'
 import type { HttpOptions, NetworkSubject, PlannedCheck } from './plan.ts'
 import { causeOf, problem, problemOfError, type Problem } from './problem.ts'
@@ -91,9 +91,9 @@ export class Prober {
     return found
   }
 
-  async #resolve(host: string, { attempt, timeoutMs }: Run): Promise<Resolved> {
+  async #resolve(host: string, { attempt, timeoutMs }: Run): Promise<HostLookup> {
     const resolved = await attempt
-      .wait<Resolved>((resolve) => void this.#names.resolve(host, timeoutMs / 3).then(resolve))
+      .wait<HostLookup>((resolve) => void this.#names.resolve(host, timeoutMs / 3).then(resolve))
       .catch((error: unknown) => ({ addresses: undefined, failure: causeOf(error) }))
     const { addresses, failure } = resolved
     if (failure === undefined || failure === STOPPED) return resolved
@@ -132,7 +132,7 @@ export class Prober {
   async #call(subject: NetworkSubject, run: Run): Promise<Problem | undefined> {
     const { attempt, shown, refusal } = run
     const { host, port } = subject
-    const { addresses, failure }: Resolved =
+    const { addresses, failure }: HostLookup =
       isIP(host) === 0 ? await this.#resolve(host, run) : { addresses: [host] }
     if (!addresses) return { ...problem(`${shown} is not resolved (${failure})`), isOwnFault: true }
     if (addresses.length === 0) return problem(`${shown} does not answer (ENOTFOUND)`)

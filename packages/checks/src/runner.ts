@@ -11,7 +11,7 @@ import {
   UNCHECKED,
   worstOf,
   type Health,
-  type Standing,
+  type CheckStanding,
 } from './health.ts'
 import type { PlannedCheck } from './plan.ts'
 import type { ProbeOptions, Prober, ProbeRules } from './prober.ts'
@@ -36,7 +36,7 @@ export interface CheckOptions extends ProbeRules {
 
 interface Repeated {
   readonly check: PlannedCheck
-  standing: Standing
+  standing: CheckStanding
   cancel: () => void
 }
 

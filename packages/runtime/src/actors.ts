@@ -55,13 +55,13 @@ export function repeating(clock: Clock, ms: number, act: Actor['run']): Actor {
 }
 
 /** A running actor. Disposing stops it and waits for its end; it is safe to repeat. */
-export interface Running extends AsyncDisposable {
+export interface RunningActor extends AsyncDisposable {
   /** Settles like the actor's `run`. */
   readonly ended: Promise<void>
 }
 
 /** Starts an actor. The caller must await `ended` or dispose the handle, or errors are lost. */
-export function start(actor: Actor): Running {
+export function start(actor: Actor): RunningActor {
   const stopping = new AbortController()
   const ended = actor.run(stopping.signal)
   return {

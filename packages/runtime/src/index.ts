@@ -5,7 +5,7 @@
  * @module
  */
 
-export { repeating, start, together, type Actor, type Running } from './actors.ts'
+export { repeating, start, together, type Actor, type RunningActor } from './actors.ts'
 export type { ClockAndLog, Surroundings } from './actors.ts'
 export { Backoff, exponentialDelayMs } from './backoff.ts'
 export { sleepOn, systemClock, TIMER_MAX_MS, type Clock } from './clock.ts'

@@ -23,7 +23,7 @@ import {
   type Flags,
   type LoadedConfig,
 } from './config/index.ts'
-import { checkedOf, type Checked } from './node/checks/findings.ts'
+import { checkedOf, type CheckResults } from './node/checks/findings.ts'
 import { ConfigReload } from './node/config-reload.ts'
 import { findOwn } from './node/doctor.ts'
 import { RegistryNode } from './node/node.ts'
@@ -110,7 +110,7 @@ export async function printConfig({
 }
 
 /** Checks the configuration and the machine, without a node. */
-export async function checkConfig(sources: CommandSources): Promise<Checked> {
+export async function checkConfig(sources: CommandSources): Promise<CheckResults> {
   const { config } = load(sources)
   return checkedOf(await findOwn({ config, folder: resolve(config.data), clock: systemClock }))
 }

@@ -26,7 +26,7 @@ import { nameOfGunicornTitle, nameOfPython, nameOfUwsgi } from './python.ts'
 import { firstSpecific, isSpecific, withRole, withoutVersion } from './words.ts'
 
 /** The sources for the name of an application. */
-export interface Started {
+export interface ProgramNameSources {
   /** The name of the process. */
   readonly name: string
   /** The file name of its program. */
@@ -68,7 +68,7 @@ const SHARED_UNIT =
   /^(?:crond?|atd|sshd?|supervisord?|runit|monit|pm2(?:-.*)?|rc-local|(?:serial-)?getty|docker|containerd|cloud-(?:init|final)|run-[a-z][\da-f]+(?:-.*)?)(?:@|$)/
 
 /** Returns undefined if the program is not an interpreter, or nothing names its application. */
-export function applicationName(started: Started): string | undefined {
+export function applicationName(started: ProgramNameSources): string | undefined {
   const { executable, files, unit, containerName } = started
   const [title = '', ...args] = bounded(started.args)
   const language = LANGUAGES.find(({ program }) => program.test(executable ?? started.name))

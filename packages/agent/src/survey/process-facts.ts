@@ -5,7 +5,11 @@
  */
 
 import { basename } from 'node:path'
-import { applicationName, nameOfContainer, type Started } from '../applications/application-name.ts'
+import {
+  applicationName,
+  nameOfContainer,
+  type ProgramNameSources,
+} from '../applications/application-name.ts'
 import { optionValue } from '../applications/operands.ts'
 import { ProcessFiles } from '../applications/process-files.ts'
 import { oneLine } from '../plain-text.ts'
@@ -131,7 +135,7 @@ export class ProcessReader {
 
   #identify(
     pid: number,
-    started: Omit<Started, 'files' | 'containerName'>,
+    started: Omit<ProgramNameSources, 'files' | 'containerName'>,
     containerId: string | undefined,
   ): Identity | undefined {
     const { proc, state } = this.#options

@@ -21,14 +21,14 @@ const READING_MAX_MS = 5_000
 const PAUSE_MIN_MS = 100
 
 /** Two sides, and the directions between them. */
-export interface Pairing {
+export interface MirrorPair {
   readonly ways: readonly (Pick<DirectionOptions, 'source' | 'target'> &
     Pick<CopyRoute, 'wants' | 'isToRollcall'>)[]
   /** Rings when a side has changed, which starts the next round early. */
   readonly bell?: Bell
 }
 
-export interface MirrorOptions extends Pairing, PlannerOptions, Pick<CopyRoute, 'name'> {
+export interface MirrorOptions extends MirrorPair, PlannerOptions, Pick<CopyRoute, 'name'> {
   readonly clock: Clock
   readonly report: MirrorLog
 }

@@ -11,7 +11,7 @@ import type { NamedSide } from './direction.ts'
 import type { Endpoint } from './endpoint.ts'
 import { EurekaSide } from './eureka-side.ts'
 import { kubernetesPairings, type KubernetesOptions } from './kubernetes/index.ts'
-import type { Pairing } from './mirror.ts'
+import type { MirrorPair } from './mirror.ts'
 import { partsOf } from './nacos-catalog.ts'
 import { NacosFrontSide } from './nacos-front-side.ts'
 import { NacosLogin } from './nacos-login.ts'
@@ -33,7 +33,7 @@ export interface SidesOptions extends KubernetesOptions {
 type Pair = Readonly<Record<'rollcall' | 'other', NamedSide<Side>>>
 
 /** Returns one pairing; for Nacos one for each namespace, and for Kubernetes for each direction. */
-export async function pairingsOf(system: System, options: SidesOptions): Promise<Pairing[]> {
+export async function pairingsOf(system: System, options: SidesOptions): Promise<MirrorPair[]> {
   const { only, wants, other: address, connect } = options
   if (system === 'kubernetes') {
     return kubernetesPairings({ cluster: connect(address), native: options.native() }, options)

@@ -10,7 +10,7 @@ import { decodeText, invalidArgument, LIMITS, nacosFlagsOf, nacosKey } from '@ro
 import { decodeYaml, YamlReader } from '@rollcall/protocol/yaml'
 import { isRegistryError } from '../errors.ts'
 import { isOfTheSystem, layoutOf, METADATA_FILE, rootOf } from './layout.ts'
-import type { Configuration, Skipped } from './layout.ts'
+import type { Configuration, SkippedFile } from './layout.ts'
 import { filesIn, type ZippedFile } from './zip.ts'
 
 const METADATA_MAX_BYTES = 16 * 1_024 * 1_024
@@ -28,7 +28,7 @@ export interface ExportOptions {
 
 export interface NacosExport {
   readonly keys: readonly FileKey[]
-  readonly skipped: readonly Skipped[]
+  readonly skipped: readonly SkippedFile[]
   /** Sentences about the skipped files, and about secrets. */
   readonly warnings: readonly string[]
 }
@@ -122,7 +122,7 @@ async function keyOf(
   }
 }
 
-function skippedLines(skipped: readonly Skipped[], added: readonly ZippedFile[]): string[] {
+function skippedLines(skipped: readonly SkippedFile[], added: readonly ZippedFile[]): string[] {
   const lines = skipped
     .slice(0, SKIPPED_SHOWN)
     .map(({ path, reason }) => `Skipped ${JSON.stringify(path)}: ${reason}.`)

@@ -20,7 +20,7 @@ export interface Configuration {
   readonly type?: string | undefined
 }
 
-export interface Skipped {
+export interface SkippedFile {
   readonly path: string
   readonly reason: string
 }
@@ -28,7 +28,7 @@ export interface Skipped {
 export interface Layout {
   /** By their paths in the archive. */
   readonly configurations: ReadonlyMap<string, Configuration>
-  readonly skipped: readonly Skipped[]
+  readonly skipped: readonly SkippedFile[]
 }
 
 /** Whether an operating system or an editor has added the file. */
@@ -57,7 +57,7 @@ export function layoutOf(
   // macOS stores a letter with an accent as two characters.
   const lacking = new Map(listed?.map((one) => [`${one.group}/${one.dataId}`.normalize(), one]))
   const configurations = new Map<string, Configuration>()
-  const skipped: Skipped[] = []
+  const skipped: SkippedFile[] = []
   for (const path of paths) {
     const inner = path.startsWith(root) ? path.slice(root.length) : ''
     if (isMetadata(inner)) continue

@@ -10,7 +10,7 @@ import { RegistryError } from '@rollcall/protocol'
 import { isGroup } from '../command-path.ts'
 import { isRegistryError } from '../errors.ts'
 import { durationText } from './durations.ts'
-import { GLOBAL_OPTIONS, isGlobal, type Located } from './global-options.ts'
+import { GLOBAL_OPTIONS, isGlobal, type SplitCommandLine } from './global-options.ts'
 
 /** Options by the fields that they set, where the names differ by more than a final `Ms`. */
 const OPTION_OF: Readonly<Record<string, string>> = {
@@ -36,7 +36,7 @@ const EXCESS_HINTS: Readonly<Record<string, string>> = {
   '--resource <NAME>': 'To name a resource, use --resource NAME.',
 }
 
-export function explained(error: unknown, line: Located): unknown {
+export function explained(error: unknown, line: SplitCommandLine): unknown {
   if (error instanceof CommanderError) return withHint(error, line)
   return isRegistryError(error) ? withOptionName(error, line.command) : error
 }
@@ -116,7 +116,10 @@ function argumentWith(reason: unknown, { registeredArguments, args }: Command): 
   return argument && `The argument <${argument.name()}>`
 }
 
-function withHint(error: CommanderError, { command, globals, rest }: Located): CommanderError {
+function withHint(
+  error: CommanderError,
+  { command, globals, rest }: SplitCommandLine,
+): CommanderError {
   const sentence = (message: string) => new CommanderError(error.exitCode, error.code, message)
   const hint = hintOfWords(error, command)
   if (hint !== undefined) return sentence(`${error.message.replace(/\.$/, '')}. ${hint}`)

@@ -11,7 +11,7 @@ import { isGroup } from '../command-path.ts'
 export const GLOBAL_OPTIONS: readonly Option[] = withClientOptions(new Command()).options
 
 /** A command line, divided at the end of the name of its command. */
-export interface Located {
+export interface SplitCommandLine {
   /** The program itself if the line names no command. */
   readonly command: Command
   /** `['kv', 'put']`, as it was typed. */
@@ -21,7 +21,7 @@ export interface Located {
   readonly rest: readonly string[]
 }
 
-export function locate(program: Command, words: readonly string[]): Located {
+export function locate(program: Command, words: readonly string[]): SplitCommandLine {
   const names: string[] = []
   const globals: string[] = []
   let command = program
@@ -41,7 +41,12 @@ export function locate(program: Command, words: readonly string[]): Located {
 }
 
 /** Moves global options behind the name of the command, where the parser expects them. */
-export function withGlobalsMoved({ command, names, globals, rest }: Located): readonly string[] {
+export function withGlobalsMoved({
+  command,
+  names,
+  globals,
+  rest,
+}: SplitCommandLine): readonly string[] {
   // If the line names only a group, the error must be about the command, not about the options.
   return [...names, ...(isGroup(command) ? [] : globals), ...rest]
 }

@@ -8,12 +8,12 @@
  */
 
 import type { ResyncEvent, ResyncReason } from '@rollcall/protocol'
-import type { EventMessage, Feed } from '../http/reconnecting.ts'
+import type { EventMessage, WatchFeed } from '../http/reconnecting.ts'
 
 type Resync = { readonly kind: 'resync'; readonly reason: ResyncReason }
 
 /** Remembers the last event id that is safe to resume from and the last delivered revision. No I/O. */
-export abstract class CatalogFeed<Event> implements Feed<Event | Resync> {
+export abstract class CatalogFeed<Event> implements WatchFeed<Event | Resync> {
   abstract readonly kinds: ReadonlySet<string>
   lastEventId: string | undefined
   /** The caller's revision, until an event id replaces it. */

@@ -11,7 +11,12 @@ import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
 import type { Calls } from '../http/calls.ts'
 import { everyItem } from '../http/pages.ts'
 import { waitText } from '../http/paths.ts'
-import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
+import {
+  follow,
+  type EventMessage,
+  type WatchFeed,
+  type WatchOptions,
+} from '../http/reconnecting.ts'
 import { pathTo } from '../http/routes.ts'
 import type { LockListQuery } from './locks.ts'
 
@@ -141,7 +146,7 @@ export class Elections {
 }
 
 /** Omits older states, which a node may send after a reconnect if it is behind. */
-class LeaderFeed implements Feed<Election> {
+class LeaderFeed implements WatchFeed<Election> {
   readonly kinds: ReadonlySet<string> = new Set(['leader'])
   readonly #name: string
   #newest = { token: 0, revision: 0 }

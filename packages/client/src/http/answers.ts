@@ -25,7 +25,7 @@ export interface Answer {
   header(name: string): string | undefined
 }
 
-export interface Received {
+export interface ReceivedResponse {
   readonly server: Server
   readonly response: HttpResponse
   /** The body: bytes if the call expects them, else text. */
@@ -35,7 +35,12 @@ export interface Received {
 }
 
 /** Throws the error that the response contains, or `internal` if it is not from a registry. */
-export function answerOf({ server, response, content, bytesType = BYTES_TYPE }: Received): Answer {
+export function answerOf({
+  server,
+  response,
+  content,
+  bytesType = BYTES_TYPE,
+}: ReceivedResponse): Answer {
   const { status } = response
   const header = (name: string) => response.header(name)
   if (typeof content !== 'string') {

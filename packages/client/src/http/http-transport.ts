@@ -10,7 +10,13 @@
 
 import { HEADERS, RegistryError, hasCode, invalidArgument } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, type Surroundings } from '@rollcall/runtime'
-import { BYTES_TYPE, answerOf, unexpectedResponse, type Answer, type Received } from './answers.ts'
+import {
+  BYTES_TYPE,
+  answerOf,
+  unexpectedResponse,
+  type Answer,
+  type ReceivedResponse,
+} from './answers.ts'
 import { askAgain } from './lost-answers.ts'
 import {
   awaitingToken,
@@ -245,7 +251,7 @@ export class HttpTransport {
     }
   }
 
-  #answerOf(received: Received): Answer {
+  #answerOf(received: ReceivedResponse): Answer {
     try {
       return answerOf(received)
     } catch (error) {

@@ -16,7 +16,7 @@ export interface WatchOptions extends Surroundings {
 }
 
 /** The state of one watch: what to request, and where to resume. No I/O. */
-export interface Feed<Event> {
+export interface WatchFeed<Event> {
   /** The path of the next connection. */
   path(): string
   /** Called when a node refuses the path. Returns whether `path` now has a form for older nodes. */
@@ -57,7 +57,7 @@ const RECONNECT_MAX_MS = 15_000
  */
 export async function* follow<Event>(
   options: WatchOptions,
-  feed: Feed<Event>,
+  feed: WatchFeed<Event>,
   until: AbortSignal,
 ): AsyncGenerator<Event, void, undefined> {
   const { transport, clock, random, log } = options
@@ -90,7 +90,7 @@ export async function* follow<Event>(
 }
 
 /** A server may reject an event id that it no longer knows; the watch then starts over. */
-function isWorthRetrying(error: unknown, feed: Feed<unknown>): boolean {
+function isWorthRetrying(error: unknown, feed: WatchFeed<unknown>): boolean {
   if (hasCode(error, 'invalid_argument') && feed.lastEventId !== undefined) {
     feed.restart()
     return true
@@ -101,7 +101,7 @@ function isWorthRetrying(error: unknown, feed: Feed<unknown>): boolean {
 /** Yields the events of one connection, and undefined for events that deliver nothing. */
 async function* connection<Event>(
   { transport, clock }: WatchOptions,
-  feed: Feed<Event>,
+  feed: WatchFeed<Event>,
   signal: AbortSignal,
 ): AsyncGenerator<Event | undefined, void, undefined> {
   const id = feed.lastEventId

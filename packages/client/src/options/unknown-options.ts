@@ -10,14 +10,14 @@ import { unknownOption } from '../registry/check-options.ts'
 import { consoleLog } from '../registry/console-log.ts'
 
 /** The names of all options of one argument. The variance makes the compiler demand exactly these. */
-export interface Known<in out Name extends string> {
+export interface KnownOptions<in out Name extends string> {
   readonly names: readonly Name[]
 }
 
 /** Stands for an argument that is data. The registry judges that, or it may have further fields. */
 export const _ = null
 
-export type KnownOf<Options> = Known<keyof NonNullable<Options> & string>
+export type KnownOf<Options> = KnownOptions<keyof NonNullable<Options> & string>
 
 type Row<Arguments> = { readonly [At in keyof Arguments]-?: KnownOf<Arguments[At]> | null }
 
@@ -41,11 +41,11 @@ const WARNINGS_MAX = 100
 
 const warned = new WeakMap<Logger, Set<string>>()
 
-export function only<Name extends string>(...names: readonly Name[]): NoInfer<Known<Name>> {
+export function only<Name extends string>(...names: readonly Name[]): NoInfer<KnownOptions<Name>> {
   return { names }
 }
 
-export interface Checked {
+export interface OptionCheck {
   /** Such as `kv.watch()`. */
   readonly call: string
   readonly known: { readonly names: readonly string[] }
@@ -53,7 +53,7 @@ export interface Checked {
   readonly log: Logger | undefined
 }
 
-export function warnAboutUnknown(options: unknown, checked: Checked): void {
+export function warnAboutUnknown(options: unknown, checked: OptionCheck): void {
   const { call, known } = checked
   if (options === undefined || options === null) return
   if (typeof options !== 'object') {
@@ -74,7 +74,7 @@ export function checkCalls<Calls extends object>(
   { path, log }: { readonly path: string; readonly log: Logger | undefined },
 ): void {
   const methods = Object.getPrototypeOf(calls) as Record<string, (...values: unknown[]) => unknown>
-  for (const [name, row] of Object.entries<readonly (Checked['known'] | null)[]>(table)) {
+  for (const [name, row] of Object.entries<readonly (OptionCheck['known'] | null)[]>(table)) {
     const checks = row.map((known) => known && { call: `${path}${name}()`, known, log })
     const value = (...values: unknown[]): unknown => {
       for (const [at, check] of checks.entries()) if (check) warnAboutUnknown(values[at], check)
@@ -85,7 +85,11 @@ export function checkCalls<Calls extends object>(
 }
 
 /** Once for all calls of a group, since one passes its options to another, as `every` to `list`. */
-function warnOnce({ call, log = consoleLog }: Checked, name: string, reason: () => string): void {
+function warnOnce(
+  { call, log = consoleLog }: OptionCheck,
+  name: string,
+  reason: () => string,
+): void {
   const seen = warned.get(log) ?? new Set()
   const id = `${call.slice(0, call.lastIndexOf('.') + 1)} ${name}`
   if (seen.has(id) || seen.size === WARNINGS_MAX) return

@@ -11,7 +11,7 @@ import { batchesOf, type BatchLimits, type LogFields } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'
 import { isRegistryError, refusesService } from '../http/problems.ts'
-import type { Tracked, Renewable } from './registrar-state.ts'
+import type { TrackedRegistration, Renewable } from './registrar-state.ts'
 
 type Outcome<T> = { readonly value: T } | { readonly error: RegistryError }
 
@@ -34,7 +34,7 @@ export async function registerAtAnyRelease(
 export async function renewAllowed(
   client: RollcallClient,
   batch: readonly Renewable[],
-  onRefused: (entry: Tracked, error: RegistryError) => void,
+  onRefused: (entry: TrackedRegistration, error: RegistryError) => void,
 ): Promise<Outcome<HeartbeatsAnswer>> {
   for (let left = batch; left.length > 0;) {
     const outcome = await outcomeOf(client.renewMany(left.map(({ item }) => item)))
@@ -67,7 +67,7 @@ export async function outcomeOf<T>(call: Promise<T>): Promise<Outcome<T>> {
 export function cancelledByOther({
   registration: { service, id },
   session,
-}: Tracked): RegistryError {
+}: TrackedRegistration): RegistryError {
   const message = `An operator has cancelled instance "${id}" of "${service}". Restart its process to register it again.`
   return new RegistryError('superseded', message, { details: { session, cancelled: true } })
 }

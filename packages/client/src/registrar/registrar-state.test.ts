@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { RegistryError } from '@rollcall/protocol'
 import { instanceOf } from '@rollcall/runtime/testing'
 import { OF_RENEWALS, requestsOf } from './registrar-calls.ts'
-import { RegistrarState, type Tracked, type Registration } from './registrar-state.ts'
+import { RegistrarState, type TrackedRegistration, type Registration } from './registrar-state.ts'
 
 const SESSION = 1_700_000_000_000
 
@@ -16,13 +16,13 @@ function setUp(...ids: readonly string[]) {
   return { table, first: () => theOnly(table.due('register', 0)) }
 }
 
-function theOnly(entries: readonly Tracked[]): Tracked {
+function theOnly(entries: readonly TrackedRegistration[]): TrackedRegistration {
   const [entry] = entries
   if (!entry || entries.length > 1) throw new Error(`${entries.length} entries are due, not one.`)
   return entry
 }
 
-function confirm(table: RegistrarState, entry: Tracked): void {
+function confirm(table: RegistrarState, entry: TrackedRegistration): void {
   table.registering(entry)
   table.registered(entry, entry.registration, instanceOf({ id: entry.registration.id }))
 }

@@ -35,12 +35,12 @@ export interface Registration extends InstanceAt {
 export type Body = Registration['body']
 
 /** An instance that a server may have, with the session that cancels it. */
-export interface Uncancelled extends InstanceAt {
+export interface PendingCancel extends InstanceAt {
   readonly session: number
 }
 
 /** A registration and its state. Only `RegistrarState` modifies it. */
-export interface Tracked {
+export interface TrackedRegistration {
   readonly key: string
   registration: Registration
   session: number
@@ -56,28 +56,28 @@ export interface Tracked {
 }
 
 export class RegistrarState {
-  readonly #entries = new Map<string, Tracked>()
-  readonly #pending = new Set<Tracked>()
+  readonly #entries = new Map<string, TrackedRegistration>()
+  readonly #pending = new Set<TrackedRegistration>()
   #session: number
 
   constructor(session: number) {
     this.#session = session
   }
 
-  get pending(): ReadonlySet<Tracked> {
+  get pending(): ReadonlySet<TrackedRegistration> {
     return this.#pending
   }
 
-  get uncancelled(): readonly Uncancelled[] {
+  get uncancelled(): readonly PendingCancel[] {
     const attempted = [...this.#entries.values()].filter((entry) => entry.attempted)
     return attempted.map((entry) => ({ ...this.at(entry), session: entry.session }))
   }
 
-  get(at: InstanceAt): Tracked | undefined {
+  get(at: InstanceAt): TrackedRegistration | undefined {
     return this.#entries.get(instanceKey(at))
   }
 
-  isPending(entry: Tracked): boolean {
+  isPending(entry: TrackedRegistration): boolean {
     return this.#pending.has(entry)
   }
 
@@ -112,13 +112,13 @@ export class RegistrarState {
   }
 
   /** Plans the cancel of every instance that a server may have, and drops the others. */
-  removeAll(): readonly Tracked[] {
+  removeAll(): readonly TrackedRegistration[] {
     for (const { registration } of this.#entries.values()) this.remove(registration)
     return [...this.#pending]
   }
 
   /** Returns the entries that are due for this task. */
-  due(task: 'register' | 'cancel', nowMs: number): readonly Tracked[] {
+  due(task: 'register' | 'cancel', nowMs: number): readonly TrackedRegistration[] {
     return [...this.#pending].filter((entry) => entry.task === task && entry.notBeforeMs <= nowMs)
   }
 
@@ -132,24 +132,24 @@ export class RegistrarState {
   /**
    * Uses the env and zone of the first response, because the defaults of another node may differ.
    */
-  at({ registration, confirmed }: Tracked): InstanceAt {
+  at({ registration, confirmed }: TrackedRegistration): InstanceAt {
     const at = confirmed ?? registration
     return { service: at.service, id: at.id, ...defined(at) }
   }
 
   /** Call this before a register is sent. */
-  registering(entry: Tracked): void {
+  registering(entry: TrackedRegistration): void {
     entry.attempted = true
   }
 
   /** Call this when `sent` is confirmed. Content that was put later stays pending. */
-  registered(entry: Tracked, sent: Registration, instance: Instance): void {
+  registered(entry: TrackedRegistration, sent: Registration, instance: Instance): void {
     entry.confirmed = instance
     if (entry.task === 'register' && entry.registration === sent) this.#plan(entry, 'none')
   }
 
   /** Takes a greater session if the first register was superseded, once. Returns whether it did. `spread` is from 0 to 1. */
-  raiseSession(entry: Tracked, { details }: RegistryError, spread = 0): boolean {
+  raiseSession(entry: TrackedRegistration, { details }: RegistryError, spread = 0): boolean {
     const { session } = details
     if (entry.confirmed || entry.sessionRaised || typeof session !== 'number') return false
     entry.sessionRaised = true
@@ -158,27 +158,27 @@ export class RegistrarState {
   }
 
   /** Call this before a cancel is sent. A later register then needs a greater session. */
-  cancelling(entry: Tracked): void {
+  cancelling(entry: TrackedRegistration): void {
     entry.cancelSent = true
     this.#session = Math.max(this.#session, entry.session + 1)
   }
 
   /** Call this after a cancel. Keeps an entry that was put again meanwhile. */
-  cancelled(entry: Tracked): void {
+  cancelled(entry: TrackedRegistration): void {
     if (entry.task === 'cancel') this.drop(entry)
   }
 
   /** Call this if a renewal did not find the instance. Registers it again in the same session. */
-  missing(entry: Tracked): void {
+  missing(entry: TrackedRegistration): void {
     if (entry.task === 'none') this.#plan(entry, 'register')
   }
 
   /** Delays the next attempt until `untilMs`, monotonic. */
-  postpone(entry: Tracked, untilMs: number): void {
+  postpone(entry: TrackedRegistration, untilMs: number): void {
     entry.notBeforeMs = untilMs
   }
 
-  drop(entry: Tracked): void {
+  drop(entry: TrackedRegistration): void {
     if (this.#entries.get(entry.key) === entry) this.#entries.delete(entry.key)
     this.#pending.delete(entry)
   }
@@ -201,7 +201,7 @@ export class RegistrarState {
   }
 
   #add(key: string, registration: Registration): void {
-    const entry: Tracked = {
+    const entry: TrackedRegistration = {
       key,
       registration,
       session: this.#session,
@@ -216,14 +216,14 @@ export class RegistrarState {
     this.#pending.add(entry)
   }
 
-  #revive(entry: Tracked): void {
+  #revive(entry: TrackedRegistration): void {
     entry.session = Math.max(this.#session, entry.session + 1)
     entry.confirmed = undefined
     entry.cancelSent = false
     entry.sessionRaised = false
   }
 
-  #plan(entry: Tracked, task: Tracked['task']): void {
+  #plan(entry: TrackedRegistration, task: TrackedRegistration['task']): void {
     entry.task = task
     if (task === 'none') this.#pending.delete(entry)
     else this.#pending.add(entry)
@@ -232,7 +232,7 @@ export class RegistrarState {
 
 /** An item of a renewal request, with its entry. */
 export interface Renewable {
-  readonly entry: Tracked
+  readonly entry: TrackedRegistration
   readonly item: HeartbeatItem & InstanceRef
 }
 
@@ -240,6 +240,9 @@ export function instanceKey({ service, id, env, zone }: InstanceAt): string {
   return JSON.stringify([service, id, env ?? null, zone ?? null])
 }
 
-function itemOf({ session }: Tracked, { service, id, env, zone, contentVersion }: Instance) {
+function itemOf(
+  { session }: TrackedRegistration,
+  { service, id, env, zone, contentVersion }: Instance,
+) {
   return { service, id, env, zone, session, content: contentVersion }
 }

@@ -38,12 +38,12 @@ import { checkRegistrarOptions, type RegistrarOptions } from './registrar-option
 import {
   RegistrarState,
   instanceKey,
-  type Tracked,
+  type TrackedRegistration,
   type Registration,
   type Renewable,
-  type Uncancelled,
+  type PendingCancel,
 } from './registrar-state.ts'
-import { Settling } from './settling.ts'
+import { SettlementWaiters } from './settling.ts'
 
 /**
  * Concurrent requests. More for cancels, since a node may delay each by 200 ms to wait for a peer.
@@ -69,7 +69,7 @@ const IDLE_MS = 3_600_000
  */
 export class Registrar implements Actor {
   /** @internal */
-  readonly uncancelled = (): readonly Uncancelled[] => this.#state.uncancelled
+  readonly uncancelled = (): readonly PendingCancel[] => this.#state.uncancelled
   readonly #client: RollcallClient
   readonly #clock: Clock
   readonly #random: Random
@@ -78,7 +78,7 @@ export class Registrar implements Actor {
   readonly #failureLog: Logger
   readonly #options: RegistrarOptions
   readonly #state: RegistrarState
-  readonly #settling = new Settling<Tracked>()
+  readonly #settling = new SettlementWaiters<TrackedRegistration>()
   readonly #bell = new Bell()
   readonly #backoff: Backoff
   #renewAtMs = Infinity
@@ -237,15 +237,15 @@ export class Registrar implements Actor {
     this.#renewAtMs = Math.min(this.#renewAtMs, sinceMs + (ttlMs / 3) * jitter)
   }
 
-  #isToRegister(entry: Tracked): boolean {
+  #isToRegister(entry: TrackedRegistration): boolean {
     return entry.task === 'register' && this.#state.isPending(entry)
   }
 
   /** Registers entries in one request. Returns those that have to be sent one by one. */
   async #registerBatch(
-    entries: readonly Tracked[],
+    entries: readonly TrackedRegistration[],
     mayContinue: () => boolean,
-  ): Promise<readonly Tracked[]> {
+  ): Promise<readonly TrackedRegistration[]> {
     const startedMs = this.#clock.monotonicMs()
     const batch = entries.map((entry) => ({ entry, sent: entry.registration }))
     const items = entries.map((entry): RegistrationItem => {
@@ -275,7 +275,7 @@ export class Registrar implements Actor {
   }
 
   /** Registers one entry. Returns whether to continue with others. */
-  async #register(entry: Tracked): Promise<boolean> {
+  async #register(entry: TrackedRegistration): Promise<boolean> {
     if (!this.#isToRegister(entry)) return true
     const sent = entry.registration
     const startedMs = this.#clock.monotonicMs()
@@ -292,7 +292,7 @@ export class Registrar implements Actor {
   }
 
   #registered(
-    entry: Tracked,
+    entry: TrackedRegistration,
     sent: Registration,
     { instance, startedMs }: { readonly instance: Instance; readonly startedMs: number },
   ): void {
@@ -302,7 +302,11 @@ export class Registrar implements Actor {
   }
 
   /** Returns whether to continue with other entries, or `again` to repeat this one at once. */
-  #registerFailed(entry: Tracked, sent: Registration, error: RegistryError): boolean | 'again' {
+  #registerFailed(
+    entry: TrackedRegistration,
+    sent: Registration,
+    error: RegistryError,
+  ): boolean | 'again' {
     // A new instance without room is refused. One that has lapsed waits until it gets a place again.
     const lacksRoom = error.code === 'engine_full' || error.details['what'] === 'instances'
     if (lacksRoom ? entry.confirmed : mayPass(error)) return this.#retry(error, entry)
@@ -321,7 +325,7 @@ export class Registrar implements Actor {
   }
 
   /** Cancels one entry. Returns whether to continue with others. */
-  async #cancel(entry: Tracked): Promise<boolean> {
+  async #cancel(entry: TrackedRegistration): Promise<boolean> {
     if (entry.task !== 'cancel') return true
     this.#state.cancelling(entry)
     const { session } = entry
@@ -347,7 +351,7 @@ export class Registrar implements Actor {
   }
 
   /** Schedules a retry: of all requests if no server answered, else only of the failed one. */
-  #retry(error: RegistryError, entry?: Tracked): boolean {
+  #retry(error: RegistryError, entry?: TrackedRegistration): boolean {
     const nowMs = this.#clock.monotonicMs()
     if (worthAnotherServer(error)) {
       // Concurrent failures count as one.
@@ -367,7 +371,7 @@ export class Registrar implements Actor {
     return true
   }
 
-  #lose(entry: Tracked, error: RegistryError): void {
+  #lose(entry: TrackedRegistration, error: RegistryError): void {
     const wanted = entry.task !== 'cancel'
     this.#state.drop(entry)
     if (wanted) this.#options.onLost?.(entry.registration, error)

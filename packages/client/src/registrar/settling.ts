@@ -13,7 +13,7 @@ interface Waiter<T> {
 }
 
 /** Each promise covers the items that were open when it was created. */
-export class Settling<T> {
+export class SettlementWaiters<T> {
   #waiters: readonly Waiter<T>[] = []
   #stopped = false
 

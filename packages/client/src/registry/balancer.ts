@@ -8,7 +8,7 @@
 import { offeredWeightOf, offerOf, type Instance, type SiteChoice } from '@rollcall/protocol'
 import type { Random } from '@rollcall/runtime'
 import { exponentialDelayMs } from '@rollcall/runtime'
-import { placeOf } from '../services/missing-instances.ts'
+import { zoneAndIdOf } from '../services/missing-instances.ts'
 
 const SKIP_FIRST_MS = 1_000
 const SKIP_MAX_MS = 60_000
@@ -52,7 +52,7 @@ export class Balancer {
   ): Instance | undefined {
     // If all have failed, all are used: the fault may be at the caller.
     const penaltyOf = (instance: Instance): number =>
-      2 * Number(tried.some((each) => placeOf(each) === placeOf(instance))) +
+      2 * Number(tried.some((each) => zoneAndIdOf(each) === zoneAndIdOf(instance))) +
       Number(this.#isSkipped(instance, nowMs))
     const { zone, spillBelow, random } = this.#options
     const [offered = []] = offerOf(instances, { sites, zone, spillBelow, penaltyOf })
@@ -66,7 +66,7 @@ export class Balancer {
    * until the returned function is called, so that a hung instance delays only one request.
    */
   trying(instance: Instance): () => void {
-    const failures = this.#failures.get(placeOf(instance))
+    const failures = this.#failures.get(zoneAndIdOf(instance))
     if (!failures || failures.isOnTrial) return () => {}
     failures.isOnTrial = true
     return () => {
@@ -79,7 +79,7 @@ export class Balancer {
    * that time belong to the failure that is already counted.
    */
   failed(instance: Instance, startedMs: number, nowMs: number): void {
-    const place = placeOf(instance)
+    const place = zoneAndIdOf(instance)
     const before = this.#recent(place, nowMs)
     if (before && startedMs < skippedUntilMs(before)) return
     this.#failures.delete(place)
@@ -89,13 +89,13 @@ export class Balancer {
 
   /** Uses the instance again, unless it has failed since the request started. */
   worked(instance: Instance, startedMs: number): void {
-    const place = placeOf(instance)
+    const place = zoneAndIdOf(instance)
     const failures = this.#failures.get(place)
     if (failures && startedMs >= failures.lastMs) this.#failures.delete(place)
   }
 
   #isSkipped(instance: Instance, nowMs: number): boolean {
-    const failures = this.#recent(placeOf(instance), nowMs)
+    const failures = this.#recent(zoneAndIdOf(instance), nowMs)
     return failures !== undefined && (failures.isOnTrial || nowMs < skippedUntilMs(failures))
   }
 

@@ -11,7 +11,7 @@ import { pathTo } from '../http/routes.ts'
 import { readPems } from '../http/tls-connector.ts'
 import type { TlsOptions } from '../http/tls-options.ts'
 import { followTokenFile } from '../http/token-file.ts'
-import type { Uncancelled } from '../registrar/registrar-state.ts'
+import type { PendingCancel } from '../registrar/registrar-state.ts'
 
 const WAIT_MAX_MS = 3_000
 const EACH_SERVER_MS = 1_000
@@ -49,7 +49,7 @@ export interface ExitOptions extends TlsOptions {
 }
 
 /** Blocks for up to 3 s. Logs a failure, since an error would change the exit status. */
-export function cancelAtExit(instances: readonly Uncancelled[], options: ExitOptions): void {
+export function cancelAtExit(instances: readonly PendingCancel[], options: ExitOptions): void {
   if (instances.length === 0) return
   const warn = (reason: string) => {
     options.log.warn({ reason }, 'could not cancel registrations, which will expire')
@@ -63,7 +63,7 @@ export function cancelAtExit(instances: readonly Uncancelled[], options: ExitOpt
 }
 
 /** Returns whether all are confirmed. */
-function sendCancels(instances: readonly Uncancelled[], given: ExitOptions): boolean {
+function sendCancels(instances: readonly PendingCancel[], given: ExitOptions): boolean {
   const { tokenFile, log, token = tokenFile && followTokenFile(tokenFile, log)() } = given
   const { ca, clientCert: cert, clientKey: key = cert } = readPems(given)
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }

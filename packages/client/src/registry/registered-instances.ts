@@ -12,10 +12,10 @@ import {
   invalidArgument,
   type RegisterBody,
 } from '@rollcall/protocol'
-import { start, within, type Running } from '@rollcall/runtime'
+import { start, within, type RunningActor } from '@rollcall/runtime'
 import { unlessAbsent } from '../catalog/catalog-calls.ts'
 import { defined, type Where } from '../http/paths.ts'
-import type { Body, Uncancelled } from '../registrar/registrar-state.ts'
+import type { Body, PendingCancel } from '../registrar/registrar-state.ts'
 import { idsWithPort } from '../self-registration/defaults.ts'
 import type { Host } from '../self-registration/host.ts'
 import type { IdClaim, IdClaimOptions } from '../self-registration/id-claim.ts'
@@ -88,7 +88,7 @@ export class RegisteredInstances implements AsyncDisposable {
   readonly #claims: IdClaims
   /** The refusals of content whose callers wait. */
   readonly #refusals = new Map<Body, RegistryError | undefined>()
-  #running: Running | undefined
+  #running: RunningActor | undefined
 
   constructor(options: RegisteredInstancesOptions) {
     this.#options = options
@@ -96,7 +96,7 @@ export class RegisteredInstances implements AsyncDisposable {
   }
 
   /** @internal */
-  get uncancelled(): readonly Uncancelled[] {
+  get uncancelled(): readonly PendingCancel[] {
     return this.#claims.uncancelled
   }
 

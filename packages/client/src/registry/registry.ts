@@ -12,7 +12,7 @@ import type { OwnLock, WithLockOptions } from '../coordination/with-lock.ts'
 import { defined, type Filters, type Where } from '../http/paths.ts'
 import { Setting, type SettingOptions } from '../kv/setting.ts'
 import { only, warnAboutUnknown, type KnownOf } from '../options/unknown-options.ts'
-import type { Uncancelled } from '../registrar/registrar-state.ts'
+import type { PendingCancel } from '../registrar/registrar-state.ts'
 import type { WorkOptions } from '../work/work.ts'
 import { attemptInNode } from './http-attempt.ts'
 import {
@@ -37,7 +37,7 @@ export interface RegistryParts extends Where, RegisteredInstancesOptions {
   /** Called with the first registration, lock, lead or work; disposed with the registry. */
   readonly signOffWith: (
     signOff: () => Promise<void>,
-    uncancelled: () => readonly Uncancelled[],
+    uncancelled: () => readonly PendingCancel[],
   ) => SignOff
 }
 

@@ -14,7 +14,7 @@ import {
 } from '@rollcall/protocol'
 import { isError, LinkedSignal, messageOf, type ClockAndLog } from '@rollcall/runtime'
 import { shortReason } from '../http/unanswered.ts'
-import { placeOf } from '../services/missing-instances.ts'
+import { zoneAndIdOf } from '../services/missing-instances.ts'
 import type { Balancer } from './balancer.ts'
 import { hasStream, httpAddress, isRepeatable, type Attempt } from './http-attempt.ts'
 import type { ServiceEvent, SharedWatches } from './shared-watches.ts'
@@ -291,10 +291,10 @@ function after(
   event: ServiceEvent,
 ): ReadonlyMap<string, Instance> {
   if (event.kind === 'snapshot') {
-    return new Map(event.data.instances.map((each) => [placeOf(each), each]))
+    return new Map(event.data.instances.map((each) => [zoneAndIdOf(each), each]))
   }
   const next = new Map(known)
-  for (const place of event.data.removed) next.delete(placeOf(place))
-  for (const instance of event.data.upserted) next.set(placeOf(instance), instance)
+  for (const place of event.data.removed) next.delete(zoneAndIdOf(place))
+  for (const instance of event.data.upserted) next.set(zoneAndIdOf(instance), instance)
   return next
 }

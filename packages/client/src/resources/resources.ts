@@ -109,7 +109,7 @@ export class Resources {
     resource: NewResource,
     options: WriteOptions = {},
   ): Promise<Resource> {
-    const request = { ...placeOf(place), body: resource }
+    const request = { ...urlPartsOf(place), body: resource }
     return (await this.#calls.write('POST /resources/{type}', request, options)).body
   }
 
@@ -119,7 +119,7 @@ export class Resources {
     resources: readonly NewResource[],
     options: IfRevision = {},
   ): Promise<ReplaceAnswer> {
-    const request = { ...placeOf(place), body: { resources, ifRevision: options.ifRevision } }
+    const request = { ...urlPartsOf(place), body: { resources, ifRevision: options.ifRevision } }
     return (await this.#calls.write('PUT /resources/{type}', request, options)).body
   }
 
@@ -190,7 +190,7 @@ export class Resources {
   }
 }
 
-function placeOf({ type, ns, template }: ResourcePlace): UrlParts<'POST /resources/{type}'> {
+function urlPartsOf({ type, ns, template }: ResourcePlace): UrlParts<'POST /resources/{type}'> {
   return { params: { type }, query: { ns, template: flagOf(template) } }
 }
 

@@ -7,7 +7,7 @@
 import type { Actor, Surroundings } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'
-import { instanceKey, SESSION_SPREAD_MS, type Uncancelled } from '../registrar/registrar-state.ts'
+import { instanceKey, SESSION_SPREAD_MS, type PendingCancel } from '../registrar/registrar-state.ts'
 import { Registrar } from '../registrar/registrar.ts'
 import { IdClaim, type IdClaimOptions } from './id-claim.ts'
 
@@ -40,7 +40,7 @@ export class IdClaims implements Actor {
     })
   }
 
-  get uncancelled(): readonly Uncancelled[] {
+  get uncancelled(): readonly PendingCancel[] {
     return this.#registrar.uncancelled()
   }
 

@@ -7,14 +7,14 @@
 import type { ChangeEvent, Instance, SnapshotEvent } from '@rollcall/protocol'
 
 /** Identifies an instance within its service. */
-export function placeOf({ zone, id }: Pick<Instance, 'zone' | 'id'>): string {
+export function zoneAndIdOf({ zone, id }: Pick<Instance, 'zone' | 'id'>): string {
   return `${zone} ${id}`
 }
 
 /** Returns `received` itself when it contains all known instances. */
 export function withMissing(received: Instance[], known: Iterable<Instance>): Instance[] {
-  const places = new Set(received.map(placeOf))
-  const missing = [...known].filter((instance) => !places.has(placeOf(instance)))
+  const places = new Set(received.map(zoneAndIdOf))
+  const missing = [...known].filter((instance) => !places.has(zoneAndIdOf(instance)))
   return missing.length === 0 ? received : [...received, ...missing]
 }
 
@@ -28,7 +28,7 @@ export class WatchedInstances {
   constructor(known: readonly Instance[] = []) {
     for (const instance of known) {
       const instances = this.#services.get(instance.service) ?? new Map<string, Instance>()
-      this.#services.set(instance.service, instances.set(placeOf(instance), instance))
+      this.#services.set(instance.service, instances.set(zoneAndIdOf(instance), instance))
     }
   }
 
@@ -47,7 +47,7 @@ export class WatchedInstances {
   snapshot(event: SnapshotEvent): SnapshotEvent {
     const known = this.#isComplete ? undefined : this.#services.get(event.service)
     const instances = withMissing(event.instances, known?.values() ?? [])
-    this.#services.set(event.service, new Map(instances.map((each) => [placeOf(each), each])))
+    this.#services.set(event.service, new Map(instances.map((each) => [zoneAndIdOf(each), each])))
     if (instances === event.instances) return event
     this.#isPatched = true
     return { ...event, instances }
@@ -55,7 +55,7 @@ export class WatchedInstances {
 
   change({ service, upserted, removed }: ChangeEvent): void {
     const known = this.#services.get(service)
-    for (const instance of upserted) known?.set(placeOf(instance), instance)
-    for (const place of removed) known?.delete(placeOf(place))
+    for (const instance of upserted) known?.set(zoneAndIdOf(instance), instance)
+    for (const place of removed) known?.delete(zoneAndIdOf(place))
   }
 }

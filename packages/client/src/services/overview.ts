@@ -5,7 +5,7 @@
  */
 
 import type { CatalogEvent, NodeStatus, RollEvent } from '@rollcall/protocol'
-import type { Feed } from '../http/reconnecting.ts'
+import type { WatchFeed } from '../http/reconnecting.ts'
 import { pathTo } from '../http/routes.ts'
 
 export type OverviewEvent =
@@ -16,7 +16,7 @@ export type OverviewEvent =
   | { readonly kind: 'disconnected' }
 
 /** Has no state, since the stream never resumes. */
-export const OVERVIEW: Feed<OverviewEvent> = {
+export const OVERVIEW: WatchFeed<OverviewEvent> = {
   kinds: new Set(['status', 'services', 'catalog']),
   lastEventId: undefined,
   disconnected: { kind: 'disconnected' },

@@ -6,7 +6,7 @@
 
 import type { ChangeEvent, Instance, ResyncEvent, SnapshotEvent } from '@rollcall/protocol'
 import { filterQuery, type Filters } from '../http/paths.ts'
-import type { EventMessage, Feed } from '../http/reconnecting.ts'
+import type { EventMessage, WatchFeed } from '../http/reconnecting.ts'
 import { pathTo } from '../http/routes.ts'
 import { WatchedInstances } from './missing-instances.ts'
 
@@ -30,7 +30,7 @@ export interface WatchQuery extends Filters {
 }
 
 /** Delivers the snapshots and changes of services, and remembers where to resume. */
-export class ServiceFeed implements Feed<WatchEvent> {
+export class ServiceFeed implements WatchFeed<WatchEvent> {
   readonly kinds: ReadonlySet<string> = new Set(['snapshot', 'change', 'resync'])
   readonly #query: WatchQuery
   readonly #resume: ResumePoint

@@ -6,7 +6,7 @@
 
 import { hasCode } from '@rollcall/client/browser'
 import type { NamespaceTree } from '@rollcall/protocol'
-import type { Described } from '../model/resource-fields.ts'
+import type { TypeDescription } from '../model/resource-fields.ts'
 import { everyBelow, sortedTypes } from '../model/tree.ts'
 import { api } from './connection.ts'
 
@@ -29,8 +29,8 @@ export async function readTree(path: string, depth = DEPTH): Promise<Subtree | u
 }
 
 /** The built-in and described types, and those that only their resources make known. */
-export async function readTypes(): Promise<Described[]> {
-  const described = new Map<string, Described>()
+export async function readTypes(): Promise<TypeDescription[]> {
+  const described = new Map<string, TypeDescription>()
   for await (const one of api().types.every()) described.set(one.type, one)
   const root = await readTree('')
   const used = (root ? everyBelow(root) : []).flatMap(({ resources }) => Object.keys(resources))
@@ -39,6 +39,6 @@ export async function readTypes(): Promise<Described[]> {
   )
 }
 
-export function undescribed(type: string): Described {
+export function undescribed(type: string): TypeDescription {
   return { type, primaryKey: null, schema: null }
 }

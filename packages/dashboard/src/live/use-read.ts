@@ -30,7 +30,7 @@ export interface ListRead<Item> extends Read<readonly Item[]> {
 
 type Every<Item> = () => AsyncIterable<Item> | Iterable<Item>
 
-export interface Filtered<Item> {
+export interface ListFilter<Item> {
   readonly typed: string
   readonly all: Every<Item>
   /** The node's own search, and the words for what it finds. */
@@ -110,7 +110,7 @@ export function useList<Item>(
 
 /** Like `useList`, for the items that a filter finds. */
 export function useFiltered<Item>(
-  { typed, all, indexed: [indexed, finds], textsOf, keyOf }: Filtered<Item>,
+  { typed, all, indexed: [indexed, finds], textsOf, keyOf }: ListFilter<Item>,
   versions: readonly unknown[],
 ): ListRead<Item> {
   const [cutFor, setCutFor] = useState<string>()

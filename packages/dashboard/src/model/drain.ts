@@ -19,7 +19,7 @@ export interface Override {
   readonly to: InstanceStatus | null
 }
 
-export interface Applied {
+export interface OverrideResults {
   readonly done: readonly Override[]
   readonly failed: readonly (Override & { readonly message: string })[]
 }
@@ -85,9 +85,9 @@ export function emptiedBy(
 export async function applyAll(
   overrides: readonly Override[],
   apply: (override: Override) => Promise<unknown>,
-): Promise<Applied> {
+): Promise<OverrideResults> {
   const done: Override[] = []
-  const failed: Applied['failed'][number][] = []
+  const failed: OverrideResults['failed'][number][] = []
   const left = overrides.values()
   const work = async (): Promise<void> => {
     for (const override of left) {

@@ -7,7 +7,7 @@
 import { originalName, type Resource, type ServiceRoll } from '@rollcall/protocol'
 import type { Texts } from './filter.ts'
 
-export interface Machine {
+export interface InventoryMachine {
   readonly hostname: string
   readonly status: string | undefined
   readonly addresses: readonly string[]
@@ -15,13 +15,13 @@ export interface Machine {
   readonly resources: readonly Resource[]
 }
 
-export interface ListedMachine extends Machine {
+export interface ListedMachine extends InventoryMachine {
   /** The services with a failing instance on it. */
   readonly failing: readonly string[]
 }
 
 /** In the order of their first resources. */
-export function machinesOf(resources: readonly Resource[]): Machine[] {
+export function machinesOf(resources: readonly Resource[]): InventoryMachine[] {
   const groups = new Map<string, Map<string, Resource>>()
   for (const resource of resources) {
     const hostname = resource.properties['hostname'] ?? resource.id
@@ -32,7 +32,7 @@ export function machinesOf(resources: readonly Resource[]): Machine[] {
 }
 
 /** As in the node, a machine that is offline in one namespace is offline. */
-function machineOf(hostname: string, resources: readonly Resource[]): Machine {
+function machineOf(hostname: string, resources: readonly Resource[]): InventoryMachine {
   const valuesOf = (name: string): string[] => [
     ...new Set(resources.flatMap(({ properties }) => properties[name] || [])),
   ]
@@ -42,7 +42,7 @@ function machineOf(hostname: string, resources: readonly Resource[]): Machine {
 }
 
 export function withFailures(
-  machines: readonly Machine[],
+  machines: readonly InventoryMachine[],
   services: Iterable<ServiceRoll>,
 ): ListedMachine[] {
   const failing = new Map<string, Set<string>>()

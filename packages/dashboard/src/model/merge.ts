@@ -7,7 +7,7 @@
 import { diffArrays } from 'diff'
 
 /** Both texts have all changes that do not overlap. They are equal if no changes overlap. */
-export interface Merged {
+export interface MergedTexts {
   /** Has my version of the lines that both have changed. */
   readonly withMine: string
   readonly withTheirs: string
@@ -24,7 +24,7 @@ interface Edit {
 const CHANGED_LINES_MAX = 2_000
 
 /** Returns undefined if a text differs from the base in too many lines. */
-export function merge(base: string, mine: string, theirs: string): Merged | undefined {
+export function merge(base: string, mine: string, theirs: string): MergedTexts | undefined {
   const lines = base.split('\n')
   const myEdits = editsOf(lines, mine.split('\n'))
   const theirEdits = editsOf(lines, theirs.split('\n'))

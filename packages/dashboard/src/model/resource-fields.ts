@@ -17,7 +17,7 @@ import { MACHINE } from './tree.ts'
 type Properties = Resource['properties']
 type Keywords = Readonly<Record<string, unknown>>
 
-export type Described = Pick<ResourceType, 'type' | 'primaryKey' | 'schema' | 'fields'>
+export type TypeDescription = Pick<ResourceType, 'type' | 'primaryKey' | 'schema' | 'fields'>
 
 export interface PropertyField {
   readonly name: string
@@ -36,7 +36,7 @@ export interface ResourceDraft {
 }
 
 /** Returns the fields for these values, which may decide whether a field is required. */
-export function fieldsOf(described: Described, values: Properties = {}): PropertyField[] {
+export function fieldsOf(described: TypeDescription, values: Properties = {}): PropertyField[] {
   const fields = builtInOf(described)?.map((field) => ({
     name: field.name,
     isRequired: isFieldRequired(field, values),
@@ -48,18 +48,22 @@ export function fieldsOf(described: Described, values: Properties = {}): Propert
 }
 
 /** Throws if a new resource is incomplete, or if a change adds a fault. */
-export function checkFields(described: Described, after: Properties, before?: Properties): void {
+export function checkFields(
+  described: TypeDescription,
+  after: Properties,
+  before?: Properties,
+): void {
   const faults = addedFaults(builtInOf(described) ?? [], after, before)
   if (faults.length > 0) throw new Error(`Nothing was saved: ${faultsText(faults)}.`)
 }
 
 /** With a schema, a user may have given the type another meaning, so the form follows the schema. */
-function builtInOf({ schema, fields }: Described): readonly ResourceField[] | undefined {
+function builtInOf({ schema, fields }: TypeDescription): readonly ResourceField[] | undefined {
   return schema ? undefined : fields
 }
 
 /** The primary key, then the required properties, then the others that the schema names. */
-function fieldsOfSchema({ type, primaryKey, schema }: Described): PropertyField[] {
+function fieldsOfSchema({ type, primaryKey, schema }: TypeDescription): PropertyField[] {
   const described = new Map(Object.entries(keywordsOf(schema?.['properties'])))
   const required = [...(primaryKey ? [primaryKey] : []), ...(textsOf(schema?.['required']) ?? [])]
   const usual = type === MACHINE && !schema ? ['ip'] : []

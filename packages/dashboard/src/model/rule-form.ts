@@ -15,7 +15,7 @@ import {
 } from '@rollcall/protocol'
 
 /** Texts by the `key` of their field. */
-export type Typed = Readonly<Record<string, string>>
+export type FormValues = Readonly<Record<string, string>>
 
 export interface FormField extends SentinelField {
   /** Such as `clusterConfig.flowId`. */
@@ -30,7 +30,7 @@ export interface FormField extends SentinelField {
 export interface RuleDraft {
   readonly kind: SentinelRuleKind
   readonly rule: SentinelRule
-  readonly typed: Typed
+  readonly typed: FormValues
 }
 
 /** A value of a parameter with a limit of its own. */

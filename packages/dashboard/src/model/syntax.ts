@@ -7,7 +7,7 @@
 import type { KeyFormat, SyntaxFault } from '@rollcall/protocol'
 import { syntaxFaultOf } from '@rollcall/protocol/syntax'
 
-export interface Edited {
+export interface ValueEdit {
   /** The name of the key. The YAML of a Nacos configuration cannot have Maven's placeholders. */
   readonly key?: string | undefined
   /** That of the key. Without one, the values give the format. */
@@ -16,17 +16,17 @@ export interface Edited {
   readonly after: string
 }
 
-export interface Checked {
+export interface SyntaxVerdict {
   readonly format?: KeyFormat
   readonly fault?: SyntaxFault | undefined
 }
 
-export function checked(edited: Edited): Checked {
+export function checked(edited: ValueEdit): SyntaxVerdict {
   const format = edited.format ?? guessedFormat(edited)
   return format ? { format, fault: syntaxFaultOf(format, edited.after, edited.key) } : {}
 }
 
-function guessedFormat({ before, after }: Edited): KeyFormat | undefined {
+function guessedFormat({ before, after }: ValueEdit): KeyFormat | undefined {
   if (/^\s*[[{]/.test(before) && !syntaxFaultOf('json', before)) return 'json'
   if (/^\s*(\[\s*)?\{\s*"/.test(after)) return 'json'
   // One line with a colon may be a sentence.

@@ -36,7 +36,7 @@ const TICK_PX = 60
 const MARK_PX = 26
 
 /** A time after the end is at the end. */
-function placeOf(at: number, { from, to }: Span): number {
+function fractionOfSpan(at: number, { from, to }: Span): number {
   return Math.min(1, (at - from) / (to - from))
 }
 
@@ -53,7 +53,10 @@ export function ticksOf(axis: Axis): Tick[] {
   for (let at = Math.ceil(axis.from / probeMs) * probeMs; at < axis.to; at += probeMs) {
     if (!begins(at, everyMs) || at - last < 0.6 * everyMs) continue
     last = at
-    ticks.push({ place: placeOf(at, axis), text: begins(at, DAY_MS) ? dayText(at) : clockText(at) })
+    ticks.push({
+      place: fractionOfSpan(at, axis),
+      text: begins(at, DAY_MS) ? dayText(at) : clockText(at),
+    })
   }
   return ticks
 }
@@ -81,7 +84,7 @@ export function changesFor(
 export function marksOf(changes: readonly Change[], axis: Axis): Mark[] {
   const marks: Mark[] = []
   for (const change of changes) {
-    const [place, last] = [placeOf(change.at, axis), marks.at(-1)]
+    const [place, last] = [fractionOfSpan(change.at, axis), marks.at(-1)]
     if (last && (place - last.place) * axis.widthPx < MARK_PX) {
       last.changes.push(change)
       last.end = place

@@ -6,16 +6,16 @@
 
 import type { ComponentProps, ReactNode, SyntheticEvent } from 'react'
 
-export interface Controlled<Value> {
+export interface ControlledProps<Value> {
   readonly value: Value
   readonly onChange: (value: Value) => void
 }
 
 /** A value that is its own text, or a value and its text. */
 type Options = Iterable<string | readonly [value: string | number, text: ReactNode]>
-type InputProps = Omit<ComponentProps<'input'>, 'onChange'> & Controlled<string>
+type InputProps = Omit<ComponentProps<'input'>, 'onChange'> & ControlledProps<string>
 type SelectProps = Omit<ComponentProps<'select'>, 'onChange'> &
-  Controlled<string> & { readonly options: Options }
+  ControlledProps<string> & { readonly options: Options }
 type Labelled<Props> = Props & { readonly label: ReactNode }
 
 /** Keeps the browser from correcting a name. */
@@ -53,7 +53,9 @@ export function SelectField({ label, ...select }: Labelled<SelectProps>): ReactN
   )
 }
 
-export function Checkbox(props: Controlled<boolean> & { readonly children: ReactNode }): ReactNode {
+export function Checkbox(
+  props: ControlledProps<boolean> & { readonly children: ReactNode },
+): ReactNode {
   const { value, onChange, children } = props
   return (
     <label className="box">

@@ -5,14 +5,14 @@
  */
 
 import { useState, type ReactNode } from 'react'
-import type { Described } from '../model/resource-fields.ts'
-import { SelectField, TextField, type Controlled } from './fields.tsx'
+import type { TypeDescription } from '../model/resource-fields.ts'
+import { SelectField, TextField, type ControlledProps } from './fields.tsx'
 
 export function TypeChoice({
   types,
   value,
   onChange,
-}: Controlled<string> & { readonly types: readonly Described[] }): ReactNode {
+}: ControlledProps<string> & { readonly types: readonly TypeDescription[] }): ReactNode {
   const [isNew, setNew] = useState(!types.some(({ type }) => type === value))
   return (
     <>

@@ -8,7 +8,7 @@ import { ERROR_CODES, RegistryError, hasCode, type ErrorCode } from '@rollcall/p
 import { deletesFirst, unitsOf } from './batches.ts'
 import type { ImportClient, ImportOptions, ImportProblem, ImportStep } from './plan.ts'
 
-export interface Checking extends ImportOptions {
+export interface ImportCheckContext extends ImportOptions {
   readonly client: ImportClient
   readonly type: string
   readonly primaryKey: string | undefined
@@ -48,7 +48,7 @@ export async function hasCheckRoute(
 
 export async function checkBatches(
   batches: readonly (readonly ImportStep[])[],
-  checking: Checking,
+  checking: ImportCheckContext,
 ): Promise<ImportProblem[]> {
   const total = batches.reduce((sum, { length }) => sum + length, 0)
   const problems: ImportProblem[] = []
@@ -64,7 +64,7 @@ export async function checkBatches(
 /** If the request fails as a whole, halves it until the rows that cause this are found. */
 async function checkSteps(
   steps: readonly ImportStep[],
-  checking: Checking,
+  checking: ImportCheckContext,
   problems: ImportProblem[],
 ): Promise<void> {
   if (!checking.hasRoute && problems.length >= PROBED_PROBLEMS_MAX) return
@@ -88,7 +88,7 @@ async function checkSteps(
 
 async function ask(
   steps: readonly ImportStep[],
-  { client, type, signal }: Checking,
+  { client, type, signal }: ImportCheckContext,
 ): Promise<ImportProblem[]> {
   const operations = steps.map(({ operation }) => operation)
   const found = await client.resources.check(type, operations, signal && { signal })
@@ -102,7 +102,7 @@ async function ask(
 /** Sends the batch with a last operation that fails. Throws if an earlier one fails. */
 async function probe(
   steps: readonly ImportStep[],
-  { client, type, signal }: Checking,
+  { client, type, signal }: ImportCheckContext,
 ): Promise<void> {
   const last = { delete: { ns: steps[0]?.ns ?? '', id: NO_ID } }
   const operations = [...steps.map(({ operation }) => operation), last]

@@ -17,7 +17,7 @@ export interface Place {
   readonly has: (key: ListedKey) => boolean
 }
 
-export interface Listing {
+export interface KeyListing {
   readonly keys: ReadonlyMap<string, ListedKey>
   /** Counts the keys that the place does not select, too. */
   readonly scanned: number
@@ -35,7 +35,7 @@ export async function readKeys(
   { kv }: KeyClient,
   { name, isPrefix, has }: Place,
   options: { readonly keysOnly?: boolean; readonly signal?: AbortSignal | undefined },
-): Promise<Listing> {
+): Promise<KeyListing> {
   const limit = isPrefix ? PAGE.firstKeys : 1
   const query = { prefix: name, limit, consistency: 'linearizable', ...present(options) } as const
   const keys = new Map<string, ListedKey>()

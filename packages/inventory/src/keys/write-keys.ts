@@ -15,7 +15,7 @@ import { bytesOf, countText, invalidArgument, present, RegistryError } from '@ro
 import { batchesOf } from '@rollcall/runtime'
 import type { KeyPair } from './key-pairs.ts'
 import type { KeyPlan } from './plan-keys.ts'
-import { readKeys, type KeyClient, type Listing } from './read-keys.ts'
+import { readKeys, type KeyClient, type KeyListing } from './read-keys.ts'
 
 export interface KeysWritten {
   readonly transactions: number
@@ -158,7 +158,7 @@ async function demandUnchanged(
 }
 
 function firstChanged(
-  { keys }: Listing,
+  { keys }: KeyListing,
   expected: readonly { readonly key: string; readonly modRevision: number }[],
   free: readonly string[],
 ): string | undefined {

@@ -9,7 +9,7 @@ import { parseXml, XmlError } from '@rgrove/parse-xml'
 import { parse as parseToml, TomlError } from 'smol-toml'
 import { invalidArgument, type RegistryError } from '../errors.ts'
 import { NACOS_PREFIX } from '../nacos/config.ts'
-import { jsonFaultOf, placeOf, type TextFault } from '../text/json-text.ts'
+import { jsonFaultOf, lineAndColumnAt, type TextFault } from '../text/json-text.ts'
 import { faultText, type KeyFormat, type SyntaxFault } from './format.ts'
 import { propertiesFaultOf } from './spring/properties.ts'
 import { yamlFaultOf } from './spring/yaml.ts'
@@ -50,7 +50,7 @@ export function syntaxFaultOf(
       ? parse(format, text)
       : { offset, reason: 'the bytes are no text in UTF-8, so save the file in that encoding' }
   if (!found) return undefined
-  const { line, column } = 'offset' in found ? placeOf(text, found.offset) : found
+  const { line, column } = 'offset' in found ? lineAndColumnAt(text, found.offset) : found
   const reason = found.reason.replace(/^[A-Z](?![A-Z])/, (first) => first.toLowerCase())
   return { line, column, reason: reason.slice(0, REASON_MAX_LENGTH).replace(/\.$/, '') }
 }

@@ -23,7 +23,7 @@ export function parseJsonText(text: string, name: string): unknown {
     return JSON.parse(text)
   } catch {
     const { offset, reason } = new Scanner(text).firstFault()
-    const { line, column } = placeOf(text, offset)
+    const { line, column } = lineAndColumnAt(text, offset)
     const end = offset === text.length ? ', but the text ends' : ''
     const message = `${name} is not JSON: ${reason} in line ${line}, column ${column}${end}.`
     throw invalidArgument(message, { line, column })
@@ -40,7 +40,7 @@ export function jsonFaultOf(text: string): TextFault | undefined {
 }
 
 /** Lines and columns count from 1. */
-export function placeOf(text: string, offset: number): { line: number; column: number } {
+export function lineAndColumnAt(text: string, offset: number): { line: number; column: number } {
   const lines = text.slice(0, offset).split('\n')
   return { line: lines.length, column: (lines.at(-1) ?? '').length + 1 }
 }

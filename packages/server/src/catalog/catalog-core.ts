@@ -22,7 +22,7 @@ import { View } from './view/view.ts'
 const EARLIER_KEY_BYTES = 512
 
 /** What every write returns besides its own result. */
-export interface Written {
+export interface WriteOutcome {
   readonly revision: number
   /** True if the view had not applied the write after a second. The write is committed all the same. */
   readonly isBehind: boolean
@@ -184,12 +184,15 @@ export class CatalogCore {
   }
 
   /** Waits for the view, and returns the answer to a write with this revision. */
-  async written(revision: number): Promise<Written> {
+  async written(revision: number): Promise<WriteOutcome> {
     return { revision, isBehind: !(await this.waitForView(revision)) }
   }
 
   /** Commits operations, and waits until the view has them. */
-  async write(then: readonly Operation[], compares: readonly Compare[] = []): Promise<Written> {
+  async write(
+    then: readonly Operation[],
+    compares: readonly Compare[] = [],
+  ): Promise<WriteOutcome> {
     return await this.written((await this.commit({ compares, then })).revision)
   }
 

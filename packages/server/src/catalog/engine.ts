@@ -186,7 +186,7 @@ export interface ContentSize {
 }
 
 /** The result of a restore. */
-export interface Replaced {
+export interface RestoreOutcome {
   /** The revision of the new content. */
   readonly revision: number
   readonly generation: number
@@ -279,7 +279,7 @@ export interface Engine extends Actor {
    * and in the source; no key has a greater one. Every lease has its full ttl again. Watches end
    * with `generation_changed`. Rejects with `unavailable` if another restore is running.
    */
-  restore(source: Restorable, signal: AbortSignal): Promise<Replaced>
+  restore(source: Restorable, signal: AbortSignal): Promise<RestoreOutcome>
   /**
    * Returns every change from `fromRevision`, each revision once, complete and in order. Nothing
    * arrives while nothing changes; call `revision()` to learn how far the content is. Ends when

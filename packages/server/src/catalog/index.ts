@@ -4,7 +4,12 @@
  * @module
  */
 
-export { type ReadPoint, type ReadQuery, type Written, type CatalogNodes } from './catalog-core.ts'
+export {
+  type ReadPoint,
+  type ReadQuery,
+  type WriteOutcome,
+  type CatalogNodes,
+} from './catalog-core.ts'
 export { Catalog } from './catalog.ts'
 export type { Engine, EngineCluster, EngineMember, KeyValue } from './engine.ts'
 export type { LastChange } from './history/kv-history.ts'
@@ -59,16 +64,16 @@ export {
   unassignedUntil,
   type GroupPlan,
   type PlanRequest,
-  type Unassigned,
+  type UnassignedReason,
 } from './groups/plan.ts'
 export { ackOf, unreleased } from './groups/group-records.ts'
 export { firstRevision } from './engine/first-revision.ts'
-export type { Holding, LeaseFacts, LeaseFilter } from './leases/find-lease.ts'
+export type { LeaseAttachment, LeaseFacts, LeaseFilter } from './leases/find-lease.ts'
 export type { KeyedLeases } from './leases/keyed-leases.ts'
 export type { KeyedLeaseEntry } from './leases/keyed-lease.ts'
 export type { LeaseSummary } from './leases/lease-meta.ts'
 export type { NativeLeases } from './leases/native-leases.ts'
-export type { Claiming } from './machines/host-claims.ts'
+export type { HostClaimOptions } from './machines/host-claims.ts'
 export type { PathRights } from './machines/machine-reads.ts'
 export type { Machines } from './machines/machines.ts'
 export type { NamespacePatch } from './namespaces/change-namespace.ts'

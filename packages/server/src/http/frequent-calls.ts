@@ -14,7 +14,7 @@ import type {
   RouteGenericInterface,
   RouteOptions,
 } from 'fastify'
-import { waitingOf, type Waiting } from './waiting.ts'
+import { waitingOf, type WaitingRequest } from './waiting.ts'
 
 /** A validated request. Handlers must not change `params`, `query` or `headers`. */
 export type PlainRequest<Parts extends RouteGenericInterface = RouteGenericInterface> = Pick<
@@ -60,7 +60,10 @@ export interface FrequentCall<
    * The error handler of the front answers what this throws. Returning undefined, before any effect,
    * leaves the request to `otherwise`. A read that will wait for a change calls `wait` before it returns.
    */
-  handle(request: PlainRequest<Parts>, wait: () => Waiting): Later<PlainAnswer<Value>> | undefined
+  handle(
+    request: PlainRequest<Parts>,
+    wait: () => WaitingRequest,
+  ): Later<PlainAnswer<Value>> | undefined
   /** Selects URLs that the fast path leaves to the framework, since a hook of the front handles them. */
   needsHooks?: (url: string) => boolean
   /** Answers the rare forms of the call. */

@@ -13,7 +13,7 @@ import { whenGone } from './when-gone.ts'
 /** Without an error, the request answers with what it has. With one, it throws that error. */
 type End = (error?: Error) => void
 
-export interface Waiting {
+export interface WaitingRequest {
   readonly operations: FastifyReply['request']['operations']
   /** The memory that the request holds while it waits. */
   readonly bytes: number
@@ -25,7 +25,7 @@ export interface Waiting {
 }
 
 /** Marks the answer as one that waits on purpose. */
-export function waitingOf({ request, raw }: FastifyReply): Waiting {
+export function waitingOf({ request, raw }: FastifyReply): WaitingRequest {
   waitOnPurpose(raw)
   return {
     operations: request.operations,
@@ -39,13 +39,13 @@ export function waitingOf({ request, raw }: FastifyReply): Waiting {
   }
 }
 
-export class FastWaiting implements Waiting {
-  readonly operations: Waiting['operations']
+export class FastWaiting implements WaitingRequest {
+  readonly operations: WaitingRequest['operations']
   readonly bytes: number
   #end: End | undefined
   #over: { readonly error: Error | undefined } | undefined
 
-  constructor(operations: Waiting['operations'], headLength: number) {
+  constructor(operations: WaitingRequest['operations'], headLength: number) {
     this.operations = operations
     this.bytes = WAITER_BYTES.plain + headLength * WAITER_BYTES.headByte
   }

@@ -26,7 +26,7 @@ export {
   metadataWithWeight,
 } from './record/edits.ts'
 export { LINK_ADVICE } from './zones/constants.ts'
-export type { Weighting } from './reads/traffic-text.ts'
+export type { WeightKind } from './reads/traffic-text.ts'
 export { exactWeightOf, WEIGHT_KEY, weighted } from './record/weight.ts'
 export {
   overrideProtocol,
@@ -39,7 +39,7 @@ export {
   protocolOf,
   registrantOf,
   registrantText,
-  type Registering,
+  type RegistrantFields,
 } from './record/registrant.ts'
 export type { Facts, FactsRequest } from './record/facts.ts'
 export { InstancePlane, type Registered } from './plane.ts'
@@ -62,7 +62,7 @@ export {
   type Patch,
 } from './record/record.ts'
 export { checkNewName, type RegisterRequest } from './writes/register.ts'
-export type { Expected } from './writes/renew.ts'
+export type { ExpectedRegistration } from './writes/renew.ts'
 export {
   ClusterStatusView,
   type ClusterStatus,

@@ -5,7 +5,7 @@
  */
 
 import type { ZoneView } from '@rollcall/protocol'
-import type { Entry, RemoteEntry, Standing } from './table/entry.ts'
+import type { Entry, RemoteEntry, HomeStanding } from './table/entry.ts'
 import type { ServiceKey } from './record/instance-key.ts'
 import type { Patch } from './record/record.ts'
 import type { Origin } from './record/stamp.ts'
@@ -22,7 +22,7 @@ export interface Reach {
 
 export interface Neighbours {
   /** The standing of a home other than the current incarnation of this node. */
-  standing(home: Origin): Exclude<Standing, 'own'>
+  standing(home: Origin): Exclude<HomeStanding, 'own'>
   /** Plane time at which a home was lost. */
   lostAtMs(home: Origin, nowMs: number): number
   /** True when this node has heard of `node`, and so leaves the lapse of its instances to it. */

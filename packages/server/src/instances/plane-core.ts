@@ -21,7 +21,7 @@ import { Completeness } from './reads/completeness.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
 import { Digest } from './table/digest.ts'
 import { shownStatus } from './table/entry.ts'
-import type { Entry, LastBeat, RemoteEntry, Standing } from './table/entry.ts'
+import type { Entry, LastBeat, RemoteEntry, HomeStanding } from './table/entry.ts'
 import {
   hasSameFacts,
   isSameToClients,
@@ -294,7 +294,7 @@ export class PlaneCore {
     return entry.service.name !== DISCOVERY_SERVICE
   }
 
-  #standingOf(origin: Origin): Standing {
+  #standingOf(origin: Origin): HomeStanding {
     return this.isOwn(origin) ? 'own' : this.neighbours.standing(origin)
   }
 

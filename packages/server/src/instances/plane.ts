@@ -42,7 +42,13 @@ import {
   revive,
   type RegisterRequest,
 } from './writes/register.ts'
-import { renew, renewLive, renewMany, type BatchRenewal, type Expected } from './writes/renew.ts'
+import {
+  renew,
+  renewLive,
+  renewMany,
+  type BatchRenewal,
+  type ExpectedRegistration,
+} from './writes/renew.ts'
 import { resume, tokenOf, type Resumption } from './changes/resume.ts'
 import { rollOf, type Roll } from './reads/roll.ts'
 import type { SiteScope } from './reads/sites.ts'
@@ -170,7 +176,7 @@ export class InstancePlane implements Actor {
   }
 
   /** Returns the home node of the instance. Throws `instance_not_found`, `superseded`, `ambiguous_zone`. */
-  renew(ref: InstanceRef, expected: Expected = {}): { readonly home: string } {
+  renew(ref: InstanceRef, expected: ExpectedRegistration = {}): { readonly home: string } {
     const renewal = renew(this.core, ref, expected)
     if (renewal.outcome === 'missing') throw instanceNotFound(ref)
     const { life } = renewal.entry.record
@@ -190,7 +196,7 @@ export class InstancePlane implements Actor {
   }
 
   /** Renews many instances at once. Throws for an invalid request before any deadline moves. */
-  renewMany(items: readonly (InstanceRef & Expected)[]): BatchRenewal {
+  renewMany(items: readonly (InstanceRef & ExpectedRegistration)[]): BatchRenewal {
     const missing: number[] = []
     const superseded: number[] = []
     const homes = new Map<number, string>()

@@ -20,7 +20,7 @@ import {
   RegistryError,
 } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
-import { deferred, start, untilAborted, type Running } from '@rollcall/runtime'
+import { deferred, start, untilAborted, type RunningActor } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
 import { selfRegistrationOf } from '../bridges/consul/index.ts'
 import { Catalog, firstRevision, type CatalogNodes, type Engine } from '../catalog/index.ts'
@@ -50,8 +50,8 @@ export class NodeCatalog implements AsyncDisposable {
   /** Rejects when the engine or the plane fails, which is a bug. */
   readonly ended: Promise<void>
   readonly #engine: Engine & Partial<AsyncDisposable>
-  readonly #engineRuns: Running
-  readonly #planeRuns: Running
+  readonly #engineRuns: RunningActor
+  readonly #planeRuns: RunningActor
   readonly #looked: Promise<void>
 
   private constructor(engine: Engine & Partial<AsyncDisposable>, options: NodeCatalogOptions) {

@@ -45,7 +45,7 @@ import type { NodeParts } from './parts.ts'
 import { SentinelHistories, WorkingMemory } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access/access.ts'
-import type { Admitting } from './access/access.ts'
+import type { AdmissionOptions } from './access/access.ts'
 import { openRootToken } from './access/root-token.ts'
 import { gaugeBridges, gaugeMember, gaugeDisk, gaugeFiles, type NodeFiles } from './gauges.ts'
 import { createBridges, type Bridges, type BridgesOptions } from './bridges.ts'
@@ -88,7 +88,7 @@ export interface NodeOptions extends Surroundings {
   readonly hurry?: AbortSignal | undefined
 }
 
-interface CheckedSettings extends Pick<Admitting, 'issuers' | 'root'> {
+interface CheckedSettings extends Pick<AdmissionOptions, 'issuers' | 'root'> {
   /** What the checks of `doctor` need. */
   readonly checking: DoctorOptions & {
     readonly access: AccessFile | undefined
@@ -326,7 +326,7 @@ export class RegistryNode implements Actor {
   async #createApp(
     parts: Omit<Planes, 'health' | 'metrics' | 'sentinelHistory'> &
       Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers' | 'consul'> &
-      Omit<Admitting, 'clock'>,
+      Omit<AdmissionOptions, 'clock'>,
   ) {
     const { instances, consul, metrics, trafficPlans, peers = [] } = parts
     const { config, clock, log } = this.#options

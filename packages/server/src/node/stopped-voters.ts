@@ -9,7 +9,7 @@
 
 import type { ClusterNode, ClusterView } from '../operations/cluster-view.ts'
 
-export interface Voting {
+export interface VoterSource {
   /** The id of this node. */
   readonly node: string
   readonly zone: string
@@ -18,7 +18,7 @@ export interface Voting {
 }
 
 /** Adds the stopped voters to the members and to their number. Isolation does not change. */
-export function withStoppedVoters(plane: ClusterView, voting: Voting): ClusterView {
+export function withStoppedVoters(plane: ClusterView, voting: VoterSource): ClusterView {
   const members = (): ClusterNode[] => membersOf(plane.members(), voting)
   return {
     get hasOthers() {
@@ -38,7 +38,7 @@ export function withStoppedVoters(plane: ClusterView, voting: Voting): ClusterVi
   }
 }
 
-function membersOf(known: readonly ClusterNode[], voting: Voting): ClusterNode[] {
+function membersOf(known: readonly ClusterNode[], voting: VoterSource): ClusterNode[] {
   // A member has no name before its first start.
   const voters = voting.voters().filter((id) => id !== '')
   // A node that starts has not registered itself yet.

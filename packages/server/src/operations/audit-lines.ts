@@ -15,14 +15,18 @@ import {
 import type { Attempt } from './decide.ts'
 import type { AuditLines } from './rows.ts'
 
-export interface Recording extends Attempt {
+export interface AuditedAttempt extends Attempt {
   readonly audit: Audit
   /** Undefined if only a refusal is recorded. */
   readonly linesOf: AuditLines | undefined
 }
 
 /** Runs a call and logs its result. Returns the very promise of `run`, so the log adds no wait. */
-export function recorded(call: Recording, args: readonly unknown[], run: () => unknown): unknown {
+export function recorded(
+  call: AuditedAttempt,
+  args: readonly unknown[],
+  run: () => unknown,
+): unknown {
   let result: unknown
   try {
     result = run()
@@ -43,13 +47,13 @@ export function recorded(call: Recording, args: readonly unknown[], run: () => u
   return result
 }
 
-function succeeded(call: Recording, args: readonly unknown[], value: unknown): void {
+function succeeded(call: AuditedAttempt, args: readonly unknown[], value: unknown): void {
   for (const subject of call.linesOf?.(args, value) ?? []) {
     call.audit.record({ ...attemptOf(call), ...subject, result: 'ok' })
   }
 }
 
-function failed(call: Recording, args: readonly unknown[], error: unknown): void {
+function failed(call: AuditedAttempt, args: readonly unknown[], error: unknown): void {
   const subjects = call.linesOf?.(args, undefined) ?? []
   if (isRefusal(error)) {
     call.audit.refused(error, { ...attemptOf(call), ...refusedSubject(subjects, error) })
@@ -61,7 +65,7 @@ function failed(call: Recording, args: readonly unknown[], error: unknown): void
   }
 }
 
-function attemptOf({ caller, operation }: Recording) {
+function attemptOf({ caller, operation }: AuditedAttempt) {
   return Object.assign(attributionOf(caller), { operation })
 }
 

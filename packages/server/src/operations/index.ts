@@ -28,7 +28,7 @@ export type CatalogMembers = NonNullable<Operations['catalogMembers']>
 export { directAddress } from '../security/index.ts'
 export { aliasesOf, hasAlias, isDefinition, SENTINEL_ENV } from '../bridges/index.ts'
 export type { Heartbeat, ListedMachine, SentinelApp, ShardCounts } from '../bridges/index.ts'
-export type { LookUps, OverdueService, ReadingProtocol, Watched } from '../bridges/index.ts'
+export type { LookUps, OverdueService, ReadingProtocol, WatchTargets } from '../bridges/index.ts'
 export {
   changesKey,
   ackOf,
@@ -92,7 +92,7 @@ export type {
   TxnResult,
   LastChange,
   Version,
-  Written,
+  WriteOutcome,
 } from '../catalog/index.ts'
 export {
   checksOf,

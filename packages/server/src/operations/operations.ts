@@ -9,14 +9,14 @@ import type { AuditSubject, Caller, Need, Rights } from '../security/index.ts'
 import { recorded } from './audit-lines.ts'
 import { decide, demand } from './decide.ts'
 import type { Planes } from './planes.ts'
-import { OPEN_METHOD, OPEN_PROPERTY, type Offered, type Row } from './rows.ts'
+import { OPEN_METHOD, OPEN_PROPERTY, type OfferedOperations, type Row } from './rows.ts'
 import { TABLE } from './table.ts'
 
 /**
  * What one caller can do. A call that the caller may not make throws `forbidden`, or
  * `unauthenticated` for an anonymous caller. The parts are getters, so a spread does not copy them.
  */
-export type Operations = Offered<Planes, typeof TABLE> & {
+export type Operations = OfferedOperations<Planes, typeof TABLE> & {
   readonly caller: Caller
   /**
    * Refuses before the first of several calls, which must be allowed whole or not at all. `subject`

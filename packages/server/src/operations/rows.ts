@@ -82,12 +82,12 @@ export type Rows<T> = {
 }
 
 /** The part of `T` that has rows in `R`. */
-export type Offered<T, R> = T extends undefined
+export type OfferedOperations<T, R> = T extends undefined
   ? undefined
   : {
       readonly [K in keyof R & keyof T]: R[K] extends string | { readonly area: Area }
         ? T[K]
-        : Offered<T[K], R[K]>
+        : OfferedOperations<T[K], R[K]>
     }
 
 /** Needs the right for the name that is the first argument of the call. */

@@ -2,7 +2,7 @@ import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import { thrownBy } from '../testing/thrown.ts'
 import { createAuthorize, NACOS_PROBES, type AccessOptions, type Credentials } from './authorize.ts'
-import { IssuedTokens, Unverified } from './bearers/issued-tokens.ts'
+import { IssuedTokens, UnverifiedTokenError } from './bearers/issued-tokens.ts'
 import { CALLERS } from './caller.ts'
 import { parseAccessFile } from './file/access-file.ts'
 import { hashToken } from './file/access-list.ts'
@@ -109,7 +109,7 @@ test.each<[Partial<Credentials>, hasFile: boolean, string]>([
 
 test('accepts the token of an issuer once it is verified, and only with the scheme Bearer', async () => {
   const { call, show, issued } = setUp()
-  expect(() => show('a.b.c')).toThrow(Unverified)
+  expect(() => show('a.b.c')).toThrow(UnverifiedTokenError)
   await issued.unverified('a.b.c', list, address)?.verify()
   for (const authorizationHeader of ['Bearer a.b.c', 'bearer  a.b.c '])
     expect(call({ authorizationHeader })).toMatchObject({ principals: ['pay'], address })

@@ -21,7 +21,7 @@ export { AUDIT_DEFAULT_LIMIT, type AuditPlace, type AuditSearch, type FoundLine 
 export { createAuthorize, NACOS_PROBES, type Authorize, type Credentials } from './authorize.ts'
 export { bearerOf, isPrintable, subjectNamesOf, type Bearer } from './bearers/bearer.ts'
 export { claimRuleText } from './bearers/claims.ts'
-export { IssuedTokens, Unverified, type Verified } from './bearers/issued-tokens.ts'
+export { IssuedTokens, UnverifiedTokenError, type VerifiedToken } from './bearers/issued-tokens.ts'
 export { createBrowserRule, isFromBrowser, type AdmitBrowser } from './browser-rule.ts'
 export { CallRule, directAddress, isLoopbackIp } from './call-rule.ts'
 export type { CallOrigin, CallSettings } from './call-rule.ts'

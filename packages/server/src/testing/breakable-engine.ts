@@ -16,7 +16,7 @@ import type {
   Leases,
   Range,
   RangeQuery,
-  Replaced,
+  RestoreOutcome,
   Restorable,
   Snapshot,
 } from '../catalog/engine.ts'
@@ -131,7 +131,7 @@ export class BreakableEngine implements Engine {
     return this.#reached(() => this.#engine.checkSpace(size))
   }
 
-  restore(source: Restorable, signal: AbortSignal): Promise<Replaced> {
+  restore(source: Restorable, signal: AbortSignal): Promise<RestoreOutcome> {
     return this.#reached(() => this.#engine.restore(source, signal))
   }
 

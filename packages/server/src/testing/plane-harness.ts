@@ -13,7 +13,7 @@ import type { Entry, ShownInstance } from '../instances/table/entry.ts'
 import type { FactsRequest } from '../instances/record/facts.ts'
 import {
   InstancePlane,
-  type Expected,
+  type ExpectedRegistration,
   type PlaneLimits,
   type Registered,
   type InstanceRef,
@@ -54,7 +54,7 @@ export interface PlaneHarness {
   ) => Registered
   /** Registers `count` instances `prefix`0, `prefix`1, … and returns their ids. */
   readonly registerMany: (count: number, prefix?: string, place?: PlaceOf) => string[]
-  readonly renew: (place?: PlaceOf, evidence?: Expected) => { readonly home: string }
+  readonly renew: (place?: PlaceOf, evidence?: ExpectedRegistration) => { readonly home: string }
   /** Runs for `ms`, and renews these ids every 30 s. */
   readonly keepAlive: (ids: readonly string[], ms: number, place?: PlaceOf) => void
   readonly ids: (service?: Partial<ServiceKey>) => string[]
@@ -115,7 +115,8 @@ function harness(clock: FakeClock, plane: InstancePlane): PlaneHarness {
       facts: { addresses: ['http://10.0.0.1:80'], ...facts },
       session,
     })
-  const renew = (place?: PlaceOf, evidence?: Expected) => plane.renew(ref(place), evidence)
+  const renew = (place?: PlaceOf, evidence?: ExpectedRegistration) =>
+    plane.renew(ref(place), evidence)
   const entry = (place?: PlaceOf) => {
     const { env, service, id, zone = 'z1' } = ref(place)
     return plane.core.table.find({ env, service, id, zone })

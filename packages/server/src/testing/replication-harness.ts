@@ -8,7 +8,7 @@
 import { seededRandom } from '@rollcall/runtime'
 import { ALIASES } from '../bridges/aliases.ts'
 import type { DefinitionStore } from '../instances/plane-options.ts'
-import { Entry, type Standing, ServiceTable } from '../instances/table/entry.ts'
+import { Entry, type HomeStanding, ServiceTable } from '../instances/table/entry.ts'
 import { InstancePlane, type InstanceKey } from '../instances/index.ts'
 import { NO_PEERS, type Neighbours, type Reach } from '../instances/neighbours.ts'
 import { contentOf, type InstanceRecord, type Life } from '../instances/record/record.ts'
@@ -103,7 +103,7 @@ export function endedRecord(
 
 export interface ScriptedNeighbours extends Neighbours {
   /** By node. Other nodes are trusted. */
-  readonly standings: Map<string, Exclude<Standing, 'own'>>
+  readonly standings: Map<string, Exclude<HomeStanding, 'own'>>
   readonly known: Set<string>
   isolation: Reach
   isCatchingUp: boolean

@@ -10,7 +10,7 @@
 
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { start, systemClock, type Running } from '@rollcall/runtime'
+import { start, systemClock, type RunningActor } from '@rollcall/runtime'
 import { freePort, ROOT } from '@rollcall/runtime/testing'
 import { runs } from '../../support/processes.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
@@ -22,7 +22,7 @@ const LOOK_EVERY_MS = 20
 export class RaftPort implements AsyncDisposable {
   readonly proxy: PeerProxy
   readonly #folder: TemporaryFolder
-  readonly #following: Running
+  readonly #following: RunningActor
 
   private constructor(proxy: PeerProxy, folder: TemporaryFolder) {
     this.proxy = proxy

@@ -17,7 +17,7 @@ import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import { jsonLine } from '../../io/output.ts'
 import { environmentOf } from '../run/server.ts'
-import { ANSWER, examineNode, type Examined } from './examine-node.ts'
+import { ANSWER, examineNode, type NodeExamination } from './examine-node.ts'
 import { memoryLines } from './node-memory.ts'
 
 interface DoctorFlags extends ClientFlags {
@@ -62,7 +62,7 @@ function parseChecks(text: string): readonly string[] {
 }
 
 /** Examines each node, or the given configuration if none of them answers. */
-async function examine(flags: DoctorFlags, context: CommandContext): Promise<Examined[]> {
+async function examine(flags: DoctorFlags, context: CommandContext): Promise<NodeExamination[]> {
   const { servers } = registrySettings(flags, context.env)
   const nodes = await Promise.all(
     servers.map(async (server) => {
@@ -83,7 +83,7 @@ async function examine(flags: DoctorFlags, context: CommandContext): Promise<Exa
 async function examineConfig(
   { data, config }: DoctorFlags,
   context: CommandContext,
-): Promise<Examined> {
+): Promise<NodeExamination> {
   const server = await context.loadServer()
   const { checks, risks } = await server.checkConfig({
     flags: { data, config },

@@ -18,7 +18,7 @@ import { memoryIn, upgradeRisks, type NodeMemory } from './node-memory.ts'
 /** The check whether the node answers. */
 export const ANSWER = 'answer'
 
-export interface Examined {
+export interface NodeExamination {
   readonly checks: readonly string[]
   readonly risks: readonly {
     /** The node that has found the risk; null for this client. */
@@ -38,7 +38,7 @@ export async function examineNode(
   client: RollcallClient,
   url: string,
   warn: (message: string) => void,
-): Promise<Examined> {
+): Promise<NodeExamination> {
   const certificate = await examineCertificate(url)
   const sentMs = systemClock.wallMs()
   try {
@@ -100,7 +100,7 @@ function clockRisks({ node, nowMs }: Diagnosis, ownMs: number): Risk[] {
   return [{ check: 'clocks', message }]
 }
 
-async function examineCertificate(url: string): Promise<Examined> {
+async function examineCertificate(url: string): Promise<NodeExamination> {
   const expiresMs = url.startsWith('https:') ? await expiryOf(new URL(url)) : undefined
   if (expiresMs === undefined) return { checks: [], risks: [] }
   const check = 'certificates'

@@ -86,7 +86,7 @@ export function addSession(program: Command, context: CommandContext): void {
     .description('end sessions, which lose their locks')
     .argument('[id...]')
     .addHelpText('after', END_HELP)
-  const endOne: Ending<string>['endOne'] = async (call, id) => {
+  const endOne: HolderEnder<string>['endOne'] = async (call, id) => {
     await call.client.holders.endSession(id).catch(explainNoSessions)
     call.print({ ended: id }, `Ended session ${id}.`)
   }
@@ -146,7 +146,7 @@ function holdsOf({ holds, holdsMore }: Holder): string {
   return `${names.join(', ') || '-'}${holdsMore ? ' and more' : ''}`
 }
 
-export interface Ending<Id> {
+export interface HolderEnder<Id> {
   readonly kind: HolderKind
   /** Ends one holder, and prints that. */
   readonly endOne: (call: Call, id: Id) => Promise<void>
@@ -156,7 +156,11 @@ export interface Ending<Id> {
  * Gives `session end` or `lease revoke` its action, which takes ids or an owner. An id that has ended
  * does not stop the others; the command fails afterwards.
  */
-export function addEnding<Id>(command: Command, ending: Ending<Id>, context: CommandContext): void {
+export function addEnding<Id>(
+  command: Command,
+  ending: HolderEnder<Id>,
+  context: CommandContext,
+): void {
   const { kind, endOne } = ending
   command.option('--owner <NAME>', `end all ${kind}s of this principal, or subject of an issuer`)
   withClientOptions(command).action(

@@ -13,7 +13,7 @@ import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { durationOption, formatDuration } from '../../options/durations.ts'
 import { leaseId } from '../../options/numbers.ts'
-import { addEnding, type Ending } from './holders.ts'
+import { addEnding, type HolderEnder } from './holders.ts'
 import { addLeaseRun } from './lease-run.ts'
 
 interface GrantFlags {
@@ -108,7 +108,7 @@ function addRevoke(lease: Command, context: CommandContext): void {
     .command('revoke')
     .description('end leases and delete their keys')
     .argument('[id...]', '', collectIds)
-  const endOne: Ending<number>['endOne'] = async (call, id) => {
+  const endOne: HolderEnder<number>['endOne'] = async (call, id) => {
     await call.client.leases.revoke(id)
     call.print({ revoked: id }, `Revoked lease ${id}.`)
   }

@@ -4,7 +4,13 @@
  * @module
  */
 
-import { afterResult, UNCHECKED, type Problem, type Standing, type Timing } from '@rollcall/checks'
+import {
+  afterResult,
+  UNCHECKED,
+  type Problem,
+  type CheckStanding,
+  type CheckTiming,
+} from '@rollcall/checks'
 import { CHECK_DEFAULTS } from '@rollcall/protocol'
 
 /** Until its first success, but at most for a minute, a new program is checked this often. */
@@ -33,13 +39,13 @@ interface Moment {
 
 export class HealthReports {
   readonly #startedMs: number
-  readonly #timing: Timing
+  readonly #timing: CheckTiming
   readonly #printed = new Set<string>()
   #hasBeenUp = false
-  #standing: Standing = { health: UNCHECKED, against: 0 }
+  #standing: CheckStanding = { health: UNCHECKED, against: 0 }
   #reportedMs = -Infinity
 
-  constructor(startedMs: number, timing: Partial<Timing> = {}) {
+  constructor(startedMs: number, timing: Partial<CheckTiming> = {}) {
     this.#timing = { ...CHECK_DEFAULTS, intervalMs: CHECK_EVERY_MS, ...timing }
     this.#startedMs = startedMs
   }

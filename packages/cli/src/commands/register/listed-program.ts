@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Timing } from '@rollcall/checks'
+import type { CheckTiming } from '@rollcall/checks'
 import type { Registration } from '@rollcall/client'
 import type { IdClaim, OwnPort } from '@rollcall/client/self-registration'
 import { LIMITS } from '@rollcall/protocol'
@@ -22,7 +22,7 @@ export interface ListedProgram {
   readonly body: Registration['body']
   readonly claim: Pick<IdClaim, 'offer' | 'hasPredecessor'>
   readonly check: HealthCheck
-  readonly timing: Partial<Timing>
+  readonly timing: Partial<CheckTiming>
   /** Set if the port answered before the program was started, with the address at which it did. */
   readonly occupied?: { readonly port: OwnPort; readonly address: string } | undefined
   readonly clock: Clock

@@ -70,7 +70,7 @@ function addList(resource: Command, context: CommandContext): void {
     .option('--ns <PATH>', 'the path of a namespace; default: the root', '/')
     .option('--template', 'the templates that a branch copies to new namespaces')
   setRead(command, context, async (read: Read<PlaceFlags>, type: string) => {
-    const query = { ...placeOf(type, read.flags), ...read.freshness }
+    const query = { ...resourcePlaceOf(type, read.flags), ...read.freshness }
     const resources = await allOf(read.client.resources.every(query))
     show(resources, read)
   })
@@ -105,7 +105,7 @@ function addAdd(resource: Command, context: CommandContext): void {
       const properties = propertiesOf(pairs)
       await using call = await openCall(flags, context)
       const resource = { properties, ...present({ id: flags.id }) }
-      const added = await call.client.resources.add(placeOf(type, flags), resource)
+      const added = await call.client.resources.add(resourcePlaceOf(type, flags), resource)
       if (added.incomplete) {
         context.warn(
           `The ${type} is stored, but not sent to lodastack's services: ${faultsText(added.incomplete)}. "rollcall resource types ${type}" lists its fields.`,
@@ -163,7 +163,7 @@ function addDelete(resource: Command, context: CommandContext): void {
   })
 }
 
-function placeOf(type: string, { ns = '/', template }: PlaceFlags) {
+function resourcePlaceOf(type: string, { ns = '/', template }: PlaceFlags) {
   return { type, ns: pathOf(ns), ...present({ template }) }
 }
 

@@ -24,7 +24,7 @@ export interface WaitFlags extends ClientFlags {
   readonly wait?: number
 }
 
-export interface Awaited {
+export interface DeliveryWait {
   readonly app: string
   readonly waitMs: number
   /** A write that the answering node may not have yet. */
@@ -46,7 +46,7 @@ export function withWait(command: Command): Command {
 /** Returns the last state of the application, with a sentence if it is not current by then. */
 export async function untilCurrent(
   sentinel: Sentinel,
-  { app, waitMs, written }: Awaited,
+  { app, waitMs, written }: DeliveryWait,
 ): Promise<{ readonly state: SentinelApp; readonly problem: string | undefined }> {
   const endsAtMs = systemClock.monotonicMs() + waitMs
   for (;;) {

@@ -67,11 +67,11 @@ export function addInstances(program: Command, context: CommandContext): void {
 /** Returns the overdue instances among those of the view. A node before 0.4.0 lacks the route. */
 async function overdueIn(view: ServiceView, client: RollcallClient): Promise<OverdueList> {
   const none = { count: 0, instances: [], unanswered: [] }
-  const own = new Set(view.instances.filter(({ homeZone }) => !homeZone).map(placeOf))
+  const own = new Set(view.instances.filter(({ homeZone }) => !homeZone).map(zoneAndIdOf))
   if (own.size === 0) return none
   try {
     const { count, instances, unanswered } = await client.overdue(view.service, { env: view.env })
-    const selected = instances.filter((one) => own.has(placeOf(one)))
+    const selected = instances.filter((one) => own.has(zoneAndIdOf(one)))
     return { count: count - instances.length + selected.length, instances: selected, unanswered }
   } catch (error) {
     if (!hasCode(error, 'route_not_found')) throw error
@@ -79,7 +79,7 @@ async function overdueIn(view: ServiceView, client: RollcallClient): Promise<Ove
   }
 }
 
-function placeOf({ zone, id }: Pick<Instance, 'zone' | 'id'>): string {
+function zoneAndIdOf({ zone, id }: Pick<Instance, 'zone' | 'id'>): string {
   return `${zone} ${id}`
 }
 
@@ -99,12 +99,12 @@ function instanceLines(
   overdue: readonly OverdueInstance[],
   io: Io,
 ): string[] {
-  const late = new Map(overdue.map((one) => [placeOf(one), one]))
+  const late = new Map(overdue.map((one) => [zoneAndIdOf(one), one]))
   const shares = sharesOf(instances, sites)
   const isEven = new Set(instances.map((one) => one.exactWeight ?? one.weight)).size < 2
   const rows = instances.map((one, at) => {
     const share = isEven ? '-' : shareText(shares[at] ?? 0)
-    const row = instanceRow(one, one.homeZone ? undefined : late.get(placeOf(one)))
+    const row = instanceRow(one, one.homeZone ? undefined : late.get(zoneAndIdOf(one)))
     if (!io.isTerminal) return [...row, checksCell(one), share, clientCell(one) || '-']
     if (!isEven) row[HEADINGS.indexOf('WEIGHT')] += ` (${share})`
     return [...row, '-', '-', '-']

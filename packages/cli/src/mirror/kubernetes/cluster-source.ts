@@ -9,8 +9,8 @@ import { appendTo, compareText, getOrAdd } from '@rollcall/runtime'
 import type { Question, SideEntry, SideReading, Source } from '../side.ts'
 import { FollowedList, type ListOptions } from './followed-list.ts'
 import { fullNameOf, OWNER_LABEL, pathOf, SERVICE_LABEL } from './objects.ts'
-import type { KubeObject, Machine, Service, Slice, Texts } from './objects.ts'
-import { choiceBehind, choiceOf, originalsOf, type Chosen } from './originals.ts'
+import type { KubeObject, KubeNode, Service, Slice, Texts } from './objects.ts'
+import { choiceBehind, choiceOf, originalsOf, type SelectedService } from './originals.ts'
 import type { RollcallSide } from './rollcall-side.ts'
 
 export interface ClusterOptions extends ListOptions {
@@ -32,7 +32,7 @@ interface Scope {
 /** What a reading has learnt from the lists. */
 interface Survey {
   /** By `fullNameOf`. */
-  readonly chosen: Map<string, Chosen & { readonly isCurrent: boolean }>
+  readonly chosen: Map<string, SelectedService & { readonly isCurrent: boolean }>
   /** The Services of which the reading has every instance that should be copied. */
   readonly certain: Set<string>
   /** The names of the Services that an unreadable annotation of their namespace may choose. */
@@ -43,7 +43,7 @@ export class ClusterSource implements Source {
   readonly #options: ClusterOptions
   readonly #scopes: readonly Scope[]
   /** Only node ports need them, and the right to read them. */
-  #machines: FollowedList<Machine> | undefined
+  #machines: FollowedList<KubeNode> | undefined
   #chosen: Survey['chosen'] = new Map()
   /** For each `nameOf`, the Service that has got that name without an annotation, by `fullNameOf`. */
   readonly #holders = new Map<string, string>()
@@ -130,7 +130,10 @@ export class ClusterSource implements Source {
   }
 
   /** After a restart of the mirror, only the copies in Rollcall show that choice. */
-  #lastValidChoice(service: Service, inherited: Texts | undefined): Chosen['choice'] | undefined {
+  #lastValidChoice(
+    service: Service,
+    inherited: Texts | undefined,
+  ): SelectedService['choice'] | undefined {
     const key = fullNameOf(service)
     const known = this.#chosen.get(key)?.choice
     if (known) return known
@@ -142,7 +145,10 @@ export class ClusterSource implements Source {
    * Of Services with equal names, the one that has copies gets the name, or else the oldest. It keeps
    * the name while it is deleted, so that the callers of production never reach the pods of staging.
    */
-  #withoutRivals<One extends Chosen>(chosen: readonly One[], origins: ReadonlySet<string>): One[] {
+  #withoutRivals<One extends SelectedService>(
+    chosen: readonly One[],
+    origins: ReadonlySet<string>,
+  ): One[] {
     const rankOf = ({ service }: One): string =>
       `${origins.has(fullNameOf(service)) ? 0 : 1} ${service.metadata.creationTimestamp} ${fullNameOf(service)}`
     this.#releaseNames()
@@ -168,7 +174,7 @@ export class ClusterSource implements Source {
     }
   }
 
-  #originalsOf(chosen: Chosen): SideEntry[] {
+  #originalsOf(chosen: SelectedService): SideEntry[] {
     const { service, choice, slices } = chosen
     const machines = choice.address === 'node-ports' ? this.#machines?.items : undefined
     const parts = [...slices, ...(machines?.values() ?? [])]
@@ -185,7 +191,7 @@ export class ClusterSource implements Source {
   }
 }
 
-function nameOf({ env, name }: Chosen['choice']): string {
+function nameOf({ env, name }: SelectedService['choice']): string {
   return `${env} ${name}`
 }
 

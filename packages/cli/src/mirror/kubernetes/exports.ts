@@ -43,7 +43,7 @@ export function exportsOf(
   const own = instances.filter(({ homeZone }) => homeZone === undefined)
   const shares = sharesOf(own)
   return own.flatMap(({ id, zone, addresses, metadata }, at) => {
-    const places = addresses.flatMap(placeOf)
+    const places = addresses.flatMap(ipEndpointOf)
     const ip = places[0]?.ip
     if (ip === undefined) {
       skip(
@@ -160,7 +160,7 @@ function sorted(copies: readonly SideEntry[]): SideEntry[] {
   return copies.toSorted((a, b) => compareText(a.id, b.id))
 }
 
-function placeOf(address: string): { scheme: string; ip: string; port: number }[] {
+function ipEndpointOf(address: string): { scheme: string; ip: string; port: number }[] {
   const [, scheme = '', host = '', port] =
     /^([a-z][^:]*):\/\/(\[.*?\]|[^:]+):(\d+)/i.exec(address) ?? []
   if (isIP(withoutBrackets(host)) === 0 || !URL.canParse(`http://${host}:${port}`)) return []

@@ -10,7 +10,7 @@ import { serviceFilter } from '../copies.ts'
 import type { NamedSide } from '../direction.ts'
 import type { Endpoint } from '../endpoint.ts'
 import type { MirrorLog } from '../mirror-log.ts'
-import type { Pairing } from '../mirror.ts'
+import type { MirrorPair } from '../mirror.ts'
 import { refusalToRead, type RefusalOf } from '../refused-services.ts'
 import type { SideEntry, Source } from '../side.ts'
 import { ClusterSource } from './cluster-source.ts'
@@ -37,9 +37,9 @@ export interface KubernetesOptions {
 export function kubernetesPairings(
   { cluster, native }: { readonly cluster: Endpoint; readonly native: Endpoint },
   options: KubernetesOptions,
-): Pairing[] {
+): MirrorPair[] {
   const { only, into, wants } = options
-  const pairings: Pairing[] = []
+  const pairings: MirrorPair[] = []
   if (only !== 'from-rollcall') {
     const bell = new Bell()
     const namespaces = options.namespace && [...new Set(options.namespace)]

@@ -52,7 +52,7 @@ export interface Slice extends KubeObject {
   readonly ports?: readonly Port[] | null
 }
 
-export interface Machine extends KubeObject {
+export interface KubeNode extends KubeObject {
   readonly status?: { readonly addresses?: readonly { type: string; address: string }[] }
 }
 

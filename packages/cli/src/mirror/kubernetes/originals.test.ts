@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { recordedItems } from '../../testing/kubernetes/api-server.ts'
 import { fullNameOf, SERVICE_LABEL } from './objects.ts'
-import type { Machine, Port, Service, Slice, SliceEndpoint, Texts } from './objects.ts'
+import type { KubeNode, Port, Service, Slice, SliceEndpoint, Texts } from './objects.ts'
 import { choiceOf, originalsOf, type Choice } from './originals.ts'
 
-const MACHINES = new Map(recordedItems<Machine>('nodes').map((one) => [fullNameOf(one), one]))
+const MACHINES = new Map(recordedItems<KubeNode>('nodes').map((one) => [fullNameOf(one), one]))
 
 function serviceOf(name: string, more: Texts = {}): Service {
   const service = recordedItems<Service>('services').find(

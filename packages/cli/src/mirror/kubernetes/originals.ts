@@ -7,7 +7,7 @@
 import { inBrackets, isName, KUBERNETES_KEYS, LIMITS, withoutBrackets } from '@rollcall/protocol'
 import { getOrAdd, itemsOf } from '@rollcall/runtime'
 import { stringIn, type SideEntry } from '../side.ts'
-import { fullNameOf, type Machine, type Port, type Service, type Slice } from './objects.ts'
+import { fullNameOf, type KubeNode, type Port, type Service, type Slice } from './objects.ts'
 import type { SliceEndpoint, Texts } from './objects.ts'
 
 const META = 'rollcall/meta-'
@@ -30,7 +30,7 @@ export interface Choice {
   readonly address: (typeof ADDRESS_KINDS)[number]
 }
 
-export interface Chosen {
+export interface SelectedService {
   readonly service: Service
   readonly choice: Choice
   readonly slices: readonly Slice[]
@@ -126,9 +126,9 @@ function tagsIn(text: string): string[] {
 
 /** `cluster` is the name of the mirror. `machines` has the nodes, by `fullNameOf`. */
 export function originalsOf(
-  chosen: Chosen,
+  chosen: SelectedService,
   cluster: string,
-  machines: ReadonlyMap<string, Machine> | undefined,
+  machines: ReadonlyMap<string, KubeNode> | undefined,
 ): SideEntry[] {
   const { service, choice, slices } = chosen
   const pods = podsIn(slices)
@@ -179,12 +179,12 @@ function statusOf({ conditions = {} }: SliceEndpoint): (typeof STATUSES)[number]
   return (conditions.serving ?? conditions.ready ?? true) ? 'up' : 'starting'
 }
 
-function addressOf(machine: Machine | undefined): string | undefined {
+function addressOf(machine: KubeNode | undefined): string | undefined {
   const of = (kind: string) => machine?.status?.addresses?.find(({ type }) => type === kind)
   return (of('InternalIP') ?? of('ExternalIP'))?.address
 }
 
-function entryOf(target: Target, { service, choice }: Chosen, cluster: string): SideEntry {
+function entryOf(target: Target, { service, choice }: SelectedService, cluster: string): SideEntry {
   const { name, uid = '', zone, listens } = target
   const { env, tags, firstPort } = choice
   // Most protocols have one port, which is the first. The order in a slice is random.

@@ -8,14 +8,14 @@
 import { readFileSync } from 'node:fs'
 import type { ServerResponse } from 'node:http'
 import type { Seen, StandIn } from '@rollcall/runtime/testing'
-import type { KubeObject, Machine, Service, Slice } from '../../mirror/kubernetes/objects.ts'
+import type { KubeObject, KubeNode, Service, Slice } from '../../mirror/kubernetes/objects.ts'
 import { standIn, type Answer } from '../stand-in.ts'
 
 interface Kinds {
   services: Service
   endpointslices: Slice
   namespaces: KubeObject
-  nodes: Machine
+  nodes: KubeNode
 }
 type Kind = keyof Kinds
 

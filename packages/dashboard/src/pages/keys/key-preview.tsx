@@ -15,7 +15,7 @@ import { to } from '../../parts/route.ts'
 import { useSelection } from '../../parts/selection.tsx'
 import type { Column } from '../../parts/table.tsx'
 import { count, number, size } from '../../parts/text.tsx'
-import { KindTable, Preview, type Planned, type Work } from '../transfer/preview.tsx'
+import { KindTable, Preview, type PlanProps, type Work } from '../transfer/preview.tsx'
 import { ValueDifference } from './key-difference.tsx'
 import { ComparedTasks } from './key-selection.tsx'
 
@@ -85,7 +85,7 @@ function doneHref({ request, target: { name, isPrefix } }: KeyPlan): string {
   return to('keys', { name: isFolder ? name : (foldersAbove(name).at(-1)?.path ?? '') })
 }
 
-function Changes({ plan, onApply }: Planned<KeyPlan>): ReactNode {
+function Changes({ plan, onApply }: PlanProps<KeyPlan>): ReactNode {
   const { request, pairs, writes, problems, notes } = plan
   const [label, , states] = WORDS[request.kind]
   const wordOf = ({ state }: KeyPair): string => states[state] ?? state

@@ -28,7 +28,7 @@ import {
   withOverdue,
   type ShownInstance,
 } from '../../model/health.ts'
-import { machinesOf, type Machine } from '../../model/machines.ts'
+import { machinesOf, type InventoryMachine } from '../../model/machines.ts'
 import { byRank } from '../../model/order.ts'
 import { Badges, overdueText, Status } from '../../parts/instance.tsx'
 import { Card, Facts, Filter, Page } from '../../parts/page.tsx'
@@ -177,7 +177,7 @@ function About({
   machine,
   agent,
 }: {
-  readonly machine: Machine | undefined
+  readonly machine: InventoryMachine | undefined
   readonly agent: Instance | undefined
 }): ReactNode {
   return (

@@ -16,7 +16,7 @@ import {
   textsOfMachine,
   withFailures,
   type ListedMachine,
-  type Machine,
+  type InventoryMachine,
 } from '../../model/machines.ts'
 import { byRank } from '../../model/order.ts'
 import { CommandCard, Filter, Page } from '../../parts/page.tsx'
@@ -64,7 +64,11 @@ const COLUMNS: readonly Column<ListedMachine>[] = [
   },
 ]
 
-export function MachineState({ machine: { status } }: { readonly machine: Machine }): ReactNode {
+export function MachineState({
+  machine: { status },
+}: {
+  readonly machine: InventoryMachine
+}): ReactNode {
   return status && <State state={STATES.get(status) ?? 'out_of_service'}>{status}</State>
 }
 

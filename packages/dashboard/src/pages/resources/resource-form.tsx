@@ -15,7 +15,7 @@ import {
   fieldsOf,
   patchOf,
   propertiesOf,
-  type Described,
+  type TypeDescription,
   type ResourceDraft,
   type Pair,
   type PropertyField,
@@ -29,7 +29,7 @@ import {
   TextField,
   TextInput,
   VERBATIM,
-  type Controlled,
+  type ControlledProps,
 } from '../../parts/fields.tsx'
 import { quoted, some } from '../../parts/text.tsx'
 import { TypeChoice } from '../../parts/type-choice.tsx'
@@ -69,7 +69,7 @@ function AddForm({
   type: first = template ? 'alarm' : MACHINE,
 }: Adding & {
   readonly tree: NamespaceTree
-  readonly types: readonly Described[]
+  readonly types: readonly TypeDescription[]
   readonly label: string
 }): ReactNode {
   const isFixed = template || tree.kind === 'leaf'
@@ -110,7 +110,10 @@ function Leaf({
   tree,
   isOptional,
   ...field
-}: Controlled<string> & { readonly tree: NamespaceTree; readonly isOptional: boolean }): ReactNode {
+}: ControlledProps<string> & {
+  readonly tree: NamespaceTree
+  readonly isOptional: boolean
+}): ReactNode {
   const may = useMay()
   const paths = leavesOf(tree).flatMap(({ path }) => (may(writing('namespaces', path)) ? path : []))
   const placeholder = isOptional ? 'by the hostname patterns' : undefined
@@ -148,7 +151,7 @@ function EditForm({
   described,
 }: {
   readonly resource: Resource
-  readonly described: Described
+  readonly described: TypeDescription
 }): ReactNode {
   const { properties: before, revision: ifRevision } = resource
   const [draft, setDraft] = useState(() => draftOf(before, fieldsOf(described)))
@@ -172,7 +175,7 @@ function EditForm({
   )
 }
 
-interface PropertiesProps extends Controlled<ResourceDraft> {
+interface PropertiesProps extends ControlledProps<ResourceDraft> {
   readonly fields: readonly PropertyField[]
   /** Those of the stored resource. */
   readonly faults?: readonly FieldFault[] | undefined
@@ -203,7 +206,7 @@ function Properties({ fields, faults = [], value: draft, onChange }: PropertiesP
   )
 }
 
-interface ValueProps extends Controlled<string> {
+interface ValueProps extends ControlledProps<string> {
   readonly field: PropertyField
   /** An incomplete resource can be repaired in steps. */
   readonly mayStayEmpty: boolean
@@ -235,7 +238,7 @@ function Value({ field, mayStayEmpty, value, onChange }: ValueProps): ReactNode 
   )
 }
 
-function Pairs({ value: pairs, onChange }: Controlled<readonly Pair[]>): ReactNode {
+function Pairs({ value: pairs, onChange }: ControlledProps<readonly Pair[]>): ReactNode {
   const [added, setAdded] = useState<number>()
   return (
     <>

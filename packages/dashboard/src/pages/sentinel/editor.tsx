@@ -20,7 +20,7 @@ import {
   ruleForm,
   withRule,
   type FormField,
-  type Typed,
+  type FormValues,
 } from '../../model/rule-form.ts'
 import { KIND_NAMES, ruleSentence } from '../../model/rule-sentence.ts'
 import { Form, LoadedAction, outcome } from '../../parts/action.tsx'
@@ -67,7 +67,7 @@ export function editRule(base: SentinelRules, index: number): void {
 
 function Editor({ first }: { readonly first: Target }): ReactNode {
   const [target, setTarget] = useState(first)
-  const [typed, setTyped] = useState<Typed>({})
+  const [typed, setTyped] = useState<FormValues>({})
   const [lists, setLists] = useState<SentinelRule>({})
   const { base, index, change } = target
   const { kind } = base

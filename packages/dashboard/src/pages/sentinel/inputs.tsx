@@ -7,7 +7,7 @@
 import { SENTINEL_RULE_FIELDS } from '@rollcall/protocol'
 import { useId, type ReactNode } from 'react'
 import { NO_LIMIT, type FormField, type ParamItem, type PathItem } from '../../model/rule-form.ts'
-import { Select, TextInput, type Controlled } from '../../parts/fields.tsx'
+import { Select, TextInput, type ControlledProps } from '../../parts/fields.tsx'
 
 const STRING = 'java.lang.String'
 const JAVA_TYPES = [STRING, 'int', 'long', 'double', 'float', 'boolean', 'char', 'byte', 'short']
@@ -62,7 +62,10 @@ function RuleInput({
 }
 
 /** The values of a parameter that have limits of their own. */
-export function Items({ value: items, onChange }: Controlled<readonly ParamItem[]>): ReactNode {
+export function Items({
+  value: items,
+  onChange,
+}: ControlledProps<readonly ParamItem[]>): ReactNode {
   return (
     <fieldset className="items">
       <legend>Exceptions: a value, its Java type, and its own limit</legend>
@@ -107,7 +110,7 @@ export function Items({ value: items, onChange }: Controlled<readonly ParamItem[
 }
 
 /** The paths of an API group. A new group starts with an empty one. */
-export function Paths({ value: given, onChange }: Controlled<readonly PathItem[]>): ReactNode {
+export function Paths({ value: given, onChange }: ControlledProps<readonly PathItem[]>): ReactNode {
   const paths = given.length === 0 ? [{}] : given
   return (
     <fieldset className="items paths">

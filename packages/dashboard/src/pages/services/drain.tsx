@@ -10,7 +10,7 @@ import { api } from '../../live/connection.ts'
 import { useMay } from '../../live/identity.ts'
 import { roll } from '../../live/roll.ts'
 import { applyAll, drainOf, emptiedBy, isDrained, isService, returnOf } from '../../model/drain.ts'
-import type { Applied, Override } from '../../model/drain.ts'
+import type { OverrideResults, Override } from '../../model/drain.ts'
 import { ask } from '../../parts/action.tsx'
 import { SelectionBar, type Selection } from '../../parts/selection.tsx'
 import { count, number, some } from '../../parts/text.tsx'
@@ -86,7 +86,7 @@ async function carryOut(
   return text
 }
 
-export function override(overrides: readonly Override[]): Promise<Applied> {
+export function override(overrides: readonly Override[]): Promise<OverrideResults> {
   const client = api()
   return applyAll(overrides, ({ instance, to }) => client.patch(instance, { statusOverride: to }))
 }
@@ -94,7 +94,7 @@ export function override(overrides: readonly Override[]): Promise<Applied> {
 /** Throws after a failure, so that the dialog stays open for another try. */
 export function report(
   verb: string,
-  { done, failed }: Applied,
+  { done, failed }: OverrideResults,
   namesOf: (overrides: readonly Override[]) => string,
 ): string {
   if (failed.length === 0) return `${verb} ${count(done.length, 'instance')}.`

@@ -198,7 +198,7 @@ function Instances({
   const matches = useRead(
     async () =>
       filters &&
-      new Set((await api().service(service, { ...filters, env }))?.instances.map(placeOf)),
+      new Set((await api().service(service, { ...filters, env }))?.instances.map(zoneAndIdOf)),
     [roll?.revision, JSON.stringify(filters)],
   )
   const shares = sharesOf(value?.instances ?? [], value?.sites)
@@ -207,10 +207,10 @@ function Instances({
     share: shares[at],
   }))
   const selected = filters
-    ? matches.value && instances?.filter((one) => matches.value?.has(placeOf(one)))
+    ? matches.value && instances?.filter((one) => matches.value?.has(zoneAndIdOf(one)))
     : instances
   const rows = selected && byRank(selected.filter(matcher(text, textsOfInstance)), rankOfInstance)
-  const selection = useSelection(rows, placeOf, ({ id }) => originalName(id))
+  const selection = useSelection(rows, zoneAndIdOf, ({ id }) => originalName(id))
   const mayDrain = useMayDrain(instances?.[0])
   return (
     <>
@@ -220,7 +220,7 @@ function Instances({
         label="Instances"
         rows={{ value: rows, error: error ?? matches.error }}
         columns={COLUMNS}
-        keyOf={placeOf}
+        keyOf={zoneAndIdOf}
         selection={mayDrain ? selection : undefined}
         empty={text || filters ? 'No instance matches.' : 'No instance is listed.'}
       />
@@ -228,7 +228,7 @@ function Instances({
   )
 }
 
-function placeOf({ zone, id }: ShownInstance): string {
+function zoneAndIdOf({ zone, id }: ShownInstance): string {
   return `${zone} ${id}`
 }
 

@@ -13,7 +13,7 @@ import {
   Suggestions,
   TextField,
   TextInput,
-  type Controlled,
+  type ControlledProps,
 } from '../../parts/fields.tsx'
 
 /** The rows in which an example for a column is sought. */
@@ -40,8 +40,8 @@ export function FileOptions({
   rows,
   value: how,
   onChange,
-}: Controlled<How> & { readonly rows: Rows | undefined }): ReactNode {
-  const field = (name: keyof How): Controlled<string> => ({
+}: ControlledProps<How> & { readonly rows: Rows | undefined }): ReactNode {
+  const field = (name: keyof How): ControlledProps<string> => ({
     value: how[name],
     onChange: (value) => onChange({ ...how, [name]: value }),
   })
@@ -63,7 +63,7 @@ export function FileOptions({
   )
 }
 
-interface ColumnsProps extends Controlled<ReadonlyMap<string, string>> {
+interface ColumnsProps extends ControlledProps<ReadonlyMap<string, string>> {
   readonly rows: Rows
   readonly known: readonly string[]
   readonly primaryKey: string | undefined
@@ -113,7 +113,7 @@ export function Columns(props: ColumnsProps): ReactNode {
   )
 }
 
-interface OptionsProps extends Controlled<Choices> {
+interface OptionsProps extends ControlledProps<Choices> {
   readonly ns: string
   readonly properties: readonly string[]
   readonly mayPlace: boolean

@@ -21,7 +21,7 @@ import {
 } from '../../model/import-choices.ts'
 import type { Column } from '../../parts/table.tsx'
 import { count, number, some } from '../../parts/text.tsx'
-import { KindTable, Preview, RESUME, type Planned, type Work } from './preview.tsx'
+import { KindTable, Preview, RESUME, type PlanProps, type Work } from './preview.tsx'
 
 const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
   reading: 'Reading the resources that exist',
@@ -96,7 +96,7 @@ function sumsOf({ adds, updates, moves, removals }: ImportPlan, words: readonly 
     .join(', ')
 }
 
-function Changes({ plan, onApply }: Planned<ImportPlan>): ReactNode {
+function Changes({ plan, onApply }: PlanProps<ImportPlan>): ReactNode {
   const { problems, removals, unchanged, notes } = plan
   const all = useMemo(() => planLines(plan), [plan])
   const heading = useRef<HTMLHeadingElement>(null)

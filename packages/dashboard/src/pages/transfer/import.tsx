@@ -12,7 +12,7 @@ import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { useRead, type Read } from '../../live/use-read.ts'
 import { inWordsOfPage, omitting, optionsOf, type Choices } from '../../model/import-choices.ts'
-import type { Described } from '../../model/resource-fields.ts'
+import type { TypeDescription } from '../../model/resource-fields.ts'
 import { MACHINE } from '../../model/tree.ts'
 import { Failure, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
@@ -62,7 +62,7 @@ function Source({
   first,
 }: {
   readonly tree: NamespaceTree
-  readonly types: readonly Described[]
+  readonly types: readonly TypeDescription[]
   readonly first: string
 }): ReactNode {
   const [type, setType] = useState(first)

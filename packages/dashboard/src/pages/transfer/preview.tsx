@@ -31,7 +31,7 @@ export interface Work {
   readonly onProgress: (progress: Status) => void
 }
 
-export interface Planned<Plan> {
+export interface PlanProps<Plan> {
   readonly plan: Plan
   readonly onApply: () => void
 }
@@ -48,7 +48,7 @@ interface PreviewProps<Plan> {
   readonly apply: (plan: Plan, work: Work) => Promise<string>
   readonly doneHref: (plan: Plan) => string
   readonly inWords: (message: string) => string
-  readonly View: (planned: Planned<Plan>) => ReactNode
+  readonly View: (planned: PlanProps<Plan>) => ReactNode
 }
 
 /** The browser keeps the file, its content and the plan in memory. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { placeOf } from '../../text/json-text.ts'
+import { lineAndColumnAt } from '../../text/json-text.ts'
 import { yamlFaultOf } from './yaml.ts'
 
 const nested = (depth: number) => `a: ${'['.repeat(depth)}b${']'.repeat(depth)}`
@@ -93,7 +93,7 @@ test.each([
   [nested(50), '1:54 it is nested more than 50 levels'],
 ])('Spring refuses %j', (text, expected) => {
   const { offset = 0, reason } = yamlFaultOf(text) ?? {}
-  const { line, column } = placeOf(text, offset)
+  const { line, column } = lineAndColumnAt(text, offset)
   expect(`${line}:${column} ${reason}`.slice(0, expected.length)).toBe(expected)
 })
 

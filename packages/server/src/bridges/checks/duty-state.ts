@@ -13,7 +13,7 @@ import { needsSecond, type CheckVerdict } from './verdict.ts'
 export interface DutyFacts {
   readonly node: string
   /** Undefined if the view has no definition, or if there is no view. */
-  readonly defined: Defined | undefined
+  readonly defined: RankedDefinition | undefined
   readonly record: InstanceRecord
   /** Undefined until this node has a view of the catalog. */
   readonly viewRevision: number | undefined
@@ -25,7 +25,7 @@ export interface DutyFacts {
   readonly isSettled: boolean
 }
 
-export interface Defined {
+export interface RankedDefinition {
   readonly stored: StoredDefinition
   /**
    * The nodes by rank for this instance: the first runs the checks, the second confirms failures.
@@ -93,7 +93,10 @@ function withoutDefinition(facts: DutyFacts): DutyState {
   return { kind: 'orphaned', isCertain: viewRevision >= persistence.revision && isSettled }
 }
 
-function withDefinition(facts: DutyFacts, { stored, ranks, canCheck }: Defined): DutyState {
+function withDefinition(
+  facts: DutyFacts,
+  { stored, ranks, canCheck }: RankedDefinition,
+): DutyState {
   const { node, record, viewRevision = 0, cancelledRevision, isSettled } = facts
   const { revision } = stored
   const isFirst = ranks[0] === node

@@ -19,7 +19,7 @@ import { rankFor } from '../calls/calling-nodes.ts'
 import {
   dutyState,
   ranksFirst,
-  type Defined,
+  type RankedDefinition,
   type DutyFacts,
   type DutyState,
   type First,
@@ -106,7 +106,7 @@ export class Duty {
    * Only nodes on the registering machine can check its loopback. If none is live, all nodes are
    * ranked, so that one still renews the record.
    */
-  #ranked(stored: StoredDefinition): Defined {
+  #ranked(stored: StoredDefinition): RankedDefinition {
     const { callsLoopback, origin } = stored.definition
     const { live } = this.#parts.nodes
     const able = callsLoopback ? live.filter(({ machine }) => machine === origin?.machine) : live

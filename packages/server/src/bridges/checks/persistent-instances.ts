@@ -25,7 +25,7 @@ import {
   type InstanceKey,
   type InstanceRef,
   type Registered,
-  type Registering,
+  type RegistrantFields,
 } from '../../instances/index.ts'
 import { define, type PersistentBody } from './define.ts'
 import { Keeper, type KeeperOptions } from './keeper.ts'
@@ -41,7 +41,7 @@ export interface PersistentOptions extends Omit<KeeperOptions, 'definitions' | '
 }
 
 /** Without a protocol, the instance keeps its registrant. */
-export interface PersistentRequest extends Registering {
+export interface PersistentRequest extends RegistrantFields {
   readonly ref: InstanceRef
   readonly body: PersistentBody
   /** See `directAddress`. */
@@ -59,7 +59,7 @@ export interface PersistentRequest extends Registering {
 }
 
 /** The health that a caller gives a persistent instance, in place of the results of its checks. */
-export interface HealthRequest extends Omit<Registering, 'protocol'> {
+export interface HealthRequest extends Omit<RegistrantFields, 'protocol'> {
   readonly ref: InstanceRef
   readonly status: 'up' | 'down'
   /** The protocol that must have registered the instance. */
@@ -232,7 +232,7 @@ export class PersistentInstances implements Actor {
   #drainAsRegistered(
     { place, definition }: StoredDefinition,
     before: Definition | undefined,
-    { protocol, principal }: Registering,
+    { protocol, principal }: RegistrantFields,
   ): void {
     const { instances } = this.#options
     const record = instances.persistent.recordOf(place)

@@ -21,7 +21,7 @@ export interface PublishParts {
   ) => readonly CheckState[]
 }
 
-export interface Published {
+export interface PublishedInstance {
   readonly instance: ShownInstance
   /** The edits of operators, if the catalog lacks some of them. */
   readonly unsaved: Edits | undefined
@@ -32,7 +32,7 @@ export function publish(
   parts: PublishParts,
   stored: StoredDefinition,
   verdict: CheckVerdict,
-): Published {
+): PublishedInstance {
   const { instances, definitions, checksOfNode } = parts
   const { place, definition, createRevision, revision } = stored
   const record = instances.persistent.recordOf(place)

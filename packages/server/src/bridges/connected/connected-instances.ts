@@ -18,7 +18,7 @@ import type {
   InstanceKey,
   InstancePlane,
   InstanceRef,
-  Registering,
+  RegistrantFields,
   ServiceKey,
   Tenancy,
 } from '../../instances/index.ts'
@@ -35,7 +35,7 @@ export interface ConnectedService extends ServiceKey, CancelContext {
   readonly connection: ClientConnection
 }
 
-export interface ConnectedRequest extends ConnectedService, Registering {
+export interface ConnectedRequest extends ConnectedService, RegistrantFields {
   /** Of instances with the same id, the last one counts. */
   readonly instances: readonly { readonly id: string; readonly facts: FactsRequest }[]
 }

@@ -16,7 +16,7 @@ import { isOfAgent, isService } from './ids.ts'
 import type { SharedState } from './parts.ts'
 import { isMadeByAgent } from './maintenance.ts'
 import { Registrar, type RegistrationChange, type ServiceRegistration } from './registrar.ts'
-import type { Indexed } from './registration-index.ts'
+import type { IndexedRegistration } from './registration-index.ts'
 import { NODE_ID, type Registration } from './registration.ts'
 import { nodeFieldsOf, nodeKeyOf, withNode, type NodeFields } from './node-record.ts'
 import type { CallerOperations } from './service-rights.ts'
@@ -78,7 +78,7 @@ export class CatalogWriter {
     await this.#registrar.changeNode(node, { from: undefined })
   }
 
-  #nodeFor({ node, keepsNode }: CatalogEntry, known: Indexed | undefined): NodeFields {
+  #nodeFor({ node, keepsNode }: CatalogEntry, known: IndexedRegistration | undefined): NodeFields {
     if (!known && node.nodeAddress === undefined) {
       throw invalidArgument('Must provide the Address of the node.', { field: 'Address' })
     }
@@ -90,7 +90,11 @@ export class CatalogWriter {
     return isOutsider && node.nodeAddress === old.nodeAddress ? old : node
   }
 
-  #nodeWrite({ checks, from }: CatalogEntry, node: NodeFields, known: Indexed | undefined): Write {
+  #nodeWrite(
+    { checks, from }: CatalogEntry,
+    node: NodeFields,
+    known: IndexedRegistration | undefined,
+  ): Write {
     const via = known && isOfAgent(known) ? {} : ({ via: 'catalog' } as const)
     const added = notOfAgent(checks.get(NODE_ID) ?? [], known)
     const edit = (old: Registration): Registration => withNode(old, node)
@@ -163,7 +167,7 @@ export class CatalogWriter {
 /** Omits the checks that the agent of a registration runs or times itself. */
 function notOfAgent(
   checks: readonly WantedCheck[],
-  old: Indexed | undefined,
+  old: IndexedRegistration | undefined,
 ): readonly WantedCheck[] {
   if (!old || !isOfAgent(old)) return checks
   const own = (old.registration.checks ?? []).filter(({ type }) => type).map(({ id }) => id)

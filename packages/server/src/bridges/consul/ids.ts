@@ -8,7 +8,7 @@
 import { isIP } from 'node:net'
 import { escapeName, isName } from '@rollcall/protocol'
 import { digestOf } from '../../security/index.ts'
-import { inBoth, type Indexed, type RegistrationIndex } from './registration-index.ts'
+import { inBoth, type IndexedRegistration, type RegistrationIndex } from './registration-index.ts'
 import {
   addressIn,
   agentIn,
@@ -21,7 +21,7 @@ import {
 /** The index, and the registrations in it that exist for the caller. */
 export interface Finder {
   readonly index: Pick<RegistrationIndex, 'find'>
-  readonly among: (indexed: Indexed) => boolean
+  readonly among: (indexed: IndexedRegistration) => boolean
 }
 
 export interface LocalId {
@@ -31,7 +31,7 @@ export interface LocalId {
 }
 
 /** `gone`: the agent of the caller once had the id, and now only other agents have it. */
-export type Meant = Indexed | 'unknown' | 'gone' | 'ambiguous'
+export type Meant = IndexedRegistration | 'unknown' | 'gone' | 'ambiguous'
 
 export interface Arrival {
   /** The stored name. */
@@ -49,8 +49,11 @@ const AGENTS_MAX = 8
 const STARTING_MS = 60_000
 
 /** Returns the registrations with this id that came from the caller, or else those on its host. */
-export function ownedBy({ index, among }: Finder, { agent, by, id }: LocalId): Indexed[] {
-  const on = (place: 'node' | 'host'): Indexed[] =>
+export function ownedBy(
+  { index, among }: Finder,
+  { agent, by, id }: LocalId,
+): IndexedRegistration[] {
+  const on = (place: 'node' | 'host'): IndexedRegistration[] =>
     inBoth(index.find(by, id), index.find(place, agent.name)).filter(isOfAgent).filter(among)
   const own = on('node')
   return own.length > 0 ? own : on('host')
@@ -67,7 +70,10 @@ export function meantByOther({ index, among }: Finder, { agent, by, id }: LocalI
 }
 
 /** Returns the registrations with its id that a new one replaces: on its node, or at its host and port. */
-export function replacedBy({ index, among }: Finder, registration: Registration): Indexed[] {
+export function replacedBy(
+  { index, among }: Finder,
+  registration: Registration,
+): IndexedRegistration[] {
   const holders = index.find('id', registration.id)
   const agent = agentIn(registration)
   const onNode = inBoth(holders, index.find('node', agent ?? registration.node)).filter(among)
@@ -83,7 +89,7 @@ export function replacedBy({ index, among }: Finder, registration: Registration)
 export function storedIdOf(
   { index }: Finder,
   arrival: Arrival,
-  replaced: readonly Indexed[],
+  replaced: readonly IndexedRegistration[],
 ): string {
   const { service, registration } = arrival
   const { id, via, port = 0 } = registration
@@ -110,7 +116,7 @@ export function storedIdOf(
 export function sharersOf(
   { index, among }: Finder,
   registration: Registration,
-): { readonly sharers: readonly Indexed[]; readonly agents: Registration['agents'] } {
+): { readonly sharers: readonly IndexedRegistration[]; readonly agents: Registration['agents'] } {
   if (registration.via === 'catalog' || isNode(registration))
     return { sharers: [], agents: undefined }
   const sets = (registration.checks ?? []).map(({ id }) => index.find('check', id))
@@ -126,16 +132,19 @@ export function sharersOf(
   return { sharers, agents: names.size > AGENTS_MAX || [...names].sort() }
 }
 
-export function isOfAgent({ registration }: Indexed): boolean {
+export function isOfAgent({ registration }: IndexedRegistration): boolean {
   return registration.via !== 'catalog'
 }
 
-export function isService({ registration }: Indexed): boolean {
+export function isService({ registration }: IndexedRegistration): boolean {
   return !isNode(registration)
 }
 
 /** Whether a registration that would be replaced may be another replica behind the same proxy or NAT. */
-export function mayBeReplica({ key, instance, registration }: Indexed, arrival: Arrival): boolean {
+export function mayBeReplica(
+  { key, instance, registration }: IndexedRegistration,
+  arrival: Arrival,
+): boolean {
   const agent = agentIn(arrival.registration)
   if (agent === undefined || agentIn(registration) !== agent) return false
   if (key.service !== arrival.service || !registration.checks) return false
@@ -146,11 +155,11 @@ export function mayBeReplica({ key, instance, registration }: Indexed, arrival: 
 
 /** Returns the oldest services of agents. A caller on another machine never means the check of a node. */
 function firstOfAgents(
-  set: ReadonlySet<Indexed>,
+  set: ReadonlySet<IndexedRegistration>,
   count: number,
   among: Finder['among'],
-): Indexed[] {
-  const found: Indexed[] = []
+): IndexedRegistration[] {
+  const found: IndexedRegistration[] = []
   for (const one of set) {
     if (isOfAgent(one) && isService(one) && among(one) && found.push(one) === count) break
   }

@@ -18,7 +18,7 @@ import { rankFor } from '../calls/calling-nodes.ts'
 import { isService } from './ids.ts'
 import { NODE_CHECKS } from './maintenance.ts'
 import type { Registrar } from './registrar.ts'
-import type { Indexed } from './registration-index.ts'
+import type { IndexedRegistration } from './registration-index.ts'
 import type { Registration } from './registration.ts'
 import { hostsOfMachine } from '../locations/locations.ts'
 import { Absences } from '../machines/absences.ts'
@@ -100,7 +100,7 @@ export class Liveness {
     )
   }
 
-  #judge(node: Indexed, machine: string): DueWrite[] {
+  #judge(node: IndexedRegistration, machine: string): DueWrite[] {
     const { instances, persistent, clock } = this.#parts
     const isPresent = this.#parts.sightings.of(machine) !== undefined
     if (isPresent) this.#absences.present(machine)
@@ -137,7 +137,7 @@ export class Liveness {
     return found
   }
 
-  #isUsed(name: string, counts: (one: Indexed) => boolean): boolean {
+  #isUsed(name: string, counts: (one: IndexedRegistration) => boolean): boolean {
     const { index, catalog } = this.#parts
     for (const one of index.find('node', name)) if (counts(one)) return true
     return catalog.sessions.byTie().has(aliveTie(name))
@@ -175,7 +175,7 @@ export class Liveness {
   }
 }
 
-function isOfOwnAgent({ registration }: Indexed): boolean {
+function isOfOwnAgent({ registration }: IndexedRegistration): boolean {
   return registration.via === undefined
 }
 

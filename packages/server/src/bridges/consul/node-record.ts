@@ -10,7 +10,7 @@ import { CONSUL_NODE_SERVICE, escapeName, isName } from '@rollcall/protocol'
 import type { InstanceKey } from '../../instances/index.ts'
 import { digestOf } from '../../security/index.ts'
 import { maintenanceOf } from './maintenance.ts'
-import type { Indexed } from './registration-index.ts'
+import type { IndexedRegistration } from './registration-index.ts'
 import { isNode, type Agent, type Registration } from './registration.ts'
 
 /** What all registrations on one node repeat. */
@@ -51,7 +51,7 @@ export function takenOver(registration: Registration, by: NodeFields): Registrat
 }
 
 /** Whether it is the stored node of an agent without checks, machine and maintenance, which can be removed. */
-export function isNeedless({ registration, instance }: Indexed): boolean {
+export function isNeedless({ registration, instance }: IndexedRegistration): boolean {
   const { via, checks, machine } = registration
   const isPlain = via === undefined && !checks && machine === undefined
   return isNode(registration) && isPlain && maintenanceOf(instance).length === 0

@@ -7,7 +7,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { MAINTENANCE_KEY, NODE_MAINTENANCE_KEY, RegistryError } from '@rollcall/protocol'
-import { checkNewName, type InstanceKey, type Registering } from '../../instances/index.ts'
+import { checkNewName, type InstanceKey, type RegistrantFields } from '../../instances/index.ts'
 import type { PersistentRequest } from '../checks/persistent-instances.ts'
 import type { CheckReport } from '../checks/reports.ts'
 import { isNeedless, nodeKeyOf } from './node-record.ts'
@@ -23,7 +23,7 @@ import { UNIQUE_IDS, type LocalId } from './ids.ts'
 import type { SharedState } from './parts.ts'
 import { beginMaintenance, endMaintenance, isCheckOfNode, maintenanceOf } from './maintenance.ts'
 import type { MaintenanceKey } from './maintenance.ts'
-import type { Indexed } from './registration-index.ts'
+import type { IndexedRegistration } from './registration-index.ts'
 import { addressIn, agentIn, foreignOf, isNode, NODE_ID } from './registration.ts'
 import type { Agent, Registration } from './registration.ts'
 import { Resolver, type AskedRegistrations } from './resolver.ts'
@@ -53,7 +53,7 @@ export interface RegistrationChange extends Pick<ServiceRegistration, 'from'> {
 }
 
 type Stored = Omit<ServiceRegistration, 'service' | 'replacesChecks'> &
-  Pick<Registering, 'protocol'> &
+  Pick<RegistrantFields, 'protocol'> &
   Pick<PersistentRequest, 'keepsOrigin'> &
   Pick<RegistrationChange, 'isDryRun'>
 
@@ -102,7 +102,7 @@ export class Registrar {
   }
 
   /** Returns false if all these registrations have ended while the change waited for its turn. */
-  changeAll(all: readonly Indexed[], change: RegistrationChange): Promise<boolean> {
+  changeAll(all: readonly IndexedRegistration[], change: RegistrationChange): Promise<boolean> {
     return this.#eachInTurn(all, (current) => this.#change(current, change))
   }
 
@@ -153,7 +153,7 @@ export class Registrar {
     const { index } = this.#shared
     const { node } = ofAgent
     this.#rights.demandSome('instances.set', node)
-    const writable = (): Indexed[] =>
+    const writable = (): IndexedRegistration[] =>
       [...index.find('node', node)].filter(isOfAgent).filter(this.resolver.writable.among)
     if (reason === undefined) {
       await this.#maintain(writable().filter(hasNodeMaintenance), NODE_MAINTENANCE_KEY, reason)
@@ -172,7 +172,10 @@ export class Registrar {
     await this.#maintain(writable(), NODE_MAINTENANCE_KEY, reason)
   }
 
-  async #change({ key, registration: old }: Indexed, change: RegistrationChange): Promise<void> {
+  async #change(
+    { key, registration: old }: IndexedRegistration,
+    change: RegistrationChange,
+  ): Promise<void> {
     const { added = [], removed, tags, edit, from, isDryRun = false } = change
     const body = this.#persistent.bodyOf(key)
     if (!body) throw new RegistryError('not_ready', 'This node lacks the definition; retry.')
@@ -255,8 +258,8 @@ export class Registrar {
 
   /** Returns false if all these registrations have ended while the change waited for its turn. */
   async #eachInTurn(
-    all: readonly Indexed[],
-    change: (current: Indexed) => Promise<void>,
+    all: readonly IndexedRegistration[],
+    change: (current: IndexedRegistration) => Promise<void>,
   ): Promise<boolean> {
     const changes = all.map(({ key, registration }) =>
       this.#inTurn(registration, async () => {
@@ -269,12 +272,12 @@ export class Registrar {
   }
 
   /** Names the protocol, so that the cancel ends a maintenance, but not the drain of an operator. */
-  async #cancel({ key }: Indexed): Promise<void> {
+  async #cancel({ key }: IndexedRegistration): Promise<void> {
     await this.#instances.cancelAnywhere(key, undefined, { protocol: 'consul' })
   }
 
   async #maintain(
-    all: readonly Indexed[],
+    all: readonly IndexedRegistration[],
     kind: MaintenanceKey,
     reason: string | undefined,
   ): Promise<void> {
@@ -289,7 +292,7 @@ export class Registrar {
   /** An instance keeps the maintenance of the service that it replaces, and takes that of its node. */
   #maintenanceFor(
     registration: Registration,
-    [old]: readonly Indexed[],
+    [old]: readonly IndexedRegistration[],
   ): ReturnType<typeof maintenanceOf> {
     const own = old ? maintenanceOf(old.instance) : []
     if (old && isSameNode(old.registration, registration)) return own
@@ -303,7 +306,7 @@ export class Registrar {
   }
 
   /** Sets `isContested` on the first replica, so that the refused one cannot deregister it. */
-  async #refuseBeside(first: Indexed): Promise<never> {
+  async #refuseBeside(first: IndexedRegistration): Promise<never> {
     await this.#replace(first, { isContested: true })
     const message = `An instance with another address and working checks has this id, and was registered from the same address, as behind a proxy or NAT. ${UNIQUE_IDS} To move an instance, remove it with "rollcall cancel" first.`
     throw new RegistryError('already_exists', message)
@@ -328,7 +331,10 @@ export class Registrar {
     await Promise.all(outdated.map((one) => this.#replace(one, { agents })))
   }
 
-  #replace({ key, foreign: before, registration }: Indexed, fields: object): Promise<void> {
+  #replace(
+    { key, foreign: before, registration }: IndexedRegistration,
+    fields: object,
+  ): Promise<void> {
     const after = foreignOf({ ...registration, ...fields })
     return this.#persistent.replaceForeign(key, { before, after })
   }
@@ -347,6 +353,6 @@ function isSameNode(left: Registration, right: Registration): boolean {
   return left.node === right.node && left.via === right.via
 }
 
-function hasNodeMaintenance({ instance }: Indexed): boolean {
+function hasNodeMaintenance({ instance }: IndexedRegistration): boolean {
   return NODE_MAINTENANCE_KEY in instance.record.content.metadata
 }

@@ -42,7 +42,7 @@ class MultiMap<Value extends object> {
   }
 }
 
-export interface Indexed {
+export interface IndexedRegistration {
   readonly key: InstanceKey
   /** The entry of the plane, whose record changes. Read it before you await. */
   readonly instance: ShownInstance
@@ -64,7 +64,7 @@ type Changed = Parameters<Parameters<Instances['subscribeAll']>[0]>[1]
  * the slices in which a node loads its instances, and no request has to build it.
  */
 export class RegistrationIndex {
-  readonly #sets: Record<By, MultiMap<Indexed>> = {
+  readonly #sets: Record<By, MultiMap<IndexedRegistration>> = {
     id: new MultiMap(),
     check: new MultiMap(),
     host: new MultiMap(),
@@ -72,7 +72,7 @@ export class RegistrationIndex {
     bare: new MultiMap(),
   }
   /** By the stored id, which has the host, so few services share one. */
-  readonly #stored = new MultiMap<Indexed>()
+  readonly #stored = new MultiMap<IndexedRegistration>()
   #changed: Changed[] = []
 
   constructor(instances: Instances) {
@@ -87,31 +87,31 @@ export class RegistrationIndex {
   }
 
   /** The set changes with the index, so read it before you await. */
-  find(by: By, text: string): ReadonlySet<Indexed> {
+  find(by: By, text: string): ReadonlySet<IndexedRegistration> {
     this.#catchUp()
     return this.#sets[by].get(by === 'node' || by === 'bare' ? text.toLowerCase() : text)
   }
 
   /** The registration of the node itself. Nodes of two zones may each have accepted one. */
-  nodeNamed(name: string): Indexed | undefined {
-    let first: Indexed | undefined
+  nodeNamed(name: string): IndexedRegistration | undefined {
+    let first: IndexedRegistration | undefined
     for (const one of this.find('bare', name))
       if (!first || one.key.zone < first.key.zone) first = one
     return first
   }
 
   /** The registrations of all nodes. Consume them before you await. */
-  nodes(): Iterable<Indexed> {
+  nodes(): Iterable<IndexedRegistration> {
     this.#catchUp()
     return this.#sets.bare.values()
   }
 
-  at({ service, zone, id }: InstanceKey): Indexed | undefined {
+  at({ service, zone, id }: InstanceKey): IndexedRegistration | undefined {
     this.#catchUp()
     return this.#at(service, zone, id)
   }
 
-  #at(service: string, zone: string, id: string): Indexed | undefined {
+  #at(service: string, zone: string, id: string): IndexedRegistration | undefined {
     for (const one of this.#stored.get(id)) {
       if (one.key.service === service && one.key.zone === zone) return one
     }
@@ -154,16 +154,19 @@ export class RegistrationIndex {
     for (const [by, text] of textsOf(registration)) this.#sets[by].add(text, indexed)
   }
 
-  #remove(indexed: Indexed): void {
+  #remove(indexed: IndexedRegistration): void {
     this.#stored.delete(indexed.key.id, indexed)
     for (const [by, text] of textsOf(indexed.registration)) this.#sets[by].delete(text, indexed)
   }
 }
 
 /** Returns the intersection, in a time that depends only on the smaller set. */
-export function inBoth(left: ReadonlySet<Indexed>, right: ReadonlySet<Indexed>): Indexed[] {
+export function inBoth(
+  left: ReadonlySet<IndexedRegistration>,
+  right: ReadonlySet<IndexedRegistration>,
+): IndexedRegistration[] {
   if (left.size > right.size) return inBoth(right, left)
-  const found: Indexed[] = []
+  const found: IndexedRegistration[] = []
   for (const indexed of left) if (right.has(indexed)) found.push(indexed)
   return found
 }

@@ -9,7 +9,7 @@ import { invalidArgument, RegistryError, signerOf } from '@rollcall/protocol'
 import { registrantOf } from '../../instances/index.ts'
 import { isOfAgent, isService, meantByOther, ownedBy, UNIQUE_IDS } from './ids.ts'
 import type { LocalId, Finder, Meant } from './ids.ts'
-import { inBoth, type Indexed, type RegistrationIndex } from './registration-index.ts'
+import { inBoth, type IndexedRegistration, type RegistrationIndex } from './registration-index.ts'
 import type { Agent } from './registration.ts'
 import { ServiceRights, type CallerOperations, type GuardedOperation } from './service-rights.ts'
 
@@ -34,7 +34,7 @@ export class Resolver {
   }
 
   /** Returns the registration that a read means. Throws if the id is ambiguous. */
-  find(asked: LocalId): Indexed | undefined {
+  find(asked: LocalId): IndexedRegistration | undefined {
     this.rights.demandSome('instances.list', asked.id)
     const own = this.#meant(this.writable, asked)
     const meant = own === 'unknown' ? this.#meant(this.#readable, asked) : own
@@ -43,7 +43,7 @@ export class Resolver {
   }
 
   /** The readable registrations of an agent. Those that the caller may write come last. */
-  ofAgent({ name }: Agent): Indexed[] {
+  ofAgent({ name }: Agent): IndexedRegistration[] {
     this.rights.demandSome('instances.list', '')
     const all = this.#onNode({ node: name }).filter(isOfAgent).filter(this.#readable.among)
     const { among } = this.writable
@@ -51,7 +51,7 @@ export class Resolver {
   }
 
   /** A service on a node that the caller may write: that with the id, or without an id any. */
-  firstOn(node: string, id?: string): Indexed | undefined {
+  firstOn(node: string, id?: string): IndexedRegistration | undefined {
     const all =
       id === undefined ? this.#index.find('node', node) : this.#onNode({ node, by: 'id', id })
     for (const one of all) if (isService(one) && this.writable.among(one)) return one
@@ -59,21 +59,21 @@ export class Resolver {
   }
 
   /** The registration that describes a node to the caller: that of the node itself, or else the oldest. */
-  describing(node: string): Indexed | undefined {
-    const rankOf = (one: Indexed): number =>
+  describing(node: string): IndexedRegistration | undefined {
+    const rankOf = (one: IndexedRegistration): number =>
       isService(one) ? one.instance.record.content.registeredAtMs : 0
     const all = this.#onNode({ node }).filter(this.#readable.among)
     return all.sort((left, right) => rankOf(left) - rankOf(right))[0]
   }
 
   /** The registration with this check on a node. Those that the caller may write come first. */
-  withCheck(node: string, id: string): Indexed | undefined {
+  withCheck(node: string, id: string): IndexedRegistration | undefined {
     const all = this.#onNode({ node, by: 'check', id })
     return all.find(this.writable.among) ?? all.find(this.#readable.among)
   }
 
   /** Returns the targets of a write. Throws if the id is ambiguous, or the caller may write none of them. */
-  toWrite(operation: GuardedOperation, target: AskedRegistrations): Indexed[] {
+  toWrite(operation: GuardedOperation, target: AskedRegistrations): IndexedRegistration[] {
     if ('node' in target) return this.#toWriteOnNode(operation, target)
     const meant = this.meantToWrite(operation, target)
     if (meant === 'ambiguous') throw ambiguous()
@@ -97,7 +97,7 @@ export class Resolver {
     return { index: this.#index, among: ({ key }) => this.rights.may('read', key) }
   }
 
-  #toWriteOnNode(operation: GuardedOperation, target: OnNode): Indexed[] {
+  #toWriteOnNode(operation: GuardedOperation, target: OnNode): IndexedRegistration[] {
     this.rights.demandSome(operation, target.id ?? target.node)
     const all = this.#onNode(target)
     if (all.length === 0) this.#checkComplete()
@@ -106,7 +106,7 @@ export class Resolver {
     return own
   }
 
-  #onNode({ node, by, id = '' }: OnNode): Indexed[] {
+  #onNode({ node, by, id = '' }: OnNode): IndexedRegistration[] {
     const all = this.#index.find('node', node)
     return by === undefined ? [...all] : inBoth(all, this.#index.find(by, id))
   }
@@ -114,7 +114,7 @@ export class Resolver {
   /** If several registrations of the agent have the id, those of the caller's own principal come first. */
   #meant(finder: Finder, asked: LocalId): Meant {
     const owned = ownedBy(finder, asked)
-    const isOwn = ({ instance }: Indexed): boolean =>
+    const isOwn = ({ instance }: IndexedRegistration): boolean =>
       signerOf(registrantOf(instance.record.content).principal ?? '').principal ===
       this.#operations.caller.principal
     const [first, second] = owned.length > 1 && owned.some(isOwn) ? owned.filter(isOwn) : owned

@@ -14,7 +14,7 @@ import { invalidArgument } from '@rollcall/protocol'
 import { checkStatusOf, type CheckState } from '../../instances/index.ts'
 import type { InstanceKey, InstanceRecord } from '../../instances/index.ts'
 import { NODE_CHECKS } from './maintenance.ts'
-import type { Indexed, RegistrationIndex } from './registration-index.ts'
+import type { IndexedRegistration, RegistrationIndex } from './registration-index.ts'
 import { PROXY, type Agent } from './registration.ts'
 import type { Resolver } from './resolver.ts'
 
@@ -75,7 +75,7 @@ export function stateIn({ content }: InstanceRecord, key: string): CheckState | 
   return content?.persistence?.checks?.find((state) => state.key === key && !state.ofNode)
 }
 
-function demandPassing({ instance }: Indexed, id: string): void {
+function demandPassing({ instance }: IndexedRegistration, id: string): void {
   const state = stateIn(instance.record, id)
   if (!state || checkStatusOf(state) !== 'critical') return
   const why = state.output === '' ? '' : ` (${state.output})`

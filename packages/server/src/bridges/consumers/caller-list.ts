@@ -11,7 +11,7 @@ import { servicesClaimed } from './meanings.ts'
 import { isRunning } from './running.ts'
 import { WATCHING, type CallerGroup } from './shares.ts'
 
-export interface Naming {
+export interface CallerListOptions {
   readonly defaultEnv: string
   readonly servicesAt: (ip: string) => readonly ServiceKey[]
   /** Whether the reader may see the name of a service. */
@@ -50,7 +50,10 @@ const SERVICES_PER_CALLER_MAX = 20
 /** A caller takes a parse of its address, and a decision about rights. */
 const STEPS_PER_CALLER = 4
 
-export function* listCallers(groups: readonly CallerGroup[], naming: Naming): Steps<CallerList> {
+export function* listCallers(
+  groups: readonly CallerGroup[],
+  naming: CallerListOptions,
+): Steps<CallerList> {
   const rows = yield* joined(groups, naming.defaultEnv)
   const neighbours = new Map<string, Neighbour>()
   const protocols = new Set<string>()

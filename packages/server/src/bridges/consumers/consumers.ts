@@ -14,7 +14,7 @@ import {
   type ServiceDependencies,
 } from '@rollcall/protocol'
 import { holderOf, stepwise, type Actor, type Clock, type Steps } from '@rollcall/runtime'
-import type { InstancePlane, MemberStatus, ServiceKey, Weighting } from '../../instances/index.ts'
+import type { InstancePlane, MemberStatus, ServiceKey, WeightKind } from '../../instances/index.ts'
 import type { NodeShares, Shares, Topic } from '../calls/node-shares.ts'
 import {
   AddressIndex,
@@ -22,7 +22,7 @@ import {
   type SecondFamilyOf,
 } from '../locations/address-index.ts'
 import { activityOf, byName, listCallers, NEIGHBOURS_MAX } from './caller-list.ts'
-import type { CallerList, Naming } from './caller-list.ts'
+import type { CallerList, CallerListOptions } from './caller-list.ts'
 import { CAVEATS, coverageOf } from './coverage.ts'
 import {
   addUsage,
@@ -138,7 +138,7 @@ export class Consumers implements Actor {
   /** Names the consumers that may not follow the weights of a service; undefined if there are none. */
   async weightWarningFor(
     key: ServiceKey,
-    weighting: Weighting,
+    weighting: WeightKind,
     { among }: ConsumersQuery = {},
   ): Promise<string | undefined> {
     const { env, service } = key
@@ -229,7 +229,7 @@ export class Consumers implements Actor {
   async #list(
     groups: readonly CallerGroup[],
     query: ConsumersQuery,
-    ofKey: Pick<Naming, 'isOfKey' | 'changedAt'> = {},
+    ofKey: Pick<CallerListOptions, 'isOfKey' | 'changedAt'> = {},
   ): Promise<CallerList> {
     const { instances, clock } = this.#options
     const { limit = DEFAULT_LIMIT, among = () => true } = query

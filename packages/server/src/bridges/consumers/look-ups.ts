@@ -53,7 +53,7 @@ export interface CallerMemory {
   readonly nowS: () => number
 }
 
-export interface Watched {
+export interface WatchTargets {
   readonly services?: Iterable<ServiceKey>
   readonly keys?: readonly string[]
   readonly prefixes?: readonly string[]
@@ -101,7 +101,7 @@ export class LookUps implements Who {
   }
 
   /** The caller waits for changes until the result is disposed. */
-  watch({ services = [], keys = [], prefixes = [], isCurrent, isStream }: Watched): OpenWatch {
+  watch({ services = [], keys = [], prefixes = [], isCurrent, isStream }: WatchTargets): OpenWatch {
     if (!isStream) {
       for (const name of keys) this.#notePoll({ kind: 'key', env: '', name })
       for (const name of prefixes) this.#notePoll({ kind: 'prefix', env: '', name })

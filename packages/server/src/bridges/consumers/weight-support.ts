@@ -6,7 +6,7 @@
  */
 
 import { consumersText, type ConsumerSummary } from '@rollcall/protocol'
-import type { Weighting } from '../../instances/index.ts'
+import type { WeightKind } from '../../instances/index.ts'
 import type { ReadingProtocol } from './look-ups.ts'
 
 interface WeightSupport {
@@ -53,14 +53,14 @@ export interface ProtocolConsumers {
 }
 
 /** Returns the protocols whose clients may not follow such weights. */
-export function protocolsIgnoring(weighting: Weighting): ReadingProtocol[] {
+export function protocolsIgnoring(weighting: WeightKind): ReadingProtocol[] {
   const protocols = Object.keys(SUPPORT) as ReadingProtocol[]
   return protocols.filter((protocol) => shortcomingOf(protocol, weighting) !== undefined)
 }
 
 /** Returns undefined if none of the protocols has a consumer. */
 export function weightWarning(
-  weighting: Weighting,
+  weighting: WeightKind,
   consumers: readonly ProtocolConsumers[],
 ): string | undefined {
   const sentences = consumers.flatMap(({ protocol, named, readAll }) => {
@@ -77,7 +77,7 @@ export function weightWarning(
   return [...sentences, advice].join(' ')
 }
 
-function shortcomingOf(protocol: ReadingProtocol, weighting: Weighting): string | undefined {
+function shortcomingOf(protocol: ReadingProtocol, weighting: WeightKind): string | undefined {
   const support = SUPPORT[protocol]
   if (!support) return undefined
   const { skipsZero, hasFractions, limitation } = support

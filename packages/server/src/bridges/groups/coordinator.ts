@@ -29,7 +29,7 @@ import {
   type GroupEntry,
   type GroupPlan,
   type ShardShares,
-  type Unassigned,
+  type UnassignedReason,
 } from '../../catalog/index.ts'
 import { RecentCancels, type CancelledInstance } from './recent-cancels.ts'
 import { GroupSchedule, planGroup, specOf, type LimitedList } from './schedule.ts'
@@ -53,7 +53,7 @@ export interface GroupCoordinatorOptions {
 export interface ShardCounts {
   readonly total: number
   readonly unassigned: number
-  readonly idle: Readonly<Partial<Record<Unassigned, number>>>
+  readonly idle: Readonly<Partial<Record<UnassignedReason, number>>>
 }
 
 interface Shown {
@@ -221,7 +221,7 @@ function stateOf({ changes }: GroupEntry, { version }: LimitedList): string {
 }
 
 function count({ total, unassigned }: GroupPlan): ShardCounts {
-  const idle: Partial<Record<Unassigned, number>> = {}
+  const idle: Partial<Record<UnassignedReason, number>> = {}
   for (const reason of unassigned.values()) idle[reason] = (idle[reason] ?? 0) + 1
   return { total, unassigned: unassigned.size, idle }
 }

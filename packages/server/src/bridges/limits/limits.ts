@@ -18,7 +18,7 @@ import {
   type NodeLimits,
   type SharedLimit,
 } from './shared-limits.ts'
-import { Stock, type Measured } from './stock.ts'
+import { Stock, type CensusSource } from './stock.ts'
 
 export interface LimitsOptions {
   readonly instances: InstancePlane
@@ -232,7 +232,7 @@ export class Limits {
     return this.#stocks.get(what)?.isComplete ?? true
   }
 
-  #sourceOf(name: StockName): Measured {
+  #sourceOf(name: StockName): CensusSource {
     const { keySizes, usage } = this.#options.catalog
     if (name === 'instances') return this.instances
     if (name === 'keyBytes') return keySizes

@@ -10,7 +10,7 @@ import { Slices, type Clock } from '@rollcall/runtime'
 import type { Rights } from '../../security/index.ts'
 import { Tally } from './tally.ts'
 
-export interface Measured {
+export interface CensusSource {
   /** Reports all amounts step by step, and then their changes. Yields the work of each step. */
   census(add: Tally['add']): Iterable<number>
   endCensus(): void
@@ -18,14 +18,14 @@ export interface Measured {
 
 export class Stock {
   readonly #area: Area
-  readonly #source: Measured
+  readonly #source: CensusSource
   readonly #clock: Clock
   /** By their digests. */
   #rights = new Map<string, Rights>()
   #tally: Tally
   #isComplete = true
 
-  constructor(area: Area, source: Measured, clock: Clock) {
+  constructor(area: Area, source: CensusSource, clock: Clock) {
     this.#area = area
     this.#source = source
     this.#clock = clock

@@ -99,12 +99,12 @@ export class AddressIndex {
     followed.token = snapshot.token
     if (resumed?.kind === 'changes') {
       for (const entry of resumed.changes.changed.keys()) {
-        yield [placeOf(entry), entry.isShown() ? entry : undefined]
+        yield [zoneAndIdOf(entry), entry.isShown() ? entry : undefined]
       }
       return
     }
     for (const place of ips.keys()) yield [place, undefined]
-    for (const instance of snapshot.instances) yield [placeOf(instance), instance]
+    for (const instance of snapshot.instances) yield [zoneAndIdOf(instance), instance]
   }
 
   #put({ key, ips }: Followed, place: string, after: readonly string[]): void {
@@ -123,7 +123,7 @@ export class AddressIndex {
 }
 
 /** An instance that returns after its tombstone was dropped has a new entry, but the same place. */
-function placeOf({ zone, id }: Pick<ShownInstance, 'zone' | 'id'>): string {
+function zoneAndIdOf({ zone, id }: Pick<ShownInstance, 'zone' | 'id'>): string {
   return `${zone} ${id}`
 }
 

@@ -7,18 +7,18 @@ import {
   KEEP_MIN_MS,
   LOOKUPS_MAX,
   STALE_MAX_MS,
-  type Resolved,
+  type HostAddressLookup,
 } from './host-addresses.ts'
 
 function setUp() {
   const clock = new FakeClock()
   const { log, lines } = recordingLog()
-  const open: ((result: Resolved | Promise<never>) => void)[] = []
-  const resolve = () => new Promise<Resolved>((end) => open.push(end))
+  const open: ((result: HostAddressLookup | Promise<never>) => void)[] = []
+  const resolve = () => new Promise<HostAddressLookup>((end) => open.push(end))
   const addresses = new HostAddresses({ resolve, clock, log })
   const read = () => addresses.of('db.example.org', 4)
   /** Starts a lookup, and ends it. */
-  const answer = async (result: Resolved | Error) => {
+  const answer = async (result: HostAddressLookup | Error) => {
     read()
     expect(open).toHaveLength(1)
     open.pop()?.(result instanceof Error ? Promise.reject(result) : result)

@@ -23,14 +23,14 @@ const ADDRESSES_MAX = 32
 
 export type Family = 4 | 6
 
-export interface Resolved {
+export interface HostAddressLookup {
   /** Undefined if the name does not exist; empty if it has no address of the family. */
   readonly addresses: readonly string[] | undefined
   readonly ttlMs: number
 }
 
 /** Rejects if the resolver fails or does not answer. */
-export type Resolve = (name: string, family: Family) => Promise<Resolved>
+export type Resolve = (name: string, family: Family) => Promise<HostAddressLookup>
 
 export interface HostAddressesOptions {
   /** Without it, no name has addresses. */
@@ -39,7 +39,7 @@ export interface HostAddressesOptions {
   readonly log: Logger
 }
 
-export interface KnownAddresses extends Pick<Resolved, 'addresses'> {
+export interface KnownAddresses extends Pick<HostAddressLookup, 'addresses'> {
   /** Set while a lookup is worth waiting for. Resolves within `WAIT_MS`; ask again then. */
   readonly updated: Promise<void> | undefined
 }
@@ -92,7 +92,11 @@ export class HostAddresses {
   }
 
   /** Never rejects. */
-  async #lookUp(entry: ResolvedName, name: string, resolving: Promise<Resolved>): Promise<void> {
+  async #lookUp(
+    entry: ResolvedName,
+    name: string,
+    resolving: Promise<HostAddressLookup>,
+  ): Promise<void> {
     entry.freshUntilMs = Infinity
     this.#lookups += 1
     let keepMs = KEEP_MIN_MS

@@ -29,7 +29,7 @@ import { AddressIndex, ipsOf, type IndexedInstances, type SecondFamilyOf } from 
 import { placesOf, type HostAndPort, type ListenPlace } from './host-and-port.ts'
 import { HostAddresses, type Resolve } from './host-addresses.ts'
 
-export interface Machine {
+export interface MachineAddresses {
   readonly hostname: string
   /** IP addresses. */
   readonly addresses: readonly string[]
@@ -48,7 +48,7 @@ export interface LocationsOptions {
   readonly resolve?: Resolve | undefined
   readonly secondFamilyOf?: SecondFamilyOf
   /** The machine of the node. Default: as the system reports it. */
-  readonly ownMachine?: (() => Machine) | undefined
+  readonly ownMachine?: (() => MachineAddresses) | undefined
 }
 
 const REMEMBER_MS = 1_000
@@ -62,7 +62,7 @@ export class Locations {
   readonly #options: LocationsOptions
   /** The addresses by hostname; undefined for a name that is no machine. */
   readonly #machines = new Map<string, readonly string[] | undefined>()
-  #own: Machine | undefined
+  #own: MachineAddresses | undefined
   #untilMs = 0
 
   constructor(options: LocationsOptions) {
@@ -106,7 +106,7 @@ export class Locations {
     return !isWithNode && !instance.facts.addresses.every(isLoopbackAddress)
   }
 
-  #ownMachine(): Machine {
+  #ownMachine(): MachineAddresses {
     const { clock, ownMachine = thisMachine } = this.#options
     const nowMs = clock.monotonicMs()
     if (this.#own && nowMs < this.#untilMs) return this.#own
@@ -153,6 +153,6 @@ function* withPlace(
   return found
 }
 
-function thisMachine(): Machine {
+function thisMachine(): MachineAddresses {
   return { hostname: hostname(), addresses: networkAddresses().map(({ address }) => address) }
 }

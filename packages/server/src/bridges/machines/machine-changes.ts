@@ -6,10 +6,10 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import type { Claiming, Machines, Properties, Resource } from '../../catalog/index.ts'
+import type { HostClaimOptions, Machines, Properties, Resource } from '../../catalog/index.ts'
 import { STATUS } from './judgement.ts'
 
-export interface MachineChange extends Claiming {
+export interface MachineChange extends HostClaimOptions {
   readonly machines: Pick<Machines, 'find' | 'register' | 'rename'>
   readonly report: AgentReport
   /** Whether another machine is present under the new hostname. */

@@ -7,7 +7,7 @@
 
 import { hasCode, isName, MACHINE_SERVICE, unlessCode } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import { WriteQueue, type Claiming } from '../../catalog/index.ts'
+import { WriteQueue, type HostClaimOptions } from '../../catalog/index.ts'
 import type {
   FactsRequest,
   InstanceKey,
@@ -39,7 +39,7 @@ export interface MachineReportsOptions {
   readonly registers: boolean
 }
 
-export interface Reporter extends Claiming {
+export interface Reporter extends HostClaimOptions {
   readonly principal?: string | undefined
   readonly address?: string | undefined
 }
@@ -85,7 +85,7 @@ export class MachineReports {
     return this.#options.instances.elsewhere(MACHINES_OF_NO_ENV)
   }
 
-  #change(report: AgentReport, { hosts }: Claiming): Promise<ChangedMachine | undefined> {
+  #change(report: AgentReport, { hosts }: HostClaimOptions): Promise<ChangedMachine | undefined> {
     const { catalog, registers } = this.#options
     const isNameInUse = this.#isNameInUse(report)
     return changeMachine({ machines: catalog.machines, report, isNameInUse, registers, hosts })

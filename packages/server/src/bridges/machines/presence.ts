@@ -26,7 +26,7 @@ import {
   type Task,
 } from './review.ts'
 import { Sightings, type SeenPlane } from './sightings.ts'
-import { Unplaced, type UnplacedOptions } from './unplaced.ts'
+import { UnplacedMachines, type UnplacedOptions } from './unplaced.ts'
 import { PresenceWriter, type NewMachine } from './writer.ts'
 
 export interface MachinePresenceSettings extends PresenceSettings {
@@ -69,7 +69,7 @@ export class MachinePresence implements Actor {
   readonly sightings: Sightings
   readonly #options: MachinePresenceOptions
   readonly #absences: Absences
-  readonly #unplaced: Unplaced
+  readonly #unplaced: UnplacedMachines
   readonly #writer: PresenceWriter
   /** Machines that appeared since the last check. */
   readonly #appeared = new Set<string>()
@@ -87,7 +87,7 @@ export class MachinePresence implements Actor {
     const { instances, catalog, settings, clock, log } = options
     this.#options = options
     this.#absences = new Absences(settings)
-    this.#unplaced = new Unplaced({ instances, catalog, clock })
+    this.#unplaced = new UnplacedMachines({ instances, catalog, clock })
     this.sightings = new Sightings({
       plane: instances,
       onAppeared: (shown) => {

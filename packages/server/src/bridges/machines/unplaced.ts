@@ -26,7 +26,7 @@ export interface UnplacedOptions {
   readonly clock: Pick<Clock, 'wallMs'>
 }
 
-export class Unplaced {
+export class UnplacedMachines {
   readonly #options: UnplacedOptions
   readonly #startedAtMs: number
   /** By hostname: a heartbeat after this time adds the machine. A new machine needs none. */

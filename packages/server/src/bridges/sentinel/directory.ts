@@ -25,7 +25,7 @@ import {
 import type { Catalog } from '../../catalog/index.ts'
 import type {
   InstancePlane,
-  Registering,
+  RegistrantFields,
   ShownInstance,
   WriteContext,
 } from '../../instances/index.ts'
@@ -161,7 +161,7 @@ export class SentinelDirectory implements Actor {
    * Stores a heartbeat, and returns whether its machine has appeared with it. `from` is the result of
    * `directAddress`. Throws as `InstancePlane.register`.
    */
-  beat(heartbeat: Heartbeat, from?: string, caller: Registering = {}): boolean {
+  beat(heartbeat: Heartbeat, from?: string, caller: RegistrantFields = {}): boolean {
     const { instances, origins } = this.#options
     const { zone } = instances.place
     const ref = { env: SENTINEL_ENV, zone, service: heartbeat.app, id: sentinelIdOf(heartbeat) }

@@ -1,5 +1,5 @@
 import { hasCode, RegistryError } from '@rollcall/protocol/errors'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import type { Snapshot } from '../engine.ts'
 import { BACKUPS_AT_ONCE, RESTORE_WAIT_MS } from '../limits.ts'
 import { restoreInProgress, unavailable } from '../refusals.ts'
@@ -35,7 +35,7 @@ export interface RestoreOptions {
   readonly bytes?: number | undefined
 }
 
-export interface RestoreAnswer extends Written, RestoreWarnings {
+export interface RestoreAnswer extends WriteOutcome, RestoreWarnings {
   readonly generation: number
   /** Keys in the file, without leases. */
   readonly count: number

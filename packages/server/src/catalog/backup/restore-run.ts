@@ -10,7 +10,7 @@ import type { RegistryError } from '@rollcall/protocol/errors'
 import { invariant, Slices, type Clock } from '@rollcall/runtime'
 import type { CatalogMemory } from '../catalog-core.ts'
 import { holdDefinitions, type RestoreHold } from '../definitions/restore-hold.ts'
-import type { Engine, Replaced } from '../engine.ts'
+import type { Engine, RestoreOutcome } from '../engine.ts'
 import { unavailable } from '../engine/refusals.ts'
 import {
   BackupReader,
@@ -62,7 +62,7 @@ export interface RestoreRunOptions extends DefinitionChoice {
 export interface RestoreRunAnswer extends RestoreWarnings {
   readonly count: number
   /** Undefined for a dry run. */
-  readonly replaced: Replaced | undefined
+  readonly replaced: RestoreOutcome | undefined
   readonly selfRegistered: SelfRegisteredCounts
   /** Only for a dry run. */
   readonly deleted?: Deletions

@@ -11,7 +11,7 @@ import { editsAsStored, lastingEdits, type Definition, type Edits } from './defi
 import type { DefinitionTable, StoredDefinition } from './definition-table.ts'
 import { commitUnlessHeld } from './restore-hold.ts'
 
-export interface Defined {
+export interface DefinitionOutcome {
   readonly outcome: 'created' | 'changed' | 'same'
   readonly stored: StoredDefinition
 }
@@ -75,8 +75,8 @@ export class Definitions {
     place: DefinedPlace,
     definition: Definition,
     { countMax, isForced }: PutOptions,
-  ): Promise<Defined> {
-    return untilWon(this.#core, place.id, async (): Promise<Defined | Lost> => {
+  ): Promise<DefinitionOutcome> {
+    return untilWon(this.#core, place.id, async (): Promise<DefinitionOutcome | Lost> => {
       const before = this.get(place)
       if (!before) return await this.#create(place, definition, countMax)
       if (isForced || !isDeepStrictEqual(before.definition, definition)) {
@@ -109,7 +109,11 @@ export class Definitions {
     return this.#core.loadedTables?.definitions
   }
 
-  async #create(place: DefinedPlace, definition: Definition, max: number): Promise<Defined | Lost> {
+  async #create(
+    place: DefinedPlace,
+    definition: Definition,
+    max: number,
+  ): Promise<DefinitionOutcome | Lost> {
     const count = this.size + this.#creating + 1
     if (count > max)
       throw settingExceeded('limits.persistentMax', {
@@ -129,7 +133,7 @@ export class Definitions {
     place: DefinedPlace,
     definition: Definition,
     before: StoredDefinition | undefined,
-  ): Promise<Defined | Lost> {
+  ): Promise<DefinitionOutcome | Lost> {
     const compares = [unchanged(definitionKey(place), before?.revision ?? 0)]
     const revision = await this.#commit(compares, this.#puts(place, definition, before))
     if (revision instanceof Lost) return revision

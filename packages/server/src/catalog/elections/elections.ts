@@ -14,7 +14,7 @@ import {
   QUEUE_LIMIT,
   RegistryError,
 } from '@rollcall/protocol/errors'
-import type { Written, CatalogCore } from '../catalog-core.ts'
+import type { WriteOutcome, CatalogCore } from '../catalog-core.ts'
 import type { CommitResult, Operation } from '../engine.ts'
 import { entryOf } from '../engine/commit-parts.ts'
 import type { IdempotentWrites, WriteOptions } from '../idempotency/idempotency.ts'
@@ -48,14 +48,14 @@ export interface ProclaimRequest extends ResignRequest {
   readonly value: Uint8Array
 }
 
-export interface CampaignAnswer extends Written {
+export interface CampaignAnswer extends WriteOutcome {
   /** The revision that created the candidacy. */
   readonly token: number
   /** False if the candidate was in the queue already, under the same lease. */
   readonly created: boolean
 }
 
-export interface CandidateWritten extends Written {
+export interface CandidateWritten extends WriteOutcome {
   readonly done: boolean
 }
 

@@ -1,11 +1,11 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { Gathering } from './gathering.ts'
+import { CommitGatherer } from './gathering.ts'
 
 function setUp() {
   const clock = new FakeClock()
   let waiting = 0
-  const gathering = new Gathering(clock, () => waiting)
+  const gathering = new CommitGatherer(clock, () => waiting)
   return {
     clock,
     gathering,

@@ -25,7 +25,7 @@ const SKIPPED = 16
  * If clients do not come back, the wait is in vain and is skipped for a while. A single client
  * never waits.
  */
-export class Gathering {
+export class CommitGatherer {
   readonly #clock: Pick<Clock, 'after'>
   readonly #waiting: () => number
   readonly #share: number

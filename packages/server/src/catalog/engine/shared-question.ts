@@ -6,7 +6,7 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import { Gathering } from './gathering.ts'
+import { CommitGatherer } from './gathering.ts'
 
 interface Waiting<Answer> {
   readonly resolve: (answer: Answer) => void
@@ -22,14 +22,14 @@ export class SharedQuestion<Answer> {
   readonly #ask: () => Promise<Answer>
   readonly #clock: Pick<Clock, 'after' | 'monotonicMs'>
   readonly #waiting: Waiting<Answer>[] = []
-  readonly #gathering: Gathering
+  readonly #gathering: CommitGatherer
   #isAsking = false
 
   constructor(ask: () => Promise<Answer>, clock: Pick<Clock, 'after' | 'monotonicMs'>) {
     this.#ask = ask
     this.#clock = clock
     // Waits for all callers, since a further one adds nothing to the cost of the question.
-    this.#gathering = new Gathering(clock, () => this.#waiting.length, 1)
+    this.#gathering = new CommitGatherer(clock, () => this.#waiting.length, 1)
   }
 
   /** Rejects if the question fails, also for the callers that wait for the next one. */

@@ -20,7 +20,7 @@ export interface Worker {
 /** Why no member works on a shard. `affinity`: no member has its label. */
 export type Idle = 'no_member' | 'affinity' | 'capacity'
 
-export interface Assigned {
+export interface ShardAssignment {
   /** The worker of each shard that has one. */
   readonly owners: ReadonlyMap<string, string>
   readonly idle: ReadonlyMap<string, Idle>
@@ -37,7 +37,7 @@ export interface AssignRequest {
  * Assigns shards with a label first, since fewer members can take them. The others then balance the
  * load.
  */
-export function assign({ shards, workers, ownerOf }: AssignRequest): Assigned {
+export function assign({ shards, workers, ownerOf }: AssignRequest): ShardAssignment {
   const owners = new Map<string, string>()
   const idle = new Map<string, Idle>()
   const taken = new Map<string, number>()

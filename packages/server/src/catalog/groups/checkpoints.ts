@@ -8,7 +8,7 @@
  */
 
 import { checkLimit, RegistryError } from '@rollcall/protocol/errors'
-import type { Written } from '../catalog-core.ts'
+import type { WriteOutcome } from '../catalog-core.ts'
 import type { Compare } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { encodeJson } from '../engine/json-value.ts'
@@ -32,7 +32,7 @@ export interface CheckpointRequest extends WorkerMembership {
 export async function saveCheckpoint(
   parts: GroupWriteParts,
   request: CheckpointRequest,
-): Promise<Written> {
+): Promise<WriteOutcome> {
   const { core } = parts
   const { group, shard, token, data, sequence } = request
   checkLimit('checkpoint bytes', GROUP_LIMITS.checkpointBytes, data.length)

@@ -5,7 +5,7 @@
  */
 
 import { checkLimit, hasCode, RegistryError } from '@rollcall/protocol/errors'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import type { Commit, CommitResult, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { encodeJson } from '../engine/json-value.ts'
@@ -67,7 +67,7 @@ export class GroupMembers {
    */
   async join(
     request: JoinRequest,
-  ): Promise<Written & { readonly inc: number; readonly created: boolean }> {
+  ): Promise<WriteOutcome & { readonly inc: number; readonly created: boolean }> {
     const { group, member, lease, idempotency } = request
     checkGroupName('member name', member)
     checkMember(request)
@@ -106,7 +106,7 @@ export class GroupMembers {
     { group, member }: WorkerPlace,
     changes: Partial<WorkerRecord>,
     { idempotency }: WriteOptions = {},
-  ): Promise<Written> {
+  ): Promise<WriteOutcome> {
     const attempt = async (receipt: readonly Operation[]) => {
       const known = groupOf(this.#core, group).members.get(member)
       const { state, ...others } = changes
@@ -134,7 +134,7 @@ export class GroupMembers {
   async leave(
     membership: WorkerMembership,
     { returns }: { readonly returns?: boolean | undefined } = {},
-  ): Promise<Written> {
+  ): Promise<WriteOutcome> {
     const { group, member, inc } = membership
     const { members, assignments } = groupOf(this.#core, group)
     const own = assignments.get(member)

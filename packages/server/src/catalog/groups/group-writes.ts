@@ -5,7 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import type { Idempotency, IdempotentWrites } from '../idempotency/idempotency.ts'
 import { untilWon, type Lost } from '../concurrency/lost-races.ts'
@@ -33,7 +33,7 @@ export interface GroupWrite<Answer> {
 export function writeGroup<Answer extends { readonly revision: number }>(
   { core, idempotent }: GroupWriteParts,
   { group, idempotency, attempt }: GroupWrite<Answer>,
-): Promise<Answer & Written> {
+): Promise<Answer & WriteOutcome> {
   return idempotent.once(idempotency, async (receipt) => {
     const answer = await untilWon(core, group, () => attempt(receipt))
     return { ...answer, isBehind: !(await core.waitForView(answer.revision)) }

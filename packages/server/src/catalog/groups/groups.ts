@@ -7,7 +7,7 @@
 
 import { checkLimit, RegistryError } from '@rollcall/protocol/errors'
 import { chunksOf } from '@rollcall/runtime'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { encodeJson } from '../engine/json-value.ts'
@@ -87,7 +87,7 @@ export class Groups {
     name: string,
     spec: GroupSpec,
     { ifRevision, idempotency, checkSource }: GroupPut = {},
-  ): Promise<Written & { readonly created: boolean }> {
+  ): Promise<WriteOutcome & { readonly created: boolean }> {
     checkGroupName('group name', name)
     const value = encodeSpec(spec)
     const claims: Disposable[] = []
@@ -122,7 +122,7 @@ export class Groups {
   delete(
     name: string,
     { force = false, idempotency }: WriteOptions & { readonly force?: boolean | undefined } = {},
-  ): Promise<Written> {
+  ): Promise<WriteOutcome> {
     const attempt = async (receipt: readonly Operation[]) => {
       const { members, checkpoints, specRevision } = this.get(name)
       if (members.size > 0 && !force) {
@@ -144,7 +144,7 @@ export class Groups {
   }
 
   /** Stores data for the next owner of a shard. Rejects with `not_holder` once it is released. */
-  saveCheckpoint(request: CheckpointRequest): Promise<Written> {
+  saveCheckpoint(request: CheckpointRequest): Promise<WriteOutcome> {
     return saveCheckpoint(this.#parts, request)
   }
 
@@ -153,7 +153,7 @@ export class Groups {
     name: string,
     shard: string,
     { idempotency }: WriteOptions = {},
-  ): Promise<Written> {
+  ): Promise<WriteOutcome> {
     const attempt = async (receipt: readonly Operation[]) => {
       // The checkpoint may have been saved through a node with a later view.
       await this.#core.readable({ consistency: 'linearizable' })

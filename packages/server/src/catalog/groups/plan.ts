@@ -63,7 +63,7 @@ export interface PlanRequest {
  * `awaiting_release`: the previous owner has not confirmed yet that it stopped. `pending`: a plan
  * that has not been published gives the shard to a member. `limit`: the group has no room for it.
  */
-export type Unassigned = Idle | 'awaiting_release' | 'pending' | 'limit'
+export type UnassignedReason = Idle | 'awaiting_release' | 'pending' | 'limit'
 
 export interface GroupPlan {
   /** Changed assignments by member. Undefined: the assignment is deleted. */
@@ -75,7 +75,7 @@ export interface GroupPlan {
   /** The number of shards that have room. */
   readonly admitted: number
   /** Shards on which nobody works after this change. */
-  readonly unassigned: ReadonlyMap<string, Unassigned>
+  readonly unassigned: ReadonlyMap<string, UnassignedReason>
   /** The member that waits for each shard that is `awaiting_release`. */
   readonly awaitedBy: ReadonlyMap<string, string>
   /** When the plan changes without another event; undefined if it does not. */
@@ -95,7 +95,7 @@ export function plan(request: PlanRequest): GroupPlan {
   const shards = existing(request)
   const admitted = withinQuota(shards, request)
   const { owners, idle } = assignAll(state, admitted, holders)
-  const unassigned = new Map<string, Unassigned>(idle)
+  const unassigned = new Map<string, UnassignedReason>(idle)
   for (const shard of shards.keys()) if (!admitted.has(shard)) unassigned.set(shard, 'limit')
   const awaitedBy = new Map<string, string>()
   const changed = new Map<string, Assignment | undefined>()
@@ -288,7 +288,7 @@ function nextOf(
 export function unassignedUntil(
   { changed, unassigned }: GroupPlan,
   { members, assignments }: Pick<GroupState, 'members' | 'assignments'>,
-): ReadonlyMap<string, Unassigned> {
+): ReadonlyMap<string, UnassignedReason> {
   const until = new Map(unassigned)
   for (const next of changed.values()) {
     for (const [shard, { token }] of next?.shards ?? [])

@@ -18,7 +18,7 @@ const Bearer = Type.Object({ subject: Type.String(), user: Type.Optional(Type.St
 type Bearer = Static<typeof Bearer>
 
 /** The writer that a version names. */
-export interface Signed {
+export interface VersionAuthor {
   readonly principal?: string | undefined
   readonly bearer?: Bearer | undefined
 }

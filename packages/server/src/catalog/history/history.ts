@@ -1,14 +1,14 @@
 import { hasCode, limitExceeded } from '@rollcall/protocol/errors'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import type { Commit, CommitResult, Operation } from '../engine.ts'
 import { retentionKey } from '../key-schema.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import { unavailable } from '../refusals.ts'
 import { drawUuid } from '../uuid.ts'
 import type { ViewTables } from '../view/tables.ts'
-import { encodeHistoryRecord, type Signed } from './history-record.ts'
+import { encodeHistoryRecord, type VersionAuthor } from './history-record.ts'
 import { editsOf, planVersions, presentOf } from './plan-versions.ts'
-import type { Edit, Known, Subjects } from './plan-versions.ts'
+import type { Edit, HistoryState, Subjects } from './plan-versions.ts'
 import { Trimmer } from './trimmer.ts'
 import { historyOf, type Version } from './versions.ts'
 
@@ -28,7 +28,7 @@ export class History {
   }
 
   /** As `CatalogCore.commit`, with a version for each subject that the commit changes. */
-  commit(commit: Commit, signed: Signed): Promise<CommitResult> {
+  commit(commit: Commit, signed: VersionAuthor): Promise<CommitResult> {
     const { view, memory } = this.#core
     // Without memory, a delete must free its value, and not move it into a version.
     if (!view.isBuilt || memory?.refuses('data')) return this.#core.commit(commit)
@@ -45,7 +45,7 @@ export class History {
   }
 
   /** Sets or removes the rule of a prefix, and deletes the versions that are no longer kept. */
-  async setRule(prefix: string, versions: number | undefined): Promise<Written> {
+  async setRule(prefix: string, versions: number | undefined): Promise<WriteOutcome> {
     const { rules } = this.#core.tables.history
     if (versions !== undefined && !rules.has(prefix) && rules.size >= HISTORY_LIMITS.prefixes) {
       throw limitExceeded('prefixes with a history', HISTORY_LIMITS.prefixes, rules.size + 1)
@@ -69,7 +69,7 @@ export class History {
     return this.#trimmer.settled()
   }
 
-  get #known(): Known {
+  get #known(): HistoryState {
     const { tables } = this.#core
     return { table: tables.history, subjects: this.#subjectsOf(tables) }
   }
@@ -77,7 +77,7 @@ export class History {
   async #record(
     commit: Commit,
     edits: readonly Edit[],
-    { principal, bearer }: Signed,
+    { principal, bearer }: VersionAuthor,
   ): Promise<CommitResult> {
     const { clock, random } = this.#core.options
     const after = this.#core.newestRevision

@@ -1,15 +1,15 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
 import { HISTORY_LIMITS, KV_LIMITS } from '../limits.ts'
 import { checkKey, checkText } from '../refusals.ts'
-import type { Signed } from './history-record.ts'
+import type { VersionAuthor } from './history-record.ts'
 import type { History } from './history.ts'
 import { keptBy, type RetentionRule } from './history-table.ts'
 import type { Version } from './versions.ts'
 
-export interface LastChange extends Signed {
+export interface LastChange extends VersionAuthor {
   /** Epoch milliseconds. */
   readonly atMs: number
   /** `node`: when this node received the write. `unknown`: the write was before `atMs`. */
@@ -67,7 +67,7 @@ export class KvHistory {
   }
 
   /** Sets how many earlier versions the keys below a prefix keep. 0 overrides the rule of a shorter prefix. */
-  async keep(prefix: string, versions: number): Promise<Written> {
+  async keep(prefix: string, versions: number): Promise<WriteOutcome> {
     checkText('prefix', prefix, KV_LIMITS.keyBytes)
     if (!Number.isInteger(versions) || versions < 0 || versions > HISTORY_LIMITS.versions) {
       const message = `The number of versions must be from 0 to ${HISTORY_LIMITS.versions}.`
@@ -77,7 +77,7 @@ export class KvHistory {
   }
 
   /** Removes the rule of a prefix. `deleted` is false if it had none. */
-  async forget(prefix: string): Promise<Written & { readonly deleted: boolean }> {
+  async forget(prefix: string): Promise<WriteOutcome & { readonly deleted: boolean }> {
     checkText('prefix', prefix, KV_LIMITS.keyBytes)
     await this.#core.readable({ consistency: 'linearizable' })
     const deleted = this.#core.tables.history.rules.has(kvKey(prefix))

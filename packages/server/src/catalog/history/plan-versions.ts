@@ -13,7 +13,7 @@ import { versionKey } from '../key-schema.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import type { HeldKey } from '../view/kv-table.ts'
 import { unpackValue } from '../view/packed-value.ts'
-import { encodeHistoryRecord, type Signed } from './history-record.ts'
+import { encodeHistoryRecord, type VersionAuthor } from './history-record.ts'
 import type { HistoryTable } from './history-table.ts'
 import { changesOf, describes, type Present } from './versions.ts'
 
@@ -29,7 +29,7 @@ export interface Subjects {
   typesAfter?(branch: readonly Operation[]): (stored: string) => string | undefined
 }
 
-export interface Known {
+export interface HistoryState {
   readonly table: HistoryTable
   readonly subjects: Subjects
 }
@@ -44,7 +44,7 @@ export interface Edit {
   readonly isVersion: boolean
 }
 
-export interface Writing extends Signed {
+export interface VersionedWrite extends VersionAuthor {
   /** The newest revision that this node knows. */
   readonly after: number
   readonly atMs: number
@@ -60,7 +60,7 @@ export interface VersionPlan {
 }
 
 /** Returns the changes of a commit that concern the history; one for each subject and branch. */
-export function editsOf(commit: Commit, known: Known): Edit[] {
+export function editsOf(commit: Commit, known: HistoryState): Edit[] {
   const { table, subjects } = known
   const edits = new Map<string, Edit>()
   for (const branch of ['then', 'otherwise'] as const) {
@@ -85,7 +85,7 @@ export function editsOf(commit: Commit, known: Known): Edit[] {
 export function planVersions(
   commit: Commit,
   edits: readonly Edit[],
-  { id, after, atMs, principal, bearer, ...known }: Known & Writing,
+  { id, after, atMs, principal, bearer, ...known }: HistoryState & VersionedWrite,
 ): VersionPlan {
   const { then, otherwise = [] } = commit
   const room = new Room(checkCommit(commit), then.length + otherwise.length)
@@ -137,7 +137,7 @@ function inCommits(operations: Iterable<Operation>): Commit[] {
 }
 
 /** Returns the put that saves the present value and type of a subject, unless the history has both. */
-function copyOf(subject: string, { table, subjects }: Known): Operation | undefined {
+function copyOf(subject: string, { table, subjects }: HistoryState): Operation | undefined {
   const held = presentOf(subject, subjects)
   if (held?.lease !== 0) return undefined
   const { flags } = held
@@ -162,7 +162,7 @@ function copyOf(subject: string, { table, subjects }: Known): Operation | undefi
 }
 
 /** Returns the subjects with a history and without a lease that a delete by prefix removes. */
-function lastingBelow(prefix: string, { table, subjects }: Known): HeldKey[] {
+function lastingBelow(prefix: string, { table, subjects }: HistoryState): HeldKey[] {
   if (!table.mayKeepBelow(prefix)) return []
   const below: HeldKey[] = []
   for (const held of subjects.from(prefix)) {

@@ -6,9 +6,9 @@
 
 import type { HeldKey } from '../view/kv-table.ts'
 import { isSameValue, type PackedValue } from '../view/packed-value.ts'
-import type { Signed } from './history-record.ts'
+import type { VersionAuthor } from './history-record.ts'
 
-export interface Version extends Signed {
+export interface Version extends VersionAuthor {
   readonly revision: number
   /** Epoch milliseconds; undefined if the write was not recorded. */
   readonly atMs?: number | undefined

@@ -7,12 +7,12 @@
 import type { CatalogCore } from '../catalog-core.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { QUEUE_PREFIXES } from '../key-schema.ts'
-import { holdingsOf, type AmongLeases, type Holding } from '../leases/find-lease.ts'
+import { holdingsOf, type AmongLeases, type LeaseAttachment } from '../leases/find-lease.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'
 import { HOLDINGS_LISTED } from '../limits.ts'
 import type { Session } from '../sessions/session-table.ts'
 
-type Held = Holding & { readonly kind: Exclude<Holding['kind'], 'internal'> }
+type Held = LeaseAttachment & { readonly kind: Exclude<LeaseAttachment['kind'], 'internal'> }
 
 /** What a caller may see. Default: everything. */
 export interface HolderView extends AmongLeases {

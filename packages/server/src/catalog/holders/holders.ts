@@ -75,7 +75,7 @@ export class Holders {
     const core = this.#core
     return this.#page<LeaseMeta | Session, Holder>(
       query.limit,
-      (last) => this.#sorted(query, last ? placeOf(last) : query.after),
+      (last) => this.#sorted(query, last ? holderPlaceOf(last) : query.after),
       (one) => {
         if (query.owner !== undefined && !this.#isOf(query.owner, one)) return undefined
         if (isSession(one)) {
@@ -200,6 +200,6 @@ function isSession(one: LeaseMeta | Session): one is Session {
   return typeof one.id === 'string'
 }
 
-function placeOf(one: LeaseMeta | Session): HolderPlace {
+function holderPlaceOf(one: LeaseMeta | Session): HolderPlace {
   return { name: one.name, kind: isSession(one) ? 'session' : 'lease', id: String(one.id) }
 }

@@ -15,7 +15,7 @@
  */
 
 import { checkLimit, invalidArgument, RegistryError } from '@rollcall/protocol/errors'
-import type { Written, CatalogCore } from '../catalog-core.ts'
+import type { WriteOutcome, CatalogCore } from '../catalog-core.ts'
 import type { Commit, CommitResult, Compare, KeyValue, Operation } from '../engine.ts'
 import { entryOf } from '../engine/commit-parts.ts'
 import { KeptAnswers, type AnsweredRecord } from './kept-answers.ts'
@@ -43,17 +43,17 @@ interface Record {
   /** Absent until the answer is stored. */
   readonly answer?: unknown
   /** Replaces the answer. */
-  readonly foreseen?: Foreseen | undefined
+  readonly foreseen?: AnswerForecast | undefined
 }
 
 /** The parts of an answer that do not follow from the request and the revision of its commit. */
-export interface Foreseen {
+export interface AnswerForecast {
   /** For a put: the revision that created its key; 0 if this put creates it. */
   readonly createRevision?: number
 }
 
 export interface Forecast {
-  readonly foreseen: Foreseen
+  readonly foreseen: AnswerForecast
   /** The forecast is right if this holds. Otherwise the write is repeated without a forecast. */
   readonly assumes?: Compare
 }
@@ -66,7 +66,7 @@ interface Answered<Answer> {
 
 interface Running {
   readonly request: string
-  readonly answer: Promise<Written>
+  readonly answer: Promise<WriteOutcome>
 }
 
 /**
@@ -78,9 +78,9 @@ export type Perform<Answer> = (receipt: readonly Operation[]) => Promise<Answer>
  * Returns the answer of a write that was done at a revision, if it was foreseen, or if a crash prevented
  * that it was stored. Without it, a repetition rejects with `outcome_unknown` and the revision.
  */
-export type Recover<Answer> = (revision: number, foreseen?: Foreseen) => Promise<Answer>
+export type Recover<Answer> = (revision: number, foreseen?: AnswerForecast) => Promise<Answer>
 
-export interface Answering<Answer> {
+export interface AnswerOptions<Answer> {
   /** Converts the result to the answer, or throws. Results of added operations come last. */
   readonly toAnswer: (result: CommitResult) => Promise<Answer>
   readonly recover?: Recover<Answer>
@@ -106,7 +106,7 @@ export class IdempotentWrites {
    * Performs a write, or returns the answer of the first attempt. Only successful writes are
    * recorded: a rejected write changed nothing and is tried again.
    */
-  async once<Answer extends Written>(
+  async once<Answer extends WriteOutcome>(
     idempotency: Idempotency | undefined,
     perform: Perform<Answer>,
     recover?: Recover<Answer>,
@@ -124,10 +124,10 @@ export class IdempotentWrites {
   }
 
   /** As `once`, for a single commit that writes nothing if its compares fail. */
-  async commitOnce<Answer extends Written>(
+  async commitOnce<Answer extends WriteOutcome>(
     idempotency: Idempotency | undefined,
     commit: Commit,
-    answering: Answering<Answer>,
+    answering: AnswerOptions<Answer>,
   ): Promise<Answer> {
     const { toAnswer, recover, send = (whole) => this.#core.commit(whole) } = answering
     if (!idempotency) return toAnswer(await send(commit))
@@ -152,7 +152,7 @@ export class IdempotentWrites {
   }
 
   /** Joins the same request if it is still running, or if its answer is still being stored. */
-  async #joined<Answer extends Written>(
+  async #joined<Answer extends WriteOutcome>(
     idempotency: Idempotency,
     act: () => Promise<Answered<Answer>>,
   ): Promise<Answer> {
@@ -175,7 +175,7 @@ export class IdempotentWrites {
   /** Passes `act` the put that records the request. It must be part of the commit of the write. */
   #withReceipt<T>(
     idempotency: Idempotency,
-    foreseen: Foreseen | undefined,
+    foreseen: AnswerForecast | undefined,
     act: (put: AnsweredRecord) => Promise<T>,
   ): Promise<T> {
     const key = this.#keyOf(idempotency)
@@ -188,7 +188,7 @@ export class IdempotentWrites {
     return requestKey(node, key, hasPrincipals ? principal : undefined)
   }
 
-  async #repeated<Answer extends Written>(
+  async #repeated<Answer extends WriteOutcome>(
     { key, request }: Idempotency,
     { value, createRevision }: KeyValue,
     recover?: Recover<Answer>,

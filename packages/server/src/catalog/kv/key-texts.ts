@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto'
 import { unlessCode } from '@rollcall/protocol/errors'
 import { getOrAdd, within, type Later } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
-import type { Signed } from '../history/history-record.ts'
+import type { VersionAuthor } from '../history/history-record.ts'
 import { kvKey } from '../key-schema.ts'
 import type { MarkedKeys } from '../sessions/marked-keys.ts'
 import type { HeldKey } from '../view/kv-table.ts'
@@ -41,7 +41,7 @@ export interface KeyText {
  */
 export type CopyState = 'current' | 'older' | 'other' | 'undecided'
 
-export interface TextPut extends Signed {
+export interface TextPut extends VersionAuthor {
   /** Default: the key keeps its flags. */
   readonly flags?: string | undefined
   /** The MD5 that the key must have if it exists. */

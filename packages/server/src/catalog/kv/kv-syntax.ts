@@ -6,10 +6,10 @@
  */
 
 import { checkLimit, unlessBug, type RegistryError } from '@rollcall/protocol/errors'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import type { Commit, CommitResult, Operation } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import type { Signed } from '../history/history-record.ts'
+import type { VersionAuthor } from '../history/history-record.ts'
 import type { History } from '../history/history.ts'
 import { putRecord } from '../json-record.ts'
 import { KV_PREFIX, SYNTAX_PREFIX, userKey } from '../key-schema.ts'
@@ -33,7 +33,7 @@ export class KvSyntax {
   }
 
   /** Checks later writes below a prefix. Stored values stay as they are. */
-  async set(prefix: string): Promise<Written> {
+  async set(prefix: string): Promise<WriteOutcome> {
     const { prefixes } = await this.#rulesFor(prefix)
     if (!prefixes.has(prefix))
       checkLimit('rules of syntax', KV_LIMITS.syntaxRules, prefixes.size + 1)
@@ -41,14 +41,14 @@ export class KvSyntax {
   }
 
   /** `deleted` is false if the prefix had no rule. */
-  async delete(prefix: string): Promise<Written & { readonly deleted: boolean }> {
+  async delete(prefix: string): Promise<WriteOutcome & { readonly deleted: boolean }> {
     const deleted = (await this.#rulesFor(prefix)).prefixes.has(prefix)
     const written = await this.#core.write([{ kind: 'delete', key: SYNTAX_PREFIX + prefix }])
     return { ...written, deleted }
   }
 
   /** As `History.commit`. Rejects, and changes nothing, if the branch that would run has a broken value. */
-  commit(commit: Commit, signed: Signed): Promise<CommitResult> {
+  commit(commit: Commit, signed: VersionAuthor): Promise<CommitResult> {
     const rules = this.#core.loadedTables?.syntax
     const isChecked =
       rules !== undefined &&
@@ -57,7 +57,7 @@ export class KvSyntax {
     return isChecked ? this.#commitChecked(commit, signed) : this.#history.commit(commit, signed)
   }
 
-  async #commitChecked(commit: Commit, signed: Signed): Promise<CommitResult> {
+  async #commitChecked(commit: Commit, signed: VersionAuthor): Promise<CommitResult> {
     const [ofThen, ofOtherwise] = await Promise.all([
       this.#refusalOf(commit.then),
       this.#refusalOf(commit.otherwise ?? []),

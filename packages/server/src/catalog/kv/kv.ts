@@ -1,16 +1,16 @@
 import { RegistryError, unlessCode } from '@rollcall/protocol/errors'
 import { entryOf, unchanged } from '../engine/commit-parts.ts'
-import type { Signed } from '../history/history-record.ts'
+import type { VersionAuthor } from '../history/history-record.ts'
 import { presentHeld, type HeldKey } from '../view/kv-table.ts'
 import type { RestartReason } from '../view/view.ts'
 import type { KvChanges, KvListener } from './kv-feed.ts'
 import type {
   Forecast,
-  Foreseen,
+  AnswerForecast,
   WriteOptions,
   IdempotentWrites,
 } from '../idempotency/idempotency.ts'
-import type { Written, CatalogCore } from '../catalog-core.ts'
+import type { WriteOutcome, CatalogCore } from '../catalog-core.ts'
 import type { Commit, CommitResult, Compare, KeyValue, Operation } from '../engine.ts'
 import type { KvHistory } from '../history/kv-history.ts'
 import type { KvSyntax } from './kv-syntax.ts'
@@ -37,11 +37,11 @@ export interface KvCondition {
   readonly check?: ((modRevision: number) => void) | undefined
 }
 
-export interface KvPut extends KvCondition, WriteOptions, AmongLeases, Signed {
+export interface KvPut extends KvCondition, WriteOptions, AmongLeases, VersionAuthor {
   readonly lease?: number | undefined
 }
 
-export interface KvPutAnswer extends Written {
+export interface KvPutAnswer extends WriteOutcome {
   readonly key: string
   readonly modRevision: number
   readonly createRevision: number
@@ -114,7 +114,7 @@ export class Kv {
     const { ifRevision, check, lease, idempotency } = options
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
     const stored = kvKey(key)
-    const recover = (revision: number, foreseen?: Foreseen) =>
+    const recover = (revision: number, foreseen?: AnswerForecast) =>
       this.#putAnswer(key, revision, foreseen)
     const toAnswer = ({ revision, succeeded, results }: CommitResult) => {
       if (!succeeded) throw conflict(key, ifRevision, entryOf(results[0]))
@@ -138,7 +138,10 @@ export class Kv {
   }
 
   /** Rejects with `key_not_found` or `revision_conflict`. */
-  async delete(key: string, options: KvCondition & WriteOptions & Signed = {}): Promise<Written> {
+  async delete(
+    key: string,
+    options: KvCondition & WriteOptions & VersionAuthor = {},
+  ): Promise<WriteOutcome> {
     checkKey(key)
     const { ifRevision, check, idempotency } = options
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
@@ -173,8 +176,8 @@ export class Kv {
   /** Rejects with `limit_exceeded` if the prefix has more than 10,000 keys. */
   async deletePrefix(
     prefix: string,
-    options: WriteOptions & Signed = {},
-  ): Promise<Written & { readonly deleted: number }> {
+    options: WriteOptions & VersionAuthor = {},
+  ): Promise<WriteOutcome & { readonly deleted: number }> {
     checkDeletePrefix(prefix)
     const commit: Commit = {
       compares: [],
@@ -244,7 +247,7 @@ export class Kv {
     return ifRevision === (held?.modRevision ?? 0) ? { foreseen } : undefined
   }
 
-  async #putAnswer(key: string, revision: number, foreseen?: Foreseen): Promise<KvPutAnswer> {
+  async #putAnswer(key: string, revision: number, foreseen?: AnswerForecast): Promise<KvPutAnswer> {
     const isBehind = !(await this.#core.waitForView(revision))
     const known = foreseen?.createRevision === 0 ? revision : foreseen?.createRevision
     const seen = known ?? (isBehind ? undefined : this.#createRevisionSeen(key, revision))

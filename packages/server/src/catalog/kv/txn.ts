@@ -6,9 +6,9 @@
 
 import { checkLimit, invalidArgument, type RegistryError } from '@rollcall/protocol/errors'
 import { invariant } from '@rollcall/runtime'
-import type { Signed } from '../history/history-record.ts'
+import type { VersionAuthor } from '../history/history-record.ts'
 import type { WriteOptions } from '../idempotency/idempotency.ts'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import type { Compare, Operation, OperationResult, KeyValue } from '../engine.ts'
 import { firstBelow } from '../engine/key-order.ts'
 import { kvKey, userKey } from '../key-schema.ts'
@@ -61,9 +61,9 @@ export interface Txn {
   readonly otherwise: readonly TxnOperation[]
 }
 
-export type TxnOptions = WriteOptions & AmongLeases & Signed
+export type TxnOptions = WriteOptions & AmongLeases & VersionAuthor
 
-export interface TxnAnswer extends Written {
+export interface TxnAnswer extends WriteOutcome {
   readonly succeeded: boolean
   readonly results: readonly TxnResult[]
 }

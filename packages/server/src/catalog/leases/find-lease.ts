@@ -10,7 +10,7 @@ import { QUEUE_PREFIXES, userKey } from '../key-schema.ts'
 import type { LeaseKind, LeaseMeta } from './lease-meta.ts'
 
 /** Something that ends with a native lease. `internal` is a candidacy of a node. */
-export interface Holding {
+export interface LeaseAttachment {
   readonly kind: 'key' | 'lock' | 'election' | 'group' | 'internal'
   readonly name: string
 }
@@ -19,7 +19,7 @@ export interface LeaseFacts {
   readonly name: string
   readonly kind: LeaseKind
   readonly owner: string | undefined
-  readonly holdings: () => Iterable<Holding>
+  readonly holdings: () => Iterable<LeaseAttachment>
 }
 
 export type LeaseFilter = (lease: LeaseFacts) => boolean
@@ -57,7 +57,7 @@ export async function leaseFromElsewhere(
 }
 
 /** Includes the queues in which the lease only waits. */
-export function* holdingsOf({ tables }: CatalogCore, id: number): Iterable<Holding> {
+export function* holdingsOf({ tables }: CatalogCore, id: number): Iterable<LeaseAttachment> {
   for (const stored of tables.kv.ofLease(id)) yield { kind: 'key', name: userKey(stored) }
   for (const { group } of tables.groups.under(id)) yield { kind: 'group', name: group }
   for (const name of tables.elections.under(id)) {

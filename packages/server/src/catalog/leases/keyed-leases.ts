@@ -1,5 +1,5 @@
 import { checkLimit, hasCode } from '@rollcall/protocol/errors'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import {
   endKeyedLease,
   engineLeasesOf,
@@ -24,7 +24,7 @@ import { leaseInnerKey, leaseMetaKey } from '../key-schema.ts'
 import { LEASE_LIMITS } from '../limits.ts'
 import { checkKey, checkText, checkValue } from '../refusals.ts'
 import { isAmong, knownLease, leaseFromElsewhere, type AmongLeases } from './find-lease.ts'
-import { putOwner, type Owned } from './lease-owners.ts'
+import { putOwner, type OwnerFields } from './lease-owners.ts'
 
 type FoundEntry = KeyedLeaseEntry & { readonly lease: LeaseSummary }
 
@@ -43,8 +43,8 @@ export class KeyedLeases {
     request: {
       readonly ttlMs: number
       readonly name: string
-    } & Owned,
-  ): Promise<LeaseSummary & Written> {
+    } & OwnerFields,
+  ): Promise<LeaseSummary & WriteOutcome> {
     const { ttlMs, name } = request
     checkTtl(ttlMs, LEASE_LIMITS.ttlMs - KEYED_GRACE_MS)
     checkText('lease name', name, LEASE_LIMITS.nameBytes)

@@ -10,7 +10,7 @@ import type { KeyValue, Operation } from '../engine.ts'
 import { bearerKey, ownerKey, parseOwnerKey } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
 
-export interface Owned {
+export interface OwnerFields {
   /** The principal that asks for the lease. */
   readonly owner?: string | undefined
   /** Only if the owner is a subject: the principals for whose limits the lease counts. */
@@ -23,7 +23,7 @@ const SEPARATOR = '\n'
 export function putOwner(
   node: { readonly hasPrincipals?: boolean | undefined },
   id: number,
-  { owner, principals }: Owned,
+  { owner, principals }: OwnerFields,
 ): Operation[] {
   if (owner === undefined || !node.hasPrincipals) return []
   const put = (key: string, text: string): Operation => ({

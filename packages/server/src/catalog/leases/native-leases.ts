@@ -2,14 +2,14 @@ import { checkLimit, hasCode, unlessCode } from '@rollcall/protocol/errors'
 import { leaseNotFound } from '../engine/lease-terms.ts'
 import { putMeta, summarize, checkTtl, type LeaseSummary, type LeaseMeta } from './lease-meta.ts'
 import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
-import type { Written, CatalogCore } from '../catalog-core.ts'
+import type { WriteOutcome, CatalogCore } from '../catalog-core.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { userKey } from '../key-schema.ts'
 import { LEASE_LIMITS } from '../limits.ts'
 import { checkText, unavailable } from '../refusals.ts'
 import { endKeyedLease, engineLeasesOf, keyedLeaseState } from './keyed-lease.ts'
 import { isAmong, knownLease, leaseFromElsewhere, type AmongLeases } from './find-lease.ts'
-import { putOwner, type Owned } from './lease-owners.ts'
+import { putOwner, type OwnerFields } from './lease-owners.ts'
 
 export interface LeaseDetail extends LeaseSummary {
   readonly remainingMs: number
@@ -47,8 +47,9 @@ export class NativeLeases {
    * may be empty.
    */
   async grant(
-    request: { readonly ttlMs: number; readonly name?: string | undefined } & Owned & WriteOptions,
-  ): Promise<LeaseSummary & Written> {
+    request: { readonly ttlMs: number; readonly name?: string | undefined } & OwnerFields &
+      WriteOptions,
+  ): Promise<LeaseSummary & WriteOutcome> {
     const { ttlMs, name = '', idempotency } = request
     checkTtl(ttlMs)
     checkText('lease name', name, LEASE_LIMITS.nameBytes)
@@ -122,7 +123,7 @@ export class NativeLeases {
   }
 
   /** Ends a lease of either kind. Rejects with `lease_not_found`. */
-  async revoke(id: number, how: AmongLeases = {}): Promise<Written> {
+  async revoke(id: number, how: AmongLeases = {}): Promise<WriteOutcome> {
     // Without an owner, the holdings decide, and another node may just have added one.
     const isSettled = !how.among || this.#core.tables.owners.get(id) !== undefined
     const known = isSettled ? knownLease(this.#core, id, how) : undefined

@@ -26,7 +26,7 @@ export interface HostRights {
   readonly ownsNames: (start: string) => boolean
 }
 
-export interface Claiming {
+export interface HostClaimOptions {
   /** Undefined: the caller may have every machine. */
   readonly hosts?: HostRights | undefined
 }
@@ -127,7 +127,7 @@ export class HostClaims {
 }
 
 /** Returns undefined for a caller that may have every machine. */
-export function claimsOf(core: CatalogCore, { hosts }: Claiming): HostClaims | undefined {
+export function claimsOf(core: CatalogCore, { hosts }: HostClaimOptions): HostClaims | undefined {
   return hosts && new HostClaims(core, hosts)
 }
 

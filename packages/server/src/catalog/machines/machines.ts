@@ -1,7 +1,7 @@
 import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
 import type { WriteOptions } from '../idempotency/idempotency.ts'
-import type { Written } from '../catalog-core.ts'
+import type { WriteOutcome } from '../catalog-core.ts'
 import { FAMILY } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 import { POOL_ID } from '../namespaces/namespace-record.ts'
@@ -19,7 +19,7 @@ import { mergeProperties } from '../resources/resource-checks.ts'
 import type { Patch } from '../resources/resource-writes.ts'
 import type { RowWrite } from '../resources/row-attempt.ts'
 import { drawUuid } from '../uuid.ts'
-import { claimsOf, type Claiming } from './host-claims.ts'
+import { claimsOf, type HostClaimOptions } from './host-claims.ts'
 import { MachineReads } from './machine-reads.ts'
 
 const STEPS_PER_HOSTNAME = 16
@@ -53,7 +53,7 @@ export class Machines extends MachineReads {
     properties: Properties,
     { idempotency }: WriteOptions = {},
   ): Promise<
-    Written & { readonly places: ReadonlyMap<string, string>; readonly created: boolean }
+    WriteOutcome & { readonly places: ReadonlyMap<string, string>; readonly created: boolean }
   > {
     const known = this.find(hostname)
     if (known.length > 0) {
@@ -121,7 +121,7 @@ export class Machines extends MachineReads {
        */
       readonly takeOver?: Properties | undefined
     },
-    options: WriteOptions & Claiming = {},
+    options: WriteOptions & HostClaimOptions = {},
   ): Promise<ResourceWritten> {
     const { hostname: name, properties = {}, sn, takeOver } = to
     return this.#write([hostname, name], options, (draft) => {

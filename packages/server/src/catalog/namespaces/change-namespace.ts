@@ -82,7 +82,7 @@ export async function changeNamespace(
     const isBehind = !(await core.waitForView(revision))
     const changed = { ...record, id: node.id, revision }
     return {
-      namespace: presentNode(changed, placeOf(write, changed), reads.rootName),
+      namespace: presentNode(changed, changedPathOf(write, changed), reads.rootName),
       branched: target?.kind === 'leaf' ? patch.parent : undefined,
       revision,
       isBehind,
@@ -131,7 +131,10 @@ function checkPlace(
 }
 
 /** Returns the new path, even if the view does not have the change yet. */
-function placeOf({ core, reads }: NamespaceWrite, { parent, name, id }: NamespaceNode): string {
+function changedPathOf(
+  { core, reads }: NamespaceWrite,
+  { parent, name, id }: NamespaceNode,
+): string {
   const { namespaces } = core.tables
   const above = namespaces.get(parent)
   if (!above) return id === ROOT_ID ? '' : name

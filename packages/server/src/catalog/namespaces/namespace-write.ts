@@ -4,30 +4,30 @@
  * @module
  */
 
-import type { Written } from '../catalog-core.ts'
+import type { WriteOutcome } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import { unchanged, type CommitPart } from '../engine/commit-parts.ts'
 import { putRecord } from '../json-record.ts'
 import { namespaceKey, siblingKey } from '../key-schema.ts'
-import { claimsOf, type Claiming } from '../machines/host-claims.ts'
+import { claimsOf, type HostClaimOptions } from '../machines/host-claims.ts'
 import { PUT_RULES_GUARD } from '../machines/host-guards.ts'
 import { alreadyExists, forbidden, placeName } from '../refusals.ts'
 import { BUILT_IN, type NamespaceRecord } from './namespace-record.ts'
 import type { Namespace, NamespaceNode } from './namespace-table.ts'
 import type { TreeParts } from './tree-parts.ts'
 
-export interface NamespaceWritten extends Written {
+export interface NamespaceWritten extends WriteOutcome {
   readonly namespace: Namespace
   /** The path of its new parent, if that was a leaf and has become a branch. */
   readonly branched?: string | undefined
 }
 
-export interface Branching {
+export interface BranchOptions {
   /** Whether the leaf at a path may become a branch to get a child. By default, none may. */
   readonly mayBranch?: ((path: string) => boolean) | undefined
 }
 
-export interface NamespaceWrite extends TreeParts, Claiming, Branching {
+export interface NamespaceWrite extends TreeParts, HostClaimOptions, BranchOptions {
   /** Records an idempotent request. It must be part of the commit. */
   readonly receipt: readonly Operation[]
 }

@@ -1,5 +1,5 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
-import type { Written } from '../catalog-core.ts'
+import type { WriteOutcome } from '../catalog-core.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import type { WriteOptions } from '../idempotency/idempotency.ts'
 import {
@@ -10,7 +10,7 @@ import {
   siblingKey,
   siblingPrefix,
 } from '../key-schema.ts'
-import type { Claiming } from '../machines/host-claims.ts'
+import type { HostClaimOptions } from '../machines/host-claims.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
 import type { RestartReason } from '../view/view.ts'
 import type { AmongPaths, NamespaceTree, NamespaceReads } from './namespace-reads.ts'
@@ -18,7 +18,7 @@ import {
   checkNotBuiltIn,
   isAsSeen,
   type NamespaceWrite,
-  type Branching,
+  type BranchOptions,
   type NamespaceWritten,
 } from './namespace-write.ts'
 import type { Namespace } from './namespace-table.ts'
@@ -86,7 +86,7 @@ export class Namespaces {
   create(
     parent: string,
     namespace: NewNamespace,
-    { idempotency, hosts, mayBranch }: WriteOptions & Claiming & Branching = {},
+    { idempotency, hosts, mayBranch }: WriteOptions & HostClaimOptions & BranchOptions = {},
   ): Promise<NamespaceWritten> {
     return this.#parts.idempotent.once(idempotency, (receipt) =>
       createNamespace({ ...this.#parts, receipt, hosts, mayBranch }, parent, namespace),
@@ -100,7 +100,7 @@ export class Namespaces {
   change(
     path: string,
     patch: NamespacePatch,
-    { idempotency, hosts, mayBranch }: WriteOptions & Claiming & Branching = {},
+    { idempotency, hosts, mayBranch }: WriteOptions & HostClaimOptions & BranchOptions = {},
   ): Promise<NamespaceWritten> {
     return this.#parts.idempotent.once(idempotency, (receipt) =>
       changeNamespace({ ...this.#parts, receipt, hosts, mayBranch }, path, patch),
@@ -108,7 +108,7 @@ export class Namespaces {
   }
 
   /** Rejects with `not_empty` (there are namespaces or machines below) or `forbidden` (the root). */
-  delete(path: string, { idempotency }: WriteOptions = {}): Promise<Written> {
+  delete(path: string, { idempotency }: WriteOptions = {}): Promise<WriteOutcome> {
     return this.#parts.idempotent.once(idempotency, (receipt) =>
       deleteNamespace({ ...this.#parts, receipt }, path),
     )
@@ -137,7 +137,7 @@ export class Namespaces {
   }
 }
 
-async function deleteNamespace(write: NamespaceWrite, path: string): Promise<Written> {
+async function deleteNamespace(write: NamespaceWrite, path: string): Promise<WriteOutcome> {
   const { core, reads } = write
   return untilWon(core, path, async () => {
     const node = reads.get(path)

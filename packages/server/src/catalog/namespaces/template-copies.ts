@@ -1,7 +1,7 @@
 import type { Compare, Operation } from '../engine.ts'
 import type { CommitPart } from '../engine/commit-parts.ts'
 import { FAMILY, heldPrefix } from '../key-schema.ts'
-import { claimsOf, type Claiming } from '../machines/host-claims.ts'
+import { claimsOf, type HostClaimOptions } from '../machines/host-claims.ts'
 import { guardHosts } from '../machines/host-guards.ts'
 import { OWN_TYPES } from '../resource-types/known-types.ts'
 import type { Properties } from '../resources/resource-record.ts'
@@ -14,7 +14,7 @@ import type { NamespaceNode } from './namespace-table.ts'
 import type { TreeParts } from './tree-parts.ts'
 
 /** Changes what a new namespace contains. */
-export interface FirstContent extends Claiming {
+export interface FirstContent extends HostClaimOptions {
   /** Further resources by type; for an inner namespace, templates. */
   readonly resources?: ReadonlyMap<string, readonly Properties[]> | undefined
   /** Returns the properties of the copy of a template. Throws to reject the namespace. */

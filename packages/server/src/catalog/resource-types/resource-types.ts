@@ -1,6 +1,6 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import type { WriteOptions } from '../idempotency/idempotency.ts'
-import type { Written } from '../catalog-core.ts'
+import type { WriteOutcome } from '../catalog-core.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 import { Lost, untilWon } from '../concurrency/lost-races.ts'
 import type { TreeParts } from '../namespaces/tree-parts.ts'
@@ -39,7 +39,7 @@ export class ResourceTypes {
     type: string,
     description: Partial<TypeRecord>,
     options: WriteOptions = {},
-  ): Promise<Written & { readonly described: ResourceType; readonly created: boolean }> {
+  ): Promise<WriteOutcome & { readonly described: ResourceType; readonly created: boolean }> {
     checkType(type)
     const record = checkDescription(type, description)
     const { isNew, ...written } = await this.#describe(type, record, options)
@@ -48,7 +48,7 @@ export class ResourceTypes {
   }
 
   /** Deletes a description. Rejects with `resource_not_found`. */
-  async delete(type: string, options: WriteOptions = {}): Promise<Written> {
+  async delete(type: string, options: WriteOptions = {}): Promise<WriteOutcome> {
     checkType(type)
     const { revision, isBehind } = await this.#describe(type, undefined, options)
     return { revision, isBehind }
@@ -58,7 +58,7 @@ export class ResourceTypes {
     type: string,
     record: TypeRecord | undefined,
     { idempotency }: WriteOptions,
-  ): Promise<Written & { readonly isNew: boolean }> {
+  ): Promise<WriteOutcome & { readonly isNew: boolean }> {
     const { core, idempotent, queue, holds } = this.#parts
     return idempotent.once(idempotency, (receipt) =>
       queue.run({ exclusive: [type] }, () =>

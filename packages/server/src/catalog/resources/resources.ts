@@ -1,7 +1,7 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
 import type { WriteOptions } from '../idempotency/idempotency.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
-import type { Claiming } from '../machines/host-claims.ts'
+import type { HostClaimOptions } from '../machines/host-claims.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { checkRevision } from '../refusals.ts'
 import {
@@ -41,7 +41,7 @@ export interface ResourceTarget {
   readonly template?: boolean | undefined
 }
 
-type RowOptions = WriteOptions & Claiming
+type RowOptions = WriteOptions & HostClaimOptions
 type IfRevision = { readonly ifRevision?: number | undefined }
 
 /**
@@ -153,7 +153,7 @@ export class Resources {
   async check(
     type: string,
     operations: readonly ResourceOperation[],
-    { admit, hosts }: CheckOptions & Claiming = {},
+    { admit, hosts }: CheckOptions & HostClaimOptions = {},
   ): Promise<readonly OperationProblem[]> {
     const problems: OperationProblem[] = []
     const report = (problem: OperationProblem): void => void problems.push(problem)

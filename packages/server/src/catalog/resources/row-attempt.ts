@@ -1,7 +1,7 @@
 import { getOrAdd } from '@rollcall/runtime'
 import { COMMIT_LIMITS, type Operation } from '../engine.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
-import { claimsOf, type Claiming } from '../machines/host-claims.ts'
+import { claimsOf, type HostClaimOptions } from '../machines/host-claims.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode } from '../namespaces/namespace-table.ts'
 import type { TreeParts } from '../namespaces/tree-parts.ts'
@@ -11,7 +11,7 @@ import type { ResourceRow } from './resource-record.ts'
 import { RowPlan } from './row-commit.ts'
 import { RowDraft, type DraftRow } from './row-draft.ts'
 
-export interface RowWrite extends Claiming {
+export interface RowWrite extends HostClaimOptions {
   readonly type: string
   readonly family: ListFamily
   /**

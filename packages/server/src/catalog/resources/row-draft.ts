@@ -74,7 +74,7 @@ export class RowDraft {
 
   /** Returns the revision of an unchanged row. Undefined: the row will have that of the commit. */
   revisionOf(row: DraftRow): number | undefined {
-    const change = this.#changes.get(placeOf(row.nsId, row.key))
+    const change = this.#changes.get(rowKeyOf(row.nsId, row.key))
     if (!change?.before) return undefined
     return isSame(change.before, change.after ?? change.before) ? change.before.revision : undefined
   }
@@ -85,12 +85,12 @@ export class RowDraft {
   }
 
   byKey(nsId: string, key: string): DraftRow | undefined {
-    const change = this.#changes.get(placeOf(nsId, key))
+    const change = this.#changes.get(rowKeyOf(nsId, key))
     return change ? change.after : this.#table.row(this.type.type, nsId, key)
   }
 
   byId(nsId: string, id: string): DraftRow | undefined {
-    const place = placeOf(nsId, id)
+    const place = rowKeyOf(nsId, id)
     if (this.#ids.has(place)) {
       const key = this.#ids.get(place)
       return key === undefined ? undefined : this.byKey(nsId, key)
@@ -129,7 +129,7 @@ export class RowDraft {
 
   remove({ nsId, key, id }: DraftRow): void {
     this.#set(nsId, key, undefined)
-    this.#ids.set(placeOf(nsId, id), undefined)
+    this.#ids.set(rowKeyOf(nsId, id), undefined)
   }
 
   #put(nsId: string, id: string, properties: Properties): DraftRow {
@@ -146,7 +146,7 @@ export class RowDraft {
 
   #keep(row: DraftRow): DraftRow {
     this.#set(row.nsId, row.key, row)
-    this.#ids.set(placeOf(row.nsId, row.id), row.key)
+    this.#ids.set(rowKeyOf(row.nsId, row.id), row.key)
     return row
   }
 
@@ -155,7 +155,7 @@ export class RowDraft {
   }
 
   #set(nsId: string, key: string, after: DraftRow | undefined): void {
-    const place = placeOf(nsId, key)
+    const place = rowKeyOf(nsId, key)
     const known = this.#changes.get(place)
     const { type } = this.type
     const before = known ? known.before : this.#table.row(type, nsId, key)
@@ -163,7 +163,7 @@ export class RowDraft {
   }
 }
 
-function placeOf(nsId: string, name: string): string {
+function rowKeyOf(nsId: string, name: string): string {
   return `${nsId}/${name}`
 }
 

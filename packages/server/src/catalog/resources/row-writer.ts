@@ -1,6 +1,6 @@
 import { checkLimit } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
-import type { Written } from '../catalog-core.ts'
+import type { WriteOutcome } from '../catalog-core.ts'
 import { COMMIT_LIMITS, type Compare } from '../engine.ts'
 import { checkCommit } from '../engine/check-commit.ts'
 import type { Hold } from '../concurrency/holds.ts'
@@ -12,7 +12,7 @@ import { presentRow, type Resource } from './resource-record.ts'
 import { checkType } from './resource-checks.ts'
 import { RowAttempt, type RowWrite } from './row-attempt.ts'
 
-export interface ResourceWritten extends Written {
+export interface ResourceWritten extends WriteOutcome {
   readonly resources: readonly Resource[]
 }
 

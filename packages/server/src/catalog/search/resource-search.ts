@@ -9,7 +9,7 @@ import {
   type SearchHit,
   type SearchPage,
 } from './search-run.ts'
-import { Gate, Work, type Ending, type SearchWork } from './work.ts'
+import { Gate, Work, type AbortFlag, type SearchWork } from './work.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { ResourceRow } from '../resources/resource-record.ts'
 import type { ViewTables } from '../view/tables.ts'
@@ -49,15 +49,15 @@ export interface SearchedCore {
 export interface ResourceSearchOptions {
   readonly tuning?: SearchTuning
   /** Replaces the queue of long searches in tests. */
-  readonly workFor?: (ending: Ending) => SearchWork
+  readonly workFor?: (ending: AbortFlag) => SearchWork
 }
 
 /** Finds resources by their properties. */
 export class ResourceSearch {
   readonly #core: SearchedCore
   readonly #tuning: SearchTuning
-  readonly #workFor: (ending: Ending) => SearchWork
-  readonly #never: Ending = { aborted: false }
+  readonly #workFor: (ending: AbortFlag) => SearchWork
+  readonly #never: AbortFlag = { aborted: false }
 
   constructor(core: SearchedCore, options: ResourceSearchOptions = {}) {
     const { clock } = core.options
@@ -73,7 +73,7 @@ export class ResourceSearch {
    */
   readonly search = async (
     query: SearchQuery,
-    ending: Ending = this.#never,
+    ending: AbortFlag = this.#never,
   ): Promise<SearchPage> => {
     checkQuery(query)
     if (ending.aborted) throw unavailable('The client disconnected before the search began.')

@@ -12,7 +12,7 @@ import { SEARCH_LIMITS } from '../limits.ts'
 import { unavailable } from '../refusals.ts'
 
 /** Set when the client of a search is gone. An `AbortSignal` works too, but costs more memory. */
-export interface Ending {
+export interface AbortFlag {
   readonly aborted: boolean
 }
 
@@ -72,7 +72,7 @@ export class Gate {
 export interface WorkOptions {
   readonly clock: Clock
   readonly gate: Gate
-  readonly ending: Ending
+  readonly ending: AbortFlag
 }
 
 /** The time of one search. */

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util'
 import { checkLimit, RegistryError } from '@rollcall/protocol/errors'
 import { Listeners } from '@rollcall/runtime'
-import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { encodeJson } from '../engine/json-value.ts'
-import type { Signed } from '../history/history-record.ts'
+import type { VersionAuthor } from '../history/history-record.ts'
 import type { History } from '../history/history.ts'
 import type { IdempotentWrites, WriteOptions } from '../idempotency/idempotency.ts'
 import { SENTINEL_RULES_PREFIX, sentinelRulesKey } from '../key-schema.ts'
@@ -27,18 +27,18 @@ export interface RulesPlace {
   readonly kind: RuleKind
 }
 
-export interface RulesOptions extends Signed, WriteOptions {
+export interface RulesOptions extends VersionAuthor, WriteOptions {
   /** Rejects with `revision_conflict` unless the rules have this revision; 0: none are stored. */
   readonly ifRevision?: number | undefined
 }
 
-export interface RulesWritten extends Written {
+export interface RulesWritten extends WriteOutcome {
   /** Undefined if none are stored now. */
   readonly stored: StoredRules | undefined
   readonly hasChanged: boolean
 }
 
-export interface RulesVersion extends Signed {
+export interface RulesVersion extends VersionAuthor {
   readonly revision: number
   /** Epoch milliseconds; undefined if the history had no room for the record of the write. */
   readonly atMs: number | undefined

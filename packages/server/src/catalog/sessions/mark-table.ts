@@ -18,15 +18,15 @@ export interface MarkedKey extends KeyValue {
   readonly holder: string | undefined
 }
 
-export interface Revised {
+export interface WithModRevision {
   readonly modRevision: number
 }
 
 type Created = Pick<KeyValue, 'createRevision'>
 
-type Marks<Kind extends 'f' | 'h'> = Pick<ReadonlyMap<string, Mark<Kind> & Revised>, 'get'>
+type Marks<Kind extends 'f' | 'h'> = Pick<ReadonlyMap<string, Mark<Kind> & WithModRevision>, 'get'>
 
-export interface Delay extends Revised {
+export interface Delay extends WithModRevision {
   /**
    * The end of a lock delay, on the monotonic clock. A node counts from when it sees the record, so
    * the delay may be longer, but never shorter.
@@ -47,8 +47,8 @@ export class MarkTable implements Reducer {
   /** The revision of the key of the floor; see `IndexFloor`. */
   indexFloor = 0
   /** Trees, since `frozen` copies them in constant time. */
-  readonly #flags = new OrderedMap<string, Mark<'f'> & Revised>(undefined, compareText)
-  readonly #holds = new OrderedMap<string, Mark<'h'> & Revised>(undefined, compareText)
+  readonly #flags = new OrderedMap<string, Mark<'f'> & WithModRevision>(undefined, compareText)
+  readonly #holds = new OrderedMap<string, Mark<'h'> & WithModRevision>(undefined, compareText)
   readonly #ofHolder = new Map<string, Set<string>>()
   /** The keys whose mark names a holder. */
   readonly #locked = new OrderedMap<string, string>(undefined, compareKeys)
@@ -98,7 +98,7 @@ export class MarkTable implements Reducer {
   }
 
   /** Returns the marks that remain from a deleted key, or from an earlier key with this name. */
-  staleMarksOf(key: string): (Revised & { readonly stored: string })[] {
+  staleMarksOf(key: string): (WithModRevision & { readonly stored: string })[] {
     const held = this.#kv.get(kvKey(key))
     return (['f', 'h'] as const).flatMap((kind) => {
       const mark = (kind === 'f' ? this.#flags : this.#holds).get(key)
@@ -145,7 +145,7 @@ export class MarkTable implements Reducer {
     }
   }
 
-  #putHold(key: string, hold: Mark<'h'> & Revised): void {
+  #putHold(key: string, hold: Mark<'h'> & WithModRevision): void {
     this.#holds.set(key, hold)
     const { holder } = hold
     if (holder === undefined) return
@@ -162,7 +162,7 @@ function withMarks(held: HeldKey, ofFlags: Marks<'f'>, ofHolds: Marks<'h'>): Mar
   return { key, value, createRevision, modRevision, lease, flags, lockCount, holder }
 }
 
-function ifCurrent<T extends Revised>(
+function ifCurrent<T extends WithModRevision>(
   mark: T | undefined,
   held: Created | undefined,
 ): T | undefined {

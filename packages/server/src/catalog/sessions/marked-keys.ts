@@ -1,6 +1,6 @@
 import { checkLimit } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
-import type { Signed } from '../history/history-record.ts'
+import type { VersionAuthor } from '../history/history-record.ts'
 import type { KvSyntax } from '../kv/kv-syntax.ts'
 import { kvKey } from '../key-schema.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
@@ -42,7 +42,7 @@ export interface StepsAnswer {
   readonly results: readonly Iterable<MarkedKey>[]
 }
 
-type StepOptions = Signed & AmongLeases & Readable
+type StepOptions = VersionAuthor & AmongLeases & Readable
 
 /** Reads and writes users' keys with their marks: the flags, and the session that holds the key. */
 export class MarkedKeys {
@@ -116,7 +116,7 @@ export class MarkedKeys {
   async put(
     key: string,
     content: Pick<Content, 'value' | 'flags'>,
-    signed: Signed = {},
+    signed: VersionAuthor = {},
   ): Promise<void> {
     checkStep({ kind: 'put', key, ...content })
     const { value } = content

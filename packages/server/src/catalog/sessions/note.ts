@@ -7,7 +7,7 @@
 
 import { tryJson } from '@rollcall/runtime'
 
-export interface Described {
+export interface SessionDescription {
   readonly name: string
   readonly node: string
   /** The ttl that the client has asked for. The engine lease of the session lasts longer. */
@@ -22,7 +22,7 @@ export function noteFields(note: string): Readonly<Record<string, unknown>> {
   return { ...(tryJson(note) as object) }
 }
 
-export function describedBy(note: string): Described {
+export function describedBy(note: string): SessionDescription {
   const { Name, Node, TTL } = noteFields(note)
   let ms = 0
   for (const [, count, unit = ''] of wellFormedText(TTL).matchAll(PART)) {

@@ -4,10 +4,10 @@ import { compareKeys } from '../engine/key-order.ts'
 import { decodeRecord } from '../json-record.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
-import { describedBy, type Described } from './note.ts'
+import { describedBy, type SessionDescription } from './note.ts'
 import { parseSessionKey, SessionRecord } from './records.ts'
 
-export interface Session extends SessionRecord, Described {
+export interface Session extends SessionRecord, SessionDescription {
   readonly id: string
   readonly createRevision: number
 }

@@ -1,10 +1,10 @@
 import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import { getOrAdd, inSlices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
-import type { Signed } from '../history/history-record.ts'
+import type { VersionAuthor } from '../history/history-record.ts'
 import { putRecord } from '../json-record.ts'
-import type { AmongLeases, Holding } from '../leases/find-lease.ts'
-import type { Owned } from '../leases/lease-owners.ts'
+import type { AmongLeases, LeaseAttachment } from '../leases/find-lease.ts'
+import type { OwnerFields } from '../leases/lease-owners.ts'
 import { checkTtl } from '../leases/lease-meta.ts'
 import { SESSION_LIMITS } from '../limits.ts'
 import { checkText, unavailable } from '../refusals.ts'
@@ -16,7 +16,7 @@ import type { Session } from './session-table.ts'
 import type { Sweeper } from './sweeper.ts'
 
 export interface NewSession
-  extends Omit<SessionRecord, 'owner' | 'principals'>, Pick<Owned, 'principals'> {
+  extends Omit<SessionRecord, 'owner' | 'principals'>, Pick<OwnerFields, 'principals'> {
   /** Without it, the session lives until it is destroyed, by a caller or for one of its ties. */
   readonly ttlMs: number | undefined
 }
@@ -37,7 +37,8 @@ function ifShown(
 ): Session | undefined {
   if (!session || !among) return session
   const { id, owner } = session
-  const holdings = () => Array.from(marks.heldBy(id), (name): Holding => ({ kind: 'key', name }))
+  const holdings = () =>
+    Array.from(marks.heldBy(id), (name): LeaseAttachment => ({ kind: 'key', name }))
   return among({ name: '', kind: 'native', owner, holdings }) ? session : undefined
 }
 
@@ -71,7 +72,7 @@ export class Sessions {
   /** The subject, or else the principal, becomes its owner. */
   async create(
     request: NewSession,
-    { principal, bearer }: Signed = {},
+    { principal, bearer }: VersionAuthor = {},
   ): Promise<{ readonly id: string }> {
     this.#check(request)
     const { ttlMs, atEnd, lockDelayMs, note, ties, principals } = request

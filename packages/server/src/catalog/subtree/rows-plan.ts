@@ -9,7 +9,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import { FAMILY, rowKey, type ListFamily } from '../key-schema.ts'
-import { claimsOf, type Claiming } from '../machines/host-claims.ts'
+import { claimsOf, type HostClaimOptions } from '../machines/host-claims.ts'
 import { hostnameOf } from '../machines/host-index.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { POOL_ID } from '../namespaces/namespace-record.ts'
@@ -42,7 +42,7 @@ export interface RowChanges {
   readonly removals: DraftRow[]
 }
 
-export interface RowsPlanOptions extends Claiming {
+export interface RowsPlanOptions extends HostClaimOptions {
   readonly core: CatalogCore
   readonly saved: SavedSubtree
   readonly tree: TreePlan

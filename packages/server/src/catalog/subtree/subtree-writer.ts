@@ -6,11 +6,11 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { Written } from '../catalog-core.ts'
+import type { WriteOutcome } from '../catalog-core.ts'
 import { COMMIT_LIMITS } from '../engine.ts'
 import { namespaceKey } from '../key-schema.ts'
 import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
-import type { Claiming } from '../machines/host-claims.ts'
+import type { HostClaimOptions } from '../machines/host-claims.ts'
 import type { NamespaceNode } from '../namespaces/namespace-table.ts'
 import { claimMatch, isFree, isThere, putName, putNode } from '../namespaces/namespace-write.ts'
 import type { Namespaces } from '../namespaces/namespaces.ts'
@@ -23,7 +23,7 @@ import { drawUuid } from '../uuid.ts'
 import type { RowChanges, RowsPlan } from './rows-plan.ts'
 import { differingSettings, type PlannedNode, type TreePlan } from './tree-plan.ts'
 
-export interface SubtreeParts extends RowParts, Claiming {
+export interface SubtreeParts extends RowParts, HostClaimOptions {
   readonly namespaces: Namespaces
   readonly types: ResourceTypes
 }
@@ -141,7 +141,7 @@ export class SubtreeWriter {
   }
 
   /** Each step reads the result of the last one from the view. */
-  async #seen(write: Promise<Written> | Pick<Written, 'revision'>): Promise<void> {
+  async #seen(write: Promise<WriteOutcome> | Pick<WriteOutcome, 'revision'>): Promise<void> {
     const { core } = this.#parts
     const { revision } = await write
     if (core.stopping.signal.aborted) throw unavailable('The node is shutting down.')

@@ -2,7 +2,7 @@ import { RegistryError, hasCode } from '@rollcall/protocol/errors'
 import type { RestoreAnswer } from '../backup/backups.ts'
 import { untilStopped } from '../backup/restore-run.ts'
 import { warningsOf } from '../backup/backup-reader.ts'
-import type { Claiming } from '../machines/host-claims.ts'
+import type { HostClaimOptions } from '../machines/host-claims.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { claimMatch, type NamespaceWrite } from '../namespaces/namespace-write.ts'
 import { RowsPlan } from './rows-plan.ts'
@@ -12,7 +12,7 @@ import { SubtreeWriter, type SubtreeParts } from './subtree-writer.ts'
 import { planTree } from './tree-plan.ts'
 
 /** The rights of a caller outside the subtree. The first two throw if a right is missing. */
-interface SubtreeGuard extends Claiming {
+interface SubtreeGuard extends HostClaimOptions {
   readonly createParent: (path: string) => void
   readonly describeType: (type: string) => void
   readonly readable: AmongPaths

@@ -1,10 +1,10 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { Delivered } from './delivered.ts'
+import { DeliveryProgress } from './delivered.ts'
 
 function setUp() {
   const clock = new FakeClock()
-  const delivered = new Delivered(clock)
+  const delivered = new DeliveryProgress(clock)
   const closing = new AbortController()
   const ask = (revision: number) => {
     const asked: { answer?: boolean } = {}

@@ -15,7 +15,7 @@ const SHARED_MS = 20
 const ALONE_MS = 500
 const LOOK_EVERY_MS = 2
 
-export class Delivered {
+export class DeliveryProgress {
   readonly #clock: Clock
   #newest = 0
   #isShared = false

@@ -27,14 +27,14 @@ import type {
   EngineStatus,
   Range,
   RangeQuery,
-  Replaced,
+  RestoreOutcome,
   Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
 import { restoring, unavailable } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { Committer } from './commits/committer.ts'
-import { Delivered } from './delivered.ts'
+import { DeliveryProgress } from './delivered.ts'
 import { EtcdClient, type EtcdAccess } from './client/etcd-client.ts'
 import { engineFull, noSpace } from './client/etcd-failure.ts'
 import { toLogical } from './generation.ts'
@@ -116,7 +116,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   readonly #committer: Committer
   readonly #keyLimit: LeaseKeyLimit
   readonly #reader: Reader
-  readonly #delivered: Delivered
+  readonly #delivered: DeliveryProgress
   readonly #watcher: Watcher
   readonly #health: Health
   readonly #probes: MemberProbes | RaftProbes
@@ -141,7 +141,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     this.#keyLimit = new LeaseKeyLimit(client)
     this.#committer = new Committer({ ...parts, log: withoutRepeats(log, clock), metrics })
     this.#reader = new Reader(parts)
-    this.#delivered = new Delivered(clock)
+    this.#delivered = new DeliveryProgress(clock)
     this.#watcher = new Watcher({
       ...parts,
       delivered: this.#delivered,
@@ -237,7 +237,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     await Promise.resolve()
   }
 
-  async restore(source: Restorable, signal: AbortSignal): Promise<Replaced> {
+  async restore(source: Restorable, signal: AbortSignal): Promise<RestoreOutcome> {
     this.#committer.checkOpen()
     if (this.#isRestoring) throw restoring()
     this.#isRestoring = true
@@ -303,7 +303,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     if (broken !== undefined && !isFull) throw unavailable(broken, 'no_answer')
   }
 
-  async #restore(source: Restorable, signal: AbortSignal): Promise<Replaced> {
+  async #restore(source: Restorable, signal: AbortSignal): Promise<RestoreOutcome> {
     const { clock, log } = this.#options
     await using lock = await RestoreLock.take(this.#lock, 'restore')
     const number = await this.#sweeper.nextNumber()

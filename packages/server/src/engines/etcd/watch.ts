@@ -12,7 +12,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Batch, Change } from '../../catalog/engine.ts'
 import { shuttingDown } from '../../catalog/engine/refusals.ts'
-import type { Delivered } from './delivered.ts'
+import type { DeliveryProgress } from './delivered.ts'
 import { cancellationOf, EtcdFailure, failureOf } from './client/etcd-failure.ts'
 import {
   decodeGeneration,
@@ -30,7 +30,7 @@ const TRIES = 3
 const RETRY_AFTER_MS = 100
 
 export interface WatcherOptions extends EtcdParts {
-  readonly delivered: Delivered
+  readonly delivered: DeliveryProgress
   /** Aborts when the engine closes. */
   readonly closing: AbortSignal
 }

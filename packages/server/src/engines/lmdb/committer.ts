@@ -9,14 +9,14 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { deferred, inSlices, messageOf, pause, type Clock } from '@rollcall/runtime'
 import type { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
-import { Gathering } from '../../catalog/engine/gathering.ts'
+import { CommitGatherer } from '../../catalog/engine/gathering.ts'
 import type { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { readAhead, StoredContent } from './content.ts'
 import { WriteGroup } from './group.ts'
 import type { Health } from './health.ts'
-import { JobQueue, tooBusy, type Decided } from './job-queue.ts'
+import { JobQueue, tooBusy, type DecidedJob } from './job-queue.ts'
 import { growthOf, type SpaceReserve } from './space-reserve.ts'
 import type { StoredState } from './state.ts'
 import type { Store, StoreWrite } from './store.ts'
@@ -57,7 +57,7 @@ export class Committer {
   #state: StoredState
   #content: StoredContent
   readonly #queue = new JobQueue()
-  readonly #gathering: Gathering
+  readonly #gathering: CommitGatherer
   readonly #tasks: (() => Promise<void>)[] = []
   readonly #quiet: (() => void)[] = []
   #group: WriteGroup | undefined
@@ -68,7 +68,7 @@ export class Committer {
   constructor(options: CommitterOptions) {
     this.#options = options
     this.#state = options.state
-    this.#gathering = new Gathering(options.io, () => this.#queue.length)
+    this.#gathering = new CommitGatherer(options.io, () => this.#queue.length)
     this.#content = new StoredContent(options.store, options.state)
   }
 
@@ -265,7 +265,7 @@ export class Committer {
   }
 
   /** On a full disk, jobs that free space are tried again without the others. */
-  #rejectGroup(decided: readonly Decided[], error: unknown): void {
+  #rejectGroup(decided: readonly DecidedJob[], error: unknown): void {
     const isMixed = this.#options.health.isFull && !isFreeing(decided)
     for (const { job } of decided) {
       if (isMixed && job.isFreeing) this.#queue.add(job)
@@ -302,7 +302,7 @@ export class Committer {
   }
 
   /** Throws the error for all jobs of the group if it was not written, or possibly not. */
-  async #keepGroup(group: WriteGroup, decided: Decided[]): Promise<void> {
+  async #keepGroup(group: WriteGroup, decided: DecidedJob[]): Promise<void> {
     const { store, health } = this.#options
     const writes = await this.#encode(group)
     await this.#checkSpace(writes, isFreeing(decided))
@@ -358,7 +358,7 @@ export class Committer {
   }
 }
 
-function isFreeing(decided: readonly Decided[]): boolean {
+function isFreeing(decided: readonly DecidedJob[]): boolean {
   return decided.every(({ job }) => job.isFreeing)
 }
 

@@ -30,7 +30,7 @@ import type {
   EngineStatus,
   Range,
   RangeQuery,
-  Replaced,
+  RestoreOutcome,
   Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
@@ -42,7 +42,7 @@ import type { WriteGroup } from './group.ts'
 import { Health } from './health.ts'
 import { isFreeing } from './is-freeing.ts'
 import { LmdbLeases } from './leases.ts'
-import { forgetFolder, openFolder, OWNER_BYTES, type Opened } from './open.ts'
+import { forgetFolder, openFolder, OWNER_BYTES, type OpenedStore } from './open.ts'
 import { checkSpaceFor, restoreInto } from './restore.ts'
 import type { SpaceReserve } from './space-reserve.ts'
 import { lmdbSnapshot } from './snapshot.ts'
@@ -112,7 +112,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
 
   constructor(
     options: LmdbEngineOptions & { readonly io: Clock },
-    { folder, store, reserve, state }: Opened,
+    { folder, store, reserve, state }: OpenedStore,
   ) {
     const { clock, io, random, log, metrics } = options
     this.#options = options
@@ -214,7 +214,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
     await Promise.resolve()
   }
 
-  async restore(source: Restorable, signal: AbortSignal): Promise<Replaced> {
+  async restore(source: Restorable, signal: AbortSignal): Promise<RestoreOutcome> {
     this.#committer.checkOpen()
     if (this.#isRestoring) throw restoring()
     this.#isRestoring = true

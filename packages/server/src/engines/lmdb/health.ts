@@ -19,7 +19,7 @@ const FULL_BELOW_BYTES = 1_024 * 1_024
 
 type BrokenReason = 'disk_full' | 'write_failed' | 'not_responding' | 'folder_gone' | 'not_synced'
 
-export interface Broken {
+export interface StoreFailure {
   readonly reason: BrokenReason
   /** What is wrong and what to do, in one sentence. */
   readonly message: string
@@ -36,7 +36,7 @@ export class Health {
   readonly #file: string
   readonly #identity: string | undefined
   readonly #listeners = new Listeners()
-  #broken: Broken | undefined
+  #broken: StoreFailure | undefined
   #lookedMs: number
 
   /** The file must exist. */
@@ -47,7 +47,7 @@ export class Health {
     this.#lookedMs = options.io.monotonicMs()
   }
 
-  get broken(): Broken | undefined {
+  get broken(): StoreFailure | undefined {
     return this.#broken
   }
 
@@ -75,7 +75,7 @@ export class Health {
     return unavailable(broken.message, broken.reason)
   }
 
-  set(broken: Broken | undefined): void {
+  set(broken: StoreFailure | undefined): void {
     if (this.#broken?.reason === broken?.reason) return
     const { log, folder } = this.#options
     if (broken) log.error({ folder, reason: broken.reason }, 'the catalog is not writable')
@@ -108,7 +108,7 @@ export class Health {
   }
 }
 
-function gone(file: string): Broken {
+function gone(file: string): StoreFailure {
   const message = `The file "${file}" is missing or was replaced; bring it back, or restart the server.`
   return { reason: 'folder_gone', message }
 }

@@ -26,7 +26,7 @@ export interface Job {
 }
 
 /** A decided job. `settle` answers its caller, once the group is on disk. */
-export interface Decided {
+export interface DecidedJob {
   readonly job: Job
   readonly settle: () => void
 }
@@ -64,9 +64,9 @@ export class JobQueue {
   }
 
   /** Decides the jobs of the next group, at least one, and removes them from the queue. */
-  decideInto(group: WriteGroup, io: Pick<Clock, 'monotonicMs'>): Decided[] {
+  decideInto(group: WriteGroup, io: Pick<Clock, 'monotonicMs'>): DecidedJob[] {
     const startMs = io.monotonicMs()
-    const decided: Decided[] = []
+    const decided: DecidedJob[] = []
     let bytes = 0
     for (const job of this.#jobs) {
       const isFull =
@@ -89,7 +89,7 @@ export function tooBusy(): RegistryError {
   return unavailable(message, 'queue_full')
 }
 
-function decideOne(job: Job, group: WriteGroup): Decided {
+function decideOne(job: Job, group: WriteGroup): DecidedJob {
   const { writes } = group
   try {
     const answer = job.decide(group)

@@ -19,7 +19,7 @@ export const OWNER_BYTES = 64 * 1_024
 // it.
 const openHere = new Set<string>()
 
-export interface Opened {
+export interface OpenedStore {
   readonly folder: string
   readonly store: Store
   readonly reserve: SpaceReserve
@@ -33,7 +33,7 @@ export interface OpenOptions {
 }
 
 /** Throws `unavailable` if the folder is not usable, and does not change it. */
-export async function openFolder(path: string, options: OpenOptions): Promise<Opened> {
+export async function openFolder(path: string, options: OpenOptions): Promise<OpenedStore> {
   const folder = resolve(path)
   if (openHere.has(folder)) throw inUse(folder, process.pid)
   openHere.add(folder)
@@ -52,7 +52,10 @@ export function forgetFolder(folder: string): void {
   openHere.delete(folder)
 }
 
-async function openChecked(folder: string, { io, startRevision }: OpenOptions): Promise<Opened> {
+async function openChecked(
+  folder: string,
+  { io, startRevision }: OpenOptions,
+): Promise<OpenedStore> {
   const file = join(folder, 'data.mdb')
   const isNew = await checkFolder(folder, io)
   const store = Store.open(folder, { isNew })

@@ -10,7 +10,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import { diskSpace } from '../../catalog/engine/disk-space.ts'
 import { restoreCancelled } from '../../catalog/engine/refusals.ts'
 import { RestoreCheck, type RestoredEntry } from '../../catalog/engine/restore-check.ts'
-import type { ContentSize, Replaced, Restorable } from '../../catalog/engine.ts'
+import type { ContentSize, RestoreOutcome, Restorable } from '../../catalog/engine.ts'
 import type { Committer } from './committer.ts'
 import { encodeEntry, entryKey, leasedKey, leaseKey, NOTHING, numberKey } from './records.ts'
 import type { StoredState } from './state.ts'
@@ -41,7 +41,7 @@ export interface RestoreOptions {
  * Resolves when the new content is active. After an error of the disk or the source it rejects, and
  * nothing has changed.
  */
-export async function restoreInto(options: RestoreOptions): Promise<Replaced> {
+export async function restoreInto(options: RestoreOptions): Promise<RestoreOutcome> {
   const { folder, store, committer, source, generation, signal } = options
   const begunAt = committer.state.revision
   const check = new RestoreCheck(source)

@@ -15,7 +15,7 @@ import type {
   Leases,
   Range,
   RangeQuery,
-  Replaced,
+  RestoreOutcome,
   Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
@@ -161,7 +161,7 @@ class MemoryEngine implements Engine {
     await Promise.resolve()
   }
 
-  async restore(source: Restorable, signal: AbortSignal): Promise<Replaced> {
+  async restore(source: Restorable, signal: AbortSignal): Promise<RestoreOutcome> {
     this.#checkOpen()
     if (this.#isRestoring) throw restoring()
     this.#isRestoring = true

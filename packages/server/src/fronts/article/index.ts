@@ -10,7 +10,7 @@ import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
 import type { Instances, ServiceKey, ShownInstance } from '../../operations/index.ts'
-import { answerFailures, type Failed } from '../shared/answer-failures.ts'
+import { answerFailures, type FailedRequest } from '../shared/answer-failures.ts'
 import {
   statusBitOf,
   UP,
@@ -163,7 +163,7 @@ function encodeInstance(
   return `${JSON.stringify(fields).slice(0, -1)},"status":${statusBitOf(shown)},${encodeTimes(shown, seen)}}`
 }
 
-function fail(reply: FastifyReply, { failure, refusal }: Failed): FastifyReply {
+function fail(reply: FastifyReply, { failure, refusal }: FailedRequest): FastifyReply {
   if (refusal) {
     return asJson(reply).code(refusal.status).send(envelope(refusal.status, refusal.message))
   }

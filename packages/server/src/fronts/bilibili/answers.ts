@@ -12,7 +12,7 @@ import { queryOf } from '../../http/form-field.ts'
 import { sendPlain, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { acceptsGzip, VARY } from '../shared/answers/gzip.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
-import type { Encoded } from '../shared/answers/service-bodies.ts'
+import type { BufferedBody } from '../shared/answers/service-bodies.ts'
 import { codesByStatus } from '../shared/plain-status.ts'
 
 type Asked = Pick<PlainRequest, 'url' | 'headers'>
@@ -65,7 +65,7 @@ export function answerOf(request: Asked, code: number, json: string = envelope(c
 }
 
 /** Returns the answer with the code `OK` that all clients of this body share. */
-export function sharedAnswerOf(request: Asked, encoded: Encoded): Later<PlainAnswer> {
+export function sharedAnswerOf(request: Asked, encoded: BufferedBody): Later<PlainAnswer> {
   if (callbackOf(request) !== '') return answerOf(request, OK, encoded.json.toString())
   return encoded.answer(acceptsGzip(request))
 }

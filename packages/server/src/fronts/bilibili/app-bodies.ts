@@ -19,7 +19,7 @@ import { atOnce } from '../shared/answers/answer-cache.ts'
 import { statusBitOf } from '../shared/discovery-instances.ts'
 import { nameAsJson } from '../shared/requests/foreign-names.ts'
 import { LongText } from '../shared/answers/long-text.ts'
-import { Encoded } from '../shared/answers/service-bodies.ts'
+import { BufferedBody } from '../shared/answers/service-bodies.ts'
 import type { Slot } from '../shared/answers/shared-body.ts'
 import type { FrontOptions } from '../shared/front.ts'
 import { envelope, OK, OK_HEADERS } from './answers.ts'
@@ -46,7 +46,7 @@ export interface AppQuery extends ServiceKey {
 }
 
 /** The answer to a read of one app. */
-export interface AppBody extends Encoded {
+export interface AppBody extends BufferedBody {
   /** Identifies the body. */
   readonly serial: number
   readonly app: string
@@ -98,16 +98,20 @@ export class AppBodies {
   }
 
   /** Returns an answer with the JSON of several apps by name. `id` identifies the text around it. */
-  join(id: string, apps: readonly AppBody[], around: () => Around): Encoded | Promise<Encoded> {
+  join(
+    id: string,
+    apps: readonly AppBody[],
+    around: () => Around,
+  ): BufferedBody | Promise<BufferedBody> {
     const serials = apps.map(({ serial }) => serial).join(',')
-    const make = (slot: Slot): Steps<Encoded> => {
+    const make = (slot: Slot): Steps<BufferedBody> => {
       const [before, after] = around()
       const parts = apps.flatMap(({ app, json }, at) => [
         Buffer.from(`${at === 0 ? '' : ','}${nameAsJson(app)}:`),
         json.subarray(IN_ENVELOPE[0].length, -IN_ENVELOPE[1].length),
       ])
       const json = Buffer.concat([Buffer.from(`${before}{`), ...parts, Buffer.from(`}${after}`)])
-      return atOnce(new Encoded(slot, OK_HEADERS, json))
+      return atOnce(new BufferedBody(slot, OK_HEADERS, json))
     }
     return this.#options.answers.get({ id: `bilibili ${serials} ${id}`, version: () => 0, make })
   }
@@ -149,7 +153,7 @@ export class AppBodies {
     if (plan !== undefined) text.add(`,"scheduler":${plan}`)
     text.add(`,"latest_timestamp":${latest}}${IN_ENVELOPE[1]}`)
     this.#serial += 1
-    return Object.assign(new Encoded(slot, OK_HEADERS, text.bytes()), {
+    return Object.assign(new BufferedBody(slot, OK_HEADERS, text.bytes()), {
       serial: this.#serial,
       app: ownText(query.service),
       state,

@@ -10,7 +10,7 @@
  */
 
 import type { FastifyInstance, FastifyReply } from 'fastify'
-import { answerFailures, type Failed } from '../shared/answer-failures.ts'
+import { answerFailures, type FailedRequest } from '../shared/answer-failures.ts'
 import { messageOf } from '../shared/requests/foreign-names.ts'
 import { takeForms } from '../shared/requests/form-fields.ts'
 import { below, type FrontOptions } from '../shared/front.ts'
@@ -56,7 +56,7 @@ function takeAnyBody(api: FastifyInstance): void {
   })
 }
 
-function fail(reply: FastifyReply, { failure, refusal }: Failed): FastifyReply {
+function fail(reply: FastifyReply, { failure, refusal }: FailedRequest): FastifyReply {
   const code = failure ? CODE_OF[failure.code] : SERVER_ERROR
   if (failure && (code === BAD_REQUEST || failure.code === 'engine_full')) {
     return send(reply, code, JSON.stringify({ code, message: messageOf(failure), ttl: 1 }))

@@ -15,7 +15,7 @@ import type { Instances } from '../../operations/index.ts'
 import type { FastifyReply } from 'fastify'
 import { waitingOf } from '../../http/waiting.ts'
 import { UP } from '../shared/discovery-instances.ts'
-import type { Listen, PollWaits } from '../shared/poll-waits.ts'
+import type { ChangeSubscription, PollWaits } from '../shared/poll-waits.ts'
 import { sourceOf, type AppBodies, type AppBody } from './app-bodies.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
 
@@ -83,7 +83,7 @@ export class LongPolls {
     const bodies = reading instanceof Promise ? await reading : reading
     const poll = capped(request, bodies)
     if (bodies.some((body) => this.#isNews(poll, body))) return this.#found(poll, bodies)
-    const listen: Listen<true> = (tell) => {
+    const listen: ChangeSubscription<true> = (tell) => {
       const look = (app: string): void =>
         void andThen(this.body(poll, app), (body) => {
           if (this.#isNews(poll, body)) tell(true)

@@ -6,7 +6,7 @@
 
 import { tryOr, type Later } from '@rollcall/runtime'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
-import type { Waiting } from '../../http/waiting.ts'
+import type { WaitingRequest } from '../../http/waiting.ts'
 import type { ConsulOptions } from './options.ts'
 import type { Query } from './query.ts'
 
@@ -40,7 +40,7 @@ export interface BlockingQuery {
  * A node that stops answers with `shutting_down`.
  */
 export async function answerBlocking(
-  waiting: Waiting,
+  waiting: WaitingRequest,
   { waits, limits, clock }: Pick<ConsulOptions, 'waits' | 'limits' | 'clock'>,
   { query, watched }: BlockingQuery,
 ): Promise<PlainAnswer> {

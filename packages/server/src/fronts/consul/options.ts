@@ -11,6 +11,6 @@ export interface ConsulOptions extends Pick<
 }
 
 /** A route whose path may end in the name of a key, session, service or node. */
-export interface Named {
+export interface NamedRoute {
   readonly Params: { readonly '*'?: string }
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { expect, test } from 'vitest'
-import type { Resolved } from '../../bridges/index.ts'
+import type { HostAddressLookup } from '../../bridges/index.ts'
 import { WAIT_MS } from '../../bridges/locations/host-addresses.ts'
 import type { AppSetUp } from '../../testing/app-harness.ts'
 import { serveDns } from './index.ts'
@@ -19,7 +19,7 @@ const OUTSIDE: Record<string, string[]> = {
 async function setUp(more: AppSetUp = {}) {
   const asked: string[] = []
   const resolve = (name: string, family: number) =>
-    new Promise<Resolved>((answer) => {
+    new Promise<HostAddressLookup>((answer) => {
       asked.push(name)
       const addresses = OUTSIDE[name]?.filter((ip) => ip.includes(':') === (family === 6))
       if (!name.startsWith('slow.')) answer({ addresses, ttlMs: 60_000 })

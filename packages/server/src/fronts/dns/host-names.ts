@@ -32,7 +32,7 @@ export interface HostNamesOptions {
   readonly findOwn: (name: string, operations: Operations) => RecordSet | undefined
 }
 
-export interface Followed {
+export interface FollowedHosts {
   /** Returns undefined if no host name is known to exist, and no group if none has such an address. */
   readonly read: () => Tiers | undefined
   /** When these have resolved, `read` has the result of the lookups. */
@@ -47,7 +47,7 @@ export class HostNames {
   }
 
   /** Finds the addresses of some of the nearest host names. */
-  follow(cname: Tiers, type: AddressType, operations: Operations): Followed {
+  follow(cname: Tiers, type: AddressType, operations: Operations): FollowedHosts {
     const { isOwn, findOwn, answersMax, random } = this.#options
     const names = new Set(this.#drawn(cname))
     const own: Tiers[] = []

@@ -16,7 +16,7 @@ const ENTRY_BYTES = 1_024
 /** With the objects around it. */
 const RECORD_BYTES = 256
 
-export interface Cached {
+export interface CachedRecords {
   readonly revision: number
   /** Undefined if the name does not exist. */
   readonly records: RecordSet | undefined
@@ -26,7 +26,7 @@ export interface Cached {
   readonly local?: readonly ShownInstance[]
 }
 
-export type RecordCache = LRUCache<string, Cached>
+export type RecordCache = LRUCache<string, CachedRecords>
 
 /** The node's budget, which counts the caches and shrinks them when memory is short. */
 export interface CacheMemory {

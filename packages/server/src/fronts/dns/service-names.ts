@@ -20,7 +20,7 @@ import { StillBuilding } from './building.ts'
 import { createEndpoints, type EndpointOf } from './endpoints.ts'
 import { readingsOf, type Name, type ServiceLabels } from './names.ts'
 import { createRecordCache, NO_RECORDS } from './records.ts'
-import type { Cached, CacheMemory, RecordCache, RecordSet } from './records.ts'
+import type { CachedRecords, CacheMemory, RecordCache, RecordSet } from './records.ts'
 import { serviceRecords, UNUSABLE, type Selection } from './service-records.ts'
 
 /** Records that took longer to build are kept for a multiple of that time, however often their service changes. */
@@ -33,7 +33,7 @@ const KEEP_MAX_MS = 1_000
  */
 const KEEP_PER_BUILD_MIN = 2
 
-export interface Asking {
+export interface QueryContext {
   readonly operations: Operations
   readonly domain: string
 }
@@ -57,7 +57,7 @@ interface Found {
   readonly service: string | undefined
 }
 
-type Built = Pick<Cached, 'records' | 'local'>
+type Built = Pick<CachedRecords, 'records' | 'local'>
 
 export class ServiceRecords {
   readonly #endpointOf: EndpointOf
@@ -75,7 +75,7 @@ export class ServiceRecords {
   }
 
   /** Returns undefined if the name does not exist for the caller. Throws `StillBuilding`. */
-  find(name: Pick<Name, 'head' | 'env'> & Place, asking: Asking): RecordSet | undefined {
+  find(name: Pick<Name, 'head' | 'env'> & Place, asking: QueryContext): RecordSet | undefined {
     const { head, zone, site, env = asking.operations.instances.place.env } = name
     if (head.length === 0 || (head.length === 1 && head[0]?.startsWith('_'))) return NO_RECORDS
     const { records, service } = this.#search({ head, env, zone, site }, asking)
@@ -85,7 +85,7 @@ export class ServiceRecords {
 
   #search(
     { head, env, zone, site }: Pick<Name, 'head'> & Place & Pick<ServiceKey, 'env'>,
-    asking: Asking,
+    asking: QueryContext,
   ): Found {
     const { names } = asking.operations.instances
     const exists = (key: ServiceKey): boolean =>
@@ -121,7 +121,7 @@ export class ServiceRecords {
       : { records: undefined, service: known ?? whole }
   }
 
-  #read(wanted: AskedService, asking: Asking): RecordSet | undefined {
+  #read(wanted: AskedService, asking: QueryContext): RecordSet | undefined {
     const { key, aliased, name, selector, zone, site } = wanted
     const { operations, domain } = asking
     const revisions = [key ?? [], aliased]
@@ -173,7 +173,7 @@ export class ServiceRecords {
     throw new StillBuilding(building)
   }
 
-  *#ofAll(wanted: AskedService, asking: Asking): Steps<Built> {
+  *#ofAll(wanted: AskedService, asking: QueryContext): Steps<Built> {
     const all = yield* instancesOf(wanted, asking.operations)
     const local: ShownInstance[] = []
     for (const one of all) {
@@ -184,12 +184,12 @@ export class ServiceRecords {
     return { records: yield* serviceRecords(all, this.#selectionOf(wanted, asking)) }
   }
 
-  *#ofCaller(wanted: AskedService, asking: Asking): Steps<Built> {
+  *#ofCaller(wanted: AskedService, asking: QueryContext): Steps<Built> {
     const all = yield* instancesOf(wanted, asking.operations)
     return { records: yield* serviceRecords(all, this.#selectionOf(wanted, asking)) }
   }
 
-  #selectionOf({ selector, zone }: AskedService, { operations, domain }: Asking): Selection {
+  #selectionOf({ selector, zone }: AskedService, { operations, domain }: QueryContext): Selection {
     return {
       selector,
       zone,

@@ -9,7 +9,7 @@ import { RegistryError, type ErrorCode } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { INTERNAL, retryHeader } from '../../http/problem.ts'
-import type { Failed } from '../shared/answer-failures.ts'
+import type { FailedRequest } from '../shared/answer-failures.ts'
 import { joinInSlices, streamOf } from '../shared/answers/long-text.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
 import { nsOf, type Tree } from './ns.ts'
@@ -55,7 +55,10 @@ export function sendDone(reply: FastifyReply, made?: { readonly id: string }): F
 }
 
 /** Answers a failure. */
-export function fail(reply: FastifyReply, { failure = INTERNAL, request }: Failed): FastifyReply {
+export function fail(
+  reply: FastifyReply,
+  { failure = INTERNAL, request }: FailedRequest,
+): FastifyReply {
   void reply.headers(retryHeader(failure))
   const msg = lodastackMessageOf(failure, request.operations.catalog.namespaces)
   return send(reply, { httpstatus: PLAIN_STATUS_OF[failure.code], data: null, msg })

@@ -42,7 +42,7 @@ export function groupName(ns: string, name: string): string {
 }
 
 /** Returns the place of resources in the catalog. Throws as `pathOf` and `typeOf`. */
-export function placeOf(ns: string, type: string, tree: Tree): ResourcePlace {
+export function resourcePlaceOf(ns: string, type: string, tree: Tree): ResourcePlace {
   return { ns: pathOf(ns, tree), ...typeOf(type) }
 }
 

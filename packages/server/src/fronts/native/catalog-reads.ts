@@ -8,7 +8,7 @@ import { HEADERS, invalidArgument } from '@rollcall/protocol'
 import type { Line } from '@rollcall/protocol/api'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
-import type { Idempotency, Operations, ReadPoint, Written } from '../../operations/index.ts'
+import type { Idempotency, Operations, ReadPoint, WriteOutcome } from '../../operations/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
 import { route, type Handler } from '../shared/declared-routes.ts'
@@ -42,7 +42,7 @@ export function readRoute<L extends Line>(
 }
 
 /** Makes a write with the idempotency key of its request, and sets the headers of its revision. */
-export async function commit<Result extends Written>(
+export async function commit<Result extends WriteOutcome>(
   reply: FastifyReply,
   write: (how: { readonly idempotency: Idempotency | undefined }) => Promise<Result>,
 ): Promise<Result> {
@@ -65,7 +65,7 @@ export function readPointOf(request: ReadRequest): ReadPoint | Promise<ReadPoint
 export function catalogAnswer<Value>(
   operations: Operations,
   value: Value,
-  written?: Written,
+  written?: WriteOutcome,
 ): PlainAnswer<Value> {
   const { catalog } = operations
   const revision = (written ?? catalog.readNow())?.revision ?? catalog.status().viewRevision
@@ -84,7 +84,7 @@ export function tellRead(reply: FastifyReply, { revision, staleMs }: ReadPoint):
 }
 
 /** Sets the headers with the revision of a write and whether the view of this node contains it yet. */
-export function tellWritten(reply: FastifyReply, { revision, isBehind }: Written): void {
+export function tellWritten(reply: FastifyReply, { revision, isBehind }: WriteOutcome): void {
   void reply.header(HEADERS.revision, revision)
   if (isBehind) void reply.header(HEADERS.view, 'behind')
 }

@@ -8,7 +8,7 @@
 import { WAIT_PATTERN } from '@rollcall/protocol'
 import { allOf, andThen } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
-import { waitingOf, type Waiting } from '../../http/waiting.ts'
+import { waitingOf, type WaitingRequest } from '../../http/waiting.ts'
 import {
   changesKey,
   type Instances,
@@ -51,7 +51,7 @@ export interface KvPoll extends Poll<number> {
  */
 export async function pollService(
   { waits, bodies }: { readonly waits: PollWaits; readonly bodies: ServiceBodies },
-  waiting: Waiting,
+  waiting: WaitingRequest,
   poll: ServicePoll,
 ): Promise<{ readonly body: ServiceBody; readonly isNews: boolean }> {
   const { instances } = waiting.operations

@@ -14,7 +14,7 @@ import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { toOperate } from '../../operations/index.ts'
-import { answerFailures, type Failed } from '../shared/answer-failures.ts'
+import { answerFailures, type FailedRequest } from '../shared/answer-failures.ts'
 import { INTERNAL, retryHeader } from '../../http/problem.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
 import { takeForms } from '../shared/requests/form-fields.ts'
@@ -51,7 +51,7 @@ export const raftdRoutes: Routes = async (app, options) => {
  * Answers an error like the original: `null` for wrong parameters, otherwise a JSON string. The
  * answer for a missing key has no body, so that scripts that save it get an empty value.
  */
-function fail(reply: FastifyReply, { failure = INTERNAL }: Failed): FastifyReply {
+function fail(reply: FastifyReply, { failure = INTERNAL }: FailedRequest): FastifyReply {
   const { code, message } = failure
   const status = PLAIN_STATUS_OF[code]
   void reply.code(status).headers(retryHeader(failure))

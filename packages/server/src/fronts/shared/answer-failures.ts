@@ -12,7 +12,7 @@ import type { Readiness } from '../../http/readiness.ts'
 import { isOverLimit } from '../../security/index.ts'
 
 /** A request that failed. */
-export interface Failed {
+export interface FailedRequest {
   readonly request: FastifyRequest
   /** Undefined for a bug. */
   readonly failure: RegistryError | undefined
@@ -30,7 +30,7 @@ export interface Failed {
 export function answerFailures(
   api: FastifyInstance,
   readiness: Readiness,
-  answer: (reply: FastifyReply, failed: Failed) => FastifyReply,
+  answer: (reply: FastifyReply, failed: FailedRequest) => FastifyReply,
 ): void {
   mustBeReady(api, readiness)
   api.setErrorHandler((error, request, reply) => {
@@ -42,7 +42,7 @@ export function answerFailures(
 }
 
 /** A reserved name is `forbidden` too, but for every principal. */
-function refusalIn({ code, message, details }: RegistryError): Failed['refusal'] {
+function refusalIn({ code, message, details }: RegistryError): FailedRequest['refusal'] {
   const isRefused = code === 'unauthenticated' || 'principal' in details
   return isRefused ? { status: STATUS_OF[code], message: withShownNames(message) } : undefined
 }

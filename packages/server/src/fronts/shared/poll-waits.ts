@@ -9,7 +9,7 @@ import { inLine, type Clock } from '@rollcall/runtime'
 import type { ServiceOrder } from '../../http/order/service-order.ts'
 import { WAITER_BYTES } from '../../http/waiter-memory.ts'
 import type { Waiters } from '../../http/waiters.ts'
-import type { Waiting } from '../../http/waiting.ts'
+import type { WaitingRequest } from '../../http/waiting.ts'
 
 export interface PollWaitsOptions {
   readonly clock: Pick<Clock, 'after'>
@@ -18,7 +18,7 @@ export interface PollWaitsOptions {
 }
 
 /** Subscribes to changes, which arrive after the call; returns a function that unsubscribes. */
-export type Listen<News> = (tell: (news: News) => void) => () => void
+export type ChangeSubscription<News> = (tell: (news: News) => void) => () => void
 
 /** A wait that counts as several watchers. Any other is given as its milliseconds. */
 export interface Wait {
@@ -55,9 +55,9 @@ export class PollWaits {
    * that has just read the state misses no change. Throws `too_many_watchers`, `shutting_down`.
    */
   wait<News>(
-    waiting: Waiting,
+    waiting: WaitingRequest,
     wait: number | Wait,
-    listen: Listen<News>,
+    listen: ChangeSubscription<News>,
   ): Promise<News | undefined> {
     const { waitMs, watchers, subjects } =
       typeof wait === 'number' ? { waitMs: wait, watchers: 1, subjects: 0 } : wait

@@ -12,7 +12,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import {
   CALLERS,
   isFromBrowser,
-  Unverified,
+  UnverifiedTokenError,
   type AdmitBrowser,
   type Audit,
   type Caller,
@@ -91,7 +91,7 @@ export function createAdmission(options: AdmissionOptions): Admit {
       }
       return caller
     } catch (error) {
-      if (!(error instanceof Unverified)) return reject(error, request, reply)
+      if (!(error instanceof UnverifiedTokenError)) return reject(error, request, reply)
       return error.verify().then(
         // If the client has left meanwhile, no event would end a watch of it.
         () => (raw.socket.destroyed ? undefined : admit(request, reply)),

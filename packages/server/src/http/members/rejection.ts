@@ -39,7 +39,7 @@ const REFUSING: readonly number[] = [400, 401, 403]
 
 /** Whether any program accepts connections at the host and the port of a URL. */
 export async function isListening(url: string): Promise<boolean> {
-  const place = placeOf(url)
+  const place = hostAndPortOf(url)
   if (!place) return false
   const socket = connectPlain(place)
   const isOpen = await reaches(socket, 'connect')
@@ -49,7 +49,7 @@ export async function isListening(url: string): Promise<boolean> {
 
 /** Reads the certificate without trusting it, and sends nothing. */
 async function hasNodeCertificate(address: string): Promise<boolean> {
-  const place = placeOf(`tcp://${address}`)
+  const place = hostAndPortOf(`tcp://${address}`)
   if (!place) return false
   const socket = connectTls({ ...place, rejectUnauthorized: false, ALPNProtocols: [NODE_PROTOCOL] })
   const isOpen = await reaches(socket, 'secureConnect')
@@ -68,7 +68,7 @@ async function reaches(socket: Socket, event: 'connect' | 'secureConnect'): Prom
   )
 }
 
-function placeOf(url: string): { readonly host: string; readonly port: number } | undefined {
+function hostAndPortOf(url: string): { readonly host: string; readonly port: number } | undefined {
   // With its own scheme, a URL would omit the ports 80 and 443.
   const plain = url.replace(/^https?:/, 'tcp:')
   if (!plain.startsWith('tcp:') || !URL.canParse(plain)) return undefined

@@ -20,7 +20,12 @@ import { tryJson } from '@rollcall/runtime'
 import { commonVersion, type PeerIdentity } from '../../instances/index.ts'
 import { PROTOCOL } from './constants.ts'
 import { freshNonce, isProof, NONCE, proofOf, type Party, type Role } from './proof.ts'
-import { CANNOT_ROTATE, refusalSentence, type Lacking, type PeerRefusal } from './refusals.ts'
+import {
+  CANNOT_ROTATE,
+  refusalSentence,
+  type SideWithoutSecret,
+  type PeerRefusal,
+} from './refusals.ts'
 
 /** The step after a message. `open`: the other end is a peer; send `text` first, if any. */
 export type HandshakeStep =
@@ -76,7 +81,7 @@ export class Handshake {
   /** Returns the reason for the end of the handshake and its remedy, for the log of this node. */
   explain(reason: PeerRefusal): string {
     if (reason === 'wrong_secret' && this.#isOldProofIgnored) return CANNOT_ROTATE
-    const onlyOne: Lacking = this.#self.proves ? 'other' : 'self'
+    const onlyOne: SideWithoutSecret = this.#self.proves ? 'other' : 'self'
     return refusalSentence(reason, this.#other ? 'both' : onlyOne)
   }
 

@@ -32,9 +32,9 @@ export const REFUSAL_BY_TLS: Readonly<Record<TlsFailure, PeerRefusal>> = {
 }
 
 /** The nodes without a cluster secret, from the perspective of one of the two. */
-export type Lacking = 'self' | 'other' | 'both'
+export type SideWithoutSecret = 'self' | 'other' | 'both'
 
-const SECRET_MISSING: Readonly<Record<Lacking, string>> = {
+const SECRET_MISSING: Readonly<Record<SideWithoutSecret, string>> = {
   self: LACKS_SECRET,
   other: TLS_REASONS.no_secret,
   both: 'neither node has a --cluster-secret, which is required since one of them has a --token; start both with the same secret',
@@ -68,6 +68,6 @@ export function closeCode(reason: PeerRefusal): number {
 }
 
 /** Returns the reason and its remedy, for the log of the node that `lacking` calls `self`. */
-export function refusalSentence(reason: PeerRefusal, lacking: Lacking): string {
+export function refusalSentence(reason: PeerRefusal, lacking: SideWithoutSecret): string {
   return reason === 'secret_missing' ? SECRET_MISSING[lacking] : SENTENCES[reason]
 }

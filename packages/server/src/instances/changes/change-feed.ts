@@ -32,7 +32,7 @@ interface Change {
 export interface ServiceChanges {
   /** The revision of the last of these changes. */
   readonly revision: number
-  readonly changed: Changed
+  readonly changed: ChangedEntries
 }
 
 export type ChangeListener = (changes: ServiceChanges) => void
@@ -170,7 +170,11 @@ export class ChangeFeed implements MemoryHolder {
    * Returns the entries of a service that changed after a revision, each once; undefined when the
    * ring no longer contains these changes.
    */
-  since(key: ServiceKey, service: ServiceTable | undefined, revision: number): Changed | undefined {
+  since(
+    key: ServiceKey,
+    service: ServiceTable | undefined,
+    revision: number,
+  ): ChangedEntries | undefined {
     if (!service || revision < service.createRevision) return this.#scan(key, revision)
     const changes = new ChangeSet()
     for (let at = service.revision; at > revision;) {
@@ -191,7 +195,7 @@ export class ChangeFeed implements MemoryHolder {
   }
 
   /** Searches the whole ring, since a service that was dropped in between has lost its links. */
-  #scan({ env, service }: ServiceKey, revision: number): Changed | undefined {
+  #scan({ env, service }: ServiceKey, revision: number): ChangedEntries | undefined {
     if (revision < this.#floor) return undefined
     const changes = new ChangeSet()
     for (let at = this.#revision; at > revision; at -= 1) {
@@ -238,7 +242,7 @@ export class ChangeFeed implements MemoryHolder {
 }
 
 /** Changed entries, with the reason if the instance disappeared. The entry has the current state. */
-export type Changed = ReadonlyMap<Entry, RemovalReason | undefined>
+export type ChangedEntries = ReadonlyMap<Entry, RemovalReason | undefined>
 
 /**
  * Collects changes by zone and id, not by entry. An instance that was dropped and registered
@@ -248,13 +252,13 @@ class ChangeSet {
   readonly #changed = new Map<Entry, RemovalReason | undefined>()
   readonly #byPlace = new Map<string, Entry>()
 
-  get changed(): Changed {
+  get changed(): ChangedEntries {
     return this.#changed
   }
 
   /** Adds a change that is newer than all others in the set. */
   add(entry: Entry, reason: RemovalReason | undefined): void {
-    const place = placeOf(entry)
+    const place = zoneAndIdOf(entry)
     const before = this.#byPlace.get(place)
     if (before && before !== entry) this.#changed.delete(before)
     this.#byPlace.set(place, entry)
@@ -263,11 +267,11 @@ class ChangeSet {
 
   /** Adds a change that is older than all others in the set. */
   addEarlier(entry: Entry, reason: RemovalReason | undefined): void {
-    if (!this.#byPlace.has(placeOf(entry))) this.add(entry, reason)
+    if (!this.#byPlace.has(zoneAndIdOf(entry))) this.add(entry, reason)
   }
 }
 
 /** Unique, since names contain no spaces. */
-function placeOf({ zone, id }: Entry): string {
+function zoneAndIdOf({ zone, id }: Entry): string {
   return `${zone} ${id}`
 }

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { NOT_DUE, TimingWheel, type Timed } from './timing-wheel.ts'
+import { NOT_DUE, TimingWheel, type WheelItem } from './timing-wheel.ts'
 
-interface Item extends Timed<Item> {
+interface Item extends WheelItem<Item> {
   readonly name: number
 }
 

@@ -13,7 +13,7 @@ const SLOT_MS = 1_000
 const SLOTS = 131_072
 
 /** The fields of an item. Only the wheel writes them. */
-export interface Timed<T> {
+export interface WheelItem<T> {
   /** Plane time, or `NOT_DUE` while the item is not in a wheel. */
   dueAtMs: number
   wheelNext: T | null
@@ -22,7 +22,7 @@ export interface Timed<T> {
 
 export const NOT_DUE = -1
 
-export class TimingWheel<T extends Timed<T>> {
+export class TimingWheel<T extends WheelItem<T>> {
   readonly #heads = new Array<T | null | undefined>(SLOTS)
   /** The first slot that was not swept completely. */
   #slot: number

@@ -39,7 +39,7 @@ import {
   trafficText,
   weightingOf,
   type Traffic,
-  type Weighting,
+  type WeightKind,
 } from './traffic-text.ts'
 import { similarNames } from './similar.ts'
 import { siteText } from './sites.ts'
@@ -63,7 +63,7 @@ export interface Explanation {
   readonly instance: ShownInstance | undefined
   readonly traffic: Traffic | undefined
   /** Undefined if weights make no difference. */
-  readonly weighting: Weighting | undefined
+  readonly weighting: WeightKind | undefined
   /** Only if the heartbeat of `instance` is overdue. */
   readonly overdue: OverdueInstance | undefined
   /** Other places with a visible instance of that name. */

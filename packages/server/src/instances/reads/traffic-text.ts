@@ -26,7 +26,7 @@ export interface Traffic {
  * What clients must understand to divide the traffic as the weights say: that the weight 0 means no
  * traffic, weights with a fraction, or only whole weights.
  */
-export type Weighting = 'zero' | 'fraction' | 'whole'
+export type WeightKind = 'zero' | 'fraction' | 'whole'
 
 const KEYS_MAX = 5
 /** A share needs a pass over the whole service, which must not delay heartbeats. */
@@ -50,7 +50,7 @@ export function trafficOf(core: PlaneCore, entry: Entry & ShownInstance): Traffi
  * Returns undefined if the instances that are up all have the same weight, or if `asked` is not up.
  * Without `asked`, the result covers the whole service.
  */
-export function weightingOf(service: ServiceTable, asked?: ShownInstance): Weighting | undefined {
+export function weightingOf(service: ServiceTable, asked?: ShownInstance): WeightKind | undefined {
   if (asked && effectiveStatus(asked.record) !== 'up') return undefined
   const weights = new Set<number>()
   for (const { record } of service.shown())

@@ -9,7 +9,7 @@
 import { isObject } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { overlayWithout } from './overlay.ts'
-import { exactWeightOf, WEIGHT_KEY, weighted, type Weighted } from './weight.ts'
+import { exactWeightOf, WEIGHT_KEY, weighted, type WeightFacts } from './weight.ts'
 
 /** A merge patch of the two fields: null is a key that does not exist. */
 export interface Values {
@@ -24,7 +24,7 @@ interface ClientValues extends Values {
   readonly isWeightKeyNewer?: boolean
 }
 
-interface Edited extends Weighted {
+interface Edited extends WeightFacts {
   readonly clientValues: string
   readonly overlay: string
 }
@@ -36,7 +36,7 @@ export function clientValuesOf({ clientValues }: Pick<Edited, 'clientValues'>): 
 }
 
 /** Returns the two fields as the client has registered them. */
-export function asRegistered(facts: Edited): Weighted {
+export function asRegistered(facts: Edited): WeightFacts {
   return withValues(facts, clientValuesOf(facts))
 }
 
@@ -44,7 +44,7 @@ export function asRegistered(facts: Edited): Weighted {
  * Returns the metadata for clients that read the weight from the key `weight`. An operator's weight
  * replaces the value of that key, unless the key was set later.
  */
-export function metadataWithWeight(facts: Edited): Weighted['metadata'] {
+export function metadataWithWeight(facts: Edited): WeightFacts['metadata'] {
   const { weight, isWeightKeyNewer } = clientValuesOf(facts)
   if (weight === undefined || isWeightKeyNewer === true) return facts.metadata
   return { ...facts.metadata, weight: String(facts.weight) }
@@ -54,12 +54,12 @@ export function metadataWithWeight(facts: Edited): Weighted['metadata'] {
  * Like `metadataWithWeight`, for an instance that has registered through another protocol than that of
  * the reader. Its client could not know about the key, so its own weight is passed on too.
  */
-export function metadataWithAnyWeight(facts: Edited): Weighted['metadata'] {
+export function metadataWithAnyWeight(facts: Edited): WeightFacts['metadata'] {
   const metadata = metadataWithWeight(facts)
   return facts.weight === 1 ? metadata : { weight: String(facts.weight), ...metadata }
 }
 
-export function withValues(facts: Weighted, values: Values): Weighted {
+export function withValues(facts: WeightFacts, values: Values): WeightFacts {
   const pairs = Object.entries({ ...facts.metadata, ...values.metadata })
   const kept = pairs.filter((pair): pair is [string, string] => pair[1] !== null)
   const metadata = values.metadata ? Object.fromEntries(kept) : facts.metadata
@@ -75,7 +75,11 @@ interface Pinned {
 }
 
 /** Returns the fact `clientValues`. */
-export function clientValuesText(client: Weighted, edited: Weighted, pinned: Pinned = {}): string {
+export function clientValuesText(
+  client: WeightFacts,
+  edited: WeightFacts,
+  pinned: Pinned = {},
+): string {
   const { at = 0, hasWeight = false, isWeightKeyNewer = false } = pinned
   const isEdited = (key: string): boolean =>
     valueAt(client, key) !== valueAt(edited, key) || pinned.keys?.includes(key) === true
@@ -97,7 +101,7 @@ export function clientValuesText(client: Weighted, edited: Weighted, pinned: Pin
  * With `changesWin`, a field belongs to the client again if the client has changed its value since
  * the previous registration. Adding or omitting a key counts as a change.
  */
-export function withEditsOf(before: Edited, client: Weighted, changesWin: boolean): Edited {
+export function withEditsOf(before: Edited, client: WeightFacts, changesWin: boolean): Edited {
   const { at, weight, metadata = {}, isWeightKeyNewer } = clientValuesOf(before)
   const isTakenBack = (key: string): boolean => changesWin && metadata[key] !== valueAt(client, key)
   const hasWeight = changesWin ? weight === exactWeightOf(client) : weight !== undefined
@@ -135,10 +139,10 @@ export function isClientValues(text: unknown): boolean {
   )
 }
 
-function valuesAt(facts: Weighted, keys: readonly string[]): Values['metadata'] {
+function valuesAt(facts: WeightFacts, keys: readonly string[]): Values['metadata'] {
   return Object.fromEntries(keys.map((key) => [key, valueAt(facts, key)]))
 }
 
-function valueAt({ metadata }: Weighted, key: string): string | null {
+function valueAt({ metadata }: WeightFacts, key: string): string | null {
   return Object.hasOwn(metadata, key) ? (metadata[key] ?? null) : null
 }

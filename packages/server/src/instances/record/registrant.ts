@@ -8,21 +8,21 @@
 import type { Protocol } from '@rollcall/protocol'
 
 /** The part of a request that says who sends it. `operations` adds the principal and the address. */
-export interface Registering {
+export interface RegistrantFields {
   readonly protocol?: Protocol | undefined
   /** With its subject, if it has one: see `signatureOf`. */
   readonly principal?: string | undefined
   readonly address?: string | undefined
 }
 
-export interface Registrant extends Omit<Registering, 'protocol'> {
+export interface Registrant extends Omit<RegistrantFields, 'protocol'> {
   /** A newer release may know more protocols. */
   readonly protocol: string | undefined
 }
 
 type RegistrantFacts = Readonly<Record<'registrant' | 'foreign', string>>
 
-export function registrantText({ protocol, principal, address }: Registering): string {
+export function registrantText({ protocol, principal, address }: RegistrantFields): string {
   // `join` copies the address, which may be a slice that keeps the head of a request in memory.
   // It takes 310 ns on Node.js 20, and `ownText` of the same text 620 ns.
   return protocol === undefined ? '' : [protocol, principal, address].join(' ')

@@ -7,19 +7,19 @@
 
 export const WEIGHT_KEY = 'rollcall.weight'
 
-export interface Weighted {
+export interface WeightFacts {
   readonly weight: number
   readonly metadata: Readonly<Record<string, string>>
 }
 
 /** Returns the weight with its fraction, unless an earlier release has set another one since. */
-export function exactWeightOf({ weight, metadata }: Weighted): number {
+export function exactWeightOf({ weight, metadata }: WeightFacts): number {
   const exact = Number(metadata[WEIGHT_KEY] ?? weight)
   return exact > 0 && wholeWeight(exact) === weight ? exact : weight
 }
 
 /** Returns the two facts for an exact weight. */
-export function weighted(exact: number, metadata: Weighted['metadata']): Weighted {
+export function weighted(exact: number, metadata: WeightFacts['metadata']): WeightFacts {
   const weight = wholeWeight(exact)
   if (weight !== exact) return { weight, metadata: { ...metadata, [WEIGHT_KEY]: String(exact) } }
   if (metadata[WEIGHT_KEY] === undefined) return { weight, metadata }

@@ -10,7 +10,7 @@ import {
 } from '../../testing/replication-harness.ts'
 import { EMPTY_RECORD, withVersion } from '../record/record.ts'
 import type { Origin } from '../record/stamp.ts'
-import { Forwarding } from './forwarding.ts'
+import { RenewalForwarder } from './forwarding.ts'
 import { Members } from './members/members.ts'
 import type { ForwardMessage } from './wire/messages.ts'
 import { PeerLink } from './peer-link.ts'
@@ -30,7 +30,7 @@ function setUp() {
   const members = new Members(0)
   const routes = new Routes({ node: 'n1', transport, metrics: createHandles() })
   const metrics = { ...createHandles(), counts: { forwarded: 0 } }
-  const forwarding = new Forwarding({
+  const forwarding = new RenewalForwarder({
     core,
     routes,
     metrics: {

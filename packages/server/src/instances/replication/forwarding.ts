@@ -26,7 +26,7 @@ export interface ForwardingOptions {
 
 type Load = { readonly entry: Entry; readonly renewedAtMs: number }[]
 
-export class Forwarding {
+export class RenewalForwarder {
   readonly #queue = new Forwards()
   readonly #options: ForwardingOptions
   #seq = 0

@@ -8,7 +8,7 @@ import { LOST_MS } from '../constants.ts'
 import { reincarnateAfter } from '../liveness/lapse.ts'
 import type { Batches, BatchesOptions } from './batches.ts'
 import { BATCH_RECORDS_MAX } from './constants.ts'
-import type { Forwarding } from './forwarding.ts'
+import type { RenewalForwarder } from './forwarding.ts'
 import type {
   BatchMessage,
   Beat,
@@ -22,7 +22,7 @@ import type { Syncs } from './syncs.ts'
 
 export interface InboxOptions extends BatchesOptions {
   readonly batches: Batches
-  readonly forwarding: Forwarding
+  readonly forwarding: RenewalForwarder
   readonly isBooting: () => boolean
 }
 

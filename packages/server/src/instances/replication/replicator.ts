@@ -12,7 +12,7 @@
  * @module
  */
 
-import type { Entry, Standing } from '../table/entry.ts'
+import type { Entry, HomeStanding } from '../table/entry.ts'
 import type { Neighbours } from '../neighbours.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
@@ -31,8 +31,8 @@ import { BEAT_MS } from './constants.ts'
 import { MembershipLog } from './members/membership-log.ts'
 import { endMember, memberEntry } from './members/membership.ts'
 import { Departure } from './members/departure.ts'
-import { Dialling } from './members/dialling.ts'
-import { Forwarding } from './forwarding.ts'
+import { MemberDialler } from './members/dialling.ts'
+import { RenewalForwarder } from './forwarding.ts'
 import { Inbox } from './inbox.ts'
 import { Isolation } from './members/isolation.ts'
 import { FactsRepair } from './facts-repair.ts'
@@ -55,14 +55,14 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly isolation: Isolation
   readonly routes: Routes
   readonly batches: Batches
-  readonly forwarding: Forwarding
+  readonly forwarding: RenewalForwarder
   readonly syncs: Syncs
   readonly zones: Zones
   readonly core: PlaneCore
   readonly #options: ReplicatorOptions
   readonly #transport: PeerTransport
   readonly #departure: Departure
-  readonly #dialling: Dialling
+  readonly #dialling: MemberDialler
   readonly #inbox: Inbox
   readonly #laterFacts: FactsRepair
   readonly #meetings: Meetings
@@ -97,11 +97,11 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     const { replacements } = this
     this.isolation = new Isolation({ core, members, replacements, log: options.log })
     this.#membershipLog = new MembershipLog({ ...options, members })
-    this.#dialling = new Dialling({ ...options, routes, transport: this.#transport })
+    this.#dialling = new MemberDialler({ ...options, routes, transport: this.#transport })
     this.#rejoinLog = new RejoinLog({ members, routes, log: options.log })
     const rejoinLog = this.#rejoinLog
     this.batches = new Batches({ core, members, routes, rejoinLog })
-    this.forwarding = new Forwarding({ core, routes, metrics })
+    this.forwarding = new RenewalForwarder({ core, routes, metrics })
     const { batches, forwarding } = this
     this.#departure = new Departure({ core, batches, membershipLog: this.#membershipLog })
     this.#laterFacts = new FactsRepair({ core, routes, batches })
@@ -176,7 +176,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
 
   // Neighbours
 
-  standing(home: Origin): Exclude<Standing, 'own'> {
+  standing(home: Origin): Exclude<HomeStanding, 'own'> {
     // An earlier incarnation of this node.
     if (home.node === this.core.options.node) return 'lost'
     return this.members.standing(home, this.core.time.lastMs)

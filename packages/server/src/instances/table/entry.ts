@@ -26,7 +26,7 @@ import {
   type LiveRecord,
 } from '../record/record.ts'
 import type { SiteTally } from './site-tally.ts'
-import { NOT_DUE, type Timed } from '../liveness/timing-wheel.ts'
+import { NOT_DUE, type WheelItem } from '../liveness/timing-wheel.ts'
 
 /** The part of a visible entry that readers of the plane use. */
 export interface ShownInstance {
@@ -42,7 +42,7 @@ export interface ShownInstance {
   readonly homeZone?: HomeZone
 }
 
-export class Entry implements Timed<Entry> {
+export class Entry implements WheelItem<Entry> {
   readonly service: ServiceTable
   readonly zone: string
   readonly id: string
@@ -111,11 +111,11 @@ export interface LastBeat {
  * `trusted`: alive and synchronized. `doubted`: alive again, or not heard from yet. `lost`: without
  * heartbeats, or an earlier incarnation of a node.
  */
-export type Standing = 'own' | 'trusted' | 'doubted' | 'lost'
+export type HomeStanding = 'own' | 'trusted' | 'doubted' | 'lost'
 
 export interface HomeGroup {
   readonly origin: Origin
-  standing: Standing
+  standing: HomeStanding
   head: Entry | null
   size: number
   /** The next entry of the walk after a change of standing. */

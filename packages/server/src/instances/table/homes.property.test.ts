@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { liveRecord, looseEntry } from '../../testing/replication-harness.ts'
-import type { Entry, Standing } from './entry.ts'
+import type { Entry, HomeStanding } from './entry.ts'
 import { Homes } from './homes.ts'
 import type { Origin } from '../record/stamp.ts'
 
@@ -10,16 +10,16 @@ const ORIGINS: readonly Origin[] = [
   { node: 'a', inc: 2 },
   { node: 'b', inc: 1 },
 ]
-const STANDINGS: readonly Standing[] = ['trusted', 'lost']
+const STANDINGS: readonly HomeStanding[] = ['trusted', 'lost']
 const textOf = ({ node, inc }: Origin) => `${node} ${inc}`
 
 /** The expected home of each entry, and the entries that the walk of each group has not visited. */
 interface Model {
   readonly homes: Map<Entry, string>
   readonly owed: Map<string, Set<Entry>>
-  readonly standings: Map<string, Standing>
+  readonly standings: Map<string, HomeStanding>
   /** The last standing of each group. */
-  readonly given: Map<string, Standing>
+  readonly given: Map<string, HomeStanding>
 }
 
 interface Real {

@@ -10,15 +10,15 @@
  */
 
 import { getOrAdd, removeFrom } from '@rollcall/runtime'
-import type { Entry, HomeGroup, Standing } from './entry.ts'
+import type { Entry, HomeGroup, HomeStanding } from './entry.ts'
 import type { Origin } from '../record/stamp.ts'
 
 export class Homes {
   readonly #groups = new Map<string, Map<number, HomeGroup>>()
   readonly #walked = new Set<HomeGroup>()
-  readonly #standingOf: (origin: Origin) => Standing
+  readonly #standingOf: (origin: Origin) => HomeStanding
 
-  constructor(standingOf: (origin: Origin) => Standing) {
+  constructor(standingOf: (origin: Origin) => HomeStanding) {
     this.#standingOf = standingOf
   }
 
@@ -30,7 +30,7 @@ export class Homes {
   }
 
   /** Returns the standing of a home at the last review. */
-  standingOf(origin: Origin): Standing {
+  standingOf(origin: Origin): HomeStanding {
     return this.#groups.get(origin.node)?.get(origin.inc)?.standing ?? this.#standingOf(origin)
   }
 

@@ -11,7 +11,7 @@
 import { countText } from '@rollcall/protocol'
 import { appendTo } from '@rollcall/runtime'
 import type { Counts, Span, StatusChange } from './status-change.ts'
-import type { Recorded } from './timeline.ts'
+import type { RecordedChanges } from './timeline.ts'
 import { principalIn } from '../reads/history.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 
@@ -36,7 +36,7 @@ const MINUTE_MS = 60_000
  * without seconds, or in the whole time. If there was none, describes `atMs`, or the end of the time.
  */
 export function shortageOf(
-  { start, changes }: Recorded,
+  { start, changes }: RecordedChanges,
   { fromMs, toMs, atMs }: Span & { readonly atMs: number | undefined },
 ): Shortage {
   const moments = [{ ...start, atMs: fromMs }, ...changes]

@@ -36,7 +36,7 @@ export interface TimelineOptions {
   readonly log: Logger
 }
 
-export interface Recorded {
+export interface RecordedChanges {
   /** The counts at the start of the time. */
   readonly start: Counts
   readonly changes: readonly StatusChange[]
@@ -114,7 +114,11 @@ export class Timeline implements Actor {
   }
 
   /** Returns the changes of a service in a time. `now`: its current counts. */
-  async read({ env, service }: ServiceKey, { fromMs, toMs }: Span, now: Counts): Promise<Recorded> {
+  async read(
+    { env, service }: ServiceKey,
+    { fromMs, toMs }: Span,
+    now: Counts,
+  ): Promise<RecordedChanges> {
     await this.write()
     const changes: StatusChange[] = []
     for await (const change of this.#changesOf({ env, service }, fromMs)) {

@@ -17,7 +17,7 @@ import { chunksOf, withFile, LineSplitter, type DiskFile } from './disk.ts'
 import { journalFile, type WarmStartFiles } from './files.ts'
 
 /** The last state of each changed instance. */
-export class Journaled {
+export class JournaledChanges {
   readonly #decoder = new InstanceDecoder()
   readonly #last = new Map<string, StoredInstance>()
   /** An instance that was registered again during the write of a snapshot may be in both of its files. */
@@ -75,8 +75,8 @@ export async function readJournal(
   files: WarmStartFiles,
   snapshot: FileHeader,
   signal: AbortSignal,
-): Promise<Journaled> {
-  const journaled = new Journaled(snapshot)
+): Promise<JournaledChanges> {
+  const journaled = new JournaledChanges(snapshot)
   const splitter = new LineSplitter()
   const read = async (file: DiskFile): Promise<void> => {
     for await (const bytes of chunksOf(file, 0, (await file.stat()).size)) {

@@ -10,7 +10,7 @@ import { HORIZON_MS, QUIET_MS } from '../constants.ts'
 import type { KeptMemory } from '../loading/memory.ts'
 import { InstanceDecoder, NO_SNAPSHOT, type FileHeader } from './codec.ts'
 import { removeOthers, setAside, unlistedFile, type WarmStartFiles } from './files.ts'
-import { Journaled, readJournal } from './journaled.ts'
+import { JournaledChanges, readJournal } from './journaled.ts'
 import { addLaterFacts, decodeLaterFacts } from './later-facts.ts'
 import { DamagedFileError, readLines, readTable, type StoredTable } from './reader.ts'
 
@@ -32,7 +32,7 @@ export interface StoredState {
   readonly memory: KeptMemory
   /** Includes tombstones and hidden instances. */
   readonly instances: readonly StoredInstance[]
-  readonly journaled: Journaled
+  readonly journaled: JournaledChanges
 }
 
 /**
@@ -114,7 +114,7 @@ async function readUnlisted(
 async function readChanges(
   { files, log, signal }: Reading,
   snapshot: FileHeader,
-): Promise<Journaled> {
+): Promise<JournaledChanges> {
   try {
     const journaled = await readJournal(files, snapshot, signal)
     const { size } = journaled
@@ -123,7 +123,7 @@ async function readChanges(
   } catch (error) {
     if (!isSystemError(error)) throw error
     log.warn({ reason: error.message }, 'cannot read the journal of instances; ignored it')
-    return new Journaled(snapshot)
+    return new JournaledChanges(snapshot)
   }
 }
 

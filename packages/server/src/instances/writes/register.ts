@@ -43,12 +43,12 @@ import {
   type Life,
   type LiveRecord,
 } from '../record/record.ts'
-import { protocolOf, registrantText, type Registering } from '../record/registrant.ts'
+import { protocolOf, registrantText, type RegistrantFields } from '../record/registrant.ts'
 import { renewEntry } from './renew.ts'
 import { checkRoom } from '../table/table.ts'
 import { CLIENT, compareStamps, lifetimeOf, type Stamp } from '../record/stamp.ts'
 
-export interface RegisterRequest extends WriteContext, Registering {
+export interface RegisterRequest extends WriteContext, RegistrantFields {
   readonly ref: InstanceRef
   readonly facts: FactsRequest
   /** Epoch milliseconds at which the client process started. */

@@ -16,7 +16,7 @@ import { isLive, type Content } from '../record/record.ts'
 import { noteDirect } from '../liveness/grace.ts'
 
 /** What the client expects to be registered. If it differs, the renewal fails. */
-export interface Expected {
+export interface ExpectedRegistration {
   readonly session?: number | undefined
   /** The content version of its last registration. */
   readonly content?: number | undefined
@@ -38,7 +38,7 @@ export interface BatchRenewal {
 const MISSING: Renewal = { outcome: 'missing' }
 
 /** Extends the deadline, or returns why it did not. Throws `ambiguous_zone`. */
-export function renew(core: PlaneCore, ref: InstanceRef, expected: Expected): Renewal {
+export function renew(core: PlaneCore, ref: InstanceRef, expected: ExpectedRegistration): Renewal {
   const nowMs = core.time.nowMs()
   checkProcessStart(expected.session)
   const renewal = renewFound(core, find(core, ref), { expected, nowMs })
@@ -62,7 +62,7 @@ export function renewLive(core: PlaneCore, ref: InstanceRef): Entry | undefined 
  */
 export function renewMany(
   core: PlaneCore,
-  items: readonly (InstanceRef & Expected)[],
+  items: readonly (InstanceRef & ExpectedRegistration)[],
 ): readonly Renewal[] {
   const nowMs = core.time.nowMs()
   for (const { session: processStartMs } of items) checkProcessStart(processStartMs)
@@ -82,14 +82,17 @@ const OUTCOMES = ['renewed', 'missing', 'superseded'] as const
 function renewFound(
   core: PlaneCore,
   entry: Entry | undefined,
-  { expected, nowMs }: { readonly expected: Expected; readonly nowMs: number },
+  { expected, nowMs }: { readonly expected: ExpectedRegistration; readonly nowMs: number },
 ): Renewal {
   const renewal = entry ? outcomeOf(entry, expected) : MISSING
   if (renewal.outcome === 'renewed') renewEntry(core, renewal.entry, nowMs)
   return renewal
 }
 
-function outcomeOf(entry: Entry, { session: processStartMs, content }: Expected): Renewal {
+function outcomeOf(
+  entry: Entry,
+  { session: processStartMs, content }: ExpectedRegistration,
+): Renewal {
   const { record } = entry
   const order = compareProcess(processStartMs, record.life)
   if (order === 'older') return { outcome: 'superseded', entry }

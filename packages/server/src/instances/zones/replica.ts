@@ -10,7 +10,7 @@ import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/ins
 import { retire } from '../retention/retire.ts'
 import { showRemotes } from './remote.ts'
 import { instanceKeyOf, RemoteEntry, type HomeZone } from '../table/entry.ts'
-import type { Listing, Item } from './stream.ts'
+import type { StreamSource, Item } from './stream.ts'
 import type { Copy, KeyedCopy, PageMessage, ServiceName } from './messages.ts'
 import { zoneBucketOf, count, noSums } from './sums.ts'
 
@@ -20,13 +20,13 @@ export interface ReplicaOptions {
   readonly onChange: (item: Item) => void
 }
 
-export class Replica implements Listing {
+export class Replica implements StreamSource {
   homeZone: HomeZone
   readonly sums = noSums()
   /** The remote instances that readers see. */
   shownCount = 0
   heardAtMs = -Infinity
-  gap: Listing['gap'] = 'starting'
+  gap: StreamSource['gap'] = 'starting'
   readonly #options: ReplicaOptions
   readonly #remotes = new Set<RemoteEntry>()
   /** Remote instances that are kept for `explain`, with the plane time of their end. Oldest first. */

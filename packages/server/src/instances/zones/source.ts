@@ -9,13 +9,13 @@ import { BATCH_EVERY_MS, BEAT_MS, OUTBOX_MAX } from '../replication/constants.ts
 import { SYNC_SILENT_MS } from './constants.ts'
 import type { FollowMessage, NextMessage, PageMessage, Send } from './messages.ts'
 import { PagePace } from './page-pace.ts'
-import { Stream, type Listing, type Item } from './stream.ts'
+import { Stream, type StreamSource, type Item } from './stream.ts'
 
 export interface SourceOptions {
   readonly clock: Clock
   readonly send: Send
   /** Returns undefined if this node cannot serve the request now. */
-  readonly listingFor: (request: FollowMessage) => Listing | undefined
+  readonly listingFor: (request: FollowMessage) => StreamSource | undefined
 }
 
 interface Served {

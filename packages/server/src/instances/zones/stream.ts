@@ -25,7 +25,7 @@ type PageContent = Pick<
 export type Item = Entry | ServiceKey
 
 export class Stream {
-  readonly listing: Listing
+  readonly listing: StreamSource
   readonly #selects: (service: string) => boolean
   /** A set, since only the newest state is sent. Names are keyed by their text. */
   readonly #changed = new Map<Entry | string, Item>()
@@ -35,7 +35,10 @@ export class Stream {
   #sync: Iterator<Item | undefined, void> | undefined
   #sweep: readonly number[] | undefined
 
-  constructor(listing: Listing, { selection, sums }: Pick<FollowMessage, 'selection' | 'sums'>) {
+  constructor(
+    listing: StreamSource,
+    { selection, sums }: Pick<FollowMessage, 'selection' | 'sums'>,
+  ) {
     this.listing = listing
     this.#selects = selector(selection)
     this.#sync = this.#differences(sums)
@@ -134,7 +137,7 @@ export class Stream {
 }
 
 /** What a stream reads: the instances of the own zone, or the replica of another one. */
-export interface Listing {
+export interface StreamSource {
   /** Includes instances that have recently disappeared. */
   entries(): Iterable<Entry>
   /** Includes at least the services whose entries a follower does not receive. */
@@ -147,7 +150,7 @@ export interface Listing {
   readonly heardAtMs: number
 }
 
-export function ownListing(core: PlaneCore): Listing {
+export function ownListing(core: PlaneCore): StreamSource {
   const { table, time, options } = core
   return {
     entries: () => table.entries(),

@@ -19,7 +19,7 @@ import type { FollowMessage, Send, ZoneMessage, ZoneNote } from './messages.ts'
 import { Contacts, type Contact } from './contacts.ts'
 import { RemoteWrites, receiveWrite } from './remote-writes.ts'
 import { showRemotes } from './remote.ts'
-import { ownListing, type Listing } from './stream.ts'
+import { ownListing, type StreamSource } from './stream.ts'
 import { isRemoval, OtherZone } from './other-zone.ts'
 import { selectionFor } from './selection.ts'
 import { Source } from './source.ts'
@@ -48,7 +48,7 @@ export class Zones {
   /** Grows with each change of a replica. */
   changes = 0
   readonly #options: ZonesOptions
-  readonly #own: Listing
+  readonly #own: StreamSource
   readonly #source: Source
   readonly #send: Send
   readonly #log: Logger
@@ -220,7 +220,7 @@ export class Zones {
     return false
   }
 
-  #listingFor({ zone, selection }: FollowMessage): Listing | undefined {
+  #listingFor({ zone, selection }: FollowMessage): StreamSource | undefined {
     const { core, isReady } = this.#options
     if (zone === core.options.zone) return isReady() ? this.#own : undefined
     const other = this.others.get(zone)

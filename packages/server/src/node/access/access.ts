@@ -35,7 +35,7 @@ const DIGEST_CHARACTERS = 12
 
 type Following = Pick<FollowedFilesOptions<AccessList>, 'clock' | 'log' | 'reloads'>
 
-export interface Admitting extends Pick<AppOptions, 'clock' | 'tokenUses'> {
+export interface AdmissionOptions extends Pick<AppOptions, 'clock' | 'tokenUses'> {
   readonly issuers: Issuers
   readonly root: RootToken | undefined
 }
@@ -58,7 +58,7 @@ export async function openAccessFile(
 export function admissionOf(
   config: Config,
   file: AccessFile | undefined,
-  { clock, tokenUses: uses, issuers, root }: Admitting,
+  { clock, tokenUses: uses, issuers, root }: AdmissionOptions,
 ): Pick<AppOptions, 'admitBrowser' | 'authorize' | 'accessFile' | 'tokenUses' | 'issuers'> {
   const { http, advertise, origins, token, trustedProxies } = config
   return {

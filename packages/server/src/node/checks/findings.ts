@@ -10,7 +10,7 @@ import { CHECKS, type CheckName, type Risk } from '@rollcall/protocol'
 /** The sentences of each completed check. */
 export type Findings = Partial<Readonly<Record<CheckName, readonly string[]>>>
 
-export interface Checked {
+export interface CheckResults {
   readonly checks: CheckName[]
   readonly risks: Risk[]
 }
@@ -19,7 +19,7 @@ export interface Checked {
 export type Probe = () => Promise<Findings>
 
 /** Several probes may contribute to one check. */
-export function checkedOf(...found: readonly Findings[]): Checked {
+export function checkedOf(...found: readonly Findings[]): CheckResults {
   const checks = CHECKS.filter((check) => found.some((findings) => findings[check] !== undefined))
   const risks = checks.flatMap((check) =>
     found.flatMap((findings) => findings[check] ?? []).map((message) => ({ check, message })),

@@ -8,7 +8,12 @@
 import { LIMITS, RegistryError } from '@rollcall/protocol'
 import { createLocalJWKSet, decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose'
 import type { JWTPayload, JWTVerifyOptions } from 'jose'
-import { isPrintable, subjectNamesOf, type Issuer, type Verified } from '../../security/index.ts'
+import {
+  isPrintable,
+  subjectNamesOf,
+  type Issuer,
+  type VerifiedToken,
+} from '../../security/index.ts'
 import type { KeySet } from './published-keys.ts'
 
 interface Checking {
@@ -60,8 +65,8 @@ export async function checkToken(
   token: string,
   among: readonly Omit<Checking, 'nowMs'>[],
   nowMs: number,
-): Promise<Verified | undefined> {
-  const accepted: Verified[] = []
+): Promise<VerifiedToken | undefined> {
+  const accepted: VerifiedToken[] = []
   const refusals: RegistryError[] = []
   for (const one of among) {
     try {
@@ -82,7 +87,7 @@ export async function checkToken(
   return accepted[0]
 }
 
-async function checkWith(token: string, checking: Checking): Promise<Verified | undefined> {
+async function checkWith(token: string, checking: Checking): Promise<VerifiedToken | undefined> {
   const { issuer, keys, nowMs } = checking
   const { kid: keyId, typ } = decodeProtectedHeader(token)
   let claims: JWTPayload

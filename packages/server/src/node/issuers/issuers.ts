@@ -8,7 +8,7 @@ import { dirname, resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, untilAborted, type Actor } from '@rollcall/runtime'
 import { IssuedTokens } from '../../security/index.ts'
-import type { AccessList, Issuer, SignIn, Verified } from '../../security/index.ts'
+import type { AccessList, Issuer, SignIn, VerifiedToken } from '../../security/index.ts'
 import type * as Checks from './check-token.ts'
 import { IssuerKeys, type IssuerKeysOptions } from './issuer-keys.ts'
 import { withdrawnIds, type PublishedKeys } from './published-keys.ts'
@@ -104,7 +104,7 @@ export class Issuers implements Actor {
   }
 
   /** Rejects with `unauthenticated`, or with `unavailable` if only the issuer could decide. */
-  async verify(token: string, address: string): Promise<Verified> {
+  async verify(token: string, address: string): Promise<VerifiedToken> {
     const { issuersOf, checkToken } = await this.#loadChecks()
     const { clock } = this.#options
     this.#sweep()
@@ -158,7 +158,7 @@ export class Issuers implements Actor {
     const base = dirname(this.#options.config.access ?? '')
     const onChange = (earlier: PublishedKeys): void => {
       const ids = withdrawnIds(earlier.keys, keys.current.keys)
-      const isWithdrawn = ({ issuer: name, keyId }: Verified): boolean =>
+      const isWithdrawn = ({ issuer: name, keyId }: VerifiedToken): boolean =>
         name === issuer.name && (keyId === undefined || ids.has(keyId))
       if (ids.size > 0) this.tokens.forget(isWithdrawn)
       for (const listener of this.#listeners) listener()

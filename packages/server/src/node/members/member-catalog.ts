@@ -127,7 +127,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     })
     this.acceptor = new TunnelAcceptor({
       ...options,
-      place: () => placeOf(options),
+      place: () => tunnelPlaceOf(options),
       node: config.id,
       member: () => (this.local?.hasLeader === true ? this.local.process.url : undefined),
       isCertificateRequired: this.isSecretRequired,
@@ -146,7 +146,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       ...options,
       folder: sockets.path,
       addresses: () => neighbours.tunnelAddresses,
-      place: () => placeOf(options),
+      place: () => tunnelPlaceOf(options),
     })
     const settings = given && { ...given, sockets: sockets.path }
     const catalog = new MemberCatalog(options, { settings, neighbours, tunnel, sockets })
@@ -385,6 +385,6 @@ interface Parts {
   readonly sockets: SocketFolder
 }
 
-function placeOf({ config, cluster }: MemberCatalogOptions): TunnelPlace {
+function tunnelPlaceOf({ config, cluster }: MemberCatalogOptions): TunnelPlace {
   return { zone: config.zone, cluster: cluster.value?.token ?? '' }
 }

@@ -11,7 +11,7 @@ import type { LocalMember } from './local-member.ts'
 import type { OtherNodes } from './other-nodes.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { mayHaveData } from './reports.ts'
-import { isRival, judgeRivals, type OwnCluster, type Ruling } from './rivals.ts'
+import { isRival, judgeRivals, type OwnCluster, type RivalDecision } from './rivals.ts'
 
 const LOOK_EVERY_MS = 1_000
 
@@ -28,14 +28,14 @@ export class RivalWatch implements Actor {
   readonly #options: RivalWatchOptions
   /** The tokens of the clusters that the log has named. */
   readonly #warned = new Set<string>()
-  #ruling: Ruling | undefined
+  #ruling: RivalDecision | undefined
 
   constructor(options: RivalWatchOptions) {
     this.#options = options
   }
 
   /** Undefined while the catalog of this node is the valid one. */
-  get ruling(): Ruling | undefined {
+  get ruling(): RivalDecision | undefined {
     return this.#ruling
   }
 

@@ -19,7 +19,7 @@ export interface OwnCluster {
   readonly data: { readonly recoveredAtMs: number } | undefined
 }
 
-export type Ruling = { readonly reason?: string } &
+export type RivalDecision = { readonly reason?: string } &
   /** The cluster was recovered without the member of this node, which has to join anew. */
   (
     | { readonly kind: 'superseded'; readonly by: NodeReport }
@@ -30,7 +30,10 @@ export type Ruling = { readonly reason?: string } &
   )
 
 /** Returns undefined if the catalog of this node is the valid one. */
-export function judgeRivals(own: OwnCluster, reports: readonly NodeReport[]): Ruling | undefined {
+export function judgeRivals(
+  own: OwnCluster,
+  reports: readonly NodeReport[],
+): RivalDecision | undefined {
   const recovered = reports.find((other) => supersedes(other, own))
   if (recovered) return { kind: 'superseded', by: recovered }
   const rivals = reports.filter((other) => isRival(other, own))

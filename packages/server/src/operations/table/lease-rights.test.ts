@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import type { Holding, LeaseFacts } from '../../catalog/index.ts'
+import type { LeaseAttachment, LeaseFacts } from '../../catalog/index.ts'
 import type { Scope } from '../rows.ts'
 import { callerWith, type Right } from '../testing/set-up.ts'
 import { usableLeases } from './lease-rights.ts'
 
-const lease = (owner: string | undefined, ...held: Holding['kind'][]): LeaseFacts => ({
+const lease = (owner: string | undefined, ...held: LeaseAttachment['kind'][]): LeaseFacts => ({
   kind: 'native',
   name: '',
   owner,

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Holding, LeaseFacts, LeaseFilter } from '../../catalog/index.ts'
+import type { LeaseAttachment, LeaseFacts, LeaseFilter } from '../../catalog/index.ts'
 import { ownerOf, type Need } from '../../security/index.ts'
 import type { Scope } from '../rows.ts'
 
@@ -14,7 +14,7 @@ export const AREA_OF = {
   election: 'coordination',
   group: 'coordination',
   internal: 'operator',
-} as const satisfies Record<Holding['kind'], Need['area']>
+} as const satisfies Record<LeaseAttachment['kind'], Need['area']>
 
 /** Leases serve keys and coordination, so a right for any name in one of them is enough. */
 export function demandLeases(scope: Scope, may: Need['may']): void {

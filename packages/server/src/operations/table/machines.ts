@@ -6,7 +6,7 @@
 
 import { MACHINE_SERVICE } from '@rollcall/protocol'
 import type { MachineReports } from '../../bridges/index.ts'
-import type { Claiming, Machines, PathRights } from '../../catalog/index.ts'
+import type { HostClaimOptions, Machines, PathRights } from '../../catalog/index.ts'
 import { costOfMachine, costOfReport } from '../costs.ts'
 import { area, checkedLater, someName, type RowNeed, type Rows, type Scope } from '../rows.ts'
 
@@ -88,7 +88,7 @@ export const machineReports = {
 export function withHostRights<Options extends object>(
   scope: Scope,
   options: Options | undefined,
-): Partial<Options> & Claiming {
+): Partial<Options> & HostClaimOptions {
   const { planes, caller, may } = scope
   const given: Partial<Options> = options ?? {}
   if (may({ name: '', below: 'all', may: 'write' })) return given

@@ -12,7 +12,7 @@ import { bearerOf, withoutPrincipal, type Bearer } from './bearer.ts'
 import type { Caller } from '../caller.ts'
 import type { Claims } from './claims.ts'
 
-export interface Verified {
+export interface VerifiedToken {
   /** The name of the issuer. */
   readonly issuer: string
   /** `kid` */
@@ -23,11 +23,11 @@ export interface Verified {
 
 export interface IssuedTokensOptions {
   /** Rejects with a `RegistryError`. Checks are queued by `address`, which is that of the client. */
-  readonly verify: (token: string, address: string | undefined) => Promise<Verified>
+  readonly verify: (token: string, address: string | undefined) => Promise<VerifiedToken>
   readonly clock: { wallMs(): number }
 }
 
-interface CachedToken extends Verified {
+interface CachedToken extends VerifiedToken {
   readonly token: string
   /** The version of the file from which `bearer` follows. */
   list: AccessList | undefined
@@ -44,7 +44,7 @@ const KEY_LENGTH = 12
 const JWT = /^[\w-]+\.[\w-]+\.[\w-]*$/
 
 /** Thrown for a token that may be valid. A caller that can wait verifies it, and asks again. */
-export class Unverified extends RegistryError {
+export class UnverifiedTokenError extends RegistryError {
   /** Rejects with the reason for a refusal. */
   readonly verify: () => Promise<void>
 
@@ -86,12 +86,19 @@ export class IssuedTokens {
   }
 
   /** Returns the error for an unknown token, if it could be one of an issuer. */
-  unverified(token: string, list: AccessList, address: string | undefined): Unverified | undefined {
+  unverified(
+    token: string,
+    list: AccessList,
+    address: string | undefined,
+  ): UnverifiedTokenError | undefined {
     if (list.issuers.length === 0 || !JWT.test(token)) return undefined
-    return new Unverified(() => this.#verifying.get(token) ?? this.#verify(token, address), address)
+    return new UnverifiedTokenError(
+      () => this.#verifying.get(token) ?? this.#verify(token, address),
+      address,
+    )
   }
 
-  forget(isObsolete: (verified: Verified) => boolean): void {
+  forget(isObsolete: (verified: VerifiedToken) => boolean): void {
     for (const [key, entry] of this.#entries) if (isObsolete(entry)) this.#remove(key)
   }
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { start, type Running } from '@rollcall/runtime'
+import { start, type RunningActor } from '@rollcall/runtime'
 import { expect, onTestFinished } from 'vitest'
 import type {
   Batch,
@@ -52,7 +52,7 @@ export async function live(
 ): Promise<RunningEngine> {
   const place = storage ?? (await kind.storage())
   const engine = await place.open(startRevision)
-  const running: Running = start(engine)
+  const running: RunningActor = start(engine)
   const stop = async () => {
     await running[Symbol.asyncDispose]()
   }

@@ -1,18 +1,18 @@
-import type { Checked, Edited } from '../../../model/syntax.ts'
+import type { SyntaxVerdict, ValueEdit } from '../../../model/syntax.ts'
 
 /**
  * Checks a value in a thread of its own, since a parser may take seconds and cannot pause. After an
  * abort, the promise never settles.
  */
-export function checkSyntax(edited: Edited, signal?: AbortSignal): Promise<Checked> {
+export function checkSyntax(edited: ValueEdit, signal?: AbortSignal): Promise<SyntaxVerdict> {
   const worker = new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' })
   const end = (): void => {
     worker.terminate()
     signal?.removeEventListener('abort', end)
   }
   signal?.addEventListener('abort', end)
-  return new Promise<Checked>((resolve, reject) => {
-    worker.addEventListener('message', ({ data }: MessageEvent<Checked>) => resolve(data))
+  return new Promise<SyntaxVerdict>((resolve, reject) => {
+    worker.addEventListener('message', ({ data }: MessageEvent<SyntaxVerdict>) => resolve(data))
     worker.addEventListener('error', () => reject(new Error('The syntax could not be checked.')))
     worker.postMessage(edited)
   }).finally(end)

@@ -24,7 +24,7 @@ import type { KeyFormat, SyntaxFault } from '@rollcall/protocol'
 import { stateOf, textOf } from '../../../model/exact-text.ts'
 import { theme } from './theme.ts'
 
-export interface Shown {
+export interface CodeViewState {
   readonly text: string
   readonly isEditing: boolean
 }
@@ -104,7 +104,7 @@ export class CodeView {
   }
 
   /** Replaces the text and forgets the edits. The cursor and the scroll position stay. */
-  show({ text, isEditing }: Shown): void {
+  show({ text, isEditing }: CodeViewState): void {
     const view = this.#view
     const [effects, { head }] = [view.scrollSnapshot(), view.state.selection.main]
     const attributes = {

@@ -6,11 +6,11 @@
 
 import { useEffect, useLayoutEffect, useRef, useState, type RefObject } from 'react'
 import type { KeyFormat } from '@rollcall/protocol'
-import type { Checked } from '../../../model/syntax.ts'
+import type { SyntaxVerdict } from '../../../model/syntax.ts'
 import { checkSyntax } from './check-syntax.ts'
-import type { CodeView, Shown } from './code-view.ts'
+import type { CodeView, CodeViewState } from './code-view.ts'
 
-export interface Code extends Checked {
+export interface Code extends SyntaxVerdict {
   readonly host: RefObject<HTMLDivElement | null>
   /** Undefined until the script has loaded. */
   readonly view: CodeView | undefined
@@ -21,7 +21,7 @@ const PAUSE_MS = 400
 const UNLOADED = 'The node did not send the editor. Reload the tab.'
 
 export function useCode(
-  { text, isEditing }: Shown,
+  { text, isEditing }: CodeViewState,
   format: KeyFormat | undefined,
   key?: string,
 ): Code {
@@ -29,7 +29,7 @@ export function useCode(
   const [view, setView] = useState<CodeView>()
   const [error, setError] = useState<Error>()
   const [edits, setEdits] = useState(0)
-  const [checked, setChecked] = useState<Checked>({})
+  const [checked, setChecked] = useState<SyntaxVerdict>({})
   useEffect(() => {
     import('./code-view.ts').then(
       ({ CodeView }) =>

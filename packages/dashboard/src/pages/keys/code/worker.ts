@@ -1,3 +1,3 @@
-import { checked, type Edited } from '../../../model/syntax.ts'
+import { checked, type ValueEdit } from '../../../model/syntax.ts'
 
-addEventListener('message', ({ data }: MessageEvent<Edited>) => postMessage(checked(data)))
+addEventListener('message', ({ data }: MessageEvent<ValueEdit>) => postMessage(checked(data)))

@@ -5,7 +5,7 @@ import type { Commit } from '../../../catalog/engine.ts'
 import { Model } from '../../../testing/engine-contract/model.ts'
 import { conflictingCommit } from '../../../testing/engine-contract/serial-order.ts'
 import { BATCH_BYTES, cutBatch, isWithinWidth, type QueuedCommit } from './cut-batch.ts'
-import { footprintOf, hasPrefix, type Footprint, type Touched } from './footprint.ts'
+import { footprintOf, hasPrefix, type Footprint, type TouchedKeys } from './footprint.ts'
 
 const GET = { request_range: { key: Buffer.from('k') } }
 
@@ -48,7 +48,7 @@ function cutAll(all: readonly Numbered[]): Numbered[][] {
 const KEYS = ['a', 'a/1', 'a/2', 'b', 'b/1']
 
 function conflict(left: Footprint, right: Footprint): boolean {
-  const touches = ({ keys, prefixes }: Touched, key: string) =>
+  const touches = ({ keys, prefixes }: TouchedKeys, key: string) =>
     keys.has(key) || prefixes.some((prefix) => key.startsWith(prefix))
   return KEYS.some(
     (key) =>

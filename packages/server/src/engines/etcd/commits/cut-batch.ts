@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Occupied, hasPrefix, type Footprint } from './footprint.ts'
+import { CombinedFootprint, hasPrefix, type Footprint } from './footprint.ts'
 import type { RequestOp } from '../client/messages.ts'
 
 /** Limit of a batch: the bytes of keys and values, and 64 for each operation. */
@@ -46,8 +46,8 @@ export interface Cut<T> {
 export function cutBatch<T extends QueuedCommit>(queue: readonly T[]): Cut<T> {
   const taken: T[] = []
   const left: T[] = []
-  const inBatch = new Occupied()
-  const blocked = new Occupied()
+  const inBatch = new CombinedFootprint()
+  const blocked = new CombinedFootprint()
   const serials = new Set<string>()
   let bytes = 0
   let requests = 0

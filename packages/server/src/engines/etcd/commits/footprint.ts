@@ -11,16 +11,16 @@
 import { firstBelow } from '../../../catalog/engine/key-order.ts'
 import type { Commit } from '../../../catalog/engine.ts'
 
-export interface Touched {
+export interface TouchedKeys {
   readonly keys: ReadonlySet<string>
   /** Each stands for all keys below it. */
   readonly prefixes: readonly string[]
 }
 
 export interface Footprint {
-  readonly reads: Touched
+  readonly reads: TouchedKeys
   /** The writes of both branches, because the result of the compares is not known yet. */
-  readonly writes: Touched
+  readonly writes: TouchedKeys
 }
 
 export function footprintOf({ compares, then, otherwise = [] }: Commit): Footprint {
@@ -42,7 +42,7 @@ export function hasPrefix({ reads, writes }: Footprint): boolean {
 }
 
 /** The combined footprint of many commits. */
-export class Occupied {
+export class CombinedFootprint {
   readonly #reads = new MutableTouched()
   readonly #writes = new MutableTouched()
 
@@ -62,12 +62,12 @@ class MutableTouched {
   readonly #keys = new Set<string>()
   readonly #prefixes: string[] = []
 
-  add({ keys, prefixes }: Touched): void {
+  add({ keys, prefixes }: TouchedKeys): void {
     for (const key of keys) this.#keys.add(key)
     this.#prefixes.push(...prefixes)
   }
 
-  overlaps({ keys, prefixes }: Touched): boolean {
+  overlaps({ keys, prefixes }: TouchedKeys): boolean {
     for (const key of keys) {
       if (this.#keys.has(key)) return true
       if (this.#prefixes.some((prefix) => key.startsWith(prefix))) return true

@@ -8,7 +8,7 @@
 import { chunksOf } from '@rollcall/runtime'
 import type { RequestOp, ResponseOp } from '../client/messages.ts'
 
-export interface Nested {
+export interface NestedOperations {
   readonly operations: readonly RequestOp[]
   /** The width, summed over the levels. */
   readonly width: number
@@ -20,7 +20,10 @@ export interface Nested {
 const FLAT = 64
 
 /** Returns undefined if no tree is narrow enough. */
-export function nest(operations: readonly RequestOp[], widthLimit: number): Nested | undefined {
+export function nest(
+  operations: readonly RequestOp[],
+  widthLimit: number,
+): NestedOperations | undefined {
   if (operations.length <= Math.min(FLAT, widthLimit)) {
     return { operations, width: operations.length, depth: 0 }
   }

@@ -22,7 +22,7 @@ const GIVE_UP_AFTER_MS = 5_000
 type Stream = ClientDuplexStream<LeaseId, LeaseRenewed>
 
 /** The answer of one member, which may not know the current leader. */
-export interface Renewed {
+export interface KeepAliveAnswer {
   /** The ttl in seconds, counted from the request. 0 if the lease has ended. */
   readonly seconds: number
   /** The term of the leader that the member knew. */
@@ -32,7 +32,7 @@ export interface Renewed {
 interface Renewal {
   readonly id: string
   readonly giveUpMs: number
-  readonly resolve: (renewed: Renewed) => void
+  readonly resolve: (renewed: KeepAliveAnswer) => void
   readonly reject: (error: unknown) => void
 }
 
@@ -51,7 +51,7 @@ export class KeepAliveStream {
   }
 
   /** Rejects with `unavailable`. */
-  renew(id: string): Promise<Renewed> {
+  renew(id: string): Promise<KeepAliveAnswer> {
     if (this.#isClosed) return Promise.reject(shuttingDown())
     const nowMs = this.#options.clock.monotonicMs()
     if (this.#pending.size === 0) this.#onRenewedMs = nowMs

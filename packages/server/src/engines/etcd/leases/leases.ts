@@ -20,7 +20,7 @@ import { EtcdFailure, outcomeUnknown } from '../client/etcd-failure.ts'
 import { isAbsent } from '../commits/compare-request.ts'
 import { toLogical, type ContentLocation } from '../generation.ts'
 import type { EtcdParts } from '../local-state.ts'
-import { KeepAliveStream, type Renewed } from './keep-alive-stream.ts'
+import { KeepAliveStream, type KeepAliveAnswer } from './keep-alive-stream.ts'
 import { etcdLease } from '../keyspace.ts'
 import { LeaseReader } from './lease-reader.ts'
 import type { LeaseKeyLimit } from './lease-key-limit.ts'
@@ -114,7 +114,7 @@ export class EtcdLeases implements Leases {
   }
 
   /** Renews a lease by its id in etcd. The answer is that of one member only. */
-  renew(lease: string): Promise<Renewed> {
+  renew(lease: string): Promise<KeepAliveAnswer> {
     const stream = this.#streams[Number(BigInt(lease) % BigInt(STREAMS))]
     invariant(stream !== undefined, 'each id has a stream')
     return stream.renew(lease)

@@ -11,18 +11,18 @@ import {
   type PlainAnswer,
   type PlainRequest,
 } from '../../../http/frequent-calls.ts'
-import type { Waiting } from '../../../http/waiting.ts'
-import type { Catalog, Watched } from '../../../operations/index.ts'
+import type { WaitingRequest } from '../../../http/waiting.ts'
+import type { Catalog, WatchTargets } from '../../../operations/index.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { answerBlocking, type BlockingRead, type BlockingResult } from '../blocking.ts'
-import type { ConsulOptions, Named } from '../options.ts'
+import type { ConsulOptions, NamedRoute } from '../options.ts'
 import { Query } from '../query.ts'
 
 const CUT_OFF_LOOK_MS = 2_000
 
 export interface CatalogRead {
   /** The keys for which a blocking query waits. */
-  readonly watched?: Watched
+  readonly watched?: WatchTargets
   /** The revision of the last change of the result. */
   index(): number
   /** A list may be newer than `index`, and then has its own. */
@@ -31,7 +31,7 @@ export interface CatalogRead {
   listen(wake: () => void): () => void
 }
 
-type ReadOf = (request: PlainRequest<Named>, query: Query) => CatalogRead
+type ReadOf = (request: PlainRequest<NamedRoute>, query: Query) => CatalogRead
 
 /** Returns undefined if the view can be read at once. Without `stale`, it has all answered writes. */
 export function fresh(catalog: Catalog, query: Query): Promise<unknown> | undefined {
@@ -63,7 +63,7 @@ export function declareRead(
   options: ConsulOptions,
   { url, readOf }: { readonly url: string; readonly readOf: ReadOf },
 ): void {
-  declareFrequent<Named>(api, {
+  declareFrequent<NamedRoute>(api, {
     method: 'GET',
     url,
     handle: (request, wait) => {
@@ -78,8 +78,8 @@ export function declareRead(
 
 async function readChanged(
   options: ConsulOptions,
-  { request, query, read }: { request: PlainRequest<Named>; query: Query; read: CatalogRead },
-  waiting: Waiting,
+  { request, query, read }: { request: PlainRequest<NamedRoute>; query: Query; read: CatalogRead },
+  waiting: WaitingRequest,
 ): Promise<PlainAnswer> {
   const { catalog } = request.operations
   using noted = read.watched && lookUpsOf(request, 'consul').watch(read.watched)

@@ -13,7 +13,7 @@ import { bufferOf, type Catalog, type KeyStep } from '../../../operations/index.
 import {
   atOnce,
   type AnswerCache,
-  type Sized,
+  type SizedValue,
   type CacheRecipe,
 } from '../../shared/answers/answer-cache.ts'
 import { collected, jsonListPieces } from '../../shared/answers/long-text.ts'
@@ -23,7 +23,7 @@ import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { indexedAnswer, indexHeaders, NO, textAnswer, YES } from '../answers.ts'
 import { declareRead, type CatalogRead } from './catalog-reads.ts'
 import { keyJson, missingKey, NO_BYTES, unsignedOf } from './kv-shapes.ts'
-import type { ConsulOptions, Named } from '../options.ts'
+import type { ConsulOptions, NamedRoute } from '../options.ts'
 import { Query } from '../query.ts'
 
 const PATH = '/kv/*'
@@ -39,7 +39,7 @@ const RAW_HEADERS = {
 
 /** A read of a key or of a prefix. */
 interface Asked {
-  readonly request: PlainRequest<Named>
+  readonly request: PlainRequest<NamedRoute>
   readonly key: string
   readonly query: Query
 }
@@ -52,7 +52,7 @@ export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void 
       return read(options.answers, { request, key: request.params['*'] ?? '', query })
     },
   })
-  declareFrequent<Named>(api, {
+  declareFrequent<NamedRoute>(api, {
     method: 'PUT',
     url: PATH,
     bodyLimit: options.limits.catalogBodyMaxBytes,
@@ -61,7 +61,7 @@ export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void 
     takes: 'bytes',
     handle: put,
   })
-  api.delete<Named>(PATH, async (request, reply) => sendPlain(reply, await remove(request)))
+  api.delete<NamedRoute>(PATH, async (request, reply) => sendPlain(reply, await remove(request)))
 }
 
 function keyRead(answers: AnswerCache, { request, key, query }: Asked): CatalogRead {
@@ -95,7 +95,7 @@ function listRead(answers: AnswerCache, { request, key: prefix, query }: Asked):
   const separator = query.has('keys') ? given : undefined
   const id = `consul keys ${caller.rights.digest}${JSON.stringify([prefix, separator])}`
   // Finding the index walks over all keys of the list, so its watchers share that too.
-  const indexed: CacheRecipe<Sized & { readonly index: number }> = {
+  const indexed: CacheRecipe<SizedValue & { readonly index: number }> = {
     id: `${id} index`,
     version: () => catalog.readNow()?.revision,
     make: () => atOnce({ index: marked.changedBelow(prefix), heldBytes: 0 }),
@@ -137,7 +137,7 @@ function notFound(index: number): PlainAnswer {
   return { status: 404, headers: indexHeaders(index) }
 }
 
-async function put(request: PlainRequest<Named>): Promise<PlainAnswer> {
+async function put(request: PlainRequest<NamedRoute>): Promise<PlainAnswer> {
   const { catalog } = request.operations
   const query = new Query(request)
   const key = request.params['*'] ?? ''
@@ -158,7 +158,7 @@ async function put(request: PlainRequest<Named>): Promise<PlainAnswer> {
   return tried(catalog, { kind: condition, key, value, flags, session })
 }
 
-async function remove(request: PlainRequest<Named>): Promise<PlainAnswer> {
+async function remove(request: PlainRequest<NamedRoute>): Promise<PlainAnswer> {
   const { catalog } = request.operations
   const query = new Query(request)
   const key = request.params['*'] ?? ''

@@ -31,7 +31,7 @@ import { indexedAnswer, textAnswer, unsupported, YES } from '../answers.ts'
 import { declareRead } from './catalog-reads.ts'
 import { textIn } from '../registrations/check-body.ts'
 import { BodyFields, jsonIn } from '../fields.ts'
-import type { ConsulOptions, Named } from '../options.ts'
+import type { ConsulOptions, NamedRoute } from '../options.ts'
 import { Query } from '../query.ts'
 
 const TTL_MIN_MS = 10_000
@@ -45,7 +45,7 @@ const DELAY_SECONDS_END = 1_000
 
 type Sessions = Operations['catalog']['sessions']
 /** Returns the pieces of a list in JSON. */
-type Find = (sessions: Sessions, request: PlainRequest<Named>) => Iterable<string>
+type Find = (sessions: Sessions, request: PlainRequest<NamedRoute>) => Iterable<string>
 
 export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): void {
   const shared = { preHandler: mustShareCatalog }
@@ -55,12 +55,12 @@ export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): 
     const { id } = await catalog.sessions.create({ ...newSessionOf(request, options), principals })
     return sendPlain(reply, jsonAnswer({ ID: id }))
   })
-  api.put<Named>('/session/destroy/*', async (request, reply) => {
+  api.put<NamedRoute>('/session/destroy/*', async (request, reply) => {
     await checked(request).catalog.sessions.destroy(nameIn(request, 'session'))
     return sendPlain(reply, YES)
   })
   const url = '/session/renew/*'
-  declareFrequent<Named>(api, {
+  declareFrequent<NamedRoute>(api, {
     method: 'PUT',
     url,
     config: URGENT,
@@ -107,7 +107,7 @@ function encode(session: Session | undefined): string {
   return session ? JSON.stringify(present(session)) : ''
 }
 
-async function renew(request: PlainRequest<Named>): Promise<PlainAnswer> {
+async function renew(request: PlainRequest<NamedRoute>): Promise<PlainAnswer> {
   const id = nameIn(request, 'session')
   const session = await checked(request).catalog.sessions.renew(id)
   return session ? jsonAnswer([present(session)]) : textAnswer(404, `Session id '${id}' not found`)
@@ -119,7 +119,7 @@ function checked(request: PlainRequest): Operations {
   return request.operations
 }
 
-function nameIn({ params }: PlainRequest<Named>, what: string): string {
+function nameIn({ params }: PlainRequest<NamedRoute>, what: string): string {
   const name = params['*'] ?? ''
   if (name === '') throw invalidArgument(`Missing ${what}`)
   return name

@@ -30,13 +30,17 @@ export function listStateOf(
   return { digest, index: indexOf(tick, Number.parseInt(digest.slice(0, 8), 16)) }
 }
 
-export interface Placed extends Pick<BlockingResult, 'since'> {
+export interface ContentPosition extends Pick<BlockingResult, 'since'> {
   /** For the answer: that of the client if its list is the same, otherwise a greater one. */
   readonly index: number
 }
 
 /** `hasChanged`: the list has changed during this request, whatever its hash says. */
-export function place(asked: number, { index }: ListState, hasChanged: boolean = false): Placed {
+export function place(
+  asked: number,
+  { index }: ListState,
+  hasChanged: boolean = false,
+): ContentPosition {
   const isSame = asked >= HASHES && asked % HASHES === index % HASHES
   if (isSame && !hasChanged) return { since: 'same', index: asked }
   if (tickOf(asked) < tickOf(index)) return { since: 'changed', index }

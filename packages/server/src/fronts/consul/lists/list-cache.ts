@@ -19,7 +19,7 @@ import type { Slot } from '../../shared/answers/shared-body.ts'
 import { editionOf, SHORT_SIZE_MAX, type Edition } from './edition.ts'
 import { ListForm } from './list-forms.ts'
 import { named, type ListSource } from './list-members.ts'
-import { ListRows, LOCAL_BYTES, type Local, type Offered } from './list-rows.ts'
+import { ListRows, LOCAL_BYTES, type Local, type OfferedAddresses } from './list-rows.ts'
 
 /** Updates with more instances run one after the other, since each needs megabytes. */
 const LONG_UPDATE = 10_000
@@ -34,9 +34,9 @@ export interface ListRequest extends ListSource {
   readonly id: string
 }
 
-interface Making {
+interface ListBuild {
   readonly wanted: ListRequest
-  readonly offered: Offered | undefined
+  readonly offered: OfferedAddresses | undefined
   readonly slot: Slot
 }
 
@@ -79,7 +79,7 @@ export class ListCache {
     return andThen(this.#current(wanted), ({ edition, local }) => {
       if (local.length === 0) return edition
       const { caller, locations } = wanted.operations
-      const offered: Offered = ({ instance, record }) =>
+      const offered: OfferedAddresses = ({ instance, record }) =>
         locations.offered({ id: instance.id, facts: record.content }, caller.address)
       // All callers that are offered the same addresses share a list.
       return andThen(stepwise(this.#clock, digestOfOmitted(local, offered)), (omitted) => {
@@ -101,7 +101,7 @@ export class ListCache {
     return leftMs > 0 && last.stamp !== stampOf(wanted) ? leftMs : 0
   }
 
-  #current(wanted: ListRequest, offered?: Offered): Later<Current> {
+  #current(wanted: ListRequest, offered?: OfferedAddresses): Later<Current> {
     const current = this.#answers.get<Current>({
       id: wanted.id,
       version: () => wanted.operations.instances.revision,
@@ -111,7 +111,7 @@ export class ListCache {
     return current.then((slow) => Object.assign(slow, { isLarge: true }))
   }
 
-  *#make({ wanted, offered, slot }: Making, before: Current | undefined): Steps<Current> {
+  *#make({ wanted, offered, slot }: ListBuild, before: Current | undefined): Steps<Current> {
     const stamp = stampOf(wanted)
     if (before?.stamp === stamp) return before
     const startMs = this.#clock.monotonicMs()
@@ -130,7 +130,7 @@ export class ListCache {
     return current
   }
 
-  *#update(list: ListRows, wanted: ListRequest, offered: Offered | undefined): Steps {
+  *#update(list: ListRows, wanted: ListRequest, offered: OfferedAddresses | undefined): Steps {
     let leave: (() => void) | undefined
     const admit = (count: number): Promise<void> | undefined => {
       if (count <= LONG_UPDATE || leave) return undefined
@@ -168,7 +168,10 @@ function restMsAfter(updateMs: number, edition: Edition, before: Edition | undef
 }
 
 /** Returns undefined if the caller is offered all addresses. */
-function* digestOfOmitted(all: readonly Local[], offered: Offered): Steps<string | undefined> {
+function* digestOfOmitted(
+  all: readonly Local[],
+  offered: OfferedAddresses,
+): Steps<string | undefined> {
   let digest: ReturnType<typeof createHash> | undefined
   for (const local of all) {
     const { service, zone, id } = local.instance

@@ -52,7 +52,7 @@ interface Kind {
 type Frame = readonly [start: string, end: string]
 
 /** The JSON of rows, in the order of an answer. */
-export interface Arranged {
+export interface ArrangedRows {
   /** Those that belong to the frame. */
   readonly heads: string[]
   /** With `near`, one group for each distance. */
@@ -205,9 +205,9 @@ export class ListForm {
   }
 
   /** Takes ordered rows. `zone` is that of the node of `near`, if the list has it. */
-  arranged(rows: readonly KeptRow[], zone: string = this.#zone): Arranged {
+  arranged(rows: readonly KeptRow[], zone: string = this.#zone): ArrangedRows {
     const hasHeads = this.#kind.names === 'node' && this.#kind.frame !== undefined
-    const arranged: Arranged = { heads: [], groups: [[], [], []] }
+    const arranged: ArrangedRows = { heads: [], groups: [[], [], []] }
     for (const row of rows) {
       const distance = this.#near === '' || row.isNear ? 0 : 1 + Number(row.zone !== zone)
       if (hasHeads && row.key < ITEM) arranged.heads.push(row.json)

@@ -9,7 +9,7 @@ import { andThen, type Clock, type Later } from '@rollcall/runtime'
 import { checkComplete, type Operations } from '../../../operations/index.ts'
 import { withHeader } from '../../shared/answers/shared-body.ts'
 import type { BlockingResult, BlockingRead } from '../blocking.ts'
-import { place, type ListState, type Placed } from './content-index.ts'
+import { place, type ListState, type ContentPosition } from './content-index.ts'
 import type { Edition } from './edition.ts'
 import type { ListCache, ListRequest } from './list-cache.ts'
 import type { Query } from '../query.ts'
@@ -98,7 +98,7 @@ export class ListReader implements BlockingRead {
     this.#cancelRest?.()
   }
 
-  #place(): Placed {
+  #place(): ContentPosition {
     const { state } = this.#got.edition
     return place(this.#asked.query.index, state, this.#known && this.#known.digest !== state.digest)
   }

@@ -12,7 +12,7 @@ import {
   type PlainAnswer,
   type PlainRequest,
 } from '../../../http/frequent-calls.ts'
-import type { Waiting } from '../../../http/waiting.ts'
+import type { WaitingRequest } from '../../../http/waiting.ts'
 import {
   whereToAsk,
   type Operations,
@@ -30,7 +30,7 @@ import { LIST_KINDS, type ListPath } from './list-forms.ts'
 import { toList } from './list-members.ts'
 import { ListReader, type ListQuery, type Caches } from './list-reader.ts'
 import { ListCache } from './list-cache.ts'
-import type { ConsulOptions, Named } from '../options.ts'
+import type { ConsulOptions, NamedRoute } from '../options.ts'
 import { Query } from '../query.ts'
 
 /** A caller without rights takes none of the places of watchers, so its wait is short. */
@@ -41,7 +41,7 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
   const caches = { ...options, lists: new ListCache(options) }
 
   for (const path of Object.keys(LIST_KINDS) as ListPath[]) {
-    declareFrequent<Named>(api, {
+    declareFrequent<NamedRoute>(api, {
       method: 'GET',
       url: LIST_KINDS[path].names ? `${path}/*` : path,
       handle(request, wait) {
@@ -57,8 +57,8 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
 
 async function readChanged(
   options: ConsulOptions & Caches,
-  { request, asked }: { readonly request: PlainRequest<Named>; readonly asked: ListQuery },
-  waiting: Waiting,
+  { request, asked }: { readonly request: PlainRequest<NamedRoute>; readonly asked: ListQuery },
+  waiting: WaitingRequest,
 ): Promise<PlainAnswer> {
   using _ = lookUpsOf(request, 'consul').watch({ services: servicesIn(asked) })
   const { index, waitMs } = asked.query
@@ -86,7 +86,7 @@ function isBlind({ selection, operations }: ListQuery): boolean {
 }
 
 /** As in Consul, only the lists of the instances of a service know `tag`, and one of them `passing`. */
-function askedIn(request: PlainRequest<Named>, path: ListPath): ListQuery {
+function askedIn(request: PlainRequest<NamedRoute>, path: ListPath): ListQuery {
   const query = new Query(request, 'linked')
   const { operations } = request
   const { site } = query
@@ -113,7 +113,7 @@ function askedIn(request: PlainRequest<Named>, path: ListPath): ListQuery {
 }
 
 /** During a fall-back, alerts and the mirror must still see the failed instances of this site. */
-function scopeOf(request: PlainRequest<Named>, path: ListPath): SiteScope {
+function scopeOf(request: PlainRequest<NamedRoute>, path: ListPath): SiteScope {
   return LIST_KINDS[path].names === 'service' && !isMirror(request) ? 'chosen' : 'own-and-chosen'
 }
 

@@ -39,7 +39,7 @@ export interface Local {
 }
 
 /** Returns the addresses of a local instance in a list. */
-export type Offered = (local: Local) => readonly string[]
+export type OfferedAddresses = (local: Local) => readonly string[]
 
 export class ListRows {
   readonly form: ListForm
@@ -65,7 +65,7 @@ export class ListRows {
   }
 
   /** One update at a time. Throws `limit_exceeded`, after which the list is unusable. */
-  *update(source: ListSource, admit: Admit, offered: Offered | undefined): Steps {
+  *update(source: ListSource, admit: Admit, offered: OfferedAddresses | undefined): Steps {
     this.#filtered = 0
     const showsAll = this.#members.isNew && !this.#summaries && !this.form.isSelective
     const changes = yield* this.#members.changesIn(source, (count) => {
@@ -97,7 +97,7 @@ export class ListRows {
   }
 
   /** Rows are ordered by node. Made in that order, they are packed once, and few exist as text. */
-  *#editByNode(changes: readonly MemberChange[], offered: Offered | undefined): Steps {
+  *#editByNode(changes: readonly MemberChange[], offered: OfferedAddresses | undefined): Steps {
     const placed: (MemberChange & { readonly node: string })[] = []
     for (const { instance, record } of changes) {
       const known = changes.length > EDITS_MIN && (record ?? this.#members.recordOf(instance))
@@ -119,7 +119,7 @@ export class ListRows {
   *#sumUp(
     summaries: Summaries,
     changes: readonly MemberChange[],
-    offered: Offered | undefined,
+    offered: OfferedAddresses | undefined,
   ): Steps {
     for (const change of changes) {
       const { name } = change.instance.service
@@ -139,7 +139,7 @@ export class ListRows {
   /** Returns the earlier and the new rows of the instance. */
   #replace(
     { instance, record }: MemberChange,
-    offered: Offered | undefined,
+    offered: OfferedAddresses | undefined,
   ): [ListRow[], ListRow[]] {
     const known = this.#members.recordOf(instance)
     const before = known ? this.#rowsOf(instance, known) : []

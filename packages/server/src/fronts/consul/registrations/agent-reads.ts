@@ -14,7 +14,7 @@ import {
   isMadeByAgent,
   isNode,
   NODE_CHECKS,
-  type Indexed,
+  type IndexedRegistration,
 } from '../../../bridges/consul/index.ts'
 import { digestOf } from '../../../security/index.ts'
 import { fixedInstance } from '../../shared/answers/present-instance.ts'
@@ -154,16 +154,19 @@ function entryById({ request, resolver }: Read): ConsulEntry | undefined {
   return found && consulEntryOf(found.instance)
 }
 
-function ownOf({ request, resolver }: Read): Indexed[] {
+function ownOf({ request, resolver }: Read): IndexedRegistration[] {
   return resolver.ofAgent(agentOf(request))
 }
 
-function servicesOf(read: Read): Indexed[] {
+function servicesOf(read: Read): IndexedRegistration[] {
   return ownOf(read).filter(({ registration }) => !isNode(registration))
 }
 
 /** Presents the registrations as they are now, also if they change between two slices. */
-function* forEachEntry(all: readonly Indexed[], act: (entry: ConsulEntry) => void): Steps {
+function* forEachEntry(
+  all: readonly IndexedRegistration[],
+  act: (entry: ConsulEntry) => void,
+): Steps {
   for (const instance of all.map((one) => fixedInstance(one.instance))) {
     act(consulEntryOf(instance))
     yield ENTRY_STEPS

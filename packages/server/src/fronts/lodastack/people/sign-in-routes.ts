@@ -7,7 +7,12 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { principalsOf, Unverified, type Authorize, type Caller } from '../../../security/index.ts'
+import {
+  principalsOf,
+  UnverifiedTokenError,
+  type Authorize,
+  type Caller,
+} from '../../../security/index.ts'
 import { FormFields } from '../../shared/requests/form-fields.ts'
 import type { FrontOptions } from '../../shared/front.ts'
 import { sendData } from '../answers.ts'
@@ -64,7 +69,7 @@ async function callerOf(
   try {
     return authorize(credentials)
   } catch (error) {
-    if (!(error instanceof Unverified)) throw error
+    if (!(error instanceof UnverifiedTokenError)) throw error
     await error.verify()
     return authorize(credentials)
   }

@@ -14,7 +14,7 @@ import { jsonListPieces } from '../../shared/answers/long-text.ts'
 import { sendData, sendJoined, sendPieces } from '../answers.ts'
 import { rowsAt } from '../own-records.ts'
 import { presentCompleted } from './completed.ts'
-import { nsOf, pathOf, placeOf, typeOf } from '../ns.ts'
+import { nsOf, pathOf, resourcePlaceOf, typeOf } from '../ns.ts'
 
 /** The page shows incomplete resources, so that people can repair them. Services do not receive them. */
 type Audience = 'page' | 'service'
@@ -37,7 +37,7 @@ export function listResources(
 ): FastifyReply {
   const { catalog } = request.operations
   const fields = new FormFields(request)
-  const place = placeOf(fields.text('ns'), fields.text('type'), catalog.namespaces)
+  const place = resourcePlaceOf(fields.text('ns'), fields.text('type'), catalog.namespaces)
   // Read the first page before the answer starts, since errors of the request occur there.
   const rows = rowsAt(catalog.resources, place)
   const isSent = sentTo(reader, request.operations)

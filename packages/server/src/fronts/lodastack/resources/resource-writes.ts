@@ -14,7 +14,7 @@ import { sendDone, saying } from '../answers.ts'
 import { idsOf, commaItemsOf } from '../bodies.ts'
 import { rowsAt } from '../own-records.ts'
 import { added, copied, replacing, updating } from './completed.ts'
-import { pathOf, placeOf, typeOf } from '../ns.ts'
+import { pathOf, resourcePlaceOf, typeOf } from '../ns.ts'
 import { resourceOf, storedAt } from './rows.ts'
 
 const WORDS = { already_exists: 'resource pk already in new ns' } as const
@@ -39,7 +39,7 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
   api.post('/resource', { bodyLimit }, async (request, reply) => {
     const { namespaces, resources } = request.operations.catalog
     const body = new Body(request.body)
-    const place = placeOf(body.text('ns'), body.text('type'), namespaces)
+    const place = resourcePlaceOf(body.text('ns'), body.text('type'), namespaces)
     const rows = body.propertyLists('resourcelist').map((row) => {
       const { properties, id } = resourceOf(row)
       const stored = id === undefined ? undefined : storedAt(resources, { ...place, id })
@@ -53,7 +53,7 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
   api.post('/resource/add', { bodyLimit }, async (request, reply) => {
     const { namespaces, resources, types } = request.operations.catalog
     const body = new Body(request.body)
-    const place = placeOf(body.text('ns'), body.text('type'), namespaces)
+    const place = resourcePlaceOf(body.text('ns'), body.text('type'), namespaces)
     const { properties: given } = resourceOf(body.properties('resource'))
     const properties = added(place, given)
     const key = types.get(place.type)?.primaryKey
@@ -67,7 +67,7 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
   api.put('/resource', { bodyLimit }, async (request, reply) => {
     const { namespaces, resources } = request.operations.catalog
     const body = new Body(request.body)
-    const place = placeOf(body.text('ns'), body.text('type'), namespaces)
+    const place = resourcePlaceOf(body.text('ns'), body.text('type'), namespaces)
     const id = body.required('resourceid')
     const stored = storedAt(resources, { ...place, id })?.properties
     await resources.merge({ ...place, id }, updating(place, body.properties('update'), stored))
@@ -80,7 +80,11 @@ export function addResourceForms(api: FastifyInstance): void {
   api.delete('/resource', async (request, reply) => {
     const { namespaces, resources } = request.operations.catalog
     const fields = new FormFields(request)
-    const { type, ns, template } = placeOf(fields.text('ns'), fields.text('type'), namespaces)
+    const { type, ns, template } = resourcePlaceOf(
+      fields.text('ns'),
+      fields.text('type'),
+      namespaces,
+    )
     const operations = idsOf(fields.text('resourceid')).map((id): ResourceOperation => ({
       delete: { ns, id },
     }))

@@ -8,7 +8,7 @@ import { invalidArgument, RegistryError, unlessCode } from '@rollcall/protocol'
 import { nacosFlagsOf, nacosKey, nacosTypeOf, type NacosConfigType } from '@rollcall/protocol'
 import { andThen, type Later, type Logger } from '@rollcall/runtime'
 import type { Operations } from '../../../operations/index.ts'
-import { atOnce, type AnswerCache, type Sized } from '../../shared/answers/answer-cache.ts'
+import { atOnce, type AnswerCache, type SizedValue } from '../../shared/answers/answer-cache.ts'
 import { areSeparate } from '../../shared/separate-catalogs.ts'
 import type { Slot } from '../../shared/answers/shared-body.ts'
 import { notOffered } from '../refusals.ts'
@@ -52,14 +52,14 @@ export function configKeyOf(
 }
 
 /** A form of the answer to a query, which is encoded once for each change of a configuration. */
-export interface ConfigForm<Answer extends Sized> {
+export interface ConfigForm<Answer extends SizedValue> {
   readonly answers: AnswerCache
   readonly id: string
   encode(fields: ConfigFields, slot: Slot): Answer
 }
 
 /** Returns undefined only if the configuration is missing, since clients then delete their copy. */
-export function readConfig<Answer extends Sized>(
+export function readConfig<Answer extends SizedValue>(
   operations: Operations,
   sent: Sent,
   form: ConfigForm<Answer>,

@@ -12,7 +12,7 @@ import { senderOf } from '../../../http/callers/audit-refusal.ts'
 import { certificateNamesOf } from '../../../http/connections/client-connections.ts'
 import { OpenCallers, type OpenCallersOptions } from '../../../http/callers/open-callers.ts'
 import type { Operations } from '../../../operations/index.ts'
-import { Unverified, type Caller, type Credentials } from '../../../security/index.ts'
+import { UnverifiedTokenError, type Caller, type Credentials } from '../../../security/index.ts'
 import type { GrpcPartOptions, GrpcRequest } from './calls.ts'
 import { CALL_PATH } from './channel.ts'
 import type { ClientConnection } from './connection.ts'
@@ -42,7 +42,7 @@ export class Callers {
       if (accessFile) this.#follow(connection, credentials, caller)
       return operationsOf(caller)
     } catch (error) {
-      if (!(error instanceof Unverified)) throw error
+      if (!(error instanceof UnverifiedTokenError)) throw error
       return error.verify().then(() => this.admit(connection, headers))
     }
   }

@@ -11,11 +11,11 @@
 import { isLoopback, withNacosGroup } from '@rollcall/protocol'
 import { andThen, type Later, type Steps } from '@rollcall/runtime'
 import { hostAndPortOf, type Operations, type ServiceSnapshot } from '../../../operations/index.ts'
-import type { Sized } from '../../shared/answers/answer-cache.ts'
+import type { SizedValue } from '../../shared/answers/answer-cache.ts'
 import { JSON_HEADERS } from '../../shared/json-type.ts'
 import { LongText } from '../../shared/answers/long-text.ts'
 import { Piece } from '../../shared/answers/pieces.ts'
-import { Encoded, ServiceBodies } from '../../shared/answers/service-bodies.ts'
+import { BufferedBody, ServiceBodies } from '../../shared/answers/service-bodies.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import type { NodeParts } from '../../shared/front.ts'
 import { type NacosService } from '../names.ts'
@@ -34,7 +34,7 @@ export interface InstanceListQuery {
 }
 
 /** Callers who get the same bytes get the same object. */
-export interface NacosList extends Sized {
+export interface NacosList extends SizedValue {
   /** The JSON before its time, and the rest. */
   readonly content: Buffer
   readonly end: string
@@ -47,7 +47,7 @@ export interface NacosList extends Sized {
 }
 
 /** A list up to its `lastRefTime`. */
-interface Body extends Encoded {
+interface Body extends BufferedBody {
   readonly revision: number
   readonly isPerCaller: boolean
 }
@@ -157,7 +157,10 @@ function* encode(
     yield 1
   }
   const { revision } = snapshot
-  return Object.assign(new Encoded(slot, JSON_HEADERS, text.bytes()), { revision, isPerCaller })
+  return Object.assign(new BufferedBody(slot, JSON_HEADERS, text.bytes()), {
+    revision,
+    isPerCaller,
+  })
 }
 
 function startOf(

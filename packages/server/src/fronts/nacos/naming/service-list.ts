@@ -7,7 +7,7 @@
 
 import type { Later, Steps } from '@rollcall/runtime'
 import type { Instances, Operations, ServiceKey } from '../../../operations/index.ts'
-import type { AnswerCache, Sized } from '../../shared/answers/answer-cache.ts'
+import type { AnswerCache, SizedValue } from '../../shared/answers/answer-cache.ts'
 import { envOf, groupIn, isShortened, prefixOf } from '../names.ts'
 import { numberIn } from '../values.ts'
 import { serviceAt } from './host.ts'
@@ -22,7 +22,7 @@ export interface SentPage {
 }
 
 /** Callers who get the same names get the same object. */
-export interface ServiceNamePage extends Sized {
+export interface ServiceNamePage extends SizedValue {
   /** The number of services on all pages. */
   readonly count: number
   readonly names: readonly string[]

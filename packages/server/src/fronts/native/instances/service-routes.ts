@@ -25,7 +25,7 @@ import { frequentRoute, route, type PlainRequestTo } from '../../shared/declared
 import { instanceFilter } from '../../shared/requests/instance-filter.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
 import { presentProtection } from '../../shared/answers/present-instance.ts'
-import type { Waiting } from '../../../http/waiting.ts'
+import type { WaitingRequest } from '../../../http/waiting.ts'
 import type { FrontOptions, Routes } from '../../shared/front.ts'
 import { tagsIn } from '../preconditions.ts'
 import { pollService, parseWait } from '../long-polls.ts'
@@ -83,7 +83,7 @@ function answerOf(body: ServiceBody, request: PlainRequestTo<Read>): Later<Answe
 async function readChanged(
   options: FrontOptions,
   request: PlainRequestTo<Read>,
-  waiting: Waiting,
+  waiting: WaitingRequest,
 ): Promise<Answer> {
   const { query, headers } = request
   const { instances } = request.operations

@@ -15,7 +15,7 @@ import {
   STEP_MAX_BYTES,
   STEP_MAX_ENTRIES,
   type EncodableRevision,
-  type Opening,
+  type TopicOpening,
   type PagedTopic,
   type StartOver,
   type TopicFrame,
@@ -78,13 +78,13 @@ export class CatalogTopic implements PagedTopic {
     }
   }
 
-  snapshot(): Opening {
+  snapshot(): TopicOpening {
     const { source, turns } = this.#options
     return source.snapshot(this, turns)
   }
 
   /** Returns the changes after `revision`, or the reason why only a snapshot helps. */
-  missed(revision: number): Opening | ResyncReason {
+  missed(revision: number): TopicOpening | ResyncReason {
     const missed = this.#options.source.since(revision)
     return typeof missed === 'string'
       ? missed
@@ -150,7 +150,7 @@ export class CatalogTopic implements PagedTopic {
  * The revisions that a watcher of the catalog missed, and those that arrive while it catches up. Each
  * step is encoded when the client has accepted the previous one.
  */
-class Missed implements Opening {
+class Missed implements TopicOpening {
   readonly isLong = true
   readonly needsChanges = false
   readonly topic: PagedTopic

@@ -4,7 +4,7 @@ import { setUpCatalog } from '../../../testing/catalog-harness.ts'
 import { CatalogTopic } from './catalog-topic.ts'
 import { nsSource } from './ns-source.ts'
 import { PathSet } from './path-set.ts'
-import type { Opening } from './topic.ts'
+import type { TopicOpening } from './topic.ts'
 import { Turns } from './turns.ts'
 
 const ROWS = 2_500
@@ -33,14 +33,14 @@ async function setUp(...paths: readonly string[]) {
   return Object.assign(t, { namespaces, resources, topic, opening: topic.snapshot() })
 }
 
-function pageOf(opening: Opening): NsSnapshotEvent | undefined {
+function pageOf(opening: TopicOpening): NsSnapshotEvent | undefined {
   const next = opening.next()
   if (!next || 'startOver' in next) return undefined
   const [, json = ''] = /^data: (.*)$/m.exec(next.event.toString()) ?? []
   return JSON.parse(json) as NsSnapshotEvent
 }
 
-function restOf(opening: Opening): NsSnapshotEvent[] {
+function restOf(opening: TopicOpening): NsSnapshotEvent[] {
   const pages: NsSnapshotEvent[] = []
   for (let page = pageOf(opening); page; page = pageOf(opening)) pages.push(page)
   return pages

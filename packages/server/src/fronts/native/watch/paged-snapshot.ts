@@ -1,4 +1,4 @@
-import type { Opening, PagedTopic, TopicFrame } from './topic.ts'
+import type { TopicOpening, PagedTopic, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 /** One page, and whether its prefix or path has another. */
@@ -13,7 +13,7 @@ export interface SnapshotStep {
  * of its read. Later changes are sent between the pages, so a client that applies all events in order
  * ends with the current state.
  */
-export abstract class PagedSnapshot implements Opening {
+export abstract class PagedSnapshot implements TopicOpening {
   readonly isLong = true
   readonly topic: PagedTopic
   readonly #roots: readonly string[]

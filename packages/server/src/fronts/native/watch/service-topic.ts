@@ -12,7 +12,7 @@ import type { InstanceFilter } from '../../shared/requests/instance-filter.ts'
 import { presentInstance } from '../../shared/answers/present-instance.ts'
 import type { ServiceBodies, ServiceBody } from '../../shared/answers/service-bodies.ts'
 import { frame, idLine } from '../../../http/event-stream.ts'
-import type { Opening, WatchTopic, TopicFrame, TopicListener } from './topic.ts'
+import type { TopicOpening, WatchTopic, TopicFrame, TopicListener } from './topic.ts'
 import { TOPIC_BYTES, type TopicMemory } from './topic-memory.ts'
 import type { Turns } from './turns.ts'
 
@@ -85,7 +85,7 @@ export class ServiceTopic implements WatchTopic {
     }
   }
 
-  snapshot(): Opening {
+  snapshot(): TopicOpening {
     const { instances, bodies, turns, key, filter } = this.#options
     return new ServiceOpening(this, {
       turns,
@@ -95,7 +95,7 @@ export class ServiceTopic implements WatchTopic {
   }
 
   /** Returns the changes that a watcher missed as one event; undefined if the filter excludes all of them. */
-  missed(changes: ServiceChanges): Opening | undefined {
+  missed(changes: ServiceChanges): TopicOpening | undefined {
     const encoded = this.#missedFrame(changes)
     return encoded && new ServiceOpening(this, [encoded])
   }
@@ -210,7 +210,7 @@ function snapshotFrame({ known, head, json, instancesAt, token }: ServiceBody): 
  * Brings one watcher up to date with a service. Waits until it has all its frames, which the stream
  * then sends without a pause.
  */
-class ServiceOpening implements Opening {
+class ServiceOpening implements TopicOpening {
   readonly isLong = false
   readonly topic: WatchTopic
   readonly #source: SnapshotSource | undefined

@@ -42,7 +42,7 @@ export interface TopicListener<Change = TopicFrame> {
 }
 
 /** Brings one watcher up to date with one topic. */
-export interface Opening {
+export interface TopicOpening {
   readonly topic: WatchTopic
   /** Returns the next frame with the current state; undefined once the watcher is up to date. */
   next(): TopicFrame | StartOver | undefined
@@ -60,7 +60,7 @@ export interface WatchTopic {
   /** Reports every later change to `listener`. Sends pending changes to the other listeners first. */
   subscribe(listener: TopicListener): () => void
   /** Returns the whole content. Subscribe before the call. */
-  snapshot(): Opening
+  snapshot(): TopicOpening
 }
 
 /** Limits of one step of a snapshot or of missed changes. A single value may exceed them. */
@@ -88,5 +88,5 @@ export interface TopicSource {
   /** Returns the changes after `revision`, or the reason why only a snapshot helps. */
   since(revision: number): readonly EncodableRevision[] | ResyncReason
   /** Returns the whole part, read step by step. Each step first flushes the topic. */
-  snapshot(topic: PagedTopic, turns: Turns): Opening
+  snapshot(topic: PagedTopic, turns: Turns): TopicOpening
 }

@@ -9,7 +9,7 @@ import type { ResyncEvent, ResyncReason, WatchPart } from '@rollcall/protocol'
 import type { Instances } from '../../../operations/index.ts'
 import type { CatalogTopic } from './catalog-topic.ts'
 import type { ServiceTopic } from './service-topic.ts'
-import type { Opening } from './topic.ts'
+import type { TopicOpening } from './topic.ts'
 import type { WatchPoint } from './watch-id.ts'
 import type { WatchPlan } from './watch-stream.ts'
 
@@ -34,7 +34,7 @@ export function planOf(instances: Instances, { services, ofCatalog, point }: Beg
   ]
 }
 
-type OpeningStep = Opening | ResyncReason
+type OpeningStep = TopicOpening | ResyncReason
 
 /** Returns the missed changes. If one service must start over, all of them do. */
 function ofServices(
@@ -44,7 +44,7 @@ function ofServices(
 ): OpeningStep[] {
   const snapshots = topics.map((topic) => topic.snapshot())
   if (after === undefined) return snapshots
-  const missed: Opening[] = []
+  const missed: TopicOpening[] = []
   for (const topic of topics) {
     const resumption = instances.resume(topic.key, after)
     if (resumption.kind === 'start_over') return [resumption.reason, ...snapshots]

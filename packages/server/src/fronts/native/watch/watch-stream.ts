@@ -12,7 +12,7 @@ import type { Writable } from 'node:stream'
 import type { RegistryError, ResyncEvent, ResyncReason, WatchPart } from '@rollcall/protocol'
 import { endStream, frame, idLine, PREAMBLE } from '../../../http/event-stream.ts'
 import { LONG_BYTES } from '../../../http/connections/unread-answers.ts'
-import type { Opening, WatchTopic, TopicFrame } from './topic.ts'
+import type { TopicOpening, WatchTopic, TopicFrame } from './topic.ts'
 import { NOTHING_ID } from './watch-id.ts'
 import type { WatchQueues } from './watch-queues.ts'
 
@@ -37,7 +37,7 @@ export interface WatchStreamOptions {
 }
 
 /** The steps before the stream sends changes only: openings, and the reasons for new snapshots. */
-export type WatchPlan = readonly (Opening | ResyncEvent)[]
+export type WatchPlan = readonly (TopicOpening | ResyncEvent)[]
 
 /**
  * Replaces the last id of the client. If it resumed from that id after half of a snapshot, it would
@@ -52,7 +52,7 @@ export class WatchStream {
   readonly #options: WatchStreamOptions
   readonly #unsubscribes: (() => void)[] = []
   readonly #releases: (() => void)[] = []
-  #plan: (Opening | ResyncEvent)[] = []
+  #plan: (TopicOpening | ResyncEvent)[] = []
   readonly #sent = new Map<WatchPart, number>()
   #queuedChanges = 0
   #queuedBytes = 0
@@ -189,7 +189,7 @@ export class WatchStream {
   }
 
   /** Sends one step of the plan. Returns whether another may follow at once. */
-  #take(step: Opening | ResyncEvent): boolean {
+  #take(step: TopicOpening | ResyncEvent): boolean {
     const { raw, onResync } = this.#options
     if (!isOpening(step)) {
       this.#plan.shift()
@@ -240,6 +240,6 @@ export class WatchStream {
   }
 }
 
-function isOpening(step: Opening | ResyncEvent): step is Opening {
+function isOpening(step: TopicOpening | ResyncEvent): step is TopicOpening {
   return 'next' in step
 }

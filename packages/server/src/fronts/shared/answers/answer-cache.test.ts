@@ -1,13 +1,13 @@
 import { awaited, start, type Steps } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { AnswerCache, atOnce, SWEEP_EVERY_MS, type Sized } from './answer-cache.ts'
+import { AnswerCache, atOnce, SWEEP_EVERY_MS, type SizedValue } from './answer-cache.ts'
 import { piecesOf } from './pieces.ts'
 import { SharedBody } from './shared-body.ts'
 
 const MAX_BYTES = 1_000_000
 
-interface Made extends Sized {
+interface Made extends SizedValue {
   readonly version: number | undefined
 }
 

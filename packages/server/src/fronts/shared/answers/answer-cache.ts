@@ -25,7 +25,7 @@ export const SWEEP_EVERY_MS = 600_000
 /** An estimate for the objects of an entry. */
 const ENTRY_BYTES = 2_048
 
-export interface Sized {
+export interface SizedValue {
   readonly heldBytes: number
   /** Whether it lives only until the next full collection after its last use. */
   readonly isBrief?: boolean
@@ -34,7 +34,7 @@ export interface Sized {
 /** Undefined identifies no state, so the value is not kept. */
 type Version = number | string | undefined
 
-export interface CacheRecipe<Value extends Sized> {
+export interface CacheRecipe<Value extends SizedValue> {
   /**
    * Starts with the name of the front, and contains all that the value depends on except the state.
    * It contains the rights of the caller, unless `version` throws for a caller that may not read it.
@@ -48,22 +48,22 @@ export interface CacheRecipe<Value extends Sized> {
 
 interface Entry {
   readonly version: Version
-  readonly value: Sized | WeakRef<Sized>
+  readonly value: SizedValue | WeakRef<SizedValue>
   /** The number of sweeps before its last read. */
   readAt: number
 }
 
-interface Making {
+interface PendingValue {
   readonly version: Version
-  readonly value: Promise<Sized>
+  readonly value: Promise<SizedValue>
   /** Requests that came after a further change share the next value. */
-  next?: Promise<Sized>
-  latest: CacheRecipe<Sized>
+  next?: Promise<SizedValue>
+  latest: CacheRecipe<SizedValue>
 }
 
 export class AnswerCache implements Actor, MemoryHolder {
   readonly #entries: LRUCache<string, Entry>
-  readonly #making = new Map<string, Making>()
+  readonly #making = new Map<string, PendingValue>()
   readonly #clock: Clock
   #sweeps = 0
 
@@ -83,7 +83,7 @@ export class AnswerCache implements Actor, MemoryHolder {
   }
 
   /** Returns a value with all changes up to now: at once, unless it takes more than a slice to make. */
-  get<Value extends Sized>(wanted: CacheRecipe<Value>): Later<Value> {
+  get<Value extends SizedValue>(wanted: CacheRecipe<Value>): Later<Value> {
     const { id } = wanted
     const version = wanted.version()
     const clock = this.#clock
@@ -113,12 +113,12 @@ export class AnswerCache implements Actor, MemoryHolder {
   }
 
   /** Returns the last value with this id, whatever its state is. */
-  last(id: string): Sized | undefined {
+  last(id: string): SizedValue | undefined {
     return keptValueOf(this.#read(id))
   }
 
   /** Keeps a value for `last`, or drops it. */
-  keep(id: string, value: Sized | undefined): void {
+  keep(id: string, value: SizedValue | undefined): void {
     if (value) this.#store(id, value, undefined)
     else this.#entries.delete(id)
   }
@@ -135,10 +135,14 @@ export class AnswerCache implements Actor, MemoryHolder {
     return entry
   }
 
-  #join(making: Making, wanted: CacheRecipe<Sized>, version: Version): Promise<Sized> {
+  #join(
+    making: PendingValue,
+    wanted: CacheRecipe<SizedValue>,
+    version: Version,
+  ): Promise<SizedValue> {
     if (making.version === version) return making.value
     making.latest = wanted
-    const again = (): Later<Sized> => this.get(making.latest)
+    const again = (): Later<SizedValue> => this.get(making.latest)
     return (making.next ??= making.value.then(again, again))
   }
 
@@ -152,7 +156,7 @@ export class AnswerCache implements Actor, MemoryHolder {
     return { clock: this.#clock, resized }
   }
 
-  #store(id: string, made: Sized, version: Version): void {
+  #store(id: string, made: SizedValue, version: Version): void {
     // A huge value would displace most others.
     const isBrief = made.isBrief === true || made.heldBytes > this.#entries.maxSize / 2
     // Clients choose the ids, and a filter may be as long as a URL.
@@ -183,6 +187,6 @@ export function* atOnce<Value>(value: Value): Steps<Value> {
   return value
 }
 
-function keptValueOf(entry: Entry | undefined): Sized | undefined {
+function keptValueOf(entry: Entry | undefined): SizedValue | undefined {
   return entry?.value instanceof WeakRef ? entry.value.deref() : entry?.value
 }

@@ -24,7 +24,7 @@ import { presentInstance, presentProtection } from './present-instance.ts'
 import { SharedBody, type Slot } from './shared-body.ts'
 
 /** A body that is also needed as one buffer. */
-export class Encoded extends SharedBody {
+export class BufferedBody extends SharedBody {
   readonly json: Buffer
 
   constructor(slot: Slot, headers: PlainAnswer['headers'], json: Buffer) {
@@ -35,7 +35,7 @@ export class Encoded extends SharedBody {
 }
 
 /** A service at one revision, in the form of the native API. */
-export interface ServiceBody extends Encoded {
+export interface ServiceBody extends BufferedBody {
   readonly known: boolean
   readonly revision: number
   readonly token: string
@@ -46,7 +46,7 @@ export interface ServiceBody extends Encoded {
 }
 
 /** The form of a service in another protocol. */
-export interface Form<Body extends Encoded> {
+export interface Form<Body extends BufferedBody> {
   /** Starts with the name of the front, and contains all that the body depends on except the snapshot. */
   readonly id: string
   readonly scope?: SiteScope
@@ -69,7 +69,7 @@ export class ServiceBodies {
   }
 
   /** Returns the current state of a service. A promise may have changes after its revision. */
-  inForm<Body extends Encoded>(
+  inForm<Body extends BufferedBody>(
     instances: Instances,
     key: ServiceKey,
     form: Form<Body>,
@@ -112,7 +112,11 @@ function* encodeService(
   const head = JSON.stringify(fields).slice(1, -1)
   const before = `{${head},"instances":[`
   const headers = { 'content-type': JSON_TYPE, ...tokenHeaders(token), vary: VARY }
-  const body = new Encoded(slot, headers, new LongText().add(before).add(near).add(']}').bytes())
+  const body = new BufferedBody(
+    slot,
+    headers,
+    new LongText().add(before).add(near).add(']}').bytes(),
+  )
   const instancesAt = Buffer.byteLength(before)
   return Object.assign(body, { known, revision, token, head, instancesAt })
 }

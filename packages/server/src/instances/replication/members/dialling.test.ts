@@ -7,7 +7,7 @@ import {
   neighboursOf,
   notedTransport,
 } from '../../../testing/replication-harness.ts'
-import { Dialling } from './dialling.ts'
+import { MemberDialler } from './dialling.ts'
 import { endMember, memberEntry } from './membership.ts'
 import { PEER_VERSION } from '../wire/peer-version.ts'
 import { PeerLink } from '../peer-link.ts'
@@ -21,7 +21,7 @@ function setUp({ seeds = ['seed:1'], own = '10.0.0.1:80' } = {}) {
   neighboursOf(plane)
   const transport = notedTransport()
   const routes = new Routes({ node: 'n1', transport, metrics: createHandles() })
-  const dialling = new Dialling({ core, routes, transport, address: () => own, seeds })
+  const dialling = new MemberDialler({ core, routes, transport, address: () => own, seeds })
   for (const seed of seeds) transport.connect(seed)
   const dropped: string[] = []
   return {
@@ -179,7 +179,7 @@ function moveFrom(earlier: string, seeds: readonly string[]) {
   const transport = notedTransport()
   const routes = new Routes({ node: 'n1', transport, metrics: createHandles() })
   const address = () => '10.0.0.9:80'
-  const dialling = new Dialling({ core: plane.core, routes, transport, seeds, address })
+  const dialling = new MemberDialler({ core: plane.core, routes, transport, seeds, address })
   for (const seed of seeds) transport.connect(seed)
   const nobody = () => {}
   plane.registerSelf({ addresses: [`http://${earlier}`] })

@@ -23,7 +23,7 @@ export interface DiallingOptions {
   readonly seeds: readonly string[]
 }
 
-export class Dialling {
+export class MemberDialler {
   readonly #options: DiallingOptions
   readonly #seeds: ReadonlySet<string>
   /** The members, with the plane time at which each became known. */

@@ -9,7 +9,7 @@
  */
 
 import { LOST_MS, UNKNOWN } from '../../constants.ts'
-import type { Standing } from '../../table/entry.ts'
+import type { HomeStanding } from '../../table/entry.ts'
 import type { Origin } from '../../record/stamp.ts'
 import type { Beat } from '../wire/messages.ts'
 
@@ -106,7 +106,7 @@ export class Members {
   }
 
   /** The standing of a home. An unknown home is `doubted` until this node has listened for `LOST_MS`. */
-  standing(home: Origin, nowMs: number): Exclude<Standing, 'own'> {
+  standing(home: Origin, nowMs: number): Exclude<HomeStanding, 'own'> {
     const heard = this.#heard.get(home.node)
     if (home.inc <= (this.#left.get(home.node) ?? 0)) return 'lost'
     if (!heard) return nowMs - this.#bootAtMs < LOST_MS ? 'doubted' : 'lost'

@@ -7,7 +7,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { start, systemClock, type Running } from '@rollcall/runtime'
+import { start, systemClock, type RunningActor } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
 import { etcdProgram, ETCD_VERSIONS, type EtcdRelease } from '../../../../testing/etcd-members.ts'
@@ -112,7 +112,7 @@ export async function valueAt(url: string): Promise<string | undefined> {
 }
 
 /** Runs the member until the end of the test. */
-export function run(member: OwnMember): Running {
+export function run(member: OwnMember): RunningActor {
   const running = start(member)
   running.ended.catch(() => {})
   return running
